@@ -24,13 +24,13 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kPieceBytes = 1 << 16;
 // In this order: the last one says that the backup is whole.
-const std::vector<std::string> kNames = {"certificates/swarm-node.key",
-                                         "certificates/swarm-node.crt",
-                                         "certificates/swarm-root-ca.crt",
-                                         "data.key",
-                                         "log/payload.keys",
-                                         "log/data.mdb",
-                                         "node.json"};
+const std::vector<std::string> kBackupFiles = {"certificates/swarm-node.key",
+                                               "certificates/swarm-node.crt",
+                                               "certificates/swarm-root-ca.crt",
+                                               "data.key",
+                                               "log/payload.keys",
+                                               "log/data.mdb",
+                                               "node.json"};
 
 struct Free {
   void operator()(archive* one) const { archive_free(one); }
@@ -122,7 +122,7 @@ Result<void> copy_identity(const std::string& from, const std::string& into) {
   for (;;) {
     const auto cert = read_whole_file(cert_file);
     if (!cert) return cert.refusal();
-    for (const std::string& name : kNames) {
+    for (const std::string& name : kBackupFiles) {
       if (name.starts_with("log/")) continue;
       const auto content = read_whole_file(from + "/" + name);
       if (!content) return content.refusal();
@@ -175,7 +175,7 @@ Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const
   const std::unique_ptr<archive, Free> out{archive_write_new()};
   archive_write_set_format_pax_restricted(out.get());
   if (archive_write_open_fd(out.get(), draft->fd()) != ARCHIVE_OK) return failed(out.get(), file);
-  for (const std::string& name : kNames)
+  for (const std::string& name : kBackupFiles)
     if (auto packed = pack(out.get(), copy.path + "/" + name, name, file); !packed) return packed;
   if (archive_write_close(out.get()) != ARCHIVE_OK) return failed(out.get(), file);
   return draft->publish(file);
@@ -191,7 +191,7 @@ Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir
   const std::unique_ptr<archive, Free> in{archive_read_new()};
   archive_read_support_format_tar(in.get());
   if (archive_read_open_filename(in.get(), file.c_str(), kPieceBytes) != ARCHIVE_OK) return no_backup(file);
-  for (const std::string& name : kNames) {
+  for (const std::string& name : kBackupFiles) {
     archive_entry* entry = nullptr;
     if (archive_read_next_header(in.get(), &entry) != ARCHIVE_OK) return no_backup(file);
     if (auto unpacked = unpack_one(in.get(), entry, name, draft.path); !unpacked)

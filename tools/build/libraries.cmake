@@ -11,35 +11,38 @@ function(skein_sources variable)
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
-# skein_batches(VARIABLE NAME SOURCES...): sources that include up to twelve others each, so that what those all
-# include is read and compiled once. Names in their unnamed namespaces must therefore differ within a target. CMake's
-# own unity build names the sources by their full path, so ccache finds nothing that another clone has compiled.
-function(skein_batches variable name)
-  if(NOT SKEIN_UNITY)
-    set(${variable} ${ARGN} PARENT_SCOPE)
-    return()
-  endif()
-  set(batches "")
+# skein_write_batch(FILE SOURCES...): FILE includes the sources. CMake's own unity build names them by their full path,
+# so that ccache finds nothing that another clone has compiled.
+function(skein_write_batch batch)
   set(text "")
-  set(number 0)
   foreach(source IN LISTS ARGN)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
     string(APPEND text "#include \"${path}\"\n")
-    math(EXPR number "${number} + 1")
-    math(EXPR full "${number} % 12")
-    if(full EQUAL 0)
-      set(batch ${PROJECT_BINARY_DIR}/batches/${name}_${number}.cpp)
-      file(CONFIGURE OUTPUT ${batch} CONTENT "${text}" @ONLY)
-      list(APPEND batches ${batch})
-      set(text "")
-    endif()
   endforeach()
-  if(text)
-    set(batch ${PROJECT_BINARY_DIR}/batches/${name}_${number}.cpp)
-    file(CONFIGURE OUTPUT ${batch} CONTENT "${text}" @ONLY)
-    list(APPEND batches ${batch})
-  endif()
-  set(${variable} ${batches} PARENT_SCOPE)
+  file(CONFIGURE OUTPUT ${batch} CONTENT "${text}" @ONLY)
+endfunction()
+
+# skein_batches(VARIABLE NAME SOURCES...): what to compile for the sources: as few batches of equal length as
+# SKEIN_BATCH_SIZE allows, and the sources of SKEIN_EDITED alone. The headers and templates that a batch's sources share
+# are compiled once. Names in their unnamed namespaces must therefore differ within a target.
+function(skein_batches variable name)
+  list(LENGTH ARGN count)
+  math(EXPR batch_count "(${count} + ${SKEIN_BATCH_SIZE} - 1) / ${SKEIN_BATCH_SIZE}")
+  math(EXPR length "(${count} + ${batch_count} - 1) / ${batch_count}")
+  math(EXPR last "${count} - 1")
+  set(compiled "")
+  foreach(first RANGE 0 ${last} ${length})
+    list(SUBLIST ARGN ${first} ${length} sources)
+    foreach(edited IN LISTS SKEIN_EDITED)
+      if(${PROJECT_SOURCE_DIR}/${edited} IN_LIST sources)
+        list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/${edited})
+        list(APPEND compiled ${PROJECT_SOURCE_DIR}/${edited})
+      endif()
+    endforeach()
+    skein_write_batch(${PROJECT_BINARY_DIR}/batches/${name}_${first}.cpp ${sources})
+    list(APPEND compiled ${PROJECT_BINARY_DIR}/batches/${name}_${first}.cpp)
+  endforeach()
+  set(${variable} ${compiled} PARENT_SCOPE)
 endfunction()
 
 # For every target. The header leaves fmt's formatting code in its library; clang has other names for what is in there.
@@ -75,6 +78,12 @@ function(skein_test_settings target)
   target_compile_definitions(${target} PRIVATE SKEIN_TEST_DATA="tests/data")  # from the root
   target_link_libraries(${target} PRIVATE GTest::gtest GTest::gmock GTest::gtest_main spdlog::spdlog fmt::fmt
                         skein::protobuf nlohmann_json::nlohmann_json)
+endfunction()
+
+# skein_test_library(NAME [DEPS ...]): like skein_library, for fakes and fixtures that several test programs share.
+function(skein_test_library name)
+  skein_library(${name} ${ARGN})
+  skein_test_settings(${name})
 endfunction()
 
 # skein_test(NAME [BESIDE_LIBRARY] [ROOT] [DEPS ...]): every .cpp of the current folder becomes test program NAME;

@@ -23,8 +23,18 @@ endif()
 add_compile_options(${skein_kind_flags})
 add_compile_definitions(SKEIN_VERSION="${PROJECT_VERSION}")
 
-# Several sources at once: a whole build takes less than half the time. OFF compiles each alone.
-option(SKEIN_UNITY "compile several sources at once" ON)
+# See skein_batches() in libraries.cmake. Small batches make a whole build slower, and a build after an edit quicker.
+set(SKEIN_BATCH_SIZE 48 CACHE STRING "the most sources that are compiled at once; 1 compiles each alone")
+set(SKEIN_EDITED "" CACHE STRING "sources that are compiled alone, as paths from the root; tools/build/build sets it")
+
+# The compiler takes up to 2.5 GiB for a batch, so a machine with many cores and little memory runs fewer at a time.
+cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+math(EXPR compilers "(${memory_mib} + 1280) / 2560")
+if(compilers LESS 1)
+  set(compilers 1)
+endif()
+set_property(GLOBAL APPEND PROPERTY JOB_POOLS compilers=${compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
 
 set(skein_warnings -Wall -Wextra -Wconversion -Wshadow)
 # Clang, which tools/fuzz needs, warns of other things. The last warning takes a source that another one includes for a

@@ -11,8 +11,12 @@ foreach(schema IN LISTS schemas)
 endforeach()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schemas})
 configure_file(compose/schemas/compose_schemas.cpp.in compose_schemas.cpp @ONLY)
+# The sources of compose/ have a batch of their own: their `using enum` would bring common words into the others.
+file(GLOB compose_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/compose/*.cpp)
+list(REMOVE_ITEM sources ${compose_sources})
+skein_batches(compose_batches skein_compose ${compose_sources})
 skein_batches(batches skein_cli ${sources})
-add_library(skein_cli STATIC ${batches} ${CMAKE_CURRENT_BINARY_DIR}/compose_schemas.cpp)
+add_library(skein_cli STATIC ${batches} ${compose_batches} ${CMAKE_CURRENT_BINARY_DIR}/compose_schemas.cpp)
 target_include_directories(skein_cli PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_compile_options(skein_cli PRIVATE ${skein_options})
 target_link_libraries(skein_cli PUBLIC skein_control_wire skein_control skein_stream skein_proof skein_api

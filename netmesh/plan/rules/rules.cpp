@@ -92,9 +92,9 @@ std::vector<RuleEdit> rebuilt(const RuleSet& wanted, const RuleSet& seen) {
 }
 
 // JSON without its signs: {"concat":[6,8080]} reads "6 8080".
-std::string plain(const std::string& json) {
+std::string plain(const std::string& encoded) {
   std::string out;
-  for (const char c : json) {
+  for (const char c : encoded) {
     const bool sign = std::string_view{"{}[]\":,"}.find(c) != std::string_view::npos;
     if (!sign) {
       out += c;

@@ -1,1 +1,3 @@
-skein_test(runtime_api_test DEPS skein_api skein::yaml TIMEOUT 300)
+# A made-up node and swarm, also for the tests of other adapters.
+skein_test_library(skein_api_fakes DEPS skein_api skein::yaml)
+skein_test(runtime_api_test BESIDE_LIBRARY DEPS skein_api_fakes TIMEOUT 300)

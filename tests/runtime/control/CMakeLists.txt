@@ -1,5 +1,2 @@
-skein_test(runtime_control_test DEPS skein_cli skein_control skein_api TIMEOUT 300)
-# The same made-up swarm as the engine API's tests.
-target_sources(runtime_control_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/../api/world.cpp
-  ${CMAKE_CURRENT_SOURCE_DIR}/../api/fake_live.cpp ${CMAKE_CURRENT_SOURCE_DIR}/../api/fake_images.cpp
-  ${CMAKE_CURRENT_SOURCE_DIR}/../api/fake_standalone.cpp)
+skein_test_library(skein_control_fixture DEPS skein_cli skein_control skein_api_fakes)
+skein_test(runtime_control_test BESIDE_LIBRARY DEPS skein_control_fixture TIMEOUT 300)

@@ -58,7 +58,7 @@ std::optional<std::string> content_of(std::istream& in) {
 }
 
 // "-" is standard input.
-Result<std::string> read_file(Session& session, const std::string& path) {
+Result<std::string> read_content(Session& session, const std::string& path) {
   std::ifstream file;
   if (path != "-") file.open(path, std::ios::binary);
   const Refusal bad{Errc::invalid, "error reading content from \"" + path + "\": cannot be read"};
@@ -85,7 +85,7 @@ Command command_of(const CreateFlags& flags, std::string data, bool secret) {
 }
 
 int create(Session& session, const CreateFlags& flags, bool secret) {
-  auto data = read_file(session, flags.file);
+  auto data = read_content(session, flags.file);
   if (!data) return session.complain(data.refusal().text);
   const auto outcome = session.client->submit(command_of(flags, std::move(*data), secret));
   if (!outcome) return session.fail(outcome.refusal());

@@ -3,11 +3,11 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_file.h"
 #include "runtime/images/digest.h"
 #include "tools/skein/client/swarm_update.h"
 #include "tools/skein/flags/cluster_flags.h"
@@ -23,20 +23,14 @@ struct CaFlags {
   std::shared_ptr<ClusterFlags> spec;
 };
 
-Result<std::string> read_pem(const std::string& path) {
-  std::ifstream file{path};
-  if (file) return std::string{std::istreambuf_iterator<char>{file}, {}};
-  return Refusal{Errc::invalid, "open " + path + ": no such file or directory"};
-}
-
-struct Progress {
+struct RotationProgress {
   std::string digest;
   std::size_t certificates = 0, roots = 0, nodes = 0;
   bool done = false;
-  bool operator==(const Progress&) const = default;
+  bool operator==(const RotationProgress&) const = default;
 };
 
-Result<Progress> look(EngineClient& engine) {
+Result<RotationProgress> look(EngineClient& engine) {
   const auto swarm = engine.get("/swarm");
   if (!swarm) return swarm.refusal();
   const auto nodes = engine.get("/nodes");
@@ -45,7 +39,7 @@ Result<Progress> look(EngineClient& engine) {
   const auto same = [&](const Json& node, const char* key) {
     return node["Description"].value("TLSInfo", Json::object()).value(key, Json()) == wanted.value(key, Json());
   };
-  Progress seen{.digest = images::sha256_of(wanted.value("TrustRoot", std::string{})), .nodes = nodes->size()};
+  RotationProgress seen{.digest = images::sha256_of(wanted.value("TrustRoot", std::string{})), .nodes = nodes->size()};
   for (const Json& node : *nodes) {
     if (same(node, "CertIssuerPublicKey") && same(node, "CertIssuerSubject")) ++seen.certificates;
     if (same(node, "TrustRoot")) ++seen.roots;
@@ -57,7 +51,7 @@ Result<Progress> look(EngineClient& engine) {
 
 int wait_for_rotation(Session& session, bool quiet) {
   auto engine = session.engine();
-  for (Progress shown;;) {
+  for (RotationProgress shown;;) {
     const auto seen = look(engine);
     if (!seen) return session.fail(seen.refusal());
     if (!quiet && *seen != shown)
@@ -92,7 +86,7 @@ int run(Session& session, const CaFlags& flags) {
   for (const auto& [file, key] :
        {std::pair{flags.cert_file, "SigningCACert"}, std::pair{flags.key_file, "SigningCAKey"}}) {
     if (file.empty()) continue;
-    auto pem = read_pem(file);
+    auto pem = read_text_file(file);
     if (!pem) return session.complain(pem.refusal().text);
     ca[key] = std::move(*pem);
   }

@@ -27,7 +27,7 @@ Refusal trouble(std::string_view what) {
           fmt::format("cannot separate the rehearsal from the real cluster: {}: {}", what, std::strerror(errno))};
 }
 
-std::string path_of(const UniqueFd& fd) { return fmt::format("/proc/self/fd/{}", fd.get()); }
+std::string descriptor_path(const UniqueFd& fd) { return fmt::format("/proc/self/fd/{}", fd.get()); }
 
 bool is_skeind(const std::filesystem::path& process) {
   std::string name;
@@ -83,7 +83,7 @@ std::string identity_of_socket(const std::string& path) {
 }
 
 RehearsalSpace::RehearsalSpace(UniqueFd folder, std::vector<Real> real)
-    : folder_fd_{std::move(folder)}, folder_{path_of(folder_fd_)}, real_{std::move(real)} {}
+    : folder_fd_{std::move(folder)}, folder_{descriptor_path(folder_fd_)}, real_{std::move(real)} {}
 
 Result<RehearsalSpace> RehearsalSpace::enter(const std::vector<std::string>& sockets) {
   if (::unshare(CLONE_NEWNS) != 0) return trouble("unshare");
@@ -102,7 +102,7 @@ Result<RehearsalSpace> RehearsalSpace::enter(const std::vector<std::string>& soc
 
 Result<void> RehearsalSpace::cover() {
   for (const Real& each : real_)
-    if (::mount(socket().c_str(), path_of(each.place).c_str(), nullptr, MS_BIND, nullptr) != 0)
+    if (::mount(socket().c_str(), descriptor_path(each.place).c_str(), nullptr, MS_BIND, nullptr) != 0)
       return trouble(each.path);
   if (::umount2(kMountPoint, MNT_DETACH) != 0) return trouble(kMountPoint);
   return {};
