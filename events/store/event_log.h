@@ -82,6 +82,11 @@ class EventLog {
 
   // Records from `from` on, in order, verified against the chain. Empty when `from` is past the end.
   virtual Result<std::vector<RecordPtr>> read(LogIndex from, ReadBounds bounds) const = 0;
+  // Verifies records as read() does, and returns their number. A log may leave out what only reading needs: parsing.
+  virtual Result<std::size_t> verify(LogIndex from, ReadBounds bounds) const {
+    const auto records = read(from, bounds);
+    return records ? Result<std::size_t>{records->size()} : records.refusal();
+  }
   // The term of the record at `index`, base included; not_found outside.
   virtual Result<Term> term_at(LogIndex index) const = 0;
   // The last index whose record's time is <= `at_ns`; base().index if only dropped records are; 0 if there is none.

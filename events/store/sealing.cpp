@@ -1,5 +1,6 @@
 #include "events/store/sealing.h"
 
+#include <openssl/core_names.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
@@ -42,6 +43,21 @@ void add_place(EVP_CIPHER_CTX* context, SealedPlace place) {
   std::memcpy(text.data() + place.database.size() + 1, place.key.data(), place.key.size());
   int done = 0;
   CHECK(EVP_CipherUpdate(context, nullptr, &done, raw(text.data()), static_cast<int>(size)) == 1);
+}
+
+// False: the tag does not fit.
+bool decrypt(EVP_CIPHER_CTX* context, SealedPlace place, std::string_view sealed, std::string& plain) {
+  std::array<char, kTagBytes> tag;
+  sealed.copy(tag.data(), kTagBytes, sealed.size() - kTagBytes);
+  const std::array parameters{OSSL_PARAM_construct_octet_string(OSSL_CIPHER_PARAM_AEAD_TAG, tag.data(), tag.size()),
+                              OSSL_PARAM_construct_end()};
+  CHECK(EVP_CipherInit_ex2(context, nullptr, nullptr, raw(sealed), 0, parameters.data()) == 1);
+  add_place(context, place);
+  const std::string_view body = sealed.substr(kNonceBytes, sealed.size() - kSealBytes);
+  plain.resize(body.size());
+  int done = 0;
+  CHECK(EVP_CipherUpdate(context, raw(plain.data()), &done, raw(body), static_cast<int>(body.size())) == 1);
+  return EVP_CipherFinal_ex(context, raw(plain.data()) + done, &done) == 1;
 }
 
 }  // namespace
@@ -113,20 +129,15 @@ std::string Sealer::seal(SealedPlace place, std::string_view plain) const {
 }
 
 bool Sealer::unseal(SealedPlace place, std::string_view sealed, std::string& plain) const {
-  plain.clear();
-  if (sealed.size() < kSealBytes || sealed.size() - kSealBytes > INT_MAX) return false;
-  Context context = pool_->take(Direction::unseal);
-  CHECK(EVP_CipherInit_ex2(context.get(), nullptr, nullptr, raw(sealed), 0, nullptr) == 1);
-  add_place(context.get(), place);
-  const std::string_view body = sealed.substr(kNonceBytes, sealed.size() - kSealBytes);
-  std::array<char, kTagBytes> tag;
-  std::memcpy(tag.data(), sealed.data() + sealed.size() - kTagBytes, kTagBytes);
-  plain.resize(body.size());
-  int done = 0;
-  CHECK(EVP_CipherUpdate(context.get(), raw(plain.data()), &done, raw(body), static_cast<int>(body.size())) == 1);
-  CHECK(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_TAG, kTagBytes, tag.data()) == 1);
-  const bool genuine = EVP_CipherFinal_ex(context.get(), raw(plain.data()) + done, &done) == 1;
-  pool_->give_back(Direction::unseal, std::move(context));
+  return Unsealer{*this}.unseal(place, sealed, plain);
+}
+
+Unsealer::Unsealer(const Sealer& sealer) : pool_{*sealer.pool_}, context_{pool_.take(Direction::unseal).release()} {}
+Unsealer::~Unsealer() { pool_.give_back(Direction::unseal, Context{context_}); }
+
+bool Unsealer::unseal(SealedPlace place, std::string_view sealed, std::string& plain) {
+  const bool genuine =
+      sealed.size() >= kSealBytes && sealed.size() - kSealBytes <= INT_MAX && decrypt(context_, place, sealed, plain);
   if (!genuine) plain.clear();
   return genuine;
 }

@@ -14,6 +14,8 @@
 
 #include "events/store/data_key.h"
 
+struct evp_cipher_ctx_st;
+
 namespace skein {
 
 inline constexpr std::size_t kNonceBytes = 12;
@@ -38,8 +40,24 @@ class Sealer {
   [[nodiscard]] bool unseal(SealedPlace place, std::string_view sealed, std::string& plain) const;
 
  private:
+  friend class Unsealer;
   struct Pool;
   std::unique_ptr<Pool> pool_;
+};
+
+// Unseals many values with one context of the pool, without taking the pool's lock for each. One thread.
+class Unsealer {
+ public:
+  explicit Unsealer(const Sealer& sealer);  // `sealer` must outlive this
+  ~Unsealer();
+  Unsealer(const Unsealer&) = delete;
+  Unsealer& operator=(const Unsealer&) = delete;
+
+  [[nodiscard]] bool unseal(SealedPlace place, std::string_view sealed, std::string& plain);  // as Sealer::unseal
+
+ private:
+  Sealer::Pool& pool_;
+  evp_cipher_ctx_st* const context_;
 };
 
 }  // namespace skein

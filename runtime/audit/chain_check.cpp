@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t kNowhere = std::numeric_limits<std::uint64_t>::max();
 
-// Reading a piece from the log verifies the chain from each record to the next.
+// Each piece is verified from the digest of the record before it, so pieces can be verified side by side.
 class ChainCheck {
  public:
   ChainCheck(const EventLog& log, ChainRange range, const ChainReading& reading)
@@ -45,11 +45,11 @@ class ChainCheck {
     while (from <= last) {
       if (reading_.begins) reading_.begins(LogIndex{from});
       const std::uint64_t count = std::min<std::uint64_t>(reading_.records_at_once, last - from + 1);
-      const auto records = log_.read(LogIndex{from}, {static_cast<std::size_t>(count)});
-      if (!records) return records.refusal();
-      if (records->empty()) return Refusal{Errc::fault, "the log ends before index " + std::to_string(last)};
-      if (reading_.ends) reading_.ends(records->size());
-      from = records->back()->index() + 1;
+      const auto verified = log_.verify(LogIndex{from}, {static_cast<std::size_t>(count)});
+      if (!verified) return verified.refusal();
+      if (*verified == 0) return Refusal{Errc::fault, "the log ends before index " + std::to_string(last)};
+      if (reading_.ends) reading_.ends(*verified);
+      from += *verified;
     }
     return {};
   }

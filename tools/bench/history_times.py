@@ -63,12 +63,20 @@ def fill(node: lab.Daemon, records: int) -> None:
         records, time.monotonic() - began, folder_bytes(node.data_root + "/swarm/log") / records), flush=True)
 
 
+def hashing_seconds(node: lab.Daemon) -> float:
+    began = time.monotonic()
+    subprocess.run(["openssl", "dgst", "-sha256", node.data_root + "/swarm/log/data.mdb"], capture_output=True,
+                   check=True)
+    return time.monotonic() - began
+
+
 def wait_for_history(node: lab.Daemon, records: int) -> None:
-    """Until the states of the past are stored: the store has grown, and stopped growing."""
+    """Until the states of the past are stored (the store has grown, and stopped growing) and a head can be signed."""
     began, seen = time.monotonic(), 0
     while seen < records or seen != folder_bytes(node.data_root + "/swarm/history"):
         seen = folder_bytes(node.data_root + "/swarm/history")
         time.sleep(3)
+    node.skein("log", "head")
     print("states of the past stored after %d s, %d bytes a record" % (time.monotonic() - began, seen / records),
           flush=True)
 
@@ -105,6 +113,7 @@ def main() -> None:
         wait_for_history(node, records)
         ask(node, records)
         print("memory after the questions: %d MiB" % memory_mib(node))
+        print("SHA-256 of the log's file, by openssl on one core: %.1f s" % hashing_seconds(node), flush=True)
         for command in ("verify", "replay"):
             print("log %s: %.1f s" % (command, timed(node, "log", command)), flush=True)
 

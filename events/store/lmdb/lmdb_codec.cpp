@@ -84,16 +84,21 @@ std::optional<LogPosition> decode_head(LogIndex index, std::string_view plain) {
   return LogPosition{index, term, at_ns, std::string{plain.substr(0, kDigestBytes)}};
 }
 
-RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain) {
-  if (plain.size() < kRecordHeadBytes || plain.size() - kRecordHeadBytes > INT_MAX) return nullptr;
-  const std::string_view digest = plain.substr(0, kDigestBytes);
+bool is_chained_to(std::string_view previous, std::string_view plain) {
+  if (plain.size() < kRecordHeadBytes || plain.size() - kRecordHeadBytes > INT_MAX) return false;
+  return view(sha256(previous, plain.substr(kRecordHeadBytes))) == plain.substr(0, kDigestBytes);
+}
+
+bool parse_record(LogIndex index, std::string_view plain, Record& record) {
   const std::string_view canonical = plain.substr(kRecordHeadBytes);
-  if (view(sha256(previous, canonical)) != digest) return nullptr;
+  if (!record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size()))) return false;
+  record.set_digest(plain.data(), kDigestBytes);
+  return record.index() == index.value();
+}
+
+RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain) {
   auto record = std::make_shared<Record>();
-  if (!record->ParseFromArray(canonical.data(), static_cast<int>(canonical.size()))) return nullptr;
-  if (record->index() != index.value()) return nullptr;
-  record->set_digest(digest.data(), digest.size());
-  return record;
+  return is_chained_to(previous, plain) && parse_record(index, plain, *record) ? record : nullptr;
 }
 
 std::string encode_position(const LogPosition& position) {

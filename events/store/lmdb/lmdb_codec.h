@@ -43,7 +43,11 @@ class ChunkKey {
 std::string_view encode_record(const Record& record, std::string& out);
 // The head alone; nullopt: too short.
 std::optional<LogPosition> decode_head(LogIndex index, std::string_view plain);
-// The record, if its bytes are what its digest says after `previous`; nullptr if not.
+// Whether the record's bytes are what its digest says after the digest `previous`.
+bool is_chained_to(std::string_view previous, std::string_view plain);
+// False: it is no record, or has another index. REQUIRES is_chained_to().
+bool parse_record(LogIndex index, std::string_view plain, Record& record);
+// Both of these; nullptr if one fails.
 RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain);
 
 std::string encode_position(const LogPosition& position);

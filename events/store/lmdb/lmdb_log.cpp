@@ -256,6 +256,12 @@ Result<std::vector<RecordPtr>> LmdbLog::read(LogIndex from, ReadBounds bounds) c
   return records_->read(txn, from, bounds);
 }
 
+Result<std::size_t> LmdbLog::verify(LogIndex from, ReadBounds bounds) const {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();
+  return records_->verify(txn, from, bounds);
+}
+
 Result<Term> LmdbLog::term_at(LogIndex index) const {
   LmdbTxn txn;
   if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();

@@ -1,5 +1,7 @@
 #include "events/store/lmdb/lmdb_records.h"
 
+#include <google/protobuf/arena.h>
+
 #include "events/base/check.h"
 #include "events/store/append_rules.h"
 #include "events/store/chain.h"
@@ -7,6 +9,24 @@
 #include "events/store/lmdb/lmdb_codec.h"
 
 namespace skein {
+namespace {
+
+// Makes records whose parts are allocated and freed together, which is quicker than one by one. A record that is kept
+// also keeps the others of its arena, so an arena has few.
+class RecordArenas {
+ public:
+  std::shared_ptr<Record> make() {
+    if (made_++ % kRecordsInOne == 0) arena_ = std::make_shared<google::protobuf::Arena>();
+    return {arena_, google::protobuf::Arena::CreateMessage<Record>(arena_.get())};
+  }
+
+ private:
+  static constexpr std::size_t kRecordsInOne = 64;
+  std::shared_ptr<google::protobuf::Arena> arena_;
+  std::size_t made_ = 0;
+};
+
+}  // namespace
 
 Refusal LmdbRecords::damaged(LogIndex index, const char* what) const {
   return {Errc::fault, "the event log in " + env_.directory() + " is damaged at record " +
@@ -77,39 +97,55 @@ Result<LogPosition> LmdbRecords::position_outside(const LmdbTxn& txn, LogIndex i
 }
 
 Result<std::vector<RecordPtr>> LmdbRecords::read(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const {
+  std::vector<RecordPtr> out;
+  RecordArenas arenas;
+  const auto walked = walk(txn, from, bounds, [&](LogIndex index, std::string_view plain) -> Result<void> {
+    const std::shared_ptr<Record> record = arenas.make();
+    if (!parse_record(index, plain, *record)) return damaged(index, "the hash chain is broken");
+    out.push_back(record);
+    return check_kinds(*record);
+  });
+  if (!walked) return walked.refusal();
+  return out;
+}
+
+Result<std::size_t> LmdbRecords::verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const {
+  return walk(txn, from, bounds, {});
+}
+
+Result<std::size_t> LmdbRecords::walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const {
   if (from == LogIndex{}) return Refusal{Errc::not_found, "no record 0"};
   const auto start = base(txn);
   if (!start) return start.refusal();
   if (from <= start->index)
     return Refusal{Errc::not_found, "records before " + std::to_string(next(start->index).value()) + " were dropped"};
-  auto previous = position(txn, prev(from));
-  if (!previous && previous.refusal().code == Errc::not_found) return std::vector<RecordPtr>{};  // past the end
+  const auto previous = position(txn, prev(from));
+  if (!previous && previous.refusal().code == Errc::not_found) return std::size_t{0};  // past the end
   if (!previous) return previous.refusal();
-  LmdbCursor cursor;
-  if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
-  return chained(cursor, std::move(previous->digest), from, bounds);
+  return walk_after(txn, *previous, bounds, visit);
 }
 
-Result<std::vector<RecordPtr>> LmdbRecords::chained(LmdbCursor& cursor, std::string previous, LogIndex from,
-                                                    ReadBounds bounds) const {
-  const IntegerKey key{from};
-  std::vector<RecordPtr> out;
-  std::string plain;
-  std::size_t bytes = 0;
-  int code = cursor.seek(key.bytes(), MDB_SET_RANGE);
-  for (LogIndex index = from; code == 0; index = next(index), code = cursor.move(MDB_NEXT)) {
+Result<std::size_t> LmdbRecords::walk_after(const LmdbTxn& txn, const LogPosition& before, ReadBounds bounds,
+                                            const Visit& visit) const {
+  LmdbCursor cursor;
+  if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
+  Unsealer unsealer{sealer_};
+  std::string previous = before.digest, plain;
+  std::size_t count = 0, bytes = 0;
+  const IntegerKey first{next(before.index)};
+  int code = cursor.seek(first.bytes(), MDB_SET_RANGE);
+  for (LogIndex index = next(before.index); code == 0; index = next(index), ++count, code = cursor.move(MDB_NEXT)) {
     bytes += cursor.value().size();
-    if (!out.empty() && (bytes > bounds.bytes_max || out.size() >= bounds.records_max)) return out;
+    if (count > 0 && (bytes > bounds.bytes_max || count >= bounds.records_max)) return count;
     if (IntegerKey::parse(cursor.key()) != index) return damaged(index, "it is missing");
-    if (!unseal(index, cursor.value(), plain)) return damaged(index, "it cannot be decrypted");
-    RecordPtr record = decode_record(index, previous, plain);
-    if (record == nullptr) return damaged(index, "the hash chain is broken");
-    if (auto known = check_kinds(*record); !known) return known.refusal();
-    previous = record->digest();
-    out.push_back(std::move(record));
+    const IntegerKey key{index};
+    if (!unsealer.unseal({"log", key.bytes()}, cursor.value(), plain)) return damaged(index, "it cannot be decrypted");
+    if (!is_chained_to(previous, plain)) return damaged(index, "the hash chain is broken");
+    if (auto visited = visit ? visit(index, plain) : Result<void>{}; !visited) return visited.refusal();
+    previous.assign(plain, 0, kDigestBytes);
   }
   if (code != MDB_NOTFOUND) return env_.refusal(code);
-  return out;
+  return count;
 }
 
 // Times never fall along the log, so a binary search finds the last one not after `at_ns`.
@@ -142,8 +178,7 @@ Result<void> LmdbRecords::put_before(LmdbTxn& txn, const Record& record, std::st
 }
 
 bool LmdbRecords::leads_to_next(const LmdbTxn& txn, const LogPosition& last) const {
-  LmdbCursor cursor;
-  return cursor.open(txn, log_) == 0 && bool{chained(cursor, last.digest, next(last.index), {1, 1})};
+  return bool{walk_after(txn, last, {1, 1}, {})};
 }
 
 Result<void> LmdbRecords::write(LmdbTxn& txn, LogIndex index, const std::string& plain, unsigned flags) {

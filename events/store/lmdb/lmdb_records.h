@@ -4,6 +4,7 @@
 // has been unsealed and verified. Threads: as LMDB (lmdb_env.h); holds no state of its own but its databases.
 // Errors: Errc::fault naming the index; not_found for an index outside the log.
 #pragma once
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,6 +30,7 @@ class LmdbRecords {
   Result<LogPosition> position(const LmdbTxn& txn, LogIndex index) const;
 
   Result<std::vector<RecordPtr>> read(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;
+  Result<std::size_t> verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;  // without parsing them
   Result<LogIndex> index_at(const LmdbTxn& txn, std::int64_t at_ns) const;
 
   // CHECKs that it follows `last`. `scratch` is reused between calls.
@@ -43,10 +45,14 @@ class LmdbRecords {
   Refusal damaged(LogIndex index, const char* what) const;
 
  private:
+  using Visit = std::function<Result<void>(LogIndex, std::string_view plain)>;
+
   Result<void> write(LmdbTxn& txn, LogIndex index, const std::string& plain, unsigned flags);
   Result<LogPosition> position_outside(const LmdbTxn& txn, LogIndex index) const;
-  Result<std::vector<RecordPtr>> chained(LmdbCursor& cursor, std::string previous, LogIndex from,
-                                         ReadBounds bounds) const;
+  // These unseal records, verify their chain and return their number. `visit` gets each, unless it is empty.
+  Result<std::size_t> walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const;
+  Result<std::size_t> walk_after(const LmdbTxn& txn, const LogPosition& before, ReadBounds bounds,
+                                 const Visit& visit) const;
   bool unseal(LogIndex index, std::string_view sealed, std::string& plain) const;
 
   LmdbEnv& env_;

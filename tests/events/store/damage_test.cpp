@@ -122,6 +122,7 @@ TEST_F(DamageTest, AChangedRecordIsNamedWhenItIsRead) {
       ASSERT_FALSE(read);
       EXPECT_EQ(read.refusal().code, Errc::fault);
       EXPECT_NE(read.refusal().text.find("record " + std::to_string(index) + ":"), std::string::npos);
+      EXPECT_EQ((*log)->verify(LogIndex{1}, {}).refusal().text, read.refusal().text);
     }
     write_data(whole);
   }

@@ -69,6 +69,23 @@ TEST_P(EventLogTest, ReadsAreBoundedByRecordsAndBytesButNeverEmptyBeforeTheEnd) 
   EXPECT_TRUE(log->read(LogIndex{500}, {})->empty());
 }
 
+TEST_P(EventLogTest, VerifyingCountsTheRecordsThatReadingReturns) {
+  append(maker.make_many(10));
+  EXPECT_EQ(*log->verify(LogIndex{1}, {}), 10U);
+  EXPECT_EQ(*log->verify(LogIndex{4}, {.records_max = 3}), 3U);
+  EXPECT_EQ(*log->verify(LogIndex{11}, {}), 0U);
+  EXPECT_EQ(log->verify(LogIndex{0}, {}).refusal().code, Errc::not_found);
+}
+
+TEST_P(EventLogTest, ARecordOutlivesThoseThatWereReadWithIt) {
+  const auto records = maker.make_many(200);
+  append(records);
+  open();
+  const RecordPtr kept = log->read(LogIndex{1}, {})->at(100);
+  open();
+  EXPECT_EQ(kept->SerializeAsString(), records[100]->SerializeAsString());
+}
+
 TEST_P(EventLogTest, ThereIsNoRecordZero) {
   append({maker.make()});
   const auto read = log->read(LogIndex{0}, {});
