@@ -4,6 +4,9 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <future>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -35,32 +38,14 @@ Result<void> fold_up_to(const EventLog& log, LogIndex index, View& view) {
   return {};
 }
 
-struct Turn {
-  explicit Turn(Turns& of) : turns{of} { turns.enter(); }
-  Turn(const Turn&) = delete;
-  Turn& operator=(const Turn&) = delete;
-  ~Turn() { turns.leave(); }
-  Turns& turns;
-};
-
 }  // namespace
 
-void Turns::enter() {
-  std::unique_lock lock{mutex_};
-  const std::uint64_t own = came_++;
-  left_one_.wait(lock, [&] { return own < left_ + at_once_; });
-}
+struct PastReader::Threads {
+  boost::asio::thread_pool pool{std::max(1U, std::thread::hardware_concurrency())};
+};
 
-void Turns::leave() {
-  {
-    const std::lock_guard lock{mutex_};
-    ++left_;
-  }
-  left_one_.notify_all();
-}
-
-PastReader::PastReader(Parts parts)
-    : parts_{std::move(parts)}, turns_{std::max(1U, std::thread::hardware_concurrency())} {}
+PastReader::PastReader(Parts parts) : parts_{std::move(parts)} {}
+PastReader::~PastReader() = default;
 
 Result<LogIndex> PastReader::index_of(const Moment& moment) const {
   const LogIndex committed = parts_.committed();
@@ -131,11 +116,16 @@ Result<std::vector<LogRange>> PastReader::where(const TermQuery& query, LogIndex
 Result<void> PastReader::read_at(const Moment& moment, const std::function<void(const View&)>& reader) {
   const Result<LogIndex> index = index_of(moment);
   if (!index) return index.refusal();
-  const Turn turn{turns_};
-  const Result<View> view = view_at(*index);
-  if (!view) return view.refusal();
-  reader(*view);
-  return {};
+  std::call_once(started_, [this] { threads_ = std::make_unique<Threads>(); });
+  std::packaged_task<Result<void>()> job{[&]() -> Result<void> {
+    const Result<View> view = view_at(*index);
+    if (!view) return view.refusal();
+    reader(*view);
+    return {};
+  }};
+  std::future<Result<void>> done = job.get_future();
+  boost::asio::post(threads_->pool, [job = std::move(job)]() mutable { job(); });
+  return done.get();
 }
 
 }  // namespace skein

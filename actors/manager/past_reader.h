@@ -2,10 +2,10 @@
 //
 // A stored state (events/store/lmdb/segment_store.h) is at most one segment before the moment; the records between are
 // folded onto it. If it is missing, the newest snapshot before the moment is used, which takes longer the more records
-// follow it. Nothing is cached between calls. At most one call for each core runs at a time; others wait in order.
+// follow it. Nothing is cached between calls. read_at() builds states, and calls its reader, on one thread for each
+// core; other calls wait in order. The allocator keeps freed memory for each thread, so more threads would hold more.
 // Threads: any; calls block. Errors: invalid (the log has no such moment), fault (the log cannot be read).
 #pragma once
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -16,20 +16,6 @@
 
 namespace skein {
 
-// A semaphore that admits waiting threads in the order in which they came.
-class Turns {
- public:
-  explicit Turns(std::uint64_t at_once) : at_once_{at_once} {}
-  void enter();
-  void leave();
-
- private:
-  const std::uint64_t at_once_;
-  std::mutex mutex_;
-  std::condition_variable left_one_;
-  std::uint64_t came_ = 0, left_ = 0;
-};
-
 class PastReader {
  public:
   struct Parts {
@@ -38,18 +24,22 @@ class PastReader {
     std::function<LogIndex()> committed;           // only committed records may be shown
   };
   explicit PastReader(Parts parts);
+  ~PastReader();
 
   Result<void> read_at(const Moment& moment, const std::function<void(const View&)>& reader);
   Result<View> view_at(LogIndex index) const;
   Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) const;  // see Gateway
 
  private:
+  struct Threads;
+
   Result<LogIndex> index_of(const Moment& moment) const;
   Result<View> nearest_state(LogIndex index) const;
   View stored_state(LogIndex index) const;
 
   const Parts parts_;
-  Turns turns_;
+  std::once_flag started_;
+  std::unique_ptr<Threads> threads_;
 };
 
 }  // namespace skein

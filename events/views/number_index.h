@@ -6,6 +6,7 @@
 // Invariants: a number is in at most once; its hash does not change while it is in; kNone is never a member.
 // Not iterable, on purpose: its order depends on hashes and must not reach an output.
 #pragma once
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -29,9 +30,14 @@ class NumberIndex {
 
   // REQUIRES: number is not a member.
   void insert(std::uint32_t number, std::uint32_t hash) {
-    if ((size_ + 1) * 10 > slots_.size() * 7) grow();
+    if ((size_ + 1) * 10 > slots_.size() * 7) resize(slots_.empty() ? 16 : slots_.size() * 2);
     put({number, hash});
     ++size_;
+  }
+
+  // Makes room for this many members at once.
+  void reserve(std::size_t members) {
+    if (members * 10 > slots_.size() * 7) resize(std::bit_ceil(members * 10 / 7 + 1));
   }
 
   // Puts `to` where `from` was. REQUIRES: from is a member, both have the same hash.
@@ -69,9 +75,9 @@ class NumberIndex {
     while (slots_[at].number != kNone) at = (at + 1) & mask_;
     slots_[at] = slot;
   }
-  void grow() {
+  void resize(std::size_t slots) {  // a power of two
     const std::vector<Slot> old = std::exchange(slots_, {});
-    slots_.resize(old.empty() ? 16 : old.size() * 2);
+    slots_.resize(slots);
     mask_ = slots_.size() - 1;
     for (const Slot& slot : old)
       if (slot.number != kNone) put(slot);

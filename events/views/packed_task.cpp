@@ -17,8 +17,8 @@ class PackedFields {
  public:
   explicit PackedFields(std::string_view bytes) : rest_{bytes} {}
 
-  // False at the end and at damage.
-  bool next(PackedField& field) {
+  // False at the end and at damage. Always inlined, so that the field stays in registers.
+  [[gnu::always_inline]] bool next(PackedField& field) {
     if (rest_.empty()) return false;
     const std::uint64_t tag = varint();
     field = {tag >> 3, 0, {}};
@@ -44,6 +44,12 @@ class PackedFields {
 
  private:
   std::uint64_t varint() {
+    if (rest_.empty() || static_cast<unsigned char>(rest_.front()) >= 0x80) return long_varint();
+    const auto value = static_cast<unsigned char>(rest_.front());
+    rest_.remove_prefix(1);
+    return value;
+  }
+  std::uint64_t long_varint() {
     std::uint64_t value = 0;
     for (unsigned shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
       const auto byte = static_cast<unsigned char>(rest_.front());
@@ -69,7 +75,7 @@ class PackedFields {
 TaskState state_in(std::string_view status) {
   PackedFields fields{status};
   TaskState state{};
-  for (PackedField field; fields.next(field);)
+  for (PackedField field; fields.next(field) && field.number <= TaskStatus::kStateFieldNumber;)
     if (field.number == TaskStatus::kStateFieldNumber) state = static_cast<TaskState>(field.value);
   CHECK(!fields.damaged(), "a stored task is damaged");
   return state;

@@ -36,6 +36,7 @@ class TaskTable {
 
   Number find(std::string_view id) const;
   std::size_t size() const { return by_id_.size(); }
+  void reserve(std::size_t tasks) { by_id_.reserve(tasks); }
 
   // REQUIRES: the id is new; service and slot are final.
   Number add(Task task);

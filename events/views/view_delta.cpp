@@ -1,7 +1,6 @@
 // View: conversion to and from deltas.
 #include <algorithm>
 #include <cstring>
-#include <map>
 #include <unordered_map>
 #include <utility>
 
@@ -50,6 +49,10 @@ void write_task(const TaskTable& tasks, TaskTable::Number task, StateDelta& out)
 // A set of ids, which it does not copy.
 class IdSet {
  public:
+  void reserve(std::size_t ids) {
+    ids_.reserve(ids);
+    numbers_.reserve(ids);
+  }
   bool add(std::string_view id) {  // false: it is in already
     const std::uint32_t hash = hash_of(id);
     if (numbers_.find(hash, [&](std::uint32_t number) { return ids_[number] == id; }) != NumberIndex::kNone)
@@ -75,6 +78,13 @@ class IdSet {
 class Assembly {
  public:
   explicit Assembly(ViewTables& tables) : tables_{tables} {}
+
+  void reserve_for(std::span<const StateDelta> deltas) {
+    std::size_t ids = 0;
+    for (const StateDelta& delta : deltas) ids += static_cast<std::size_t>(delta.task_sizes_size());
+    met_.reserve(ids);
+    tables_.tasks.reserve(static_cast<std::size_t>(deltas.back().task_sizes_size()));
+  }
 
   void take_head(const StateDelta& newest) {
     tables_.index = newest.index();
@@ -141,7 +151,13 @@ class Assembly {
     const auto keys = packed_task_keys(bytes);
     CHECK(keys, "a stored state has invalid tasks");
     tables_.tasks.add_packed(bytes, *keys);
-    if (!keys->service_id.empty()) ++born_with_[{keys->service_id, keys->spec_version}];
+    if (!keys->service_id.empty()) count_task_of({keys->service_id, keys->spec_version});
+  }
+
+  void count_task_of(const Version& version) {
+    const auto [place, is_new] = places_.try_emplace(version, born_with_.size());
+    if (is_new) born_with_.emplace_back(version, 0);
+    ++born_with_[place->second].second;
   }
 
   template <class State>
@@ -157,10 +173,11 @@ class Assembly {
   }
 
   ViewTables& tables_;
-  IdSet met_;  // ids whose state is known
+  IdSet met_;                                                 // ids whose state is known
+  std::vector<std::pair<Version, std::uint64_t>> born_with_;  // number of tasks created with each version
   // For look-up only.
   std::unordered_map<Version, const SpecVersion*, VersionHash> specs_;
-  std::map<Version, std::uint64_t> born_with_;  // number of tasks created with each version
+  std::unordered_map<Version, std::size_t, VersionHash> places_;  // in born_with_
 };
 
 }  // namespace
@@ -206,6 +223,7 @@ View View::from_deltas(std::span<const StateDelta> newest_first) {
   CHECK(!newest_first.empty() && newest_first.back().whole());
   View view;
   Assembly assembly{*view.state_};
+  assembly.reserve_for(newest_first);
   assembly.take_head(newest_first.front());
   for (const StateDelta& delta : newest_first) assembly.take(delta);
   assembly.finish();

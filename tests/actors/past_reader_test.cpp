@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
+#include <set>
 #include <thread>
 
 #include "actors/manager/segment_backfill.h"
@@ -100,6 +102,24 @@ TEST_F(PastReaderTest, GivesItWithoutStoredSegments) {
   const auto view = past_->view_at(LogIndex{kSegmentRecords + 5});
   ASSERT_TRUE(view);
   EXPECT_EQ(state_of(*view), state_of(folded(kSegmentRecords + 5)));
+}
+
+TEST_F(PastReaderTest, ManyCallersShareAThreadForEachCore) {
+  std::mutex mutex;
+  std::set<std::thread::id> used;
+  std::vector<std::uint64_t> seen(4 * std::thread::hardware_concurrency());
+  std::vector<std::thread> callers;
+  for (std::size_t i = 0; i < seen.size(); ++i)
+    callers.emplace_back([&, i] {
+      EXPECT_TRUE(past_->read_at(LogIndex{i + 1}, [&](const View& view) {
+        const std::lock_guard lock{mutex};
+        used.insert(std::this_thread::get_id());
+        seen[i] = view.index().value();
+      }));
+    });
+  for (std::thread& caller : callers) caller.join();
+  for (std::size_t i = 0; i < seen.size(); ++i) EXPECT_EQ(seen[i], i + 1);
+  EXPECT_LE(used.size(), std::thread::hardware_concurrency());
 }
 
 TEST_F(PastReaderTest, RefusesMomentsThatTheLogDoesNotHave) {

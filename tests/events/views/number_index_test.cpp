@@ -25,6 +25,7 @@ TEST(NumberIndex, AgreesWithASetUnderRandomInsertAndErase) {
       model.insert(number);
       index.insert(number, poor_hash(number));
     }
+    if (step % 4'000 == 50) index.reserve(static_cast<std::size_t>(step));
     const auto probe = static_cast<std::uint32_t>(rng.below(200));
     const auto found = index.find(poor_hash(probe), [&](std::uint32_t n) { return n == probe; });
     ASSERT_EQ(found != NumberIndex::kNone, model.contains(probe)) << step;
