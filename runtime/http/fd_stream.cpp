@@ -1,10 +1,14 @@
 #include "runtime/http/fd_stream.h"
 
 #include <poll.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <boost/asio/error.hpp>
 #include <cerrno>
+#include <span>
 
 namespace skein {
 namespace {
@@ -16,6 +20,16 @@ short wait_for(int fd, short events, int timeout_ms) {
   do count = ::poll(&entry, 1, timeout_ms);
   while (count < 0 && errno == EINTR);
   return count > 0 ? entry.revents : short{0};
+}
+
+iovec part_of(std::string_view bytes) { return {const_cast<char*>(bytes.data()), bytes.size()}; }
+
+void skip(std::span<iovec> parts, std::size_t bytes) {
+  for (iovec& part : parts) {
+    const std::size_t skipped = std::min(bytes, part.iov_len);
+    part = {static_cast<char*>(part.iov_base) + skipped, part.iov_len - skipped};
+    bytes -= skipped;
+  }
 }
 
 }  // namespace
@@ -38,11 +52,16 @@ std::size_t FdStream::read(void* into, std::size_t size_max, boost::system::erro
   return 0;
 }
 
-bool FdStream::write_all(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t count = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+bool FdStream::write_all(std::string_view first, std::string_view second, std::string_view third) {
+  std::array parts{part_of(first), part_of(second), part_of(third)};
+  msghdr message{};
+  message.msg_iov = parts.data();
+  message.msg_iovlen = parts.size();
+  for (std::size_t left = first.size() + second.size() + third.size(); left > 0;) {
+    const ssize_t count = ::sendmsg(fd_, &message, MSG_NOSIGNAL);
     if (count > 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(count));
+      skip(parts, static_cast<std::size_t>(count));
+      left -= static_cast<std::size_t>(count);
     } else if (errno == EAGAIN) {
       if ((wait_for(fd_, POLLOUT, -1) & (POLLERR | POLLHUP)) != 0) return false;
     } else if (errno != EINTR) {

@@ -26,7 +26,8 @@ class FdStream {
   void read_timeout(std::chrono::milliseconds timeout) { read_timeout_ = timeout; }
 
   std::size_t read(void* into, std::size_t size_max, boost::system::error_code& error);  // 0 and eof at the end
-  bool write_all(std::string_view bytes);
+  // Writes the parts one after the other, without joining them first.
+  bool write_all(std::string_view first, std::string_view second = {}, std::string_view third = {});
   bool peer_gone() const;  // closed or half-closed by the peer, or broken
   bool readable_now() const;
   void shutdown_write();

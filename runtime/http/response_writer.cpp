@@ -39,7 +39,7 @@ class ResponseWriter::Chunks final : public OutStream {
   bool write(std::string_view bytes) override {
     if (!open() || bytes.empty() || writer_.mode_.head || !has_body(response_.status)) return alive_;
     if (writer_.mode_.http10) return alive_ = writer_.stream_.write_all(bytes);
-    return alive_ = writer_.stream_.write_all(fmt::format("{:x}\r\n{}\r\n", bytes.size(), bytes));
+    return alive_ = writer_.stream_.write_all(fmt::format("{:x}\r\n", bytes.size()), bytes, "\r\n");
   }
   bool gone() override { return !alive_ || writer_.stopping_ || writer_.stream_.peer_gone(); }
 
@@ -108,9 +108,8 @@ bool ResponseWriter::send_whole(const Response& response) {
   const bool keep = mode_.keep_alive && !stopping_;
   const std::string framing =
       has_body(response.status) ? fmt::format("Content-Length: {}\r\n", response.body.size()) : std::string{};
-  std::string bytes = head_of(response, framing, keep);
-  if (has_body(response.status) && !mode_.head) bytes += response.body;
-  return stream_.write_all(bytes) && keep;
+  const bool with_body = has_body(response.status) && !mode_.head;
+  return stream_.write_all(head_of(response, framing, keep), with_body ? response.body : std::string_view{}) && keep;
 }
 
 bool ResponseWriter::send_stream(const Response& response) {

@@ -9,7 +9,7 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::milliseconds kFeedLookEvery{250};  // how often the thread checks whether to end
-constexpr std::chrono::microseconds kPauseForEach{50}, kPauseMax{50000};
+constexpr std::chrono::microseconds kPauseForEach{25}, kPauseMax{50000};
 constexpr std::size_t kKeptBytesMax = std::size_t{4} * 1024 * 1024;
 
 }  // namespace

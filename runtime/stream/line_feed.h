@@ -2,7 +2,7 @@
 //
 // Followers wait for batches. A follower that falls behind the kept batches reads the log itself until it has caught
 // up. Between batches there is a pause that grows with the number of followers, because each of them costs a write: a
-// thousand followers get the records of 50 ms at once, a few get each record when it is committed. Each follower holds
+// thousand followers get the records of 25 ms at once, a few get each record when it is committed. Each follower holds
 // a shared_ptr to the feed; the last one ends it. Owns a thread that reads the log, started by the first next().
 // Threads: any at once.
 #pragma once

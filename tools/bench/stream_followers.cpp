@@ -13,21 +13,24 @@
 #include <atomic>
 #include <chrono>
 #include <cstring>
+#include <deque>
 #include <string>
 #include <string_view>
 #include <thread>
+#include <unordered_map>
 #include <vector>
 
 #include "events/base/clock.h"
 #include "events/base/unique_fd.h"
+#include "events/views/string_hash.h"
 #include "tools/skein/client/control_client.h"
 
 namespace skein::cli {
 namespace {
 
 using Steady = std::chrono::steady_clock;
-constexpr std::string_view kMark = "\"time\":\"";
-constexpr std::size_t kTimeBytes = 30;  // "2026-01-02T03:04:05.123456789Z"
+constexpr std::string_view kMark = "time\":\"";  // without the first quote: searching stops at each quote
+constexpr std::size_t kTimeBytes = 30;           // "2026-01-02T03:04:05.123456789Z"
 
 std::int64_t now_ns() {
   return std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch())
@@ -90,31 +93,31 @@ class Reader {
     const auto size = ::recv(follower.fd.get(), block_.data(), block_.size(), MSG_DONTWAIT);
     if (size <= 0) return;
     const std::int64_t now = now_ns();
-    follower.rest.append(block_.data(), static_cast<std::size_t>(size));
-    std::size_t at = 0, end = 0;
-    while ((at = follower.rest.find(kMark, end)) != std::string::npos) {
-      if (follower.rest.size() < at + kMark.size() + kTimeBytes) break;
-      end = at + kMark.size() + kTimeBytes;
-      note(now, std::string_view{follower.rest}.substr(at + kMark.size(), kTimeBytes));
-      ++follower.lines;
+    std::string_view bytes{block_.data(), static_cast<std::size_t>(size)};
+    for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos; bytes.remove_prefix(end + 1)) {
+      const std::string_view line = bytes.substr(0, end);
+      take_line(follower, now, follower.rest.empty() ? line : follower.rest.append(line));
+      follower.rest.clear();
     }
-    const std::size_t keep = kMark.size() + kTimeBytes;
-    follower.rest.erase(0, std::max(end, follower.rest.size() - std::min(follower.rest.size(), keep)));
+    follower.rest.append(bytes);
   }
-  // Many lines have the same time, so the last one parsed is kept.
+  void take_line(Follower& follower, std::int64_t now, std::string_view line) {
+    const std::size_t at = line.find(kMark);
+    if (at == std::string_view::npos) return;  // of the response's head, or the size of a chunk
+    note(now, line.substr(at + kMark.size(), kTimeBytes));
+    ++follower.lines;
+  }
+  // Each time is parsed once, not once for each follower.
   void note(std::int64_t now, std::string_view time) {
-    if (time != last_time_) {
-      last_time_ = time;
-      last_ns_ = parse_rfc3339(time)->ns;
-    }
-    delays_ns_.push_back(now - last_ns_);
+    auto known = times_ns_.find(time);
+    if (known == times_ns_.end()) known = times_ns_.emplace(time, parse_rfc3339(time)->ns).first;
+    delays_ns_.push_back(now - known->second);
   }
 
   const UniqueFd epoll_;
   std::vector<Follower> followers_;
-  std::vector<std::int64_t> delays_ns_;
-  std::string last_time_;
-  std::int64_t last_ns_ = 0;
+  std::deque<std::int64_t> delays_ns_;  // grows without being copied
+  std::unordered_map<std::string, std::int64_t, StringHash, std::equal_to<>> times_ns_;
   std::vector<char> block_ = std::vector<char>(1 << 20);
 };
 

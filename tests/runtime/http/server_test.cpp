@@ -263,6 +263,21 @@ TEST_F(ServerTest, StreamsInChunks) {
   EXPECT_THAT(answer, EndsWith("\r\n\r\n4\r\none\n\r\n4\r\ntwo\n\r\n0\r\n\r\n"));
 }
 
+TEST_F(ServerTest, AChunkThatIsLargerThanTheSocketsBufferArrivesWhole) {
+  std::string large;
+  for (int i = 0; large.size() < 0x400000; ++i) large += std::to_string(i);
+  large.resize(0x400000);
+  router.add("GET", "/large", [&large](const Request&) -> Result<Response> {
+    Response response;
+    response.stream = [&large](OutStream& out) { return out.write(large) ? Result<void>{} : invalid("not written"); };
+    return response;
+  });
+  start();
+  RawClient client{path()};
+  client.say("GET /large HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+  EXPECT_TRUE(client.hear_all().ends_with("\r\n\r\n400000\r\n" + large + "\r\n0\r\n\r\n"));
+}
+
 TEST_F(ServerTest, StreamsUnframedToOldClients) {
   start();
   RawClient client{path()};
