@@ -12,6 +12,7 @@
 #include <cstring>
 #include <set>
 
+#include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/processes/process_list.h"
@@ -109,7 +110,7 @@ Result<std::string> CrunLive::make_exec(const std::string& container, ExecReques
   if (request.argv.empty()) return Refusal{Errc::invalid, "No exec command specified"};
   const auto found = running(container);
   if (!found) return found.refusal();
-  if (cgroups_.is_frozen(found->record.id))
+  if (cgroups_of(found->record, cgroups_).is_frozen(found->record.id))
     return Refusal{Errc::conflict, "Container " + found->record.id + " is paused, unpause the container before exec"};
   return execs_.make(found->record.id, std::move(request));
 }
@@ -182,16 +183,18 @@ void CrunLive::stop(const Container& container, const StopOrder& order) {
 Result<void> CrunLive::pause(const std::string& container, bool paused) {
   const auto found = running(container);
   if (!found) return found.refusal();
-  if (cgroups_.is_frozen(found->record.id) == paused)
+  const Cgroups cgroups = cgroups_of(found->record, cgroups_);
+  if (cgroups.is_frozen(found->record.id) == paused)
     return Refusal{Errc::conflict, "Container " + found->record.id + " is " + (paused ? "already" : "not") + " paused"};
-  if (auto done = cgroups_.freeze(found->record.id, paused); !done) return done;
+  if (auto done = cgroups.freeze(found->record.id, paused); !done) return done;
   table_.paused_is(found->record.task_id, paused);
   return {};
 }
 
 void CrunLive::go_on(const Container& container) {
-  if (!cgroups_.is_frozen(container.record.id)) return;
-  if (const auto done = cgroups_.freeze(container.record.id, false); !done)
+  const Cgroups cgroups = cgroups_of(container.record, cgroups_);
+  if (!cgroups.is_frozen(container.record.id)) return;
+  if (const auto done = cgroups.freeze(container.record.id, false); !done)
     spdlog::error("containers: cannot resume container error={:?}", done.refusal().text);
   table_.paused_is(container.record.task_id, false);
 }
@@ -199,13 +202,13 @@ void CrunLive::go_on(const Container& container) {
 Result<ProcessList> CrunLive::processes(const std::string& container, const std::string& ps_arguments) const {
   const auto found = running(container);
   if (!found) return found.refusal();
-  return list_processes(read_processes(cgroups_, found->record.id), ps_arguments);
+  return list_processes(read_processes(cgroups_of(found->record, cgroups_), found->record.id), ps_arguments);
 }
 
 Result<Usage> CrunLive::usage(const std::string& container) const {
   const auto found = running(container);
   if (!found) return found.refusal();
-  return read_usage(cgroups_, found->record.id, found->init.pid);
+  return read_usage(cgroups_of(found->record, cgroups_), found->record.id, found->init.pid);
 }
 
 Result<std::string> CrunLive::root(const std::string& container) const {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <future>
 
+#include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
 #include "runtime/containers/restart_rule.h"
@@ -54,7 +55,7 @@ Container CrunExecutor::Core::ended(Container container) {
     spdlog::error("containers: container failed container={} error={:?}", record.id, record.error);
   }
   record.exit_code = code.value_or(kUnknownExit);
-  record.oom_killed = cgroups_.oom_kills(record.id) > 0;
+  record.oom_killed = cgroups_of(record, cgroups_).oom_kills(record.id) > 0;
   record.finished = written_at(container.dir + "/" + record.id);
   container.set_phase(Phase::ended);
   record.restart.waiting = restarts_after_end(record);  // at once, so that nobody takes it for stopped meanwhile
@@ -165,7 +166,7 @@ void CrunExecutor::Core::wait_for_end(const Container& container) {
 
 void CrunExecutor::Core::take_down(const Container& container) {
   crun_.remove(container.record.id);
-  cgroups_.remove(container.record.id);
+  cgroups_of(container.record, cgroups_).remove(container.record.id);
   std::vector<std::string> unused;  // one without a name of its own can be mounted elsewhere by the name it was given
   for (const auto& volume : container.anonymous_volumes)
     if (!has_another(volume, container)) unused.push_back(volume);
@@ -176,7 +177,8 @@ void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::s
                                      std::function<void(Result<int>)> done) {
   workers_.post([this, task, argv = std::move(argv), timeout_ms, done = std::move(done)] {
     const auto container = table_.get(task);
-    if (!container || container->phase != Phase::running || cgroups_.is_frozen(container->record.id)) {
+    if (!container || container->phase != Phase::running ||
+        cgroups_of(container->record, cgroups_).is_frozen(container->record.id)) {
       return done(Refusal{Errc::conflict, "Container of task " + task + " is not running"});
     }
     checks_.run(*container, argv, timeout_ms,
@@ -202,7 +204,7 @@ Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
         failure = failure_of(container.record.task_id);
       }
     }
-    table_.paused_is(container.record.task_id, cgroups_.is_frozen(container.record.id));
+    table_.paused_is(container.record.task_id, cgroups_of(container.record, cgroups_).is_frozen(container.record.id));
     if (container.record.started.ns != 0) forwarders_.begin(container);
     found.push_back({TaskId{container.record.task_id}, container.info(), container.phase == Phase::running,
                      container.record.exit_code, container.record.oom_killed, container.netns_path,

@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "events/base/files.h"
+#include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/logs/log_rotation.h"
@@ -285,7 +286,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
                                                                       old->record.mounts.end());
   request.task = std::move(task);
   crun_.remove(old->record.id);
-  cgroups_.remove(old->record.id);
+  cgroups_of(old->record, cgroups_).remove(old->record.id);
   unmount_root(old->dir);
   unmount_sources(old->dir);
   ::unlink((old->dir + "/" + old->record.id).c_str());  // the exit code
@@ -343,7 +344,8 @@ Result<ContainerInfo> CrunExecutor::Core::change_now(const AssignedTask& task) {
     const std::string limits = changeable_limits(task, cgroups_.swap_accounting()).dump();
     if (auto written = replace_file(file, limits, Flush::none); !written) return written.refusal();
     if (auto told = crun_.update(container->record.id, file); !told) return told.refusal();
-    for (const std::string& controller : lifted_limits(task)) cgroups_.lift_limit(container->record.id, controller);
+    for (const std::string& controller : lifted_limits(task))
+      cgroups_of(container->record, cgroups_).lift_limit(container->record.id, controller);
   }
   container->record.task = std::make_shared<const AssignedTask>(task);
   if (auto saved = save_task(*container); !saved) return saved.refusal();

@@ -111,6 +111,9 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
   const auto apparmor = apparmor_.profile_for(request.task->spec().container().privileges());
   if (!apparmor) return apparmor.refusal();
   const nlohmann::json options = run_options(*request.task);
+  const std::string parent = cgroup_parent(*request.task);
+  const Cgroups cgroups = cgroups_.with_parent(parent);
+  if (auto ready = parent.empty() ? Result<void>{} : cgroups.prepare_parent(); !ready) return ready;
   const bool is_v2 = cgroups_.mode() == CgroupMode::v2;
   // With v1, a privileged container sees the groups of the node, as with Docker.
   const bool may_be_private = is_v2 || !options.value("Privileged", false);
@@ -119,7 +122,7 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
                           .user = *user,
                           .mounts = mounts.oci,
                           .root = root,
-                          .cgroups_path = cgroups_.path_of(container.record.id),
+                          .cgroups_path = cgroups.path_of(container.record.id),
                           .netns_path = container.netns_for_crun,
                           .apparmor_profile = *apparmor,
                           .swap_accounting = cgroups_.swap_accounting(),

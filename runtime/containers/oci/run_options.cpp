@@ -197,6 +197,8 @@ json run_options(const AssignedTask& task) {
   return json::object();
 }
 
+std::string cgroup_parent(const AssignedTask& task) { return text_of(run_options(task), "CgroupParent"); }
+
 void set_run_options(AssignedTask& task, const json& options) {
   auto& marks = *task.mutable_service_labels();
   marks.erase(std::remove_if(marks.begin(), marks.end(), [](const Label& each) { return each.key() == kMark; }),

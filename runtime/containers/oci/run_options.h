@@ -20,6 +20,9 @@ namespace skein {
 nlohmann::json run_options(const AssignedTask& task);
 void set_run_options(AssignedTask& task, const nlohmann::json& options);
 
+// Of `--cgroup-parent`; empty: the node's.
+std::string cgroup_parent(const AssignedTask& task);
+
 // Whether what is mounted below the read-only bind at `target` can be written to.
 bool is_writable_below(const nlohmann::json& options, const std::string& target);
 

@@ -63,6 +63,14 @@ Result<Cgroups> Cgroups::detect(std::string parent, std::string mount) {
   return found;
 }
 
+Cgroups Cgroups::with_parent(const std::string& parent) const {
+  Cgroups other = *this;
+  if (parent.empty()) return other;
+  other.parent_ = (fs::path{parent_} / parent).lexically_normal();
+  if (other.parent_.ends_with('/')) other.parent_.pop_back();
+  return other;
+}
+
 Result<void> Cgroups::prepare_parent() const {
   if (mode_ != CgroupMode::v2) return {};
   std::string at = mount_;

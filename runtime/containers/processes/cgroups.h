@@ -21,6 +21,9 @@ class Cgroups {
   // `parent` is absolute within the hierarchy: "/skein". `mount` is where it is mounted.
   static Result<Cgroups> detect(std::string parent, std::string mount = "/sys/fs/cgroup");
 
+  // The same hierarchy with another parent, which is below this one unless it is absolute. Empty: this one.
+  Cgroups with_parent(const std::string& parent) const;
+
   CgroupMode mode() const { return mode_; }
   bool swap_accounting() const { return swap_accounting_; }
   // What the OCI spec calls cgroupsPath.

@@ -1,4 +1,4 @@
-"""Calls of clients that Debian does not have, in their order: Docker Compose v2 and registrator."""
+"""Calls of clients that Debian does not have, in their order: Docker Compose v2, buildx and registrator."""
 import json
 import time
 import unittest
@@ -71,6 +71,21 @@ class ComposeCallsTest(OneNodeTest):
             self.call("DELETE", "/networks/" + network["Id"], status=204)
         self.call("DELETE", "/volumes/shop_data", status=204)
         self.assertEqual(self.containers(), [])
+
+
+class BuildxCallsTest(OneNodeTest):
+    """How buildx 0.34 starts BuildKit with the driver docker-container."""
+
+    def test_the_container_of_a_builder_starts(self):
+        host = {"Privileged": True, "Init": True, "RestartPolicy": {"Name": "unless-stopped"},
+                "CgroupParent": self.node.cgroup + "/docker/buildx",
+                "Mounts": [{"Type": "volume", "Source": "buildx_buildkit_kit0_state", "Target": "/var/lib/buildkit"}]}
+        body = {"Image": shell_image.NAME, "Cmd": ["sleep", "99"], "HostConfig": host}
+        status, answer = self.node.http("POST", "/v1.47/containers/create" + query(name="buildx_buildkit_kit0"), body)
+        self.assertEqual(status, 201, answer)
+        self.assertEqual(self.node.http("POST", "/v1.47/containers/%s/start" % answer["Id"])[0], 204)
+        self.assertEqual(self.node.docker("exec", "-i", answer["Id"], "cat", typed="dial-stdio"), "dial-stdio")
+        self.node.docker("rm", "-f", answer["Id"])
 
 
 class RegistratorCallsTest(OneNodeTest):

@@ -208,6 +208,27 @@ class RunTest(OneNodeTest):
         self.node.docker("run", "--rm", "--gpus", "all", SHELL, "true", status=125)
         self.assertIn("DeviceRequests is not supported", self.node.stderr)
 
+    def test_a_container_has_the_cgroup_parent_that_it_asks_for(self):
+        node = self.node
+        for name, typed in (("absolute", node.cgroup + "/team/"), ("relative", "team")):
+            self.run_detached(name, "--cgroup-parent", typed, "--pids-limit", "9", SHELL, "sleep", "99")
+            shown = node.get("/containers/%s/json" % name)
+            self.assertEqual(shown["HostConfig"]["CgroupParent"], typed)
+            with open("/proc/%d/cgroup" % shown["State"]["Pid"], encoding="ascii") as groups:
+                self.assertIn(":%s/team/%s\n" % (node.cgroup, shown["Id"]), groups.read())
+            node.docker("update", "--pids-limit", "-1", name)
+            self.assertIn("sleep 99", node.docker("top", name))
+            self.assertEqual(node.docker("stats", "--no-stream", "--format", "{{.PIDs}}", name), "1")
+            node.docker("pause", name)
+            node.kill()
+            node.start()
+            self.assertEqual(node.docker("inspect", "-f", "{{.State.Status}}", name), "paused")
+            node.docker("rm", "-f", name)
+            left = [folder for folder in node.cgroup_folders() if os.path.exists("%s/team/%s" % (folder, shown["Id"]))]
+            self.assertEqual(left, [])
+        node.docker("create", "--cgroup-parent", "team/../..", SHELL, "true", status=1)
+        self.assertIn("CgroupParent must be a path", node.stderr)
+
     def test_inspect_shows_what_run_asked_for(self):
         self.run_detached("asked", "--cpu-shares", "512", "--pid", "host", "-v", "/tmp:/here:ro", "--expose", "7",
                           SHELL, "sleep", "99")

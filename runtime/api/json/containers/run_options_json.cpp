@@ -15,6 +15,7 @@ namespace skein {
 namespace {
 
 constexpr std::int64_t kMemoryMin = 6 << 20;
+constexpr std::size_t kCgroupPathBytesMax = 1000;
 
 constexpr std::string_view kPidMode = "PidMode", kIpcMode = "IpcMode";
 
@@ -30,6 +31,10 @@ constexpr std::array kModes{Mode{"PidMode", {"host"}, "PID"},
 
 bool is_cpu_list(const std::string& text) { return RE2::FullMatch(text, R"(\d+(-\d+)?(,\d+(-\d+)?)*)"); }
 
+bool is_cgroup_path(const std::string& text) {
+  return text.size() <= kCgroupPathBytesMax && !RE2::PartialMatch(text, R"([[:cntrl:]]|(^|/)\.\.(/|$))");
+}
+
 class RunOptionsReading {
  public:
   RunOptionsReading(const JsonReader& config, const JsonReader& host) : config_{config}, host_{host} {}
@@ -38,6 +43,7 @@ class RunOptionsReading {
     read_cpus();
     read_memory();
     read_modes();
+    read_cgroup_parent();
     read_texts();
     read_devices();
     read_throttles();
@@ -100,6 +106,14 @@ class RunOptionsReading {
     if (host_.text("UTSMode") == "host" && !(config_.text("Hostname") + config_.text("Domainname")).empty())
       host_.complain("conflicting options: hostname and the UTS mode");
     if (host_.flag("Privileged")) out_["Privileged"] = true;
+  }
+
+  void read_cgroup_parent() {
+    const std::string parent = host_.text("CgroupParent");
+    if (parent.empty()) return;
+    if (!is_cgroup_path(parent))
+      host_.complain("CgroupParent must be a path of at most 1000 bytes, without \"..\" and control characters");
+    out_["CgroupParent"] = parent;
   }
 
   void read_texts() {

@@ -41,8 +41,7 @@ constexpr Unsupported kUnsupported[] = {
     {"BlkioWeight", kWeights},
     {"BlkioWeightDevice", kWeights},
     {"StorageOpt", "containers have no disk quota"},
-    {"Cgroup", "each container has its own control group"},
-    {"CgroupParent", "all containers of a node have the same parent, set by skeind --cgroup-parent"}};
+    {"Cgroup", "each container has its own control group"}};
 
 // "02:42:ac:11:00:02"
 bool is_mac_address(const std::string& text) {

@@ -1,0 +1,13 @@
+// The cgroups in which a container is: those of the node, or those below the parent of `docker run --cgroup-parent`.
+#pragma once
+#include "runtime/containers/container_directory.h"
+#include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/processes/cgroups.h"
+
+namespace skein {
+
+inline Cgroups cgroups_of(const ContainerRecord& container, const Cgroups& of_node) {
+  return container.task ? of_node.with_parent(cgroup_parent(*container.task)) : of_node;
+}
+
+}  // namespace skein
