@@ -9,6 +9,8 @@
 #include <optional>
 #include <utility>
 
+#include "events/base/ascii.h"
+
 namespace skein::images {
 namespace {
 
@@ -16,12 +18,6 @@ using nlohmann::json;
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 
 constexpr unsigned kRetriesMax = 2'147'483'647;  // as dockerd
-
-std::string trimmed(const std::string& text) {
-  const std::size_t from = text.find_first_not_of(" \t\r\n");
-  if (from == std::string::npos) return {};
-  return text.substr(from, text.find_last_not_of(" \t\r\n") - from + 1);
-}
 
 // Words split at blanks; quotes group and go away, a backslash takes the next character as it is.
 std::vector<std::string> words_of(const std::string& text) {

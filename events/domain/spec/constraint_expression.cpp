@@ -7,20 +7,13 @@
 namespace skein::constraint {
 namespace {
 
-constexpr std::string_view kBlanks = " \t\r\n\v\f";
 constexpr std::string_view kValueMarks = ":-_.*()?+[]\\^$|/";
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 bool key_tail(char c) { return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.'; }
 bool value_char(char c) {
   return is_letter(c) || is_digit(c) || kValueMarks.find(c) != std::string_view::npos ||
-         kBlanks.find(c) != std::string_view::npos;
-}
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
+         kAsciiSpaces.find(c) != std::string_view::npos;
 }
 
 bool is_key(std::string_view key) {
@@ -44,11 +37,11 @@ Result<Expression> parse(std::string_view text) {
     at = text.find("!=");
   }
   if (at == std::string_view::npos) return Refusal{Errc::invalid, "constraint expected one operator from ==, !="};
-  const std::string_view key = trimmed(text.substr(0, at));
+  const std::string key = trimmed(text.substr(0, at));
   if (!is_key(key)) return invalid("key", key);
-  const std::string_view value = trimmed(text.substr(at + 2));
+  const std::string value = trimmed(text.substr(at + 2));
   if (!is_value(value)) return invalid("value", value);
-  return Expression{std::string{key}, op, std::string{value}};
+  return Expression{key, op, value};
 }
 
 bool matches(const Expression& expression, std::string_view actual) {

@@ -4,16 +4,12 @@
 #include <optional>
 #include <vector>
 
+#include "events/base/ascii.h"
+
 namespace skein {
 namespace {
 
 constexpr const char* kBlanks = " \t\r\n";
-
-std::string trimmed(const std::string& text) {
-  const auto begin = text.find_first_not_of(kBlanks);
-  if (begin == std::string::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kBlanks) - begin + 1);
-}
 
 std::string slot_text(const AssignedTask& task) {
   return task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();

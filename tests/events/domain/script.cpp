@@ -6,13 +6,10 @@
 #include <fstream>
 #include <sstream>
 
+#include "events/base/ascii.h"
+
 namespace skein::test {
 namespace {
-
-std::string trimmed(const std::string& text) {
-  const auto first = text.find_first_not_of(" \t");
-  return first == std::string::npos ? "" : text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
 
 // Splits at the first run of blanks.
 std::pair<std::string, std::string> first_word(const std::string& text) {

@@ -48,7 +48,7 @@ std::optional<std::int64_t> take_unit(std::string_view& text) {
 }
 
 // "1.5" without trailing zeros.
-std::string trimmed(double value) {
+std::string short_number(double value) {
   std::string text = fmt::format("{:.9f}", value);
   text.erase(text.find_last_not_of('0') + 1);
   if (text.ends_with('.')) text.pop_back();
@@ -99,12 +99,12 @@ std::string go_duration(std::int64_t ns) {
   if (ns == 0) return "0s";
   if (ns < 0) return "-" + go_duration(-ns);
   if (ns < 1'000) return fmt::format("{}ns", ns);
-  if (ns < 1'000'000) return trimmed(static_cast<double>(ns) / 1e3) + "µs";
-  if (ns < kSecond) return trimmed(static_cast<double>(ns) / 1e6) + "ms";
+  if (ns < 1'000'000) return short_number(static_cast<double>(ns) / 1e3) + "µs";
+  if (ns < kSecond) return short_number(static_cast<double>(ns) / 1e6) + "ms";
   std::string out;
   if (ns >= kHour) out += fmt::format("{}h", ns / kHour);
   if (ns >= kMinute) out += fmt::format("{}m", ns % kHour / kMinute);
-  return out + trimmed(static_cast<double>(ns % kMinute) / 1e9) + "s";
+  return out + short_number(static_cast<double>(ns % kMinute) / 1e9) + "s";
 }
 
 std::string with_commas(std::uint64_t number) {

@@ -2,21 +2,15 @@
 
 #include <sstream>
 
+#include "events/base/ascii.h"
 #include "events/base/text_file.h"
 
 namespace skein::cli {
-std::string trimmed(std::string text) {
-  text.erase(text.find_last_not_of(" \t\r\n") + 1);
-  return text.erase(0, text.find_first_not_of(" \t\r\n"));
-}
-
 Result<ClientSettings> read_client_settings(const std::string& path) {
   ClientSettings settings;
   if (path.empty()) return settings;
-  const Result<std::string> bytes = read_bytes(path);
-  if (!bytes) return bytes.refusal();
-  const Result<std::string> text = decoded_text(*bytes);
-  if (!text) return Refusal{Errc::invalid, path + ": " + text.refusal().text};
+  const Result<std::string> text = read_text_file(path);
+  if (!text) return text.refusal();
   std::istringstream lines{*text};
   std::size_t number = 0;
   for (std::string line; std::getline(lines, line);) {

@@ -10,9 +10,6 @@ namespace skein::cli {
 
 using ClientSettings = std::vector<std::pair<std::string, std::string>>;
 
-// Without the blanks around it.
-std::string trimmed(std::string text);
-
 // Empty path: no settings. Errors: invalid, naming the file and the line, but never a value: it may be a password.
 Result<ClientSettings> read_client_settings(const std::string& path);
 

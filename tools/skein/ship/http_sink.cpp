@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "events/base/ascii.h"
-#include "events/base/files.h"
+#include "events/base/text_file.h"
 #include "runtime/images/registry/http_fetch.h"
 #include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/http_body.h"
@@ -28,8 +28,8 @@ struct HttpTarget {
 
 Result<void> read_headers(const std::string& path, images::HttpRequest& into) {
   if (path.empty()) return {};
-  const auto text = read_file(path);
-  if (!text) return Refusal{Errc::invalid, "cannot read " + path};
+  const auto text = read_text_file(path);
+  if (!text) return text.refusal();
   std::istringstream lines{*text};
   for (std::string line; std::getline(lines, line);) {
     const std::size_t colon = line.find(':');
@@ -71,10 +71,12 @@ Result<HttpTarget> read_target(const SinkOptions& options) {
   target.request.allow_http = url.starts_with("http://");
   if (auto read = read_headers(options.header_file, target.request); !read) return read.refusal();
   if (options.secret_file.empty()) return target;
-  const auto secret = read_file(options.secret_file);
-  if (!secret || trimmed(*secret).empty())
-    return Refusal{Errc::invalid, "there is no secret in " + options.secret_file};
-  target.key = webhook_key(trimmed(*secret));
+  const auto secret = read_bytes(options.secret_file);
+  if (!secret) return secret.refusal();
+  const auto text = decoded_text(*secret);  // random bytes are a secret as they are
+  const std::string key = trimmed(text ? *text : *secret);
+  if (key.empty()) return Refusal{Errc::invalid, "there is no secret in " + options.secret_file};
+  target.key = webhook_key(key);
   return target;
 }
 
