@@ -6,13 +6,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstring>
-#include <fstream>
-#include <iterator>
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "events/base/text_file.h"
 #include "runtime/access/action_words.h"
 
 namespace skein {
@@ -91,11 +88,9 @@ Result<AccessRules> AccessRules::parse(std::string_view json) {
 }
 
 Result<AccessRules> AccessRules::read(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  const std::string text{std::istreambuf_iterator<char>{file}, {}};
-  if (!file.is_open() || file.bad())
-    return Refusal{Errc::invalid, fmt::format("--access-rules {}: {}", path, std::strerror(errno))};
-  Result<AccessRules> rules = parse(text);
+  const Result<std::string> text = read_text_file(path);
+  if (!text) return invalid("--access-rules: " + text.refusal().text);
+  Result<AccessRules> rules = parse(*text);
   if (!rules) return Refusal{Errc::invalid, fmt::format("--access-rules {}: {}", path, rules.refusal().text)};
   return rules;
 }

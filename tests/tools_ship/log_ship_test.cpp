@@ -133,8 +133,8 @@ class ShipByHttp : public LogShip {
 
 TEST_F(ShipByHttp, AWebhookGetsSignedEventsAfterItsTroubleIsOver) {
   refusals_ = 3;
-  std::ofstream{directory_.file("secret")} << "whsec_c2Vzc2FtZQ==\n";
-  std::ofstream{directory_.file("headers")} << "Authorization: Bearer open\nX-Other: 1\n";
+  std::ofstream{directory_.file("secret")} << "\uFEFFwhsec_c2Vzc2FtZQ==\r\n";  // as Windows saves them
+  std::ofstream{directory_.file("headers")} << "\uFEFFAuthorization: Bearer open\r\nX-Other: 1\n";
   const Ran ran = ship(url_, {"--secret-file", directory_.file("secret"), "--header-file", directory_.file("headers")});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_THAT(ran.err, HasSubstr("answered 503: not yet\nTrying again until it succeeds.\nShipping goes on."));

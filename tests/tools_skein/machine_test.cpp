@@ -117,6 +117,8 @@ TEST(FlagSourcesTest, TypedWinsOverVariableOverFileOverDefault) {
   ASSERT_TRUE(replace_file(scratch.path("key"), "s3cret\n"));
   variables["X_KEY_FILE"] = scratch.path("key");
   EXPECT_EQ(read_options({secret}, {}, sources)->text("x-key"), "s3cret");
+  ASSERT_TRUE(replace_file(scratch.path("key"), "\uFEFFs3cret\r\n"));
+  EXPECT_EQ(read_options({secret}, {}, sources)->text("x-key"), "s3cret") << "as Windows saves it";
   std::filesystem::permissions(scratch.path("key"), std::filesystem::perms{0644});
   EXPECT_NE(read_options({secret}, {}, sources).refusal().text.find("chmod 600"), std::string::npos);
 }

@@ -37,7 +37,7 @@ class AccessTest(unittest.TestCase):
 
     @classmethod
     def write_rules(cls, rules: Any) -> None:
-        with open(cls.rules, "w", encoding="utf-8") as file:
+        with open(cls.rules, "w", encoding="utf-16") as file:  # as PowerShell saves it
             json.dump(rules, file)
 
     @classmethod

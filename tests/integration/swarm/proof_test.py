@@ -116,6 +116,15 @@ class ProofTest(unittest.TestCase):
         self.assertEqual(status, 1)
         self.assertIn("NOT PROVEN", said)
 
+    def test_heads_and_claims_may_be_saved_as_on_windows(self):
+        head, claim = self.node.home + "/saved-head.txt", self.node.home + "/saved-claim.json"
+        for encoding, line_end in (("utf-8", "\n"), ("utf-8", "\r\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")):
+            with open(head, "w", encoding=encoding, newline=line_end) as file:
+                file.write(self.node.skein("log", "head"))  # without its last line end
+            with open(claim, "w", encoding=encoding, newline=line_end) as file:
+                file.write(self.node.skein("log", "prove", "--head", head, "1"))
+            self.assertIn("records of your head are unchanged", self.node.skein("log", "check", "--head", head, claim))
+
     def test_two_of_three_managers_are_enough_and_one_is_not(self):
         self.managers[2].kill()
         claim = self.node.skein("log", "prove", "1")

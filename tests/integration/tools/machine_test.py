@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 import unittest
 from typing import Any
 
@@ -192,6 +193,14 @@ class OneMachineTest(unittest.TestCase):
         self.lab.machine("provision", "host")  # its own settings again
         self.assertEqual(self.lab.docker("host", "info", "--format", "{{.Name}}"), "host")
         self.assertEqual(self.lab.machine("ssh", "host", "uname -n"), "host")
+
+    def test_a_key_with_the_line_ends_of_windows_is_used(self) -> None:
+        with open(self.key, encoding="ascii") as key, tempfile.NamedTemporaryFile("w", newline="\r\n") as saved:
+            saved.write(key.read().strip())
+            saved.flush()
+            self.generic("--generic-ssh-key", saved.name, "--generic-keep-hostname")
+        self.assertEqual(self.lab.machine("ssh", "other", "uname -n"), "host")
+        self.lab.machine("provision", "host")  # its own settings again
 
     def test_a_full_disk_is_named_when_skeind_does_not_start(self) -> None:
         self.lab.machine("ssh", "host", FILL_DISK)

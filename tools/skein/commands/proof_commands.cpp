@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "events/base/files.h"
+#include "events/base/text_file.h"
 #include "events/proof/claim.h"
 #include "tools/skein/commands/why_search.h"
 #include "tools/skein/format/record_text.h"
@@ -21,8 +21,8 @@ using Files = std::vector<std::string>;
 Result<std::vector<SignedNote>> read_heads(const Files& files) {
   std::vector<SignedNote> heads;
   for (const std::string& file : files) {
-    const std::optional<std::string> text = read_file(file);
-    if (!text) return invalid("cannot read " + file);
+    const Result<std::string> text = read_text_file(file);
+    if (!text) return text.refusal();
     Result<std::vector<SignedNote>> notes = SignedNote::parse_all(*text);
     if (!notes) return invalid(file + ": " + notes.refusal().text);
     heads.insert(heads.end(), notes->begin(), notes->end());
@@ -101,8 +101,8 @@ void show_signers(Console& console, const CheckedClaim& checked) {
 }
 
 int check(Session& session, const std::string& file, const Files& files) {
-  const std::optional<std::string> text = read_file(file == "-" ? "/dev/stdin" : file);
-  if (!text) return session.misuse(printable("cannot read {}", file));
+  const Result<std::string> text = read_text_file(file == "-" ? "/dev/stdin" : file);
+  if (!text) return session.misuse(text.refusal().text);
   const auto heads = read_heads(files);
   if (!heads) return session.misuse(heads.refusal().text);
   const Result<Claim> claim = claim_from_json(*text);

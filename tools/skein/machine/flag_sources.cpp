@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "events/base/files.h"
+#include "events/base/text_file.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -35,9 +35,9 @@ const char* wanted_of(const DriverFlag& flag) {
 
 Result<std::string> read_value_file(const DriverFlag& flag, const std::string& path) {
   struct stat about {};
-  const auto content = read_file(path);
-  if (!content || ::stat(path.c_str(), &about) != 0)
-    return invalid(std::string{flag.variable} + "_FILE: cannot read " + path);
+  if (::stat(path.c_str(), &about) != 0) return invalid(std::string{flag.variable} + "_FILE: cannot read " + path);
+  const auto content = read_text_file(path);
+  if (!content) return invalid(std::string{flag.variable} + "_FILE: " + content.refusal().text);
   if (flag.secret && (about.st_mode & (S_IRWXG | S_IRWXO)) != 0)
     return invalid(path + " holds a secret, but others may read it; type: chmod 600 " + path);
   return content->substr(0, content->find_last_not_of("\r\n") + 1);

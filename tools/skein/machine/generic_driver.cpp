@@ -6,6 +6,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/files.h"
+#include "events/base/text_file.h"
 #include "tools/skein/machine/port_probe.h"
 #include "tools/skein/machine/ssh_client.h"
 
@@ -29,11 +30,11 @@ bool is_address(const std::string& typed) {
 
 // The user's key becomes the machine's own, in its folder.
 Result<void> take_key(MachineWork& work, const std::string& path) {
-  const auto key = read_file(path);
-  if (!key) return invalid("--generic-ssh-key: cannot read " + path);
+  const auto key = read_text_file(path);  // ssh refuses a key with the line ends of Windows
+  if (!key) return invalid("--generic-ssh-key: " + key.refusal().text);
   const std::string own = work.folder() + "/id_rsa";
   if (auto kept = replace_file(own, *key); !kept) return kept;
-  if (const auto open_half = read_file(path + ".pub")) return replace_file(own + ".pub", *open_half);
+  if (const auto open_half = read_text_file(path + ".pub")) return replace_file(own + ".pub", *open_half);
   return {};
 }
 

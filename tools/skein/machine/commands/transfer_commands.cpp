@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "events/base/files.h"
+#include "events/base/text_file.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 
 namespace skein::cli {
@@ -77,9 +78,10 @@ Result<void> import_machine(const MachineStore& store, const std::string& name, 
 int import_machines(MachineRun& run, const std::string& path) {
   Session& session = run.session();
   std::istream& in = session.console.in;
-  const std::optional<std::string> text =
-      path.empty() || path == "-" ? std::string{std::istreambuf_iterator<char>{in}, {}} : read_file(path);
-  if (!text) return session.complain(printable("cannot read {}", path));
+  const Result<std::string> text = path.empty() || path == "-"
+                                       ? decoded_text(std::string{std::istreambuf_iterator<char>{in}, {}})
+                                       : read_text_file(path);
+  if (!text) return session.complain(printable("{}", text.refusal().text));
   const Json all = Json::parse(*text, nullptr, false);
   if (!all.is_object() || !all.contains(kMachinesKey) || !all[kMachinesKey].is_object())
     return session.complain("this is no output of: skein machine export");

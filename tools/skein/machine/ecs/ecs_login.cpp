@@ -1,6 +1,7 @@
 #include "tools/skein/machine/ecs/ecs_login.h"
 
 #include "events/base/files.h"
+#include "events/base/text_file.h"
 #include "tools/skein/machine/ecs/ecs_flags.h"
 #include "tools/skein/machine/ssh_client.h"
 
@@ -10,10 +11,10 @@ namespace {
 constexpr std::chrono::seconds kFirstStart{180};
 constexpr std::chrono::seconds kScriptLimit{300};
 
-// -> the public half of a private key
-Result<std::string> public_half(const std::string& path) {
-  if (const auto beside = read_file(path + ".pub")) return *beside;
-  const auto made = run({.words = {"ssh-keygen", "-y", "-P", "", "-f", path}});
+// -> the public half of the private key at `path`, which was copied to `copy`
+Result<std::string> public_half(const std::string& path, const std::string& copy) {
+  if (const auto beside = read_text_file(path + ".pub")) return *beside;
+  const auto made = run({.words = {"ssh-keygen", "-y", "-P", "", "-f", copy}});
   if (!made) return made.refusal();
   if (made->code != 0) return invalid("cannot use the SSH key " + path + ": " + last_line(made->err));
   return made->out;
@@ -21,11 +22,11 @@ Result<std::string> public_half(const std::string& path) {
 
 // The user's key becomes the machine's own, so that a moved store works.
 Result<void> copy_key(const MachineWork& work, const std::string& path) {
-  const auto key = read_file(path);
-  if (!key) return invalid("--aliyunecs-ssh-keypath: cannot read " + path);
+  const auto key = read_text_file(path);  // ssh refuses a key with the line ends of Windows
+  if (!key) return invalid("--aliyunecs-ssh-keypath: " + key.refusal().text);
   const std::string own = work.folder() + "/id_rsa";
   if (auto kept = replace_file(own, *key); !kept) return kept;
-  const auto open_half = public_half(path);
+  const auto open_half = public_half(path, own);
   return open_half ? replace_file(own + ".pub", *open_half) : open_half.refusal();
 }
 
