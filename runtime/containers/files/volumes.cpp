@@ -33,6 +33,9 @@ bool is_name(const std::string& name) {
 }
 
 Refusal bad_name(const std::string& name) {
+  if (name.size() == 1)
+    return invalid("create " + name +
+                   ": volume name is too short, names should be at least two alphanumeric characters");
   return {Errc::invalid,
           "create " + name + ": \"" + name +
               "\" includes invalid characters for a local volume name, only \"[a-zA-Z0-9][a-zA-Z0-9_.-]\" "

@@ -74,8 +74,8 @@ Printable step_text(const Console& console, const control::WhyStep& step) {
   Printable out = dressed(console, Style::strong, cut(console, head)) + "\n";
   for (const Event& event : record.events()) {
     const std::string text = what_happened(event);
-    const std::string line =
-        fmt::format("{:>10}{} {}{}", "", event_type(event), short_id(event.id()), text.empty() ? "" : ": " + text);
+    const std::string id = event.id().empty() ? "" : " " + short_id(event.id());
+    const std::string line = fmt::format("{:>10}{}{}{}", "", event_type(event), id, text.empty() ? "" : ": " + text);
     out += dressed(console, event_style(event), cut(console, line)) + "\n";
     if (event.has_task_failure_described()) out += last_words(console, event.task_failure_described());
   }
