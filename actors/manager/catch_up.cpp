@@ -6,16 +6,16 @@ bool CatchUp::take(const RaftMessage& message, const std::string& leader) {
   const std::string& from = message.from();
   switch (message.body_case()) {
     case RaftMessage::kSnapshotOffer:
-      if (from == leader) taker_.offered(from, message.snapshot_offer());
+      if (from == leader) receiver_.offered(from, message.snapshot_offer());
       return true;
     case RaftMessage::kSnapshotAsk:
-      giver_.asked(from, message.snapshot_ask());
+      sender_.asked(from, message.snapshot_ask());
       return true;
     case RaftMessage::kSnapshotPart:
-      taker_.part(from, message.snapshot_part());
+      receiver_.part(from, message.snapshot_part());
       return true;
     case RaftMessage::kSnapshotDone:
-      giver_.done(from, message.snapshot_done());
+      sender_.done(from, message.snapshot_done());
       return true;
     case RaftMessage::kHistoryAsk:
       filler_.asked(from, message.history_ask());
@@ -29,8 +29,8 @@ bool CatchUp::take(const RaftMessage& message, const std::string& leader) {
 }
 
 void CatchUp::tick(const std::vector<std::string>& others) {
-  giver_.tick();
-  taker_.tick();
+  sender_.tick();
+  receiver_.tick();
   filler_.tick(others);
 }
 

@@ -139,16 +139,16 @@ class HistoryFiller {
 // All three, for the log actor.
 class CatchUp {
  public:
-  CatchUp(CatchUpHost& host, const EventLog& log) : giver_{host}, taker_{host}, filler_{host, log} {}
-  void wanted_by(const std::string& peer) { giver_.wanted_by(peer); }
+  CatchUp(CatchUpHost& host, const EventLog& log) : sender_{host}, receiver_{host}, filler_{host, log} {}
+  void wanted_by(const std::string& peer) { sender_.wanted_by(peer); }
   // True: the message was for these and not for Raft. `leader`: as Raft knows it.
   bool take(const RaftMessage& message, const std::string& leader);
   void tick(const std::vector<std::string>& others);
   bool filling() const { return filler_.filling(); }
 
  private:
-  SnapshotSender giver_;
-  SnapshotReceiver taker_;
+  SnapshotSender sender_;
+  SnapshotReceiver receiver_;
   HistoryFiller filler_;
 };
 

@@ -32,7 +32,7 @@ bool has_ipv6(const Link& link) {
 
 class Applying {
  public:
-  Applying(KernelHandles& hands, Memory memory) : hands_{hands} { applied_.memory = std::move(memory); }
+  Applying(KernelHandles& handles, Memory memory) : handles_{handles} { applied_.memory = std::move(memory); }
 
   Applied run(const std::vector<Step>& steps) {
     for (const Step& step : steps) {
@@ -53,18 +53,18 @@ class Applying {
   // Memory is written after the flows of those it no longer lists are gone.
   Result<void> carry_out(const SaveMemory& step) {
     if (!flows_.tasks.empty() && !forget_flows()) return Refusal{Errc::fault, "cannot delete all tracked connections"};
-    auto saved = save_memory(hands_.memory_path, step.memory);
+    auto saved = save_memory(handles_.memory_path, step.memory);
     if (saved) applied_.memory = step.memory;
     return saved;
   }
 
   Result<void> carry_out(const MakeSpace& step) {
-    if (auto cleared = hands_.sandboxes.remove(step.space); !cleared) return cleared;
-    if (auto made = hands_.sandboxes.make(step.space, hands_.thread); !made || is_overlay_space(step.space))
+    if (auto cleared = handles_.sandboxes.remove(step.space); !cleared) return cleared;
+    if (auto made = handles_.sandboxes.make(step.space, handles_.thread); !made || is_overlay_space(step.space))
       return made;
-    return hands_.in(step.space, [](Links&) { return start_without_ipv6(); });
+    return handles_.in(step.space, [](Links&) { return start_without_ipv6(); });
   }
-  Result<void> carry_out(const RemoveSpace& step) { return hands_.sandboxes.remove(step.space); }
+  Result<void> carry_out(const RemoveSpace& step) { return handles_.sandboxes.remove(step.space); }
 
   // Gathered up to the next step of another kind, because removing many costs as much as removing one.
   Result<void> carry_out(const RemoveLink& step) {
@@ -76,21 +76,21 @@ class Applying {
   Result<void> carry_out(const MakeLink& step) {
     if (!step.link.parent.empty())
       return with_namespace(step.space,
-                            [&](int netns) { return hands_.links.make_child(step.name, step.link, netns); });
-    if (!step.link.vxlan) return hands_.in(step.space, [&](Links& links) { return links.make_bridge(step.name); });
+                            [&](int netns) { return handles_.links.make_child(step.name, step.link, netns); });
+    if (!step.link.vxlan) return handles_.in(step.space, [&](Links& links) { return links.make_bridge(step.name); });
     return with_namespace(step.space,
-                          [&](int netns) { return hands_.links.make_vxlan(step.name, *step.link.vxlan, netns); });
+                          [&](int netns) { return handles_.links.make_vxlan(step.name, *step.link.vxlan, netns); });
   }
 
   Result<void> carry_out(const MakeLeg& step) {
     return with_namespace(step.leg.space, [&](int netns) {
       const VethPair pair{step.leg.outside, step.leg.inside, netns, step.mac, "task " + step.leg.space};
-      return hands_.in(step.leg.outside_space, [&](Links& links) { return links.make_veth(pair); });
+      return handles_.in(step.leg.outside_space, [&](Links& links) { return links.make_veth(pair); });
     });
   }
 
   Result<void> with_namespace(const std::string& space, const std::function<Result<void>(int)>& work) {
-    const std::string path = hands_.sandboxes.path_of(space);
+    const std::string path = handles_.sandboxes.path_of(space);
     const int netns = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
     if (netns < 0) return Refusal{Errc::fault, fmt::format("open {}: {}", path, std::strerror(errno))};
     auto done = work(netns);
@@ -100,7 +100,7 @@ class Applying {
 
   Result<void> carry_out(const DressLink& step) {
     if (!step.link.master.empty()) attached_[step.space].insert(step.name);
-    return hands_.in(step.space, [&](Links& links) -> Result<void> {
+    return handles_.in(step.space, [&](Links& links) -> Result<void> {
       if (auto dressed = links.dress(step.name, step.link); !dressed) return dressed;
       const auto index = links.index_of(step.name);
       if (!index) return index.refusal();
@@ -117,7 +117,7 @@ class Applying {
   }
 
   Result<void> carry_out(const SetSysctl& step) {
-    return hands_.in(step.space, [&](Links&) { return write_sysctl(step.key, step.value); });
+    return handles_.in(step.space, [&](Links&) { return write_sysctl(step.key, step.value); });
   }
   Result<void> carry_out(const AddRoute& step) {
     return routing(step.space, [&](Routing& routing) { return routing.add_route(step.route); });
@@ -132,7 +132,7 @@ class Applying {
     });
   }
   Result<void> routing(const std::string& space, const std::function<Result<void>(Routing&)>& work) {
-    return hands_.in(space, [&](Links&) -> Result<void> {
+    return handles_.in(space, [&](Links&) -> Result<void> {
       auto routing = Routing::open();
       if (!routing) return routing.refusal();
       return work(*routing);
@@ -141,9 +141,9 @@ class Applying {
 
   Result<void> carry_out(const EditRules& step) {
     if (step.space == kNodeSpace) {
-      return (step.family == kBridgeFamily ? hands_.nft_bridge : hands_.nft_ip).write(step.edits);
+      return (step.family == kBridgeFamily ? handles_.nft_bridge : handles_.nft_ip).write(step.edits);
     }
-    return hands_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&](Links&) -> Result<void> {
       auto nft = Nft::open(step.family);
       if (!nft) return nft.refusal();
       return nft->write(step.edits);
@@ -151,7 +151,7 @@ class Applying {
   }
 
   Result<void> carry_out(const EditServices& step) {
-    return hands_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&](Links&) -> Result<void> {
       auto ipvs = Ipvs::open();
       if (!ipvs) return ipvs.refusal();
       return ipvs->make(step.wanted);
@@ -159,7 +159,7 @@ class Applying {
   }
 
   Result<void> carry_out(const EditSealing& step) {
-    return hands_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&](Links&) -> Result<void> {
       auto ipsec = Ipsec::open();
       if (!ipsec) return ipsec.refusal();
       return ipsec->make(step.wanted);
@@ -172,7 +172,7 @@ class Applying {
       flows_.tasks.insert(step.addresses.begin(), step.addresses.end());
       return {};
     }
-    return hands_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&](Links&) -> Result<void> {
       auto flows = Flows::open();
       if (!flows) return flows.refusal();
       return flows->forget({step.addresses, {}});
@@ -186,7 +186,7 @@ class Applying {
   void remove_doomed() {
     for (const auto& [space, names] : doomed_) {
       const auto remove = [&names = names](Links& links) { return links.remove_all(names); };
-      note(fmt::format("remove links {}", fmt::join(names, " ")), hands_.in(space, remove));
+      note(fmt::format("remove links {}", fmt::join(names, " ")), handles_.in(space, remove));
     }
     doomed_.clear();
   }
@@ -203,7 +203,7 @@ class Applying {
   }
 
   bool all_forward(const std::string& space, std::set<std::string>& names) {
-    const auto looked = hands_.in(space, [&](Links& inside) -> Result<void> {
+    const auto looked = handles_.in(space, [&](Links& inside) -> Result<void> {
       const auto links = inside.links();
       if (!links) return links.refusal();
       std::erase_if(names, [&](const std::string& name) {
@@ -216,13 +216,13 @@ class Applying {
   }
 
   bool forget_flows() {
-    const auto forgotten = hands_.flows.forget(flows_);
+    const auto forgotten = handles_.flows.forget(flows_);
     note("delete tracked connections", forgotten);
     flows_ = {};
     return static_cast<bool>(forgotten);
   }
 
-  KernelHandles& hands_;
+  KernelHandles& handles_;
   FlowChoice flows_;
   std::map<std::string, std::vector<std::string>> doomed_;  // space -> links
   std::map<std::string, std::set<std::string>> attached_;   // space -> links
@@ -231,8 +231,8 @@ class Applying {
 
 }  // namespace
 
-Applied apply_steps(KernelHandles& hands, const std::vector<Step>& steps, Memory memory) {
-  return Applying{hands, std::move(memory)}.run(steps);
+Applied apply_steps(KernelHandles& handles, const std::vector<Step>& steps, Memory memory) {
+  return Applying{handles, std::move(memory)}.run(steps);
 }
 
 }  // namespace skein::mesh

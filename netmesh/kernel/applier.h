@@ -16,6 +16,6 @@ struct Applied {
   Memory memory;  // as it is on disk now
 };
 
-Applied apply_steps(KernelHandles& hands, const std::vector<Step>& steps, Memory memory);
+Applied apply_steps(KernelHandles& handles, const std::vector<Step>& steps, Memory memory);
 
 }  // namespace skein::mesh

@@ -5,7 +5,7 @@
 
 namespace skein::mesh {
 
-Result<std::unique_ptr<KernelHandles>> open_hands(const std::string& netns_folder, const std::string& memory_path) {
+Result<std::unique_ptr<KernelHandles>> open_handles(const std::string& netns_folder, const std::string& memory_path) {
   auto links = Links::open();
   if (!links) return links.refusal();
   auto nft_ip = Nft::open(kIpFamily);

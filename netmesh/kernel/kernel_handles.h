@@ -34,6 +34,6 @@ struct KernelHandles {
   Result<void> in(const std::string& space, const std::function<Result<void>(Links&)>& work);
 };
 
-Result<std::unique_ptr<KernelHandles>> open_hands(const std::string& netns_folder, const std::string& memory_path);
+Result<std::unique_ptr<KernelHandles>> open_handles(const std::string& netns_folder, const std::string& memory_path);
 
 }  // namespace skein::mesh

@@ -33,7 +33,7 @@ struct KernelPlane::State {
   explicit State(const Options& options) : dns{options.resolv_conf} {}
   mesh::DnsServer dns;
   mesh::PortRelay relay;
-  std::unique_ptr<mesh::KernelHandles> hands;
+  std::unique_ptr<mesh::KernelHandles> handles;
   mesh::Subnet subnet;
   mesh::Memory memory;  // as on disk
   std::uint64_t generation = 0;
@@ -50,9 +50,10 @@ void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
 }
 
-Result<mesh::Subnet> subnet_for(mesh::KernelHandles& hands, const mesh::Memory& memory, std::vector<std::string> pool) {
+Result<mesh::Subnet> subnet_for(mesh::KernelHandles& handles, const mesh::Memory& memory,
+                                std::vector<std::string> pool) {
   if (!memory.subnet.none()) return memory.subnet;
-  const auto links = hands.links.links();
+  const auto links = handles.links.links();
   if (!links) return links.refusal();
   auto routing = mesh::Routing::open();
   if (!routing) return routing.refusal();
@@ -123,18 +124,18 @@ Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   std::error_code error;
   std::filesystem::create_directories(options.data_root, error);
   if (error) return Refusal{Errc::fault, fmt::format("mkdir {}: {}", options.data_root, error.message())};
-  auto hands = mesh::open_hands(options.exec_root + "/netns", options.data_root + "/network.json");
-  if (!hands) return hands.refusal();
-  auto memory = mesh::load_memory((*hands)->memory_path);
+  auto handles = mesh::open_handles(options.exec_root + "/netns", options.data_root + "/network.json");
+  if (!handles) return handles.refusal();
+  auto memory = mesh::load_memory((*handles)->memory_path);
   if (!memory) return memory.refusal();
-  const auto subnet = subnet_for(**hands, *memory, std::move(options.bridge_subnet_pool));
+  const auto subnet = subnet_for(**handles, *memory, std::move(options.bridge_subnet_pool));
   if (!subnet) return subnet.refusal();
-  if (options.balancer != mesh::name_of(mesh::Balancer::nftables)) (*hands)->balancer = mesh::probe_balancer();
-  if (!options.balancer.empty() && options.balancer != mesh::name_of((*hands)->balancer)) {
+  if (options.balancer != mesh::name_of(mesh::Balancer::nftables)) (*handles)->balancer = mesh::probe_balancer();
+  if (!options.balancer.empty() && options.balancer != mesh::name_of((*handles)->balancer)) {
     return Refusal{Errc::invalid, fmt::format("this kernel does not support load balancing with {}", options.balancer)};
   }
   auto state = std::make_unique<State>(options);
-  state->hands = *std::move(hands);
+  state->handles = *std::move(handles);
   state->memory = *std::move(memory);
   state->state_path = options.data_root + "/network.state";
   state->last_word = mesh::load_network_state(state->state_path);
@@ -162,9 +163,9 @@ WantedNetwork KernelPlane::with_last_word(WantedNetwork wanted) {
 Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   const WantedNetwork wanted = mesh::without_needless_egress(with_last_word(asked));
   state_->last_steps.clear();
-  auto seen = mesh::read_kernel(*state_->hands, wanted, state_->memory);
+  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
   if (!seen) return seen.refusal();
-  const mesh::Balancer balancer = state_->hands->balancer;
+  const mesh::Balancer balancer = state_->handles->balancer;
   mesh::Plan plan = mesh::plan(wanted, state_->subnet, balancer, *seen);
   std::vector<std::string> problems = std::move(plan.problems);
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
@@ -172,10 +173,10 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   state_->relay.close_others(plan.relayed);
   if (!plan.steps.empty()) {
     for (const mesh::Step& step : plan.steps) state_->last_steps.push_back(mesh::text(step));
-    auto applied = mesh::apply_steps(*state_->hands, plan.steps, state_->memory);
+    auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
     state_->memory = std::move(applied.memory);
     append(problems, std::move(applied.problems));
-    seen = mesh::read_again(*state_->hands, wanted, state_->memory, *std::move(seen), touched(plan.steps));
+    seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();
     plan = mesh::plan(wanted, state_->subnet, balancer, *seen);
     refuse_unmade(wanted, problems, plan);
@@ -186,7 +187,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     refuse_unserved(wanted, port, why, plan);
     problems.push_back(why);
   }
-  state_->hands->listeners.leave_out(state_->relay.inodes());
+  state_->handles->listeners.leave_out(state_->relay.inodes());
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
   NetworkSeen report_now = report(wanted, plan, *seen);
@@ -220,7 +221,7 @@ std::vector<std::string> KernelPlane::attend_sandboxes(const WantedNetwork& want
       continue;
     }
     const auto served =
-        state_->hands->in(name, [&](mesh::Links&) { return state_->dns.attend(name, std::move(asker)); });
+        state_->handles->in(name, [&](mesh::Links&) { return state_->dns.attend(name, std::move(asker)); });
     if (!served) problems.push_back(fmt::format("task {}: {}", name, served.refusal().text));
   }
   return problems;
@@ -247,7 +248,7 @@ NetworkSeen KernelPlane::report(const WantedNetwork& wanted, const mesh::Plan& p
     const auto found = seen.spaces.find(task.str());
     if (found == seen.spaces.end() || !found->second.bound) continue;
     const mesh::Allocation& allocation = plan.memory.allocations.at(task);
-    SandboxSeen one{task, state_->hands->sandboxes.path_of(task.str()), {}, {}, {}};
+    SandboxSeen one{task, state_->handles->sandboxes.path_of(task.str()), {}, {}, {}};
     if (has_address(found->second, allocation.outside())) {
       one.address = allocation.outside().text();
       one.host_ports = shown_ports(*sandbox, allocation);
@@ -278,43 +279,43 @@ Result<std::vector<std::string>> KernelPlane::used_subnets() const {
   return used;
 }
 
-const char* KernelPlane::balancer() const { return mesh::name_of(state_->hands->balancer); }
+const char* KernelPlane::balancer() const { return mesh::name_of(state_->handles->balancer); }
 
 Result<void> KernelPlane::clear() {
-  mesh::KernelHandles& hands = *state_->hands;
+  mesh::KernelHandles& handles = *state_->handles;
   state_->relay.close_others({});
-  if (auto dropped = hands.nft_ip.drop(); !dropped) return dropped;
-  if (auto dropped = hands.nft_bridge.drop(); !dropped) return dropped;
-  const auto links = hands.links.links();
+  if (auto dropped = handles.nft_ip.drop(); !dropped) return dropped;
+  if (auto dropped = handles.nft_bridge.drop(); !dropped) return dropped;
+  const auto links = handles.links.links();
   if (!links) return links.refusal();
   std::vector<std::string> ours;
   for (const auto& [name, link] : *links) {
     if (mesh::is_our_link_name(name) || state_->memory.bridges.contains(name)) ours.push_back(name);
   }
   if (!ours.empty()) {
-    if (auto removed = hands.links.remove_all(ours); !removed) return removed;
+    if (auto removed = handles.links.remove_all(ours); !removed) return removed;
   }
   for (const std::string& space : state_->dns.attended()) state_->dns.leave(space);
-  const auto sandboxes = hands.sandboxes.list();
+  const auto sandboxes = handles.sandboxes.list();
   if (!sandboxes) return sandboxes.refusal();
   for (const auto& [space, bound] : *sandboxes) {
     // A VXLAN device outlives its namespace's file for a while, and with it the claim on its number.
     if (bound && mesh::is_overlay_space(space)) {
-      const auto removed = hands.in(space, [](mesh::Links& inside) { return inside.remove(mesh::kOverlayVxlan); });
+      const auto removed = handles.in(space, [](mesh::Links& inside) { return inside.remove(mesh::kOverlayVxlan); });
       if (!removed) return removed;
     }
-    if (auto removed = hands.sandboxes.remove(space); !removed) return removed;
+    if (auto removed = handles.sandboxes.remove(space); !removed) return removed;
   }
-  if (hands.can_seal) {
+  if (handles.can_seal) {
     auto ipsec = mesh::Ipsec::open();
     if (!ipsec) return ipsec.refusal();
     if (auto opened = ipsec->make({}); !opened) return opened;
   }
   mesh::FlowChoice flows;
   for (const auto& [task, allocation] : state_->memory.allocations) flows.tasks.insert(allocation.outside());
-  if (auto forgotten = hands.flows.forget(flows); !forgotten) return forgotten;
+  if (auto forgotten = handles.flows.forget(flows); !forgotten) return forgotten;
   state_->last_word.reset();
-  for (const std::string& path : {hands.memory_path, state_->state_path}) {
+  for (const std::string& path : {handles.memory_path, state_->state_path}) {
     if (::unlink(path.c_str()) == 0 || errno == ENOENT) continue;
     return Refusal{Errc::fault, fmt::format("remove {}: {}", path, std::strerror(errno))};
   }

@@ -93,14 +93,14 @@ Result<void> read_inside(Links& inside, Balancer balancer, bool overlay, bool ta
 
 class Reading {
  public:
-  Reading(KernelHandles& hands, const WantedNetwork& wanted, const std::set<std::string>* only)
-      : hands_{hands}, only_{only} {
+  Reading(KernelHandles& handles, const WantedNetwork& wanted, const std::set<std::string>* only)
+      : handles_{handles}, only_{only} {
     for (const WantedSandbox& sandbox : wanted.sandboxes) tasks_.emplace(sandbox.task.str(), &sandbox);
   }
 
   Result<void> run(Seen& seen) {
     if (auto read = node(seen); !read) return read;
-    const auto listed = hands_.sandboxes.list();
+    const auto listed = handles_.sandboxes.list();
     if (!listed) return listed.refusal();
     std::erase_if(seen.spaces,
                   [&](const auto& entry) { return entry.first != kNodeSpace && !listed->contains(entry.first); });
@@ -118,16 +118,16 @@ class Reading {
     const WantedSandbox* sandbox = task == tasks_.end() ? nullptr : task->second;
     const bool overlay = is_overlay_space(name);
     if (!bound || (sandbox == nullptr && !overlay)) return space;
-    const auto read = hands_.in(name, [&](Links& inside) {
-      read_sysctls(keys_of(name, sandbox, hands_.balancer), space);
-      return read_inside(inside, hands_.balancer, overlay, overlay || has_names(*sandbox), space);
+    const auto read = handles_.in(name, [&](Links& inside) {
+      read_sysctls(keys_of(name, sandbox, handles_.balancer), space);
+      return read_inside(inside, handles_.balancer, overlay, overlay || has_names(*sandbox), space);
     });
     return read ? space : SeenNetns{};
   }
 
   Result<void> node(Seen& seen) {
     SeenNetns space;
-    auto links = hands_.links.links();
+    auto links = handles_.links.links();
     if (!links) return links.refusal();
     for (auto& [name, link] : *links) {
       if (is_our_link_name(name) || seen.memory.bridges.contains(name)) space.links.emplace(name, std::move(link));
@@ -138,13 +138,13 @@ class Reading {
     for (const char* family : {"ipv4", "ipv6"})
       for (const int n : {1, 2, 3}) keys.push_back(fmt::format("net.{}.neigh.default.gc_thresh{}", family, n));
     read_sysctls(keys, space);
-    auto rules = hands_.nft_ip.read();
+    auto rules = handles_.nft_ip.read();
     if (!rules) return rules.refusal();
     space.rules = *std::move(rules);
-    auto isolation = hands_.nft_bridge.read();
+    auto isolation = handles_.nft_bridge.read();
     if (!isolation) return isolation.refusal();
     space.bridge_rules = *std::move(isolation);
-    if (hands_.can_seal) {
+    if (handles_.can_seal) {
       auto ipsec = Ipsec::open();
       if (!ipsec) return ipsec.refusal();
       auto sealing = ipsec->read();
@@ -156,7 +156,7 @@ class Reading {
     return {};
   }
 
-  KernelHandles& hands_;
+  KernelHandles& handles_;
   const std::set<std::string>* only_;
   std::map<std::string, const WantedSandbox*> tasks_;
 };
@@ -183,27 +183,27 @@ std::set<std::string> absent_addresses(const WantedNetwork& wanted) {
 
 }  // namespace
 
-Result<Seen> read_kernel(KernelHandles& hands, const WantedNetwork& wanted, const Memory& memory) {
+Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory) {
   Seen seen;
   seen.memory = memory;
-  seen.can_seal = hands.can_seal;
-  if (auto read = Reading{hands, wanted, nullptr}.run(seen); !read) return read.refusal();
+  seen.can_seal = handles.can_seal;
+  if (auto read = Reading{handles, wanted, nullptr}.run(seen); !read) return read.refusal();
   seen.filters_bridged = static_cast<bool>(read_sysctl(kFiltersBridged));
   const auto range = read_sysctl("net.ipv4.ip_local_port_range");
   if (!range) return range.refusal();
   std::istringstream{*range} >> seen.first_ephemeral >> seen.last_ephemeral;
   if (!has_ports(wanted)) return seen;
-  auto listening = hands.listeners.read();
+  auto listening = handles.listeners.read();
   if (!listening) return listening.refusal();
   seen.listening = *std::move(listening);
   seen.absent = absent_addresses(wanted);
   return seen;
 }
 
-Result<Seen> read_again(KernelHandles& hands, const WantedNetwork& wanted, const Memory& memory, Seen before,
+Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,
                         const std::set<std::string>& spaces) {
   before.memory = memory;
-  if (auto read = Reading{hands, wanted, &spaces}.run(before); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted, &spaces}.run(before); !read) return read.refusal();
   return before;
 }
 

@@ -14,10 +14,10 @@ namespace skein::mesh {
 
 struct KernelHandles;
 
-Result<Seen> read_kernel(KernelHandles& hands, const WantedNetwork& wanted, const Memory& memory);
+Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory);
 
 // What has become of these spaces; the others are as `before`.
-Result<Seen> read_again(KernelHandles& hands, const WantedNetwork& wanted, const Memory& memory, Seen before,
+Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,
                         const std::set<std::string>& spaces);
 
 }  // namespace skein::mesh

@@ -46,13 +46,13 @@ Link inside_end(Ipv4 address, const Subnet& subnet, std::uint32_t mtu) {
 
 class LayingOut {
  public:
-  LayingOut(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& ground)
-      : wanted_{wanted}, tasks_{tasks}, memory_{memory}, ground_{ground}, index_{wanted} {
+  LayingOut(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts)
+      : wanted_{wanted}, tasks_{tasks}, memory_{memory}, facts_{facts}, index_{wanted} {
     layout_.problems = index_.problems;
   }
 
   Layout run() {
-    if (!ground_.can_seal) refuse_encrypted();
+    if (!facts_.can_seal) refuse_encrypted();
     for (const auto& [id, overlay] : index_.overlays) balance(id, overlay);
     node();
     for (const auto& [id, overlay] : index_.overlays) overlay_space_of(id, overlay);
@@ -114,21 +114,21 @@ class LayingOut {
 
   void node() {
     Netns& space = layout_.spaces[kNodeSpace];
-    std::vector<BridgeNetwork> bridges{gateway_bridge(ground_.subnet)};
-    for (const auto& [id, network] : ground_.networks)
+    std::vector<BridgeNetwork> bridges{gateway_bridge(facts_.subnet)};
+    for (const auto& [id, network] : facts_.networks)
       if (network.is_bridge()) bridges.push_back(network);
     for (const BridgeNetwork& bridge : bridges) add_bridge(bridge, space);
     space.sysctls["net.ipv4.ip_forward"] = "1";
     const Overlay* ingress = index_.ingress();
     BackendsByPort ports = port_table(tasks_, memory_, ingress == nullptr, layout_.problems);
     if (ingress != nullptr) {
-      const Ipv4 door = egress_address(overlay_space(ingress->network->id()));
+      const Ipv4 entry = egress_address(overlay_space(ingress->network->id()));
       for (const auto& [port, backends] : ingress_ports_) {
-        const bool reachable = !door.none() && !serving(backends).empty();
-        ports[port] = reachable ? std::vector{Backend{door, port.number}} : std::vector<Backend>{};
+        const bool reachable = !entry.none() && !serving(backends).empty();
+        ports[port] = reachable ? std::vector{Backend{entry, port.number}} : std::vector<Backend>{};
       }
     }
-    leave_taken_ports(ground_.taken, memory_, ports, layout_.problems);
+    leave_taken_ports(facts_.taken, memory_, ports, layout_.problems);
     raise_neighbour_limits(space);
     layout_.relayed = relayed_ports(ports);
     space.rules = node_rules(bridges, ports, {vxlan_port(false), vxlan_port(true)});
@@ -142,8 +142,8 @@ class LayingOut {
     for (const char* family : {"ipv4", "ipv6"}) {
       for (const auto& [limit, least] : kNeighbourLimits) {
         const std::string key = fmt::format("net.{}.neigh.default.{}", family, limit);
-        const auto now = ground_.sysctls.find(key);
-        if (now != ground_.sysctls.end() && std::stol(now->second) < least) space.sysctls[key] = std::to_string(least);
+        const auto now = facts_.sysctls.find(key);
+        if (now != facts_.sysctls.end() && std::stol(now->second) < least) space.sysctls[key] = std::to_string(least);
       }
     }
   }
@@ -173,8 +173,8 @@ class LayingOut {
     if (address.none()) return;
     const std::string outside = task_link_name(name);
     layout_.spaces[kNodeSpace].links[outside] = bridge_port(kBridgeLink, 1500, {true, true, true});
-    space.links[inside] = inside_end(address, ground_.subnet, 1500);
-    space.routes.insert({{}, ground_.subnet.gateway(), inside});
+    space.links[inside] = inside_end(address, facts_.subnet, 1500);
+    space.routes.insert({{}, facts_.subnet.gateway(), inside});
     layout_.legs.push_back({name, inside, kNodeSpace, outside});
   }
 
@@ -189,7 +189,7 @@ class LayingOut {
     vxlan = bridge_port(kOverlayBridge, overlay.mtu, {false, true, false});
     vxlan.kind = "vxlan";
     vxlan.vxlan = Vxlan{overlay.network->vni(), vxlan_port(overlay.encrypted), index_.node};
-    if (ground_.filters_bridged) space.sysctls["net.bridge.bridge-nf-call-iptables"] = "0";
+    if (facts_.filters_bridged) space.sysctls["net.bridge.bridge-nf-call-iptables"] = "0";
     for (const OverlayTask& task : overlay.tasks) {
       if (!task.local) add_remote(space.neighbours, task, index_.sixes);
     }
@@ -214,7 +214,7 @@ class LayingOut {
     space.sysctls["net.ipv4.ip_forward"] = "1";
     add_egress(space, overlay_space(overlay.network->id()), kIngressLink);
     const Ipv4 any_router = *Ipv4::parse(kAnyRouter);
-    space.routes.insert({{}, ground_.subnet.gateway(), kIngressLink, kWayBackTable});
+    space.routes.insert({{}, facts_.subnet.gateway(), kIngressLink, kWayBackTable});
     space.routes.insert({{}, any_router, kOverlayBridge, kOtherNodesTable, true});
     space.mark_rules = {{100, kByThisNodeMark, false, kWayBackTable}, {101, 0, true, kOtherNodesTable}};
     space.neighbours.macs[{kOverlayBridge, any_router.text()}] = router_mac({});
@@ -230,16 +230,16 @@ class LayingOut {
     }
     BackendsByPort ports;
     for (const auto& [port, backends] : ingress_ports_) ports[port] = serving(backends);
-    space.rules = ingress_rules(ports, ground_.balancer);
+    space.rules = ingress_rules(ports, facts_.balancer);
     space.bridge_rules = ingress_frame_rules(others);
-    if (ground_.balancer == Balancer::ipvs) add_services(space);
+    if (facts_.balancer == Balancer::ipvs) add_services(space);
   }
 
   void add_services(Netns& space) {
-    const Ipv4 door =
+    const Ipv4 entry =
         space.links.contains(kIngressLink) ? address_in(*space.links.at(kIngressLink).addresses.begin()) : Ipv4{};
     for (const auto& [port, backends] : ingress_ports_) {
-      if (!door.none()) space.services[{0, door, port}] = backends;
+      if (!entry.none()) space.services[{0, entry, port}] = backends;
     }
     set_up_ipvs(space);
   }
@@ -258,9 +258,9 @@ class LayingOut {
     }
     add_egress(space, name, egress_leg(sandbox));
     if (has_names(sandbox)) {
-      space.rules = sandbox_rules(rules, ground_.balancer);
+      space.rules = sandbox_rules(rules, facts_.balancer);
       space.rules6 = sandbox_rules6(sixth(rules.vips));
-      if (ground_.balancer == Balancer::ipvs) add_services(space, sandbox);
+      if (facts_.balancer == Balancer::ipvs) add_services(space, sandbox);
     }
     set_up_interfaces(sandbox, space);
     for (const Label& setting : sandbox.sysctls) {
@@ -315,13 +315,13 @@ class LayingOut {
 
   bool add_node_leg(const WantedSandbox& sandbox, std::size_t number) {
     const TaskNetwork& attachment = sandbox.networks[number];
-    const auto found = ground_.networks.find(attachment.network_id());
-    if (found == ground_.networks.end() || attachment.addresses().empty()) return false;
+    const auto found = facts_.networks.find(attachment.network_id());
+    if (found == facts_.networks.end() || attachment.addresses().empty()) return false;
     const BridgeNetwork& network = found->second;
     const std::string &name = sandbox.task.str(), inside = interface_name(sandbox, number);
     Netns& space = layout_.spaces[name];
     const bool routed = network.kind == "ipvlan" && network.mode != 0;  // nobody answers ARP there
-    if (way_out(sandbox, ground_.networks) == &attachment)
+    if (way_out(sandbox, facts_.networks) == &attachment)
       space.routes.insert({{}, routed ? Ipv4{} : network.gateway, inside});
     if (!network.is_bridge()) {
       add_direct_link(network, {attachment, inside, {}}, space);
@@ -397,7 +397,7 @@ class LayingOut {
   const WantedNetwork& wanted_;
   const WantedTasks& tasks_;
   const Memory& memory_;
-  const KernelFacts& ground_;
+  const KernelFacts& facts_;
   NetworkIndex index_;
   std::map<std::string, std::map<Ipv4, Weights>> vips_;  // by network
   std::map<std::string, std::string> impossible_;        // networks that this kernel cannot carry, and why
@@ -408,9 +408,9 @@ class LayingOut {
 
 }  // namespace
 
-Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& ground) {
-  CHECK(!ground.subnet.none(), "no subnet chosen");
-  return LayingOut{wanted, tasks, memory, ground}.run();
+Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts) {
+  CHECK(!facts.subnet.none(), "no subnet chosen");
+  return LayingOut{wanted, tasks, memory, facts}.run();
 }
 
 WantedNetwork without_needless_egress(WantedNetwork wanted) {

@@ -39,7 +39,7 @@ struct KernelFacts {
   BridgeNetworks networks = {};                     // the node's own, beside docker_gwbridge
 };
 
-Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& ground);
+Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts);
 
 // Without a leg on docker_gwbridge for whoever reaches the outside by a network of the node's own, and for a task whose
 // networks are all internal: it has no way outside.

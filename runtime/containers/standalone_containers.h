@@ -1,6 +1,6 @@
 // StandaloneContainers: containers made by `docker run`, which belong to this node alone. The log has none of them,
 // except for the addresses of those on networks of the swarm: see
-// docs/dev/decisions/0006-plain-containers-stay-out-of-the-log.md.
+// docs/dev/decisions/0006-standalone-containers-stay-out-of-the-log.md.
 //
 // Is: create, start (also again, and by its restart policy), remove. Is not: what every running container has
 // (live_containers.h, logs, stop). A standalone container is an AssignedTask without a service; its id is only the

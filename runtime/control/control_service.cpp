@@ -47,7 +47,7 @@ std::string via_of(const grpc::ServerContextBase& context) {
 
 grpc::Status status_of(const Result<void>& result) { return result ? grpc::Status::OK : to_status(result.refusal()); }
 
-Result<QueryResult> sight_of(Gateway& gateway, const control::Question& typed) {
+Result<QueryResult> result_of(Gateway& gateway, const control::Question& typed) {
   const control::Question question = with_self(typed, gateway.node_id());
   QueryResult result;
   const auto reader = [&](const View& view) { result = select(view, question); };
@@ -197,7 +197,7 @@ Result<ControlService::Submit> ControlService::submitter(const grpc::ServerConte
 
 Result<void> ControlService::answer(Gateway& gateway, const control::Question& question,
                                     grpc::ServerWriter<control::Answer>& out) {
-  auto result = sight_of(gateway, question);
+  auto result = result_of(gateway, question);
   if (!result) return result.refusal();
   const std::vector<LocalNetwork> locals = local_networks_of(ports_.node, question, *result);
   control::Answer first;

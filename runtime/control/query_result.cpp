@@ -38,7 +38,7 @@ std::vector<Pointer> chosen(QueryResult& result, const Typed& typed, const All& 
 // What the tasks name: their specs, services, nodes and networks.
 class Neighbours {
  public:
-  Neighbours(const View& view, QueryResult& result) : view_{view}, sight_{result} {}
+  Neighbours(const View& view, QueryResult& result) : view_{view}, result_{result} {}
 
   void add_of(const Task& task) {
     if (SpecPtr spec = view_.spec_of(task)) specs_.emplace(std::pair{task.service_id(), task.spec_version()}, spec);
@@ -47,10 +47,10 @@ class Neighbours {
     for (const TaskNetwork& network : task.networks()) add(networks_, view_.network(network.network_id()));
   }
   void give() {
-    for (auto& [key, spec] : specs_) sight_.specs.push_back(std::move(spec));
-    for (auto& [id, service] : services_) sight_.services.push_back(std::move(service));
-    for (auto& [id, node] : nodes_) sight_.nodes.push_back(std::move(node));
-    for (auto& [id, network] : networks_) sight_.networks.push_back(std::move(network));
+    for (auto& [key, spec] : specs_) result_.specs.push_back(std::move(spec));
+    for (auto& [id, service] : services_) result_.services.push_back(std::move(service));
+    for (auto& [id, node] : nodes_) result_.nodes.push_back(std::move(node));
+    for (auto& [id, network] : networks_) result_.networks.push_back(std::move(network));
   }
 
  private:
@@ -59,7 +59,7 @@ class Neighbours {
     if (found) into.emplace(found->id(), std::move(found));
   }
   const View& view_;
-  QueryResult& sight_;
+  QueryResult& result_;
   std::map<std::pair<std::string, std::uint64_t>, SpecPtr> specs_;
   std::map<std::string, ServicePtr> services_;
   std::map<std::string, NodePtr> nodes_;

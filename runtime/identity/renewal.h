@@ -4,7 +4,7 @@
 // node another role, has another root sign, or was begun anew (so that the certificate says so to managers that were
 // left behind). After a failure it tries again, after 1 s first, then twice as long each time up to 5 min. Every
 // certificate gets a new key. A certificate that has expired (the machine was off) is asked for in the same way; `ask`
-// knows which door that takes. Threads: one of its own, which alone calls `ask`; follow() from any, returns at once.
+// chooses the call for that. Threads: one of its own, which alone calls `ask`; follow() from any, returns at once.
 // The destructor waits for a call of `ask` under way: end that first. Source: swarmkit ca/renewer.go
 // (swarm-features 13.1).
 #pragma once

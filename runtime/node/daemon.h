@@ -1,4 +1,4 @@
-// Daemon: one living node, wired together. The only place where all rooms meet.
+// Daemon: creates all parts of a node and connects them. It is the only code that knows all of them.
 //
 // Order of start: roots and locks, images, executor (finds containers), network plane, swarm node (folds the log,
 // starts the actors), sockets. Stop in reverse; containers run on. Blocks until SIGTERM or SIGINT; SIGHUP reads the

@@ -21,7 +21,7 @@ class RootLock {
   int fd_ = -1;
 };
 
-// The pid file of a living daemon is a refusal, a stale one is replaced.
+// The pid file of a running daemon is a refusal, a stale one is replaced.
 Result<void> write_pidfile(const std::string& path);
 
 }  // namespace skein

@@ -47,7 +47,7 @@ SKEIN_FUZZ(skein_labels, "db, cache queue", "true", "*/5 * * * *") {
     label.set_key(key);
     label.set_value(std::string{input});
   }
-  (void)service::validate_own_labels(spec);
+  (void)service::validate_skein_labels(spec);
   for (const std::string& name : service::depends_on(spec)) CHECK(!name.empty());
   (void)service::stack_prefix(spec);
 }

@@ -41,12 +41,12 @@ class FakeNet::Peers final : public PeerWire {
       const std::string to = message.to();
       spdlog::trace("{}", raft::describe(message));
       if (!members_.contains(to) && !heard_.contains(to)) continue;
-      const auto arrive = [net = &net_, wire = raft::to_wire(message)](ManagerEndpoint* door) {
-        if (door == nullptr) return;
+      const auto arrive = [net = &net_, wire = raft::to_wire(message)](ManagerEndpoint* endpoint) {
+        if (endpoint == nullptr) return;
         net->peers_.at(wire.to())->heard(wire.from());
         std::vector<raft::Message> arrived;
         arrived.push_back(raft::from_wire(wire));
-        door->deliver(std::move(arrived));
+        endpoint->deliver(std::move(arrived));
       };
       net_.post({node_, to, arrive, {}});
     }
@@ -66,9 +66,9 @@ class FakeNet::Peers final : public PeerWire {
       const std::string to = question->second.from;
       net->post({from, to, [net, id, outcome](ManagerEndpoint*) { net->answer(id, outcome); }, lost});
     };
-    const auto arrive = [net = &net_, id, command, caller, take_back](ManagerEndpoint* door) {
-      if (door == nullptr) return net->answer(id, refusal_of(command.id(), Errc::unavailable, "nobody answers"));
-      door->take_forwarded(command, caller, take_back);
+    const auto arrive = [net = &net_, id, command, caller, take_back](ManagerEndpoint* endpoint) {
+      if (endpoint == nullptr) return net->answer(id, refusal_of(command.id(), Errc::unavailable, "nobody answers"));
+      endpoint->take_forwarded(command, caller, take_back);
     };
     net_.post({node_, leader, arrive, lost});
   }
@@ -149,11 +149,11 @@ class FakeNet::Sessions final : public SessionWire, public MachineProber {
     const std::uint64_t id = ++net_.next_;
     const std::string manager = addr.substr(0, addr.find(':'));
     net_.sessions_[id] = {node_, manager, std::move(told), nullptr};
-    const auto arrive = [net = &net_, id, node = node_](ManagerEndpoint* door) {
+    const auto arrive = [net = &net_, id, node = node_](ManagerEndpoint* endpoint) {
       const auto session = net->sessions_.find(id);
       if (session == net->sessions_.end()) return;
-      if (door == nullptr) return net->end_session(id, kBroken);
-      FromAgentSink to_manager = door->attend(node, std::make_shared<ToAgent>(*net, id));
+      if (endpoint == nullptr) return net->end_session(id, kBroken);
+      FromAgentSink to_manager = endpoint->attend(node, std::make_shared<ToAgent>(*net, id));
       const auto still = net->sessions_.find(id);  // it may have been ended at once
       if (still != net->sessions_.end()) still->second.to_manager = std::move(to_manager);
     };
@@ -223,18 +223,20 @@ bool FakeNet::deliver(Time now) {
       if (letter.lost) letter.lost();
       continue;
     }
-    const auto door = doors_.find(letter.to);
-    letter.arrive(door == doors_.end() ? nullptr : door->second.get());
+    const auto endpoint = endpoints_.find(letter.to);
+    letter.arrive(endpoint == endpoints_.end() ? nullptr : endpoint->second.get());
     any = true;
   }
   return any;
 }
 
-void FakeNet::open(const std::string& node, std::shared_ptr<ManagerEndpoint> door) { doors_[node] = std::move(door); }
+void FakeNet::open(const std::string& node, std::shared_ptr<ManagerEndpoint> endpoint) {
+  endpoints_[node] = std::move(endpoint);
+}
 
 // Those who manage notice it, and so does who has asked it something or is in a session with it.
 void FakeNet::close(const std::string& node) {
-  if (doors_.erase(node) == 0) return;
+  if (endpoints_.erase(node) == 0) return;
   peers_.at(node)->forget();
   std::erase_if(questions_, [&](const auto& item) { return item.second.from == node; });
   for (auto& [id, question] : questions_)
@@ -247,7 +249,7 @@ void FakeNet::close(const std::string& node) {
             {},
             true});
   break_sessions(node, false);
-  for (const auto& [other, door] : doors_)
+  for (const auto& [other, endpoint] : endpoints_)
     post({node,
           other,
           [node](ManagerEndpoint* at) {

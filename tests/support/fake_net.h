@@ -37,8 +37,8 @@ class FakeNet {
   PeerWire& peers(const std::string& node);
   SessionWire& sessions(const std::string& node);
 
-  void open(const std::string& node, std::shared_ptr<ManagerEndpoint> door);  // it can be reached at "<node>:2377"
-  void close(const std::string& node);                                        // its manager half ends
+  void open(const std::string& node, std::shared_ptr<ManagerEndpoint> endpoint);  // it can be reached at "<node>:2377"
+  void close(const std::string& node);                                            // its manager half ends
   void die(const std::string& node);  // its process ends; call while it still exists
   void cut_off(const std::string& node) { cut_.insert(node); }
   void cut_link(const std::string& from, const std::string& to) { cut_links_.emplace(from, to); }  // one way
@@ -84,7 +84,7 @@ class FakeNet {
   std::uint64_t next_ = 0;  // of letters, questions and sessions
   std::map<std::pair<Time, std::uint64_t>, Letter> letters_;
   std::map<std::pair<std::string, std::string>, Time> last_due_;
-  std::map<std::string, std::shared_ptr<ManagerEndpoint>> doors_;
+  std::map<std::string, std::shared_ptr<ManagerEndpoint>> endpoints_;
   std::map<std::string, std::unique_ptr<Peers>> peers_;
   std::map<std::string, std::unique_ptr<Sessions>> sessions_of_;
   std::map<std::uint64_t, Question> questions_;

@@ -17,7 +17,7 @@ std::int64_t monitor_ns(const UpdateConfig& policy) {
 
 // What a roll-out sees when it looks at one slot. A new task is one of the current spec that was created since it
 // began.
-struct SlotSight {
+struct SlotFacts {
   const Slot* slot = nullptr;
   bool dirty = false;  // still to be renewed: what lives there is of another spec
   const Task* first_new = nullptr;
@@ -34,40 +34,40 @@ bool failed_early(const Task& task, std::int64_t monitor) {
   return task.running_since_ns() == 0 || task.status().at_ns() - task.running_since_ns() <= monitor;
 }
 
-void look_at_new(const Task& task, std::int64_t monitor, SlotSight& sight) {
-  sight.first_new = &task;  // the newest comes first
-  sight.gave_up |= ended_by_itself(task);
-  if (sight.failed == nullptr && failed_early(task, monitor)) sight.failed = &task;
-  if (running(task)) sight.up_since = task.running_since_ns();
+void look_at_new(const Task& task, std::int64_t monitor, SlotFacts& facts) {
+  facts.first_new = &task;  // the newest comes first
+  facts.gave_up |= ended_by_itself(task);
+  if (facts.failed == nullptr && failed_early(task, monitor)) facts.failed = &task;
+  if (running(task)) facts.up_since = task.running_since_ns();
 }
 
 // When the slot had its turn: its new task runs, or the first one did not stay. 0: not yet, or there was nothing to
 // renew.
-std::int64_t done_at(const SlotSight& sight) {
-  const Task* first = sight.first_new;
+std::int64_t done_at(const SlotFacts& facts) {
+  const Task* first = facts.first_new;
   if (first == nullptr || first->replaces().empty()) return 0;
-  if (!sight.gave_up) return sight.up_since;
+  if (!facts.gave_up) return facts.up_since;
   return first->running_since_ns() != 0 ? first->running_since_ns() : first->status().at_ns();
 }
 
-SlotSight look_at(const Service& service, const Slot& slot, const IsDirty& is_dirty) {
+SlotFacts look_at(const Service& service, const Slot& slot, const IsDirty& is_dirty) {
   const std::int64_t monitor = monitor_ns(policy_of(service));
-  SlotSight sight{&slot};
+  SlotFacts facts{&slot};
   bool any_live = false;
   bool any_clean = false;
   for (const TaskWithSpec& entry : slot.tasks) {
     const Task& task = *entry.task;
     const bool dirty = is_dirty(entry);
-    if (!dirty && is_new(service, task)) look_at_new(task, monitor, sight);
+    if (!dirty && is_new(service, task)) look_at_new(task, monitor, facts);
     if (!live(task)) continue;
     any_live = true;
     any_clean |= !dirty;
-    sight.old_running |= dirty && running(task);
-    sight.coming |= !dirty && !running(task) && !task.replaces().empty();
+    facts.old_running |= dirty && running(task);
+    facts.coming |= !dirty && !running(task) && !task.replaces().empty();
   }
-  sight.coming &= !sight.gave_up;
-  sight.dirty = any_live && !any_clean && !sight.gave_up;
-  return sight;
+  facts.coming &= !facts.gave_up;
+  facts.dirty = any_live && !any_clean && !facts.gave_up;
+  return facts;
 }
 
 UpdateStatus changed(const Service& service, UpdateStatus::State state, std::string message, std::int64_t now_ns) {
@@ -80,16 +80,16 @@ UpdateStatus changed(const Service& service, UpdateStatus::State state, std::str
 }
 
 // Too many failures? Fills `out` with what the policy's failure action asks for.
-bool judge_failures(const Service& service, const std::vector<SlotSight>& sights, std::int64_t now_ns, RollOut& out) {
+bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, std::int64_t now_ns, RollOut& out) {
   const UpdateConfig& policy = policy_of(service);
   if (!under_way(service) || policy.failure_action() == UpdateConfig::CONTINUE) return false;
   const Task* last = nullptr;
   double failed = 0;
   double all = 0;  // slots that are this roll-out's business
-  for (const SlotSight& sight : sights) {
-    if (sight.dirty || sight.first_new != nullptr) ++all;
-    if (sight.failed == nullptr) continue;
-    last = sight.failed;
+  for (const SlotFacts& facts : seen) {
+    if (facts.dirty || facts.first_new != nullptr) ++all;
+    if (facts.failed == nullptr) continue;
+    last = facts.failed;
     ++failed;
   }
   if (last == nullptr || failed / all <= policy.max_failure_ratio()) return false;
@@ -106,38 +106,38 @@ bool judge_failures(const Service& service, const std::vector<SlotSight>& sights
 }
 
 // Slots taken up by this roll-out at the moment: coming up, or done for less than the delay between groups.
-std::size_t busy(const std::vector<SlotSight>& sights, const Service& service, std::int64_t now_ns, RollOut& out) {
+std::size_t busy(const std::vector<SlotFacts>& seen, const Service& service, std::int64_t now_ns, RollOut& out) {
   const std::int64_t delay = policy_of(service).delay_ns();
   std::size_t count = 0;
-  for (const SlotSight& sight : sights) {
-    const std::int64_t rested_at = done_at(sight) + delay;
-    const bool resting = done_at(sight) != 0 && now_ns < rested_at;
-    if (sight.coming || resting) ++count;
+  for (const SlotFacts& facts : seen) {
+    const std::int64_t rested_at = done_at(facts) + delay;
+    const bool resting = done_at(facts) != 0 && now_ns < rested_at;
+    if (facts.coming || resting) ++count;
     if (resting && (out.look_again_at_ns == 0 || rested_at < out.look_again_at_ns)) out.look_again_at_ns = rested_at;
   }
   return count;
 }
 
-void choose(std::vector<SlotSight>& sights, const Service& service, std::int64_t now_ns, RollOut& out) {
-  const std::size_t taken = busy(sights, service, now_ns, out);
+void choose(std::vector<SlotFacts>& seen, const Service& service, std::int64_t now_ns, RollOut& out) {
+  const std::size_t taken = busy(seen, service, now_ns, out);
   const std::uint64_t parallelism = policy_of(service).parallelism();
-  std::size_t room = parallelism == 0 ? sights.size() : parallelism > taken ? parallelism - taken : 0;
+  std::size_t room = parallelism == 0 ? seen.size() : parallelism > taken ? parallelism - taken : 0;
   // Slots that serve nobody go first: replacing them costs nothing.
-  std::stable_sort(sights.begin(), sights.end(),
-                   [](const SlotSight& a, const SlotSight& b) { return !a.old_running && b.old_running; });
-  for (const SlotSight& sight : sights) {
-    if (!sight.dirty || room == 0) continue;
-    out.replace.push_back(sight.slot);
+  std::stable_sort(seen.begin(), seen.end(),
+                   [](const SlotFacts& a, const SlotFacts& b) { return !a.old_running && b.old_running; });
+  for (const SlotFacts& facts : seen) {
+    if (!facts.dirty || room == 0) continue;
+    out.replace.push_back(facts.slot);
     --room;
   }
 }
 
 // Everything is of the new spec: is the update over, or does the monitor still run?
-void finish(const std::vector<SlotSight>& sights, const Service& service, std::int64_t now_ns, RollOut& out) {
+void finish(const std::vector<SlotFacts>& seen, const Service& service, std::int64_t now_ns, RollOut& out) {
   std::int64_t last_start = service.update_status().started_at_ns();
-  for (const SlotSight& sight : sights) {
-    if (sight.coming) return;
-    last_start = std::max(last_start, done_at(sight));
+  for (const SlotFacts& facts : seen) {
+    if (facts.coming) return;
+    last_start = std::max(last_start, done_at(facts));
   }
   const std::int64_t over = last_start + monitor_ns(policy_of(service));
   if (now_ns < over) {
@@ -179,11 +179,11 @@ bool is_new(const Service& service, const Task& task) {
 RollOut roll_out(const Service& service, const std::vector<Slot>& slots, const IsDirty& is_dirty, std::int64_t now_ns) {
   RollOut out;
   if (is_paused(service)) return out;
-  std::vector<SlotSight> sights;
-  sights.reserve(slots.size());
-  for (const Slot& slot : slots) sights.push_back(look_at(service, slot, is_dirty));
-  if (judge_failures(service, sights, now_ns, out)) return out;
-  const bool any_dirty = std::any_of(sights.begin(), sights.end(), [](const SlotSight& s) { return s.dirty; });
+  std::vector<SlotFacts> seen;
+  seen.reserve(slots.size());
+  for (const Slot& slot : slots) seen.push_back(look_at(service, slot, is_dirty));
+  if (judge_failures(service, seen, now_ns, out)) return out;
+  const bool any_dirty = std::any_of(seen.begin(), seen.end(), [](const SlotFacts& s) { return s.dirty; });
   if (any_dirty && !under_way(service)) {
     out.status = changed(service, UpdateStatus::UPDATING, "update in progress", now_ns);
     out.status->set_started_at_ns(now_ns);
@@ -191,9 +191,9 @@ RollOut roll_out(const Service& service, const std::vector<Slot>& slots, const I
     return out;  // the first step waits for this to be in the log, so that its tasks count as this update's
   }
   if (any_dirty) {
-    choose(sights, service, now_ns, out);
+    choose(seen, service, now_ns, out);
   } else if (under_way(service)) {
-    finish(sights, service, now_ns, out);
+    finish(seen, service, now_ns, out);
   }
   return out;
 }

@@ -172,7 +172,7 @@ Result<void> validate(const ServiceSpec& spec) {
   if (auto valid = validate_task(spec.task()); !valid) return valid;
   if (auto valid = validate_mode(spec); !valid) return valid;
   if (auto valid = validate_updates(spec); !valid) return valid;
-  if (auto valid = validate_own_labels(spec); !valid) return valid;
+  if (auto valid = validate_skein_labels(spec); !valid) return valid;
   return validate_endpoint(spec.endpoint());
 }
 

@@ -23,7 +23,7 @@ Refusal invalid(std::string_view label, const std::string& why) {
 
 }  // namespace
 
-Result<void> validate_own_labels(const ServiceSpec& spec) {
+Result<void> validate_skein_labels(const ServiceSpec& spec) {
   if (const std::string* text = find(spec, kCron)) {
     if (!is_job(spec)) return invalid(kCron, "only a replicated-job or a global-job can run on a schedule");
     if (auto schedule = CronSchedule::parse(*text); !schedule) return invalid(kCron, schedule.refusal().text);

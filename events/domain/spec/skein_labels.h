@@ -17,7 +17,7 @@
 namespace skein::service {
 
 // Refused: a value that means nothing; a schedule on what is not a job; rebalancing of what is not replicated.
-Result<void> validate_own_labels(const ServiceSpec& spec);
+Result<void> validate_skein_labels(const ServiceSpec& spec);
 
 // Of a valid spec.
 std::optional<CronSchedule> cron_of(const ServiceSpec& spec);

@@ -74,7 +74,7 @@ void add_way_back(RuleSet& rules, const std::string& ingress_link) {
   rules.chains["answering"] = {rule(is_reply(), restored_mark())};
 }
 
-void add_door(RuleSet& rules, const SandboxRules& wanted) {
+void add_ingress_filter(RuleSet& rules, const SandboxRules& wanted) {
   add_set(rules, "open", {"inet_proto", "inet_service"});
   for (const auto& [port, own] : wanted.published) rules.elements["open"][key_of({port.protocol, own})];
   add_base_chain(rules, "entering", "filter", "input", 0);
@@ -110,7 +110,7 @@ RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer) {
   rules.chains["leaving"] = {rule(match(field("ip", "daddr"), "@refused"), go_to("refuse"))};
   add_refusing_chain(rules, "refuse");
   if (!wanted.ingress_link.empty()) {
-    add_door(rules, wanted);
+    add_ingress_filter(rules, wanted);
     add_way_back(rules, wanted.ingress_link);
     add_own_ports(rules, wanted);
   }

@@ -17,29 +17,29 @@ constexpr const char* kTwoManagers =
     "         Refer to https://docs.docker.com/engine/swarm/admin_guide/ to configure the\n"
     "         Swarm for fault-tolerance.";
 
-struct ClusterSight {
+struct ClusterFacts {
   ClusterPtr cluster;
   std::vector<NodePtr> nodes;
 };
 
-void put_managers(Json& out, const LocalState& state, const ClusterSight& sight) {
+void put_managers(Json& out, const LocalState& state, const ClusterFacts& facts) {
   Json managers = Json::array();
   for (const LocalState::Manager& each : state.remote_managers)
     managers.push_back(Json{{"NodeID", each.node_id}, {"Addr", each.addr}});
   if (managers.empty())
-    for (const NodePtr& node : sight.nodes)
+    for (const NodePtr& node : facts.nodes)
       if (node->has_manager()) managers.push_back(Json{{"NodeID", node->id()}, {"Addr", node->manager().addr()}});
   out["RemoteManagers"] = managers.empty() ? Json(nullptr) : managers;
 }
 
-void put_cluster(Json& out, const ClusterSight& sight) {
-  if (!sight.cluster) return;
+void put_cluster(Json& out, const ClusterFacts& facts) {
+  if (!facts.cluster) return;
   const auto managers =
-      std::count_if(sight.nodes.begin(), sight.nodes.end(), [](const NodePtr& node) { return node->has_manager(); });
-  out["Nodes"] = sight.nodes.size();
+      std::count_if(facts.nodes.begin(), facts.nodes.end(), [](const NodePtr& node) { return node->has_manager(); });
+  out["Nodes"] = facts.nodes.size();
   out["Managers"] = managers;
   if (managers == 2) out["Warnings"] = Json::array({kTwoManagers});
-  out["Cluster"] = cluster_to_json(*sight.cluster);
+  out["Cluster"] = cluster_to_json(*facts.cluster);
 }
 
 Json swarm_json(const ApiContext& context) {
@@ -48,17 +48,17 @@ Json swarm_json(const ApiContext& context) {
   if (gateway && state.error.empty())
     if (auto fresh = gateway->barrier(); !fresh)
       state.error = as_rpc_error(fresh.refusal().code, fresh.refusal().text).text;
-  ClusterSight sight;
+  ClusterFacts facts;
   // Without a leader the View may be old: Docker then shows no numbers, only the reason.
   if (gateway && state.error.empty())
-    sight = read(*gateway, [](const View& view) { return ClusterSight{view.cluster(), view.nodes()}; });
+    facts = read(*gateway, [](const View& view) { return ClusterFacts{view.cluster(), view.nodes()}; });
   Json out{{"NodeID", state.node_id},
            {"NodeAddr", state.node_addr},
            {"LocalNodeState", name_of(state.kind)},
            {"ControlAvailable", gateway != nullptr},
            {"Error", state.error}};
-  put_managers(out, state, sight);
-  put_cluster(out, sight);
+  put_managers(out, state, facts);
+  put_cluster(out, facts);
   return out;
 }
 

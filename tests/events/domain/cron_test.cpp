@@ -55,7 +55,7 @@ TEST(OwnLabels, AreCheckedAndRead) {
   const auto refusal = [&](const std::string& key, const std::string& value) {
     label.set_key(key);
     label.set_value(value);
-    const auto valid = service::validate_own_labels(spec);
+    const auto valid = service::validate_skein_labels(spec);
     return valid ? std::string{} : valid.refusal().text;
   };
   EXPECT_EQ(refusal("skein.cron", "@daily"),

@@ -19,7 +19,7 @@ class ManagerKeysTest : public FilesTest {
     AppendGroup group;
     group.payloads = {key_};
     EXPECT_TRUE(log_.append(group));
-    keeper_.emplace(ManagerKeys::Parts{log_, *lock_, *identity_});
+    keys_.emplace(ManagerKeys::Parts{log_, *lock_, *identity_});
   }
   View state(bool locked, std::uint64_t index = 7) const {
     Snapshot snapshot;
@@ -35,13 +35,13 @@ class ManagerKeysTest : public FilesTest {
   MemoryLog log_;
   std::unique_ptr<KeyLock> lock_;
   std::unique_ptr<NodeIdentity> identity_;
-  std::optional<ManagerKeys> keeper_;
+  std::optional<ManagerKeys> keys_;
 };
 
 TEST_F(ManagerKeysTest, AnOldStateDoesNotTurnTheLockBeforeItIsTheNewest) {
-  keeper_->restart(state(true));
+  keys_->restart(state(true));
   EXPECT_FALSE(KeyLock::is_locked(dir_));
-  keeper_->begin(state(true));
+  keys_->begin(state(true));
   EXPECT_TRUE(KeyLock::is_locked(dir_));
 }
 
@@ -52,27 +52,27 @@ TEST_F(ManagerKeysTest, ALockIsFollowedOnceAllThatTheLogHadIsFolded) {
   snapshot.restart_after = LogPosition{LogIndex{9}, Term{1}, 0, std::string(32, 'd')};
   ASSERT_TRUE(log_.append(snapshot));
   ASSERT_TRUE(log_.erase_payload(key_.digest()));
-  ManagerKeys keeper{{log_, *lock_, *identity_}};
-  keeper.restart(state(true));
+  ManagerKeys keys{{log_, *lock_, *identity_}};
+  keys.restart(state(true));
   testing::internal::CaptureStdout();  // where the log of a test goes
-  keeper.begin(state(true));
+  keys.begin(state(true));
   EXPECT_EQ(testing::internal::GetCapturedStdout(), "");
   EXPECT_FALSE(KeyLock::is_locked(dir_));
 
   ASSERT_TRUE(lock_->follow("SWMKEY-1-abc", *identity_));
-  keeper.follow({Aggregate::cluster, kClusterId, false, state(false).cluster()});
+  keys.follow({Aggregate::cluster, kClusterId, false, state(false).cluster()});
   EXPECT_TRUE(KeyLock::is_locked(dir_)) << "opened by an old state";
-  keeper.restart(state(false, 9));
+  keys.restart(state(false, 9));
   EXPECT_FALSE(KeyLock::is_locked(dir_));
 }
 
 TEST_F(ManagerKeysTest, AStateThatTakesThePlaceOfRecordsTurnsTheLock) {
-  keeper_->begin(state(false));
+  keys_->begin(state(false));
   EXPECT_FALSE(KeyLock::is_locked(dir_));
-  keeper_->restart(state(true));
+  keys_->restart(state(true));
   EXPECT_TRUE(KeyLock::is_locked(dir_));
-  EXPECT_TRUE(keeper_->is_revoked("gone"));
-  keeper_->restart(state(false));
+  EXPECT_TRUE(keys_->is_revoked("gone"));
+  keys_->restart(state(false));
   EXPECT_FALSE(KeyLock::is_locked(dir_));
 }
 

@@ -8,7 +8,7 @@
 namespace skein {
 namespace {
 
-class EnlistingTest : public test::FilesTest {
+class SwarmBootstrapTest : public test::FilesTest {
  protected:
   NodeFile file() const { return **read_node_file(dir_ / "swarm/node.json"); }
   std::chrono::hours life() const {
@@ -23,7 +23,7 @@ class EnlistingTest : public test::FilesTest {
   const BootstrapParts parts_{dir_ / "swarm", clock_, rng_, description_};
 };
 
-TEST_F(EnlistingTest, AFounderIsWhatTheUserSays) {
+TEST_F(SwarmBootstrapTest, AFounderIsWhatTheUserSays) {
   SwarmInit request;
   request.listen_addr = "0.0.0.0:2378";
   request.advertise_addr = "192.0.2.1";
@@ -39,7 +39,7 @@ TEST_F(EnlistingTest, AFounderIsWhatTheUserSays) {
 }
 
 // A machine that joins the swarm of `host_`.
-class JoiningTest : public EnlistingTest {
+class JoiningTest : public SwarmBootstrapTest {
  protected:
   JoiningTest() { host_.start(); }
   SwarmJoin request_for(const TestSwarm& swarm) {

@@ -1,4 +1,4 @@
-// A made-up swarm for the tests of the wire: its root, nodes with real certificates, doors that note what came in.
+// A made-up swarm for the tests of the wire: its root, nodes with real certificates, endpoints that record calls.
 //
 // Each process has a loopback address of its own, so that a server can come back on its port without a race against
 // other tests. Waiting is for conditions, with a limit that only a broken program reaches.
