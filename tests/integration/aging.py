@@ -222,7 +222,7 @@ class Aging:
         def settled():
             places = self.places().values()
             return all(len([p for p in places if p.service == name]) == self.replicas for name in self.services)
-        wait_until(settled, lambda: "all replicas run: " + self.manager().docker("service", "ls"), 240)
+        wait_until(settled, lambda: "all replicas run:\n" + self.report(), 240)
 
     # ---- what happens to it ----
 
@@ -240,7 +240,7 @@ class Aging:
         def over():
             return all((service.get("UpdateStatus") or {}).get("State", "completed") == "completed"
                        for service in self._all("services"))
-        wait_until(over, lambda: "the updates are over: " + self.manager().docker("service", "ls"), 240)
+        wait_until(over, lambda: "the updates are over:\n" + self.report(), 240)
         self._wait_settled()
 
     def kill_daemon(self):
@@ -298,6 +298,14 @@ class Aging:
 
     def ledgers(self):
         return {host.name: Ledger(host) for host in self.hosts}
+
+    def report(self):
+        """For the message of a failure: the tasks, the containers of each host, and the last events."""
+        manager = self.manager()
+        parts = [manager.docker("service", "ps", "--no-trunc", *self.services)]
+        parts += [manager.docker("service", "inspect", "--format", "{{json .UpdateStatus}}", *self.services)]
+        parts += [host.name + ":\n" + host.docker("ps", "--all") for host in self.hosts]
+        return "\n".join(parts + [manager.skein("log", "tail", "--last", "150")])
 
     def ledgers_at_rest(self):
         """After the last removal is over: when nothing changes for some seconds."""

@@ -99,7 +99,10 @@ void Watcher::process_ended(int fd) {
     if (node.empty()) return;
     entry = std::move(node.mapped());
   }
-  entry.fd.reset();  // closing takes it out of the epoll set
+  // Closing is not enough: a child process that is just starting has a copy of the descriptor. The set would go on
+  // reporting this number, which the next watched process may get.
+  CHECK(::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, fd, nullptr) == 0);
+  entry.fd.reset();
   entry.ended();
 }
 

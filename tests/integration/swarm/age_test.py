@@ -23,7 +23,8 @@ class AgeTest(unittest.TestCase):
             self.assertGreater(aging.matrix.asked, 500)
             aging.spread_evenly()
             wait_until(lambda: not differences(before, aging.ledgers()),
-                       lambda: "seed %d: the hosts keep more: %s" % (SEED, differences(before, aging.ledgers())), 60)
+                       lambda: "seed %d: the hosts keep more: %s\n%s" % (
+                           SEED, differences(before, aging.ledgers()), aging.report()), 60)
 
 
 if __name__ == "__main__":
