@@ -108,6 +108,7 @@ std::string words_of(const CLI::App& command, const CLI::ParseError& error) {
   if (unknown_flag || dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr) return words_of_extras(command);
   for (const CLI::Option* option : command.get_options()) {
     const std::string name = option->get_name();
+    if (text == name + " is required" && name.starts_with('-')) return "missing flag: " + name;
     if (text == name + " is required")
       return takes_several(*option) ? "specify at least one " + noun_of(*option)
                                     : "missing argument: " + placeholder_of(*option);

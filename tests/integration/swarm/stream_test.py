@@ -84,6 +84,11 @@ class StreamTest(unittest.TestCase):
         self.make_config("after_restart")
         self.end_at(out, "after_restart")
 
+    def test_tail_ends_at_the_same_record_in_both_formats(self) -> None:
+        for form in ("json", "json-v2"):
+            lines = self.node.skein("log", "tail", "--from", "2", "--to", "3", "--format", form).splitlines()
+            self.assertEqual({json.loads(line)["index"] for line in lines}, {2, 3}, form)
+
     def test_lines_follow_the_published_schema(self) -> None:
         import jsonschema
         with open(REPOSITORY + "/docs/schema/log-line-v2.json", encoding="utf-8") as file:

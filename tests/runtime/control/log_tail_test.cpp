@@ -48,6 +48,19 @@ TEST_F(LogTailForPeople, ATerminalGetsTheEndAndAPipeEverything) {
   EXPECT_EQ(tail({"-n", "3"}).size(), 3U);
 }
 
+TEST_F(LogTailForPeople, ItEndsAtAnIndexOrATime) {
+  for (int i = 0; i < 100; ++i) remove_global();
+  columns_ = 0;
+  const std::vector<std::string> all = tail({"--from", "50"});
+  EXPECT_THAT(tail({"--from", "50", "--to", "52"}), testing::ElementsAreArray(all.begin(), all.begin() + 3));
+  EXPECT_THAT(tail({"-n", "2", "--to", "52"}), testing::ElementsAreArray(all.begin() + 1, all.begin() + 3));
+  EXPECT_EQ(tail({"--from", "50", "--to", "99999"}), all);
+  EXPECT_EQ(tail({"--from", "50", "--until", "2200-01-01"}), all);
+  EXPECT_THAT(tail({"--from", "50", "--to", "49"}), testing::IsEmpty());
+  EXPECT_THAT(tail({"--until", "2001-01-01"}), testing::IsEmpty());
+  EXPECT_THAT(skein({"log", "tail", "--to", "5", "--follow"}).err, HasSubstr("not both"));
+}
+
 TEST_F(LogTailForPeople, EightyColumnsTellWhatHappenedToWhatByWhom) {
   Record observed;
   observed.mutable_origin()->set_principal(std::string{"node "} + kNode4);

@@ -29,6 +29,7 @@ TEST_F(Typing, WhatIsMissingIsNamedAndEndsWith125) {
       {{"service", "create"}, "missing argument: IMAGE\n"},
       {{"run"}, "missing argument: IMAGE\n\nUsage:  skein run [OPTIONS] IMAGE [COMMAND] [ARG...]\n"},
       {{"exec", "web"}, "missing argument: COMMAND\n"},
+      {{"access", "create", "bob"}, "missing flag: --read-only\n"},
       {{"top"}, "missing argument: CONTAINER\n"},
       {{"tag", "a"}, "missing argument: TARGET\n"},
       {{"why"}, "specify a task, service or node\n"},

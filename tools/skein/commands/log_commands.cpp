@@ -136,6 +136,7 @@ void add_log_commands(CLI::App& app, Session& session) {
   add_text_option(*tail_command, "--from", flags->from, "First log index or time to show");
   add_text_option(*tail_command, "--since", flags->since,
                   "Show events since a time: 10m (ago), \"yesterday 14:00\" ...");
+  add_text_option(*tail_command, "--to,--until", flags->to, "Last log index or time to show");
   add_text_option(*tail_command, "-n,--last", flags->last,
                   "Show the last n events, or all (default on a terminal: 20)");
   tail_command->add_flag("-f,--follow", flags->follow, "Follow new events");

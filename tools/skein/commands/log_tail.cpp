@@ -101,6 +101,18 @@ Result<std::uint64_t> first_index(Session& session, const LogTailFlags& flags) {
   return first;
 }
 
+// The index after the last one to print, of the records that the log has.
+Result<std::uint64_t> end_index(Session& session, const LogTailFlags& flags) {
+  const auto state = session.client->node_state();
+  if (!state) return state.refusal();
+  if (!flags.to) return state->index() + 1;
+  const auto moment = parse_moment(*flags.to, session.console.now(), Future::allowed);
+  if (!moment) return moment.refusal();
+  if (const auto* index = std::get_if<LogIndex>(&*moment)) return std::min(index->value(), state->index()) + 1;
+  const auto after = first_record_since(session, WallTime{std::get<WallTime>(*moment).ns + 1});
+  return after ? Result<std::uint64_t>{after->value()} : after.refusal();
+}
+
 // Keeps the last `count` events. Each event becomes a record of its own.
 void keep_last(Records& events, const Records& more, std::uint64_t count) {
   for (const Record& record : more)
@@ -115,20 +127,21 @@ void keep_last(Records& events, const Records& more, std::uint64_t count) {
   if (size > count) events.DeleteSubrange(0, static_cast<int>(size - count));
 }
 
-// The last `count` events that pass the filters, found by growing steps backwards. `request` then begins after them.
-Result<Records> last_events(Session& session, control::SubscribeRequest& request, std::uint64_t count) {
-  const auto state = session.client->node_state();
-  if (!state) return state.refusal();
-  const std::uint64_t end = state->index() + 1, first = request.from();
-  request.set_from(std::max(first, end));
+// The last `count` events before `end` that pass the filters, found by growing steps backwards. `request` then begins
+// after them.
+Result<Records> last_events(Session& session, control::SubscribeRequest& request, std::uint64_t count,
+                            std::uint64_t end) {
+  const std::uint64_t first = request.from();
+  if (end <= first) return Records{};
+  request.set_from(end);
   for (std::uint64_t window = std::max(kFirstWindow, std::min(count, end));; window *= kWindowGrowth) {
     control::SubscribeRequest look = request;
     look.set_follow(false);
     look.set_from(std::max(first, end > window ? end - window : 1));
+    look.set_records_max(end - look.from());
     Records events;
     const auto done = session.client->subscribe(look, [&](const control::RecordBatch& batch) {
       keep_last(events, batch.records(), count);
-      request.set_from(std::max(request.from(), batch.next()));
       return true;
     });
     if (!done) return done.refusal();
@@ -168,6 +181,7 @@ void print_events(Console& console, const Record& record) {
 }
 
 int tail_log(Session& session, const LogTailFlags& flags) {
+  if (flags.to && flags.follow) return session.misuse("give --to or --follow, not both");
   if (is_line_format(flags.format)) return tail_lines(session, flags);
   const auto format = parse_format(flags.format);
   if (!format) return session.misuse(format.refusal().text);
@@ -176,8 +190,12 @@ int tail_log(Session& session, const LogTailFlags& flags) {
   auto request = request_of(session, flags);
   if (!request) return session.refuse(request.refusal());
   Printer printer{session, flags, *format};
+  const auto end = *count || flags.to ? end_index(session, flags) : Result<std::uint64_t>{0};
+  if (!end) return session.refuse(end.refusal());
+  if (flags.to && *end <= request->from()) return kDone;
+  if (flags.to) request->set_records_max(*end - request->from());
   if (*count) {
-    const auto last = last_events(session, *request, **count);
+    const auto last = last_events(session, *request, **count, *end);
     if (!last) return session.refuse(last.refusal());
     printer.print(*last);
     if (!flags.follow) return kDone;

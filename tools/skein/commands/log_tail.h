@@ -9,7 +9,8 @@
 namespace skein::cli {
 
 struct LogTailFlags {
-  std::optional<std::string> from, since, last;  // moments; number of events
+  std::optional<std::string> from, since, to;  // moments
+  std::optional<std::string> last;             // number of events
   bool follow = false;
   std::vector<std::string> filters;
   std::string format;

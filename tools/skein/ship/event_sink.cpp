@@ -13,7 +13,7 @@ Result<std::unique_ptr<EventSink>> open_sink(const SinkOptions& options) {
   if (to.find("http://") != std::string::npos || to.find("https://") != std::string::npos) return http_sink(options);
   return Refusal{Errc::invalid,
                  in_quotes(to) +
-                     " is not a destination: use a file's whole path, syslog:, syslog+tcp://HOST:PORT, "
+                     " is not a destination: use the absolute path of a file, syslog:, syslog+tcp://HOST:PORT, "
                      "kafka://HOST:PORT/TOPIC, nats://HOST:PORT/SUBJECT, or https://HOST/PATH, for some systems with "
                      "loki+, elasticsearch+ or splunk+ before"};
 }

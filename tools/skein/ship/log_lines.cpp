@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <tuple>
+
 #include "tools/skein/flags/log_filters.h"
 #include "tools/skein/format/moment.h"
 #include "tools/skein/format/text_format.h"
@@ -10,14 +12,16 @@
 namespace skein::cli {
 namespace {
 
-Result<void> add_begin(const Session& session, const LogTailFlags& flags, LogFollower::Options& into) {
+Result<void> add_bounds(const Session& session, const LogTailFlags& flags, LogFollower::Options& into) {
   if (flags.from && flags.since) return Refusal{Errc::invalid, "give --from or --since, not both"};
-  const auto& typed = flags.from ? flags.from : flags.since;
-  if (!typed) return {};
-  const auto moment = parse_moment(*typed, session.console.now());
-  if (!moment) return moment.refusal();
-  const auto* index = std::get_if<LogIndex>(&*moment);
-  into.query.emplace_back("from", index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment)));
+  for (const auto& [name, typed, future] : {std::tuple{"from", flags.from ? flags.from : flags.since, Future::refused},
+                                            std::tuple{"to", flags.to, Future::allowed}}) {
+    if (!typed) continue;
+    const auto moment = parse_moment(*typed, session.console.now(), future);
+    if (!moment) return moment.refusal();
+    const auto* index = std::get_if<LogIndex>(&*moment);
+    into.query.emplace_back(name, index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment)));
+  }
   return {};
 }
 
@@ -26,7 +30,7 @@ Result<LogFollower::Options> question_of(const Session& session, const LogTailFl
                                .after = {}};
   options.follow = flags.follow;
   if (flags.follow) options.query.emplace_back("heartbeat", "10");
-  if (auto added = add_begin(session, flags, options); !added) return added.refusal();
+  if (auto added = add_bounds(session, flags, options); !added) return added.refusal();
   const auto filters = log_filters(flags.filters);
   if (!filters) return filters.refusal();
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
