@@ -183,6 +183,14 @@ std::optional<int> wait_for_code(const ApiContext& context, const std::string& i
   return std::nullopt;
 }
 
+// With `docker run --rm`, the removal follows the end within milliseconds, so the first pauses are short.
+void wait_for_removal(const ApiContext& context, const std::string& id, OutStream& out) {
+  for (std::chrono::milliseconds pause{1}; !out.gone() && context.containers.find(id); ++pause) {
+    pause = std::min(pause, kEndEvery);
+    std::this_thread::sleep_for(pause);
+  }
+}
+
 Result<Response> wait(const ApiContext& context, const Request& request) {
   const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
@@ -195,8 +203,7 @@ Result<Response> wait(const ApiContext& context, const Request& request) {
     out.open();
     const bool anew = condition == "next-exit" || condition == "removed";
     const std::optional<int> code = wait_for_code(context, container.id, anew, std::move(next), out);
-    while (condition == "removed" && !out.gone() && context.containers.find(container.id))
-      std::this_thread::sleep_for(kEndEvery);
+    if (condition == "removed") wait_for_removal(context, container.id, out);
     if (code) out.write(dump(Json{{"StatusCode", *code}}) + "\n");
     return {};
   };
