@@ -40,7 +40,11 @@ class Engine:
             file.write("version: 0.1\nstorage: {filesystem: {rootdirectory: %s/registry}}\nhttp: {addr: '%s'}\n" %
                        (folder, REGISTRY))
         self.registry = self.start(["docker-registry", "serve", config])
-        self.wait_for_answer()
+        try:
+            self.wait_for_answer()
+        except RuntimeError:
+            self.end()
+            raise
 
     def start(self, command: list[str]) -> subprocess.Popen[bytes]:
         with open(os.path.join(self.folder, "log"), "ab") as log:
