@@ -93,8 +93,8 @@ class EngineFactsTest(OneNodeTest):
         for driver, options in (("bridge", ()), ("macvlan", ("-o", "parent=wire0", "--subnet", "10.98.0.0/24"))):
             self.node.docker("network", "create", "-d", driver, *options, "own")
             network = "name=own,driver-opt=%s=lan7,driver-opt=%s=net.ipv4.conf.IFNAME.log_martians=1," \
-                      "driver-opt=any=x,link-local-ip=169.254.9.9" % (NAME, SYSCTLS)
-            self.run_container("host7", "--network", network)
+                      "driver-opt=any=x" % (NAME, SYSCTLS)
+            self.run_container("host7", "--network", network, "--link-local-ip", "169.254.9.9")
             self.assertIn("169.254.9.9/16", self.node.docker("exec", "host7", "ip", "addr", "show", "lan7"))
             self.assertEqual(self.node.docker("exec", "host7", "cat", "/proc/sys/net/ipv4/conf/lan7/log_martians"), "1")
             endpoint = json.loads(self.node.docker("inspect", "host7"))[0]["NetworkSettings"]["Networks"]["own"]

@@ -9,6 +9,11 @@ from one_node import OneNodeTest
 SHELL = shell_image.NAME
 
 
+def on(network):
+    """The client 20.10 refuses --link together with --network bridge."""
+    return () if network == "bridge" else ("--network", network)
+
+
 class NodeNetworksTest(OneNodeTest):
     def network(self, name, *flags):
         self.node.docker("network", "create", *flags, name)
@@ -19,7 +24,7 @@ class NodeNetworksTest(OneNodeTest):
         self.addCleanup(lambda: self.node.docker("rm", "-f", name, status=None))
 
     def run_on(self, network, command, *flags, status=0):
-        return self.node.docker("run", "--rm", "--network", network, *flags, SHELL, "sh", "-c", command, status=status)
+        return self.node.docker("run", "--rm", *on(network), *flags, SHELL, "sh", "-c", command, status=status)
 
     def cannot(self, network, url):
         self.assertEqual(self.run_on(network, "wget -T 1 -qO- %s 2>&- || echo no" % url).splitlines()[-1], "no")
@@ -130,7 +135,7 @@ class NodeNetworksTest(OneNodeTest):
         ask = ("timeout", "1", "wget", "-qO-", "http://sql/seed")
         for network, name, user in (("bridge", "store1", "user1"), ("behind", "store2", "user2")):
             self.container(name, "--network", network)
-            self.container(user, "--network", network, "--link", name + ":sql")
+            self.container(user, *on(network), "--link", name + ":sql")
             self.assertEqual(self.node.docker("exec", user, *ask), "from the image")
             self.node.docker("stop", "-t", "0", name)
             self.node.docker("rename", user, "other")

@@ -134,9 +134,9 @@ class RunTest(OneNodeTest):
         self.assertEqual(self.state("quits"), "exited 3")
         node.docker("start", "quits")
         ready(2)
-        node.docker("stop", "--signal", "USR3", "quits", status=1)
-        self.assertIn("invalid signal: USR3", node.stderr)
-        node.docker("stop", "--signal", "USR2", "quits")
+        stop = "/v1.44/containers/quits/stop?signal="  # the client 20.10 has no flag for it
+        self.assertIn("invalid signal: USR3", node.http("POST", stop + "USR3")[1]["message"])
+        self.assertEqual(node.http("POST", stop + "USR2")[0], 204)
         self.assertEqual(self.state("quits"), "exited 4")
 
     def test_a_daemon_that_ends_does_not_wait_for_a_patient_stop(self):

@@ -91,7 +91,7 @@ class StoredDataTest(OneNodeTest):
         self.assertEqual(len(self.volumes() - before), 2)
         node.docker("run", "--rm", "-v", "/data", SHELL, "true")
         self.assertEqual(len(self.volumes() - before), 2)
-        node.docker("volume", "prune", "-f")
+        self.assertEqual(node.http("POST", "/v1.44/volumes/prune")[0], 200)  # before 1.42, named volumes go too
         self.assertEqual(self.volumes(), before)
 
     def test_a_restart_keeps_what_goes_with_its_end(self):

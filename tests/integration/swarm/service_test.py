@@ -45,7 +45,7 @@ class ServiceTest(unittest.TestCase):
                                "skein/whoami:1")
         self.addCleanup(self.remove, "watched")
         self.assertRegex(out, r"overall progress: 2 out of 2 tasks")
-        self.assertRegex(out, r"verify: Service \w{25} converged")
+        self.assertRegex(out, r"verify: Service (\w{25} )?converged")
         self.assertEqual(self.node.docker("service", "ls", "--format", "{{.Name}} {{.Mode}} {{.Replicas}} {{.Image}}"),
                          "watched replicated 2/2 skein/whoami:1")
         self.assertIn("watched scaled to 3", self.node.docker("service", "scale", "--detach=false", "watched=3"))

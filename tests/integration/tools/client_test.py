@@ -111,7 +111,8 @@ class ClientTest(unittest.TestCase):
         with open(path + "/out", encoding="ascii") as file:
             self.assertEqual(file.read(), "hello\nmore\n")
         self.node.docker("cp", container + ":/nosuch", path, status=1)
-        self.assertIn("Could not find the file /nosuch in container", self.node.stderr)
+        self.assertRegex(self.node.stderr,  # the client 20.10 has words of its own
+                         "Could not find the file /nosuch in container|No such container:path: .*:/nosuch")
 
     def test_an_unknown_log_driver_finds_no_node(self):
         self.node.docker("service", "create", "--detach", "--no-resolve-image", "--restart-condition", "none", "--name",

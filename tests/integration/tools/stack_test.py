@@ -7,6 +7,7 @@ import unittest
 from lab import Lab, binary
 
 STACK = """
+version: "3.9"
 services:
   web:
     image: skein/whoami:1
