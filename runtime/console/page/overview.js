@@ -5,6 +5,8 @@ const RUNNING = 512;
 const byName = new Intl.Collator(undefined, { numeric: true });
 const SIDE = 9;  // of a square with its gap, in CSS pixels
 
+const tasksText = (tasks) => (tasks.length === 1 ? "1 task" : `${tasks.length} tasks`);
+
 function severityOfTask([, , state]) {
   if (state === RUNNING || state === 576) return "good";
   return state > RUNNING ? "bad" : "waits";
@@ -53,8 +55,8 @@ function Map({ cluster }) {
   return h("div", { className: "map", ref: map }, nodes.map(({ node, tasks }, i) =>
     h(Link, { key: node.id, to: "node", id: node.id, title: node.name },
       h("span", { className: "state " + severityOf(node.state) }, node.name.split(".")[0]),
-      h("span", { className: "quiet" }, `${tasks.length} tasks`, node.availability !== "active" && ", " + node.availability),
-      h("canvas", { "data-node": i, role: "img", "aria-label": `${tasks.length} tasks` }))));
+      h("span", { className: "quiet" }, tasksText(tasks), node.availability !== "active" && ", " + node.availability),
+      h("canvas", { "data-node": i, role: "img", "aria-label": tasksText(tasks) }))));
 }
 
 function Figure({ to, count, of, name }) {
@@ -79,7 +81,7 @@ export function Overview({ cluster }) {
       h(Figure, { to: "nodes", count: ready, of: cluster.nodes.length, name: "nodes ready" }),
       h(Figure, { to: "services", count: whole, of: cluster.services.length, name: "services at full size" }),
       h(Figure, { to: "services", count: running, of: cluster.tasks.length, name: "tasks running" }),
-      h(Figure, { to: "networks", count: cluster.networks.length, name: "networks" })),
+      h(Figure, { to: "networks", count: cluster.networks.length, name: cluster.networks.length === 1 ? "network" : "networks" })),
     cluster.waiting.length > 0 && h(Fragment, null, h("h2", null, "Waiting"), h(Table, { columns, rows: cluster.waiting })),
     h("h2", null, "Tasks on nodes"),
     cluster.nodes.length > 0 ? h("p", { className: "legend quiet" }, h("span", { className: "state good" }, "running"),
