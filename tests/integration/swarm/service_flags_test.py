@@ -38,8 +38,11 @@ class ServiceFlagsTest(unittest.TestCase):
         shell_image.load(cls.node)
 
     def create(self, name, *flags, command):
-        self.node.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, *flags,
-                         shell_image.NAME, *command)
+        client = self.node.docker
+        if "--oom-score-adj" in flags and "--oom-score-adj" not in client("service", "create", "--help"):
+            client = self.node.skein  # the docker client 20.10 lacks this flag
+        client("service", "create", "--detach", "--no-resolve-image", "--name", name, *flags, shell_image.NAME,
+               *command)
 
     def path(self, name, text):
         path = os.path.join(self.node.home, name)
@@ -65,8 +68,6 @@ class ServiceFlagsTest(unittest.TestCase):
             return file.read().split()
 
     def test_every_flag_reaches_the_container(self):
-        has_oom = "--oom-score-adj" in self.node.docker("service", "create", "--help")  # the client 20.10 has not
-        oom = ("--oom-score-adj", "500") if has_oom else ()
         node = self.node
         node.docker("secret", "create", "password", self.path("password", "s3cret"))
         node.docker("config", "create", "app", self.path("app", "port=80"))
@@ -80,7 +81,7 @@ class ServiceFlagsTest(unittest.TestCase):
             "--group", "77", "--workdir", "/made/here", "--stop-signal", "USR1", "--stop-grace-period", "50s",
             "--limit-cpu", "0.5", "--limit-memory", "64M", "--limit-pids", "40", "--reserve-cpu", "0.1",
             "--reserve-memory", "16M", "--ulimit", "nofile=123:456", "--cap-drop", "ALL", "--cap-add", "NET_ADMIN",
-            "--sysctl", "net.ipv4.ip_local_port_range=20000 30000", *oom, "--init", "--read-only",
+            "--sysctl", "net.ipv4.ip_local_port_range=20000 30000", "--oom-score-adj", "500", "--init", "--read-only",
             "--tty", "--mount", "type=volume,source=kept,target=/data",
             "--mount", "type=bind,source=%s/bound,target=/bound,readonly" % node.home,
             "--mount", "type=tmpfs,target=/scratch,tmpfs-size=1M,tmpfs-mode=1770",
@@ -98,7 +99,7 @@ class ServiceFlagsTest(unittest.TestCase):
         self.assertEqual(told, {
             "env": "1,from a file,all.1,.", "hostname": "h-1", "user": "1000:1001", "groups": "1001 50 77",
             "folder": "/made/here", "files": "123 456", "capabilities": "0000000000001000",
-            "sysctl": "20000\t30000", "oom": "500" if oom else "0", "root": "read-only", "volume": "from the image",
+            "sysctl": "20000\t30000", "oom": "500", "root": "read-only", "volume": "from the image",
             "bind": "from the host", "sealed": "yes", "tmpfs": "1770 1024", "secret": "400 1000 1001 s3cret",
             "config": "440 1000 0 port=80", "template": "all on %s 1 s3cret" % os.uname().nodename,
             "hosts": "10.9.8.7\tdb", "resolv": "search example.test options ndots:2 ", "generic": "one 2",
