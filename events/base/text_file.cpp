@@ -113,21 +113,16 @@ Result<std::string> decoded_text(std::string_view bytes) {
                                             byte_at(bytes, wrong))};
 }
 
-Result<std::string> decoded_lines(std::string_view bytes) {
-  const Result<std::string> text = decoded_text(bytes);
-  if (!text) return text.refusal();
+Result<std::string> read_text_file(const std::string& path) {
+  const Result<std::string> bytes = read_bytes(path);
+  if (!bytes) return bytes.refusal();
+  const Result<std::string> text = decoded_text(*bytes);
+  if (!text) return invalid(path + ": " + text.refusal().text);
   std::string lines;
   for (std::size_t at = 0; at < text->size(); ++at)
     if (text->compare(at, 2, "\r\n") != 0) lines += (*text)[at];
   if (!lines.empty() && lines.back() != '\n') lines += '\n';
   return lines;
-}
-
-Result<std::string> read_text_file(const std::string& path) {
-  const Result<std::string> bytes = read_bytes(path);
-  if (!bytes) return bytes.refusal();
-  Result<std::string> lines = decoded_lines(*bytes);
-  return lines ? std::move(lines) : invalid(path + ": " + lines.refusal().text);
 }
 
 }  // namespace skein

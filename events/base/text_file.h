@@ -12,9 +12,7 @@ namespace skein {
 Result<std::string> read_bytes(const std::string& path);
 // Converts to UTF-8 without a byte-order mark.
 Result<std::string> decoded_text(std::string_view bytes);
-// Decodes, and ends each line, the last one too, with a line feed alone.
-Result<std::string> decoded_lines(std::string_view bytes);
-// read_bytes() and decoded_lines(). Its errors name the file.
+// Reads and decodes a file. Each line of the result, including the last, ends with LF, not CRLF. Errors name the file.
 Result<std::string> read_text_file(const std::string& path);
 bool is_utf8(std::string_view bytes);
 // Removes leading blanks as defined by Unicode and Go, because word processors insert other blanks than the space.

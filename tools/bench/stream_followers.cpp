@@ -17,7 +17,6 @@
 #include <string>
 #include <string_view>
 #include <thread>
-#include <unordered_map>
 #include <vector>
 
 #include "events/base/clock.h"
@@ -117,7 +116,7 @@ class Reader {
   const UniqueFd epoll_;
   std::vector<Follower> followers_;
   std::deque<std::int64_t> delays_ns_;  // grows without being copied
-  std::unordered_map<std::string, std::int64_t, StringHash, std::equal_to<>> times_ns_;
+  StringMap<std::int64_t> times_ns_;
   std::vector<char> block_ = std::vector<char>(1 << 20);
 };
 
