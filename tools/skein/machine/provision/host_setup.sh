@@ -8,6 +8,7 @@ settings=/etc/skein
 uploads=/var/cache/skein-machine  # only root can write there
 log=/var/log/skeind.log  # without systemd
 log_begin="starting skeind"  # a line of it
+started=/run/skein-machine.started  # with systemd: when start_daemon last ran, in seconds since 1970
 
 fail() { echo "reason of the failure: $*" >&2; exit 1; }  # ssh_client.cpp looks for these words
 fail_to_write() { # $1: path
@@ -170,6 +171,7 @@ start_daemon() { # $1: name of the machine
     systemctl daemon-reload
     systemctl enable -q skeind.socket skeind.service || fail "systemd does not start skeind at boot"
     systemctl reset-failed skeind 2>/dev/null || true  # after some failures it would refuse for a while
+    date +%s.%6N >$started || fail_to_write $started
     systemctl restart skeind || fail "$(describe_daemon "$1")"
     return
   fi
@@ -187,11 +189,13 @@ start_daemon() { # $1: name of the machine
   done
 }
 
-# What the daemon has written since it was started last.
+# What the daemon has written since start_daemon. After a failure systemd starts it again every second, so its newest
+# run may not have written anything yet.
 daemon_log() {
   if has_systemd; then
     journalctl --sync 2>/dev/null || true
-    journalctl -q -o cat "_SYSTEMD_INVOCATION_ID=$(systemctl show --property InvocationID --value skeind)"
+    journalctl -q -o cat --since "@$(cat $started 2>/dev/null || echo 0)" _SYSTEMD_UNIT=skeind.service + \
+      SYSLOG_IDENTIFIER=skeind
   else
     tac $log | sed "/^$log_begin\$/q" | tac
   fi
@@ -205,7 +209,7 @@ describe_daemon() {
     return
   fi
   echo "skeind does not run there"
-  daemon_log | grep -v -e "^$log_begin" -e 'Z info ' -e 'Z debug ' -e '"level":"info"' | tail -n 5
+  daemon_log | grep -v -e "^$log_begin" -e 'Z info ' -e 'Z debug ' -e '"level":"info"' | uniq | tail -n 5
   ss -Hltnp "sport = :$port" 2>/dev/null |
     sed -n "s/.*((\"\([^\"]*\)\",pid=\([0-9]*\).*/port $port is in use by \1 (process \2)/p" | head -n 1
   df --output=avail,target /var/lib/skein /var/log /run 2>/dev/null |
