@@ -22,11 +22,5 @@ class StoredTail final : public LogTail {
 
 // Every record's chain, from the first to `last`: how many were verified, or the refusal naming the index.
 Result<std::uint64_t> verify_chain(const EventLog& log, LogIndex last, const LogWatch& watch = {});
-// The View from nothing up to `last`, compared with the digests recorded on the way.
-struct Replayed {
-  std::uint64_t records = 0, events = 0;
-  std::string digest;
-};
-Result<Replayed> replay_all(const EventLog& log, LogIndex last, const LogWatch& watch = {});
 
 }  // namespace skein

@@ -18,8 +18,8 @@
 #include "actors/manager/log_disk.h"
 #include "actors/manager/log_messages.h"
 #include "actors/manager/manager_parts.h"
-#include "actors/manager/past_reader.h"
-#include "actors/manager/segment_backfill.h"
+#include "actors/manager/past/past_reader.h"
+#include "actors/manager/past/segment_backfill.h"
 #include "events/raft/log_reader.h"
 
 namespace caf {

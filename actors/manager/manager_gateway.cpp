@@ -1,11 +1,13 @@
 #include "actors/manager/manager_gateway.h"
 
+#include <algorithm>
 #include <caf/send.hpp>
 #include <future>
 #include <optional>
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/manager/log_tail.h"
+#include "actors/manager/past/log_replay.h"
 
 namespace skein {
 namespace {
@@ -52,6 +54,7 @@ class ManagerGateway final : public Gateway {
   }
   std::unique_ptr<LogTail> tail(LogIndex from) override;
   Result<RecordPtr> record(LogIndex index) override;
+  Result<LogIndex> first_since(WallTime time) override;
   Result<std::string> payload(const std::string& digest) override;
   Result<std::uint64_t> verify(const LogWatch& watch) override;
   Result<ReplayReport> replay(const LogWatch& watch) override;
@@ -141,6 +144,13 @@ Result<RecordPtr> ManagerGateway::record(LogIndex index) {
   return records->front();
 }
 
+Result<LogIndex> ManagerGateway::first_since(WallTime time) {
+  const LogIndex committed = manager_.signal->index();
+  const Result<LogIndex> before = manager_.log->index_at(std::max<std::int64_t>(time.ns, 0) - 1);
+  if (!before) return before;
+  return next(std::min(std::max(*before, manager_.log->base().index), committed));
+}
+
 Result<std::string> ManagerGateway::payload(const std::string& digest) {
   Result<Payload> payload = manager_.log->payload(digest);
   if (!payload) return payload.refusal();
@@ -154,12 +164,15 @@ Result<std::uint64_t> ManagerGateway::verify(const LogWatch& watch) {
 
 Result<ReplayReport> ManagerGateway::replay(const LogWatch& watch) {
   ReplayReport report;
+  std::size_t tasks = 0;
   read([&](const View& view) {
     report.index = view.index();
     report.live_digest = view.state_digest();
+    tasks = view.task_count();
   });
   const auto begin = std::chrono::steady_clock::now();
-  Result<Replayed> replayed = replay_all(*manager_.log, report.index, watch);
+  Result<Replayed> replayed =
+      replay_all(*manager_.log, report.index, watch, plan_replay(*manager_.past, report.index, tasks));
   if (!replayed) return replayed.refusal();
   report.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   report.records = replayed->records;

@@ -12,7 +12,8 @@
 
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/fold_record.h"
-#include "actors/manager/segment_recorder.h"
+#include "actors/manager/log_packing.h"
+#include "actors/manager/past/segment_recorder.h"
 #include "actors/plan/network/freed_addresses.h"
 #include "events/views/access_memory.h"
 #include "events/views/digest_ledger.h"
@@ -125,6 +126,15 @@ void record_segment(ViewSelf self, const FoldedRecord& folded) {
   });
 }
 
+void pack_old_records(ViewSelf self) {
+  const std::optional<LogIndex> upto = last_to_pack(*self->state.args.view, SKEIN_VERSION);
+  if (!upto) return;
+  self->state.args.disk->beside([upto = *upto](EventLog& log) {
+    if (Result<void> packed = log.pack(upto); !packed)
+      spdlog::warn("log: cannot compress old records, the log needs more disk space error={:?}", packed.refusal().text);
+  });
+}
+
 // From the View as it is. The segment that it is in the middle of is made by others.
 void begin_segments(ViewSelf self) {
   ViewState& state = self->state;
@@ -176,6 +186,7 @@ void on_committed(ViewSelf self, const Committed& batch) {
     if (!note_digest(self, *committed.record, out)) return;
     erase_payloads(self, *committed.record);
     record_segment(self, *folded);
+    if (committed.record->index() % kPackEvery == 0) pack_old_records(self);
     state.accesses.note(*committed.record);
     tell_of_nodes(self, *folded);
     for (const FoldedChange& change : folded->changes)
@@ -204,6 +215,7 @@ void on_replaced(ViewSelf self, const StateReplaced& told) {
   state.freed.restart(*told.view);
   state.snapshot_at = told.view->index();
   begin_segments(self);
+  pack_old_records(self);  // those that other managers are about to send
   if (state.args.on_state) state.args.on_state(*told.view);
   state.args.signal->announce(told.view->index());
   keep_promises(self);

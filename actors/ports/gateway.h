@@ -105,6 +105,21 @@ class Gateway {
     return std::vector<LogRange>{{from, kOpenEnd}};
   }
   virtual Result<RecordPtr> record(LogIndex index) = 0;
+  // The first record on this manager whose time is `time` or later; if there is none, the index after the last record.
+  virtual Result<LogIndex> first_since(WallTime time) {
+    std::uint64_t low = 1, high = 1;
+    read([&](const View& view) { high += view.index().value(); });
+    while (low < high) {
+      const std::uint64_t middle = low + (high - low) / 2;
+      const auto found = record(LogIndex{middle});
+      if (!found && found.refusal().code != Errc::not_found) return found.refusal();
+      if (!found || WallTime{(*found)->at_ns()} < time)  // missing records are older than this manager's log
+        low = middle + 1;
+      else
+        high = middle;
+    }
+    return LogIndex{low};
+  }
   // The payload an event refers to (join tokens, config data ...). The caller keeps secrets secret.
   virtual Result<std::string> payload(const std::string& digest) = 0;
 

@@ -64,6 +64,8 @@ struct ReadBounds {
   std::size_t bytes_max = 4 * 1024 * 1024;  // at least one record is returned whatever its size
 };
 
+inline constexpr std::uint64_t kPackedAtOnce = 8192;  // records, at most, by one call of EventLog::pack
+
 class EventLog {
  public:
   virtual ~EventLog() = default;
@@ -109,6 +111,10 @@ class EventLog {
 
   // Retention, after an export: forgets the records before `first`. REQUIRES first <= next(last()).
   virtual Result<void> drop_before(LogIndex first) = 0;
+
+  // Stores the oldest unpacked records up to `upto` in less space, and those that fill_before() adds later. They read
+  // as before, but releases before 0.2 cannot open the log afterwards. May run beside append.
+  virtual Result<void> pack(LogIndex /*upto*/) { return {}; }
 
   // Whether the files of this log are still those it has open and hold what it needs: one may be deleted, replaced or
   // overwritten while the log is in use. Errc::fault names the file and what to do.

@@ -61,6 +61,7 @@ class JournaledLog final : public EventLog {
   }
   Result<void> replace(const HistoryPiece& piece) { return store_->replace(piece); }  // as LmdbLog
   Result<void> drop_before(LogIndex first) override;
+  Result<void> pack(LogIndex upto) override { return store_->pack(upto); }
   Result<void> verify_files() const override;
   Result<void> check_in_place() const;  // the part of it that reads nothing which LMDB has written
   void forget_ended_readers() const { store_->forget_ended_readers(); }

@@ -4,14 +4,21 @@
 
 namespace skein {
 
-void CommandMemory::note(const Record& record) {
-  const std::string& command_id = record.origin().command_id();
-  if (command_id.empty() || by_id_.contains(command_id)) return;
+std::optional<RememberedCommand> CommandMemory::command_of(const Record& record) {
+  if (record.origin().command_id().empty()) return std::nullopt;
   RememberedCommand command;
-  command.set_command_id(command_id);
+  command.set_command_id(record.origin().command_id());
   command.set_index(record.index());
   if (record.events_size() > 0) command.set_object_id(record.events(0).id());
-  remember(std::move(command));
+  return command;
+}
+
+void CommandMemory::note(const Record& record) {
+  if (auto command = command_of(record)) note(*std::move(command));
+}
+
+void CommandMemory::note(RememberedCommand command) {
+  if (!by_id_.contains(command.command_id())) remember(std::move(command));
 }
 
 void CommandMemory::restore(const RememberedCommand& command) { remember(command); }

@@ -5,6 +5,7 @@
 #pragma once
 #include <cstddef>
 #include <deque>
+#include <optional>
 #include <string_view>
 #include <unordered_map>
 
@@ -18,8 +19,11 @@ class CommandMemory {
  public:
   static constexpr std::size_t kRemembered = 65'536;
 
+  static std::optional<RememberedCommand> command_of(const Record& record);  // nullopt: it has no command id
+
   // A record without a command id, or of a command already known, leaves nothing.
   void note(const Record& record);
+  void note(RememberedCommand command);
   void restore(const RememberedCommand& command);
 
   const RememberedCommand* find(std::string_view command_id) const;       // nullptr: new, or too long ago

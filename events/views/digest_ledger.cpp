@@ -10,10 +10,14 @@ Result<std::optional<std::pair<LogIndex, std::string>>> DigestLedger::note(const
     if (event.has_state_digest_recorded())
       if (Result<void> same = compare(event.state_digest_recorded()); !same) return same.refusal();
   if (record.index() % kDigestEvery != 0) return Noted{};
-  if (own_.size() == kDigestsKept) own_.erase(own_.begin());
   const std::string digest = view.state_digest();
-  own_[record.index()] = digest;
+  keep(view.index(), digest);
   return Noted{{view.index(), digest}};
+}
+
+void DigestLedger::keep(LogIndex index, std::string digest) {
+  if (own_.size() == kDigestsKept) own_.erase(own_.begin());
+  own_[index.value()] = std::move(digest);
 }
 
 Result<void> DigestLedger::compare(const StateDigestRecorded& recorded) const {

@@ -24,9 +24,11 @@ class DigestLedger {
   // Call after `view` has folded `record`. Returns (index, digest) when this is an index to record; refuses with
   // Errc::fault when the record carries a digest that differs from our own.
   Result<std::optional<std::pair<LogIndex, std::string>>> note(const View& view, const Record& record);
+  // The two parts of it, for callers that compute digests themselves.
+  Result<void> compare(const StateDigestRecorded& recorded) const;
+  void keep(LogIndex index, std::string digest);
 
  private:
-  Result<void> compare(const StateDigestRecorded& recorded) const;
   std::map<std::uint64_t, std::string> own_;
 };
 

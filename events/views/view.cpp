@@ -52,6 +52,12 @@ WallTime View::time() const { return WallTime{state_->at_ns}; }
 const std::string& View::record_digest() const { return state_->record_digest; }
 std::string View::state_digest() const { return state_->settle().bytes(); }
 
+DigestSum View::digest_without_commands() const {
+  DigestSum sum = state_->settle();
+  sum -= state_->commands.sum();
+  return sum;
+}
+
 ClusterPtr View::cluster() const { return state_->cluster; }
 
 NodePtr View::node(std::string_view id) const { return state_->nodes.get(id); }

@@ -34,6 +34,7 @@
 namespace skein {
 
 class ChangedIds;
+class DigestSum;
 class StateDelta;
 
 using ClusterPtr = std::shared_ptr<const Cluster>;
@@ -95,6 +96,7 @@ class View {
   // Covers the cluster, all aggregates, the spec table, the remembered commands and removals; not what the log says of
   // itself. Kept up to date incrementally: O(what changed since it was last asked for). Shows divergence, not malice.
   std::string state_digest() const;
+  DigestSum digest_without_commands() const;  // the part of it that a View made from deltas has, too
 
   ClusterPtr cluster() const;  // nullptr before ClusterFounded
 

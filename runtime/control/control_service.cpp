@@ -304,11 +304,14 @@ grpc::Status ControlService::Why(grpc::ServerContext* context, const control::Wh
   page.set_id(reasons->id);
   page.set_name(reasons->name);
   page.set_cut_short(reasons->cut_short);
+  std::size_t bytes = 0;
   for (const control::WhyStep& step : reasons->steps) {
     *page.add_steps() = step;
-    if (page.ByteSizeLong() < kPageBytes) continue;
+    bytes += step.ByteSizeLong();
+    if (bytes < kPageBytes) continue;
     out->Write(page);
     page.Clear();
+    bytes = 0;
   }
   out->Write(page);
   return grpc::Status::OK;

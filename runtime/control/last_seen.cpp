@@ -30,7 +30,8 @@ class Search {
       const std::string* name = name_given(event);
       if (name && *name == typed_) named_.insert(event.id());
       const bool by_id = typed_.size() >= kIdPrefixMin && event.id().starts_with(typed_);
-      if (removes(event, kind_) && (by_id || named_.contains(event.id()))) found_ = LogIndex{record.index()};
+      if (removes(event, kind_) && (by_id || named_.contains(event.id())))
+        found_ = std::max(found_, LogIndex{record.index()});
     }
   }
   LogIndex found() const { return found_; }
@@ -43,7 +44,8 @@ class Search {
   LogIndex found_;
 };
 
-Result<void> search_where(Gateway& gateway, const TermQuery& query, LogIndex end, Search& search,
+// Reads up to `end`, and lowers it to the last record that another search still has to read.
+Result<void> search_where(Gateway& gateway, const TermQuery& query, LogIndex& end, Search& search,
                           const std::function<bool()>& gone) {
   const auto ranges = gateway.where(query, LogIndex{1});
   if (!ranges) return ranges.refusal();
@@ -57,6 +59,7 @@ Result<void> search_where(Gateway& gateway, const TermQuery& query, LogIndex end
       for (const RecordPtr& record : *records) search.look(*record);
       at = LogIndex{records->back()->index()};
     }
+    if (last == end) end = std::min(end, prev(range.first));
   }
   return {};
 }

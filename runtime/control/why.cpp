@@ -7,7 +7,6 @@
 
 #include "runtime/api/json/service_json.h"
 #include "runtime/control/last_seen.h"
-#include "runtime/control/record_search.h"
 
 namespace skein {
 namespace {
@@ -128,11 +127,15 @@ class Chain {
 
  private:
   Result<std::uint64_t> first_since(std::int64_t at_ns) {
-    return first_record_since(gateway_, at_ns, 1, subject_.last);
+    const Result<LogIndex> first = gateway_.first_since(WallTime{at_ns});
+    return first ? Result<std::uint64_t>{std::min(first->value(), subject_.last)} : first.refusal();
   }
 
   Result<void> take_life(std::uint64_t created) {
     const std::uint64_t last = subject_.last;
+    if (!subject_.whole_life)  // another record of the same time may precede the creation, but seldom does
+      if (const auto record = gateway_.record(LogIndex{created}); record && is_about(**record, subject_.id))
+        return take_with_causes(*record);
     if (!subject_.whole_life || last - std::min(last, created) <= 3 * kNearby) return take_between(created, last);
     const auto start = first_since(std::max(subject_.started_at_ns, subject_.created_at_ns));
     if (!start) return start.refusal();

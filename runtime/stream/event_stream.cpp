@@ -17,7 +17,7 @@ constexpr WallTime kNoEnd{std::numeric_limits<std::int64_t>::max()};
 
 Result<LogIndex> index_from(Gateway& gateway, const Moment& moment) {
   if (const auto* index = std::get_if<LogIndex>(&moment)) return *index;
-  return first_record_at(gateway, std::get<WallTime>(moment));
+  return gateway.first_since(std::get<WallTime>(moment));
 }
 
 }  // namespace
@@ -48,7 +48,7 @@ Result<void> EventStream::find_end() {
     until_ = time;
     return {};
   }
-  const auto beyond = first_record_at(*ports_.gateway, WallTime{time.ns + 1});
+  const auto beyond = ports_.gateway->first_since(WallTime{time.ns + 1});
   if (!beyond) return beyond.refusal();
   last_ = std::min(last_, prev(*beyond));
   return {};

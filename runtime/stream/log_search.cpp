@@ -32,20 +32,6 @@ Result<std::vector<EventPosition>> places_in(Gateway& gateway, RecordFilter filt
 
 }  // namespace
 
-Result<LogIndex> first_record_at(Gateway& gateway, WallTime time) {
-  std::uint64_t low = 1, high = read(gateway, [](const View&view) { return view.index(); }).value() + 1;
-  while (low < high) {
-    const std::uint64_t middle = low + (high - low) / 2;
-    const auto record = gateway.record(LogIndex{middle});
-    if (!record && record.refusal().code != Errc::not_found) return record.refusal();
-    if (!record || WallTime{(*record)->at_ns()} < time)  // missing records are older than this manager's log
-      low = middle + 1;
-    else
-      high = middle;
-  }
-  return LogIndex{low};
-}
-
 Result<std::optional<EventPosition>> place_of_last(Gateway& gateway, const RecordFilter& filter, LogRange range,
                                                    std::uint64_t count) {
   if (count == 0) return std::optional{EventPosition{range.last.value() + 1, 0}};

@@ -9,9 +9,6 @@
 
 namespace skein {
 
-// The first record with a time of at least `time`; if there is none, the one after the last.
-Result<LogIndex> first_record_at(Gateway& gateway, WallTime time);
-
 // The position before the newest `count` events in the range that pass the filter; nullopt: there are fewer.
 Result<std::optional<EventPosition>> place_of_last(Gateway& gateway, const RecordFilter& filter, LogRange range,
                                                    std::uint64_t count);

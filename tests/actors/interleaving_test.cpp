@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "actors/manager/log_tail.h"
+#include "actors/manager/past/log_replay.h"
 #include "tests/actors/test_node.h"
 
 namespace skein::test {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/manager/log_tail.h"
+#include "actors/manager/past/log_replay.h"
 #include "events/store/memory_log.h"
 #include "tests/support/history.h"
 

@@ -1,5 +1,5 @@
 // The past as it is read by way of stored segments, against a fold of all records.
-#include "actors/manager/past_reader.h"
+#include "actors/manager/past/past_reader.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <set>
 #include <thread>
 
-#include "actors/manager/segment_backfill.h"
+#include "actors/manager/past/segment_backfill.h"
 #include "events/store/chain.h"
 #include "events/store/memory_log.h"
 #include "tests/support/history.h"

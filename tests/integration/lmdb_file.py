@@ -22,6 +22,16 @@ def flip_value(path, database, number):
         file.write(bytes([data[start + size // 2] ^ 0x10]))
 
 
+def integer_keys(path, database):
+    """-> all of them, rising"""
+    with open(path, "rb") as file:
+        data = file.read()
+    record = _find(data, _main_root(data), lambda key: key == database)
+    keys = []
+    _find(data, struct.unpack_from("<Q", data, record[0] + 40)[0], lambda key: keys.extend(struct.unpack("<Q", key)))
+    return keys
+
+
 def flip_page_of(path, database, number):
     """Changes where the free room begins in the header of the page with integer key `number` of `database`: LMDB then
     takes other bytes for entries. -> the offset of the byte, for flip_byte"""

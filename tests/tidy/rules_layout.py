@@ -33,7 +33,8 @@ MAY_INCLUDE = {
     # The leader's actors and a node's own never see each other: they talk by messages.
     "actors/agent": ACTORS,
     "actors/leader": ACTORS,
-    "actors/manager": ACTORS + ["actors/leader"],
+    "actors/manager/past": ACTORS + ["actors/manager"],
+    "actors/manager": ACTORS + ["actors/leader", "actors/manager/past"],
     "actors/rehearsal": ACTORS + ["actors/manager"],
     "actors": ACTORS + ["actors/agent", "actors/manager"],
     "netmesh/base": BASE,

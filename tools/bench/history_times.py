@@ -9,6 +9,7 @@ and are replaced (some 5,000 tasks at any moment), starts it, and asks. Times of
 """
 from __future__ import annotations
 
+import hashlib
 import os
 import random
 import subprocess
@@ -56,18 +57,33 @@ def spread(what: str, seconds: list[float]) -> None:
         1000 * ordered[-1]), flush=True)
 
 
-def fill(node: lab.Daemon, records: int) -> None:
+def fill(node: lab.Daemon, records: int) -> int:
+    """-> the bytes of all records, uncompressed"""
     began = time.monotonic()
-    subprocess.run([lab.binary("long_log"), node.data_root + "/swarm", str(records)], check=True)
-    print("%d records written in %d s, %d bytes each on disk" % (
-        records, time.monotonic() - began, folder_bytes(node.data_root + "/swarm/log") / records), flush=True)
+    done = subprocess.run([lab.binary("long_log"), node.data_root + "/swarm", str(records)], check=True,
+                          stdout=subprocess.PIPE)
+    size = int(done.stdout.split()[0])
+    print("%d records of %d bytes written in %d s, %d bytes each on disk" % (
+        records, size / records, time.monotonic() - began, folder_bytes(node.data_root + "/swarm/log") / records),
+        flush=True)
+    return size
 
 
-def hashing_seconds(node: lab.Daemon) -> float:
-    began = time.monotonic()
-    subprocess.run(["openssl", "dgst", "-sha256", node.data_root + "/swarm/log/data.mdb"], capture_output=True,
-                   check=True)
+def hashing_seconds(size: int) -> float:
+    """Of one SHA-256 over so many bytes in memory."""
+    began, digest, part = time.monotonic(), hashlib.sha256(), bytes(1 << 20)
+    for _ in range(size // len(part)):
+        digest.update(part)
     return time.monotonic() - began
+
+
+def restart_uncached(node: lab.Daemon) -> None:
+    """Afterwards the kernel has none of the log and its history in memory."""
+    node.stop()
+    for name in ("log", "history"):
+        with open("%s/swarm/%s/data.mdb" % (node.data_root, name), "rb") as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    node.start()
 
 
 def wait_for_history(node: lab.Daemon, records: int) -> None:
@@ -81,13 +97,17 @@ def wait_for_history(node: lab.Daemon, records: int) -> None:
           flush=True)
 
 
+def ask_together(node: lab.Daemon, records: int, askers: int) -> list[float]:
+    done = subprocess.run([lab.binary("past_askers"), node.exec_root + "/control.sock", str(records), str(askers),
+                           str(QUESTIONS // askers)], capture_output=True, text=True, check=True)
+    return [float(line) for line in done.stdout.split()]
+
+
 def ask(node: lab.Daemon, records: int) -> None:
     chance = random.Random(1)
     moments = [str(chance.randrange(1000, records)) for _ in range(50)]
     for askers in ASKERS:
-        done = subprocess.run([lab.binary("past_askers"), node.exec_root + "/control.sock", str(records), str(askers),
-                               str(QUESTIONS // askers)], capture_output=True, text=True, check=True)
-        spread("services as of a random moment, %d asking" % askers, [float(line) for line in done.stdout.split()])
+        spread("services as of a random moment, %d asking" % askers, ask_together(node, records, askers))
     spread("skein service ls", [timed(node, "service", "ls") for _ in range(50)])
     spread("skein service ls --at a random moment",
            [timed(node, "service", "ls", "--at", at) for at in moments])
@@ -106,16 +126,19 @@ def main() -> None:
         node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
         print("memory of an idle manager: %d MiB" % memory_mib(node))
         node.stop()
-        fill(node, records)
+        size = fill(node, records)
         began = time.monotonic()
         node.start()
         print("started in %.1f s" % (time.monotonic() - began), flush=True)
         wait_for_history(node, records)
         ask(node, records)
         print("memory after the questions: %d MiB" % memory_mib(node))
-        print("SHA-256 of the log's file, by openssl on one core: %.1f s" % hashing_seconds(node), flush=True)
+        print("SHA-256 of as many bytes as the records have, on one core: %.1f s" % hashing_seconds(size), flush=True)
         for command in ("verify", "replay"):
             print("log %s: %.1f s" % (command, timed(node, "log", command)), flush=True)
+        print("memory after these: %d MiB" % memory_mib(node))
+        restart_uncached(node)
+        spread("16 asking, nothing cached by the kernel", ask_together(node, records, 16))
 
 
 if __name__ == "__main__":

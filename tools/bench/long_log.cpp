@@ -1,6 +1,6 @@
 // long_log: writes a log of many records for a stopped manager, to measure queries about the past (history_times.py)
 // and the console (console_times.py).
-// usage: long_log SWARM_FOLDER RECORDS [SERVICES TASKS NODES]
+// usage: long_log SWARM_FOLDER RECORDS [SERVICES TASKS NODES]     prints the size of the records, uncompressed
 //
 // The records describe 50 services with 20 tasks each on 20 nodes. Tasks fail one after the other and are replaced,
 // with one record for each step. Each slot keeps its last five tasks, so the state has about 5,000. At the end
@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/manager/log_packing.h"
 #include "events/store/chain.h"
 #include "events/store/journaled_log.h"
 #include "events/views/view.h"
@@ -25,7 +26,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kTasksKept = 5;
-constexpr std::size_t kRecordsPerGroup = 2000;
+constexpr std::size_t kRecordsPerGroup = 2048;  // two of them, then packing, as often as a manager does it
 constexpr std::int64_t kBetweenRecords_ns = 10'000;
 
 struct Size {
@@ -49,6 +50,7 @@ class RecordWriter {
     CHECK(view_.index() == log.last(), "the log is not that of a new swarm");
   }
   std::uint64_t next_index() const { return last_.index.value() + 1; }
+  std::uint64_t bytes() const { return bytes_; }
 
   void write(const std::string& via, std::vector<Event> events) {
     auto record = std::make_shared<Record>();
@@ -62,6 +64,7 @@ class RecordWriter {
     for (Event& event : events) *record->add_events() = std::move(event);
     record->set_digest(chain_digest(last_.digest, *record));
     last_ = {LogIndex{record->index()}, last_.term, record->at_ns(), record->digest()};
+    bytes_ += record->ByteSizeLong();
     group_.records.push_back(std::move(record));
     if (group_.records.size() == kRecordsPerGroup) flush();
   }
@@ -70,6 +73,8 @@ class RecordWriter {
     CHECK(done, "the log takes no records");
     for (const RecordPtr& record : group_.records) view_.apply(*record);
     group_.records.clear();
+    const std::uint64_t old = view_.index().value() - std::min(view_.index().value(), kUnpackedRecords);
+    if (++groups_ % 2 == 0) CHECK(log_.pack(LogIndex{old}), "the log cannot be packed");
   }
   // The same snapshot that a manager saves before it stops.
   Result<void> save_snapshot() { return log_.save_snapshot(view_.index(), view_.frozen().to_bytes()); }
@@ -79,6 +84,7 @@ class RecordWriter {
   View view_;
   LogPosition last_;
   AppendGroup group_;
+  std::uint64_t groups_ = 0, bytes_ = 0;  // written so far
 };
 
 class FailingCluster {
@@ -193,6 +199,7 @@ Result<void> write(const std::string& folder, std::uint64_t records, const Size&
   cluster.found();
   while (writer.next_index() < records) cluster.replace_any();
   cluster.end();
+  fmt::print("{} bytes\n", writer.bytes());
   return writer.save_snapshot();
 }
 

@@ -12,8 +12,6 @@ namespace {
 
 static_assert(std::endian::native == std::endian::little, "the log's integers are stored in native order");
 
-constexpr std::size_t kPositionBytes = 56;
-
 template <class T>
 std::string encode_number(T value) {
   std::string out(sizeof value, '\0');
@@ -89,16 +87,16 @@ bool is_chained_to(std::string_view previous, std::string_view plain) {
   return view(sha256(previous, plain.substr(kRecordHeadBytes))) == plain.substr(0, kDigestBytes);
 }
 
-bool parse_record(LogIndex index, std::string_view plain, Record& record) {
-  const std::string_view canonical = plain.substr(kRecordHeadBytes);
+bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record) {
   if (!record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size()))) return false;
-  record.set_digest(plain.data(), kDigestBytes);
+  record.set_digest(digest.data(), digest.size());
   return record.index() == index.value();
 }
 
 RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain) {
+  if (!is_chained_to(previous, plain)) return nullptr;
   auto record = std::make_shared<Record>();
-  return is_chained_to(previous, plain) && parse_record(index, plain, *record) ? record : nullptr;
+  return parse_record(index, plain.substr(0, kDigestBytes), plain.substr(kRecordHeadBytes), *record) ? record : nullptr;
 }
 
 std::string encode_position(const LogPosition& position) {

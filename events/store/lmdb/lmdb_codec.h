@@ -14,6 +14,7 @@
 namespace skein {
 
 inline constexpr std::size_t kRecordHeadBytes = 48;
+inline constexpr std::size_t kPositionBytes = 56;
 
 // MDB_INTEGERKEY: the machine's own byte order (every machine we build for is little-endian).
 class IntegerKey {
@@ -45,8 +46,8 @@ std::string_view encode_record(const Record& record, std::string& out);
 std::optional<LogPosition> decode_head(LogIndex index, std::string_view plain);
 // Whether the record's bytes are what its digest says after the digest `previous`.
 bool is_chained_to(std::string_view previous, std::string_view plain);
-// False: it is no record, or has another index. REQUIRES is_chained_to().
-bool parse_record(LogIndex index, std::string_view plain, Record& record);
+// False: it is no record, or has another index. REQUIRES: `digest` was verified.
+bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record);
 // Both of these; nullptr if one fails.
 RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain);
 

@@ -141,7 +141,7 @@ Result<void> LmdbEnv::open_map(std::size_t map_bytes, unsigned flags) {
     CHECK(mdb_env_set_mapsize(env_, map_bytes) == 0);
     CHECK(mdb_env_set_maxreaders(env_, kReadersMax) == 0);
     CHECK(mdb_env_set_maxdbs(env_, kDatabasesMax) == 0);
-    const int code = mdb_env_open(env_, directory_.c_str(), MDB_NOTLS | MDB_NORDAHEAD | flags, 0600);
+    const int code = mdb_env_open(env_, directory_.c_str(), MDB_NOTLS | flags, 0600);
     if (code == 0) return {};
     mdb_env_close(std::exchange(env_, nullptr));
     if (code != ENOMEM || map_bytes / 2 < kMapBytesMin) return refusal(code);

@@ -1,6 +1,7 @@
 #include "events/store/lmdb/lmdb_log.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 
@@ -12,10 +13,16 @@
 namespace skein {
 namespace {
 
-constexpr std::string_view kFormat = "skein log 1\n";  // grows only when an old version could not read the new layout
-constexpr std::string_view kJournaledFormat = "skein log 2\n";  // the same, and a journal that may hold more records
-constexpr std::string_view kKeyCheck = "the key fits\n";        // sealed: tells a wrong key from damage
-constexpr std::uint64_t kTailChecked = 64;                      // records verified on open
+// What a release must know to read the log. A new format is added only when an old release could not read the layout.
+struct LogFormat {
+  std::string_view name;
+  bool journal;  // a journal may hold more records
+  bool blocks;   // older records may be in blocks
+};
+constexpr std::array kFormats{LogFormat{"skein log 1\n", false, false}, LogFormat{"skein log 2\n", true, false},
+                              LogFormat{"skein log 3\n", false, true}, LogFormat{"skein log 4\n", true, true}};
+constexpr std::string_view kKeyCheck = "the key fits\n";  // sealed: tells a wrong key from damage
+constexpr std::uint64_t kTailChecked = 64;                // records verified on open
 constexpr std::uint64_t kDropsPerCommit = 10'000;
 
 Result<DataKey> key_for(const LmdbLog::Options& options) {
@@ -23,7 +30,18 @@ Result<DataKey> key_for(const LmdbLog::Options& options) {
   return DataKey::load_or_create(options.data_key_file);
 }
 
-std::string_view format_of(const JournalMark& journal) { return journal.in_use ? kJournaledFormat : kFormat; }
+std::string_view format_name(bool journal, bool blocks) {
+  return kFormats.at((journal ? 1U : 0U) + (blocks ? 2U : 0U)).name;
+}
+
+Result<LogFormat> load_format(const LmdbEnv& env, const LmdbTxn& txn, MDB_dbi meta) {
+  std::optional<std::string_view> name;
+  if (const int code = txn.get(meta, "format", name); code != 0) return env.refusal(code);
+  if (!name) return env.refusal(MDB_CORRUPTED);
+  if (const auto* known = std::ranges::find(kFormats, *name, &LogFormat::name); known != kFormats.end()) return *known;
+  return Refusal{Errc::fault, "the event log in " + env.directory() +
+                                  " has a format that this version of skein does not support; start a newer version"};
+}
 
 // What was in the journal when the copy was begun is in the copy.
 Result<void> forget_journal(const std::string& directory) {
@@ -33,7 +51,10 @@ Result<void> forget_journal(const std::string& directory) {
   if (auto begun = (*env)->begin_write(txn); !begun) return begun;
   const auto meta = (*env)->database(txn, "meta", 0);
   if (!meta) return meta.refusal();
-  if (const int code = txn.put(*meta, "format", kFormat); code != 0) return (*env)->refusal(code);
+  const Result<LogFormat> format = load_format(**env, txn, *meta);
+  if (!format) return format.refusal();
+  if (const int code = txn.put(*meta, "format", format_name(false, format->blocks)); code != 0)
+    return (*env)->refusal(code);
   return (*env)->commit(txn);
 }
 
@@ -98,14 +119,9 @@ Result<void> LmdbLog::found(LmdbTxn& txn) {
 }
 
 Result<void> LmdbLog::check_format(LmdbTxn& txn) {
-  std::optional<std::string_view> format;
+  if (const Result<LogFormat> format = load_format(*env_, txn, meta_); !format) return format.refusal();
   std::optional<std::string_view> check;
-  if (const int code = txn.get(meta_, "format", format); code != 0) return env_->refusal(code);
   if (const int code = txn.get(meta_, "key_check", check); code != 0) return env_->refusal(code);
-  if (!format) return env_->refusal(MDB_CORRUPTED);
-  if (format != kFormat && format != kJournaledFormat)
-    return Refusal{Errc::fault, "the event log in " + env_->directory() +
-                                    " has a format that this version of skein does not support; start a newer version"};
   std::string plain;
   if (!check || !sealer_.unseal({"meta", "key_check"}, *check, plain) || plain != kKeyCheck)
     return Refusal{Errc::fault, "the data key does not match the event log in " + env_->directory() +
@@ -114,7 +130,7 @@ Result<void> LmdbLog::check_format(LmdbTxn& txn) {
 }
 
 Result<void> LmdbLog::put_format(LmdbTxn& txn) {
-  int code = txn.put(meta_, "format", kFormat);
+  int code = txn.put(meta_, "format", format_name(false, false));
   if (code == 0) code = txn.put(meta_, "key_check", sealer_.seal({"meta", "key_check"}, kKeyCheck));
   if (code != 0) return env_->refusal(code);
   return {};
@@ -136,11 +152,11 @@ Result<void> LmdbLog::load_tip() {
 }
 
 Result<JournalMark> LmdbLog::load_journal(const LmdbTxn& txn) const {
-  std::optional<std::string_view> format;
+  const Result<LogFormat> format = load_format(*env_, txn, meta_);
+  if (!format) return format.refusal();
   std::optional<std::string_view> sealed;
-  if (const int code = txn.get(meta_, "format", format); code != 0) return env_->refusal(code);
   if (const int code = txn.get(meta_, "journal", sealed); code != 0) return env_->refusal(code);
-  const bool in_use = format == kJournaledFormat;
+  const bool in_use = format->journal;
   if (!sealed) return in_use ? Result<JournalMark>{env_->refusal(MDB_CORRUPTED)} : JournalMark{};
   std::string plain;
   if (!sealer_.unseal({"meta", "journal"}, *sealed, plain) || plain.size() != 8) return env_->refusal(MDB_CORRUPTED);
@@ -237,10 +253,15 @@ Result<void> LmdbLog::put_hard_state(LmdbTxn& txn, const HardState& state) {
 }
 
 Result<void> LmdbLog::put_journal(LmdbTxn& txn, const JournalMark& journal) {
-  int code = txn.put(meta_, "format", format_of(journal));
-  if (code == 0) code = txn.put(meta_, "journal", sealer_.seal({"meta", "journal"}, encode_u64(journal.taken_up)));
-  if (code != 0) return env_->refusal(code);
-  return {};
+  const int code = txn.put(meta_, "journal", sealer_.seal({"meta", "journal"}, encode_u64(journal.taken_up)));
+  return code == 0 ? note_format(txn, journal) : env_->refusal(code);
+}
+
+Result<void> LmdbLog::note_format(LmdbTxn& txn, const JournalMark& journal) {
+  const Result<bool> blocks = records_->has_blocks(txn);
+  if (!blocks) return blocks.refusal();
+  const int code = txn.put(meta_, "format", format_name(journal.in_use, *blocks));
+  return code == 0 ? Result<void>{} : env_->refusal(code);
 }
 
 Result<void> LmdbLog::finish(LmdbTxn& txn, Tip after) {
@@ -318,8 +339,8 @@ Result<void> LmdbLog::fill_before(const LogPosition& before, const std::vector<R
   if (auto fits = check_fill(after.base, before, records); !fits) return fits;
   LmdbTxn txn;
   if (auto begun = env_->begin_write(txn); !begun) return begun;
-  for (const RecordPtr& record : records)
-    if (auto put = records_->put_before(txn, *record, scratch_); !put) return put;
+  if (auto put = records_->put_older(txn, before, records, after.base.index <= packs_upto_.load()); !put) return put;
+  if (auto put = note_format(txn, after.journal); !put) return put;
   if (auto set = records_->set_base(txn, before); !set) return set;
   after.base = before;
   return finish(txn, std::move(after));
@@ -336,8 +357,27 @@ Result<void> LmdbLog::replace(const HistoryPiece& piece) {
   if (auto begun = env_->begin_write(txn); !begun) return begun;
   if (end.index == now.last.index ? end != now.last : !records_->leads_to_next(txn, end))
     return Refusal{Errc::invalid, "these records are not those that the event log had"};
-  for (const RecordPtr& record : piece.records)
-    if (auto put = records_->put_before(txn, *record, scratch_); !put) return put;
+  if (auto put = records_->put_older(txn, piece.before, piece.records); !put) return put;
+  return env_->commit(txn);
+}
+
+Result<std::vector<PackedBlock>> LmdbLog::make_blocks(LogIndex upto) const {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();
+  return records_->make_blocks(txn, upto);
+}
+
+// Compresses outside of the write transaction, so that appends wait only for the commit.
+Result<void> LmdbLog::pack(LogIndex upto) {
+  packs_upto_ = upto;
+  const auto blocks = make_blocks(std::min(upto, last()));
+  if (!blocks) return blocks.refusal();
+  if (blocks->empty()) return {};
+  const std::lock_guard writing{writing_};
+  LmdbTxn txn;
+  if (auto begun = env_->begin_write(txn); !begun) return begun;
+  if (auto put = records_->put_blocks(txn, *blocks); !put) return put;
+  if (auto put = note_format(txn, journal()); !put) return put;
   return env_->commit(txn);
 }
 

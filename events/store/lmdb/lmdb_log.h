@@ -9,8 +9,9 @@
 // In production a journal stands in front of it (journaled_log.h), and only through that may such a directory be
 // opened: records may lie in the journal alone.
 //
-// Threads: as EventLog; save_snapshot, drop_snapshot and fill_before may run beside append on a thread of their own.
+// Threads: as EventLog; save_snapshot, drop_snapshot, fill_before and pack may run beside append, on another thread.
 #pragma once
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -77,6 +78,7 @@ class LmdbLog final : public EventLog {
   // differ. May run beside append.
   Result<void> replace(const HistoryPiece& piece);
   Result<void> drop_before(LogIndex first) override;
+  Result<void> pack(LogIndex upto) override;
   Result<void> verify_files() const override;
   Result<void> check_in_place() const;  // the part of it that reads no page
   Result<void> verify_keys() const { return payloads_->verify_keys(); }
@@ -120,8 +122,10 @@ class LmdbLog final : public EventLog {
   Result<void> write_records(LmdbTxn& txn, const AppendGroup& group, Tip& after);
   Result<void> put_hard_state(LmdbTxn& txn, const HardState& state);
   Result<void> put_journal(LmdbTxn& txn, const JournalMark& journal);
+  Result<void> note_format(LmdbTxn& txn, const JournalMark& journal);
   Result<void> finish(LmdbTxn& txn, Tip after);  // commits, then shows `after` to readers
   Result<LogPosition> drop_some(LogIndex first);
+  Result<std::vector<PackedBlock>> make_blocks(LogIndex upto) const;
 
   std::unique_ptr<LmdbEnv> env_;
   Sealer sealer_;
@@ -131,6 +135,7 @@ class LmdbLog final : public EventLog {
   std::unique_ptr<LmdbPayloads> payloads_;
   std::unique_ptr<LmdbSnapshots> snapshots_;
 
+  std::atomic<LogIndex> packs_upto_;  // of the last call of pack()
   mutable std::mutex tip_mutex_;
   Tip tip_;
   std::mutex writing_;

@@ -2,6 +2,9 @@
 
 #include <google/protobuf/arena.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "events/base/check.h"
 #include "events/store/append_rules.h"
 #include "events/store/chain.h"
@@ -10,6 +13,8 @@
 
 namespace skein {
 namespace {
+
+constexpr std::size_t kPackedBytesAtOnce = std::size_t{32} << 20;
 
 // Makes records whose parts are allocated and freed together, which is quicker than one by one. A record that is kept
 // also keeps the others of its arena, so an arena has few.
@@ -28,12 +33,38 @@ class RecordArenas {
 
 }  // namespace
 
-Refusal LmdbRecords::damaged(LogIndex index, const char* what) const {
-  return {Errc::fault, "the event log in " + env_.directory() + " is damaged at record " +
-                           std::to_string(index.value()) + ": " + what +
-                           "; \"skein log verify --repair\" gets it from another manager. Without one, restore a "
-                           "backup, or remove this manager from the swarm and join it again"};
-}
+// Counts records against the bounds of a read, and knows the digest to which the next one must be chained.
+class LmdbRecords::Walk {
+ public:
+  Walk(const LogPosition& before, ReadBounds bounds, const Visit& visit)
+      : index_{next(before.index)}, previous_{before.digest}, bounds_{bounds}, visit_{visit} {}
+
+  LogIndex index() const { return index_; }
+  const std::string& previous() const { return previous_; }
+  std::size_t count() const { return count_; }
+  bool ended() const { return too_large_ || (count_ > 0 && count_ >= bounds_.records_max); }
+
+  // `bytes`: the size of the next record if it is stored singly.
+  bool has_room_for(std::size_t bytes) {
+    bytes_ += bytes;
+    too_large_ = count_ > 0 && bytes_ > bounds_.bytes_max;
+    return !ended();
+  }
+  Result<void> take(std::string_view digest, std::string_view canonical) {
+    previous_.assign(digest);
+    ++count_;
+    const LogIndex index = std::exchange(index_, next(index_));
+    return visit_ ? visit_(index, digest, canonical) : Result<void>{};
+  }
+
+ private:
+  LogIndex index_;
+  std::string previous_;
+  const ReadBounds bounds_;
+  const Visit& visit_;
+  std::size_t count_ = 0, bytes_ = 0;
+  bool too_large_ = false;
+};
 
 bool LmdbRecords::unseal(LogIndex index, std::string_view sealed, std::string& plain) const {
   const IntegerKey key{index};
@@ -67,11 +98,21 @@ Result<LogPosition> LmdbRecords::last(const LmdbTxn& txn) const {
   if (code != 0 && code != MDB_NOTFOUND) return env_.refusal(code);
   if (code == MDB_NOTFOUND) return stat.ms_entries == 0 ? start : env_.refusal(MDB_CORRUPTED);
   const LogIndex index = IntegerKey::parse(cursor.key());
-  if (index.value() != start->index.value() + stat.ms_entries) return damaged(index, "records before it are missing");
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  if (index.value() + packed->blocks != std::max(start->index, packed->last).value() + stat.ms_entries)
+    return damaged(index, "records before it are missing");
   return position(txn, index);
 }
 
 Result<LogPosition> LmdbRecords::position(const LmdbTxn& txn, LogIndex index) const {
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  if (index <= packed->last) {
+    const auto start = base(txn);
+    if (!start) return start;
+    return index <= start->index ? position_outside(txn, index) : blocks_.position(txn, index);
+  }
   const IntegerKey key{index};
   std::optional<std::string_view> sealed;
   if (const int code = txn.get(log_, key.bytes(), sealed); code != 0) return env_.refusal(code);
@@ -99,13 +140,13 @@ Result<LogPosition> LmdbRecords::position_outside(const LmdbTxn& txn, LogIndex i
 Result<std::vector<RecordPtr>> LmdbRecords::read(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const {
   std::vector<RecordPtr> out;
   RecordArenas arenas;
-  const auto walked = walk(txn, from, bounds, [&](LogIndex index, std::string_view plain) -> Result<void> {
+  const auto parse = [&](LogIndex index, std::string_view digest, std::string_view canonical) -> Result<void> {
     const std::shared_ptr<Record> record = arenas.make();
-    if (!parse_record(index, plain, *record)) return damaged(index, "the hash chain is broken");
+    if (!parse_record(index, digest, canonical, *record)) return damaged(index, "the hash chain is broken");
     out.push_back(record);
     return check_kinds(*record);
-  });
-  if (!walked) return walked.refusal();
+  };
+  if (const auto walked = walk(txn, from, bounds, parse); !walked) return walked.refusal();
   return out;
 }
 
@@ -127,25 +168,46 @@ Result<std::size_t> LmdbRecords::walk(const LmdbTxn& txn, LogIndex from, ReadBou
 
 Result<std::size_t> LmdbRecords::walk_after(const LmdbTxn& txn, const LogPosition& before, ReadBounds bounds,
                                             const Visit& visit) const {
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  Walk walk{before, bounds, visit};
+  if (auto walked = walk_blocks(txn, packed->last, walk); !walked) return walked.refusal();
+  if (auto walked = walk.ended() ? Result<void>{} : walk_singles(txn, walk); !walked) return walked.refusal();
+  return walk.count();
+}
+
+Result<void> LmdbRecords::walk_blocks(const LmdbTxn& txn, LogIndex last, Walk& walk) const {
+  while (walk.index() <= last && !walk.ended()) {
+    const auto found = blocks_.with(txn, walk.index());
+    if (!found) return found.refusal();
+    const RecordBlock& block = **found;
+    if (block.digest(prev(walk.index())) != walk.previous()) return damaged(walk.index(), "the hash chain is broken");
+    while (walk.index() <= block.last()) {
+      const std::string_view canonical = block.canonical(walk.index());
+      if (!walk.has_room_for(canonical.size() + kRecordHeadBytes + kSealBytes)) return {};
+      if (auto taken = walk.take(block.digest(walk.index()), canonical); !taken) return taken;
+    }
+  }
+  return {};
+}
+
+Result<void> LmdbRecords::walk_singles(const LmdbTxn& txn, Walk& walk) const {
   LmdbCursor cursor;
   if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
   Unsealer unsealer{sealer_};
-  std::string previous = before.digest, plain;
-  std::size_t count = 0, bytes = 0;
-  const IntegerKey first{next(before.index)};
+  std::string plain;
+  const IntegerKey first{walk.index()};
   int code = cursor.seek(first.bytes(), MDB_SET_RANGE);
-  for (LogIndex index = next(before.index); code == 0; index = next(index), ++count, code = cursor.move(MDB_NEXT)) {
-    bytes += cursor.value().size();
-    if (count > 0 && (bytes > bounds.bytes_max || count >= bounds.records_max)) return count;
+  for (; code == 0 && walk.has_room_for(cursor.value().size()); code = cursor.move(MDB_NEXT)) {
+    const LogIndex index = walk.index();
     if (IntegerKey::parse(cursor.key()) != index) return damaged(index, "it is missing");
     const IntegerKey key{index};
     if (!unsealer.unseal({"log", key.bytes()}, cursor.value(), plain)) return damaged(index, "it cannot be decrypted");
-    if (!is_chained_to(previous, plain)) return damaged(index, "the hash chain is broken");
-    if (auto visited = visit ? visit(index, plain) : Result<void>{}; !visited) return visited.refusal();
-    previous.assign(plain, 0, kDigestBytes);
+    if (!is_chained_to(walk.previous(), plain)) return damaged(index, "the hash chain is broken");
+    const std::string_view whole = plain;
+    if (auto taken = walk.take(whole.substr(0, kDigestBytes), whole.substr(kRecordHeadBytes)); !taken) return taken;
   }
-  if (code != MDB_NOTFOUND) return env_.refusal(code);
-  return count;
+  return code == 0 || code == MDB_NOTFOUND ? Result<void>{} : env_.refusal(code);
 }
 
 // Times never fall along the log, so a binary search finds the last one not after `at_ns`.
@@ -159,7 +221,8 @@ Result<LogIndex> LmdbRecords::index_at(const LmdbTxn& txn, std::int64_t at_ns) c
   std::uint64_t low = start->index.value();  // time at low <= at_ns < time at high
   std::uint64_t high = end->index.value();
   while (high - low > 1) {
-    const LogIndex middle{low + (high - low) / 2};
+    const std::uint64_t half = low + (high - low) / 2, block_end = half - half % kBlockRecords;
+    const LogIndex middle{block_end > low ? block_end : half};  // at its end, a block need not be unpacked
     const auto there = position(txn, middle);
     if (!there) return there.refusal();
     (there->at_ns <= at_ns ? low : high) = middle.value();
@@ -172,9 +235,69 @@ Result<void> LmdbRecords::put(LmdbTxn& txn, const LogPosition& last, const Recor
   return write(txn, LogIndex{record.index()}, scratch, MDB_APPEND);
 }
 
-Result<void> LmdbRecords::put_before(LmdbTxn& txn, const Record& record, std::string& scratch) {
-  encode_record(record, scratch);
-  return write(txn, LogIndex{record.index()}, scratch, 0);
+Result<void> LmdbRecords::put_older(LmdbTxn& txn, const LogPosition& before, std::span<const RecordPtr> records,
+                                    bool first_blocks) {
+  auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  if (first_blocks) packed->last = std::max(packed->last, LogIndex{records.back()->index()});
+  const std::size_t in_blocks =
+      std::min<std::size_t>(records.size(), std::max(packed->last, before.index).value() - before.index.value());
+  std::string plain;
+  for (const RecordPtr& record : records.subspan(in_blocks)) {
+    encode_record(*record, plain);
+    if (auto written = write(txn, LogIndex{record->index()}, plain, 0); !written) return written;
+  }
+  if (in_blocks == 0) return {};
+  const LogIndex last{before.index.value() + in_blocks};
+  if (auto gone = first_blocks ? Result<void>{} : blocks_.remove(txn, next(before.index), last); !gone) return gone;
+  BlockPacker packer{before.digest};
+  for (const RecordPtr& record : records.first(in_blocks)) packer.add(*record);
+  if (auto put = blocks_.put(txn, std::move(packer)); !put) return put;
+  return blocks_.note_extent(txn, packed->last);
+}
+
+Result<bool> LmdbRecords::has_blocks(const LmdbTxn& txn) const {
+  const auto packed = blocks_.extent(txn);
+  return packed ? Result<bool>{packed->last != LogIndex{}} : packed.refusal();
+}
+
+Result<LogIndex> LmdbRecords::first_single(const LmdbTxn& txn) const {
+  const auto start = base(txn);
+  if (!start) return start.refusal();
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  return next(std::max(start->index, packed->last));
+}
+
+Result<std::vector<PackedBlock>> LmdbRecords::make_blocks(const LmdbTxn& txn, LogIndex upto) const {
+  const Result<LogIndex> first = first_single(txn);
+  if (!first) return first.refusal();
+  const std::uint64_t end =
+      std::min(upto.value(), prev(*first).value() + kPackedAtOnce) / kBlockRecords * kBlockRecords;
+  if (end < first->value()) return std::vector<PackedBlock>{};
+  const Result<LogPosition> before = position(txn, prev(*first));
+  if (!before) return before.refusal();
+  BlockPacker packer{before->digest};
+  const auto add = [&](LogIndex index, std::string_view digest, std::string_view canonical) -> Result<void> {
+    packer.add(index, digest, canonical);
+    return {};
+  };
+  const auto walked = walk_after(txn, *before, {end - before->index.value(), kPackedBytesAtOnce}, add);
+  if (!walked) return walked.refusal();
+  auto blocks = std::move(packer).finish();
+  if (!blocks) return damaged(*first, "it or a record after it cannot be packed");
+  return *std::move(blocks);
+}
+
+Result<void> LmdbRecords::put_blocks(LmdbTxn& txn, std::span<const PackedBlock> blocks) {
+  const LogPosition& end = blocks.back().end;
+  const Result<LogIndex> first = first_single(txn);
+  if (!first) return first.refusal();
+  const Result<LogPosition> stored_end = position(txn, end.index);
+  if (*first != blocks.front().first || !stored_end || *stored_end != end) return {};
+  if (auto dropped = drop_singles(txn, *first, next(end.index)); !dropped) return dropped;
+  if (auto put = blocks_.put(txn, blocks); !put) return put;
+  return blocks_.note_extent(txn, end.index);
 }
 
 bool LmdbRecords::leads_to_next(const LmdbTxn& txn, const LogPosition& last) const {
@@ -191,18 +314,22 @@ Result<void> LmdbRecords::write(LmdbTxn& txn, LogIndex index, const std::string&
 }
 
 Result<void> LmdbRecords::drop_from(LmdbTxn& txn, LogIndex from) {
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
   LmdbCursor cursor;
   if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
   int code = cursor.move(MDB_LAST);
-  while (code == 0 && IntegerKey::parse(cursor.key()) >= from) {
+  while (code == 0 && IntegerKey::parse(cursor.key()) >= std::max(from, next(packed->last))) {
     code = cursor.del();
     if (code == 0) code = cursor.move(MDB_LAST);
   }
   if (code != 0 && code != MDB_NOTFOUND) return env_.refusal(code);
-  return {};
+  if (from > packed->last) return {};
+  if (auto gone = blocks_.remove(txn, from, packed->last); !gone) return gone;
+  return blocks_.note_extent(txn, prev(from));
 }
 
-Result<void> LmdbRecords::drop_range(LmdbTxn& txn, LogIndex from, LogIndex end) {
+Result<void> LmdbRecords::drop_singles(LmdbTxn& txn, LogIndex from, LogIndex end) {
   for (LogIndex index = from; index < end; index = next(index)) {
     const IntegerKey key{index};
     if (const int code = txn.del(log_, key.bytes()); code != 0) return env_.refusal(code);
@@ -210,9 +337,18 @@ Result<void> LmdbRecords::drop_range(LmdbTxn& txn, LogIndex from, LogIndex end) 
   return {};
 }
 
+Result<void> LmdbRecords::drop_range(LmdbTxn& txn, LogIndex from, LogIndex end) {
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  if (auto dropped = drop_singles(txn, std::max(from, next(packed->last)), end); !dropped) return dropped;
+  if (from > packed->last) return {};
+  if (auto gone = blocks_.remove(txn, from, std::min(prev(end), packed->last)); !gone) return gone;
+  return blocks_.note_extent(txn, end > packed->last ? LogIndex{} : packed->last);
+}
+
 Result<void> LmdbRecords::drop_all(LmdbTxn& txn) {
   if (const int code = mdb_drop(txn.raw(), log_, 0); code != 0) return env_.refusal(code);
-  return {};
+  return blocks_.note_extent(txn, LogIndex{});
 }
 
 }  // namespace skein

@@ -1,13 +1,12 @@
 #include "events/store/lmdb/segment_store.h"
 
-#include <zstd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
 #include "events/proto/history.pb.h"
+#include "events/store/lmdb/compression.h"
 #include "events/store/lmdb/lmdb_codec.h"
 
 namespace skein {
@@ -16,32 +15,17 @@ namespace {
 // Change the name when the format changes: then a store with another format is treated as one that cannot be read.
 constexpr const char* kStates = "states 2";
 constexpr const char* kTerms = "terms 2";
+constexpr const char* kSections = "sections 1";
 constexpr const char* kRoots = "roots 1";
 constexpr std::size_t kRootsPerCommit = 1024;
 constexpr std::size_t kHistoryMapBytes = std::size_t{64} << 30;  // address space
-constexpr int kCompressionLevel = 3;
-constexpr char kWhole = 'w', kChanges = 'c';  // kinds of states
+constexpr char kWhole = 'w', kChanges = 'c';                     // kinds of states
 
 // Returns the kind of the state and the compressed state.
 std::string packed_state(char kind, std::string_view state) {
-  std::string out(1 + ZSTD_compressBound(state.size()), kind);
-  const std::size_t size = ZSTD_compress(out.data() + 1, out.size() - 1, state.data(), state.size(), kCompressionLevel);
-  CHECK(ZSTD_isError(size) == 0, "zstd cannot compress a segment");
-  out.resize(1 + size);
+  std::string out{kind};
+  append_compressed(state, out);
   return out;
-}
-
-struct EndDecompression {
-  void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
-};
-
-bool unpack_state(std::string_view packed, std::string& state) {
-  thread_local const std::unique_ptr<ZSTD_DCtx, EndDecompression> context{ZSTD_createDCtx()};  // costly to make
-  packed.remove_prefix(1);
-  const unsigned long long size = ZSTD_getFrameContentSize(packed.data(), packed.size());
-  if (size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR) return false;
-  state.resize(size);
-  return ZSTD_decompressDCtx(context.get(), state.data(), state.size(), packed.data(), packed.size()) == size;
 }
 
 }  // namespace
@@ -66,6 +50,9 @@ Result<std::unique_ptr<SegmentStore>> SegmentStore::open_as_it_is(const std::str
   if (!terms) return terms.refusal();
   const auto roots = store->env_->database(txn, kRoots, MDB_INTEGERKEY | MDB_CREATE);  // added later than the others
   if (!roots) return roots.refusal();
+  const auto sections = store->env_->database(txn, kSections, MDB_INTEGERKEY | MDB_CREATE);
+  if (!sections) return sections.refusal();
+  store->sections_ = *sections;
   store->states_ = *states;
   store->terms_ = *terms;
   store->roots_ = *roots;
@@ -89,12 +76,35 @@ Result<void> SegmentStore::put(const Segment& segment) {
   for (const Step& step : segment.steps)
     if (auto done = put_state(txn, step.last, kChanges, step.state); !done) return done;
   if (auto done = put_state(txn, segment.last, segment.whole ? kWhole : kChanges, segment.state); !done) return done;
-  const IntegerKey key{segment.last};
-  if (const int code = txn.put(terms_, key.bytes(), sealed_terms(sealer_, segment.last, segment.terms)); code != 0)
-    return env_->refusal(code);
+  if (auto done = put_terms(txn, terms_, segment.last, segment.terms); !done) return done;
+  if (auto done = put_section(txn, section_end(segment.last)); !done) return done;
   if (segment.root)
     if (auto done = put_root(txn, segment.last, *segment.root); !done) return done;
   return env_->commit(txn);
+}
+
+const char* SegmentStore::name_of_terms(MDB_dbi dbi) const { return dbi == terms_ ? kTerms : kSections; }
+
+Result<void> SegmentStore::put_terms(LmdbTxn& txn, MDB_dbi dbi, LogIndex last,
+                                     const std::vector<std::uint32_t>& terms) {
+  const IntegerKey key{last};
+  const int code = txn.put(dbi, key.bytes(), sealed_terms(sealer_, name_of_terms(dbi), last, terms));
+  return code == 0 ? Result<void>{} : env_->refusal(code);
+}
+
+// Does nothing while one of its segments is missing.
+Result<void> SegmentStore::put_section(LmdbTxn& txn, LogIndex last) {
+  const LogIndex first{last.value() - kSectionRecords + 1};
+  std::uint64_t records = 0;
+  const auto count = [&](LogIndex, SegmentTerms&) { records += kSegmentRecords; };
+  if (auto read = each_terms(txn, terms_, first, last, count); !read) return read;
+  if (records < kSectionRecords) return {};
+  std::vector<std::uint32_t> all;
+  const auto collect = [&](LogIndex, SegmentTerms& terms) { terms.append_to(all); };
+  if (auto read = each_terms(txn, terms_, first, last, collect); !read) return read;
+  std::ranges::sort(all);
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  return put_terms(txn, sections_, last, all);
 }
 
 Result<void> SegmentStore::put_state(LmdbTxn& txn, LogIndex last, char kind, std::string_view state) {
@@ -140,7 +150,7 @@ Result<Digests> SegmentStore::roots(std::size_t passed) const {
 Result<void> SegmentStore::clear() {
   LmdbTxn txn;
   if (auto begun = env_->begin_write(txn); !begun) return begun;
-  for (const MDB_dbi dbi : {states_, terms_, roots_})
+  for (const MDB_dbi dbi : {states_, terms_, sections_, roots_})
     if (const int code = mdb_drop(txn.raw(), dbi, 0); code != 0) return env_->refusal(code);
   return env_->commit(txn);
 }
@@ -148,7 +158,7 @@ Result<void> SegmentStore::clear() {
 Result<void> SegmentStore::drop_after(LogIndex last) {
   LmdbTxn txn;
   if (auto begun = env_->begin_write(txn); !begun) return begun;
-  for (const MDB_dbi dbi : {states_, terms_, roots_}) {
+  for (const MDB_dbi dbi : {states_, terms_, sections_, roots_}) {
     LmdbCursor cursor;
     if (const int code = cursor.open(txn, dbi); code != 0) return env_->refusal(code);
     int code = cursor.move(MDB_LAST);
@@ -186,7 +196,8 @@ Result<void> SegmentStore::keep_what_fits(const EventLog& log) {
 
 Result<SegmentStore::StoredState> SegmentStore::unpacked(std::string_view key, std::string_view sealed) const {
   std::string packed, state;
-  if (!sealer_.unseal({kStates, key}, sealed, packed) || packed.empty() || !unpack_state(packed, state))
+  if (!sealer_.unseal({kStates, key}, sealed, packed) || packed.empty() ||
+      !decompress(std::string_view{packed}.substr(1), state))
     return env_->refusal(MDB_CORRUPTED);
   return StoredState{packed.front(), std::move(state)};
 }
@@ -214,18 +225,28 @@ Result<std::vector<std::string>> SegmentStore::states(LogIndex last) const {
   return std::vector<std::string>{};
 }
 
-Result<void> SegmentStore::each_terms(LogIndex from, LogIndex to,
-                                      const std::function<void(LogIndex, SegmentTerms&)>& look) const {
+Result<void> SegmentStore::each_terms(LogIndex from, LogIndex to, const LookAtTerms& look) const {
   LmdbTxn txn;
-  LmdbCursor cursor;
   if (auto begun = env_->begin_read(txn); !begun) return begun;
-  if (const int code = cursor.open(txn, terms_); code != 0) return env_->refusal(code);
+  return each_terms(txn, terms_, from, to, look);
+}
+
+Result<void> SegmentStore::each_section(LogIndex from, LogIndex to, const LookAtTerms& look) const {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_read(txn); !begun) return begun;
+  return each_terms(txn, sections_, from, to, look);
+}
+
+Result<void> SegmentStore::each_terms(const LmdbTxn& txn, MDB_dbi dbi, LogIndex from, LogIndex to,
+                                      const LookAtTerms& look) const {
+  LmdbCursor cursor;
+  if (const int code = cursor.open(txn, dbi); code != 0) return env_->refusal(code);
   const IntegerKey first{from};
   int code = cursor.seek(first.bytes(), MDB_SET_RANGE);
   for (; code == 0; code = cursor.move(MDB_NEXT)) {
     const LogIndex at = IntegerKey::parse(cursor.key());
     if (at > to) return {};
-    SegmentTerms terms{sealer_, at, cursor.value()};
+    SegmentTerms terms{sealer_, name_of_terms(dbi), at, cursor.value()};
     look(at, terms);
     if (terms.damaged()) return env_->refusal(MDB_CORRUPTED);
   }

@@ -33,6 +33,12 @@ inline LogIndex segment_end(LogIndex index) {
   return LogIndex{(index.value() + kSegmentRecords - 1) / kSegmentRecords * kSegmentRecords};
 }
 
+// The terms of 64 segments are also stored together, so that a search skips such a section at once.
+inline constexpr std::uint64_t kSectionRecords = 64 * kSegmentRecords;
+inline LogIndex section_end(LogIndex index) {
+  return LogIndex{(index.value() + kSectionRecords - 1) / kSectionRecords * kSectionRecords};
+}
+
 inline constexpr std::uint64_t kStepRecords = 256;
 struct Step {
   LogIndex last;
@@ -61,7 +67,9 @@ class SegmentStore {
   // missing one are skipped. Empty: no whole state is stored.
   Result<std::vector<std::string>> states(LogIndex last) const;
   // Calls `look` with the last record and the terms of each segment that ends in [from, to], in order.
-  Result<void> each_terms(LogIndex from, LogIndex to, const std::function<void(LogIndex, SegmentTerms&)>& look) const;
+  using LookAtTerms = std::function<void(LogIndex, SegmentTerms&)>;
+  Result<void> each_terms(LogIndex from, LogIndex to, const LookAtTerms& look) const;
+  Result<void> each_section(LogIndex from, LogIndex to, const LookAtTerms& look) const;  // the same for sections
   // The ends of the segments up to `last` that are not stored, in order.
   Result<std::vector<LogIndex>> missing(LogIndex last) const;
 
@@ -77,6 +85,10 @@ class SegmentStore {
   Result<void> clear();
   Result<bool> fits(const EventLog& log) const;
   Result<void> put_root(LmdbTxn& txn, LogIndex last, const Digest& root);
+  const char* name_of_terms(MDB_dbi dbi) const;  // `dbi`: terms_ or sections_
+  Result<void> put_terms(LmdbTxn& txn, MDB_dbi dbi, LogIndex last, const std::vector<std::uint32_t>& terms);
+  Result<void> put_section(LmdbTxn& txn, LogIndex last);
+  Result<void> each_terms(const LmdbTxn& txn, MDB_dbi dbi, LogIndex from, LogIndex to, const LookAtTerms& look) const;
   struct StoredState {
     char kind;
     std::string state;
@@ -87,7 +99,7 @@ class SegmentStore {
 
   std::unique_ptr<LmdbEnv> env_;
   Sealer sealer_;
-  MDB_dbi states_ = 0, terms_ = 0, roots_ = 0;
+  MDB_dbi states_ = 0, terms_ = 0, sections_ = 0, roots_ = 0;
 };
 
 }  // namespace skein

@@ -9,7 +9,6 @@
 namespace skein {
 namespace {
 
-constexpr std::string_view kPlace = "terms 2";
 using Sizes = std::array<std::uint32_t, kTermParts>;  // of the encrypted parts, which follow
 
 std::size_t part_of(std::uint32_t term) { return term >> 28U; }
@@ -26,7 +25,8 @@ std::uint32_t term_at(std::string_view terms, std::size_t place) {
 
 }  // namespace
 
-std::string sealed_terms(const Sealer& sealer, LogIndex last, const std::vector<std::uint32_t>& terms) {
+std::string sealed_terms(const Sealer& sealer, std::string_view database, LogIndex last,
+                         const std::vector<std::uint32_t>& terms) {
   Sizes sizes{};
   std::string parts;
   auto begin = terms.begin();
@@ -34,7 +34,7 @@ std::string sealed_terms(const Sealer& sealer, LogIndex last, const std::vector<
     const auto end = std::find_if(begin, terms.end(), [&](std::uint32_t term) { return part_of(term) != part; });
     std::string plain(static_cast<std::size_t>(end - begin) * sizeof(std::uint32_t), '\0');
     if (!plain.empty()) std::memcpy(plain.data(), &*begin, plain.size());
-    const std::string sealed = sealer.seal({kPlace, key_of(last, part)}, plain);
+    const std::string sealed = sealer.seal({database, key_of(last, part)}, plain);
     sizes.at(part) = static_cast<std::uint32_t>(sealed.size());
     parts += sealed;
     begin = end;
@@ -51,8 +51,16 @@ void SegmentTerms::open(std::size_t part) {
   std::size_t begin = sizeof sizes;
   for (std::size_t before = 0; before < part; ++before) begin += sizes.at(before);
   damaged_ = begin > sealed_.size() ||
-             !sealer_.unseal({kPlace, key_of(last_, part)}, sealed_.substr(begin, sizes.at(part)), plain_);
+             !sealer_.unseal({database_, key_of(last_, part)}, sealed_.substr(begin, sizes.at(part)), plain_);
   part_ = part;
+}
+
+void SegmentTerms::append_to(std::vector<std::uint32_t>& terms) {
+  for (std::size_t part = 0; part < kTermParts; ++part) {
+    open(part);
+    if (damaged_) return;
+    for (std::size_t at = 0; at < plain_.size() / sizeof(std::uint32_t); ++at) terms.push_back(term_at(plain_, at));
+  }
 }
 
 bool SegmentTerms::has(std::uint32_t term) {

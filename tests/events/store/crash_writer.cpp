@@ -42,6 +42,7 @@ int append_until_killed(const std::string& directory, int pipe, std::uint64_t se
   for (;;) {
     if (!(*log)->append(some_group(maker, rng))) return 4;
     if (rng.below(8) == 0) (*log)->settle();
+    if (rng.below(4) == 0 && !(*log)->pack((*log)->last())) return 7;
     if (rng.below(16) == 0 && !save_snapshot(**log, snapshot_at(maker.last().index.value(), 100))) return 5;
     Acknowledged ack;
     ack.index = (*log)->last().value();

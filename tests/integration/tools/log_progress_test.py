@@ -1,4 +1,5 @@
 """`skein log verify` and `log replay` on a terminal, with a log that takes seconds to read."""
+import contextlib
 import os
 import re
 import signal
@@ -60,7 +61,19 @@ class LogProgressTest(unittest.TestCase):
         self.assertRegex(left, r"^\d+ records verified in [\d.]+ s: the chain is intact\r\n"
                                r"\d+ payloads and \d+ snapshots are intact, and the records give the same state\r\n$")
 
+    def use_one_core(self):
+        """On many cores, a replay would end before its progress is shown."""
+        cores = os.sched_getaffinity(0)
+        self.addCleanup(self.set_cores, cores)
+        self.set_cores({min(cores)})
+
+    def set_cores(self, cores):
+        for thread in os.listdir("/proc/%d/task" % self.node.process.pid):
+            with contextlib.suppress(ProcessLookupError):
+                os.sched_setaffinity(int(thread), cores)
+
     def test_replay_shows_it_as_well(self):
+        self.use_one_core()
         replaced, left = self.shown("replay")
         self.assertRegex("\n".join(replaced), r"(?m)^records: \d+ % \([\d,]+ of 500,\d{3}\), \d+ (s|min) left$")
         self.assertRegex(left, r"^\d+ records, \d+ events replayed in ")

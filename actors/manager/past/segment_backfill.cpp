@@ -1,4 +1,4 @@
-#include "actors/manager/segment_backfill.h"
+#include "actors/manager/past/segment_backfill.h"
 
 #include <spdlog/spdlog.h>
 #include <sys/resource.h>

@@ -1,4 +1,4 @@
-#include "actors/manager/segment_recorder.h"
+#include "actors/manager/past/segment_recorder.h"
 
 #include <algorithm>
 #include <utility>
@@ -10,7 +10,7 @@ namespace {
 
 // A whole state is written when the changes since the last whole one outnumber the objects by this factor. A larger
 // factor needs less disk space, and makes questions about the past read more.
-constexpr std::size_t kChangesPerWhole = 2;
+constexpr std::size_t kChangesPerWhole = 1;
 
 std::size_t objects_in(const View& view) {
   return view.task_count() + view.services().size() + view.nodes().size() + view.networks().size() +

@@ -11,8 +11,8 @@
 #include <thread>
 
 #include "actors/base/commit_signal.h"
-#include "actors/manager/past_reader.h"
-#include "actors/manager/segment_recorder.h"
+#include "actors/manager/past/past_reader.h"
+#include "actors/manager/past/segment_recorder.h"
 #include "events/store/lmdb/segment_store.h"
 
 namespace skein {

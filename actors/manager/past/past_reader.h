@@ -29,6 +29,8 @@ class PastReader {
   Result<void> read_at(const Moment& moment, const std::function<void(const View&)>& reader);
   Result<View> view_at(LogIndex index) const;
   Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) const;  // see Gateway
+  // The ends of the segments up to `last` for which view_at() has to fold many records. Refused: that is true of all.
+  Result<std::vector<LogIndex>> unstored_segments(LogIndex last) const;
 
  private:
   struct Threads;

@@ -1,4 +1,4 @@
-#include "actors/manager/past_reader.h"
+#include "actors/manager/past/past_reader.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/manager/past/term_search.h"
 #include "events/proto/history.pb.h"
 
 namespace skein {
@@ -90,27 +91,14 @@ Result<View> PastReader::view_at(LogIndex index) const {
   return view;
 }
 
-// Segments that are not stored, and the records after the last segment, may match every query.
 Result<std::vector<LogRange>> PastReader::where(const TermQuery& query, LogIndex from) const {
-  if (query.empty()) return std::vector<LogRange>{{from, kOpenEnd}};
-  std::vector<LogRange> ranges;
-  LogIndex unknown = from;  // records from here on are not indexed
-  const auto add = [&](LogIndex first, LogIndex last) {
-    if (!ranges.empty() && next(ranges.back().last) == first)
-      ranges.back().last = last;
-    else
-      ranges.push_back({first, last});
-  };
-  const auto look = [&](LogIndex end, SegmentTerms& terms) {
-    const LogIndex begin = std::max(from, LogIndex{end.value() - kSegmentRecords + 1});
-    if (unknown < begin) add(unknown, prev(begin));
-    if (may_match([&](Term32 term) { return terms.has(term); }, query)) add(begin, end);
-    unknown = next(end);
-  };
-  if (parts_.segments)
-    if (Result<void> read = parts_.segments->each_terms(from, kOpenEnd, look); !read) return read.refusal();
-  add(unknown, kOpenEnd);
-  return ranges;
+  if (query.empty() || !parts_.segments) return std::vector<LogRange>{{from, kOpenEnd}};
+  return ranges_that_may_match(*parts_.segments, query, from);
+}
+
+Result<std::vector<LogIndex>> PastReader::unstored_segments(LogIndex last) const {
+  if (!parts_.segments) return Refusal{Errc::not_found, "no states of the past are stored"};
+  return parts_.segments->missing(last);
 }
 
 Result<void> PastReader::read_at(const Moment& moment, const std::function<void(const View&)>& reader) {

@@ -1,0 +1,94 @@
+#include "actors/manager/past/log_replay.h"
+
+#include <algorithm>
+#include <atomic>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "actors/manager/past/past_reader.h"
+#include "actors/manager/past/replay_total.h"
+
+namespace skein {
+namespace {
+
+// A thread hands in its results after so many records, which bounds the memory for their commands.
+constexpr std::uint64_t kRecordsPerPart = 32 * kSegmentRecords;
+// Each thread has a View. These bound the memory of all, and the share of time in which they are built.
+constexpr std::size_t kReplayThreadsMax = 8;
+constexpr std::size_t kTasksInAllViews = 400'000;
+
+class Replay {
+ public:
+  Replay(const EventLog& log, LogIndex last, const LogWatch& watch, const ReplayPlan& plan)
+      : log_{log}, last_{last}, plan_{plan}, meter_{watch} {}
+
+  Result<Replayed> run() {
+    meter_.begin("records", last_.value());
+    std::vector<std::thread> others;
+    for (std::size_t i = 1; i < std::min<std::size_t>(plan_.threads, plan_.cuts.size() + 1); ++i)
+      others.emplace_back([this] { work(); });
+    work();
+    for (std::thread& other : others) other.join();
+    return total_.result();
+  }
+
+ private:
+  void work() {
+    for (std::size_t range = next_range_++; range <= plan_.cuts.size() && !total_.failed(); range = next_range_++)
+      fold_range(range == 0 ? LogIndex{} : plan_.cuts[range - 1],
+                 range < plan_.cuts.size() ? plan_.cuts[range] : last_);
+  }
+
+  void fold_range(LogIndex after, LogIndex end) {
+    Result<View> view = after == LogIndex{} ? View{} : plan_.view_at(after);
+    if (!view) return total_.add(after, view.refusal());
+    while (view->index() < end && !total_.failed()) {
+      const LogIndex before = view->index();
+      total_.add(before, fold_part(*view, std::min(end, LogIndex{before.value() + kRecordsPerPart})));
+    }
+  }
+
+  Result<ReplayedPart> fold_part(View& view, LogIndex end) {
+    ReplayedPart part{view};
+    while (view.index() < end) {
+      const std::size_t wanted = std::min<std::size_t>(ReadBounds{}.records_max, end.value() - view.index().value());
+      const auto records = log_.read(next(view.index()), {wanted});
+      if (!records) return records.refusal();
+      if (records->empty()) return Refusal{Errc::fault, "the log ends before index " + std::to_string(last_.value())};
+      for (const RecordPtr& record : *records) part.fold(view, *record);
+      if (!meter_.add(records->size())) return Refusal{Errc::unavailable, "reading the log was stopped"};
+    }
+    part.end(view);
+    return part;
+  }
+
+  const EventLog& log_;
+  const LogIndex last_;
+  const ReplayPlan& plan_;
+  LogMeter meter_;
+  std::atomic<std::size_t> next_range_ = 0;
+  ReplayTotal total_;
+};
+
+}  // namespace
+
+ReplayPlan plan_replay(const PastReader& past, LogIndex last, std::size_t tasks) {
+  const std::size_t threads =
+      std::min({kReplayThreadsMax, std::size_t{std::thread::hardware_concurrency()}, kTasksInAllViews / (tasks + 1)});
+  const Result<std::vector<LogIndex>> unstored = past.unstored_segments(last);
+  if (threads < 2 || !unstored) return {};
+  ReplayPlan plan{{}, [&past](LogIndex index) { return past.view_at(index); }, static_cast<unsigned>(threads)};
+  for (std::uint64_t cut = kRecordsPerPart; cut < last.value(); cut += kRecordsPerPart)
+    if (!std::ranges::binary_search(*unstored, LogIndex{cut})) plan.cuts.emplace_back(cut);
+  return plan;
+}
+
+Result<Replayed> replay_all(const EventLog& log, LogIndex last, const LogWatch& watch, const ReplayPlan& plan) {
+  if (log.base().index != LogIndex{})
+    return Refusal{Errc::unavailable, "the records before index " + std::to_string(log.first().value()) +
+                                          " are not on this manager yet; try another manager"};
+  return Replay{log, last, watch, plan}.run();
+}
+
+}  // namespace skein

@@ -1,0 +1,60 @@
+#include "actors/manager/past/replay_total.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace skein {
+
+void ReplayedPart::fold(View& view, const Record& record) {
+  view.apply(record);
+  events_ += static_cast<std::uint64_t>(record.events_size());
+  if (auto command = CommandMemory::command_of(record)) steps_.emplace_back(*std::move(command));
+  for (const Event& event : record.events())
+    if (event.has_state_digest_recorded()) steps_.emplace_back(event.state_digest_recorded());
+  if (record.index() % kDigestEvery == 0) steps_.emplace_back(digest_of(view));
+}
+
+void ReplayTotal::add(LogIndex before, Result<ReplayedPart> part) {
+  std::unique_lock lock{mutex_};
+  added_.wait(lock, [&] { return refusal_ || reached_.index == before; });
+  if (refusal_) return;
+  if (const Result<void> taken = part ? take(*part) : part.refusal(); !taken) {
+    refusal_ = taken.refusal();
+    failed_ = true;
+  }
+  added_.notify_all();
+}
+
+Result<void> ReplayTotal::take(ReplayedPart& part) {
+  if (part.before_.without_commands != reached_.without_commands)
+    return Refusal{
+        Errc::fault,
+        fmt::format("the stored state at index {} is not the one that the records give, so answers about the "
+                    "past may be wrong. Stop this manager and delete the folder swarm/history in its data "
+                    "root; it is computed again",
+                    reached_.index.value())};
+  for (ReplayedPart::Step& step : part.steps_)
+    if (Result<void> taken = take(step); !taken) return taken;
+  reached_ = part.after_;
+  events_ += part.events_;
+  return {};
+}
+
+Result<void> ReplayTotal::take(ReplayedPart::Step& step) {
+  if (const auto* recorded = std::get_if<StateDigestRecorded>(&step)) return ledger_.compare(*recorded);
+  if (const auto* own = std::get_if<ReplayedPart::OwnDigest>(&step))
+    ledger_.keep(own->index, with_commands(own->without_commands));
+  else
+    commands_.note(std::get<RememberedCommand>(std::move(step)));
+  return {};
+}
+
+std::string ReplayTotal::with_commands(DigestSum sum) const { return (sum += commands_.sum()).bytes(); }
+
+Result<Replayed> ReplayTotal::result() const {
+  if (refusal_) return *refusal_;
+  return Replayed{reached_.index.value(), events_, with_commands(reached_.without_commands)};
+}
+
+}  // namespace skein

@@ -1,0 +1,66 @@
+// The results of a replay (log_replay.h): those of each part of the log, and their total.
+//
+// The state digest is a sum, and the remembered commands are one term of it. A part that was folded from a stored state
+// does not know the commands before it. So it notes its own commands and the digests without that term, and the total
+// adds the term, part after part.
+#pragma once
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "actors/manager/past/log_replay.h"
+#include "events/views/command_memory.h"
+#include "events/views/digest_ledger.h"
+#include "events/views/digest_sum.h"
+
+namespace skein {
+
+// Threads: one.
+class ReplayedPart {
+ public:
+  explicit ReplayedPart(const View& before) : before_{digest_of(before)} {}
+  void fold(View& view, const Record& record);
+  void end(const View& view) { after_ = digest_of(view); }
+
+ private:
+  friend class ReplayTotal;
+  struct OwnDigest {
+    LogIndex index;
+    DigestSum without_commands;
+  };
+  using Step = std::variant<RememberedCommand, StateDigestRecorded, OwnDigest>;
+  static OwnDigest digest_of(const View& view) { return {view.index(), view.digest_without_commands()}; }
+
+  OwnDigest before_, after_;
+  std::vector<Step> steps_;  // in the order of the log
+  std::uint64_t events_ = 0;
+};
+
+// Threads: any.
+class ReplayTotal {
+ public:
+  // Waits until the parts up to `before` were added, so the refusal that counts is the first in the log.
+  void add(LogIndex before, Result<ReplayedPart> part);
+  bool failed() const { return failed_; }
+  Result<Replayed> result() const;  // REQUIRES: no call of add() is running
+
+ private:
+  Result<void> take(ReplayedPart& part);
+  Result<void> take(ReplayedPart::Step& step);
+  std::string with_commands(DigestSum sum) const;
+
+  std::atomic<bool> failed_ = false;
+  std::mutex mutex_;  // guards what follows
+  std::condition_variable added_;
+  std::optional<Refusal> refusal_;
+  ReplayedPart::OwnDigest reached_ = ReplayedPart::digest_of(View{});
+  std::uint64_t events_ = 0;
+  CommandMemory commands_;
+  DigestLedger ledger_;
+};
+
+}  // namespace skein

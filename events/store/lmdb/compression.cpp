@@ -1,0 +1,37 @@
+#include "events/store/lmdb/compression.h"
+
+#include <zstd.h>
+
+#include <memory>
+
+#include "events/base/check.h"
+
+namespace skein {
+namespace {
+
+constexpr int kCompressionLevel = 3;
+
+struct EndDecompression {
+  void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
+};
+
+}  // namespace
+
+void append_compressed(std::string_view plain, std::string& out) {
+  const std::size_t at = out.size();
+  out.resize(at + ZSTD_compressBound(plain.size()));
+  const std::size_t size =
+      ZSTD_compress(out.data() + at, out.size() - at, plain.data(), plain.size(), kCompressionLevel);
+  CHECK(ZSTD_isError(size) == 0, "zstd cannot compress a value");
+  out.resize(at + size);
+}
+
+bool decompress(std::string_view compressed, std::string& plain) {
+  thread_local const std::unique_ptr<ZSTD_DCtx, EndDecompression> context{ZSTD_createDCtx()};
+  const unsigned long long size = ZSTD_getFrameContentSize(compressed.data(), compressed.size());
+  if (size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR) return false;
+  plain.resize(size);
+  return ZSTD_decompressDCtx(context.get(), plain.data(), plain.size(), compressed.data(), compressed.size()) == size;
+}
+
+}  // namespace skein

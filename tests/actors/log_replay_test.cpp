@@ -1,0 +1,111 @@
+// A replay in ranges and on several threads has the result of one fold from the first record.
+#include "actors/manager/past/log_replay.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "events/proto/history.pb.h"
+#include "events/store/chain.h"
+#include "events/store/memory_log.h"
+#include "tests/support/history.h"
+
+namespace skein {
+namespace {
+
+using testing::HasSubstr;
+
+class ParallelReplayTest : public testing::Test {
+ protected:
+  static constexpr std::uint64_t kLength = 5000, kRecordedAfter = 20;
+
+  // As a leader does, it records the digest of each thousandth state a little later. `change` gets each record first.
+  void write(const std::function<void(Record&)>& change = [](Record&) {}) {
+    History history{3};
+    std::string recorded;
+    while (view_.index().value() < kLength) {
+      Record record = history.next(2);
+      if (record.index() % 1000 == kRecordedAfter && !recorded.empty()) add_digest(record, recorded);
+      change(record);
+      append(std::move(record));
+      if (view_.index().value() % 1000 == 0) recorded = view_.state_digest();
+    }
+  }
+  static void add_digest(Record& record, const std::string& digest) {
+    StateDigestRecorded& event = *record.add_events()->mutable_state_digest_recorded();
+    event.set_at_index(record.index() - kRecordedAfter);
+    event.set_state_digest(digest);
+  }
+  void append(Record record) {
+    record.set_digest(chain_digest(log_.last_digest(), record));
+    view_.apply(record);
+    events_ += static_cast<std::uint64_t>(record.events_size());
+    AppendGroup group;
+    group.records = {std::make_shared<const Record>(std::move(record))};
+    ASSERT_TRUE(log_.append(group));
+  }
+  // Without commands, like a stored state.
+  StateDelta state_at(LogIndex index) const {
+    View view;
+    const auto records = log_.read(LogIndex{1}, {index.value(), std::size_t{1} << 30});
+    for (const RecordPtr& record : *records) view.apply(*record);
+    return view.whole_state();
+  }
+  // One cut lies between a state and the record of its digest.
+  ReplayPlan plan(const std::function<void(StateDelta&)>& change = [](StateDelta&) {}) const {
+    const auto view_at = [this, change](LogIndex index) -> Result<View> {
+      StateDelta state = state_at(index);
+      change(state);
+      return View::from_deltas({&state, 1});
+    };
+    return {{LogIndex{700}, LogIndex{2000}, LogIndex{3010}, LogIndex{kLength - 1}}, view_at, 3};
+  }
+
+  MemoryLog log_;
+  View view_;
+  std::uint64_t events_ = 0;
+};
+
+TEST_F(ParallelReplayTest, GivesTheDigestOfOneFold) {
+  write([](Record& record) {
+    if (record.index() % 900 == 0) record.mutable_origin()->set_command_id("repeated in other ranges");
+  });
+  for (const ReplayPlan& each : {ReplayPlan{}, plan()}) {
+    const auto replayed = replay_all(log_, log_.last(), {}, each);
+    ASSERT_TRUE(replayed) << replayed.refusal().text;
+    EXPECT_EQ(replayed->digest, view_.state_digest());
+    EXPECT_EQ(replayed->records, kLength);
+    EXPECT_EQ(replayed->events, events_);
+  }
+}
+
+TEST_F(ParallelReplayTest, NamesTheFirstRecordedDigestThatDiffers) {
+  write([](Record& record) {
+    if (record.index() > 3000 && record.index() % 1000 == kRecordedAfter) add_digest(record, "other");
+  });
+  EXPECT_THAT(replay_all(log_, log_.last(), {}, plan()).refusal().text, HasSubstr("state at index 3000 differs"));
+}
+
+TEST_F(ParallelReplayTest, DoesNotTrustAStoredState) {
+  write();
+  const auto rename = [](StateDelta& state) {
+    if (state.index() == 2000) state.mutable_cluster()->mutable_spec()->set_name("other");
+  };
+  EXPECT_THAT(replay_all(log_, log_.last(), {}, plan(rename)).refusal().text,
+              HasSubstr("the stored state at index 2000 is not the one that the records give"));
+}
+
+TEST_F(ParallelReplayTest, EndsWhenAStateCannotBeRead) {
+  write();
+  ReplayPlan failing = plan();
+  failing.view_at = [](LogIndex index) -> Result<View> { return Refusal{Errc::fault, std::to_string(index.value())}; };
+  EXPECT_EQ(replay_all(log_, log_.last(), {}, failing).refusal().text, "700");
+}
+
+TEST_F(ParallelReplayTest, OfNoRecordsGivesTheEmptyState) {
+  EXPECT_EQ(replay_all(log_, LogIndex{})->digest, View{}.state_digest());
+}
+
+}  // namespace
+}  // namespace skein
