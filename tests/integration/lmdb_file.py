@@ -3,6 +3,7 @@
 LMDB copies pages on write and leaves the old ones behind, so a byte flipped anywhere may be of no consequence; this one
 is of the value that a reader of today will be given.
 """
+import os
 import struct
 
 PAGE = 4096
@@ -24,8 +25,7 @@ def flip_value(path, database, number):
 
 def integer_keys(path, database):
     """-> all of them, rising"""
-    with open(path, "rb") as file:
-        data = file.read()
+    data = _between_commits(path)
     record = _find(data, _main_root(data), lambda key: key == database)
     keys = []
     _find(data, struct.unpack_from("<Q", data, record[0] + 40)[0], lambda key: keys.extend(struct.unpack("<Q", key)))
@@ -51,6 +51,16 @@ def flip_byte(path, offset):
         byte = file.read(1)[0]
         file.seek(offset)
         file.write(bytes([byte ^ 0xff]))
+
+
+def _between_commits(path):
+    """The file, read again if a daemon has committed meanwhile and may have reused pages."""
+    for _ in range(100):
+        with open(path, "rb", buffering=0) as file:
+            data = file.readall()
+            if os.pread(file.fileno(), 2 * PAGE, 0) == data[:2 * PAGE]:
+                return data
+    raise AssertionError(path + " keeps changing")
 
 
 def _main_root(data):

@@ -1,4 +1,6 @@
-"""Containers that an earlier release has started stay the same under this one, and their ports go on answering."""
+"""Containers that an earlier release has started stay the same under this one, and their ports go on answering. A
+manager can go back to the earlier release until all managers are updated.
+"""
 import glob
 import lzma
 import os
@@ -7,12 +9,23 @@ import sys
 import threading
 import time
 import unittest
+import uuid
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
-from lab import Lab, binary  # noqa: E402  pylint: disable=wrong-import-position
+from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
+from lmdb_file import integer_keys  # noqa: E402  pylint: disable=wrong-import-position
 
 PORTS = (8080, 8081)
+
+
+def unpacked(release: str, folder: str) -> str:
+    path = os.path.join(folder, "old-skeind")
+    with lzma.open(release) as packed, open(path, "wb") as program:
+        shutil.copyfileobj(packed, program)
+    os.chmod(path, 0o755)
+    return path
 
 
 class Asking(threading.Thread):
@@ -52,10 +65,7 @@ class UpgradeTest(unittest.TestCase):
 
     def upgrade_from(self, release: str) -> None:
         node = self.lab.daemon()
-        node.program = os.path.join(node.home, "old-skeind")
-        with lzma.open(release) as packed, open(node.program, "wb") as program:
-            shutil.copyfileobj(packed, program)
-        os.chmod(node.program, 0o755)
+        node.program = unpacked(release, node.home)
         node.start().swarm()
         node.create("web", "--replicas", "2", "--publish", "%d:80" % PORTS[0])
         node.wait_running("web", 2)
@@ -78,6 +88,52 @@ class UpgradeTest(unittest.TestCase):
     def processes(node: Any) -> list[str]:
         ids = node.docker("ps", "--quiet").split()
         return sorted(node.docker("inspect", "--format", "{{.Name}} {{.State.Pid}}", *ids).splitlines())
+
+
+class GoingBackTest(unittest.TestCase):
+    """Release b3c7427 cannot read a log with blocks. Managers pack from record 20,480 on, after every 4,096."""
+
+    def setUp(self) -> None:
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        self.first, self.second = lab.host(), lab.host()
+        self.old = unpacked(os.path.join(os.environ["SKEIN_RELEASES"], "b3c7427", "skeind.xz"), self.first.home)
+        self.first.program = self.old
+        self.first.start().docker("swarm", "init", "--advertise-addr", self.first.address)
+        self.second.start().join(self.first, "manager")
+
+    def write(self, records: int) -> None:
+        def create(_: int) -> int:
+            return self.first.http("POST", "/v1.44/configs/create", {"Name": uuid.uuid4().hex, "Data": "eA=="})[0]
+
+        with ThreadPoolExecutor(32) as pool:
+            self.assertEqual(set(pool.map(create, range(records))), {201})
+
+    def restart(self, node: Any, program: str) -> None:
+        node.stop()
+        node.program = program
+        node.start()
+        for each in (self.first, self.second):
+            wait_until(lambda n=each: n.http("GET", "/v1.44/swarm")[0] == 200, each.log)
+
+    def has_blocks(self, node: Any) -> bool:
+        return integer_keys(node.data_root + "/swarm/log/data.mdb", b"log")[0] != 1
+
+    def versions(self) -> set[str]:
+        return set(self.first.docker("node", "ls", "--format", "{{.EngineVersion}}").split())
+
+    def test_the_log_is_packed_only_when_all_managers_are_updated(self) -> None:
+        self.write(21_000)
+        self.restart(self.second, self.old)
+        self.assertFalse(self.has_blocks(self.second))
+        for node in (self.second, self.first):
+            self.restart(node, binary("skeind"))
+        wait_until(lambda: self.versions() == {self.first.docker("info", "--format", "{{.ServerVersion}}")},
+                   self.versions)
+        self.write(4096)
+        for node in (self.first, self.second):
+            wait_until(lambda n=node: self.has_blocks(n), node.log)
+            self.assertIn("equals the live state", node.skein("log", "replay"))
 
 
 if __name__ == "__main__":
