@@ -1,8 +1,10 @@
+# All of these are part of the default build, so that a change which breaks one is noticed.
+
 # Every *_bench.cpp here is part of one program. Run one kind: skein_bench --benchmark_filter=View
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 list(FILTER sources EXCLUDE REGEX "(mesh_bench|long_log|past_askers|stream_followers)[.]cpp$")
 if(sources)
-  add_executable(skein_bench EXCLUDE_FROM_ALL ${sources})
+  add_executable(skein_bench ${sources})
   target_include_directories(skein_bench PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_compile_options(skein_bench PRIVATE ${skein_warnings})
   target_link_libraries(skein_bench PRIVATE skein_actors skein_system benchmark::benchmark_main)
@@ -12,7 +14,7 @@ endif()
 
 # Small, with the lab of the mesh's tests: tests/guest/in_guest.py can run it.
 set(lab ${PROJECT_SOURCE_DIR}/tests/netmesh)
-add_executable(mesh_bench EXCLUDE_FROM_ALL mesh_bench.cpp ${lab}/lab.cpp ${lab}/swarm_lab.cpp ${lab}/echo.cpp)
+add_executable(mesh_bench mesh_bench.cpp ${lab}/lab.cpp ${lab}/swarm_lab.cpp ${lab}/echo.cpp)
 target_include_directories(mesh_bench PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_compile_options(mesh_bench PRIVATE ${skein_warnings})
 target_link_libraries(mesh_bench PRIVATE skein_netmesh GTest::gtest benchmark::benchmark)
@@ -20,9 +22,9 @@ target_link_libraries(mesh_bench PRIVATE skein_netmesh GTest::gtest benchmark::b
 # For history_times.py, and for integration tests that need a long log.
 add_executable(long_log long_log.cpp)
 target_link_libraries(long_log PRIVATE skein_node)
-add_executable(past_askers EXCLUDE_FROM_ALL past_askers.cpp)
+add_executable(past_askers past_askers.cpp)
 target_link_libraries(past_askers PRIVATE skein_cli)
-add_executable(stream_followers EXCLUDE_FROM_ALL stream_followers.cpp)  # for stream_times.py
+add_executable(stream_followers stream_followers.cpp)  # for stream_times.py
 target_link_libraries(stream_followers PRIVATE skein_cli)
 foreach(tool long_log past_askers stream_followers)
   target_include_directories(${tool} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})

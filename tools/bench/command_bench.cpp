@@ -100,13 +100,13 @@ void WakeATask(benchmark::State& state) {
   task->set_id("0123456789012345678901234");
   task->set_revision(7);
   constexpr int kBatch = 10'000;
-  const RestSink parent =
-      system.spawn([](RestSink::pointer) -> RestSink::behavior_type { return {[](const Rests&) {}}; });
+  const PassivationSink parent = system.spawn(
+      [](PassivationSink::pointer) -> PassivationSink::behavior_type { return {[](const Passivated&) {}}; });
   for (auto _ : state) {
     std::atomic<int> left{kBatch};
     std::promise<void> done;
     for (int i = 0; i < kBatch; ++i) {
-      const auto actor = spawn_stream<Task>(*self.ptr(), {{}, world, parent});
+      const auto actor = spawn_aggregate<Task>(*self.ptr(), {{}, world, parent});
       caf::anon_send(
           actor,
           Wake<Task>{task, Ask<Task>{[](const Task&, const DecideContext&) -> Result<Decision> { return Decision{}; },

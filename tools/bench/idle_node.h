@@ -33,6 +33,7 @@ struct IdleNode {
   explicit IdleNode(EventLog& log) {
     NodeParts parts;
     parts.node_id = "bench";
+    parts.description.set_engine_version(SKEIN_VERSION);  // else the log is not packed
     parts.executor = &executor;
     parts.plane = &plane;
     parts.clock = &clock;
@@ -40,7 +41,7 @@ struct IdleNode {
     parts.give_up = [](const Refusal&) { std::abort(); };
     node = NodeSystem::start(std::move(parts));
     const std::shared_ptr<EventLog> borrowed{std::shared_ptr<void>{}, &log};
-    if (!node->start_manager({borrowed, nullptr, "127.0.0.1:2377", true})) std::abort();
+    if (!node->start_manager({.log = borrowed, .addr = "127.0.0.1:2377", .founding = true})) std::abort();
     system = node->gateway();
   }
 
