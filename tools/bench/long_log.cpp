@@ -26,7 +26,6 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kTasksKept = 5;
-constexpr std::size_t kRecordsPerGroup = 2048;  // two of them, then packing, as often as a manager does it
 constexpr std::int64_t kBetweenRecords_ns = 10'000;
 
 struct Size {
@@ -66,7 +65,7 @@ class RecordWriter {
     last_ = {LogIndex{record->index()}, last_.term, record->at_ns(), record->digest()};
     bytes_ += record->ByteSizeLong();
     group_.records.push_back(std::move(record));
-    if (group_.records.size() == kRecordsPerGroup) flush();
+    if (group_.records.size() == kPackEvery) flush();
   }
   void flush() {
     const Result<void> done = log_.append(group_);
@@ -74,7 +73,7 @@ class RecordWriter {
     for (const RecordPtr& record : group_.records) view_.apply(*record);
     group_.records.clear();
     const std::uint64_t old = view_.index().value() - std::min(view_.index().value(), kUnpackedRecords);
-    if (++groups_ % 2 == 0) CHECK(log_.pack(LogIndex{old}), "the log cannot be packed");
+    CHECK(log_.pack(LogIndex{old}), "the log cannot be packed");
   }
   // The same snapshot that a manager saves before it stops.
   Result<void> save_snapshot() { return log_.save_snapshot(view_.index(), view_.frozen().to_bytes()); }
@@ -84,7 +83,7 @@ class RecordWriter {
   View view_;
   LogPosition last_;
   AppendGroup group_;
-  std::uint64_t groups_ = 0, bytes_ = 0;  // written so far
+  std::uint64_t bytes_ = 0;  // written so far
 };
 
 class FailingCluster {

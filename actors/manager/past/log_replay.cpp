@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <atomic>
-#include <optional>
 #include <thread>
-#include <utility>
 
+#include "actors/manager/past/next_records.h"
 #include "actors/manager/past/past_reader.h"
 #include "actors/manager/past/replay_total.h"
 
@@ -52,10 +51,8 @@ class Replay {
   Result<ReplayedPart> fold_part(View& view, LogIndex end) {
     ReplayedPart part{view};
     while (view.index() < end) {
-      const std::size_t wanted = std::min<std::size_t>(ReadBounds{}.records_max, end.value() - view.index().value());
-      const auto records = log_.read(next(view.index()), {wanted});
+      const auto records = next_records(log_, view.index(), end);
       if (!records) return records.refusal();
-      if (records->empty()) return Refusal{Errc::fault, "the log ends before index " + std::to_string(last_.value())};
       for (const RecordPtr& record : *records) part.fold(view, *record);
       if (!meter_.add(records->size())) return Refusal{Errc::unavailable, "reading the log was stopped"};
     }
@@ -76,8 +73,9 @@ class Replay {
 ReplayPlan plan_replay(const PastReader& past, LogIndex last, std::size_t tasks) {
   const std::size_t threads =
       std::min({kReplayThreadsMax, std::size_t{std::thread::hardware_concurrency()}, kTasksInAllViews / (tasks + 1)});
+  if (threads < 2) return {};
   const Result<std::vector<LogIndex>> unstored = past.unstored_segments(last);
-  if (threads < 2 || !unstored) return {};
+  if (!unstored) return {};
   ReplayPlan plan{{}, [&past](LogIndex index) { return past.view_at(index); }, static_cast<unsigned>(threads)};
   for (std::uint64_t cut = kRecordsPerPart; cut < last.value(); cut += kRecordsPerPart)
     if (!std::ranges::binary_search(*unstored, LogIndex{cut})) plan.cuts.emplace_back(cut);

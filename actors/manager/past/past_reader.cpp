@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/manager/past/next_records.h"
 #include "actors/manager/past/term_search.h"
 #include "events/proto/history.pb.h"
 
@@ -29,11 +30,8 @@ Result<LogIndex> newest_snapshot(const EventLog& log, LogIndex index) {
 
 Result<void> fold_up_to(const EventLog& log, LogIndex index, View& view) {
   while (view.index() < index) {
-    ReadBounds bounds;
-    bounds.records_max = std::min<std::size_t>(bounds.records_max, index.value() - view.index().value());
-    Result<std::vector<RecordPtr>> records = log.read(next(view.index()), bounds);
+    const auto records = next_records(log, view.index(), index);
     if (!records) return records.refusal();
-    if (records->empty()) return Refusal{Errc::fault, fmt::format("the log ends before index {}", index.value())};
     for (const RecordPtr& record : *records) view.apply(*record);
   }
   return {};

@@ -19,11 +19,13 @@ void ReplayTotal::add(LogIndex before, Result<ReplayedPart> part) {
   std::unique_lock lock{mutex_};
   added_.wait(lock, [&] { return refusal_ || reached_.index == before; });
   if (refusal_) return;
-  if (const Result<void> taken = part ? take(*part) : part.refusal(); !taken) {
-    refusal_ = taken.refusal();
-    failed_ = true;
-  }
+  if (const Result<void> taken = part ? take(*part) : part.refusal(); !taken) refusal_ = taken.refusal();
   added_.notify_all();
+}
+
+bool ReplayTotal::failed() const {
+  const std::lock_guard lock{mutex_};
+  return refusal_.has_value();
 }
 
 Result<void> ReplayTotal::take(ReplayedPart& part) {

@@ -4,7 +4,6 @@
 // does not know the commands before it. So it notes its own commands and the digests without that term, and the total
 // adds the term, part after part.
 #pragma once
-#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
@@ -45,7 +44,7 @@ class ReplayTotal {
  public:
   // Waits until the parts up to `before` were added, so the refusal that counts is the first in the log.
   void add(LogIndex before, Result<ReplayedPart> part);
-  bool failed() const { return failed_; }
+  bool failed() const;
   Result<Replayed> result() const;  // REQUIRES: no call of add() is running
 
  private:
@@ -53,8 +52,7 @@ class ReplayTotal {
   Result<void> take(ReplayedPart::Step& step);
   std::string with_commands(DigestSum sum) const;
 
-  std::atomic<bool> failed_ = false;
-  std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // guards what follows
   std::condition_variable added_;
   std::optional<Refusal> refusal_;
   ReplayedPart::OwnDigest reached_ = ReplayedPart::digest_of(View{});

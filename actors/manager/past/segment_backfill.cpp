@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "actors/manager/fold_record.h"
+#include "actors/manager/past/next_records.h"
 
 namespace skein {
 namespace {
@@ -91,9 +92,8 @@ Result<void> SegmentBackfill::fill_run(const std::vector<LogIndex>& missing) con
 
 Result<void> SegmentBackfill::fill_segment(LogIndex end, View& view, SegmentRecorder& recorder) const {
   while (view.index() < end) {
-    const auto records = parts_.log->read(next(view.index()), {end.value() - view.index().value()});
+    const auto records = next_records(*parts_.log, view.index(), end);
     if (!records) return records.refusal();
-    if (records->empty()) return Refusal{Errc::fault, "the log ends before the expected record"};
     for (const RecordPtr& record : *records) {
       const FoldedRecordPtr folded = fold_record(view, record);
       if (const auto segment = recorder.take(*folded, view)) return parts_.segments->put(*segment);
