@@ -6,8 +6,9 @@ namespace skein {
 namespace {
 
 bool managers_run(const View& view, std::string_view version) {
-  return std::ranges::all_of(view.nodes(), [&](const NodePtr& node) {
-    return node->role() != MANAGER || node->description().engine_version() == version;
+  return std::ranges::all_of(view.managers(), [&](const RaftPeer& manager) {
+    const NodePtr node = view.node(manager.id());
+    return node && node->description().engine_version() == version;
   });
 }
 

@@ -17,7 +17,7 @@ View cluster_of_releases(std::uint64_t index, const std::vector<NodeOfRelease>& 
   for (const NodeOfRelease& each : nodes) {
     Node& node = *snapshot.add_nodes();
     node.set_id("node" + std::to_string(snapshot.nodes_size()));
-    node.set_role(each.role);
+    if (each.role == MANAGER) snapshot.add_managers()->set_id(node.id());
     node.mutable_description()->set_engine_version(each.version);
   }
   return View::from_snapshot(snapshot);
