@@ -12,11 +12,11 @@ namespace skein {
 // The newest records stay as they were appended: they are read most, and often one by one.
 inline constexpr std::uint64_t kUnpackedRecords = 16'384;
 
-// Less than one call packs, so that the records that an earlier release has left are packed in time as well.
+// Records between two calls of pack(). A call packs up to twice as many, so a backlog of unpacked records shrinks.
 inline constexpr std::uint64_t kPackEvery = kPackedAtOnce / 2;
 
-// The last record to pack. There is none while another manager runs another release than `own_version`: until then, an
-// operator may go back to a release without blocks.
+// The last record to pack. Returns nothing until all managers run `own_version`, so that an operator can still go back
+// to a release that cannot read blocks.
 std::optional<LogIndex> last_to_pack(const View& view, std::string_view own_version);
 
 }  // namespace skein

@@ -44,7 +44,8 @@ class Search {
   LogIndex found_;
 };
 
-// Reads up to `end`, and lowers it to the last record that another search still has to read.
+// Reads the matching ranges up to `end`. If the last range reaches `end`, sets `end` before that range, so that the
+// next search does not read it again.
 Result<void> search_where(Gateway& gateway, const TermQuery& query, LogIndex& end, Search& search,
                           const std::function<bool()>& gone) {
   const auto ranges = gateway.where(query, LogIndex{1});

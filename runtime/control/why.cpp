@@ -133,7 +133,7 @@ class Chain {
 
   Result<void> take_life(std::uint64_t created) {
     const std::uint64_t last = subject_.last;
-    if (!subject_.whole_life)  // another record of the same time may precede the creation, but seldom does
+    if (!subject_.whole_life)  // usually `created` is the creation, so one record is enough instead of a batch
       if (const auto record = gateway_.record(LogIndex{created}); record && is_about(**record, subject_.id))
         return take_with_causes(*record);
     if (!subject_.whole_life || last - std::min(last, created) <= 3 * kNearby) return take_between(created, last);

@@ -93,7 +93,7 @@ TEST_F(ParallelReplayTest, DoesNotTrustAStoredState) {
     if (state.index() == 2000) state.mutable_cluster()->mutable_spec()->set_name("other");
   };
   EXPECT_THAT(replay_all(log_, log_.last(), {}, plan(rename)).refusal().text,
-              HasSubstr("the stored state at index 2000 is not the one that the records give"));
+              HasSubstr("the stored state at index 2000 differs from the state computed from the log"));
 }
 
 TEST_F(ParallelReplayTest, EndsWhenAStateCannotBeRead) {

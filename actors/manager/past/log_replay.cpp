@@ -11,9 +11,9 @@
 namespace skein {
 namespace {
 
-// A thread hands in its results after so many records, which bounds the memory for their commands.
+// A thread adds its results to the total after this many records, which limits the memory for their commands.
 constexpr std::uint64_t kRecordsPerPart = 32 * kSegmentRecords;
-// Each thread has a View. These bound the memory of all, and the share of time in which they are built.
+// Each thread builds its own View. These limit the memory of all Views, and the time spent on building them.
 constexpr std::size_t kReplayThreadsMax = 8;
 constexpr std::size_t kTasksInAllViews = 400'000;
 

@@ -29,7 +29,7 @@ class PastReader {
   Result<void> read_at(const Moment& moment, const std::function<void(const View&)>& reader);
   Result<View> view_at(LogIndex index) const;
   Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) const;  // see Gateway
-  // The ends of the segments up to `last` for which view_at() has to fold many records. Refused: that is true of all.
+  // The ends of the segments up to `last` that are not stored, in order. not_found: there is no segment store.
   Result<std::vector<LogIndex>> unstored_segments(LogIndex last) const;
 
  private:

@@ -32,10 +32,10 @@ Result<void> ReplayTotal::take(ReplayedPart& part) {
   if (part.before_.without_commands != reached_.without_commands)
     return Refusal{
         Errc::fault,
-        fmt::format("the stored state at index {} is not the one that the records give, so answers about the "
-                    "past may be wrong. Stop this manager and delete the folder swarm/history in its data "
-                    "root; it is computed again",
-                    reached_.index.value())};
+        fmt::format(
+            "the stored state at index {} differs from the state computed from the log, so answers about the past may "
+            "be wrong. Stop this manager and delete the folder swarm/history in its data root; it is computed again",
+            reached_.index.value())};
   for (ReplayedPart::Step& step : part.steps_)
     if (Result<void> taken = take(step); !taken) return taken;
   reached_ = part.after_;

@@ -1,8 +1,7 @@
 // The results of a replay (log_replay.h): those of each part of the log, and their total.
 //
-// The state digest is a sum, and the remembered commands are one term of it. A part that was folded from a stored state
-// does not know the commands before it. So it notes its own commands and the digests without that term, and the total
-// adds the term, part after part.
+// The state digest is a sum that includes the digests of the remembered commands. A stored state has no commands. So a
+// part collects its own commands, and digests without commands; the total adds the commands in the order of the log.
 #pragma once
 #include <condition_variable>
 #include <cstdint>

@@ -10,9 +10,9 @@
 namespace skein {
 namespace {
 
-constexpr std::string_view kBlockPlace = "blocks";  // in the associated data, so that no record passes for a block
+constexpr std::string_view kBlockPlace = "blocks";  // associated data; a single record cannot be read as a block
 constexpr std::string_view kExtentKey = "packed";
-constexpr std::size_t kRememberedBytesMax = 2 * kBlockBytesMax;
+constexpr std::size_t kCachedBytesMax = 2 * kBlockBytesMax;
 
 }  // namespace
 
@@ -52,7 +52,7 @@ Result<void> LmdbBlocks::note_extent(LmdbTxn& txn, LogIndex last) {
   return code == 0 ? Result<void>{} : env_.refusal(code);
 }
 
-Result<LmdbBlocks::Stored> LmdbBlocks::stored_with(const LmdbTxn& txn, LogIndex index) const {
+Result<LmdbBlocks::Stored> LmdbBlocks::find(const LmdbTxn& txn, LogIndex index) const {
   LmdbCursor cursor;
   const IntegerKey key{index};
   int code = cursor.open(txn, log_);
@@ -71,19 +71,19 @@ Result<std::string> LmdbBlocks::unsealed(const Stored& stored, LogIndex wanted) 
 
 std::shared_ptr<const RecordBlock> LmdbBlocks::unpacked(std::string_view packed) const {
   std::unique_lock lock{mutex_};
-  for (const auto& block : recent_)
+  for (const auto& block : cache_)
     if (block && block->is_unpacked_from(packed)) return block;
   lock.unlock();
   std::optional<RecordBlock> found = RecordBlock::unpack(packed);
   if (!found) return nullptr;
   auto block = std::make_shared<const RecordBlock>(std::move(*found));
   lock.lock();
-  if (block->bytes() <= kRememberedBytesMax) recent_.at(remembered_++ % kRecentBlocks) = block;
+  if (block->bytes() <= kCachedBytesMax) cache_.at(next_slot_++ % kCachedBlocks) = block;
   return block;
 }
 
-Result<std::shared_ptr<const RecordBlock>> LmdbBlocks::with(const LmdbTxn& txn, LogIndex index) const {
-  const Result<Stored> stored = stored_with(txn, index);
+Result<std::shared_ptr<const RecordBlock>> LmdbBlocks::containing(const LmdbTxn& txn, LogIndex index) const {
+  const Result<Stored> stored = find(txn, index);
   if (!stored) return stored.refusal();
   const Result<std::string> packed = unsealed(*stored, index);
   if (!packed) return packed.refusal();
@@ -96,14 +96,14 @@ Result<std::shared_ptr<const RecordBlock>> LmdbBlocks::with(const LmdbTxn& txn, 
 }
 
 Result<LogPosition> LmdbBlocks::position(const LmdbTxn& txn, LogIndex index) const {
-  const Result<Stored> stored = stored_with(txn, index);
+  const Result<Stored> stored = find(txn, index);
   if (!stored) return stored.refusal();
   if (stored->last == index) {
     const Result<std::string> packed = unsealed(*stored, index);
     if (!packed) return packed.refusal();
     if (auto end = end_of_block(*packed); end && end->index == index) return *std::move(end);
   }
-  const auto block = with(txn, index);
+  const auto block = containing(txn, index);
   if (!block) return block.refusal();
   Record record;
   if (!parse_record(index, (*block)->digest(index), (*block)->canonical(index), record))
@@ -136,12 +136,12 @@ Result<void> LmdbBlocks::put_part(LmdbTxn& txn, const RecordBlock& block, LogInd
   return put(txn, std::move(packer));
 }
 
-// Where a damaged block begins is not known: it is removed if it ends within the range.
+// The first record of a damaged block is unknown, so such a block is removed if its last record is in the range.
 Result<void> LmdbBlocks::remove(LmdbTxn& txn, LogIndex first, LogIndex last) {
   for (LogIndex at = first; at <= last;) {
-    const Result<Stored> stored = stored_with(txn, at);
+    const Result<Stored> stored = find(txn, at);
     if (!stored) return stored.refusal();
-    const auto block = with(txn, stored->last);
+    const auto block = containing(txn, stored->last);
     if (block ? (*block)->first() > last : stored->last > last) return {};
     const IntegerKey key{stored->last};
     if (const int code = txn.del(log_, key.bytes()); code != 0) return env_.refusal(code);

@@ -36,13 +36,13 @@ class LmdbBlocks {
   Result<void> note_extent(LmdbTxn& txn, LogIndex last);
 
   // REQUIRES for both: `index` is after the log's base, and within the extent.
-  Result<std::shared_ptr<const RecordBlock>> with(const LmdbTxn& txn, LogIndex index) const;
+  Result<std::shared_ptr<const RecordBlock>> containing(const LmdbTxn& txn, LogIndex index) const;
   Result<LogPosition> position(const LmdbTxn& txn, LogIndex index) const;
 
   Result<void> put(LmdbTxn& txn, std::span<const PackedBlock> blocks);
   Result<void> put(LmdbTxn& txn, BlockPacker packer);  // REQUIRES: its records are chained
-  // Removes the records from `first` to `last`, which must be within the extent. Of a block that has other records as
-  // well, those stay, unless it is damaged.
+  // Removes the records from `first` to `last`, which must be within the extent. The other records of a block that is
+  // partly in the range are kept, unless the block is damaged.
   Result<void> remove(LmdbTxn& txn, LogIndex first, LogIndex last);
 
  private:
@@ -50,9 +50,9 @@ class LmdbBlocks {
     LogIndex last;
     std::string_view sealed;
   };
-  static constexpr std::size_t kRecentBlocks = 8;
+  static constexpr std::size_t kCachedBlocks = 8;
 
-  Result<Stored> stored_with(const LmdbTxn& txn, LogIndex index) const;
+  Result<Stored> find(const LmdbTxn& txn, LogIndex index) const;
   Result<std::string> unsealed(const Stored& stored, LogIndex wanted) const;
   std::shared_ptr<const RecordBlock> unpacked(std::string_view packed) const;
   Result<void> put_part(LmdbTxn& txn, const RecordBlock& block, LogIndex first, LogIndex last);
@@ -61,10 +61,10 @@ class LmdbBlocks {
   const Sealer& sealer_;
   const MDB_dbi meta_, log_;
 
-  // Readers of single records mostly continue nearby, and unpacking costs as much as reading 50 single records.
+  // The blocks unpacked last. Callers often read neighbouring records one by one, and each would unpack its block.
   mutable std::mutex mutex_;  // guards both
-  mutable std::array<std::shared_ptr<const RecordBlock>, kRecentBlocks> recent_;
-  mutable std::size_t remembered_ = 0;
+  mutable std::array<std::shared_ptr<const RecordBlock>, kCachedBlocks> cache_;
+  mutable std::size_t next_slot_ = 0;
 };
 
 }  // namespace skein

@@ -178,7 +178,7 @@ Result<std::size_t> LmdbRecords::walk_after(const LmdbTxn& txn, const LogPositio
 
 Result<void> LmdbRecords::walk_blocks(const LmdbTxn& txn, LogIndex last, Walk& walk) const {
   while (walk.index() <= last && !walk.ended()) {
-    const auto found = blocks_.with(txn, walk.index());
+    const auto found = blocks_.containing(txn, walk.index());
     if (!found) return found.refusal();
     const RecordBlock& block = **found;
     if (block.digest(prev(walk.index())) != walk.previous()) return damaged(walk.index(), "the hash chain is broken");
@@ -222,7 +222,7 @@ Result<LogIndex> LmdbRecords::index_at(const LmdbTxn& txn, std::int64_t at_ns) c
   std::uint64_t high = end->index.value();
   while (high - low > 1) {
     const std::uint64_t half = low + (high - low) / 2, block_end = half - half % kBlockRecords;
-    const LogIndex middle{block_end > low ? block_end : half};  // at its end, a block need not be unpacked
+    const LogIndex middle{block_end > low ? block_end : half};  // a block's end is read without unpacking it
     const auto there = position(txn, middle);
     if (!there) return there.refusal();
     (there->at_ns <= at_ns ? low : high) = middle.value();

@@ -1,5 +1,5 @@
 // LmdbRecords: the records themselves, sealed, by index; and the position before the first of them. Records are
-// appended singly. Older ones may be in blocks (lmdb_blocks.h), which shows in no result.
+// appended singly. Older ones may be in blocks (lmdb_blocks.h); callers get the same results either way.
 //
 // Everything happens in a transaction of the caller's, so what one call sees is one moment of the log. What is returned
 // has been unsealed and verified. Threads: as LMDB (lmdb_env.h).
@@ -49,9 +49,9 @@ class LmdbRecords {
   Result<void> drop_range(LmdbTxn& txn, LogIndex from, LogIndex end);  // [from, end); `from` is the first record
 
   Result<bool> has_blocks(const LmdbTxn& txn) const;
-  // Of the oldest single records up to `upto`, as many as are packed in one commit.
+  // Packs the oldest single records up to `upto`, as many as fit into one commit, without storing the blocks.
   Result<std::vector<PackedBlock>> make_blocks(const LmdbTxn& txn, LogIndex upto) const;
-  // Replaces their single records. Does nothing if the log has changed there since the blocks were made.
+  // Stores blocks and removes their single records. Does nothing if these have changed since the blocks were made.
   Result<void> put_blocks(LmdbTxn& txn, std::span<const PackedBlock> blocks);
 
   Refusal damaged(LogIndex index, const char* what) const { return damaged_record(env_, index, what); }
