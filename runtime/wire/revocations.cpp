@@ -58,10 +58,12 @@ CallerKind Revocations::kind_of(const PeerIdentity& caller, const IssuedAt& own,
   if (caller.role != MANAGER) return CallerKind::worker;
   if (node == nullptr || node->manages) return CallerKind::manager;
   if (is_older_cluster(caller.issued, own)) return CallerKind::left_behind;
+  if (is_older_cluster(own, caller.issued)) return CallerKind::manager;
   return is_newer(caller, *node) ? CallerKind::manager : CallerKind::worker;
 }
 
-// Whether the certificate is newer than the last record about the node that this manager has read.
+// Whether the certificate is newer than the last record about the node that this manager has read. Both must be of one
+// epoch: the logs of two epochs have different records at the same index.
 bool Revocations::is_newer(const PeerIdentity& caller, const Known& node) {
   if (caller.issued.noted()) return caller.issued.index >= node.revision;
   return caller.valid_from.ns + kBackdatedNs > node.changed_at_ns;

@@ -6,6 +6,7 @@
 //   a manager's, but the node is a worker    a worker's, unless it is newer than what this manager knows of the node:
 //                                            one that lags must take the log from a leader whose promotion it lacks
 //   the same, from before a new cluster      valid for asking Raft which cluster replaced it, and for a session
+//   the same, from a newer cluster           a manager's: it tells this manager that its cluster was replaced
 //
 // IssuedAt decides which is later, a certificate or a record; without it, the clocks of the issuers.
 // follow() is ManagerParts::on_change. Threads: any; nothing blocks.

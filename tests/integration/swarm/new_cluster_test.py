@@ -64,12 +64,14 @@ class NewClusterTest(unittest.TestCase):
         one.start(wait=False)
         two.start(wait=False)
         wait_until(lambda: one.docker("node", "ls", "-q", status=None), "the old ones have a leader", 60)
-        one.create("only-there", "--replicas", "1")
+        one.create("only-there", "--constraint", "node.hostname==node1")
         one.wait_running("only-there", 1, 60)
         self.lab.mend(three)
         self.wait_one_cluster(three, [one, two])
         self.assertEqual(three.docker("service", "ls", "-q"), "")
-        wait_until(lambda: not one.docker("ps", "-q") and not two.docker("ps", "-q"), "its containers end", 60)
+        wait_until(lambda: not one.docker("ps", "-q"), "its container ends", 60)
+        for count in range(40):  # the last record about node1 gets a higher index than any in the log that is kept
+            three.docker("node", "update", "--label-add", f"count={count}", "node1")
 
         (kept,) = kept_logs(one)
         one.stop()

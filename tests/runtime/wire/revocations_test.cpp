@@ -78,6 +78,17 @@ TEST_F(RevocationsTest, AfterANewBeginningTheOldManagersMayOnlyAsk) {
   EXPECT_EQ(kind(shows(WORKER, 500)), CallerKind::worker);
 }
 
+TEST_F(RevocationsTest, AManagerOfALaterEpochIsAdmittedWhateverTheIndexOfItsCertificate) {
+  fold(31, WORKER, WORKER);
+  EXPECT_EQ(kind(shows(MANAGER, 12, next_epoch(Term{2}))), CallerKind::manager) << "12 is an index of another log";
+  EXPECT_EQ(kind(shows(WORKER, 12, next_epoch(Term{2}))), CallerKind::worker);
+}
+
+TEST_F(RevocationsTest, ARemovedManagerCannotReplaceTheClusterByALaterEpoch) {
+  revocations_.follow({Aggregate::node, kId, true, NodePtr{}});
+  EXPECT_EQ(kind(shows(MANAGER, 500, next_epoch(Term{2}))), CallerKind::removed);
+}
+
 // Three managers, one of them demoted: it keeps its certificate, and uses it against the other two.
 TEST(DemotedManager, CanNeitherSubmitNorSpeakToRaft) {
   const TestSwarm swarm;
