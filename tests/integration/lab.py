@@ -7,6 +7,7 @@ with it would go the mounts that containers need to outlive the daemon. Processe
 import glob
 import http.client
 import json
+import logging
 import os
 import random
 import shutil
@@ -194,6 +195,8 @@ class Daemon:
         """Ends and removes everything this daemon made, whatever state it is in."""
         if self.runs():
             self.kill()
+        if os.path.exists(self.log_path):  # tests/support/cases.py prints it if the test has failed
+            logging.getLogger("lab").info("--- end of the log of %s ---\n%s", self.name, self.log()[-4000:])
         self._end_containers()
         self._unmount()
         for folder in (self.home, self.exec_root):

@@ -2,13 +2,27 @@
 """Runs the unittest cases of one file and notes the outcome of each for tools/check.
 
 usage: cases.py FILE [Case[.test]...]     SKEIN_RESULTS: folder to write FILE's outcomes to, as JSON
+
+After a failure it prints what was written to the logger "lab", except during the cases that passed.
 """
 import importlib
 import json
+import logging
 import os
 import sys
 import time
 import unittest
+
+
+class _LabLog(logging.Handler):
+    def __init__(self) -> None:
+        super().__init__()
+        self.texts: list[str] = []
+        logging.getLogger("lab").setLevel(logging.INFO)
+        logging.getLogger("lab").addHandler(self)
+
+    def emit(self, record: logging.LogRecord) -> None:
+        self.texts.append(record.getMessage())
 
 
 class _Noted(unittest.TextTestResult):
@@ -16,15 +30,20 @@ class _Noted(unittest.TextTestResult):
         super().__init__(*arguments, **named)
         self.outcomes = {}
         self.took = {}
+        self.lab_log = _LabLog()
+        self._logged_before = 0
 
     def startTest(self, test):
         super().startTest(test)
         self.outcomes[test.id()] = "passed"
         self.took[test.id()] = -time.monotonic()
+        self._logged_before = len(self.lab_log.texts)
 
     def stopTest(self, test):
         super().stopTest(test)
         self.took[test.id()] += time.monotonic()
+        if self.outcomes[test.id()] == "passed":
+            del self.lab_log.texts[self._logged_before:]
 
     def _note(self, test, outcome):
         self.outcomes[test.id()] = outcome
@@ -64,6 +83,8 @@ def main():
     loader = unittest.defaultTestLoader
     suite = loader.loadTestsFromNames(sys.argv[2:], module) if sys.argv[2:] else loader.loadTestsFromModule(module)
     result = unittest.TextTestRunner(resultclass=_Noted, verbosity=2).run(suite)
+    if not result.wasSuccessful():
+        print(*result.lab_log.texts, sep="\n")
     for case, seconds in sorted(result.took.items(), key=lambda item: -item[1])[:5]:
         print("%6.1f s %s" % (seconds, case))
     note_outcomes(name, result.outcomes)
