@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include <chrono>
 #include <cmath>
 #include <ctime>
 #include <string_view>
@@ -29,6 +30,12 @@ std::int64_t offset_of(const std::string& zone) {
   return zone.front() == '-' ? -seconds : seconds;
 }
 
+// mktime would take February 31 for a day of March.
+bool exists(const std::tm& time) {
+  const auto date = std::chrono::year{time.tm_year + 1900} / (time.tm_mon + 1) / time.tm_mday;
+  return date.ok() && time.tm_hour < 24 && time.tm_min < 60 && time.tm_sec <= 60;
+}
+
 std::optional<WallTime> parse_date(const std::string& text) {
   static const RE2 kDate{
       R"((\d{4})-(\d\d)-(\d\d)(?:[Tt ](\d\d)(?::(\d\d)(?::(\d\d)(?:\.(\d{1,18}))?)?)?)?([Zz]|[+-]\d\d:\d\d)?)"};
@@ -43,8 +50,7 @@ std::optional<WallTime> parse_date(const std::string& text) {
   parts.tm_min = minute.empty() ? 0 : std::stoi(minute);
   parts.tm_sec = second.empty() ? 0 : std::stoi(second);
   parts.tm_isdst = -1;
-  const bool sound = parts.tm_mon < 12 && parts.tm_mday <= 31 && parts.tm_hour < 24 && parts.tm_min < 60;
-  if (!sound) return std::nullopt;
+  if (!exists(parts)) return std::nullopt;
   return wall_time(zone.empty() ? ::mktime(&parts) : ::timegm(&parts) - offset_of(zone), fraction);
 }
 

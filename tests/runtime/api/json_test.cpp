@@ -62,6 +62,9 @@ TEST(QueryTime, ReadsUnixSecondsWithAFractionAndRfc3339) {
   EXPECT_EQ((*query_time("2023-11-14T22:13:20Z"))->ns, 1'700'000'000 * kSecondNs);
   EXPECT_FALSE(query_time("")->has_value());
   for (const char* bad : {"soon", "1.x", "-5", "99999999999999999999"}) EXPECT_FALSE(query_time(bad)) << bad;
+  for (const char* bad : {"2026-02-29", "2026-00-10", "2026-04-00", "2026-04-31T10:00", "2026-04-01T10:00:99Z"})
+    EXPECT_FALSE(query_time(bad)) << bad;
+  EXPECT_TRUE(query_time("2028-02-29"));
 }
 
 TEST(Filters, LabelsMustAllHoldAndValuesAreAlternatives) {
