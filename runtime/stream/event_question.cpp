@@ -7,14 +7,13 @@
 #include <sstream>
 #include <string_view>
 
-#include "events/base/ascii.h"
 #include "runtime/api/query_time.h"
 #include "runtime/stream/event_filters.h"
+#include "runtime/stream/moment.h"
 
 namespace skein {
 namespace {
 
-constexpr std::uint64_t kIndexesEnd = 1'000'000'000;  // larger numbers are seconds since 1970
 constexpr std::uint64_t kHeartbeatMax = 3600;
 constexpr std::array<std::string_view, 8> kParameters{"from",   "to",     "after",     "last",
                                                       "follow", "filter", "heartbeat", "format"};
@@ -33,14 +32,13 @@ Result<void> check_parameters(std::string_view target) {
   return {};
 }
 
-Result<std::optional<Moment>> moment_in(const Query& query, const char* key, WallTime now) {
+Result<std::optional<Moment>> moment_in(const Query& query, const char* key, WallTime now, Future future) {
   const std::string text = query.get(key);
   if (text.empty()) return std::optional<Moment>{};
-  if (std::ranges::all_of(text, is_digit) && text.size() < 10 && std::stoull(text) < kIndexesEnd)
-    return std::optional<Moment>{LogIndex{std::stoull(text)}};
-  const auto time = time_before(text, now);
-  if (time) return std::optional<Moment>{*time};
-  return Refusal{Errc::invalid, fmt::format("{}: '{}' is not an index, time (RFC 3339) or age (10m)", key, text)};
+  const auto moment = parse_moment(text, now, future);
+  if (moment) return std::optional{*moment};
+  if (const auto time = time_before(text, now)) return std::optional<Moment>{*time};  // the Engine API's other forms
+  return Refusal{Errc::invalid, fmt::format("{}: {}", key, moment.refusal().text)};
 }
 
 Result<EventPosition> position_in(const Request& request) {
@@ -85,7 +83,7 @@ Result<StreamQuestion> read_stream_question(const Request& request, WallTime now
   auto filter = filter_in(query);
   if (!filter) return filter.refusal();
   StreamQuestion question{.filter = std::move(*filter), .follow = query.flag("follow")};
-  const auto from = moment_in(query, "from", now), to = moment_in(query, "to", now);
+  const auto from = moment_in(query, "from", now, Future::refused), to = moment_in(query, "to", now, Future::allowed);
   if (!from || !to) return from ? to.refusal() : from.refusal();
   question.from = *from;
   question.to = *to;

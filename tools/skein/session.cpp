@@ -7,7 +7,7 @@
 #include <ostream>
 #include <regex>
 
-#include "tools/skein/format/moment.h"
+#include "runtime/stream/moment.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {

@@ -79,6 +79,12 @@ class ReaderTest(unittest.TestCase):
             wait_until(lambda one=host: self.ask(one, CATALOG, "/v1/catalog/services", "-H",
                                                  "X-Consul-Token: " + token)[0] == "403", "the token is void")
 
+    def test_a_token_expires_at_a_date(self) -> None:
+        self.token("auditor", "--expires", "2099-01-31T18:00:30Z")
+        self.assertRegex(self.manager.skein("access", "ls"), r"auditor .* 2099-01-31T18:00:[23]\d")
+        self.manager.skein("access", "create", "late", "--read-only", "--expires", "2020-01-01", status=125)
+        self.assertIn('"2020-01-01" is not in the future', self.manager.stderr)
+
     def test_a_reader_that_waits_is_answered_when_something_changes(self) -> None:
         token, host = self.token("waiting"), self.worker
         head = self.ask(host, CATALOG, "/v1/catalog/services", "-H", "X-Consul-Token: " + token, "-D", "-")[1]

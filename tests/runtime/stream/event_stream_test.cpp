@@ -94,6 +94,17 @@ TEST_F(EventStreamTest, FromAndToTakeIndexesTimesAndAges) {
   EXPECT_THAT(get("?from=999999"), IsEmpty());
 }
 
+TEST_F(EventStreamTest, TimesMeanWhatTheyMeanToTheClient) {
+  constexpr std::int64_t kNoon = 1'795'176'000, kDay = 86'400;  // 2026-11-20 UTC
+  observe(1, kNoon + 2 * kDay);
+  const std::string second = std::to_string(observe(1, kNoon + 5 * kDay)) + ".1";
+  world.clock.at = WallTime{(kNoon + 6 * kDay) * kSecondNs};
+  for (const char* from : {"2d", "2+days+ago", "Yesterday+11:00+UTC", "11-24", "2026-11-24T10"})
+    EXPECT_THAT(positions(get(std::string{"?to=tomorrow&from="} + from)), ElementsAre(second)) << from;
+  EXPECT_THAT(get("?from=2027-01-01"), IsEmpty());
+  EXPECT_EQ(asker.ask("/skein/v2/log?from=2026-02-31").status, 400);
+}
+
 TEST_F(EventStreamTest, LastCountsTheEventsThatPassTheFilter) {
   for (int i = 0; i < 100; ++i) observe(2);
   const std::uint64_t end = observe(3);

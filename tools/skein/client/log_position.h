@@ -3,7 +3,7 @@
 #pragma once
 #include <string>
 
-#include "tools/skein/format/moment.h"
+#include "runtime/stream/moment.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {

@@ -2,30 +2,15 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
-#include <charconv>
 #include <memory>
 #include <ostream>
 
+#include "runtime/stream/moment.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
 namespace {
-
-constexpr std::int64_t kSecondNs = 1'000'000'000, kDaySeconds = 86'400;
-
-// "30d", or as docker writes durations: "12h". -> seconds
-Result<std::int64_t> lifetime_of(const std::string& typed) {
-  if (typed.ends_with('d')) {
-    std::int64_t days = 0;
-    const char* const end = typed.data() + typed.size() - 1;
-    const auto [rest, error] = std::from_chars(typed.data(), end, days);
-    if (error == std::errc{} && rest == end && days > 0 && days <= 36'500) return days * kDaySeconds;
-  } else if (const auto lifetime = parse_duration(typed); lifetime && *lifetime >= kSecondNs) {
-    return *lifetime / kSecondNs;
-  }
-  return Refusal{Errc::invalid, "invalid --expires " + typed + ": use 30d or 12h"};
-}
 
 void add_create_access(CLI::App& parent, Session& session) {
   CLI::App* command = parent.add_subcommand("create", "Create a token, and print it: it cannot be shown again");
@@ -36,14 +21,14 @@ void add_create_access(CLI::App& parent, Session& session) {
   const auto flags = std::make_shared<Flags>();
   command->add_flag("--read-only", flags->read_only, "Allow reading, the only thing that a token can allow")
       ->required();
-  command->add_option("--expires", flags->expires, "After which time the token is void: 30d, 12h (default: never)");
+  command->add_option("--expires", flags->expires, "When the token expires: 30d, 12h, 2027-01-31 (default: never)");
   command->add_option("name", flags->name, "who gets it; the event log names the reader by it")->required();
   command->callback([=, &session] {
     session.action = [=, &session] {
       Json wanted{{"Name", flags->name}, {"ReadOnly", true}};
       if (!flags->expires.empty()) {
-        const auto seconds = lifetime_of(flags->expires);
-        if (!seconds) return session.misuse(seconds.refusal().text);
+        const auto seconds = parse_lifetime(flags->expires, session.console.now());
+        if (!seconds) return session.misuse("invalid --expires: " + seconds.refusal().text);
         wanted["ExpiresAfterSeconds"] = *seconds;
       }
       const auto made = session.engine().post("/skein/v1/access", wanted);

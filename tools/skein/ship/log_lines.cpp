@@ -4,8 +4,8 @@
 
 #include <tuple>
 
+#include "runtime/stream/moment.h"
 #include "tools/skein/flags/log_filters.h"
-#include "tools/skein/format/moment.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/ship/log_follower.h"
 

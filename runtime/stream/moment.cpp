@@ -1,4 +1,4 @@
-#include "tools/skein/format/moment.h"
+#include "runtime/stream/moment.h"
 
 #include <algorithm>
 #include <array>
@@ -10,18 +10,16 @@
 #include <string_view>
 #include <utility>
 
-#include "tools/skein/format/console.h"
-#include "tools/skein/format/text_format.h"
+#include "events/base/ascii.h"
+#include "events/base/text_encoding.h"
 
-namespace skein::cli {
+namespace skein {
 namespace {
 
 constexpr std::int64_t kMinuteNs = 60 * kSecondNs, kHour = 60 * kMinuteNs, kDay = 24 * kHour;
 constexpr std::uint64_t kIndexes = 1'000'000'000;    // larger numbers are seconds
 constexpr std::int64_t kSecondsMax = 9'000'000'000;  // the most that nanoseconds can represent
 constexpr std::size_t kSizeMax = 64;                 // the regex matcher is recursive
-
-bool is_letter(char c) { return c >= 'a' && c <= 'z'; }
 
 std::string_view take_while(std::string_view& text, const auto& holds) {
   const auto end = std::ranges::find_if_not(text, holds);
@@ -75,7 +73,7 @@ std::optional<std::int64_t> parse_age(std::string_view text) {
 class CalendarTime {
  public:
   static std::optional<CalendarTime> parse(const std::string& text) {
-    static const std::regex kForm{R"((?:(?:(\d{4})-)?(\d\d?)-(\d\d?)|(today|yesterday))?[ t]*)"
+    static const std::regex kForm{R"((?:(?:(\d{4})-)?(\d\d?)-(\d\d?)|(today|yesterday|tomorrow))?[ t]*)"
                                   R"((?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? *(z|utc|[-+]\d\d:?\d\d)?)"};
     CalendarTime out;
     if (!std::regex_match(text, out.parts_, kForm)) return {};
@@ -124,6 +122,7 @@ class CalendarTime {
     if (parts_[kMonth].matched) out.tm_mon = number(kMonth) - 1;
     if (parts_[kMonth].matched) out.tm_mday = number(kMonthDay);
     if (parts_[kWord] == "yesterday") --out.tm_mday;
+    if (parts_[kWord] == "tomorrow") ++out.tm_mday;
     out.tm_hour = number(kHours);
     out.tm_min = number(kMinutes);
     out.tm_sec = number(kSeconds);
@@ -149,6 +148,7 @@ std::optional<WallTime> parse_seconds(const std::string& text) {
 }
 
 std::optional<WallTime> parse_time(const std::string& text, WallTime now, Future future) {
+  if (text.empty() || text.size() > kSizeMax) return {};
   if (text == "now") return now;
   if (const auto age = parse_age(text)) return WallTime{now.ns - *age};
   if (const auto time = parse_seconds(text)) return time;
@@ -156,19 +156,41 @@ std::optional<WallTime> parse_time(const std::string& text, WallTime now, Future
   return calendar ? calendar->before(now, future) : std::nullopt;
 }
 
+std::optional<LogIndex> parse_index(const std::string& text) {
+  std::uint64_t index = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
+  const bool is_index = error == std::errc{} && end == text.data() + text.size() && index < kIndexes;
+  return is_index ? std::optional{LogIndex{index}} : std::nullopt;
+}
+
+Refusal refused(const std::string& typed, const std::string& why) {
+  return {Errc::invalid, "\"" + bounded_text(typed, kSizeMax) + (typed.size() > kSizeMax ? "…\" " : "\" ") + why};
+}
+
+std::string to_the_second(WallTime time) { return rfc3339(time).substr(0, 19) + "Z"; }
+
 }  // namespace
 
 Result<Moment> parse_moment(const std::string& typed, WallTime now, Future future) {
-  if (const auto index = parse_natural(typed); index && *index < kIndexes) return Moment{LogIndex{*index}};
-  const auto time = typed.empty() || typed.size() > kSizeMax ? std::nullopt : parse_time(lower(typed), now, future);
+  if (const auto index = parse_index(typed)) return Moment{*index};
+  const auto time = parse_time(lower_case(typed), now, future);
   if (!time)
-    return Refusal{Errc::invalid, in_quotes(shortened(typed, kSizeMax)) +
-                                      " is not a time: use 10m (ago), \"yesterday 14:00\", \"2026-12-22 00:10\" (local "
-                                      "time), an RFC 3339 time or a log index"};
+    return refused(typed,
+                   "is not a time: use 10m (ago), \"yesterday 14:00\", \"2026-12-22 00:10\" (local time), an RFC 3339 "
+                   "time or a log index");
   if (time->ns > now.ns && future == Future::refused)
-    return Refusal{Errc::invalid,
-                   in_quotes(typed) + " is in the future: the time is " + rfc3339(now).substr(0, 19) + "Z"};
+    return refused(typed, "is in the future: the time is " + to_the_second(now));
   return Moment{*time};
 }
 
-}  // namespace skein::cli
+Result<std::int64_t> parse_lifetime(const std::string& typed, WallTime now) {
+  const std::string text = lower_case(typed);
+  const auto end = parse_time(text, now, Future::allowed);
+  if (!end) return refused(typed, "is not a duration or a time: use 30d, 12h or \"2027-01-31 18:00\" (local time)");
+  const bool is_duration = parse_age(text) && !text.ends_with(" ago");
+  const std::int64_t seconds = (is_duration ? now.ns - end->ns : std::max(end->ns, now.ns) - now.ns) / kSecondNs;
+  if (seconds < 1) return refused(typed, "is not in the future: the time is " + to_the_second(now));
+  return seconds;
+}
+
+}  // namespace skein

@@ -3,10 +3,11 @@
 
 #include <cstdlib>
 #include <ctime>
+#include <map>
 
-#include "tools/skein/format/moment.h"
+#include "runtime/stream/moment.h"
 
-namespace skein::cli {
+namespace skein {
 namespace {
 
 using testing::HasSubstr;
@@ -80,10 +81,21 @@ TEST_F(MomentTime, WhatIsNoneIsRefused) {
   EXPECT_EQ(at("2027-01-01", Future::allowed), "2026-12-31T23:00:00");
 }
 
+TEST_F(MomentTime, ALifetimeIsADurationOrTheTimeOfItsEnd) {
+  const std::map<std::string, std::int64_t> lifetimes{
+      {"30d", 30 * 86'400},       {"2 Weeks", 14 * 86'400}, {"1h30m", 5'400},           {"2026-12-23", 81'000},
+      {"tomorrow 01:30", 86'400}, {"02:00", 1'800},         {"2026-12-22T00:30:01Z", 1}};
+  for (const auto& [typed, seconds] : lifetimes) EXPECT_EQ(*parse_lifetime(typed, kNow), seconds) << typed;
+  for (const char* typed : {"0s", "now", "yesterday", "2026-12-21", "3 days ago", "14000 weeks ago", "01:00"})
+    EXPECT_THAT(parse_lifetime(typed, kNow).refusal().text, HasSubstr("is not in the future")) << typed;
+  for (const char* typed : {"", "30", "-1d", "never", "2027-02-30"})
+    EXPECT_THAT(parse_lifetime(typed, kNow).refusal().text, HasSubstr("is not a duration or a time")) << typed;
+}
+
 TEST(Rfc3339, TimesThatNanosecondsCannotHoldAreTheFirstAndTheLastThatTheyCan) {
   EXPECT_LT(parse_rfc3339("0001-01-01T00:00:00Z")->ns, parse_rfc3339("1700-01-01T00:00:00Z")->ns);
   EXPECT_GT(parse_rfc3339("9999-12-31T23:59:59Z")->ns, parse_rfc3339("2250-01-01T00:00:00Z")->ns);
 }
 
 }  // namespace
-}  // namespace skein::cli
+}  // namespace skein
