@@ -104,9 +104,10 @@ void tell_problems(MeshSelf self, const std::vector<std::string>& problems) {
   self->state.problems = problems;
 }
 
+// The index can decrease: a restored backup or a forced new cluster may have a shorter log.
 void tell_index(MeshSelf self, const Result<NetworkSeen>& seen) {
   MeshState& state = self->state;
-  if (!seen || seen->index <= state.true_to) return;
+  if (!seen || seen->index == state.true_to) return;
   state.true_to = seen->index;
   if (state.args.on_true_to) state.args.on_true_to(seen->index);
 }
@@ -116,7 +117,10 @@ void take_changes(MeshState& state) {
   if (state.changes.empty() || state.changes.back()->more()) return;
   if (!state.networks) state.networks = std::make_shared<NetworkState>();
   NetworkState& networks = copy_on_write(state.networks);
-  for (const auto& changes : std::exchange(state.changes, {})) plan::take_changes(networks, *changes);
+  for (const auto& changes : std::exchange(state.changes, {})) {
+    if (changes->complete()) state.true_to = 0;  // a new session, whose leader has no confirmation yet
+    plan::take_changes(networks, *changes);
+  }
   if (state.args.on_state) state.args.on_state(state.networks);
 }
 

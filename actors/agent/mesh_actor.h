@@ -39,7 +39,7 @@ struct MeshArgs {
   std::vector<WantedSandbox> found;  // of containers an earlier life left running: wanted until detached
   bool detached = true;
   std::string node_id = {};                            // this node, as the network state knows it
-  std::function<void(std::uint64_t)> on_true_to = {};  // told when the kernel is true to a later index of the log
+  std::function<void(std::uint64_t)> on_true_to = {};  // told when the kernel is true to another index of the log
   std::function<void(const std::shared_ptr<const NetworkState>&)> on_state =
       {};  // told what is wanted, before it is so
 };

@@ -43,7 +43,6 @@ struct SessionState {
   Term term;  // the highest a leader has welcomed us in
   std::int64_t period_ns = plan::kHeartbeatDefault_ns;
   int unanswered = 0;
-  std::uint64_t mesh_true_to = 0;
   std::optional<AgentLogRelay> logs;
   std::optional<NodeWatch> watch;
   std::uint64_t watch_timer = 0;  // the one that counts
@@ -279,15 +278,13 @@ void on_news(SessionSelf self, const wire::SwarmNews& news) {
   if (self->state.args.on_news) self->state.args.on_news(news);
 }
 
-void say_mesh_true(SessionSelf self) {
+void say_mesh_true(SessionSelf self, std::uint64_t index) {
   if (self->state.phase != Phase::attending) return;
-  put(self, [&](wire::FromAgent& message) { message.mutable_mesh_true()->set_index(self->state.mesh_true_to); });
+  put(self, [&](wire::FromAgent& message) { message.mutable_mesh_true()->set_index(index); });
 }
 
 void on_networks(SessionSelf self, std::shared_ptr<const NetworkChanges> changes) {
   if (self->state.phase != Phase::attending) return;
-  // In a new session the whole comes again. The mesh says nothing when it was true to that before.
-  if (changes->index() <= self->state.mesh_true_to) say_mesh_true(self);
   self->send(self->state.args.mesh, NetworkChangesFor{std::move(changes)});
 }
 
@@ -402,10 +399,7 @@ WatchingSession::behavior_type session(SessionSelf self, const SessionArgs& args
       [self](const EndpointChanged& changed) { on_endpoint(self, changed); },
       [self](const LookForLeader& look) { on_own_lead(self, look); },
       [self](LeaveSwarm) { leave_swarm(self); },
-      [self](MeshIsTrue now) {
-        self->state.mesh_true_to = now.index;
-        say_mesh_true(self);
-      },
+      [self](MeshIsTrue now) { say_mesh_true(self, now.index); },
       [self](const ReadLogs& read) {
         const SessionState& state = self->state;
         self->state.logs->ask(read, state.phase == Phase::attending ? state.to_manager : nullptr);

@@ -238,7 +238,8 @@ class MeshTest : public testing::Test {
               [this](SandboxQuiet) { heard.emplace_back("quiet"); }};
     };
     user = actors.root(actors.system().spawn(behavior));
-    mesh = actors.root(spawn_mesh(actors.system(), {&plane, {}, false}));
+    const auto on_true_to = [this](std::uint64_t index) { confirmed.push_back(index); };
+    mesh = actors.root(spawn_mesh(actors.system(), {&plane, {}, false, {}, on_true_to}));
     actors.run();
     plane.applied.clear();
   }
@@ -247,13 +248,30 @@ class MeshTest : public testing::Test {
     sandbox.task = TaskId{id};
     caf::anon_send(mesh, MeshAttach{sandbox, user});
   }
+  void tell_networks(std::uint64_t index, bool complete) {
+    auto changes = std::make_shared<NetworkChanges>();
+    changes->set_index(index);
+    changes->set_complete(complete);
+    actors.tell(mesh, NetworkChangesFor{std::move(changes)});
+  }
 
   FakePlane plane;
   ActorFixture actors;
   SandboxUser user;
   MeshActor mesh;
   std::vector<std::string> heard;
+  std::vector<std::uint64_t> confirmed;
 };
+
+TEST_F(MeshTest, ConfirmsInEachSessionEvenIfItsLogIsShorter) {
+  tell_networks(500, true);
+  tell_networks(500, true);
+  tell_networks(100, true);  // from a restored manager
+  tell_networks(101, false);
+  attach("t1");
+  actors.run();
+  EXPECT_EQ(confirmed, (std::vector<std::uint64_t>{500, 500, 100, 101}));
+}
 
 TEST_F(MeshTest, ManyWantsAreOneApply) {
   for (int i = 0; i < 50; ++i) attach("t" + std::to_string(10 + i));

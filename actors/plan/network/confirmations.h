@@ -14,8 +14,11 @@ class Confirmations {
   void told(const std::string& node, std::uint64_t index) {
     change(node, [&](Node& n) { n.told = index; });
   }
+  // An index that the node was not told is ignored: it is one of the log before a restore or a forced new cluster.
   void confirmed(const std::string& node, std::uint64_t index) {
-    if (nodes_.contains(node)) change(node, [&](Node& n) { n.confirmed = std::max(n.confirmed, index); });
+    const auto known = nodes_.find(node);
+    if (known == nodes_.end() || index > known->second.told) return;
+    change(node, [&](Node& n) { n.confirmed = std::max(n.confirmed, index); });
   }
   void begins(const std::string& node) {
     change(node, [](Node& n) { n = {}; });

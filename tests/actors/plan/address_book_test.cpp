@@ -180,5 +180,15 @@ TEST(ConfirmationsTest, TheSlowestNodeThatWasToldSomethingCounts) {
   EXPECT_EQ(confirmations.all_true_to(10), 10U);
 }
 
+TEST(ConfirmationsTest, AnIndexOfALongerLogConfirmsNothing) {
+  Confirmations confirmations;
+  confirmations.told("a", 5);
+  confirmations.confirmed("a", 500);
+  EXPECT_EQ(confirmations.all_true_to(9), 0U);
+  confirmations.confirmed("a", 5);
+  confirmations.told("a", 9);
+  EXPECT_EQ(confirmations.all_true_to(9), 5U);
+}
+
 }  // namespace
 }  // namespace skein::plan
