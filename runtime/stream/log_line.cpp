@@ -92,9 +92,14 @@ std::string log_line(const Record& record, int event) {
   return joined(head, "event", body_json(body));
 }
 
-std::string bookmark_line(EventPosition position, WallTime now) {
-  return dump(
-      Json{{"schema", kLineSchema}, {"position", to_text(position)}, {"time", rfc3339(now)}, {"type", "Bookmark"}});
+std::string bookmark_line(const Bookmark& bookmark) {
+  Json line{{"schema", kLineSchema},
+            {"position", to_text(bookmark.position)},
+            {"time", rfc3339(bookmark.now)},
+            {"type", "Bookmark"}};
+  if (bookmark.before != nullptr)
+    line.update(Json{{"index", bookmark.before->index()}, {"digest", hex(bookmark.before->digest())}});
+  return dump(line);
 }
 
 std::string cloud_event(const Record& record, int event, const std::string& line, const std::string& source) {
@@ -108,13 +113,13 @@ std::string cloud_event(const Record& record, int event, const std::string& line
   return with_data(head, line);
 }
 
-std::string cloud_bookmark(EventPosition position, WallTime now, const std::string& source) {
+std::string cloud_bookmark(const Bookmark& bookmark, const std::string& source) {
   const Json head{{"specversion", "1.0"},
-                  {"id", "bookmark/" + to_text(position)},
+                  {"id", "bookmark/" + to_text(bookmark.position)},
                   {"source", source},
                   {"type", "skein.Bookmark"},
-                  {"time", rfc3339(now)}};
-  return with_data(head, bookmark_line(position, now));
+                  {"time", rfc3339(bookmark.now)}};
+  return with_data(head, bookmark_line(bookmark));
 }
 
 }  // namespace skein

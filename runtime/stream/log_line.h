@@ -37,8 +37,13 @@ Result<EventPosition> parse_position(const std::string& text);
 // Both without a newline. `event`: 0 is the record's first.
 std::string log_line(const Record& record, int event);
 // A line that states the position of a stream: every event before `position` was sent or did not match.
-std::string bookmark_line(EventPosition position, WallTime now);
-std::string cloud_bookmark(EventPosition position, WallTime now, const std::string& source);
+struct Bookmark {
+  EventPosition position;
+  WallTime now;
+  const Record* before = nullptr;  // the last record before the position; its index and digest identify the log
+};
+std::string bookmark_line(const Bookmark& bookmark);
+std::string cloud_bookmark(const Bookmark& bookmark, const std::string& source);
 // A CloudEvent (version 1.0, JSON) whose data is the line of `event`. `source`: a URI of the cluster.
 std::string cloud_event(const Record& record, int event, const std::string& line, const std::string& source);
 

@@ -85,7 +85,16 @@ TEST_F(LogShip, ALogThatWasReplacedIsNoticed) {
   std::ofstream{directory_.file("cursor")} << R"({"position":"3.1","record":3,"digest":"ab"})";
   const Ran ran = ship(file_);
   EXPECT_EQ(ran.code, 1);
-  EXPECT_THAT(ran.err, HasSubstr("the log is not the one that was shipped: record 3 differs"));
+  EXPECT_THAT(ran.err, HasSubstr("the log is not the one that was read before: record 3 differs"));
+}
+
+TEST_F(LogShip, AFileOfAnotherLogIsNotContinued) {
+  const std::string text = R"({"position":"3.1","index":3,"digest":"ab"})" + std::string{"\n"};
+  std::ofstream{file_} << text;
+  const Ran ran = ship(file_, {"--from", "1"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(ran.err, HasSubstr("ship it to a new file"));
+  EXPECT_EQ(read_text(file_), text);
 }
 
 TEST_F(LogShip, WhatMakesNoSenseIsRefused) {

@@ -84,6 +84,26 @@ class StreamTest(unittest.TestCase):
         self.make_config("after_restart")
         self.end_at(out, "after_restart")
 
+    def test_followers_end_when_a_backup_replaces_the_log(self) -> None:
+        home, backup = self.node.home, self.node.home + "/backup"
+        self.node.skein("backup", backup)
+        filtered = ("log", "ship", home + "/none.json", "--cursor", home + "/none", "--filter", "type=SecretRemoved")
+        followers = {home + "/%d.out" % number: command for number, command in enumerate((
+            ("log", "tail", "-f"), ("log", "tail", "-f", "--format", "json-v2"),
+            ("log", "ship", home + "/all.json", "--cursor", home + "/all")))}
+        processes = [self.start(out, *command) for out, command in followers.items()]
+        self.make_config("lost")
+        self.node.skein(*filtered, "--once")
+        for path in (home + "/0.out", home + "/1.out", home + "/all.json"):
+            self.end_at(path, "lost")
+        self.node.docker("swarm", "leave", "--force")
+        self.node.skein("restore", "--advertise-addr", "127.0.0.1", backup)
+        for process, out in zip(processes, followers):
+            self.assertEqual(process.wait(timeout=30), 1, text_of(out))
+            self.assertIn("the log is not the one that was read before", text_of(out))
+        self.node.skein(*filtered, "--once", status=1)
+        self.assertIn("the log is not the one that was read before", self.node.stderr)
+
     def test_tail_ends_at_the_same_record_in_both_formats(self) -> None:
         for form in ("json", "json-v2"):
             lines = self.node.skein("log", "tail", "--from", "2", "--to", "3", "--format", form).splitlines()

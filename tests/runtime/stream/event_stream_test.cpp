@@ -130,6 +130,8 @@ TEST_F(EventStreamTest, ABookmarkSaysHowFarAFilteredAnswerLooked) {
   const Lines lines = get("?filter=type=ServiceRemoved&heartbeat=5");
   ASSERT_THAT(types(lines), ElementsAre("Bookmark"));
   EXPECT_EQ(lines[0].at("position"), std::to_string(end + 1) + ".0");
+  EXPECT_EQ(lines[0].at("index"), end);
+  EXPECT_EQ(lines[0].at("digest"), get("?last=1").at(0).at("digest"));
   observe(1);
   EXPECT_THAT(positions(get("?after=" + lines[0].at("position").get<std::string>())),
               ElementsAre(std::to_string(end + 1) + ".1"));

@@ -5,6 +5,7 @@
 #include <ostream>
 #include <utility>
 
+#include "events/base/text_encoding.h"
 #include "runtime/api/json/record_json.h"
 #include "tools/skein/client/event_names.h"
 #include "tools/skein/client/log_position.h"
@@ -34,8 +35,10 @@ class Printer {
   void print(const Records& records) {
     if (short_) names_.look_at(records);
     for (const Record& record : records) print(record);
+    if (!records.empty()) last_ = {records.rbegin()->index(), hex(records.rbegin()->digest())};
     console_.out.flush();
   }
+  const LogMark& last() const { return last_; }
 
  private:
   void print(const Record& record) {
@@ -56,6 +59,7 @@ class Printer {
   Console& console_;
   EventNames names_;
   const bool json_, short_;
+  LogMark last_;
 };
 
 // Prints the records of one connection, and sets `request.from` to the next one.
@@ -80,7 +84,8 @@ Result<void> print_from(Session& session, control::SubscribeRequest& request, Pr
     told = true;
     session.console.pause(kRetryAfter);
     const std::uint64_t at = request.from();
-    done = print_stream(session, request, printer);
+    done = check_same_log(session, printer.last());
+    if (done) done = print_stream(session, request, printer);
     if (request.from() != at) told = false;
   }
   return done;
@@ -120,6 +125,7 @@ void keep_last(Records& events, const Records& more, std::uint64_t count) {
       Record& one = *events.Add();
       one.set_index(record.index());
       one.set_at_ns(record.at_ns());
+      one.set_digest(record.digest());
       *one.mutable_origin() = record.origin();
       *one.add_events() = event;
     }

@@ -5,6 +5,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,8 @@ class EventSink {
   virtual ~EventSink() = default;
   // On return the destination has accepted all events. unavailable: try again; other refusals are final.
   virtual Result<void> send(const EventLines& events) = 0;
-  // The position of the last event that it is known to have; empty: unknown.
-  virtual std::string last_position() const { return {}; }
+  // The last event that it had when it was opened; nullopt: unknown.
+  virtual std::optional<EventLine> last_event() const { return {}; }
 };
 
 struct SinkOptions {

@@ -23,7 +23,7 @@ class FileSink final : public EventSink {
     cut_torn_line();
   }
   Result<void> send(const EventLines& events) override;
-  std::string last_position() const override { return last_; }
+  std::optional<EventLine> last_event() const override { return last_; }
 
  private:
   Refusal trouble(const char* doing) const {
@@ -35,7 +35,7 @@ class FileSink final : public EventSink {
   const std::string path_;
   const std::int64_t rotate_size_;
   const std::uint64_t keep_;
-  std::string last_;
+  std::optional<EventLine> last_;
 };
 
 // The last line may be incomplete if the process that wrote it was ended.
@@ -52,9 +52,7 @@ void FileSink::cut_torn_line() {
   if (end != tail.size() && ::ftruncate(file.get(), static_cast<off_t>(size - tail.size() + end)) != 0) return;
   if (end == 0) return;
   const std::size_t begin = end > 1 ? tail.rfind('\n', end - 2) + 1 : 0;
-  const Json line = Json::parse(tail.substr(begin, end - begin), nullptr, false);
-  if (!line.is_object()) return;
-  last_ = (line.contains("data") ? line["data"] : line).value("position", "");
+  last_ = parse_event_line(tail.substr(begin, end - begin));
 }
 
 // events.json -> events.json.1 -> events.json.2 ...
@@ -77,10 +75,7 @@ Result<void> FileSink::send(const EventLines& events) {
   std::string text;
   for (const EventLine& event : events) text += event.text + "\n";
   const auto written = ::write(file.get(), text.data(), text.size());
-  if (written == static_cast<ssize_t>(text.size()) && ::fdatasync(file.get()) == 0) {
-    last_ = events.back().position;
-    return {};
-  }
+  if (written == static_cast<ssize_t>(text.size()) && ::fdatasync(file.get()) == 0) return {};
   if (written >= 0 && written < static_cast<ssize_t>(text.size())) errno = ENOSPC;
   const Refusal refusal = trouble("writing");
   if (::ftruncate(file.get(), info.st_size) != 0) return trouble("taking back a part that was written to");

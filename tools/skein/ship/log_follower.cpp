@@ -1,5 +1,7 @@
 #include "tools/skein/ship/log_follower.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 namespace skein::cli {
@@ -11,40 +13,67 @@ constexpr std::chrono::milliseconds kConnectAgainAfter{500};
 std::vector<EventLine> lines_in(std::string& bytes) {
   std::vector<EventLine> lines;
   std::size_t begin = 0;
-  for (std::size_t end = 0; (end = bytes.find('\n', begin)) != std::string::npos; begin = end + 1) {
-    EventLine line{.text = bytes.substr(begin, end - begin), .json = {}, .position = {}};
-    line.json = Json::parse(line.text, nullptr, false);
-    if (!line.json.is_object()) continue;
-    const Json& event = line.json.contains("data") ? line.json["data"] : line.json;  // in a CloudEvent
-    line.position = event.value("position", "");
-    line.is_bookmark = event.value("type", "") == "Bookmark";
-    lines.push_back(std::move(line));
-  }
+  for (std::size_t end = 0; (end = bytes.find('\n', begin)) != std::string::npos; begin = end + 1)
+    if (auto line = parse_event_line(bytes.substr(begin, end - begin))) lines.push_back(*std::move(line));
   bytes.erase(0, begin);
   return lines;
 }
 
+Result<void> read_lines(Session& session, const std::string& path, const LogFollower::Take& take) {
+  std::string bytes;
+  return session.engine().stream({.path = path}, [&](std::string_view more) {
+    bytes += more;
+    const std::vector<EventLine> lines = lines_in(bytes);
+    return lines.empty() || take(lines);
+  });
+}
+
+std::string stream_path(const LogFollower::Options& options) {
+  std::string path = "/skein/v2/log?follow=" + std::string{options.follow ? "1" : "0"};
+  for (const auto& [key, value] : options.query) path += "&" + key + "=" + url_escaped(value);
+  return options.after.empty() ? path : path + "&after=" + options.after;
+}
+
 }  // namespace
+
+std::optional<EventLine> parse_event_line(std::string text) {
+  EventLine line{.text = std::move(text)};
+  line.json = Json::parse(line.text, nullptr, false);
+  if (!line.json.is_object()) return std::nullopt;
+  const Json& event = line.json.contains("data") ? line.json["data"] : line.json;  // in a CloudEvent
+  line.position = event.value("position", "");
+  line.is_bookmark = event.value("type", "") == "Bookmark";
+  if (!line.position.empty()) line.mark = {event.value("index", std::uint64_t{0}), event.value("digest", "")};
+  return line;
+}
+
+// Asks for a bookmark, because a record may have no event.
+Result<void> check_same_log(Session& session, const LogMark& mark) {
+  if (mark.index == 0) return {};
+  bool found = false;
+  const std::string path = fmt::format("/skein/v2/log?from={0}&to={0}&heartbeat=1", mark.index);
+  auto done = read_lines(session, path, [&](const std::vector<EventLine>& lines) {
+    found = found || lines.back().mark.digest == mark.digest;
+    return true;
+  });
+  if (!done) return done.refusal().code == Errc::not_found ? Result<void>{} : done;  // the daemon cannot tell
+  if (found) return {};
+  return Refusal{Errc::conflict, fmt::format("the log is not the one that was read before: record {} differs or is "
+                                             "missing. Was a backup restored, or a new swarm created?",
+                                             mark.index)};
+}
 
 bool is_served(Session& session) {
   const auto state = session.client->node_state();
   return state && state->manager();
 }
 
-std::string LogFollower::path() const {
-  std::string path = "/skein/v2/log?follow=" + std::string{options_.follow ? "1" : "0"};
-  for (const auto& [key, value] : options_.query) path += "&" + key + "=" + url_escaped(value);
-  return options_.after.empty() ? path : path + "&after=" + options_.after;
-}
-
 Result<void> LogFollower::read_once(const Take& take) {
-  std::string bytes;
-  return session_.engine().stream({.path = path()}, [&](std::string_view more) {
-    bytes += more;
-    const std::vector<EventLine> lines = lines_in(bytes);
-    if (lines.empty()) return true;
+  if (auto same = check_same_log(session_, options_.mark); !same) return same;
+  return read_lines(session_, stream_path(options_), [&](const std::vector<EventLine>& lines) {
     if (!take(lines)) return false;
     options_.after = lines.back().position;
+    if (lines.back().mark.index != 0) options_.mark = lines.back().mark;
     // These parameters only define the start of the stream.
     std::erase_if(options_.query, [](const auto& each) { return each.first == "last" || each.first == "from"; });
     return true;

@@ -1,7 +1,5 @@
 #include "tools/skein/ship/log_ship.h"
 
-#include <fmt/format.h>
-
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <memory>
@@ -63,23 +61,14 @@ class Shipping {
   std::optional<Refusal> refusal_;
 };
 
-// Checks that the log still contains the last record that was shipped.
-Result<void> check_same_log(Session& session, const ShipCursor& cursor) {
-  if (cursor.record() == 0) return {};
-  const std::string index = std::to_string(cursor.record());
-  std::string digest;
-  LogFollower look{session, {.query = {{"from", index}, {"to", index}}, .after = {}}};
-  auto done = look.run([&](const EventLines& lines) {
-    digest = lines.front().json.value("digest", "");
-    return false;
-  });
-  if (!done) return done;
-  if (digest == cursor.digest()) return {};
-  return Refusal{
-      Errc::conflict,
-      fmt::format("the log is not the one that was shipped: record {} differs or is missing. Was it restored "
-                  "from a backup? Continue with a new --cursor, and --from where to begin",
-                  index)};
+// A file may have more than the cursor says: it is written first.
+void continue_after_sink(const EventSink& sink, LogFollower::Options& options) {
+  const std::optional<EventLine> last = sink.last_event();
+  if (!last) return;
+  const auto shipped = parse_position(last->position), noted = parse_position(options.after);
+  if (!shipped || (noted && !(*noted < *shipped))) return;
+  options.after = last->position;
+  options.mark = last->mark;
 }
 
 // The first run begins at --from. Later ones continue after the cursor or the last event that the destination has.
@@ -87,18 +76,23 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
                                             const EventSink& sink) {
   LogFollower::Options options{.query = {{"heartbeat", kHeartbeatSeconds}}, .after = cursor.position()};
   options.follow = !flags.once;
+  options.mark = cursor.mark();
   if (flags.format == "cloudevents") options.query.emplace_back("format", "cloudevents");
   const auto filters = log_filters(flags.filters);
   if (!filters) return filters.refusal();
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
-  const auto shipped = parse_position(sink.last_position()), noted = parse_position(cursor.position());
-  if (shipped && (!noted || *noted < *shipped)) options.after = sink.last_position();
+  continue_after_sink(sink, options);
   if (!options.after.empty() || !flags.from) return options;
   const auto moment = parse_moment(*flags.from, session.console.now());
   if (!moment) return moment.refusal();
   const auto* index = std::get_if<LogIndex>(&*moment);
   options.query.emplace_back("from", index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment)));
   return options;
+}
+
+int end_shipping(Session& session, const Refusal& why) {
+  if (why.code != Errc::conflict) return session.refuse(why);
+  return session.complain("Error: " + why.text + " Then ship it to a new file, index or topic, with a new --cursor.");
 }
 
 int ship(Session& session, ShipFlags flags) {
@@ -112,14 +106,14 @@ int ship(Session& session, ShipFlags flags) {
   if (!sink) return session.refuse(sink.refusal());
   auto cursor = ShipCursor::open(flags.cursor.empty() ? default_cursor(flags.sink.destination) : flags.cursor);
   if (!cursor) return session.complain("Error: " + cursor.refusal().text);
-  if (auto same = check_same_log(session, *cursor); !same) return session.complain("Error: " + same.refusal().text);
+  if (auto same = check_same_log(session, cursor->mark()); !same) return end_shipping(session, same.refusal());
   auto begin = place_to_begin(session, flags, *cursor, **sink);
   if (!begin) return session.refuse(begin.refusal());
   Shipping shipping{session, **sink, *cursor};
   const auto done =
       LogFollower{session, std::move(*begin)}.run([&](const EventLines& lines) { return shipping.take(lines); });
   if (shipping.refusal()) return session.complain("Error: " + shipping.refusal()->text);
-  return done ? kDone : session.refuse(done.refusal());
+  return done ? kDone : end_shipping(session, done.refusal());
 }
 
 }  // namespace

@@ -29,19 +29,15 @@ Result<void> ShipCursor::read() {
   if (!json.is_object() || json.value("position", "").empty())
     return Refusal{Errc::fault, path_ + " is damaged; give another --cursor, and --from where to begin"};
   position_ = json.value("position", "");
-  record_ = json.value("record", std::uint64_t{0});
-  digest_ = json.value("digest", "");
+  mark_ = {json.value("record", std::uint64_t{0}), json.value("digest", "")};
   return {};
 }
 
 Result<void> ShipCursor::move_on(const EventLine& line) {
-  const Json& event = line.json.contains("data") ? line.json["data"] : line.json;
   position_ = line.position;
-  if (!line.is_bookmark) {
-    record_ = event.value("index", std::uint64_t{0});
-    digest_ = event.value("digest", "");
-  }
-  return replace_file(path_, dump(Json{{"position", position_}, {"record", record_}, {"digest", digest_}}) + "\n");
+  if (line.mark.index != 0) mark_ = line.mark;
+  const Json stored{{"position", position_}, {"record", mark_.index}, {"digest", mark_.digest}};
+  return replace_file(path_, dump(stored) + "\n");
 }
 
 std::string default_cursor(const std::string& destination) {

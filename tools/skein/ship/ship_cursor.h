@@ -1,10 +1,8 @@
 // ShipCursor: the progress of `skein log ship`, in a small file that survives a crash.
 //
-// It contains a position, and the index and digest of the last record that was shipped. The digest detects another log:
-// after a backup was restored, other records have the same indexes. One thread; one process for each file.
+// It contains a position, and the mark of the last record that was shipped or did not pass the filter.
+// One thread; one process for each file.
 #pragma once
-#include <cstdint>
-#include <optional>
 #include <string>
 
 #include "events/base/result.h"
@@ -19,8 +17,7 @@ class ShipCursor {
   static Result<ShipCursor> open(const std::string& path);
 
   const std::string& position() const { return position_; }  // empty: nothing was shipped yet
-  std::uint64_t record() const { return record_; }           // 0: none
-  const std::string& digest() const { return digest_; }
+  const LogMark& mark() const { return mark_; }
 
   // Call it after the destination has accepted the event. Durable on return.
   Result<void> move_on(const EventLine& line);
@@ -31,8 +28,8 @@ class ShipCursor {
 
   std::string path_;
   DiskFile lock_;
-  std::string position_, digest_;
-  std::uint64_t record_ = 0;
+  std::string position_;
+  LogMark mark_;
 };
 
 // The default path of the cursor: one file for each destination.
