@@ -14,7 +14,7 @@
 
 namespace skein::cli {
 
-// A record that was read. It identifies the log: after a restore or in a new swarm, other records have the same indexes.
+// A record that was read. It identifies the log: after a restore or in a new swarm, its index means another record.
 struct LogMark {
   std::uint64_t index = 0;  // 0: none
   std::string digest{};     // hexadecimal
