@@ -58,7 +58,7 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
   void apply_networks() { caf::anon_send(mesh_, MeshApply{}); }
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
   void leave_networks(const TaskId& container) {
-    if (attached_.forget(container.str())) caf::anon_send(session_, HelloChanged{hello()});
+    if (attached_.forget(container.str())) tell_hello();
   }
   std::shared_ptr<const NetworkState> networks() const {
     const std::lock_guard lock{mutex_};
@@ -66,6 +66,7 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
   }
   void stop();
   wire::AgentHello hello() const;
+  void tell_hello();
 
   std::shared_ptr<Gateway> gateway() const {
     const std::lock_guard lock{mutex_};
@@ -86,6 +87,7 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
   MeshActor mesh_;
   std::unique_ptr<ManagerActors> manager_;  // while a manager
 
+  std::mutex telling_;        // taken before mutex_
   mutable std::mutex mutex_;  // guards those below, parts_.description, and session_ until it is set
   std::string manager_addr_;  // empty: no manager
   std::shared_ptr<Gateway> gateway_;
@@ -149,13 +151,19 @@ wire::AgentHello NodeSystem::Impl::hello() const {
   return hello;
 }
 
+// The leader takes each hello as complete, so an older one must not be sent after a newer one.
+void NodeSystem::Impl::tell_hello() {
+  const std::lock_guard lock{telling_};
+  caf::anon_send(session_, HelloChanged{hello()});
+}
+
 void NodeSystem::Impl::show(NodeDescription now) {
   {
     const std::lock_guard lock{mutex_};
     if (same(now, parts_.description)) return;
     parts_.description = std::move(now);
   }
-  caf::anon_send(session_, HelloChanged{hello()});
+  tell_hello();
 }
 
 Result<void> NodeSystem::Impl::start_manager(ManagerParts parts) {
@@ -172,7 +180,7 @@ Result<void> NodeSystem::Impl::start_manager(ManagerParts parts) {
     const std::lock_guard lock{mutex_};
     manager_addr_ = addr;
   }
-  caf::anon_send(session_, HelloChanged{hello()});
+  tell_hello();
   caf::anon_send(session_, EndpointChanged{make_endpoint(manager_->handles(), nullptr)});
   manager_->wait_until_folded();
   const std::lock_guard lock{mutex_};
@@ -197,10 +205,10 @@ Result<SandboxSeen> NodeSystem::Impl::attach(const WantedSandbox& sandbox) {
 
 Result<std::vector<TaskNetwork>> NodeSystem::Impl::join_networks(const AttachedContainer& container) {
   std::future<Result<NetworkAttachments::Networks>> given = attached_.request(container);
-  caf::anon_send(session_, HelloChanged{hello()});
+  tell_hello();
   if (given.wait_for(kAttachTime) == std::future_status::ready) return given.get();
   attached_.withdraw(container.id());
-  caf::anon_send(session_, HelloChanged{hello()});
+  tell_hello();
   const std::string what = container.networks().empty()
                                ? "Could not leave its networks"
                                : "Could not attach to network " + container.networks(0).network_id();
@@ -216,7 +224,7 @@ void NodeSystem::Impl::stop_manager() {
     manager_addr_.clear();
   }
   manager_->hand_over();
-  caf::anon_send(session_, HelloChanged{hello()});
+  tell_hello();
   caf::anon_send(session_, EndpointChanged{nullptr});
   manager_->end();
   manager_->wait_ended();

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "events/base/check.h"
+
 namespace skein {
 
 NetworkAttachments::NetworkAttachments(std::vector<AttachedContainer> standing) {
@@ -13,8 +15,9 @@ NetworkAttachments::NetworkAttachments(std::vector<AttachedContainer> standing) 
 std::future<Result<NetworkAttachments::Networks>> NetworkAttachments::request(AttachedContainer container) {
   const std::lock_guard lock{mutex_};
   const std::string id = container.id();
-  Request& request = requests_[id] = Request{std::move(container), {}};
-  return request.answer.get_future();
+  const auto [request, fresh] = requests_.try_emplace(id, Request{std::move(container), {}});
+  CHECK(fresh, "two requests for the networks of one container");
+  return request->second.answer.get_future();
 }
 
 void NetworkAttachments::withdraw(const std::string& id) {
@@ -38,8 +41,16 @@ std::vector<AttachedContainer> NetworkAttachments::all() const {
   return out;
 }
 
+// The leader answers for every container of every report, so also for one whose request was made after that report.
+bool NetworkAttachments::is_for_earlier_report(const wire::AttachAnswer& answer) const {
+  const auto request = requests_.find(answer.id());
+  return request != requests_.end() && answer.code() == 0 &&
+         answer.networks_size() != request->second.container.networks_size();
+}
+
 void NetworkAttachments::answered(const wire::AttachAnswer& answer) {
   const std::lock_guard lock{mutex_};
+  if (is_for_earlier_report(answer)) return;
   auto request = requests_.extract(answer.id());
   if (answer.code() != 0) {
     const Refusal refusal{static_cast<Errc>(answer.code()), answer.text()};

@@ -37,6 +37,8 @@ class NetworkAttachments {
     AttachedContainer container;
     std::promise<Result<Networks>> answer;
   };
+  bool is_for_earlier_report(const wire::AttachAnswer& answer) const;
+
   mutable std::mutex mutex_;
   std::map<std::string, AttachedContainer> attached_;  // as answered last
   std::map<std::string, Request> requests_;

@@ -42,10 +42,11 @@ void attach(Self self, const AttachContainers& all, AttachedContainer container)
   const Result<std::vector<TaskNetwork>> networks =
       plan::attach(self->state.book, self->state.news, all.node_id, container);
   if (!networks) return answer(all.answers, id, networks);
+  std::vector<TaskNetwork> told = plan::in_order_of(container, self->state.news, *networks);
   *container.mutable_networks() = {networks->begin(), networks->end()};
   const auto on_outcome = [me = NetworksActor{self}, to = all.answers, holder = plan::attached_holder(all.node_id, id),
-                           id, networks](const Outcome& outcome) {
-    if (outcome.code() == 0) return answer(to, id, networks);
+                           id, told = std::move(told)](const Outcome& outcome) {
+    if (outcome.code() == 0) return answer(to, id, told);
     caf::anon_send(me, EndpointUnused{holder});
     answer(to, id, Refusal{static_cast<Errc>(outcome.code()), outcome.text()});
   };

@@ -224,7 +224,8 @@ class AttachedTest : public NetworksTest {
     wire::AgentHello hello;
     *hello.mutable_description() = described("host1");
     for (const auto& [container, network] : attached) {
-      AttachedContainer& one = *hello.add_attached();
+      const bool again = !hello.attached().empty() && hello.attached().rbegin()->id() == container;
+      AttachedContainer& one = again ? *hello.mutable_attached()->rbegin() : *hello.add_attached();
       one.set_id(container);
       one.set_name("the " + container);
       one.add_networks()->set_network_id(network);
@@ -244,6 +245,16 @@ class AttachedTest : public NetworksTest {
     return text;
   }
 };
+
+TEST_F(AttachedTest, TheAnswerHasAnEntryForEachNetworkThatWasAskedFor) {
+  make_attachable("back");
+  make_attachable("front");
+  const auto answers = say({{"a", "back"}, {"a", "back"}, {"a", "front"}});
+  ASSERT_EQ(answers.size(), 1U);
+  std::vector<std::string> addresses;
+  for (const TaskNetwork& network : answers[0].networks()) addresses.push_back(network.addresses(0));
+  EXPECT_EQ(addresses, (std::vector<std::string>{"10.0.1.2/24", "10.0.1.2/24", "10.0.2.2/24"}));
+}
 
 TEST_F(AttachedTest, AContainerOfOneNodeHoldsAnAddressWhileItsNodeNamesIt) {
   make_attachable("back");

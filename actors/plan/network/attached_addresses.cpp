@@ -51,6 +51,14 @@ Result<std::vector<TaskNetwork>> attach(AddressBook& book, const NetworkUpdates&
   return with_addresses(std::move(*named), *given);
 }
 
+std::vector<TaskNetwork> in_order_of(const AttachedContainer& wanted, const NetworkUpdates& news,
+                                     const std::vector<TaskNetwork>& given) {
+  std::vector<TaskNetwork> out;
+  for (const TaskNetwork& asked : wanted.networks())
+    out.push_back(*std::ranges::find(given, news.find_network(asked.network_id())->id(), &TaskNetwork::network_id));
+  return out;
+}
+
 bool must_wait(const AddressBook& book, const NetworkUpdates& news, const AttachedContainer& wanted) {
   const Result<std::vector<TaskNetwork>> named = news.attachable(wanted.networks());
   return named && std::any_of(named->begin(), named->end(), [&](const TaskNetwork& network) {

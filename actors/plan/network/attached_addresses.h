@@ -22,6 +22,11 @@ std::string attached_holder(const std::string& node_id, const std::string& conta
 Result<std::vector<TaskNetwork>> attach(AddressBook& book, const NetworkUpdates& news, const std::string& node_id,
                                         const AttachedContainer& wanted);
 
+// One entry for each network of `wanted`, in its order, even if it names a network twice, by id and by name.
+// REQUIRES: attach() has just returned `given` for it.
+std::vector<TaskNetwork> in_order_of(const AttachedContainer& wanted, const NetworkUpdates& news,
+                                     const std::vector<TaskNetwork>& given);
+
 // True: some node may still know an address that it asks for as another's. It must ask again when addresses get free.
 bool must_wait(const AddressBook& book, const NetworkUpdates& news, const AttachedContainer& wanted);
 

@@ -53,6 +53,7 @@ class NetworkUpdates {
 
   // The same networks by id, if a container of one node alone may be on them. `wanted` names them by id or name.
   Result<std::vector<TaskNetwork>> attachable(const google::protobuf::RepeatedPtrField<TaskNetwork>& wanted) const;
+  const Network* find_network(const std::string& typed) const;  // by id, else by name
 
  private:
   struct Names {  // ids of what is new or gone
@@ -86,8 +87,7 @@ class NetworkUpdates {
     std::set<std::string> networks;
   };
 
-  const Network* find_network(const std::string& typed) const;  // by id, else by name
-  Names* news_on(const std::string& network_id);                // null: no such network
+  Names* news_on(const std::string& network_id);  // null: no such network
   void note_task(const MeshTask& task);
   void turn(const std::string& node_id, const std::string& network_id, bool joins);
   void attached_are(const Node& node);

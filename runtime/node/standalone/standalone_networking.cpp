@@ -35,6 +35,14 @@ void move_endpoint_options(const std::string& typed, const std::string& id, Assi
   set_endpoint_options(task, id, options);
 }
 
+// A worker does not know the ids of all networks, so a container can be connected to one twice, by name and by id.
+void drop_repeated_networks(AssignedTask& task) {
+  std::set<std::string> seen;
+  auto& networks = *task.mutable_networks();
+  const auto is_repeated = [&](const TaskNetwork& each) { return !seen.insert(each.network_id()).second; };
+  networks.erase(std::remove_if(networks.begin(), networks.end(), is_repeated), networks.end());
+}
+
 }  // namespace
 
 Result<void> StandaloneNetworking::resolve(AssignedTask& task) const {
@@ -71,6 +79,7 @@ Result<void> StandaloneNetworking::join_swarm(AssignedTask& task) {
     each = *next++;
     move_endpoint_options(typed, each.network_id(), task);
   }
+  drop_repeated_networks(task);
   return {};
 }
 
