@@ -51,6 +51,9 @@ struct ApiContext {
 // with Docker's exact texts). Once a request.
 Result<std::shared_ptr<Gateway>> manager_of(const ApiContext& context);
 
+// Finds a container for a command that changes it. Only a standalone one is locked.
+Result<LockedContainer> locked_container(const ApiContext& context, const std::string& typed);
+
 Caller caller_of(const Request& request);
 // "alpine" as "alpine:latest", as images are named in lists.
 std::string shown_reference(const std::string& typed);

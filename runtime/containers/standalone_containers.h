@@ -5,7 +5,8 @@
 // Is: create, start (also again, and by its restart policy), remove. Is not: what every running container has
 // (live_containers.h, logs, stop). A standalone container is an AssignedTask without a service; its id is only the
 // executor's key. One with the desired state TASK_REMOVE is removed when it has ended (--rm), also by the next start of
-// the daemon. Threads: any at once; calls block until done. Errors: Docker's texts.
+// the daemon. Threads: any at once; calls block until done, and those for one container run one after the other.
+// Errors: Docker's texts.
 #pragma once
 #include <algorithm>
 #include <future>
@@ -54,9 +55,16 @@ inline std::string network_owner(const AssignedTask& task) {
 }
 bool is_on_bridge(const AssignedTask& task);
 
+// A container as it is after its lock was taken. While `lock` lives, no other thread starts, changes or removes it.
+struct LockedContainer : ContainerRecord {
+  std::shared_ptr<void> lock;
+};
+
 class StandaloneContainers {
  public:
   virtual ~StandaloneContainers() = default;
+  // For a caller that derives a change from the record; the calls below take the lock too. not_found: it was removed.
+  virtual Result<LockedContainer> lock(const ContainerRecord& container) { return LockedContainer{container, {}}; }
   // The new container's id, 64 digits. Refused: the name is taken, the image is not here.
   virtual Result<std::string> create(AssignedTask wanted) = 0;
   // Gives it its place on the network and processes that wait for start(), with its files as they are: who attaches now

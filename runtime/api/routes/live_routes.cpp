@@ -25,9 +25,10 @@ constexpr std::chrono::milliseconds kKillLookEvery{5};
 constexpr std::chrono::milliseconds kEndToldMax{200};  // after the end itself
 constexpr std::int64_t kGraceSecondsMax = std::int64_t{1} << 32;
 
-bool is_running(const ApiContext& context, const std::string& id) {
-  const auto container = context.containers.find(id);
-  return container && container->running;
+// False also if it has ended and another client has started it again.
+bool still_runs(const ApiContext& context, const ContainerRecord& before) {
+  const auto now = context.containers.find(before.id);
+  return now && now->running && now->started == before.started;
 }
 
 void tell_signal(const ApiContext& context, const ContainerRecord& container, int signal) {
@@ -44,14 +45,15 @@ Result<Response> kill(const ApiContext& context, const Request& request) {
   const std::string typed = request.target.query.get("signal");
   const int signal = typed.empty() ? SIGKILL : signal_number(typed);
   if (signal == 0) return Refusal{Errc::invalid, "Invalid signal: " + typed};
-  const auto container = context.containers.find(request.capture("id"));
+  auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   const bool ends = signal == SIGKILL || signal == stop_signal_of(context, *container);
   if (ends && is_standalone(*container) && context.plain.stopping(*container)) return plain_response(204);
   if (auto sent = context.live.signal(container->id, signal); !sent) return sent.refusal();
   tell_signal(context, *container, signal);
+  container->lock.reset();
   const auto until = std::chrono::steady_clock::now() + kKillTime;
-  while (signal == SIGKILL && is_running(context, container->id) && std::chrono::steady_clock::now() < until)
+  while (signal == SIGKILL && still_runs(context, *container) && std::chrono::steady_clock::now() < until)
     std::this_thread::sleep_for(kKillLookEvery);
   return plain_response(204);
 }
@@ -94,7 +96,7 @@ class StopNotices {
 };
 
 Result<Response> stop(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   if (!is_up(*container)) return plain_response(304);
   const auto order = stop_order(request.target.query);
@@ -103,10 +105,10 @@ Result<Response> stop(const ApiContext& context, const Request& request) {
   StopNotices notices{context, *container, *order};
   (void)context.live.stop(container->id, *order);  // refused: it has ended just now
   Response response = plain_response(204);
-  response.stream = [&context, id = container->id, notices](OutStream& out) mutable -> Result<void> {
-    while (is_running(context, id)) {
+  response.stream = [&context, before = ContainerRecord{*container}, notices](OutStream& out) mutable -> Result<void> {
+    while (still_runs(context, before)) {
       if (out.gone())
-        return Refusal{Errc::unavailable, "the daemon is stopping; container " + id + " is still running"};
+        return Refusal{Errc::unavailable, "the daemon is stopping; container " + before.id + " is still running"};
       std::this_thread::sleep_for(kEndEvery);
     }
     notices.ended();
@@ -117,16 +119,17 @@ Result<Response> stop(const ApiContext& context, const Request& request) {
 
 // To its end, also when the client has gone: a container that was only to begin anew must not stay away.
 Result<Response> restart(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   const auto order = stop_order(request.target.query);
   if (!order) return order.refusal();
   const auto held = context.plain.hold(*container);  // with --rm, too, it begins again
   if (is_standalone(*container)) (void)context.plain.stopping(*container);
-  if (is_running(context, container->id)) {
+  if (container->running) {
     StopNotices notices{context, *container, *order};
     (void)context.live.stop(container->id, *order);
-    while (is_running(context, container->id)) std::this_thread::sleep_for(kEndEvery);
+    container->lock.reset();  // others may kill or remove it during its grace period
+    while (still_runs(context, *container)) std::this_thread::sleep_for(kEndEvery);
     notices.ended();
   }
   const auto ended = context.containers.find(container->id);
@@ -138,7 +141,7 @@ Result<Response> restart(const ApiContext& context, const Request& request) {
 
 // A task's container belongs to its service: what runs is ended, what has ended is removed with its task.
 Result<Response> remove_live(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   if (request.target.query.flag("link"))
     return Refusal{Errc::conflict, "Conflict, cannot remove the default link name of the container"};
@@ -160,7 +163,7 @@ Result<Response> remove_live(const ApiContext& context, const Request& request) 
 // `docker rm --link CONTAINER/ALIAS`
 Result<Response> remove_link(const ApiContext& context, const Request& request) {
   const std::string& alias = request.capture("alias");
-  auto container = context.containers.find(request.capture("id"));
+  auto container = locked_container(context, request.capture("id"));
   const Refusal unknown{Errc::not_found, "No such container: " + request.capture("id") + "/" + alias};
   if (!container || !is_standalone(*container) || !request.target.query.flag("link")) return unknown;
   AssignedTask task = *container->task;

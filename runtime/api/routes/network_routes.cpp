@@ -285,7 +285,7 @@ Result<std::string> connectable_id(const ApiContext& context, const std::string&
 }
 
 struct Rewiring {
-  ContainerRecord container;
+  LockedContainer container;
   TaskNetwork network;  // by id, or as typed
   std::vector<TaskNetwork> others;
   bool connected = false;  // to `network`, now
@@ -304,7 +304,7 @@ Result<Rewiring> read_rewiring(const ApiContext& context, const Request& request
   if (auto fine = fault.result(); !fine) return fine.refusal();
   const auto id = connectable_id(context, request.capture("id"));
   if (!id) return id.refusal();
-  const auto container = context.containers.find(typed);
+  const auto container = locked_container(context, typed);
   if (!container) return container.refusal();
   if (auto may = may_rewire(*container); !may) return may.refusal();
   Rewiring out{*container, wanted, {}, false};

@@ -116,7 +116,7 @@ Result<Response> create_standalone(const ApiContext& context, const Request& req
 }
 
 Result<Response> rename_standalone(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   if (!is_standalone(*container))
     return Refusal{Errc::conflict, "container " + container->name + " belongs to a service, which sets its name"};
@@ -134,7 +134,7 @@ Result<Response> rename_standalone(const ApiContext& context, const Request& req
 Result<Response> update_standalone(const ApiContext& context, const Request& request) {
   auto body = body_json(request);
   if (!body) return body.refusal();
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   if (!is_standalone(*container))
     return Refusal{Errc::conflict, "container " + container->name +
@@ -149,7 +149,7 @@ Result<Response> update_standalone(const ApiContext& context, const Request& req
 }
 
 Result<Response> start_standalone(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = locked_container(context, request.capture("id"));
   if (!container) return container.refusal();
   if (container->running) return plain_response(304);
   if (!is_standalone(*container))
@@ -171,7 +171,8 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
         !filters->labels("label", container.task->spec().container().labels()))
       continue;
     const std::uint64_t written = context.live.written_bytes(container.id);
-    if (!context.plain.remove(container)) continue;
+    const auto now = context.plain.lock(container);
+    if (!now || is_up(*now) || !context.plain.remove(*now)) continue;
     deleted.push_back(container.id);
     freed += written;
   }

@@ -38,15 +38,12 @@ StandaloneHost::StandaloneHost(CrunExecutor& executor, SwarmNode& node, NodeNetw
       endings_{std::make_shared<StandaloneExits>(
           executor,
           StandaloneExits::Steps{[&node](const TaskId& container) { node.detach(container); },
-                                 [this](const ContainerRecord& container) {
-                                   const Result<void> removed = remove_with_volumes(container);
-                                   if (!removed)
-                                     spdlog::warn("containers: cannot remove container container={:?} error={:?}",
-                                                  container.name, removed.refusal().text);
-                                 },
+                                 [this](const ContainerRecord& container) { remove_ended(container); },
                                  [this](const ContainerRecord& container) { restarts_.begin_again(container); }})},
       health_{executor},
-      restarts_{executor, [this](const ContainerRecord& container) { return begin(container); }} {
+      restarts_{executor,
+                {[this](const TaskId& container) { return lock_and_hold(container); },
+                 [this](const ContainerRecord& container) { return begin(container); }}} {
   for (const ContainerRecord& container : executor_.directory().list()) {
     if (!is_standalone(container)) continue;
     if (container.prepared) endings_->follow(TaskId{container.task_id});
@@ -64,6 +61,21 @@ StandaloneHost::~StandaloneHost() {
 
 std::shared_ptr<void> StandaloneHost::hold(const ContainerRecord& container) {
   return endings_->hold(TaskId{container.task_id});
+}
+
+// An end of the container meanwhile is handled after the lock is released.
+std::shared_ptr<void> StandaloneHost::lock_and_hold(const TaskId& container) {
+  struct Both {
+    std::shared_ptr<void> held, locked;
+  };
+  return std::make_shared<Both>(Both{endings_->hold(container), locks_.lock(container)});
+}
+
+Result<LockedContainer> StandaloneHost::lock(const ContainerRecord& container) {
+  std::shared_ptr<void> locked = lock_and_hold(TaskId{container.task_id});
+  Result<ContainerRecord> now = executor_.directory().of_task(container.task_id);
+  if (!now) return Refusal{Errc::not_found, "No such container: " + container.id};
+  return LockedContainer{*std::move(now), std::move(locked)};
 }
 
 Result<void> StandaloneHost::may_have_name(const std::string& name) const {
@@ -89,8 +101,7 @@ Result<std::string> StandaloneHost::create(AssignedTask wanted) {
 }
 
 Result<void> StandaloneHost::make_ready(const ContainerRecord& container) {
-  const auto held = hold(container);
-  const Result<ContainerRecord> now = executor_.directory().of_task(container.task_id);
+  const auto now = lock(container);
   if (!now) return now.refusal();
   if (now->prepared) return {};
   return give_processes(*now->task);
@@ -102,8 +113,6 @@ Result<void> StandaloneHost::make_ready(const ContainerRecord& container) {
 Result<void> StandaloneHost::give_processes(AssignedTask task) {
   const TaskId id{task.id()};
   const std::lock_guard changing{creating_};
-  const Result<ContainerRecord> now = executor_.directory().of_task(id.str());
-  if (now && now->prepared) return {};
   if (const auto& wanted = task.endpoint().spec().ports(); !wanted.empty())
     *task.mutable_endpoint()->mutable_ports() = wanted;
   Result<PrepareRequest> request = networking_.attach(std::move(task));
@@ -118,14 +127,15 @@ Result<void> StandaloneHost::give_processes(AssignedTask task) {
 }
 
 Result<void> StandaloneHost::start(const ContainerRecord& container) {
-  if (container.running) return {};
+  const auto now = lock(container);
+  if (!now) return now.refusal();
+  if (now->running) return {};
   restarts_.forget(TaskId{container.task_id});
   executor_.restart_is(TaskId{container.task_id}, {});
-  return begin(container);
+  return begin(*now);
 }
 
 Result<void> StandaloneHost::begin(const ContainerRecord& container) {
-  const auto held = hold(container);
   Result<void> outcome = make_ready(container);
   if (outcome) {
     const TaskId id{container.task_id};
@@ -136,20 +146,24 @@ Result<void> StandaloneHost::begin(const ContainerRecord& container) {
     }
     outcome = started.refusal();
   }
-  if (container.task->desired() == TASK_REMOVE) (void)remove_with_volumes(container);
+  if (container.task->desired() == TASK_REMOVE) (void)remove(container, AnonymousVolumes::removed);
   return outcome;
 }
 
 bool StandaloneHost::stopping(const ContainerRecord& container) {
+  const auto now = lock(container);
+  return !now || stop_restarts(*now);
+}
+
+bool StandaloneHost::stop_restarts(const ContainerRecord& container) {
   const TaskId id{container.task_id};
   const bool waited = restarts_.forget(id);
-  const auto now = executor_.directory().of_task(container.task_id);
-  if (!now) return true;
-  executor_.restart_is(id, {now->restart.count, true, false});
-  return (waited || now->restart.waiting) && !now->running;
+  executor_.restart_is(id, {container.restart.count, true, false});
+  return (waited || container.restart.waiting) && !container.running;
 }
 
 Result<void> StandaloneHost::change(const ContainerRecord& container, AssignedTask task) {
+  const auto locked = lock_and_hold(TaskId{container.task_id});
   const std::lock_guard changing{creating_};
   const Result<ContainerInfo> changed =
       done_by([&](Executor::Done done) { executor_.change(std::move(task), std::move(done)); });
@@ -162,6 +176,7 @@ Result<void> StandaloneHost::change(const ContainerRecord& container, AssignedTa
 }
 
 Result<void> StandaloneHost::set_networks(const ContainerRecord& container, std::vector<TaskNetwork> networks) {
+  const auto locked = lock_and_hold(TaskId{container.task_id});
   const std::lock_guard changing{creating_};
   AssignedTask task = *container.task;
   if (is_on(task, kHostNetwork) || is_on(task, kNoNetwork) || !network_owner(task).empty())
@@ -174,6 +189,7 @@ Result<void> StandaloneHost::set_networks(const ContainerRecord& container, std:
 }
 
 Result<void> StandaloneHost::rename(const ContainerRecord& container, const std::string& name) {
+  const auto locked = lock_and_hold(TaskId{container.task_id});
   const std::lock_guard changing{creating_};
   if (Result<void> free = may_have_name(name); !free) return free;
   AssignedTask task = *container.task;
@@ -194,16 +210,28 @@ Result<void> StandaloneHost::rewire(const ContainerRecord& container, AssignedTa
 }
 
 Result<void> StandaloneHost::remove(const ContainerRecord& container) {
-  return remove(container, AnonymousVolumes::kept);
+  const auto now = lock(container);
+  return now ? remove(*now, AnonymousVolumes::kept) : now.refusal();
 }
+
 Result<void> StandaloneHost::remove_with_volumes(const ContainerRecord& container) {
-  return remove(container, AnonymousVolumes::removed);
+  const auto now = lock(container);
+  return now ? remove(*now, AnonymousVolumes::removed) : now.refusal();
+}
+
+// --rm. It does not hold the container: releasing that would try a removal that has failed again, without end.
+void StandaloneHost::remove_ended(const ContainerRecord& container) {
+  const auto locked = locks_.lock(TaskId{container.task_id});
+  const Result<ContainerRecord> now = executor_.directory().of_task(container.task_id);
+  if (!now || now->prepared) return;  // removed, or started again
+  if (const Result<void> removed = remove(*now, AnonymousVolumes::removed); !removed)
+    spdlog::warn("containers: cannot remove container container={:?} error={:?}", now->name, removed.refusal().text);
 }
 
 // Whoever sees that it has gone may use its addresses and remove its networks: they are left first.
 Result<void> StandaloneHost::remove(const ContainerRecord& container, AnonymousVolumes volumes) {
   const TaskId id{container.task_id};
-  (void)stopping(container);
+  (void)stop_restarts(container);
   if (container.running) {
     const std::future<int> ended = next_exit(container);
     if (executor_.live().signal(container.id, SIGKILL)) ended.wait_for(kEndTime);

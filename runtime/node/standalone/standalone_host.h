@@ -10,6 +10,7 @@
 
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/node/standalone/container_locks.h"
 #include "runtime/node/standalone/standalone_health.h"
 #include "runtime/node/standalone/standalone_networking.h"
 #include "runtime/node/standalone/standalone_restarts.h"
@@ -26,6 +27,7 @@ class StandaloneHost final : public StandaloneContainers {
   StandaloneHost(CrunExecutor& executor, SwarmNode& node, NodeNetworks& networks);
   ~StandaloneHost() override;
 
+  Result<LockedContainer> lock(const ContainerRecord& container) override;
   Result<std::string> create(AssignedTask wanted) override;
   Result<void> make_ready(const ContainerRecord& container) override;
   Result<void> start(const ContainerRecord& container) override;
@@ -40,18 +42,22 @@ class StandaloneHost final : public StandaloneContainers {
 
  private:
   Result<void> may_have_name(const std::string& name) const;
-  Result<void> begin(const ContainerRecord& container);
+  std::shared_ptr<void> lock_and_hold(const TaskId& container);
+  Result<void> begin(const ContainerRecord& container);  // REQUIRES its lock
+  bool stop_restarts(const ContainerRecord& container);  // likewise; returns what stopping() does
+  void remove_ended(const ContainerRecord& container);
   // The container as `task` says it, with its networks and name told to the leader. REQUIRES creating_.
   Result<void> rewire(const ContainerRecord& container, AssignedTask task);
   Result<void> give_processes(AssignedTask task);
-  Result<void> remove(const ContainerRecord& container, AnonymousVolumes volumes);
+  Result<void> remove(const ContainerRecord& container, AnonymousVolumes volumes);  // REQUIRES its lock
 
   CrunExecutor& executor_;
   SwarmNode& node_;
+  ContainerLocks locks_;  // taken before creating_
   StandaloneNetworking networking_;
   const std::shared_ptr<StandaloneExits> endings_;
   StandaloneHealth health_;
-  std::mutex creating_;          // a name is looked up and taken in one; networks of one container change in turn
+  std::mutex creating_;          // names and addresses are looked up and taken in one step
   StandaloneRestarts restarts_;  // last: it calls the rest
 };
 

@@ -9,8 +9,8 @@
 
 namespace skein {
 
-StandaloneRestarts::StandaloneRestarts(CrunExecutor& executor, Start start)
-    : executor_{executor}, start_{std::move(start)}, thread_{[this] { run(); }} {}
+StandaloneRestarts::StandaloneRestarts(CrunExecutor& executor, Steps steps)
+    : executor_{executor}, steps_{std::move(steps)}, thread_{[this] { run(); }} {}
 
 void StandaloneRestarts::close() {
   {
@@ -24,7 +24,6 @@ void StandaloneRestarts::close() {
 
 void StandaloneRestarts::begin_again(const ContainerRecord& ended) {
   const std::lock_guard lock{mutex_};
-  if (starting_.contains(ended.task_id)) return;
   wait(ended.task_id, ended.finished.ns - ended.started.ns);
 }
 
@@ -38,8 +37,7 @@ void StandaloneRestarts::wait(const std::string& task, std::int64_t ran_ns) {
 }
 
 bool StandaloneRestarts::forget(const TaskId& container) {
-  std::unique_lock lock{mutex_};
-  changed_.wait(lock, [&] { return !starting_.contains(container.str()); });
+  const std::lock_guard lock{mutex_};
   const auto found = containers_.find(container.str());
   const bool waited = found != containers_.end() && found->second.due != Time::max();
   if (found != containers_.end()) containers_.erase(found);
@@ -64,15 +62,12 @@ void StandaloneRestarts::run() {
 }
 
 void StandaloneRestarts::start(const std::string& task) {
+  const auto locked = steps_.lock(TaskId{task});
   {
     const std::lock_guard lock{mutex_};
     if (closed_ || !containers_.contains(task)) return;  // forget() was called meanwhile
-    starting_.insert(task);
   }
   begin(task);
-  const std::lock_guard lock{mutex_};
-  starting_.erase(task);
-  changed_.notify_all();
 }
 
 // The container stays marked as waiting until it runs, so that others do not consider it ended.
@@ -80,7 +75,7 @@ void StandaloneRestarts::begin(const std::string& task) {
   const auto container = executor_.directory().of_task(task);
   if (!container || !container->restart.waiting) return;
   executor_.restart_is(TaskId{task}, {container->restart.count + 1, false, true});
-  const Result<void> started = start_(*container);
+  const Result<void> started = steps_.start(*container);
   if (started) return;
   spdlog::warn("containers: cannot restart container container={:?} error={:?}", container->name,
                started.refusal().text);

@@ -8,8 +8,8 @@
 #include <condition_variable>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <thread>
 
@@ -20,12 +20,15 @@ namespace skein {
 
 class StandaloneRestarts {
  public:
-  using Start = std::function<Result<void>(const ContainerRecord&)>;  // blocks
-  StandaloneRestarts(CrunExecutor& executor, Start start);
+  struct Steps {  // both block
+    std::function<std::shared_ptr<void>(const TaskId&)> lock;
+    std::function<Result<void>(const ContainerRecord&)> start;  // called with the container's lock
+  };
+  StandaloneRestarts(CrunExecutor& executor, Steps steps);
   ~StandaloneRestarts() { close(); }
 
   void begin_again(const ContainerRecord& ended);  // after its delay; a repeated call for the same end has no effect
-  // Call it when a user starts or stops the container. Blocks while it is being restarted. True: a restart was pending.
+  // Call it with the container's lock when a user starts or stops it. True: a restart was pending.
   bool forget(const TaskId& container);
   void close();
 
@@ -41,11 +44,10 @@ class StandaloneRestarts {
   void begin(const std::string& task);
 
   CrunExecutor& executor_;
-  const Start start_;
+  const Steps steps_;
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
   std::map<std::string, Waiting> containers_;  // by task id
-  std::set<std::string> starting_;             // likewise
   bool closed_ = false;
   WorkPool starts_{2};
   std::thread thread_;
