@@ -187,6 +187,8 @@ class Planning {
       std::set_difference(found->second.addresses.begin(), found->second.addresses.end(), want.addresses.begin(),
                           want.addresses.end(), std::back_inserter(strange));
     }
+    // The kernel removes the routes of a link together with its last address.
+    if (!strange.empty()) std::erase_if(have_[space].routes, [&](const Route& route) { return route.link == name; });
     add(DressLink{space, name, want, std::move(strange)});
   }
 

@@ -18,6 +18,7 @@
 #include "netmesh/kernel/sandboxes.h"
 #include "netmesh/kernel/sysctl.h"
 #include "netmesh/plan/names.h"
+#include "netmesh/plan/network_index.h"
 #include "tests/netmesh/echo.h"
 #include "tests/netmesh/lab.h"
 
@@ -190,6 +191,18 @@ TEST_F(KernelPlaneTest, WhatIsBrokenBehindItsBackIsMended) {
          [&] {
            inside([&](Links& l) {
              CHECK(bool{l.remove_address(*l.index_of("eth0"), seen.sandboxes[0].address + "/16")});
+           });
+         }},
+        {"another address, with the right route",
+         [&] {
+           inside([&](Links& l) {
+             const std::string own = seen.sandboxes[0].address, subnet = own.substr(0, own.rfind('.'));
+             CHECK(bool{l.remove_address(*l.index_of("eth0"), own + "/16")});
+             CHECK(bool{l.add_address(*l.index_of("eth0"), subnet + ".99/16")});
+             Route route;
+             route.link = "eth0";
+             route.gateway = address_in(subnet + ".1");
+             CHECK(bool{Routing::open()->add_route(route)});
            });
          }},
         {"stray address",
