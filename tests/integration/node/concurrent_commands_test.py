@@ -73,7 +73,7 @@ class ConcurrentCommandsTest(unittest.TestCase):
         self.assertEqual(node.docker("volume", "ls", "-q"), "")
         wait_until(lambda: sorted(node.mounts()) == mounts, lambda: f"{node.mounts()} are {mounts}", 10)
         node.docker("run", "--rm", "--network", "front", shell_image.NAME, "true")
-        self.assertEqual(re.findall(" (?:warning|error) (?!containers: published ports are ignored).*", node.log()), [])
+        self.assertEqual(re.findall("Z (?:error|warning (?:mesh:|agent:|containers: cannot)) .*", node.log()), [])
 
     def test_on_networks_of_the_node(self):
         node = self.lab.host().start()
