@@ -152,7 +152,7 @@ std::optional<Container> load_container(const std::string& dir) {
     auto container = from_json(parsed);
     container.dir = dir;
     auto task = std::make_shared<AssignedTask>();
-    if (!task->ParseFromString(read_text(dir + kTaskFile))) return std::nullopt;
+    if (!task->ParseFromString(read_text(dir + kTaskFile)) || task->id().empty()) return std::nullopt;
     container.record.task = std::move(task);
     return container;
   } catch (const json::exception&) {

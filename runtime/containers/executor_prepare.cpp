@@ -159,7 +159,7 @@ void CrunExecutor::Core::load() {
 
 void CrunExecutor::Core::sweep_stray(const std::string& dir) {
   const auto id = fs::path{dir}.filename().string();
-  spdlog::warn("containers: removing a container whose creation was interrupted container={}", id);
+  spdlog::warn("containers: removing a container whose creation or removal was interrupted container={}", id);
   end_processes(id);
   crun_.remove(id);
   cgroups_.remove(id);

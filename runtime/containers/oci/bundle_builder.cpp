@@ -163,7 +163,9 @@ void BundleBuilder::discard(const std::string& dir, const std::vector<std::strin
   for (const auto& name : anonymous_volumes) volumes_.remove(name);
   if (!unmounted) return spdlog::error("containers: cannot remove a folder with active mounts folder={:?}", dir);
   std::error_code ignored;
-  std::filesystem::remove_all(dir, ignored);  // last: with it goes the record that names all the rest
+  // After what it names, and before the files: a crash must not leave a container with a part of its files.
+  std::filesystem::remove(dir + "/record.json", ignored);
+  std::filesystem::remove_all(dir, ignored);
 }
 
 }  // namespace skein

@@ -304,6 +304,15 @@ TEST_F(ExecutorTest, HalfMadeContainersAreSweptUp) {
   EXPECT_EQ(read_text("/proc/self/mountinfo").find(id), std::string::npos);
 }
 
+TEST_F(ExecutorTest, ARecordWithoutItsTaskIsSweptUp) {
+  const auto dir = root_ / "data/containers" / prepare(script_task("sleep 1000"))->container_id;
+  drop_executor();
+  fs::remove(dir / "task.pb");  // as an earlier release left it if it was killed during a removal
+  open_executor();
+  EXPECT_FALSE(fs::exists(dir));
+  EXPECT_TRUE(executor_->recover()->empty());
+}
+
 // A daemon that is killed at any moment leaves containers that are found again or swept up, and nothing between.
 TEST_F(ExecutorTest, KilledDaemonLeavesNothingHalf) {
   SeededRng rng{20261120};
