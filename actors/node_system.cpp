@@ -233,6 +233,7 @@ void NodeSystem::Impl::stop_manager() {
 
 void NodeSystem::Impl::stop() {
   if (std::exchange(stopped_, true)) return;
+  attached_.close();
   stop_manager();
   if (parts_.catalog != nullptr) parts_.catalog->report_to({});
   if (parts_.access != nullptr) parts_.access->report_to({});

@@ -17,7 +17,20 @@ std::future<Result<NetworkAttachments::Networks>> NetworkAttachments::request(At
   const std::string id = container.id();
   const auto [request, fresh] = requests_.try_emplace(id, Request{std::move(container), {}});
   CHECK(fresh, "two requests for the networks of one container");
-  return request->second.answer.get_future();
+  auto answer = request->second.answer.get_future();
+  if (closed_) refuse_all();
+  return answer;
+}
+
+void NetworkAttachments::close() {
+  const std::lock_guard lock{mutex_};
+  closed_ = true;
+  refuse_all();
+}
+
+void NetworkAttachments::refuse_all() {
+  for (auto& [id, request] : std::exchange(requests_, {}))
+    request.answer.set_value(Refusal{Errc::unavailable, "the node is shutting down"});
 }
 
 void NetworkAttachments::withdraw(const std::string& id) {

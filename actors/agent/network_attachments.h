@@ -28,6 +28,7 @@ class NetworkAttachments {
   std::future<Result<Networks>> request(AttachedContainer container);
   void withdraw(const std::string& id);  // the request; what was attached before stays
   bool forget(const std::string& id);    // the container is gone. False: it was on no network
+  void close();                          // refuses the requests that wait, and all later ones
 
   std::vector<AttachedContainer> all() const;
   void answered(const wire::AttachAnswer& answer);
@@ -37,11 +38,14 @@ class NetworkAttachments {
     AttachedContainer container;
     std::promise<Result<Networks>> answer;
   };
+  // Both REQUIRE the mutex.
   bool is_for_earlier_report(const wire::AttachAnswer& answer) const;
+  void refuse_all();
 
   mutable std::mutex mutex_;
   std::map<std::string, AttachedContainer> attached_;  // as answered last
   std::map<std::string, Request> requests_;
+  bool closed_ = false;
 };
 
 }  // namespace skein

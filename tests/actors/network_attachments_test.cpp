@@ -24,5 +24,16 @@ TEST(NetworkAttachmentsTest, AnAnswerToAnEarlierReportIsNotTheAnswerToTheRequest
   EXPECT_EQ(answer.get()->size(), 2U);
 }
 
+TEST(NetworkAttachmentsTest, ANodeThatStopsDoesNotWaitForTheLeader) {
+  NetworkAttachments attachments{{}};
+  auto before = attachments.request(on_networks<AttachedContainer>({"front"}));
+  attachments.close();
+  auto after = attachments.request(on_networks<AttachedContainer>({"front"}));
+  for (auto* answer : {&before, &after}) {
+    ASSERT_EQ(answer->wait_for(std::chrono::seconds{0}), std::future_status::ready);
+    EXPECT_EQ(answer->get().refusal().code, Errc::unavailable);
+  }
+}
+
 }  // namespace
 }  // namespace skein
