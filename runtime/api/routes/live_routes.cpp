@@ -76,8 +76,8 @@ Result<StopOrder> stop_order(const Query& query) {
 // What `docker events` tells of a stop: the signal, the end (container_notices.h, on another thread), and the stop.
 class StopNotices {
  public:
-  StopNotices(const ApiContext& context, ContainerRecord container, const StopOrder& order)
-      : context_{context}, container_{std::move(container)}, place_{context.notices.end()} {
+  StopNotices(const ApiContext& context, const ContainerRecord& container, const StopOrder& order)
+      : context_{context}, container_{container}, place_{context.notices.end()} {
     tell_signal(context, container_, order.signal == 0 ? stop_signal_of(context, container_) : order.signal);
   }
   void ended() {
@@ -104,8 +104,9 @@ Result<Response> stop(const ApiContext& context, const Request& request) {
   if (is_standalone(*container) && context.plain.stopping(*container)) return plain_response(204);
   StopNotices notices{context, *container, *order};
   (void)context.live.stop(container->id, *order);  // refused: it has ended just now
+  const ContainerRecord& before = *container;      // the stream copies the record, but must not keep the lock
   Response response = plain_response(204);
-  response.stream = [&context, before = ContainerRecord{*container}, notices](OutStream& out) mutable -> Result<void> {
+  response.stream = [&context, before, notices](OutStream& out) mutable -> Result<void> {
     while (still_runs(context, before)) {
       if (out.gone())
         return Refusal{Errc::unavailable, "the daemon is stopping; container " + before.id + " is still running"};
