@@ -235,6 +235,7 @@ void NodeSystem::Impl::stop() {
   if (std::exchange(stopped_, true)) return;
   attached_.close();
   stop_manager();
+  parts_.executor->on_exit([](const ContainerExit&) {});  // the executor outlives the agent and its actor system
   if (parts_.catalog != nullptr) parts_.catalog->report_to({});
   if (parts_.access != nullptr) parts_.access->report_to({});
   caf::anon_send_exit(session_, caf::exit_reason::user_shutdown);

@@ -53,7 +53,7 @@ class CrunExecutor::Core {
   void gateways_are(std::string of_tasks, std::string of_own) {
     builder_.gateways_are(std::move(of_tasks), std::move(of_own));
   }
-  void on_exit(std::function<void(ContainerExit)> told) { told_ = std::move(told); }
+  void on_exit(std::function<void(ContainerExit)> told);
   void set_image_fallback(ImageFallback fetch) {
     const std::unique_lock lock{fallback_mutex_};
     image_fallback_ = std::move(fetch);
@@ -105,6 +105,7 @@ class CrunExecutor::Core {
   void settle(const std::string& task, const std::string& id);  // takes note of an end, and tells
   Container ended(Container container);
   std::shared_ptr<const TaskFailureDescribed> failure_of(const std::string& task) const;  // null: it has not failed
+  void tell_exit(const ContainerRecord& ended);
   void answer_stops(const std::string& task, const Result<ContainerInfo>& answer);
   void rotate_logs();
   void release_volumes(const Container& container);
@@ -117,6 +118,7 @@ class CrunExecutor::Core {
   BundleBuilder builder_;
   Crun crun_;
   ContainerTable table_;
+  std::mutex told_mutex_;  // also held while it runs
   std::function<void(ContainerExit)> told_;
   std::atomic<std::uint64_t> era_{0};  // orders of an older one are cancelled
   std::shared_mutex making_;           // shared by all who make a container

@@ -41,9 +41,20 @@ void CrunExecutor::Core::settle(const std::string& task, const std::string& id) 
   const auto after = ended(*container);
   if (auto saved = table_.put(after); !saved)
     spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
-  if (started && told_)
-    told_({TaskId{task}, after.record.exit_code, after.record.oom_killed, after.record.finished, failure_of(task)});
+  if (started) tell_exit(after.record);
   answer_stops(task, after.info());
+}
+
+void CrunExecutor::Core::on_exit(std::function<void(ContainerExit)> told) {
+  const std::lock_guard lock{told_mutex_};
+  told_ = std::move(told);
+}
+
+void CrunExecutor::Core::tell_exit(const ContainerRecord& ended) {
+  ContainerExit exit{TaskId{ended.task_id}, ended.exit_code, ended.oom_killed, ended.finished,
+                     failure_of(ended.task_id)};
+  const std::lock_guard lock{told_mutex_};
+  if (told_) told_(std::move(exit));
 }
 
 Container CrunExecutor::Core::ended(Container container) {
