@@ -16,6 +16,12 @@
 #include <fstream>
 #include <sstream>
 
+// ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It ignores glibc's other name.
+#ifdef __SANITIZE_THREAD__
+extern "C" decltype(clone) __clone;
+#define clone __clone
+#endif
+
 namespace skein {
 namespace {
 
@@ -45,7 +51,7 @@ void default_signals() {
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
-int child_main(void* argument) {
+[[gnu::no_sanitize_thread]] int child_main(void* argument) {
   auto* plan = static_cast<ChildPlan*>(argument);
   if (!plan->outlives) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != plan->parent) ::_exit(127);  // it died before that took hold

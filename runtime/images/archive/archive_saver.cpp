@@ -4,9 +4,9 @@
 #include <archive_entry.h>
 
 #include <algorithm>
-#include <array>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <vector>
 
 #include "events/base/check.h"
 #include "runtime/images/digest.h"
@@ -58,7 +58,7 @@ class ArchiveSaver::Tar {
   Result<void> add(const std::string& name, const LayerStore::Archive& layer) {
     if (!names_.insert(name).second) return {};
     if (auto r = begin(name, layer.size); !r) return r;
-    std::array<char, std::size_t{128} << 10> block;
+    std::vector<char> block(std::size_t{128} << 10);  // too large for the stack of an HTTP connection
     for (;;) {
       auto n = layer.bytes(block.data(), block.size());
       if (!n) return n.refusal();
