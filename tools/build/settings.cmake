@@ -13,6 +13,7 @@ elseif(SKEIN_KIND STREQUAL "debug")
 elseif(SKEIN_KIND STREQUAL "asan")
   # CAF 0.17 binds a null reference on purpose; -fno-sanitize=null keeps the rest of UBSan.
   set(skein_kind_flags -O1 -g1 -fsanitize=address,undefined -fno-sanitize=null -fno-omit-frame-pointer)
+  list(APPEND skein_kind_flags -Wno-maybe-uninitialized)  # GCC 12 warns inside <regex> with this sanitizer
   add_link_options(-fsanitize=address,undefined)
 elseif(SKEIN_KIND STREQUAL "tsan")
   # GCC warns that the sanitizer ignores fences, which Asio and copy_on_write use.
