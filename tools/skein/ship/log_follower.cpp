@@ -47,17 +47,19 @@ std::optional<EventLine> parse_event_line(std::string text) {
   return line;
 }
 
-// Asks for a bookmark, because a record may have no event.
+// Asks for a bookmark: a record may have no event, and an answer without one was cut short by a daemon that stops.
 Result<void> check_same_log(Session& session, const LogMark& mark) {
   if (mark.index == 0) return {};
-  bool found = false;
+  bool found = false, complete = false;
   const std::string path = fmt::format("/skein/v2/log?from={0}&to={0}&heartbeat=1", mark.index);
   auto done = read_lines(session, path, [&](const std::vector<EventLine>& lines) {
-    found = found || lines.back().mark.digest == mark.digest;
+    for (const EventLine& line : lines) found = found || line.mark.digest == mark.digest;
+    complete = lines.back().is_bookmark;
     return true;
   });
   if (!done) return done.refusal().code == Errc::not_found ? Result<void>{} : done;  // the daemon cannot tell
   if (found) return {};
+  if (!complete) return Refusal{Errc::unavailable, "the daemon has stopped serving the log"};
   return Refusal{Errc::conflict, fmt::format("the log is not the one that was read before: record {} differs or is "
                                              "missing. Was a backup restored, or a new swarm created?",
                                              mark.index)};
