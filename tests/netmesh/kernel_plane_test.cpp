@@ -165,6 +165,17 @@ TEST_F(KernelPlaneTest, DamagedMemoryFileStopsTheStart) {
 }
 
 // Each line breaks one thing; the next apply must notice and mend it.
+// Gives eth0 another address of its subnet, with the same default route.
+void change_address(Links& links, const std::string& own) {
+  const std::string subnet = own.substr(0, own.rfind('.'));
+  CHECK(bool{links.remove_address(*links.index_of("eth0"), own + "/16")});
+  CHECK(bool{links.add_address(*links.index_of("eth0"), subnet + ".99/16")});
+  Route route;
+  route.link = "eth0";
+  route.gateway = address_in(subnet + ".1");
+  CHECK(bool{Routing::open()->add_route(route)});
+}
+
 TEST_F(KernelPlaneTest, WhatIsBrokenBehindItsBackIsMended) {
   in_lab([](Lab& lab) {
     auto plane = lab.open_plane();
@@ -193,18 +204,7 @@ TEST_F(KernelPlaneTest, WhatIsBrokenBehindItsBackIsMended) {
              CHECK(bool{l.remove_address(*l.index_of("eth0"), seen.sandboxes[0].address + "/16")});
            });
          }},
-        {"another address, with the right route",
-         [&] {
-           inside([&](Links& l) {
-             const std::string own = seen.sandboxes[0].address, subnet = own.substr(0, own.rfind('.'));
-             CHECK(bool{l.remove_address(*l.index_of("eth0"), own + "/16")});
-             CHECK(bool{l.add_address(*l.index_of("eth0"), subnet + ".99/16")});
-             Route route;
-             route.link = "eth0";
-             route.gateway = address_in(subnet + ".1");
-             CHECK(bool{Routing::open()->add_route(route)});
-           });
-         }},
+        {"another address", [&] { inside([&](Links& l) { change_address(l, seen.sandboxes[0].address); }); }},
         {"stray address",
          [&] { inside([](Links& l) { CHECK(bool{l.add_address(*l.index_of("eth0"), "10.1.0.1/24")}); }); }},
         {"wrong MAC", [&] { inside([](Links& l) { CHECK(bool{l.set_mac("eth0", "02:42:00:00:00:09")}); }); }},
