@@ -69,7 +69,7 @@ class NewClusterTest(unittest.TestCase):
         self.lab.mend(three)
         self.wait_one_cluster(three, [one, two])
         self.assertEqual(three.docker("service", "ls", "-q"), "")
-        wait_until(lambda: not one.docker("ps", "-q"), "its container ends", 60)
+        wait_until(lambda: not one.docker("ps", "-q") and not two.docker("ps", "-q"), "its containers end", 60)
         for count in range(40):  # the last record about node1 gets a higher index than any in the log that is kept
             three.docker("node", "update", "--label-add", f"count={count}", "node1")
 
