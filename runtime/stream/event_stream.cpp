@@ -20,13 +20,6 @@ Result<LogIndex> index_from(Gateway& gateway, const Moment& moment) {
   return gateway.first_since(std::get<WallTime>(moment));
 }
 
-// nullptr: this manager does not have it.
-RecordPtr committed_record(Gateway& gateway, LogIndex index) {
-  if (index == LogIndex{}) return nullptr;
-  Result<RecordPtr> record = gateway.record(index);
-  return record ? *std::move(record) : nullptr;
-}
-
 }  // namespace
 
 EventStream::EventStream(StreamQuestion question, Ports ports, std::string source)
@@ -162,8 +155,8 @@ EventStream::Going EventStream::beat() {
 EventStream::Going EventStream::bookmark() {
   const EventPosition position = std::max(question_.after, EventPosition{at_.value(), 0});
   if (question_.format == LineFormat::sse) return write("id: " + to_text(position) + "\n\n");  // sets only the position
-  const RecordPtr before = committed_record(*ports_.gateway, prev(LogIndex{position.index}));
-  const Bookmark mark{position, ports_.clock.now(), before.get()};
+  const Result<RecordPtr> before = ports_.gateway->record(prev(LogIndex{position.index}));
+  const Bookmark mark{position, ports_.clock.now(), before ? before->get() : nullptr};
   const bool cloud = question_.format == LineFormat::cloud_events;
   return write((cloud ? cloud_bookmark(mark, source_) : bookmark_line(mark)) + "\n");
 }
