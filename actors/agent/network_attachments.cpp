@@ -54,7 +54,7 @@ std::vector<AttachedContainer> NetworkAttachments::all() const {
   return out;
 }
 
-// The leader answers for every container of every report, so also for one whose request was made after that report.
+// The leader answers each report for all its containers. An answer to an earlier report has another number of networks.
 bool NetworkAttachments::is_for_earlier_report(const wire::AttachAnswer& answer) const {
   const auto request = requests_.find(answer.id());
   return request != requests_.end() && answer.code() == 0 &&

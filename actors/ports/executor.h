@@ -99,7 +99,7 @@ class Executor {
   // What the checks have come to, for who looks at the container. `failing`: bad answers in a row.
   virtual void health_is(const TaskId&, Health, std::uint64_t /*failing*/) {}
 
-  // Told of every exit of a started container, once, also of those found. The one before is not called after this.
+  // `told` is called once for each exit of a started or recovered container. It replaces the previous callback.
   virtual void on_exit(std::function<void(ContainerExit)> told) = 0;
   // What an earlier life of the daemon left behind. Call once, first.
   virtual Result<std::vector<FoundContainer>> recover() = 0;

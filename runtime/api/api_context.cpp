@@ -86,13 +86,13 @@ std::string shown_reference(const std::string& typed) {
   return whole ? familiar_reference(*whole) : typed;
 }
 
-// Headers and certificates may hold any bytes.
 Result<LockedContainer> locked_container(const ApiContext& context, const std::string& typed) {
   Result<ContainerRecord> found = context.containers.find(typed);
   if (!found) return found.refusal();
   return is_standalone(*found) ? context.plain.lock(*found) : LockedContainer{*std::move(found), {}};
 }
 
+// Headers and certificates may hold any bytes.
 Caller caller_of(const Request& request) {
   const auto text = [](const std::string& said) { return bounded_text(said, access::kReasonMax); };
   return {text(request.peer.principal), text(request.via()), text(request.header("Skein-Reason")),

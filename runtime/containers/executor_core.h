@@ -118,7 +118,7 @@ class CrunExecutor::Core {
   BundleBuilder builder_;
   Crun crun_;
   ContainerTable table_;
-  std::mutex told_mutex_;  // also held while it runs
+  std::mutex told_mutex_;  // guards told_, and is held during each call of it
   std::function<void(ContainerExit)> told_;
   std::atomic<std::uint64_t> era_{0};  // orders of an older one are cancelled
   std::shared_mutex making_;           // shared by all who make a container

@@ -164,7 +164,6 @@ TEST_F(KernelPlaneTest, DamagedMemoryFileStopsTheStart) {
   });
 }
 
-// Each line breaks one thing; the next apply must notice and mend it.
 // Gives eth0 another address of its subnet, with the same default route.
 void change_address(Links& links, const std::string& own) {
   const std::string subnet = own.substr(0, own.rfind('.'));
@@ -176,6 +175,7 @@ void change_address(Links& links, const std::string& own) {
   CHECK(bool{Routing::open()->add_route(route)});
 }
 
+// Each line breaks one thing; the next apply must notice and mend it.
 TEST_F(KernelPlaneTest, WhatIsBrokenBehindItsBackIsMended) {
   in_lab([](Lab& lab) {
     auto plane = lab.open_plane();

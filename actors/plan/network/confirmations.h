@@ -14,7 +14,7 @@ class Confirmations {
   void told(const std::string& node, std::uint64_t index) {
     change(node, [&](Node& n) { n.told = index; });
   }
-  // An index that the node was not told is ignored: it is one of the log before a restore or a forced new cluster.
+  // Ignores an index above the last one sent to the node: it belongs to another log, such as the one before a restore.
   void confirmed(const std::string& node, std::uint64_t index) {
     const auto known = nodes_.find(node);
     if (known == nodes_.end() || index > known->second.told) return;

@@ -163,7 +163,8 @@ void BundleBuilder::discard(const std::string& dir, const std::vector<std::strin
   for (const auto& name : anonymous_volumes) volumes_.remove(name);
   if (!unmounted) return spdlog::error("containers: cannot remove a folder with active mounts folder={:?}", dir);
   std::error_code ignored;
-  // After what it names, and before the files: a crash must not leave a container with a part of its files.
+  // The record is removed after the volumes that it lists and before the other files, so that a crash cannot leave a
+  // container with only some of its files.
   std::filesystem::remove(dir + "/record.json", ignored);
   std::filesystem::remove_all(dir, ignored);
 }

@@ -16,7 +16,7 @@
 #include <fstream>
 #include <sstream>
 
-// ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It ignores glibc's other name.
+// ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It does not intercept __clone.
 #ifdef __SANITIZE_THREAD__
 extern "C" decltype(clone) __clone;
 #define clone __clone

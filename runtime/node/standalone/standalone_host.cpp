@@ -63,7 +63,7 @@ std::shared_ptr<void> StandaloneHost::hold(const ContainerRecord& container) {
   return endings_->hold(TaskId{container.task_id});
 }
 
-// An end of the container meanwhile is handled after the lock is released.
+// If the container exits while it is locked, the exit is handled after the lock is released.
 std::shared_ptr<void> StandaloneHost::lock_and_hold(const TaskId& container) {
   struct Both {
     std::shared_ptr<void> held, locked;
@@ -219,7 +219,7 @@ Result<void> StandaloneHost::remove_with_volumes(const ContainerRecord& containe
   return now ? remove(*now, AnonymousVolumes::removed) : now.refusal();
 }
 
-// --rm. It does not hold the container: releasing that would try a removal that has failed again, without end.
+// For --rm. Takes the lock without hold(): releasing a hold calls this again, so a failing removal would loop.
 void StandaloneHost::remove_ended(const ContainerRecord& container) {
   const auto locked = locks_.lock(TaskId{container.task_id});
   const Result<ContainerRecord> now = executor_.directory().of_task(container.task_id);

@@ -1,6 +1,6 @@
 """Many clients send random commands to the same containers at once, on a node alone and on a worker of a swarm.
 
-Each command gets an answer that Docker could give, the daemon keeps running, and removing the containers frees all that
+No command is answered with a status of 5xx, the daemon keeps running, and removing the containers frees all that
 they had. SKEIN_SEED and SKEIN_COMMANDS (for each client) give other and longer runs.
 """
 import os

@@ -47,7 +47,7 @@ std::optional<EventLine> parse_event_line(std::string text) {
   return line;
 }
 
-// Asks for a bookmark: a record may have no event, and an answer without one was cut short by a daemon that stops.
+// Requests a bookmark, because a record may have no events. An answer that lacks the bookmark is incomplete.
 Result<void> check_same_log(Session& session, const LogMark& mark) {
   if (mark.index == 0) return {};
   bool found = false, complete = false;
@@ -57,7 +57,7 @@ Result<void> check_same_log(Session& session, const LogMark& mark) {
     complete = lines.back().is_bookmark;
     return true;
   });
-  if (!done) return done.refusal().code == Errc::not_found ? Result<void>{} : done;  // the daemon cannot tell
+  if (!done) return done.refusal().code == Errc::not_found ? Result<void>{} : done;  // not_found: it cannot be checked
   if (found) return {};
   if (!complete) return Refusal{Errc::unavailable, "the daemon has stopped serving the log"};
   return Refusal{Errc::conflict, fmt::format("the log is not the one that was read before: record {} differs or is "

@@ -61,7 +61,7 @@ class Shipping {
   std::optional<Refusal> refusal_;
 };
 
-// A file may have more than the cursor says: it is written first.
+// A file is written before the cursor, so after a crash it may be ahead of the cursor.
 void continue_after_sink(const EventSink& sink, LogFollower::Options& options) {
   const std::optional<EventLine> last = sink.last_event();
   if (!last) return;

@@ -1,6 +1,6 @@
 // ShipCursor: the progress of `skein log ship`, in a small file that survives a crash.
 //
-// It contains a position, and the mark of the last record that was shipped or did not pass the filter.
+// It contains a position, and the index and digest of the last record that was shipped or did not pass the filter.
 // One thread; one process for each file.
 #pragma once
 #include <string>
