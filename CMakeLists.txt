@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(skein VERSION 0.2.0 LANGUAGES C CXX)
+project(skein VERSION 0.3.0 LANGUAGES C CXX)
 
 # Build kinds: -DSKEIN_KIND=release (default), debug, asan, tsan.
 set(SKEIN_KIND "release" CACHE STRING "release, debug, asan or tsan")

@@ -71,6 +71,8 @@ void CommandRouter::submit(const Submit& submit) {
       return create_token(submit);
     case Command::kRemoveAccessToken:
       return remove_token(submit);
+    case Command::kChangeSetting:
+    case Command::kReleaseVolume:
     case Command::BODY_NOT_SET:
       return refuse(submit, {Errc::invalid, "the command is empty"});
   }

@@ -242,6 +242,16 @@ void pump_soon(LogSelf self) {
 
 // ---- what is asked of it -------------------------------------------------------------------------------------------
 
+// Raises the log's level to `level` if it is lower and every manager can read it. False: the level stays too low.
+bool reach_log_level(LogSelf self, std::uint32_t level) {
+  LogState& state = self->state;
+  if (level <= std::max({kFirstLogLevel, state.log_level, state.log_level_asked})) return true;
+  if (level > state.heard.common_log_level(*state.raft, state.args.log_level)) return false;
+  if (!state.raft->propose({log_level_draft(state.args.world->clock->now().ns, level)})) return false;
+  state.log_level_asked = level;
+  return true;
+}
+
 template <class Append>
 void propose(LogSelf self, const Propose& propose, Append append) {
   LogState& state = self->state;
@@ -249,9 +259,10 @@ void propose(LogSelf self, const Propose& propose, Append append) {
   if (propose.term != Term{} && propose.term != state.leading)
     return refuse(self, propose, Errc::unavailable, "this manager is no longer the leader of that term");
   for (const Event& event : propose.decision->events)
-    if (level_of(event) > std::max(kFirstLogLevel, state.log_level))
-      return refuse(self, propose, Errc::failed_precondition,
-                    "this needs a newer version of skein on all managers; update them first");
+    if (!reach_log_level(self, level_of(event)))
+      return refuse(
+          self, propose, Errc::failed_precondition,
+          "this needs a newer version of skein on all managers; update them first, and start any that is down");
   Record draft;
   draft.set_at_ns(state.args.world->clock->now().ns);
   *draft.mutable_origin() = propose.origin;
@@ -321,15 +332,6 @@ void stand_now(LogSelf self, StandNow now) {
   pump(self);
 }
 
-// When every manager can read the events of a later release, they may be written.
-void raise_log_level(LogSelf self) {
-  LogState& state = self->state;
-  const std::uint32_t common = state.heard.common_log_level(*state.raft, state.args.log_level);
-  if (state.leading == Term{} || common <= std::max({kFirstLogLevel, state.log_level, state.log_level_asked})) return;
-  std::vector<Record> drafts{log_level_draft(state.args.world->clock->now().ns, common)};
-  if (state.raft->propose(std::move(drafts))) state.log_level_asked = common;
-}
-
 bool is_alone(const LogState& state) { return skein::is_alone(*state.raft, state.args.raft.id); }
 
 // Raft's heartbeats go on while the disk takes nothing, so the others would wait for this leader for ever. It keeps the
@@ -352,7 +354,6 @@ void tick(LogSelf self) {
   mind_the_disk(self);
   state.raft->snapshot_is_at(state.args.disk->newest_snapshot());
   state.catch_up->tick(other_managers(*state.raft, state.args.raft.id));
-  raise_log_level(self);
   state.raft->tick(state.args.world->clock->now().ns);
   state.heard.tick(*state.raft);
   give_way(self);

@@ -131,7 +131,9 @@ class Gateway {
   virtual std::unique_ptr<LogInflow> read_logs(wire::LogOrder order) = 0;
 
   virtual std::string node_id() const = 0;
-  virtual std::string leader_id() const = 0;              // empty: nobody leads, or this manager does not know who
+  virtual std::string leader_id() const = 0;  // empty: nobody leads, or this manager does not know who
+  // The time that the managers agree on; nullopt: use the clock of this machine.
+  virtual std::optional<WallTime> cluster_time() const { return std::nullopt; }
   virtual std::vector<ManagerSeen> managers() const = 0;  // those that vote
   bool is_leader() const { return leader_id() == node_id(); }
 };

@@ -30,6 +30,9 @@ class ManagerEndpoint {
   // The agent of `node_id` has dialled. What it says is to be put into the returned sink, the answers come out of
   // `answers`: a Welcome, or, if this manager does not lead, SwarmNews and the end.
   virtual FromAgentSink attend(const std::string& node_id, ToAgentSink answers) = 0;
+
+  // host:port of the manager that leads; empty if that is this one, or unknown.
+  virtual std::string other_leader() const { return {}; }
 };
 
 }  // namespace skein

@@ -39,6 +39,7 @@ struct WantedSandbox {
   std::vector<std::string> names{};   // on networks of the node alone, beside its aliases there
   std::vector<Label> links{};         // alias -> name: what only this sandbox may call another one
   std::map<std::string, InterfaceSettings> interfaces{};  // by network; most have none
+  std::vector<Network> node_networks{};  // networks of the swarm on which this node chooses the addresses
 };
 
 struct WantedNetwork {
@@ -56,6 +57,7 @@ struct SandboxSeen {
   std::vector<PortConfig> host_ports;  // host-mode ports as they became (published_port set)
   std::vector<std::string> missing;    // networks it is not on yet
   std::string refused = {};            // why it cannot have all it asks for, however long it waits
+  std::vector<TaskNetwork> chosen{};   // its addresses on WantedSandbox.node_networks
 };
 
 struct NetworkSeen {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "events/base/result.h"
 #include "events/proto/wire.pb.h"
@@ -29,6 +30,8 @@ class SessionWire {
   // Opens a session with the manager at `addr` ("host:port"). What it says goes into `told`, which also learns if it
   // cannot be reached (unavailable) or does not take this node (unauthenticated, forbidden).
   virtual FromAgentSink dial(const std::string& addr, ToAgentSink told) = 0;
+  // The same, but a manager that does not lead passes the session on to the leader, if the wire supports that.
+  virtual FromAgentSink dial_through(const std::string& addr, ToAgentSink told) { return dial(addr, std::move(told)); }
 };
 
 }  // namespace skein

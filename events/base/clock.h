@@ -21,6 +21,8 @@ class Clock {
  public:
   virtual ~Clock() = default;
   virtual WallTime now() const = 0;  // any thread
+  // For durations: does not jump when the clock is set. A clock that is never set needs no other.
+  virtual std::int64_t steady_ns() const { return now().ns; }
 };
 
 // "2026-01-02T03:04:05.123456789Z"; always nine digits of fraction.

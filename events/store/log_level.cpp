@@ -4,7 +4,11 @@ namespace skein {
 
 std::uint32_t level_of(const Event& event) {
   switch (event.body_case()) {
-    // Kinds of later levels go here.
+    case Event::kSettingChanged:
+    case Event::kVolumePlaced:
+    case Event::kVolumeLeftBehind:
+    case Event::kVolumeForgotten:
+      return 2;
     default:
       return kFirstLogLevel;
   }

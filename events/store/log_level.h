@@ -1,8 +1,8 @@
 // Log levels: how managers of different releases share one log while a swarm is updated node by node.
 //
 // A release that writes new kinds of events, or gives an old kind another meaning, raises kLogLevel and says in
-// level_of() which kinds need it. Managers tell the leader what they can read. Only when all of them can, it logs
-// LogLevelRaised, and only from then on are those kinds written; a command that needs one before is refused with a text
+// level_of() which kinds need it. Managers tell the leader what they can read. Before the first record that needs a
+// higher level it logs LogLevelRaised, if all of them can read that level; otherwise the record is refused with a text
 // that says what to do. So no manager ever meets a record that it cannot read, and none can go back behind a raised
 // level. Pure; any thread.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace skein {
 
-inline constexpr std::uint32_t kLogLevel = 1;  // of this release
+inline constexpr std::uint32_t kLogLevel = 2;  // of this release
 inline constexpr std::uint32_t kFirstLogLevel = 1;
 
 std::uint32_t level_of(const Event& event);

@@ -91,6 +91,7 @@ class View {
   // Raft's membership by the records up to index(); and what all managers can read (events/store/log_level.h).
   const std::vector<RaftPeer>& managers() const;
   std::uint32_t log_level() const;
+  const std::vector<TimeSetBack>& set_back() const;       // where the log's time went back
   const std::vector<AccessToken>& access_tokens() const;  // by name; those that have expired, too
   // Digest of the state, 32 bytes, the same on every manager at the same index and after restoring a snapshot.
   // Covers the cluster, all aggregates, the spec table, the remembered commands and removals; not what the log says of

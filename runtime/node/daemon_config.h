@@ -42,6 +42,7 @@ struct DaemonConfig {
   int head_interval_s = 3600;                          // between signed heads of the log; 0: only when asked
   std::string head_file;                               // to which they are appended; empty: none
   std::vector<std::string> head_urls;                  // http(s)://..., to which they are sent
+  std::vector<std::string> witness_keys;               // C2SP vkeys of the witnesses among them
   std::string log_access = "changes";                  // accesses that are logged: off, changes or all
   std::vector<std::string> authorization_plugins;      // names, in the order in which they are asked
   std::string access_rules;                            // a file (runtime/access/access_rules.h); empty: none
