@@ -7,7 +7,8 @@ namespace skein {
 namespace {
 
 constexpr std::int64_t kPeriod_ns = 250'000'000;  // the default if the leader gives no period
-constexpr std::size_t kOpenQuestions = 16;        // for each machine; the oldest is given up first
+constexpr std::size_t kOpenQuestions = 16;        // for each machine
+constexpr std::ptrdiff_t kKeptQuestions = 2;  // the oldest stay open, because on a slow link they are answered first
 // Changing the leader costs more than a report to it, so more probes must stay unanswered.
 constexpr int kEnoughOfLeader = 16;
 
@@ -27,7 +28,9 @@ void NodeWatch::follow(const wire::WatchNodes& told, std::int64_t now_ns) {
     watched.machine.set_period(period_ns);
     if (node.period_ns() == 0) {
       watched.machine.look_anew(now_ns);
-      watched.questions.clear();
+      // An answer that is there already may be from before the machine fell silent.
+      std::erase_if(watched.questions,
+                    [](const Question& one) { return one.probe->look() != MachineProbe::Answer::none; });
       watched.told = Finding::open;
     }
     nodes_.insert(std::move(kept));
@@ -49,16 +52,17 @@ void NodeWatch::leader_is(const std::string& node_id, const std::string& addr, s
 }
 
 void NodeWatch::look_at(Watched& watched, std::int64_t now_ns) {
-  for (const auto& question : watched.questions) {
-    const MachineProbe::Answer answer = question->look();
+  for (const Question& question : watched.questions) {
+    const MachineProbe::Answer answer = question.probe->look();
     if (answer == MachineProbe::Answer::none) continue;
-    answer == MachineProbe::Answer::there ? watched.machine.answered(now_ns) : watched.machine.could_not_ask(now_ns);
+    answer == MachineProbe::Answer::there ? watched.machine.answered(question.asked_ns, now_ns)
+                                          : watched.machine.could_not_ask(now_ns);
     watched.questions.clear();
     break;
   }
   if (!watched.machine.ask(now_ns)) return;
-  if (watched.questions.size() == kOpenQuestions) watched.questions.pop_front();
-  watched.questions.push_back(prober_->ask(watched.addr));
+  if (watched.questions.size() == kOpenQuestions) watched.questions.erase(watched.questions.begin() + kKeptQuestions);
+  watched.questions.push_back({prober_->ask(watched.addr), now_ns});
 }
 
 wire::NodeSeen NodeWatch::seen(const std::string& id, const Watched& watched, std::int64_t now_ns) {
@@ -112,7 +116,8 @@ wire::NodesSeen NodeWatch::silent(std::int64_t now_ns) const {
 
 bool NodeWatch::leader_is_gone() const {
   if (!leader_ || leader_->machine.finding() != Finding::silent) return false;
-  const std::int64_t since_ns = leader_->machine.unanswered_since_ns();
+  // By a probe that was sent later: if this node's own link has become slow, earlier ones are answered first.
+  const std::int64_t since_ns = leader_->machine.unanswered_since_ns() + plan::ProbedMachine::kPatience_ns;
   return std::ranges::any_of(nodes_, [&](const auto& one) { return one.second.machine.answered_ns() > since_ns; });
 }
 

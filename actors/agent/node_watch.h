@@ -39,11 +39,15 @@ class NodeWatch {
 
  private:
   using Finding = plan::ProbedMachine::Finding;
+  struct Question {
+    std::unique_ptr<MachineProbe> probe;
+    std::int64_t asked_ns = 0;
+  };
   struct Watched {
     std::string addr;
     plan::ProbedMachine machine;
     Finding told = Finding::open;
-    std::deque<std::unique_ptr<MachineProbe>> questions = {};  // not answered yet, oldest first
+    std::deque<Question> questions = {};  // not answered yet, oldest first
   };
   void look_at(Watched& watched, std::int64_t now_ns);
   static wire::NodeSeen seen(const std::string& id, const Watched& watched, std::int64_t now_ns);

@@ -118,14 +118,15 @@ void ask_next(SessionSelf self) {
     state.to_manager = state.endpoint->attend(state.args.node_id, sink);
   } else if (const auto addr = next_manager(state)) {
     state.addr = *addr;
-    state.to_manager = state.args.wire->dial(*addr, sink);
+    SessionWire& wire = *state.args.wire;
+    state.to_manager = state.search->takes_detour() ? wire.dial_through(*addr, sink) : wire.dial(*addr, sink);
   } else {
     state.phase = Phase::resting;
     state.endpoint_asked = false;
     return arm(self, state.search->pause_ns(*state.rng));
   }
   say_hello(self);
-  arm(self, std::chrono::nanoseconds{kAnswerTime}.count());
+  arm(self, state.search->answer_time_ns());
 }
 
 void look_again(SessionSelf self, const char* why) {
@@ -215,7 +216,8 @@ void watch(SessionSelf self) {
 void on_watch(SessionSelf self, const wire::WatchNodes& told) {
   SessionState& state = self->state;
   if (state.phase != Phase::attending) return;
-  state.watch->leader_is(state.leader_id, state.addr, steady_ns(self));
+  // The machine at the other end is watched; after a detour that is not the leader's.
+  state.watch->leader_is(state.search->takes_detour() ? "" : state.leader_id, state.addr, steady_ns(self));
   state.watch->follow(told, steady_ns(self));
   if (told.answer_now()) say_seen(self, {});
   watch(self);
@@ -250,6 +252,8 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   if (std::exchange(state.phase, Phase::attending) == Phase::attending) return;  // only the period has changed
   state.unanswered = 0;
   spdlog::info("session: opened with the leader term={}", state.term.value());
+  if (state.search->takes_detour() && !state.addr.empty())
+    spdlog::warn("session: the leader cannot be reached directly, using another manager addr={}", state.addr);
   if (wire::NodesSeen silent = state.watch->silent(steady_ns(self)); !silent.nodes().empty())
     say_seen(self, std::move(silent));
   state.watch->leader_is({}, {}, steady_ns(self));  // it says whether it is to be watched
@@ -270,7 +274,7 @@ void heartbeat(SessionSelf self) {
 }
 
 void on_news(SessionSelf self, const wire::SwarmNews& news) {
-  self->state.search->learn(news);
+  self->state.search->learn(news, steady_ns(self));
   self->state.leader_id = news.leader_id();
   self->state.other_managers = news.managers_size() > 1;
   if (news.has_role() && self->state.args.access != nullptr)

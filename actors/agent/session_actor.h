@@ -36,8 +36,7 @@ class actor_system;
 
 namespace skein {
 
-inline constexpr std::chrono::seconds kAnswerTime{5};  // for a manager to say who it is
-inline constexpr int kUnansweredMax = 3;               // heartbeats; then the leader is looked for elsewhere
+inline constexpr int kUnansweredMax = 3;  // heartbeats; then the leader is looked for elsewhere
 
 struct SessionArgs {
   std::string node_id;

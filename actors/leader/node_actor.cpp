@@ -145,7 +145,7 @@ void start(Self self, const NodeArgs& args) {
   state.logs.emplace(args.router);
   state.args.tasks.clear();
   state.status = args.node->status();
-  state.liveness.emplace(rules_of(args), args.node->status().state(), steady_ns(self));
+  state.liveness.emplace(rules_of(args), args.node->status(), steady_ns(self));
   if (args.hung_up) state.liveness->closed(steady_ns(self));
   arm(self);
   stand(self);

@@ -100,6 +100,7 @@ static void on_hello(Self self, const wire::AgentHello& hello) {
   }
   state.liveness->opened(steady_ns(self));
   state.status.set_state(NodeStatus::READY);
+  state.status.clear_early();
   state.status.clear_message();
   if (state.budget.may_say_hello(hello, steady_ns(self))) {
     describe(self, hello);

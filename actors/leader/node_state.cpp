@@ -75,12 +75,13 @@ void settle_status(Self self) {
 void conclude(Self self, const plan::NewStatus& verdict) {
   if (verdict.message.empty()) {
     spdlog::info("nodes: machine is reachable again node={}", node_of(self).id());
-  } else {
+  } else if (verdict.state != self->state.status.state()) {
     const char* const state = verdict.state == NodeStatus::DOWN ? "down" : "disconnected";
     spdlog::warn("nodes: status changed node={} status={} reason={:?}", node_of(self).id(), state, verdict.message);
   }
   self->state.status.set_state(verdict.state);
   self->state.status.set_message(verdict.message);
+  self->state.status.set_early(verdict.early);
   settle_status(self);
 }
 
@@ -120,7 +121,7 @@ static std::int64_t give_up_at_ns(Self self) {
 void arm(Self self) {
   NodeState& state = self->state;
   std::int64_t due = state.liveness->look_at_ns();
-  if (state.liveness->down()) due = give_up_at_ns(self);
+  if (due == 0) due = give_up_at_ns(self);
   if (due == 0 || (state.look_at_ns != 0 && state.look_at_ns <= due)) return;
   state.look_at_ns = due;
   self->delayed_send(self, std::chrono::nanoseconds{std::max<std::int64_t>(0, due - steady_ns(self))},
@@ -147,9 +148,8 @@ void on_machine(Self self, const MachineVerdict& machine) {
     case plan::Suspect::State::well:
       return silent ? conclude(self, {state.otherwise, {}}) : void();
     case plan::Suspect::State::gone:
-      state.liveness->left();
       hang_up(self, {Errc::unavailable, kSilentMachine});
-      conclude(self, {NodeStatus::DOWN, kSilentMachine});
+      conclude(self, state.liveness->gone(kSilentMachine, steady_ns(self)));
       return arm(self);
   }
 }

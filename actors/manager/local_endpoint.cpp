@@ -66,6 +66,12 @@ class LocalEndpoint final : public ManagerEndpoint {
     return std::make_shared<AgentMessageSink>(manager_.leadership, node_id, session);
   }
 
+  std::string other_leader() const override {
+    const PeersPtr now = manager_.table ? manager_.table->now() : std::make_shared<const PeersNow>();
+    const PeerNow* const leader = now->find(now->leader);
+    return leader == nullptr || leader->id == manager_.node_id ? std::string{} : leader->addr;
+  }
+
  private:
   std::shared_ptr<const void> keep_;  // first: destroyed last
   ManagerHandles manager_;

@@ -12,7 +12,6 @@
 namespace skein {
 namespace {
 
-constexpr int kConnectMs = 3000;  // one attempt, handshake included
 constexpr int kFirstPauseMs = 50;
 constexpr int kLongestPauseMs = 300;
 constexpr int kPingEveryMs = 6000;  // longer than a heartbeat period: where heartbeats pass, nothing is asked
@@ -50,14 +49,14 @@ std::vector<std::pair<std::string, int>> connection_arguments() {
 }
 
 std::shared_ptr<grpc::Channel> open_channel(const std::string& addr, const std::string& name,
-                                            const std::shared_ptr<grpc::ChannelCredentials>& tls) {
+                                            const std::shared_ptr<grpc::ChannelCredentials>& tls, int connect_ms) {
   keep_queue();
   grpc::ChannelArguments arguments;
   for (const auto& [key, value] : connection_arguments()) arguments.SetInt(key, value);
   arguments.SetSslTargetNameOverride(name);
   arguments.SetMaxReceiveMessageSize(kMessageBytesMax);
   arguments.SetMaxSendMessageSize(kMessageBytesMax);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kConnectMs);
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, connect_ms);
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kFirstPauseMs);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, kLongestPauseMs);
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);

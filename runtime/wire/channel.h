@@ -17,6 +17,7 @@
 namespace skein {
 
 inline constexpr int kMessageBytesMax = 64 * 1024 * 1024;
+inline constexpr int kConnectMs = 3000;  // one attempt, handshake included
 // Names that every manager's certificate has. Whoever asks for the second one shows a certificate itself; the first one
 // is for those who have none yet, and for nodes of earlier releases (wire_server.h).
 inline constexpr const char* kAnyManager = "swarm-manager";
@@ -24,7 +25,8 @@ inline constexpr const char* kManagerForNodes = "swarm-ca";
 
 // The name is what the other end's certificate must hold: a node's id, or one of the above.
 std::shared_ptr<grpc::Channel> open_channel(const std::string& addr, const std::string& name,
-                                            const std::shared_ptr<grpc::ChannelCredentials>& tls);
+                                            const std::shared_ptr<grpc::ChannelCredentials>& tls,
+                                            int connect_ms = kConnectMs);
 
 // What holds for a connection at both ends, as gRPC's arguments.
 std::vector<std::pair<std::string, int>> connection_arguments();

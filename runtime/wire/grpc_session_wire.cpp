@@ -8,9 +8,12 @@
 #include "runtime/wire/channel.h"
 #include "runtime/wire/live_calls.h"
 #include "runtime/wire/send_line.h"
+#include "runtime/wire/version.h"
 
 namespace skein {
 namespace {
+
+constexpr int kSessionConnectMs = 10'000;  // the agent gives up sooner, unless its link may be slow
 
 // Like the server's SessionStream: a read is always under way, and tells when the stream is over. Frees itself.
 class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::ToAgent>,
@@ -20,13 +23,22 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
       : addr_{std::move(addr)},
         told_{std::move(told)},
         calls_{std::move(calls)},
-        stub_{wire::Session::NewStub(open_channel(addr_, kManagerForNodes, client_tls(mine)))} {}
+        stub_{wire::Session::NewStub(open_channel(addr_, kManagerForNodes, client_tls(mine), kSessionConnectMs))} {}
 
-  FromAgentSink start() {
+  enum class Way : unsigned char { direct, through_manager, for_node };
+
+  FromAgentSink start(Way way, const std::string& node_id = {}) {
     const FromAgentSink sink = line_;  // this may be gone before start() returns
     say_versions(context_);
     calls_->enter(context_);
-    stub_->async()->Attend(&context_, this);
+    if (way == Way::for_node) {
+      context_.AddMetadata(kNodeKey, node_id);
+      stub_->async()->AttendFor(&context_, this);
+    } else if (way == Way::through_manager) {
+      stub_->async()->AttendThrough(&context_, this);
+    } else {
+      stub_->async()->Attend(&context_, this);
+    }
     AddHold();
     StartRead(&message_);
     StartCall();
@@ -76,7 +88,15 @@ GrpcSessionWire::GrpcSessionWire(CredentialsSource credentials)
 GrpcSessionWire::~GrpcSessionWire() { calls_->end(); }
 
 FromAgentSink GrpcSessionWire::dial(const std::string& addr, ToAgentSink told) {
-  return (new SessionCall{addr, *credentials_(), std::move(told), calls_})->start();
+  return (new SessionCall{addr, *credentials_(), std::move(told), calls_})->start(SessionCall::Way::direct);
+}
+
+FromAgentSink GrpcSessionWire::dial_through(const std::string& addr, ToAgentSink told) {
+  return (new SessionCall{addr, *credentials_(), std::move(told), calls_})->start(SessionCall::Way::through_manager);
+}
+
+FromAgentSink GrpcSessionWire::dial_for(const std::string& node_id, const std::string& addr, ToAgentSink told) {
+  return (new SessionCall{addr, *credentials_(), std::move(told), calls_})->start(SessionCall::Way::for_node, node_id);
 }
 
 }  // namespace skein

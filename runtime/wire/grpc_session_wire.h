@@ -21,6 +21,9 @@ class GrpcSessionWire final : public SessionWire, public TcpProber {
   ~GrpcSessionWire() override;
 
   FromAgentSink dial(const std::string& addr, ToAgentSink told) override;
+  FromAgentSink dial_through(const std::string& addr, ToAgentSink told) override;
+  // By a manager, for the agent of another node: passes its session on to the leader at `addr`.
+  FromAgentSink dial_for(const std::string& node_id, const std::string& addr, ToAgentSink told);
 
  private:
   const CredentialsSource credentials_;

@@ -86,16 +86,18 @@ class RaftStream final : public grpc::ServerBidiReactor<wire::RaftBatch, wire::D
 class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire::ToAgent>,
                             public SendLine<wire::ToAgent>::Stream {
  public:
+  // `call`: attend if the caller is the agent; submit if it is a manager, which checks the agent's certificate itself.
   SessionStream(const CallAuthorizer& authorizer, grpc::CallbackServerContext& context, PeerIdentity caller,
-                ManagerEndpoint& endpoint)
-      : authorizer_{authorizer}, context_{context}, caller_{std::move(caller)} {
+                WireCall call, const std::function<FromAgentSink(ToAgentSink)>& open)
+      : authorizer_{authorizer}, context_{context}, caller_{std::move(caller)}, call_{call} {
     StartSendInitialMetadata();
-    told_ = endpoint.attend(caller_.node_id, answers_);
+    told_ = open(answers_);
     credit_->read();
   }
   void OnReadDone(bool ok) override {
     if (!ok) return close({Errc::unavailable, "the connection to node " + caller_.node_id + " was lost"});
-    if (Result<void> good = may_say(message_); !good) return close(good.refusal());
+    if (Result<void> good = may_say(message_); !good)
+      return close({call_ == WireCall::attend ? good.refusal().code : Errc::unavailable, good.refusal().text});
     if (message_.ByteSizeLong() > SessionCredit::kMessageBytesMax)
       return close({Errc::exhausted, "a message of node " + caller_.node_id + " is too long"});
     told_->put(credit_->take(std::move(message_)));
@@ -113,9 +115,9 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   Result<void> may_say(const wire::FromAgent& message) const {
     const TlsInfo& shown = message.hello().description().tls();
     const IssuedAt issued{Term{shown.issued_term()}, LogIndex{shown.issued_index()}};
-    if (issued.noted() && authorizer_.revocations().is_superseded(caller_.node_id, issued))
+    if (call_ == WireCall::attend && issued.noted() && authorizer_.revocations().is_superseded(caller_.node_id, issued))
       return may_call(WireCall::attend, CallerKind::superseded);
-    return authorizer_.still_good(caller_, WireCall::attend);
+    return authorizer_.still_good(caller_, call_);
   }
   void write(const wire::ToAgent& message) override { StartWrite(&message); }
   void finish(const Refusal& why) override {
@@ -124,7 +126,8 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   }
   // A leader knows every node that joined before its term. Whom it does not know joined managers that were left behind.
   bool is_lost(const Refusal& why) const {
-    return why.code == Errc::not_found && caller_.issued.noted() && is_later(authorizer_.own().issued, caller_.issued);
+    return call_ == WireCall::attend && why.code == Errc::not_found && caller_.issued.noted() &&
+           is_later(authorizer_.own().issued, caller_.issued);
   }
   void abort() override { context_.TryCancel(); }
   void close(const Refusal& why) {
@@ -134,6 +137,7 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   const CallAuthorizer& authorizer_;
   grpc::CallbackServerContext& context_;
   const PeerIdentity caller_;
+  const WireCall call_;
   const std::shared_ptr<SendLine<wire::ToAgent>> answers_ = std::make_shared<SendLine<wire::ToAgent>>(*this);
   FromAgentSink told_;
   wire::FromAgent message_;
@@ -174,14 +178,34 @@ grpc::ServerUnaryReactor* LeaderService::Submit(grpc::CallbackServerContext* con
   return call;
 }
 
-grpc::ServerBidiReactor<wire::FromAgent, wire::ToAgent>* SessionService::Attend(grpc::CallbackServerContext* context) {
+SessionService::Reactor* SessionService::attend(grpc::CallbackServerContext& context, bool pass_on) {
   using Refused = RefusedStream<wire::FromAgent, wire::ToAgent>;
   const std::shared_ptr<ManagerEndpoint> endpoint = endpoint_();
   if (!endpoint) return new Refused{kNoManager};
-  Result<PeerIdentity> caller = authorizer_.admit(*context, WireCall::attend);
+  const Result<PeerIdentity> caller = authorizer_.admit(context, WireCall::attend);
   if (!caller) return new Refused{caller.refusal()};
   tell_if_replaced(authorizer_, *caller, *endpoint, {});
-  return new SessionStream{authorizer_, *context, *std::move(caller), *endpoint};
+  const std::string leader = pass_on ? endpoint->other_leader() : std::string{};
+  const auto open = [&](ToAgentSink answers) {
+    return leader.empty() ? endpoint->attend(caller->node_id, std::move(answers))
+                          : to_leader_.dial_for(caller->node_id, leader, std::move(answers));
+  };
+  return new SessionStream{authorizer_, context, *caller, WireCall::attend, open};
+}
+
+// A refusal of the calling manager is passed on as "unavailable": the agent must not take it for its own removal.
+SessionService::Reactor* SessionService::AttendFor(grpc::CallbackServerContext* context) {
+  using Refused = RefusedStream<wire::FromAgent, wire::ToAgent>;
+  const std::shared_ptr<ManagerEndpoint> endpoint = endpoint_();
+  if (!endpoint) return new Refused{kNoManager};
+  const Result<PeerIdentity> caller = authorizer_.admit(*context, WireCall::submit);
+  if (!caller) return new Refused{{Errc::unavailable, caller.refusal().text}};
+  const auto node = context->client_metadata().find(kNodeKey);
+  if (node == context->client_metadata().end()) return new Refused{{Errc::invalid, "the call names no node"}};
+  const auto open = [&](ToAgentSink answers) {
+    return endpoint->attend({node->second.data(), node->second.size()}, std::move(answers));
+  };
+  return new SessionStream{authorizer_, *context, *caller, WireCall::submit, open};
 }
 
 }  // namespace skein

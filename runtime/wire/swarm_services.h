@@ -11,6 +11,7 @@
 #include "actors/ports/manager_endpoint.h"
 #include "events/proto/wire.grpc.pb.h"
 #include "runtime/wire/call_authorizer.h"
+#include "runtime/wire/grpc_session_wire.h"
 
 namespace skein {
 
@@ -44,13 +45,20 @@ class LeaderService final : public wire::Leader::CallbackService {
 
 class SessionService final : public wire::Session::CallbackService {
  public:
-  SessionService(const CallAuthorizer& authorizer, EndpointSource endpoint)
-      : authorizer_{authorizer}, endpoint_{std::move(endpoint)} {}
-  grpc::ServerBidiReactor<wire::FromAgent, wire::ToAgent>* Attend(grpc::CallbackServerContext* context) override;
+  using Reactor = grpc::ServerBidiReactor<wire::FromAgent, wire::ToAgent>;
+
+  SessionService(const CallAuthorizer& authorizer, EndpointSource endpoint, CredentialsSource credentials)
+      : authorizer_{authorizer}, endpoint_{std::move(endpoint)}, to_leader_{std::move(credentials)} {}
+  Reactor* Attend(grpc::CallbackServerContext* context) override { return attend(*context, false); }
+  Reactor* AttendThrough(grpc::CallbackServerContext* context) override { return attend(*context, true); }
+  Reactor* AttendFor(grpc::CallbackServerContext* context) override;
 
  private:
+  Reactor* attend(grpc::CallbackServerContext& context, bool pass_on);
+
   const CallAuthorizer& authorizer_;
   const EndpointSource endpoint_;
+  GrpcSessionWire to_leader_;  // for sessions that are passed on
 };
 
 }  // namespace skein

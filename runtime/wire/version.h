@@ -18,6 +18,7 @@ struct WireVersions {
 };
 inline constexpr WireVersions kWireVersions{1, 1};
 inline constexpr const char* kAddressKey = "skein-address";  // metadata of Deliver: host:port of the calling manager
+inline constexpr const char* kNodeKey = "skein-node";        // metadata of AttendFor: the id of the agent's node
 inline constexpr const char* kVersionsKey = "skein-wire";    // metadata: "1-2" from the caller, "2" from the called
 inline constexpr const char* kClockKey = "skein-clock";  // metadata of answers: the called node's time, ns since 1970
 

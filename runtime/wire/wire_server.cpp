@@ -53,7 +53,7 @@ class Face {
       : tls_{server_tls(options.credentials, limits.callers)},
         raft_{authorizer, options.endpoint, options.heard},
         leader_{authorizer, options.endpoint},
-        session_{authorizer, options.endpoint},
+        session_{authorizer, options.endpoint, options.credentials},
         enroll_{authorizer, options.enroller, std::move(slots), options.on_refused},
         images_{authorizer, options.images},
         heads_{authorizer, options.heads} {

@@ -73,6 +73,36 @@ TEST_P(SilentMachineTest, IsTheSameToTheNextLeaderIfItWasTheLastOnes) {
   swarm.net.mend();
   until(lost, NodeStatus::READY);
 }
+
+TEST_P(SilentMachineTest, IsNoneWhoseLinkHasBecomeSlow) {
+  const std::string slow = swarm.host(4).id();
+  swarm.net.slow_down(slow, 750ms);
+  for (milliseconds passed{0}; passed < 30s; passed += 50ms) {
+    swarm.pass(50ms);
+    const NodeStatus::State state = state_at(*swarm.leader(), slow);
+    ASSERT_NE(state, NodeStatus::DOWN) << passed.count();
+    ASSERT_TRUE(passed < 3s || state == NodeStatus::READY) << passed.count();
+  }
+  swarm.net.cut_off(slow);
+  EXPECT_LE(until(slow, NodeStatus::DOWN), 7s);
+}
+
+TEST_P(SilentMachineTest, IsNoneThatReachesOnlyFollowers) {
+  const std::string worker = swarm.host(4).id();
+  const std::string leader = swarm.leader()->id();
+  swarm.net.cut_link(worker, leader);
+  swarm.net.cut_link(leader, worker);
+  for (milliseconds passed{0}; passed < 60s; passed += 100ms) {
+    swarm.pass(100ms);
+    ASSERT_EQ(state_at(*swarm.leader(), worker), NodeStatus::READY) << passed.count();
+  }
+  Command command = create_service("web");
+  command.mutable_create_service()->mutable_spec()->mutable_task()->mutable_placement()->add_constraints("node.id==" +
+                                                                                                         worker);
+  EXPECT_EQ(swarm.done(*swarm.leader(), command).code(), 0U);
+  swarm.pass_until("it runs a new task", [&] { return swarm.host(4).executor.running() > 0; });
+  EXPECT_EQ(swarm.leader()->id(), leader);
+}
 INSTANTIATE_TEST_SUITE_P(Seeds, SilentMachineTest, testing::Range<std::uint64_t>(1, 6));
 
 TEST(ForceNewClusterTest, OtherNodesAreUnknownUntilTheyAreHeardOf) {

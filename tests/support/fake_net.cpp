@@ -143,17 +143,30 @@ class FakeNet::Sessions final : public SessionWire, public MachineProber {
   // A kernel answers, whatever became of the processes there.
   std::unique_ptr<MachineProbe> ask(const std::string& addr) override {
     const std::string machine = addr.substr(0, addr.find(':'));
-    return std::make_unique<Probe>(net_.reaches(node_, machine) && net_.reaches(machine, node_));
+    const bool answers = net_.reaches(node_, machine) && net_.reaches(machine, node_);
+    return std::make_unique<Probe>(net_.now_, answers ? net_.now_ + 2 * net_.slowness(node_, machine) : Time::max());
   }
   FromAgentSink dial(const std::string& addr, ToAgentSink told) override {
+    return open(node_, addr, std::move(told), false);
+  }
+  FromAgentSink dial_through(const std::string& addr, ToAgentSink told) override {
+    return open(node_, addr, std::move(told), true);
+  }
+
+ private:
+  // For the agent of `node`: this node's own, or one whose session this manager passes on.
+  FromAgentSink open(const std::string& node, const std::string& addr, ToAgentSink told, bool pass_on) {
     const std::uint64_t id = ++net_.next_;
     const std::string manager = addr.substr(0, addr.find(':'));
     net_.sessions_[id] = {node_, manager, std::move(told), nullptr};
-    const auto arrive = [net = &net_, id, node = node_](ManagerEndpoint* endpoint) {
+    const auto arrive = [net = &net_, id, node, manager, pass_on](ManagerEndpoint* endpoint) {
       const auto session = net->sessions_.find(id);
       if (session == net->sessions_.end()) return;
       if (endpoint == nullptr) return net->end_session(id, kBroken);
-      FromAgentSink to_manager = endpoint->attend(node, std::make_shared<ToAgent>(*net, id));
+      const auto answers = std::make_shared<ToAgent>(*net, id);
+      const std::string leader = pass_on ? endpoint->other_leader() : std::string{};
+      FromAgentSink to_manager = leader.empty() ? endpoint->attend(node, answers)
+                                                : net->sessions_of_.at(manager)->open(node, leader, answers, false);
       const auto still = net->sessions_.find(id);  // it may have been ended at once
       if (still != net->sessions_.end()) still->second.to_manager = std::move(to_manager);
     };
@@ -161,11 +174,11 @@ class FakeNet::Sessions final : public SessionWire, public MachineProber {
     return std::make_shared<ToManager>(net_, id);
   }
 
- private:
   struct Probe final : MachineProbe {
-    explicit Probe(bool answered) : answer{answered ? Answer::there : Answer::none} {}
-    Answer look() override { return answer; }
-    const Answer answer;
+    Probe(const Time& clock, Time answer_at) : now{clock}, at{answer_at} {}
+    Answer look() override { return now >= at ? Answer::there : Answer::none; }
+    const Time& now;
+    const Time at;
   };
   FakeNet& net_;
   const std::string node_;
@@ -204,7 +217,7 @@ std::function<void()> FakeNet::breaks(std::uint64_t session) {
 void FakeNet::post(Letter letter) {
   Time& last = last_due_[{letter.from, letter.to}];
   const auto delay = 1 + rng_.below(static_cast<std::uint64_t>(odds_.delay_max.count()));
-  last = std::max(last, now_ + Time{delay});
+  last = std::max(last, now_ + Time{delay} + slowness(letter.from, letter.to));
   letters_[{last, ++next_}] = std::move(letter);
 }
 

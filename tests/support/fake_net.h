@@ -42,6 +42,7 @@ class FakeNet {
   void die(const std::string& node);  // its process ends; call while it still exists
   void cut_off(const std::string& node) { cut_.insert(node); }
   void cut_link(const std::string& from, const std::string& to) { cut_links_.emplace(from, to); }  // one way
+  void slow_down(const std::string& node, Time each_way) { slow_[node] = each_way; }  // its link to all others
   void mend() {
     cut_.clear();
     cut_links_.clear();
@@ -73,6 +74,9 @@ class FakeNet {
   };
 
   void post(Letter letter);
+  Time slowness(const std::string& from, const std::string& to) {
+    return from == to ? Time{0} : slow_[from] + slow_[to];
+  }
   void break_sessions(const std::string& node, bool of_its_agent);
   void answer(std::uint64_t question, const Outcome& outcome);
   std::function<void()> breaks(std::uint64_t session);
@@ -90,6 +94,7 @@ class FakeNet {
   std::map<std::uint64_t, Question> questions_;
   std::map<std::uint64_t, Session> sessions_;
   std::set<std::string> cut_;
+  std::map<std::string, Time> slow_;
   std::set<std::pair<std::string, std::string>> cut_links_;
 };
 

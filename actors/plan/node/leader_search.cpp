@@ -1,13 +1,15 @@
 #include "actors/plan/node/leader_search.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/plan/node/swarm_news.h"
 
 namespace skein::plan {
 
-void LeaderSearch::learn(const wire::SwarmNews& news) {
-  leader_id_ = news.leader_id();
+void LeaderSearch::learn(const wire::SwarmNews& news, std::int64_t now_ns) {
+  if (std::exchange(leader_id_, news.leader_id()) != news.leader_id()) named_since_ns_ = now_ns;
+  named_for_long_ = !leader_id_.empty() && now_ns - named_since_ns_ >= kDetourAfter_ns;
   learn_managers(learned_, news);
 }
 
@@ -16,7 +18,8 @@ std::vector<std::string> LeaderSearch::not_asked() const {
   std::vector<std::string> addresses;
   for (const auto* managers : {&learned_, &start_}) {
     for (const wire::ManagerAddress& manager : *managers)
-      if (manager.node_id() != own_id_ && !manager.addr().empty() && !asked_.contains(manager.addr()))
+      if (manager.node_id() != own_id_ && !manager.addr().empty() && !asked_.contains(manager.addr()) &&
+          !(detour_ && manager.node_id() == leader_id_))
         addresses.push_back(manager.addr());
     if (!addresses.empty()) break;
   }
@@ -27,6 +30,7 @@ std::optional<std::string> LeaderSearch::next(Rng& rng) {
   const std::vector<std::string> addresses = not_asked();
   if (addresses.empty()) {
     asked_.clear();
+    detour_ = std::exchange(named_for_long_, false) && !detour_;
     return std::nullopt;
   }
   std::string chosen = addresses[rng.below(addresses.size())];
@@ -40,6 +44,7 @@ std::optional<std::string> LeaderSearch::next(Rng& rng) {
 void LeaderSearch::begin_round(const std::string& lost) {
   asked_ = {lost};
   leader_id_.clear();
+  named_for_long_ = detour_ = false;
 }
 
 std::int64_t LeaderSearch::pause_ns(Rng& rng) {

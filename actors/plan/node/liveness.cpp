@@ -1,28 +1,36 @@
 #include "actors/plan/node/liveness.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace skein::plan {
 
-Liveness::Liveness(LivenessRules rules, NodeStatus::State known, std::int64_t now_ns)
-    : rules_{rules}, phase_{known == NodeStatus::DOWN ? Phase::down : Phase::absent}, since_ns_{now_ns} {}
+Liveness::Liveness(LivenessRules rules, const NodeStatus& known, std::int64_t now_ns)
+    : rules_{rules},
+      phase_{Phase::absent},
+      since_ns_{now_ns},
+      missed_ns_{now_ns + rules.arrival_ns()},
+      why_{known.message()} {
+  if (known.state() == NodeStatus::DOWN) phase_ = known.early() ? Phase::early : Phase::down;
+}
 
 void Liveness::change_rules(LivenessRules rules, std::int64_t now_ns) {
   rules_ = rules;
   since_ns_ = now_ns;
+  missed_ns_ = now_ns + (phase_ == Phase::absent ? rules.arrival_ns() : rules.silence_ns());
 }
 
 void Liveness::opened(std::int64_t now_ns) {
   phase_ = Phase::attending;
-  since_ns_ = now_ns;
+  heard(now_ns);
 }
 
 void Liveness::heard(std::int64_t now_ns) {
-  if (phase_ == Phase::attending) since_ns_ = now_ns;
+  if (phase_ == Phase::attending) missed_ns_ = now_ns + rules_.silence_ns();
 }
 
 void Liveness::closed(std::int64_t now_ns) {
-  if (phase_ == Phase::down || phase_ == Phase::returning) return;
+  if (down() || phase_ == Phase::returning) return;
   phase_ = Phase::returning;
   since_ns_ = now_ns;
 }
@@ -32,22 +40,15 @@ NewStatus Liveness::left() {
   return {NodeStatus::DOWN, "node has left the swarm"};
 }
 
+NewStatus Liveness::gone(std::string why, std::int64_t now_ns) {
+  phase_ = now_ns < missed_ns_ ? Phase::early : Phase::down;
+  why_ = std::move(why);
+  return {NodeStatus::DOWN, why_, phase_ == Phase::early};
+}
+
 std::int64_t Liveness::look_at_ns() const {
-  std::int64_t patience = 0;
-  switch (phase_) {
-    case Phase::down:
-      return 0;
-    case Phase::absent:
-      patience = rules_.arrival_ns();
-      break;
-    case Phase::attending:
-      patience = rules_.silence_ns();
-      break;
-    case Phase::returning:
-      patience = rules_.restart_grace_ns;
-      break;
-  }
-  return std::max(since_ns_ + patience, postponed_ns_);
+  if (phase_ == Phase::down) return 0;
+  return std::max(phase_ == Phase::returning ? since_ns_ + rules_.restart_grace_ns : missed_ns_, postponed_ns_);
 }
 
 std::optional<NewStatus> Liveness::look(std::int64_t now_ns) {
@@ -57,9 +58,8 @@ std::optional<NewStatus> Liveness::look(std::int64_t now_ns) {
     postponed_ns_ = now_ns + rules_.slack_ns();
     return std::nullopt;
   }
-  const bool closed = phase_ == Phase::returning;
-  phase_ = Phase::down;
-  return NewStatus{NodeStatus::DOWN, closed ? "connection closed, agent did not come back" : "heartbeat failure"};
+  if (phase_ == Phase::early) return gone(why_, now_ns);
+  return gone(phase_ == Phase::returning ? "connection closed, agent did not come back" : "heartbeat failure", now_ns);
 }
 
 }  // namespace skein::plan

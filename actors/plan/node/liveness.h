@@ -3,6 +3,7 @@
 //   absent     no session yet, since this leader began or the node joined: it gets `arrival`
 //   attending  heard of within `missed` heartbeat periods (Docker: 3)
 //   returning  its connection closed, which is noticed at once: a killed daemon has a grace period, its tasks run on
+//   early      down, because its machine is silent or its daemon did not return, before it has missed its heartbeats
 //   down       until a session opens
 //
 // A machine: tell it what happened, then look() when look_at_ns() has come. Verdicts are about changes only; the log
@@ -35,31 +36,35 @@ struct LivenessRules {
 struct NewStatus {
   NodeStatus::State state = NodeStatus::DOWN;
   std::string message;
+  bool early = false;
 };
 
 class Liveness {
  public:
   // `known`: what the log says, of an earlier leader.
-  Liveness(LivenessRules rules, NodeStatus::State known, std::int64_t now_ns);
+  Liveness(LivenessRules rules, const NodeStatus& known, std::int64_t now_ns);
 
   // The node hears of them only now, so whatever is waited for is waited for anew.
   void change_rules(LivenessRules rules, std::int64_t now_ns);
-  void opened(std::int64_t now_ns);  // a session: the node is ready
-  void heard(std::int64_t now_ns);   // anything, in the session
-  void closed(std::int64_t now_ns);  // the session, by the other side or the connection's end
-  NewStatus left();                  // the node said that it leaves for good
+  void opened(std::int64_t now_ns);                      // a session: the node is ready
+  void heard(std::int64_t now_ns);                       // anything, in the session
+  void closed(std::int64_t now_ns);                      // the session, by the other side or the connection's end
+  NewStatus left();                                      // the node said that it leaves for good
+  NewStatus gone(std::string why, std::int64_t now_ns);  // it is down, perhaps before it has missed its heartbeats
   std::optional<NewStatus> look(std::int64_t now_ns);
 
   std::int64_t look_at_ns() const;  // 0: no need
-  bool down() const { return phase_ == Phase::down; }
+  bool down() const { return phase_ == Phase::down || phase_ == Phase::early; }
 
  private:
-  enum class Phase : unsigned char { absent, attending, returning, down };
+  enum class Phase : unsigned char { absent, attending, returning, early, down };
 
   LivenessRules rules_;
   Phase phase_;
-  std::int64_t since_ns_;          // when the phase began, or the node was last heard of
+  std::int64_t since_ns_;          // when its connection closed
   std::int64_t postponed_ns_ = 0;  // not to be judged before
+  std::int64_t missed_ns_;         // when it has missed its heartbeats, or has not arrived
+  std::string why_;                // of an early verdict
 };
 
 }  // namespace skein::plan

@@ -13,9 +13,11 @@ void ProbedMachine::look_anew(std::int64_t now_ns) {
   next_ns_ = now_ns;
 }
 
-void ProbedMachine::answered(std::int64_t now_ns) {
+void ProbedMachine::answered(std::int64_t asked_ns, std::int64_t now_ns) {
+  const std::int64_t late_ns = looked_ns_ - asked_ns;
+  late_ns_ = std::max(late_ns_ / 2, late_ns <= kLateMax_ns ? late_ns : 0);
   finding_ = Finding::answers;
-  answered_ns_ = now_ns;
+  answered_ns_ = std::max<std::int64_t>(asked_ns, 1);
   unanswered_ = 0;
   since_ns_ = 0;
   next_ns_ = std::max(now_ns, asked_ns_ + period_ns_);
@@ -29,6 +31,11 @@ void ProbedMachine::could_not_ask(std::int64_t now_ns) {
 
 bool ProbedMachine::ask(std::int64_t now_ns) {
   if (now_ns + kTogether_ns < next_ns_) return false;
+  looked_ns_ = now_ns;
+  if (unanswered_ == 1 && now_ns < since_ns_ + 2 * late_ns_) {
+    next_ns_ = now_ns + kPatience_ns;
+    return false;
+  }
   if (unanswered_ >= enough_) finding_ = Finding::silent;  // the last probe has had its time, too
   if (unanswered_++ == 0) since_ns_ = now_ns;
   asked_ns_ = now_ns;

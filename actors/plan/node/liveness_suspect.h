@@ -28,8 +28,8 @@ struct Jury {
 
 class Suspect {
  public:
-  static constexpr std::int64_t kAnswerTime_ns = 450'000'000;  // a witness needs 300 ms for its questions
-  static constexpr std::int64_t kGoneAfter_ns = 1'500'000'000;
+  static constexpr std::int64_t kAnswerTime_ns = 450'000'000;   // a witness needs 300 ms for its questions
+  static constexpr std::int64_t kGoneAfter_ns = 1'800'000'000;  // a round trip of 1.5 s is slow, not lost
   static constexpr std::int64_t kLate_ns = 100'000'000;
   static constexpr std::int64_t kRoundMin_ns = 500'000'000;  // from one round to the next, whatever watchers report
   static constexpr std::int64_t kPauseMin_ns = 50'000'000;   // after a round with too few reports

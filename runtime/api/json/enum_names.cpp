@@ -65,6 +65,9 @@ Enum read(const Names<Enum, n>& names, const JsonReader& from, const char* key, 
 std::string_view name_of(NodeRole role) { return look_up(kRoles, role); }
 std::string_view name_of(NodeSpec::Availability availability) { return look_up(kAvailabilities, availability); }
 std::string_view name_of(NodeStatus::State state) { return look_up(kNodeStates, state); }
+NodeStatus::State docker_state(const NodeStatus& status) {
+  return status.state() == NodeStatus::DISCONNECTED ? NodeStatus::READY : status.state();
+}
 std::string_view name_of(UpdateStatus::State state) { return look_up(kUpdateStates, state); }
 std::string_view name_of(UpdateConfig::FailureAction action) { return look_up(kFailureActions, action); }
 std::string_view name_of(UpdateConfig::Order order) { return look_up(kOrders, order); }

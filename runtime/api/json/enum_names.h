@@ -12,6 +12,8 @@ namespace skein {
 std::string_view name_of(NodeRole role);
 std::string_view name_of(NodeSpec::Availability availability);
 std::string_view name_of(NodeStatus::State state);
+// For Docker's API and lists: a node whose machine has been silent for a moment may only be slow, so it is still ready.
+NodeStatus::State docker_state(const NodeStatus& status);
 std::string_view name_of(UpdateStatus::State state);  // "" for NONE
 std::string_view name_of(UpdateConfig::FailureAction action);
 std::string_view name_of(UpdateConfig::Order order);

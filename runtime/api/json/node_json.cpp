@@ -43,7 +43,7 @@ Json description_to_json(const NodeDescription& description) {
 }
 
 Json status_to_json(const NodeStatus& status) {
-  Json out{{"State", name_of(status.state())}};
+  Json out{{"State", name_of(docker_state(status))}};
   put(out, "Message", status.message());
   put(out, "Addr", status.addr());
   return out;

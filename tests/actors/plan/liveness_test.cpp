@@ -11,6 +11,12 @@
 namespace skein::plan {
 namespace {
 
+NodeStatus logged_as(NodeStatus::State state) {
+  NodeStatus status;
+  status.set_state(state);
+  return status;
+}
+
 // Looks whenever the machine asks to be looked at, on time; the first verdict by `until`, with its time.
 std::pair<std::optional<NewStatus>, std::int64_t> watch(Liveness& liveness, std::int64_t until) {
   for (std::int64_t at = liveness.look_at_ns(); at != 0 && at <= until; at = liveness.look_at_ns())
@@ -19,7 +25,7 @@ std::pair<std::optional<NewStatus>, std::int64_t> watch(Liveness& liveness, std:
 }
 
 TEST(LivenessTest, ASilentNodeIsDownAfterThreeMissedHeartbeats) {
-  Liveness liveness{{}, NodeStatus::READY, 0};
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
   liveness.opened(0);
   for (std::int64_t at = 5; at <= 100; at += 5) {
     EXPECT_FALSE(watch(liveness, at * kSecondNs).first);
@@ -34,7 +40,7 @@ TEST(LivenessTest, ASilentNodeIsDownAfterThreeMissedHeartbeats) {
 }
 
 TEST(LivenessTest, AClosedConnectionLeavesTimeToComeBack) {
-  Liveness liveness{{}, NodeStatus::READY, 0};
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
   liveness.opened(0);
   liveness.closed(10 * kSecondNs);
   EXPECT_FALSE(watch(liveness, 24 * kSecondNs).first);
@@ -47,21 +53,44 @@ TEST(LivenessTest, AClosedConnectionLeavesTimeToComeBack) {
 }
 
 TEST(LivenessTest, AfterAChangeOfLeaderEveryNodeGetsTwiceTheTime) {
-  Liveness liveness{{}, NodeStatus::READY, 0};
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
   EXPECT_FALSE(watch(liveness, 29 * kSecondNs).first);
   EXPECT_TRUE(watch(liveness, 30 * kSecondNs).first);
 }
 
 TEST(LivenessTest, WhatIsDownStaysDownWithoutANewVerdict) {
-  Liveness liveness{{}, NodeStatus::DOWN, 0};
+  Liveness liveness{{}, logged_as(NodeStatus::DOWN), 0};
   EXPECT_EQ(liveness.look_at_ns(), 0);
   EXPECT_FALSE(liveness.look(1000 * kSecondNs));
   liveness.opened(1000 * kSecondNs);
   EXPECT_FALSE(liveness.down());
 }
 
+TEST(LivenessTest, AnEarlyVerdictBecomesFinalWhenTheHeartbeatsAreMissed) {
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
+  liveness.opened(0);
+  EXPECT_TRUE(liveness.gone("silent", 2 * kSecondNs).early);
+  EXPECT_TRUE(liveness.down());
+  const auto [verdict, at] = watch(liveness, 100 * kSecondNs);
+  ASSERT_TRUE(verdict);
+  EXPECT_FALSE(verdict->early);
+  EXPECT_EQ(verdict->message, "silent");
+  EXPECT_EQ(at, 16 * kSecondNs);
+  EXPECT_EQ(liveness.look_at_ns(), 0);
+}
+
+TEST(LivenessTest, ANewLeaderEndsTheEarlyVerdictOfTheLastOne) {
+  NodeStatus known = logged_as(NodeStatus::DOWN);
+  known.set_early(true);
+  Liveness liveness{{}, known, 0};
+  const auto [verdict, at] = watch(liveness, 100 * kSecondNs);
+  ASSERT_TRUE(verdict);
+  EXPECT_FALSE(verdict->early);
+  EXPECT_EQ(at, 30 * kSecondNs);
+}
+
 TEST(LivenessTest, ALateJudgeDoesNotJudge) {
-  Liveness liveness{{}, NodeStatus::READY, 0};
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
   liveness.opened(0);
   // This process was stopped for a minute; the node's heartbeats lie unread.
   EXPECT_FALSE(liveness.look(60 * kSecondNs));
@@ -101,9 +130,9 @@ TEST(LeaderSearchTest, WhomSomebodyNamesIsAskedNextButOnce) {
   SeededRng rng{7};
   LeaderSearch search{"me", {manager("a")}};
   EXPECT_EQ(search.next(rng), "a:2377");
-  search.learn(news({"a", "b", "c", "d"}, "c"));
+  search.learn(news({"a", "b", "c", "d"}, "c"), 0);
   EXPECT_EQ(search.next(rng), "c:2377");
-  search.learn(news({"a", "b", "c", "d"}, "a"));  // a and c name each other
+  search.learn(news({"a", "b", "c", "d"}, "a"), 0);  // a and c name each other
   std::set<std::string> rest{search.next(rng).value_or(""), search.next(rng).value_or("")};
   EXPECT_EQ(rest, (std::set<std::string>{"b:2377", "d:2377"}));
   EXPECT_FALSE(search.next(rng));
@@ -112,7 +141,7 @@ TEST(LeaderSearchTest, WhomSomebodyNamesIsAskedNextButOnce) {
 TEST(LeaderSearchTest, TheFirstAddressesAreTriedWhenNobodyElseAnswers) {
   SeededRng rng{7};
   LeaderSearch search{"me", {manager("old")}};
-  search.learn(news({"new"}, ""));
+  search.learn(news({"new"}, ""), 0);
   EXPECT_EQ(search.next(rng), "new:2377");
   EXPECT_EQ(search.next(rng), "old:2377");
   EXPECT_FALSE(search.next(rng));
@@ -123,11 +152,11 @@ TEST(LeaderSearchTest, OnlyTheLeadersWordTakesThePlaceOfWhatWasKnown) {
   LeaderSearch search{"me", {}};
   wire::SwarmNews by_leader = news({"new"}, "new");
   by_leader.set_role(WORKER);
-  search.learn(news({"old"}, ""));
-  search.learn(by_leader);
+  search.learn(news({"old"}, ""), 0);
+  search.learn(by_leader, 0);
   EXPECT_EQ(search.next(rng), "new:2377");
   EXPECT_FALSE(search.next(rng));
-  search.learn(news({"old"}, "old"));  // by who was away meanwhile
+  search.learn(news({"old"}, "old"), 0);  // by who was away meanwhile
   std::set<std::string> asked{search.next(rng).value_or(""), search.next(rng).value_or("")};
   EXPECT_EQ(asked, (std::set<std::string>{"new:2377", "old:2377"}));
 }

@@ -1,4 +1,5 @@
 """Machines that lose their cable or their daemon's attention, with real daemons: who is told apart from whom."""
+import subprocess
 import time
 import unittest
 
@@ -51,6 +52,24 @@ class SilentMachineTest(unittest.TestCase):
         one.docker("service", "update", "--detach=false", "--quiet", "--no-resolve-image", "--force", "web",
                    timeout=300)
         self.goes_and_comes_back(next(host for host in (one, two, three) if host is not lost), lost)
+
+    def test_a_worker_that_reaches_only_followers_is_ready_through_one(self):
+        hosts = self.lab.swarm(managers=3, workers=1)
+        worker, leads = hosts[3], next(host for host in hosts if host.name == leader(hosts[0]))
+        leads.create("one", "--constraint", "node.role==worker")
+        before = leads.wait_running("one", 1)[0]["ID"]
+        rules = ("table ip apart { chain in { type filter hook input priority 0; ip saddr %s drop; }; "
+                 "chain out { type filter hook output priority 0; ip daddr %s drop; }; }\n" % ((leads.address,) * 2))
+        subprocess.run(["nsenter", "--net=/run/netns/" + worker.netns, "nft", "-f", "-"], input=rules, text=True,
+                       check=True)
+        wait_until(lambda: "using another manager" in worker.log(), worker.log, 60)
+        leads.create("two", "--constraint", "node.role==worker")
+        leads.wait_running("two", 1)
+        self.assertEqual(leads.wait_running("one", 1)[0]["ID"], before)
+        between = next(host for host in hosts if "addr=%s:" % host.address in worker.log().split("using another")[1])
+        self.assertEqual(between.stop(), 0)
+        wait_until(lambda: worker.log().count("using another manager") > 1, worker.log, 60)
+        self.assertEqual(state(leads, worker), "ready")
 
     def test_a_daemon_that_stands_still_and_lost_packets_are_no_reason(self):
         one, two, three = self.lab.swarm(managers=1, workers=2)

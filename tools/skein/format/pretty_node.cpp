@@ -47,7 +47,7 @@ Printable tls_text(const TlsInfo& tls) {
 }
 
 Printable status_text(const Node& node) {
-  Printable out = printable("Status:\n State:\t\t\t{}\n", capitalised(name_of(node.status().state())));
+  Printable out = printable("Status:\n State:\t\t\t{}\n", capitalised(name_of(docker_state(node.status()))));
   if (!node.status().message().empty()) out += printable(" Message:\t\t{}\n", node.status().message());
   return out + printable(" Availability:         \t{}\n Address:\t\t{}\n",
                          capitalised(name_of(node.spec().availability())), node.status().addr());

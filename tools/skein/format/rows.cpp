@@ -78,7 +78,7 @@ Listing node_rows(const control::Answer& answer) {
     const auto availability = node->spec().availability();
     out.add({std::move(id),
              node->description().hostname(),
-             {capitalised(name_of(node->status().state())), style_of(node->status().state())},
+             {capitalised(name_of(docker_state(node->status()))), style_of(node->status().state())},
              {capitalised(name_of(availability)), availability == NodeSpec::ACTIVE ? Style::plain : Style::busy},
              manager_text(*node, answer),
              node->description().engine_version(),
