@@ -93,7 +93,7 @@ Result<void> resolve(Session& session, ServiceSpec& spec) {
   return resolve_names(access_of(session), spec);
 }
 
-int converge(Session& session, const std::string& service_id, const std::string& shown) {
+int converge(Session& session, const std::string& service_id, const std::string& shown, bool quiet) {
   std::optional<Progress> progress;
   std::string last, trouble;
   const InterruptNoted interrupt;  // ends the waiting, not the program
@@ -105,9 +105,10 @@ int converge(Session& session, const std::string& service_id, const std::string&
       progress.emplace(shown, monitor > 0 ? monitor : kDefaultMonitor);
     }
     const ProgressLine line = progress->look(*seen, session.console.now());
-    if (line.text != last) session.console.out << line.text << std::endl;
+    if (quiet && line.failure) return session.complain(*line.failure);
+    if (!quiet && line.text != last) session.console.out << line.text << std::endl;
     last = line.text;
-    if (std::string now = line.over ? "" : newest_trouble(*seen); now != trouble) {
+    if (std::string now = line.over || quiet ? "" : newest_trouble(*seen); now != trouble) {
       if (!now.empty()) session.console.out << "  " << now << std::endl;
       trouble = std::move(now);
     }

@@ -14,7 +14,8 @@ Result<Service> find_service(Session& session, const std::string& typed);
 Result<void> resolve_names(const ClusterAccess& cluster, ServiceSpec& spec);
 // The same, and the values of bare environment variables.
 Result<void> resolve(Session& session, ServiceSpec& spec);
-// Prints docker's progress lines until it has converged. kFailed when an update stopped by itself.
-int converge(Session& session, const std::string& service_id, const std::string& shown);
+// Prints docker's progress lines until it has converged. kFailed when an update was paused or rolled back.
+// `quiet`: prints only such a failure.
+int converge(Session& session, const std::string& service_id, const std::string& shown, bool quiet = false);
 
 }  // namespace skein::cli

@@ -85,8 +85,8 @@ int deploy(Session& session, const DeployFlags& flags, StackParts parts) {
                               [&console](const std::string& text) { console.err << text << '\n'; }}};
   if (auto done = deployment.run(); !done) return refuse_stack(session, done.refusal());
   int code = kDone;
-  if (!flags.detach && !flags.quiet)
-    for (const auto& [id, name] : deployment.changed()) code = std::max(code, converge(session, id, name));
+  if (!flags.detach)
+    for (const auto& [id, name] : deployment.changed()) code = std::max(code, converge(session, id, name, flags.quiet));
   return code;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/skein_labels.h"
 #include "tools/skein/format/rows.h"
 
 namespace skein::cli {
@@ -25,10 +26,18 @@ bool updating(const Service& service) {
   return state == UpdateStatus::UPDATING || state == UpdateStatus::ROLLBACK_STARTED;
 }
 
+// A rollback that a user asks for keeps the other spec as the previous one.
+bool was_rolled_back(const Service& service) {
+  return service.update_status().state() == UpdateStatus::ROLLBACK_COMPLETED && !service.has_previous_spec();
+}
+
 std::optional<std::string> stuck(const Service& service) {
   const UpdateStatus& status = service.update_status();
   if (status.state() == UpdateStatus::PAUSED) return "service update paused: " + status.message();
   if (status.state() == UpdateStatus::ROLLBACK_PAUSED) return "service rollback paused: " + status.message();
+  if (was_rolled_back(service))
+    return "service " + service.spec().name() + " was rolled back, because its update failed; see \"skein service ps " +
+           service.spec().name() + "\"";
   return std::nullopt;
 }
 
@@ -58,6 +67,9 @@ std::string newest_trouble(const Seen& seen) {
 
 ProgressLine Progress::look_at_job(const Seen& seen) {
   const ServiceSpec& spec = seen.service.spec();
+  const JobStatus& job = seen.service.job_status();
+  if (service::cron_of(spec) && (job.iteration() == 0 || job.last_execution_ns() < seen.service.updated_at_ns()))
+    return {"job runs by its schedule", true, std::nullopt};
   const std::uint64_t total = spec.has_replicated_job() ? spec.replicated_job().total_completions()
                                                         : seen.counts.desired() + seen.counts.completed();
   if (seen.counts.completed() >= total && total > 0) return {"job complete", true, std::nullopt};
