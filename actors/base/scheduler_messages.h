@@ -20,9 +20,17 @@ struct LookAtStartOrder {};
 struct StartOrderSeen {
   std::map<std::pair<std::string, std::uint64_t>, std::string> waits_for;  // by service and spec version; "": nothing
 };
+struct ClusterChanged {
+  ClusterPtr cluster;
+};
+// The log has answered a proposal of volumes' homes, or it is time to make it again.
+struct HomesLogged {
+  bool failed = false;
+};
 
-using SchedulerActor = serves<void(TaskChanged), void(NodesChanged), void(PlaceNow), void(NoAddress),
-                              void(LookAtStartOrder), void(StartOrderSeen)>;
+using SchedulerActor =
+    serves<void(TaskChanged), void(NodesChanged), void(PlaceNow), void(NoAddress), void(LookAtStartOrder),
+           void(StartOrderSeen), void(ClusterChanged), void(StateChanged<Service>), void(HomesLogged)>;
 
 }  // namespace skein
 
@@ -30,3 +38,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::PlaceNow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NoAddress)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LookAtStartOrder)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StartOrderSeen)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ClusterChanged)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::HomesLogged)

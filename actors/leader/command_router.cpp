@@ -10,6 +10,8 @@
 #include "events/domain/config.h"
 #include "events/domain/network.h"
 #include "events/domain/secret.h"
+#include "events/domain/settings.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein {
 namespace {
@@ -43,7 +45,10 @@ void CommandRouter::submit(const Submit& submit) {
       return services_.remove(submit);
     case Command::kFoundCluster:
     case Command::kUpdateCluster:
+    case Command::kChangeSetting:
       return submit_to_cluster(submit);
+    case Command::kReleaseVolume:
+      return release_volume(submit);
     case Command::kJoinNode:
       return join_node(submit);
     case Command::kUpdateNode:
@@ -71,8 +76,6 @@ void CommandRouter::submit(const Submit& submit) {
       return create_token(submit);
     case Command::kRemoveAccessToken:
       return remove_token(submit);
-    case Command::kChangeSetting:
-    case Command::kReleaseVolume:
     case Command::BODY_NOT_SET:
       return refuse(submit, {Errc::invalid, "the command is empty"});
   }
@@ -127,8 +130,20 @@ void CommandRouter::submit_to_cluster(const Submit& submit) {
   const std::string id = founding ? submit.command->found_cluster().cluster_id() : admission_.cluster()->id();
   ask<Cluster>(submit, id, Aggregate::cluster,
                [kept = submit.command](const Cluster& current, const DecideContext& context) {
+                 if (kept->has_change_setting()) return settings::decide(current, kept->change_setting());
                  return kept->has_found_cluster() ? cluster::decide(current, kept->found_cluster(), context)
                                                   : cluster::decide(current, kept->update_cluster(), context);
+               });
+}
+
+void CommandRouter::release_volume(const Submit& submit) {
+  if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
+  const std::string& node_id = submit.command->release_volume().node_id();
+  const NodePtr to = admission_.nodes()->find(node_id);
+  if (!node_id.empty() && !to) return refuse(submit, {Errc::not_found, "node " + node_id + " not found"});
+  ask<Cluster>(submit, admission_.cluster()->id(), Aggregate::cluster,
+               [kept = submit.command, to](const Cluster& current, const DecideContext&) {
+                 return volume_homes::decide(current, kept->release_volume(), to.get());
                });
 }
 

@@ -40,6 +40,7 @@ class CommandRouter {
   void create_token(const Submit& submit);
   void remove_token(const Submit& submit);
   void submit_to_cluster(const Submit& submit);
+  void release_volume(const Submit& submit);
   void submit_to_node(const Submit& submit);
   node::NodeFacts node_facts(const std::string& id) const;
   void join_node(const Submit& submit);

@@ -1,5 +1,7 @@
 #include "actors/leader/leader_actors.h"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <caf/exit_reason.hpp>
 #include <caf/local_actor.hpp>
@@ -48,8 +50,8 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   networks_actor_ = spawn_networks(
       parent_, {args_.seed, args_.world, TaskRouter{args_.self}, AggregateRouter{args_.self}, args_.node_id});
   commands_.emplace(command_parts(), admission_);
-  scheduler_ =
-      spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_, args_.node_id});
+  scheduler_ = spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_,
+                                         args_.node_id, AggregateRouter{args_.self}});
   reaper_ = spawn_reaper(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, args_.node_id});
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
@@ -279,8 +281,12 @@ void LeaderActors::service_gone(const ServiceGone& gone) {
 
 void LeaderActors::follow(const FoldedRecord& record) {
   for (const FoldedChange& change : record.changes) follow(change);
-  for (const Event& event : record.record->events())
+  for (const Event& event : record.record->events()) {
     if (admission_.follow_tokens(event)) tell_nodes();
+    if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
+      spdlog::warn("volumes: data is left behind volume={:?} service={} node={:?}", left.volume(), left.service(),
+                   left.hostname());
+  }
 }
 
 void LeaderActors::tell(const FoldedRecords& records) {
@@ -324,6 +330,7 @@ void LeaderActors::follow_cluster() {
   finish_root_change(cluster->revision());
   tell_nodes();
   caf::anon_send(reaper_, HistoryLimit{cluster->spec().task_history_limit()});
+  caf::anon_send(scheduler_, ClusterChanged{cluster});
 }
 
 void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
@@ -348,6 +355,7 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
 
 void LeaderActors::follow_service(const Change& change) {
   const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed};
+  caf::anon_send(scheduler_, told);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {
     caf::anon_send(actor->second, told);

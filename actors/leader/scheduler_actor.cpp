@@ -9,6 +9,7 @@
 #include "actors/base/origin.h"
 #include "actors/plan/network/attachments.h"
 #include "actors/plan/placement/place.h"
+#include "actors/plan/placement/place_with_volumes.h"
 #include "actors/plan/service/start_order.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
@@ -19,11 +20,15 @@ namespace {
 
 // What found no node is tried again when room may have come up, but not more often than this.
 constexpr std::chrono::milliseconds kTryAgainDelay{50};
+constexpr std::chrono::seconds kLogHomesAgain{5};  // after a refusal: a disk is full, or a manager runs release 0.2
 
 struct SchedulerState {
   static inline const char* name = "scheduler";
   SchedulerArgs args;
   plan::Placer placer;
+  plan::VolumeLedger volumes{[this](std::string_view id) { return placer.node(id); }};
+  std::string cluster_id;
+  bool logs_homes = false;  // a proposal is under way, or a timer for the next one is armed
   std::map<std::string, plan::WaitingTask, std::less<>> fresh;        // not yet tried
   std::map<std::string, plan::WaitingTask, std::less<>> held;         // found no node so far
   std::map<std::string, plan::WaitingTask, std::less<>> early;        // wait for other services to be up
@@ -52,6 +57,36 @@ void queue_order(SchedulerSelf self) {
   if (self->state.order_queued || self->state.early.empty()) return;
   self->state.order_queued = true;
   self->delayed_send(self, kTryAgainDelay, LookAtStartOrder{});
+}
+
+// One proposal at a time; its outcome starts the next.
+void log_homes(SchedulerSelf self) {
+  SchedulerState& state = self->state;
+  if (!state.volumes.has_changes() || std::exchange(state.logs_homes, true)) return;
+  plan::VolumeLedger::Changes changes = state.volumes.changes();
+  const std::uint64_t cause = changes.seen.empty() ? 0 : changes.seen.front().index();
+  auto decide = [changes = std::move(changes)](const Cluster& cluster, const DecideContext&) -> Result<Decision> {
+    return volume_homes::record(cluster, changes.seen, changes.forget);
+  };
+  auto reply = [me = SchedulerActor{self}](const Outcome& outcome) {
+    caf::anon_send(me, HomesLogged{outcome.code() != 0 || outcome.index() == 0});
+  };
+  self->send(state.args.aggregates,
+             AskAggregate{state.cluster_id,
+                          Ask<Cluster>{std::move(decide), own_origin("scheduler", state.args.node_id, cause), reply}});
+}
+
+void on_homes_logged(SchedulerSelf self, HomesLogged logged) {
+  if (logged.failed) return self->delayed_send(self, kLogHomesAgain, HomesLogged{});
+  self->state.logs_homes = false;
+  log_homes(self);
+}
+
+void on_cluster(SchedulerSelf self, const ClusterPtr& cluster) {
+  if (!cluster) return;
+  self->state.cluster_id = cluster->id();
+  self->state.volumes.cluster_is(cluster);
+  queue_again(self);
 }
 
 // Its service names others that are to be up before its first tasks start.
@@ -101,6 +136,8 @@ void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
   SchedulerState& state = self->state;
   if (const NodePtr node = changed.nodes->find(changed.changed)) {
     state.placer.upsert_node(node);
+    state.volumes.node_is(*node);
+    log_homes(self);
   } else {
     state.placer.remove_node(changed.changed);
   }
@@ -137,14 +174,8 @@ void on_no_address(SchedulerSelf self, const NoAddress& message) {
   state.on_networks.erase(waiting);
 }
 
-void place(SchedulerSelf self, const PlaceNow& now) {
+void carry_out(SchedulerSelf self, const plan::Placements& placements) {
   SchedulerState& state = self->state;
-  (now.again ? state.again_queued : state.place_queued) = false;
-  if (now.again) state.fresh.merge(std::exchange(state.held, {}));
-  std::vector<plan::WaitingTask> batch;
-  batch.reserve(state.fresh.size());
-  for (const auto& [id, waiting] : state.fresh) batch.push_back(waiting);
-  const plan::Placements placements = state.placer.place(batch, state.args.world->clock->now());
   for (const plan::Placed& placed : placements.placed) assign(self, state.fresh.at(placed.task_id), placed);
   for (const plan::HeldBack& held : placements.held_back) {
     const plan::WaitingTask& waiting = state.fresh.at(held.task_id);
@@ -152,7 +183,21 @@ void place(SchedulerSelf self, const PlaceNow& now) {
         [reason = held.reason](const Task& task, const DecideContext&) { return task::hold_back(task, reason); });
     state.held[held.task_id] = waiting;
   }
+}
+
+void place(SchedulerSelf self, const PlaceNow& now) {
+  SchedulerState& state = self->state;
+  (now.again ? state.again_queued : state.place_queued) = false;
+  if (now.again) state.fresh.merge(std::exchange(state.held, {}));
+  std::vector<plan::WaitingTask> batch;
+  batch.reserve(state.fresh.size());
+  plan::Placements with_volumes;  // first, because they have no choice
+  for (const auto& [id, waiting] : state.fresh)
+    if (!plan::place_with_volumes(waiting, state.volumes, state.placer, with_volumes)) batch.push_back(waiting);
+  carry_out(self, with_volumes);
+  carry_out(self, state.placer.place(batch, state.args.world->clock->now()));
   state.fresh.clear();
+  log_homes(self);
 }
 
 // ---- start order ---------------------------------------------------------------------------------------------------
@@ -186,15 +231,32 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
   }
 }
 
+void start(SchedulerSelf self, const SchedulerArgs& args) {
+  SchedulerState& state = self->state;
+  state.args = args;
+  on_cluster(self, args.seed->cluster);
+  for (const NodePtr& node : args.seed->nodes) {
+    state.placer.upsert_node(node);
+    state.volumes.node_is(*node);
+  }
+  for (const ServicePtr& service : args.seed->services) state.volumes.service_is(service, false);
+  for (const auto& [task, spec] : args.seed->tasks) {
+    state.volumes.task_is(task, spec, false, true);
+    on_task(self, {task, spec, false});
+  }
+  state.volumes.seeded();
+  log_homes(self);
+  state.read = args.seed->read;
+  state.args.seed.reset();
+}
+
 SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs& args) {
   crash_loudly(self);
-  self->state.args = args;
-  for (const NodePtr& node : args.seed->nodes) self->state.placer.upsert_node(node);
-  for (const auto& [task, spec] : args.seed->tasks) on_task(self, {task, spec, false});
-  self->state.read = args.seed->read;
-  self->state.args.seed.reset();
+  start(self, args);
   return {
       [self](const TaskChanged& changed) {
+        self->state.volumes.task_is(changed.task, changed.spec, changed.removed);
+        log_homes(self);
         if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
         if (changed.task->status().state() == TASK_RUNNING) queue_order(self);  // others may wait for it
       },
@@ -203,6 +265,13 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
       [self](const NoAddress& message) { on_no_address(self, message); },
       [self](LookAtStartOrder) { look_at_start_order(self); },
       [self](const StartOrderSeen& seen) { on_start_order(self, seen); },
+      [self](const ClusterChanged& changed) { on_cluster(self, changed.cluster); },
+      [self](const StateChanged<Service>& changed) {
+        if (!self->state.volumes.service_is(changed.state, changed.removed)) return;
+        log_homes(self);
+        queue_again(self);
+      },
+      [self](HomesLogged logged) { on_homes_logged(self, logged); },
   };
 }
 

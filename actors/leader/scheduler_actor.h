@@ -7,7 +7,10 @@
 //                               networks actor when addresses became free
 //              NoAddress        from the networks actor: a task it was to assign is held back
 //              LookAtStartOrder, StartOrderSeen   from itself and the View, while first tasks wait for other services
-// sends        AskTask{assign} and AskTask{hold_back} to leadership; AssignOnNetworks to the networks actor
+//              ClusterChanged, StateChanged<Service>   for the homes of volumes, and for who owns them
+//              HomesLogged      the outcome of its proposal of such homes
+// sends        AskTask{assign} and AskTask{hold_back} to leadership; AssignOnNetworks to the networks actor;
+//              AskAggregate with the homes of volumes, for the cluster's actor
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
 // invariants   a task is asked to be assigned once; until the log shows the result its resources count as taken; work
 //              follows what changed, not the cluster's size
@@ -33,6 +36,7 @@ struct SchedulerArgs {
   TaskRouter router;
   NetworksActor networks;  // assigns tasks that need addresses
   std::string node_id;
+  AggregateRouter aggregates;
 };
 
 SchedulerActor spawn_scheduler(caf::local_actor& parent, SchedulerArgs args);

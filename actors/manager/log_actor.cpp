@@ -258,8 +258,8 @@ void propose(LogSelf self, const Propose& propose, Append append) {
   if (const std::string why = disk_trouble(state); !why.empty()) return refuse(self, propose, Errc::exhausted, why);
   if (propose.term != Term{} && propose.term != state.leading)
     return refuse(self, propose, Errc::unavailable, "this manager is no longer the leader of that term");
-  for (const Event& event : propose.decision->events)
-    if (!reach_log_level(self, level_of(event)))
+  for (Event& event : propose.decision->events)
+    if (!reach_log_level(self, level_of(event)) && !lower_to_first_level(event))
       return refuse(
           self, propose, Errc::failed_precondition,
           "this needs a newer version of skein on all managers; update them first, and start any that is down");

@@ -9,8 +9,10 @@
 #include "events/domain/network.h"
 #include "events/domain/node.h"
 #include "events/domain/sequence.h"
+#include "events/domain/settings.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/stamp.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein::cluster {
 namespace {
@@ -32,12 +34,14 @@ ClusterSpec filled(const ClusterSpec& wanted, const ClusterSpec& base) {
   if (spec.dispatcher_heartbeat_ns() == 0) spec.set_dispatcher_heartbeat_ns(base.dispatcher_heartbeat_ns());
   if (spec.ca_force_rotate() == 0) spec.set_ca_force_rotate(base.ca_force_rotate());
   if (spec.node_cert_expiry_ns() == 0) spec.set_node_cert_expiry_ns(base.node_cert_expiry_ns());
+  *spec.mutable_settings() = base.settings();
   return spec;
 }
 
 FoundCluster filled(const FoundCluster& command) {
   FoundCluster founding = command;
   *founding.mutable_spec() = filled(command.spec(), default_spec());
+  settings::set_recommended(*founding.mutable_spec());
   if (founding.default_addr_pool().empty()) founding.add_default_addr_pool(std::string{kDefaultPool});
   if (founding.subnet_size() == 0) founding.set_subnet_size(kDefaultSubnetSize);
   if (founding.data_path_port() == 0) founding.set_data_path_port(kDefaultDataPathPort);
@@ -176,10 +180,10 @@ void fold(Cluster& state, const JoinTokenRotated& rotated) {
     state.set_worker_token_payload(rotated.token_payload());
 }
 
-// Not what the leader does by itself: new keys for encrypted networks, the end of a root's replacement.
+// Not what an UpdateCluster cannot overwrite: keys of encrypted networks, the end of a root's replacement, volumes.
 bool is_by_user(const Event& event) {
   const bool finished = event.has_root_rotation_ended() && !event.root_rotation_ended().given_up();
-  return !finished && !event.has_network_keys_rotated();
+  return !finished && !event.has_network_keys_rotated() && !volume_homes::is_about_volume(event);
 }
 
 }  // namespace
@@ -310,6 +314,14 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     case Event::kNetworkKeysRotated:
       *state.mutable_network_keys() = event.network_keys_rotated().keys();
       state.set_network_keys_at_ns(head.at_ns);
+      break;
+    case Event::kSettingChanged:
+      settings::evolve(*state.mutable_spec(), event.setting_changed());
+      break;
+    case Event::kVolumePlaced:
+    case Event::kVolumeLeftBehind:
+    case Event::kVolumeForgotten:
+      volume_homes::evolve(state, event, head);
       break;
     default:
       CHECK(false, "not an event of the cluster");

@@ -5,6 +5,7 @@
 
 #include "events/domain/sequence.h"
 #include "events/domain/spec/service_spec.h"
+#include "events/domain/spec/skein_labels.h"
 #include "events/domain/stamp.h"
 
 namespace skein::service {
@@ -71,6 +72,8 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
   const bool orphaned = dropped != auth_of(wanted) && dropped != kept;
   Event event = event_for(state.id());
   event.mutable_service_updated()->set_keeps_previous(keeps_previous);
+  const bool forced = wanted.task().force_update() > state.spec().task().force_update();
+  event.mutable_service_updated()->set_keeps_run(cron_of(wanted) && !forced);
   *event.mutable_service_updated()->mutable_spec() = std::move(wanted);
   *event.mutable_service_updated()->mutable_endpoint() = endpoint;
   decision.events.push_back(std::move(event));
@@ -88,6 +91,7 @@ Event rolled_back(const Service& state, const Endpoint& endpoint, bool automatic
   Event event = event_for(state.id());
   *event.mutable_service_rolled_back()->mutable_endpoint() = endpoint;
   event.mutable_service_rolled_back()->set_automatic(automatic);
+  event.mutable_service_rolled_back()->set_keeps_run(cron_of(state.previous_spec()).has_value());
   return event;
 }
 
@@ -112,7 +116,6 @@ Result<Decision> roll_back(const Service& state, const UpdateService& command, c
   return decision;
 }
 
-// A job runs again whenever its spec was set.
 void run_job_again(Service& state, const RecordHead& head) {
   if (!is_job(state.spec())) return;
   JobStatus& job = *state.mutable_job_status();
@@ -136,7 +139,7 @@ void fold(Service& state, const ServiceUpdated& updated, const RecordHead& head)
   *state.mutable_endpoint() = updated.endpoint();
   state.set_spec_version(head.index);
   state.clear_update_status();
-  run_job_again(state, head);
+  if (!updated.keeps_run()) run_job_again(state, head);
 }
 
 void fold(Service& state, const ServiceRolledBack& rolled, const RecordHead& head) {
@@ -145,7 +148,7 @@ void fold(Service& state, const ServiceRolledBack& rolled, const RecordHead& hea
   state.set_spec_version(head.index);
   *state.mutable_endpoint() = rolled.endpoint();
   state.clear_update_status();
-  run_job_again(state, head);
+  if (!rolled.keeps_run()) run_job_again(state, head);
   if (!rolled.automatic()) return;
   state.clear_previous_spec();  // the spec that failed is not one to go back to
   state.clear_previous_spec_version();
@@ -158,6 +161,10 @@ bool is_global(const ServiceSpec& spec) { return spec.has_global() || spec.has_g
 bool is_replicated(const ServiceSpec& spec) { return !is_global(spec); }
 
 bool is_job(const ServiceSpec& spec) { return spec.has_replicated_job() || spec.has_global_job(); }
+
+bool has_one_slot(const ServiceSpec& spec) {
+  return spec.replicated().replicas() == 1 || spec.replicated_job().total_completions() == 1;
+}
 
 const google::protobuf::RepeatedPtrField<NetworkAttachmentConfig>& networks(const ServiceSpec& spec) {
   return spec.task().networks().empty() ? spec.networks() : spec.task().networks();

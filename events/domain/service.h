@@ -14,6 +14,7 @@
 // An update always moves it, even to an equal spec, as Docker does; but an equal spec leaves the previous one alone, so
 // that there is still something to roll back to (Docker overwrites it).
 // A user's rollback swaps spec and previous spec, so two of them cancel out; an automatic one forgets the failed spec.
+// A job runs again whenever its spec is set; one that has a schedule only if the update is forced.
 // Registry credentials are detached payloads; a spec that arrives cannot name one. They are erased when no spec of
 // the service names them any more.
 // Not here: unique names and ports (the admission), roll-out (actors/plan), references to secrets, configs and networks
@@ -30,6 +31,7 @@ namespace skein::service {
 bool is_global(const ServiceSpec& spec);      // global service or global job
 bool is_replicated(const ServiceSpec& spec);  // replicated service (a spec without a mode is one) or replicated job
 bool is_job(const ServiceSpec& spec);
+bool has_one_slot(const ServiceSpec& spec);  // one replica, or a job with one completion
 
 // The networks the tasks attach to: the task's list, else the legacy one of the service.
 const google::protobuf::RepeatedPtrField<NetworkAttachmentConfig>& networks(const ServiceSpec& spec);

@@ -9,9 +9,19 @@ std::uint32_t level_of(const Event& event) {
     case Event::kVolumeLeftBehind:
     case Event::kVolumeForgotten:
       return 2;
+    case Event::kServiceUpdated:
+      return event.service_updated().keeps_run() ? 2 : kFirstLogLevel;
+    case Event::kServiceRolledBack:
+      return event.service_rolled_back().keeps_run() ? 2 : kFirstLogLevel;
     default:
       return kFirstLogLevel;
   }
+}
+
+bool lower_to_first_level(Event& event) {
+  if (event.has_service_updated()) event.mutable_service_updated()->clear_keeps_run();
+  if (event.has_service_rolled_back()) event.mutable_service_rolled_back()->clear_keeps_run();
+  return level_of(event) == kFirstLogLevel;
 }
 
 }  // namespace skein

@@ -16,6 +16,8 @@ inline constexpr std::uint32_t kLogLevel = 2;  // of this release
 inline constexpr std::uint32_t kFirstLogLevel = 1;
 
 std::uint32_t level_of(const Event& event);
+// Gives the event the meaning that it has in earlier releases, where a command must not be refused. False: it has none.
+bool lower_to_first_level(Event& event);
 
 inline constexpr const char* kLogTooNew =
     "the managers of this swarm write a log that this version of skein cannot read; start a newer version";

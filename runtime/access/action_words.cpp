@@ -12,7 +12,7 @@ namespace {
 using Segments = std::vector<std::string>;
 
 // Those that an AskedAct or a command can have.
-constexpr std::array<std::string_view, 62> kActions{"access create",
+constexpr std::array<std::string_view, 64> kActions{"access create",
                                                     "access rm",
                                                     "backup",
                                                     "builder prune",
@@ -64,6 +64,7 @@ constexpr std::array<std::string_view, 62> kActions{"access create",
                                                     "service rm",
                                                     "service rollback",
                                                     "service update",
+                                                    "setting set",
                                                     "swarm init",
                                                     "swarm join",
                                                     "swarm join-token",
@@ -73,6 +74,7 @@ constexpr std::array<std::string_view, 62> kActions{"access create",
                                                     "swarm update",
                                                     "volume create",
                                                     "volume prune",
+                                                    "volume release",
                                                     "volume rm"};
 
 // One kind of request whose words do not follow from its path.
@@ -196,6 +198,10 @@ std::string action_of(const Command& command) {
       return "swarm init";
     case Command::kUpdateCluster:
       return "swarm update";
+    case Command::kChangeSetting:
+      return "setting set";
+    case Command::kReleaseVolume:
+      return "volume release";
     case Command::kUpdateNode:
       return "node update";
     case Command::kRemoveNode:

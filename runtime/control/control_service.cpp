@@ -9,6 +9,7 @@
 #include "events/base/ids.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
+#include "events/store/log_level.h"
 #include "runtime/api/live_nodes.h"
 #include "runtime/api/random_name.h"
 #include "runtime/control/answer_pages.h"
@@ -234,6 +235,10 @@ grpc::Status ControlService::CopyState(grpc::ServerContext* context, const contr
   std::string bytes;  // read_at works on a copy, so that nobody waits for this
   const auto read = (*gateway)->read_at(*moment, [&](const View& view) { bytes = view.frozen().to_bytes(); });
   if (!read) return to_status(read.refusal());
+  // A copy has no records that an older client could not read, and that client would refuse a higher level.
+  Snapshot first_level;
+  first_level.set_log_level(kFirstLogLevel);
+  bytes += first_level.SerializeAsString();
   control::StatePart part;
   for (std::size_t at = 0; at < bytes.size(); at += kPageBytes) {
     part.set_bytes(bytes.substr(at, kPageBytes));

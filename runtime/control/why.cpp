@@ -11,8 +11,9 @@
 namespace skein {
 namespace {
 
-constexpr int kOtherEventsShown = 3;      // of a record none of whose events are about the object
-constexpr std::uint64_t kNearby = 2'048;  // records read around a moment at which a task changed
+constexpr int kOtherEventsShown = 3;           // of a record none of whose events are about the object
+constexpr std::uint64_t kNearby = 2'048;       // records read around a moment at which a task changed
+constexpr std::size_t kWaitingTasksShown = 3;  // of a service, with the reason why they have no node
 
 // What of the object tells where to look.
 struct Subject {
@@ -46,13 +47,21 @@ Result<Subject> service_subject(const View& view, const std::string& typed) {
   const auto service = view.find_service(typed);
   if (!service) return service.refusal();
   const Service& s = **service;
-  return Subject{.id = s.id(),
-                 .name = s.spec().name(),
-                 .created_at_ns = s.created_at_ns(),
-                 .known = {s.spec_version(), s.revision()},
-                 .last = s.revision(),
-                 .whole_life = false,
-                 .related = {s.id()}};
+  Subject subject{.id = s.id(),
+                  .name = s.spec().name(),
+                  .created_at_ns = s.created_at_ns(),
+                  .known = {s.spec_version(), s.revision()},
+                  .last = s.revision(),
+                  .whole_life = false,
+                  .related = {s.id()}};
+  for (const TaskPtr& task : view.tasks_on_node({})) {
+    const bool waits = task->status().state() == TASK_PENDING && !task->status().error().empty();
+    if (task->service_id() != s.id() || !waits) continue;
+    subject.known.push_back(task->revision());
+    subject.related.insert(task->id());
+    if (subject.related.size() > kWaitingTasksShown) break;
+  }
+  return subject;
 }
 
 Result<Subject> node_subject(const View& view, const std::string& typed) {

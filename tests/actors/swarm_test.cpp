@@ -167,18 +167,25 @@ TEST(SwarmTest, NewKindsOfEventsWaitUntilTheLastManagerIsUpdated) {
     swarm.leader()->read([&](const View& view) { seen = view.log_level(); });
     return seen;
   };
-  for (std::size_t at = 1; at <= 3; ++at) {
-    swarm.pass(5s);
-    EXPECT_EQ(level(), 0U) << at - 1 << " of them are new";
-    TestHost& host = swarm.host(at);
+  const auto run_release = [&](TestHost& host, std::uint32_t readable) {
     host.kill();
-    host.log_level = kLogLevel + 1;
+    host.log_level = readable;
     host.start(TestHost::Start::joins);
-    swarm.pass_until("it has caught up", [&] {
-      return swarm.leader() != nullptr && swarm.done(host, create_service("s" + std::to_string(at))).code() == 0;
-    });
+    swarm.pass(5s);
+  };
+  Command newer;
+  newer.mutable_change_setting()->set_name("volumes.wait");
+  newer.mutable_change_setting()->set_value("off");
+  for (std::size_t at = 1; at <= 3; ++at) run_release(swarm.host(at), kFirstLogLevel);
+  for (std::size_t at = 1; at <= 3; ++at) {
+    EXPECT_EQ(swarm.done(*swarm.leader(), newer).code(), static_cast<std::uint32_t>(Errc::failed_precondition));
+    EXPECT_EQ(level(), 0U) << at - 1 << " of them are new";
+    run_release(swarm.host(at), kLogLevel);
+    EXPECT_EQ(swarm.done(swarm.host(at), create_service("s" + std::to_string(at))).code(), 0U);
   }
-  swarm.pass_until("the log says that all can read more", [&] { return level() == kLogLevel + 1; });
+  EXPECT_EQ(level(), 0U) << "a manager can go back until a record needs the newer release";
+  EXPECT_EQ(swarm.done(*swarm.leader(), newer).code(), 0U);
+  EXPECT_EQ(level(), kLogLevel);
   swarm.expect_agreement();
 }
 

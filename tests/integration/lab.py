@@ -101,6 +101,18 @@ class Daemon:
         self.process.send_signal(signal.SIGTERM)
         return self.process.wait(timeout=30)
 
+    def power_off(self, keeps_kernel=False):
+        """All processes are gone at once; with them, as after a reboot, what the kernel had."""
+        self.kill()
+        self._end_containers()
+        if keeps_kernel:
+            return
+        for path in glob.glob(self.exec_root + "/netns/*"):
+            subprocess.run(["umount", "-l", path], check=False)
+            os.unlink(path)
+        for words in ("ip link delete skgwbridge", "nft flush ruleset"):
+            subprocess.run(["nsenter", "--net=/run/netns/" + self.netns] + words.split(), check=False)
+
     def runs(self):
         return self.process is not None and self.process.poll() is None
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/completion.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 #include "tools/skein/rehearsal/rehearsal_space.h"
@@ -35,6 +36,7 @@ void describe(CLI::App& app, Session& session) {
   add_login_commands(app, session);
   add_stack_commands(app, session);
   add_swarm_commands(app, session);
+  add_setting_commands(app, session);
   add_node_commands(app, session);
   add_service_commands(app, session);
   add_task_commands(app, session);

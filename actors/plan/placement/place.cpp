@@ -166,14 +166,26 @@ void Placer::claim(const WaitingTask& waiting, PlacementTable::Number node, cons
   hold(Key{waiting.task->id()}, {waiting.spec, node, true, true}, std::move(items));
 }
 
-std::optional<std::string> Placer::check_node(const SpecVersion& spec, std::string_view node_id) const {
+void Placer::place_on(const WaitingTask& waiting, std::string_view node_id, Placements& out) {
+  claim(waiting, table_.number_of(node_id), Demand{*waiting.spec}, out);
+}
+
+const Node* Placer::node(std::string_view id) const {
+  const NodeLedger* ledger = table_.find(id);
+  return ledger == nullptr ? nullptr : ledger->node();
+}
+
+std::optional<Filter> Placer::first_failure(const SpecVersion& spec, std::string_view node_id) const {
   const NodeLedger* node = table_.find(node_id);
-  if (node == nullptr) return only(Filter::ready);
+  if (node == nullptr) return Filter::ready;
   const ServiceLoad* load = table_.find_service(spec.service_id());
   const std::uint32_t tasks = load == nullptr ? 0 : load->tasks(table_.number_of(node_id));
-  const auto failure = Filters{spec}.first_failure(*node, tasks);
-  if (!failure) return std::nullopt;
-  return only(*failure);
+  return Filters{spec}.first_failure(*node, tasks);
+}
+
+std::optional<std::string> Placer::check_node(const SpecVersion& spec, std::string_view node_id) const {
+  const std::optional<Filter> failure = first_failure(spec, node_id);
+  return failure ? std::optional{only(*failure)} : std::nullopt;
 }
 
 }  // namespace skein::plan

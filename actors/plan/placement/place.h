@@ -82,6 +82,12 @@ class Placer {
 
   // Why a task of this spec cannot go to this node now, as Swarm says it: "insufficient resources on 1 node".
   std::optional<std::string> check_node(const SpecVersion& spec, std::string_view node_id) const;
+  std::optional<Filter> first_failure(const SpecVersion& spec, std::string_view node_id) const;
+
+  // For a task that must go to one node. REQUIRES that it has no failure there, and is not placed.
+  void place_on(const WaitingTask& waiting, std::string_view node_id, Placements& out);
+  bool has_placed(std::string_view task_id) const { return holdings_.contains(Key{task_id}); }
+  const Node* node(std::string_view id) const;  // nullptr: there is none
 
  private:
   // There may be millions of them: keys are hashes of task ids, which are random, and what few have is kept apart.

@@ -9,19 +9,16 @@ namespace skein::plan {
 namespace {
 
 constexpr std::array<std::string_view, kFilters> kReasons = {
-    "",  // "n nodes not available for new tasks" is built the other way round
-    "insufficient resources",
-    "missing plugin",
-    "scheduling constraints not satisfied",
-    "unsupported platform",
-    "host-mode port already in use",
+    "not available for new tasks",          "insufficient resources", "missing plugin",
+    "scheduling constraints not satisfied", "unsupported platform",   "host-mode port already in use",
     "max replicas per node limit exceed",  // Docker's own spelling, and without a count
+    "disk full or not responding",
 };
 
 std::string reason(Filter filter, std::size_t nodes) {
   const std::string_view noun = nodes == 1 ? "node" : "nodes";
   const std::string_view text = kReasons[static_cast<std::size_t>(filter)];
-  if (filter == Filter::ready) return fmt::format("{} {} not available for new tasks", nodes, noun);
+  if (filter == Filter::ready) return fmt::format("{} {} {}", nodes, noun, text);
   if (filter == Filter::replicas) return std::string{text};
   return fmt::format("{} on {} {}", text, nodes, noun);
 }
@@ -80,6 +77,8 @@ std::string explain(const FilterCounts& counts) {
   return out;
 }
 
+std::string reason_of(Filter filter) { return std::string{kReasons[static_cast<std::size_t>(filter)]}; }
+
 Filters::Filters(const SpecVersion& spec)
     : demand_{spec},
       plugins_{plugins_for(spec.spec().task())},
@@ -110,11 +109,13 @@ std::optional<Filter> Filters::first_failure(const NodeLedger& node, std::uint32
   if (!is_platform(*node.node())) return Filter::platform;
   if (!node.has_ports_free(demand_)) return Filter::host_port;
   if (!below_limit(service_tasks)) return Filter::replicas;
+  if (!node.node()->description().disk_trouble().empty()) return Filter::disk;
   return std::nullopt;
 }
 
 bool Filters::suits(const Node& node) const {
-  return has_plugins(node) && constraints_.satisfied_by(node) && is_platform(node);
+  return has_plugins(node) && constraints_.satisfied_by(node) && is_platform(node) &&
+         node.description().disk_trouble().empty();
 }
 
 bool Filters::has_room(const NodeLedger& node, std::uint32_t service_tasks) const {

@@ -9,6 +9,7 @@
 //   platform   one of the image's platforms is the node's; nothing given, or an empty half, is any
 //   host_port  no other task holds one of its host-mode ports there
 //   replicas   fewer than max_replicas tasks of the service are there
+//   disk       the node's disk is not full and responds; Swarm has no such filter
 // Source: swarmkit manager/scheduler/{filter,pipeline}.go, swarm-features section 8. Pure: any thread.
 #pragma once
 #include <array>
@@ -25,8 +26,8 @@
 
 namespace skein::plan {
 
-enum class Filter : unsigned char { ready, resource, plugin, constraint, platform, host_port, replicas };
-inline constexpr std::size_t kFilters = 7;
+enum class Filter : unsigned char { ready, resource, plugin, constraint, platform, host_port, replicas, disk };
+inline constexpr std::size_t kFilters = 8;
 
 // On how many nodes each filter was the first to fail.
 using FilterCounts = std::array<std::size_t, kFilters>;
@@ -34,6 +35,7 @@ using FilterCounts = std::array<std::size_t, kFilters>;
 // "insufficient resources on 2 nodes; unsupported platform on 1 node": most nodes first, then in the order above.
 // Empty if nothing failed.
 std::string explain(const FilterCounts& counts);
+std::string reason_of(Filter filter);  // without a number of nodes: "insufficient resources"
 
 class Filters {
  public:

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/domain/service.h"
 #include "events/domain/service_dirty.h"
 
 namespace skein::plan {
@@ -17,7 +18,7 @@ Dirty::Verdict Dirty::judge(const SpecVersion& spec) const {
 }
 
 bool Dirty::operator()(const TaskWithSpec& entry) const {
-  if (entry.spec->version() == service_.spec_version()) return false;
+  if (entry.spec->version() == service_.spec_version() || service::is_job(service_.spec())) return false;
   const Verdict verdict = judge(*entry.spec);
   if (verdict != Verdict::placement) return verdict == Verdict::dirty;
   const Node* node = entry.task->node_id().empty() ? nullptr : find_node_(entry.task->node_id());

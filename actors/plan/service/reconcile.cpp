@@ -41,7 +41,8 @@ ReconcilePlan Reconciler::run() {
   if (!job()) roll();
   for (const Slot& slot : slots_) settle(slot);
   if (cron_) keep_time();
-  if (service::is_rebalanced(spec_)) rebalance();
+  if (service::is_rebalanced(spec_) && !owns_volumes_) rebalance();
+  look_again(failover_.look_again_at_ns());
   plan_.calm = is_calm();
   return std::move(plan_);
 }
@@ -89,7 +90,10 @@ bool Reconciler::is_calm() const {
 // Runs a job by its schedule. Times that pass while the job still runs are skipped. If several times passed while no
 // manager led, the job runs once for them.
 void Reconciler::keep_time() {
-  std::int64_t since = in_.service->job_status().last_execution_ns();
+  const Service& job = *in_.service;
+  std::int64_t since = job.job_status().last_execution_ns();
+  if (job.has_previous_spec() && !service::has_same_schedule(spec_, job.previous_spec()))
+    since = std::max(since, job.updated_at_ns());  // a new schedule has missed nothing
   for (const Slot& slot : slots_) {
     if (active(slot)) return;
     if (slot.tasks.empty()) continue;
@@ -111,8 +115,21 @@ void Reconciler::mend(Slot& slot) {
                                       [&](const TaskWithSpec& other) { return succeeds(other, entry); });
     if (!replaced && too_early(slot, entry)) return;
     if (!replaced && replace(slot, entry)) return;
+    if (replaced && may_come_back(slot, entry)) continue;
     desire(task, TASK_SHUTDOWN, displaced(entry) ? kDoesNotMeetConstraints : "");
   }
+}
+
+// The successor may have to wait for the volumes on the node that is down. If that node was only cut off, the task
+// still runs there when it returns, so it is not stopped unless the successor has found another node.
+bool Reconciler::may_come_back(const Slot& slot, const TaskWithSpec& entry) const {
+  const Task& task = *entry.task;
+  const Node* node = find_node_(task.node_id());
+  if (!owns_volumes_ || ended(task) || node == nullptr || node->status().state() != NodeStatus::DOWN) return false;
+  const auto runs_elsewhere = [&](const TaskWithSpec& other) {
+    return live(*other.task) && home_of(*other.task, find_node_) == Home::good;
+  };
+  return node->spec().availability() != NodeSpec::DRAIN && std::ranges::none_of(slot.tasks, runs_elsewhere);
 }
 
 // A task of an older spec that never ran is no successor: after a rollback it would start the version that was rolled
@@ -134,15 +151,15 @@ bool Reconciler::too_early(const Slot& slot, const TaskWithSpec& entry) {
 
 // The task must leave its node: the node is gone, drained, or no longer meets the constraints.
 bool Reconciler::astray(const TaskWithSpec& entry) const {
-  const Home home = home_of(*entry.task, in_.find_node);
+  const Home home = home_of(*entry.task, find_node_);
   return home == Home::lost || home == Home::draining || displaced(entry);
 }
 
 // The node has changed and no longer meets the constraints (Swarm's constraint enforcer). If the service's constraints
 // have changed instead, the node still meets those of the task, and the roll-out moves the task in its turn.
 bool Reconciler::displaced(const TaskWithSpec& entry) const {
-  if (home_of(*entry.task, in_.find_node) != Home::good || ended(*entry.task) || !replicated()) return false;
-  const Node& node = *in_.find_node(entry.task->node_id());
+  if (home_of(*entry.task, find_node_) != Home::good || ended(*entry.task) || !replicated()) return false;
+  const Node& node = *find_node_(entry.task->node_id());
   if (node.spec().availability() != NodeSpec::ACTIVE || dirty_.fits(node)) return false;
   return !dirty_(entry) || !Constraints{entry.spec->spec().task().placement()}.satisfied_by(node);
 }
@@ -249,7 +266,7 @@ bool Reconciler::outlived(const TaskWithSpec& other, const TaskWithSpec& best) {
 bool Reconciler::makes_room(const TaskWithSpec& old, const TaskWithSpec& waiting) {
   if (waiting.task->status().state() >= TASK_ASSIGNED) return true;
   if (!filters_) filters_.emplace(*waiting.spec);
-  const Node& node = *in_.find_node(old.task->node_id());
+  const Node& node = *find_node_(old.task->node_id());
   return node.spec().availability() == NodeSpec::ACTIVE && filters_->suits(node);
 }
 
@@ -258,6 +275,7 @@ bool Reconciler::makes_room(const TaskWithSpec& old, const TaskWithSpec& waiting
 bool Reconciler::takes_its_place(const TaskWithSpec& old, const TaskWithSpec& waiting) {
   const TaskStatus& status = waiting.task->status();
   if (status.state() != TASK_PENDING || status.error().empty()) return false;
+  if (owns_volumes_) return true;  // it cannot go to another node
   const std::vector<std::uint32_t> held = Demand{*old.spec}.host_ports;
   const std::vector<std::uint32_t> wanted = Demand{*waiting.spec}.host_ports;
   if (std::ranges::find_first_of(held, wanted) != held.end()) return true;
@@ -272,7 +290,7 @@ std::uint64_t Reconciler::live_on(const std::string& node) {
 }
 
 void Reconciler::promote(const Slot& slot, const Task& held) {
-  const Promotion verdict = promotion(slot, held, in_.find_node, in_.now_ns);
+  const Promotion verdict = (owns_volumes_ ? promotion_with_volumes : promotion)(slot, held, find_node_, in_.now_ns);
   if (verdict.now) desire(held, up());
   look_again(verdict.look_again_at_ns);
 }

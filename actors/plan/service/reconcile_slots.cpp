@@ -20,8 +20,16 @@ bool Reconciler::done_for_good(const Slot& slot) const {
          !dirty_(newest) && !may_restart(*in_.service, slot, *newest.task, in_.now_ns);
 }
 
+// A job with a schedule keeps its run when it is updated; that run has the size with which it began.
+std::uint64_t Reconciler::slots_wanted() const {
+  if (!job()) return spec_.replicated().replicas();
+  const auto first =
+      std::ranges::min_element(of_this_run_, {}, [](const TaskWithSpec& b) { return b.spec->version(); });
+  return (first == of_this_run_.end() ? spec_ : first->spec->spec()).replicated_job().total_completions();
+}
+
 void Reconciler::fit_replicas() {
-  const std::uint64_t replicas = job() ? spec_.replicated_job().total_completions() : spec_.replicated().replicas();
+  const std::uint64_t replicas = slots_wanted();
   std::vector<Slot*> counted;
   for (Slot& slot : slots_)
     if (counts(slot)) counted.push_back(&slot);
@@ -68,13 +76,18 @@ void Reconciler::fill(const SlotKey& key) {
 const Task* Reconciler::still_there(const Slot& slot) const {
   for (const TaskWithSpec& entry : slot.tasks)
     if (!ended(*entry.task) && entry.task->status().state() >= TASK_ASSIGNED &&
-        home_of(*entry.task, in_.find_node) != Home::lost)
+        home_of(*entry.task, find_node_) != Home::lost)
       return entry.task;
   return nullptr;
 }
 
-// Removes slots without a running task first, then high numbers on the nodes with most tasks of this service.
+// Removes slots without a running task first, then high numbers on the nodes with most tasks of this service. If slots
+// own volumes, it removes the highest numbers: those that were added last, and are added first.
 void Reconciler::drop_slots(const std::vector<Slot*>& counted, std::size_t surplus) {
+  if (owns_volumes_) {
+    for (std::size_t at = counted.size() - surplus; at < counted.size(); ++at) remove_slot(*counted[at]);
+    return;
+  }
   std::map<std::string, std::vector<Slot*>> by_node;  // running slots, in slot order
   std::vector<Slot*> idle;
   for (Slot* slot : counted) (runs(*slot) ? by_node[node_of(*slot)] : idle).push_back(slot);
@@ -109,14 +122,14 @@ std::string Reconciler::node_of(const Slot& slot) {
 }
 
 bool Reconciler::node_fits(const std::string& id) const {
-  const Node* node = in_.find_node(id);
+  const Node* node = find_node_(id);
   return node != nullptr && node->status().state() == NodeStatus::READY &&
          node->spec().availability() == NodeSpec::ACTIVE && dirty_.fits(*node);
 }
 
 void Reconciler::fit_nodes() {
   for (Slot& slot : slots_) {
-    const Node* node = in_.find_node(slot.key.node);
+    const Node* node = find_node_(slot.key.node);
     if (node == nullptr || !dirty_.fits(*node)) leave_node(slot);
   }
   for (const Node* node : in_.nodes) {

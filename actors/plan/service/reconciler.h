@@ -13,10 +13,12 @@
 
 #include "actors/plan/placement/place_filter.h"
 #include "actors/plan/service/dirty.h"
+#include "actors/plan/service/failover.h"
 #include "actors/plan/service/reconcile.h"
 #include "actors/plan/service/restart.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/cron.h"
+#include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
@@ -26,8 +28,11 @@ class Reconciler {
   explicit Reconciler(const ReconcileInput& input)
       : in_{input},
         spec_{input.service->spec()},
+        failover_{spec_, input.find_node, input.now_ns},
+        find_node_{[this](std::string_view id) { return failover_.find(id); }},
         dirty_{*input.service, input.find_node},
-        cron_{service::cron_of(spec_)} {
+        cron_{service::cron_of(spec_)},
+        owns_volumes_{service::owns_volumes(spec_)} {
     if (job()) let_go_of_earlier_runs();
     slots_ = group_by_slot(*input.service, job() ? of_this_run_ : input.tasks);
   }
@@ -56,6 +61,7 @@ class Reconciler {
   bool astray(const TaskWithSpec& entry) const;
   bool displaced(const TaskWithSpec& entry) const;
   bool replace(const Slot& slot, const TaskWithSpec& entry);
+  bool may_come_back(const Slot& slot, const TaskWithSpec& entry) const;
 
   // A slot counts while it has a live or new task, or one that has ended for good under the current spec.
   bool counts(const Slot& slot) const { return active(slot) || done_for_good(slot); }
@@ -63,6 +69,7 @@ class Reconciler {
   bool done_for_good(const Slot& slot) const;
 
   void fit_replicas();
+  std::uint64_t slots_wanted() const;
   void forget_dead_slots();
   std::uint64_t room_for_new(const std::vector<Slot*>& counted) const;
   void add_slots(std::uint64_t missing);
@@ -96,8 +103,11 @@ class Reconciler {
 
   const ReconcileInput& in_;
   const ServiceSpec& spec_;
+  FailoverView failover_;
+  FindNode find_node_;  // by failover_
   Dirty dirty_;
-  std::optional<CronSchedule> cron_;       // of a job that runs by a schedule
+  std::optional<CronSchedule> cron_;  // of a job that runs by a schedule
+  bool owns_volumes_;
   std::vector<TaskWithSpec> of_this_run_;  // a job's tasks of its current iteration
   std::vector<Slot> slots_;
   std::set<SlotKey> new_keys_;                    // of plan_.new_tasks

@@ -13,15 +13,16 @@ const Task* find(const Slot& slot, const std::string& id) {
   return nullptr;
 }
 
-// Restarts so far: tasks of this spec in the slot that replaced one that had ended by itself, inside the window. One
-// whose predecessor is no longer shown need not count: then as many as are allowed came after it (retention.h).
+// Restarts so far: tasks of this spec (a job: of this run) in the slot that replaced one that had ended by itself,
+// inside the window. One whose predecessor is no longer shown need not count: then as many as are allowed came after it
+// (retention.h).
 std::uint64_t restarts(const Service& service, const Slot& slot, std::int64_t now_ns) {
   const std::int64_t window = service.spec().task().restart().window_ns();
   const std::int64_t since = window > 0 ? now_ns - window : 0;
   return static_cast<std::uint64_t>(std::count_if(slot.tasks.begin(), slot.tasks.end(), [&](const TaskWithSpec& entry) {
     const Task* before = find(slot, entry.task->replaces());
-    return entry.task->spec_version() == service.spec_version() && entry.task->created_at_ns() >= since &&
-           before != nullptr && ended_by_itself(*before);
+    const bool counts = service::is_job(service.spec()) || entry.task->spec_version() == service.spec_version();
+    return counts && entry.task->created_at_ns() >= since && before != nullptr && ended_by_itself(*before);
   }));
 }
 
@@ -61,6 +62,14 @@ Promotion promotion(const Slot& slot, const Task& held, const FindNode& find_nod
   if (alone) return {true, 0};
   const std::int64_t give_up = std::max(held.created_at_ns(), held.updated_at_ns()) + kOldTaskWait_ns;
   return now_ns >= give_up ? Promotion{true, 0} : Promotion{false, give_up};
+}
+
+Promotion promotion_with_volumes(const Slot& slot, const Task& held, const FindNode& find_node, std::int64_t now_ns) {
+  if (held.status().state() < TASK_ASSIGNED) return {};
+  const bool shares_node = std::ranges::any_of(slot.tasks, [&](const TaskWithSpec& entry) {
+    return entry.task != &held && entry.task->node_id() == held.node_id() && !ended(*entry.task);
+  });
+  return shares_node ? Promotion{} : promotion(slot, held, find_node, now_ns);
 }
 
 }  // namespace skein::plan

@@ -23,5 +23,8 @@ struct Promotion {
   std::int64_t look_again_at_ns = 0;
 };
 Promotion promotion(const Slot& slot, const Task& held, const FindNode& find_node, std::int64_t now_ns);
+// The same in a slot that owns volumes: it never runs beside another task of the slot on its node, however long that
+// one takes to stop.
+Promotion promotion_with_volumes(const Slot& slot, const Task& held, const FindNode& find_node, std::int64_t now_ns);
 
 }  // namespace skein::plan

@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "events/base/duration.h"
 #include "events/domain/service.h"
 
 namespace skein::service {
@@ -10,6 +11,9 @@ namespace {
 constexpr std::string_view kCron = "skein.cron";
 constexpr std::string_view kDependsOn = "skein.depends-on";
 constexpr std::string_view kRebalance = "skein.rebalance";
+constexpr std::string_view kVolumes = "skein.volumes";
+constexpr std::string_view kFailoverAfter = "skein.failover-after";
+constexpr std::int64_t kFailoverAfterMax_ns = 86'400 * kSecondNs;  // then the tasks of a node are orphaned
 
 const std::string* find(const ServiceSpec& spec, std::string_view key) {
   for (const Label& label : spec.labels())
@@ -32,6 +36,10 @@ Result<void> validate_skein_labels(const ServiceSpec& spec) {
     if (*text != "true" && *text != "false") return invalid(kRebalance, "must be true or false, not '" + *text + "'");
     if (!spec.has_replicated()) return invalid(kRebalance, "only a replicated service can be rebalanced");
   }
+  if (const std::string* text = find(spec, kVolumes); text != nullptr && *text != "disposable")
+    return invalid(kVolumes, "must be disposable, not '" + *text + "'");
+  if (const std::string* text = find(spec, kFailoverAfter); text != nullptr && !failover_after_ns(spec))
+    return invalid(kFailoverAfter, "must be a time such as 0s, 30s or 5m, and 24h at most, not '" + *text + "'");
   return {};
 }
 
@@ -56,6 +64,24 @@ std::vector<std::string> depends_on(const ServiceSpec& spec) {
 bool is_rebalanced(const ServiceSpec& spec) {
   const std::string* text = find(spec, kRebalance);
   return text != nullptr && *text == "true";
+}
+
+bool has_disposable_volumes(const ServiceSpec& spec) {
+  const std::string* text = find(spec, kVolumes);
+  return text != nullptr && *text == "disposable";
+}
+
+std::optional<std::int64_t> failover_after_ns(const ServiceSpec& spec) {
+  const std::string* text = find(spec, kFailoverAfter);
+  if (text == nullptr) return std::nullopt;
+  const Result<std::int64_t> time = parse_duration(*text);
+  return time && *time <= kFailoverAfterMax_ns ? std::optional{*time} : std::nullopt;
+}
+
+bool has_same_schedule(const ServiceSpec& a, const ServiceSpec& b) {
+  const std::string* one = find(a, kCron);
+  const std::string* other = find(b, kCron);
+  return one == nullptr || other == nullptr ? one == other : *one == *other;
 }
 
 std::string stack_prefix(const ServiceSpec& spec) {

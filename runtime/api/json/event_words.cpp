@@ -44,7 +44,8 @@ std::string node_spec_text(const NodeSpec& spec) {
 
 std::string node_status_text(const NodeStatus& status) {
   std::string out{name_of(status.state())};
-  return status.message().empty() ? out : out + ": " + status.message();
+  if (!status.message().empty()) out += ": " + status.message();
+  return status.early() ? out + " (single replicas still wait for it)" : out;
 }
 
 std::string progress_text(const UpdateStatus& status) {
@@ -108,6 +109,24 @@ std::string service_text(const Event& event) {
       return event.service_rolled_back().automatic() ? "because the update failed" : "as requested";
     case Event::kServiceUpdateProgressed:
       return progress_text(event.service_update_progressed().status());
+    default:
+      return "";
+  }
+}
+
+std::string cluster_text(const Event& event) {
+  const auto where = [](const auto& body, const char* words) {
+    return fmt::format("volume {} of {} {} {}", body.volume(), body.service(), words, body.hostname());
+  };
+  switch (event.body_case()) {
+    case Event::kSettingChanged:
+      return event.setting_changed().name() + " " + event.setting_changed().value();
+    case Event::kVolumePlaced:
+      return where(event.volume_placed(), "is on");
+    case Event::kVolumeLeftBehind:
+      return where(event.volume_left_behind(), "is left behind on");
+    case Event::kVolumeForgotten:
+      return fmt::format("volume {} of {}", event.volume_forgotten().volume(), event.volume_forgotten().service());
     default:
       return "";
   }
@@ -178,7 +197,7 @@ std::string mode_name(const ServiceSpec& spec) {
 }
 
 std::string what_happened(const Event& event) {
-  for (const auto& text : {task_text(event), node_text(event), service_text(event)})
+  for (const auto& text : {task_text(event), node_text(event), service_text(event), cluster_text(event)})
     if (!text.empty()) return text;
   return other_text(event);
 }

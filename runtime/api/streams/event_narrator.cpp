@@ -40,7 +40,8 @@ Attributes changes_of(const Node& before, const Node& after) {
   put_change(out, "availability", std::string{name_of(before.spec().availability())},
              std::string{name_of(after.spec().availability())});
   put_change(out, "role", std::string{name_of(before.role())}, std::string{name_of(after.role())});
-  put_change(out, "state", std::string{name_of(before.status().state())}, std::string{name_of(after.status().state())});
+  put_change(out, "state", std::string{name_of(docker_state(before.status()))},
+             std::string{name_of(docker_state(after.status()))});
   return out;
 }
 
@@ -139,8 +140,12 @@ void EventNarrator::State::node(const Event& event, const RecordHead& head) {
   node::evolve(state, event, head);
   if (joined) return say("node", "create", event.id(), {{"name", state.description().hostname()}});
   Attributes changes = changes_of(before, state);
+  // Docker has neither the short silence of a machine nor the second verdict about a node that is down.
+  const bool is_detail = event.has_node_status_changed() &&
+                         (before.status().early() || before.status().state() == NodeStatus::DISCONNECTED ||
+                          state.status().state() == NodeStatus::DISCONNECTED);
   const bool for_users =
-      !event.has_node_described() && !event.has_node_addressed() && !event.has_node_container_attached();
+      !is_detail && !event.has_node_described() && !event.has_node_addressed() && !event.has_node_container_attached();
   if (for_users || changes.size() > 1) say("node", "update", event.id(), std::move(changes));
 }
 
@@ -226,6 +231,10 @@ void EventNarrator::State::tell_one(const Event& event, const RecordHead& head) 
     case Aggregate::config:
       return named("config", configs, event, event.has_config_removed());
     case Aggregate::cluster:
+      if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
+        say("volume", "left-behind", left.volume(),
+            {{"driver", "local"}, {"service", left.service()}, {"node", left.hostname()}});
+      return;
     case Aggregate::log:
       return;
   }

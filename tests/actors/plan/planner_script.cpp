@@ -123,6 +123,7 @@ void PlannerScript::service_line(Words& words) {
     std::replace(value.begin(), value.end(), '_', ' ');
     replace_labels(spec, "skein.cron", value);
   }
+  if (words.has("force")) spec.mutable_task()->set_force_update(spec.task().force_update() + 1);
   if (words.has("rebalance")) replace_labels(spec, "skein.rebalance", "true");
   if (words.take("image", value)) spec.mutable_task()->mutable_container()->set_image(value);
   if (words.take("constraint", value)) {

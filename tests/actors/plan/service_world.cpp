@@ -5,6 +5,7 @@
 #include "actors/plan/service/dirty.h"
 #include "actors/plan/service/retention.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
 
 namespace skein::plan {
@@ -40,6 +41,8 @@ void ServiceWorld::set_spec(const ServiceSpec& spec) {
   if (service_) {
     *event.mutable_service_updated()->mutable_spec() = spec;
     *event.mutable_service_updated()->mutable_endpoint() = endpoint;
+    const bool forced = spec.task().force_update() > service_->spec().task().force_update();
+    event.mutable_service_updated()->set_keeps_run(service::cron_of(spec) && !forced);
   } else {
     service_.emplace().set_id("s1");
     *event.mutable_service_created()->mutable_spec() = spec;

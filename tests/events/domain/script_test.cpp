@@ -7,8 +7,10 @@
 #include "events/domain/node.h"
 #include "events/domain/secret.h"
 #include "events/domain/service.h"
+#include "events/domain/settings.h"
 #include "events/domain/task.h"
 #include "events/domain/task_state.h"
+#include "events/domain/volume_homes.h"
 #include "tests/events/domain/subject.h"
 
 namespace skein::test {
@@ -27,6 +29,8 @@ Result<Decision> decide_cluster(const Cluster& state, const Block& block, const 
   const Command command = command_of(block);
   if (command.has_found_cluster()) return cluster::decide(state, command.found_cluster(), context);
   if (command.has_update_cluster()) return cluster::decide(state, command.update_cluster(), context);
+  if (command.has_change_setting()) return settings::decide(state, command.change_setting());
+  if (command.has_release_volume()) return volume_homes::decide(state, command.release_volume(), nullptr);
   return unknown(block);
 }
 

@@ -3,7 +3,6 @@
 The network has room for 14 addresses, so each is somebody else's after a few updates.
 """
 import collections
-import glob
 import os
 import subprocess
 import unittest
@@ -71,18 +70,6 @@ class AddressReuseTest(unittest.TestCase):
             self.check_all_reach_all(["old", "cli", "a"], "round %d" % number)
         self.assertGreater(max(given.values()), 1, "no address came back: the test shows nothing")
 
-    def cut_power(self, host, keeps_kernel):
-        """All processes are gone at once; with them, after a reboot, what the kernel had."""
-        host.kill()
-        host._end_containers()
-        if keeps_kernel:
-            return
-        for path in glob.glob(host.exec_root + "/netns/*"):
-            subprocess.run(["umount", "-l", path], check=False)
-            os.unlink(path)
-        for words in ("ip link delete skgwbridge", "nft flush ruleset"):
-            subprocess.run(["nsenter", "--net=/run/netns/" + host.netns] + words.split(), check=False)
-
     def spaces(self, host):
         return {name for name in os.listdir(host.exec_root + "/netns") if not name.startswith("net-")}
 
@@ -97,8 +84,8 @@ class AddressReuseTest(unittest.TestCase):
         for name in services:
             self.replace(name)
         before = {self.one.tasks(name)[0]["ID"] for name in services}
-        self.cut_power(self.one, keeps_kernel=True)
-        self.cut_power(self.two, keeps_kernel=False)
+        self.one.power_off(keeps_kernel=True)
+        self.two.power_off(keeps_kernel=False)
         for host in self.hosts:
             host.start()
         for name in services:

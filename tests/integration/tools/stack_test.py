@@ -81,6 +81,32 @@ class StackTest(unittest.TestCase):
         self.assertEqual(self.specs(), by_docker)
         self.node.docker("stack", "rm", "demo")
 
+    def test_a_deployment_that_was_rolled_back_has_failed(self):
+        text = ("services: {a: {image: 'skein/whoami:1', %s deploy: {update_config: "
+                "{order: start-first, failure_action: rollback, monitor: 2s}}}}")
+        self.deploy(text % "", "--detach=false", name="back")
+        for flags in ((), ("--quiet",)):
+            told = self.deploy(text % "entrypoint: /missing,", "--detach=false", *flags, status=1, name="back")
+            self.assertIn("service back_a was rolled back", told)
+        self.assertIn("converged", self.deploy(text % "", "--detach=false", name="back"))
+        self.node.docker("stack", "rm", "back")
+
+    def test_a_deployment_runs_no_cron_job(self):
+        text = ("services: {a: {image: 'skein/whoami:%d', command: --help, "
+                "deploy: {mode: replicated-job, labels: {skein.cron: '30 2 29 2 *'}}}}")
+
+        def runs():
+            return self.node.get("/v1.44/services/cron_a")["JobStatus"]["JobIteration"].get("Index", 0)
+
+        for version in (1, 1, 2):
+            self.assertIn("job runs by its schedule", self.deploy(text % version, "--detach=false", name="cron"))
+        self.node.docker("stack", "deploy", "--resolve-image", "never", "-c", self.write("stack.yml", text % 1), "cron")
+        self.node.docker("service", "rollback", "--detach", "cron_a")
+        self.assertEqual(runs(), 0)
+        self.node.docker("service", "update", "--detach", "--no-resolve-image", "--force", "cron_a")
+        self.assertEqual(runs(), 1)
+        self.node.docker("stack", "rm", "cron")
+
     def test_changed_content_is_refused_by_name(self):
         text = "services: {a: {image: 'skein/whoami:1', configs: [c]}}\nconfigs: {c: {file: ./changing}}\n"
         self.write("changing", "one")

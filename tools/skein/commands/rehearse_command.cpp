@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "events/domain/task_state.h"
+#include "events/domain/volume_homes.h"
 #include "tools/skein/format/listing.h"
 #include "tools/skein/rehearsal/rehearsal_socket.h"
 #include "tools/skein/rehearsal/rehearsal_space.h"
@@ -31,6 +32,7 @@ constexpr std::string_view kUnixScheme = "unix://";
 // What runs, by service, and what waits.
 struct Picture {
   LogIndex index;
+  ClusterPtr cluster;
   std::map<std::string, std::set<std::string>> running;       // task ids by service name
   std::map<std::string, std::map<std::string, int>> waiting;  // how many by service name and reason
 };
@@ -39,6 +41,7 @@ Picture picture_of(const RehearsalSocket& rehearsal) {
   Picture picture;
   rehearsal.read([&](const View& view) {
     picture.index = view.index();
+    picture.cluster = view.cluster();
     for (const TaskPtr& task : view.tasks()) {
       if (!is_runnable_desired(task->desired())) continue;
       const std::string& service = view.spec_of(*task)->spec().name();
@@ -83,6 +86,11 @@ void tell(Session& session, Picture before, Picture after, bool client) {
   }
   for (const auto& [name, reasons] : after.waiting)
     for (const auto& [reason, count] : reasons) err << printable("{}: {} wait: {}\n", name, count, reason);
+  for (const VolumeHome& was : before.cluster->volumes()) {
+    const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
+    if (!was.node_id().empty() && now != nullptr && now->node_id() != was.node_id())
+      err << printable("{}: the data of volume {} is left behind on {}\n", was.service(), was.volume(), was.hostname());
+  }
 }
 
 struct Plan {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <ostream>
 
+#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/format/inspect.h"
 #include "tools/skein/format/list_filters.h"
@@ -99,7 +100,7 @@ void add_remove_volume(CLI::App& parent, Session& session) {
 }  // namespace
 
 void add_volume_commands(CLI::App& app, Session& session) {
-  CLI::App* volume = app.add_subcommand("volume", "Manage volumes of this node")->require_subcommand(1);
+  CLI::App* volume = app.add_subcommand("volume", "Manage volumes")->require_subcommand(1);
   CLI::App* command = volume->add_subcommand("ls", "List volumes");
   const auto flags = std::make_shared<ReadFlags>();
   flags->add_output(*command);
@@ -108,6 +109,7 @@ void add_volume_commands(CLI::App& app, Session& session) {
   add_remove_volume(*volume, session);
   add_prune_command(*volume, session, "volumes");
   add_engine_inspect(*volume, session, {{"/volumes/", ""}});
+  add_volume_owner_commands(*volume, session);
 }
 
 }  // namespace skein::cli

@@ -19,33 +19,6 @@ constexpr std::int64_t kMinute = 60 * kSecond;
 constexpr std::int64_t kHour = 60 * kMinute;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
-// The number at the front of `text`, which loses it.
-std::optional<double> take_number(std::string_view& text) {
-  double number = 0;
-  if (text.empty() || (!is_digit(text.front()) && text.front() != '.')) return std::nullopt;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
-  if (error != std::errc{}) return std::nullopt;
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return number;
-}
-
-std::optional<std::int64_t> take_unit(std::string_view& text) {
-  using Unit = std::pair<std::string_view, std::int64_t>;
-  static constexpr std::array<Unit, 8> kUnits{{{"ns", 1},
-                                               {"us", 1'000},
-                                               {"µs", 1'000},
-                                               {"ms", 1'000'000},
-                                               {"s", kSecond},
-                                               {"m", kMinute},
-                                               {"h", kHour},
-                                               {"d", 24 * kHour}}};
-  for (const auto& [name, ns] : kUnits) {
-    if (!text.starts_with(name)) continue;
-    text.remove_prefix(name.size());
-    return ns;
-  }
-  return std::nullopt;
-}
 
 // "1.5" without trailing zeros.
 std::string short_number(double value) {
@@ -167,23 +140,6 @@ std::string without_digest(const std::string& image) {
   const std::size_t slash = name.rfind('/');
   const std::size_t colon = name.find(':', slash == std::string::npos ? 0 : slash);
   return colon == std::string::npos ? image : name;
-}
-
-Result<std::int64_t> parse_duration(std::string_view text) {
-  const Refusal bad{Errc::invalid, fmt::format("time: invalid duration \"{}\"", text)};
-  std::string_view rest = text;
-  if (rest == "0") return 0;
-  if (rest.empty()) return bad;
-  double total = 0;
-  while (!rest.empty()) {
-    const auto number = take_number(rest);
-    if (!number) return bad;
-    const auto unit = take_unit(rest);
-    if (!unit) return Refusal{Errc::invalid, fmt::format("time: missing or unknown unit in duration \"{}\"", text)};
-    total += *number * static_cast<double>(*unit);
-  }
-  if (total > 9.2e18) return bad;
-  return std::llround(total);
 }
 
 Result<std::int64_t> parse_size(std::string_view text) {

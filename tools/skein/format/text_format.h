@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "actors/ports/gateway.h"
+#include "events/base/duration.h"
 #include "events/base/result.h"
 
 namespace skein::cli {
@@ -26,7 +27,6 @@ std::string go_time(std::int64_t at_ns);                    // "2026-11-20 12:10
 std::string without_digest(const std::string& image);       // "bb:1@sha256:..." -> "bb:1"
 
 // What users type. Refused (invalid) with docker's texts.
-Result<std::int64_t> parse_duration(std::string_view text);  // "1m30s", "500ms"
 Result<std::int64_t> parse_size(std::string_view text);      // "64M", "1.5GiB"
 Result<std::int64_t> parse_cpus(std::string_view text);      // "0.5" -> 500000000
 Result<std::uint64_t> parse_natural(std::string_view text);  // strconv.ParseUint

@@ -1,0 +1,15 @@
+// Placement of a task whose slot owns volumes: it goes to the node that has their data.
+//
+// If that node cannot take it, the task waits, and the reason names volume and node. With the setting volumes.wait off
+// it waits only while Swarm would not have moved it either: the node has not missed its heartbeats yet, or the slot's
+// previous task still holds the room. A task never starts beside one that is stopping and has the same volume. Pure.
+#pragma once
+#include "actors/plan/placement/place.h"
+#include "actors/plan/placement/volume_ledger.h"
+
+namespace skein::plan {
+
+// Adds the task to `out`, as placed or held back. False: it may go to any node, and nothing was added.
+bool place_with_volumes(const WaitingTask& waiting, VolumeLedger& volumes, Placer& placer, Placements& out);
+
+}  // namespace skein::plan

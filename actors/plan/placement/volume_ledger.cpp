@@ -1,0 +1,191 @@
+#include "actors/plan/placement/volume_ledger.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "events/domain/settings.h"
+
+namespace skein::plan {
+namespace {
+
+constexpr std::size_t kHomesPerRecord = 1000;
+
+bool has_started(const Task& task) {
+  const TaskState state = task.status().state();
+  return task.running_since_ns() != 0 || state == TASK_STARTING || state == TASK_COMPLETE || state == TASK_FAILED;
+}
+
+bool is_on_its_node(const Task& task) { return task.status().state() >= TASK_ASSIGNED && !ended(task); }
+
+}  // namespace
+
+void VolumeLedger::cluster_is(ClusterPtr cluster) {
+  cluster_ = std::move(cluster);
+  std::erase_if(unlogged_, [this](const auto& entry) {
+    const VolumeHome* logged = volume_homes::find(*cluster_, entry.first);
+    return logged != nullptr && logged->index() > entry.second.index();
+  });
+  std::erase_if(mounted_, [this](const Key& key) { return volume_homes::find(*cluster_, key) == nullptr; });
+}
+
+bool VolumeLedger::service_is(const ServicePtr& service, bool removed) {
+  const auto keys = by_service_.find(service->spec().name());
+  if (removed || (keys == by_service_.end() && service::local_volumes(service->spec(), 1).empty()))
+    return services_.erase(service->id()) > 0;
+  services_[service->id()] = service;
+  if (keys != by_service_.end())
+    for (const Key& key : keys->second) review(key);
+  return true;
+}
+
+void VolumeLedger::task_is(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding) {
+  if (!spec) return;
+  for (service::LocalVolume& volume : service::local_volumes(spec->spec(), task->slot())) {
+    const Key key{volume.name, spec->spec().name()};
+    Users& users = users_[key];
+    const User& user = users[task->id()] = {task, std::move(volume)};
+    by_service_[key.service].insert(key);
+    const bool owned = owns(user);
+    if (removed) users.erase(task->id());
+    if (users.empty()) {
+      users_.erase(key);
+      by_service_[key.service].erase(key);
+      if (by_service_[key.service].empty()) by_service_.erase(key.service);
+    } else if (owned && !seeding) {
+      review(key);
+    }
+  }
+}
+
+void VolumeLedger::seeded() {
+  for (const auto& [key, users] : users_) review(key);
+}
+
+void VolumeLedger::node_is(const Node& node) {
+  for (const std::string& volume : node.description().mounted_volumes()) {
+    for (const VolumeHome* home : volume_homes::of_volume(*cluster_, volume))
+      if (home->node_id() == node.id()) mounted_.insert({volume, home->service()});
+    for (auto at = unlogged_.lower_bound({volume, {}}); at != unlogged_.end() && at->first.volume == volume;)
+      at = at->second.node_id() == node.id() ? unlogged_.erase(at) : std::next(at);
+  }
+}
+
+bool VolumeLedger::waits() const { return settings::is_on(cluster_->spec(), settings::kVolumesWait); }
+
+const VolumeHome* VolumeLedger::find(const Key& key) const {
+  const auto unlogged = unlogged_.find(key);
+  return unlogged != unlogged_.end() ? &unlogged->second : volume_homes::find(*cluster_, key);
+}
+
+bool VolumeLedger::owns(const User& user) const {
+  const auto service = services_.find(user.task->service_id());
+  return service != services_.end() && service::owns(service->second->spec(), user.volume);
+}
+
+bool VolumeLedger::is_mounted(const Key& key, const std::string& node_id) const {
+  const Node* node = find_node_(node_id);
+  return node != nullptr && std::ranges::binary_search(node->description().mounted_volumes(), key.volume);
+}
+
+// The task that shows where the data is: the newest wanted one that has started, unless such tasks are on several
+// nodes, as during a move or after scaling down. Without a home, one that was stopped is enough.
+const Task* VolumeLedger::witness(const Users& users, bool has_home) const {
+  const Task* current = nullptr;
+  const Task* former = nullptr;
+  for (const auto& [id, user] : users) {
+    const Task& task = *user.task;
+    if (!has_started(task) || !owns(user)) continue;
+    if (wanted(task) && current != nullptr && current->node_id() != task.node_id() && live(task) && live(*current))
+      return nullptr;
+    const Task*& newest = wanted(task) ? current : former;
+    if (newest == nullptr || std::pair{live(task), task.revision()} > std::pair{live(*newest), newest->revision()})
+      newest = &task;
+  }
+  return current != nullptr || has_home ? current : former;
+}
+
+void VolumeLedger::review(const Key& key) {
+  if (const Task* task = witness(users_.at(key), find(key) != nullptr)) see(key, *task);
+}
+
+void VolumeLedger::see(const Key& key, const Task& task) {
+  const VolumeHome* known = find(key);
+  if (known != nullptr && (known->node_id() == task.node_id() || known->index() >= task.revision())) return;
+  const Node* node = find_node_(task.node_id());
+  if (node == nullptr || is_mounted(key, node->id())) return;
+  const VolumeHome* logged = volume_homes::find(*cluster_, key);
+  if (logged != nullptr && logged->node_id() == node->id()) return void(unlogged_.erase(key));
+  VolumeHome& home = unlogged_[key];
+  home.set_volume(key.volume);
+  home.set_service(key.service);
+  home.set_node_id(node->id());
+  home.set_hostname(node->description().hostname());
+  home.set_index(task.revision());
+}
+
+// Not the data that this service has given up.
+const VolumeHome* VolumeLedger::shared_home(const Key& key, const std::function<bool(const Node&)>& suitable) const {
+  const VolumeHome* own = find(key);
+  for (const VolumeHome* logged : volume_homes::of_volume(*cluster_, key.volume)) {
+    const VolumeHome* other = find({key.volume, logged->service()});
+    const Node* node = find_node_(other->node_id());
+    if (node != nullptr && suitable(*node) && (own == nullptr || own->left_on() != other->hostname())) return other;
+  }
+  return nullptr;
+}
+
+std::vector<VolumeHome> VolumeLedger::homes_of(const Task& task, const SpecVersion& spec,
+                                               const std::function<bool(const Node&)>& suitable) {
+  std::vector<VolumeHome> homes;
+  const auto service = services_.find(task.service_id());
+  if (service == services_.end()) return homes;
+  for (const service::LocalVolume& volume : service::local_volumes(spec.spec(), task.slot())) {
+    const Key key{volume.name, spec.spec().name()};
+    if (!service::owns(service->second->spec(), volume) || !users_.contains(key)) continue;
+    for (const auto& [id, user] : users_.at(key)) {  // a node that does not answer may have started its task
+      const Task& other = *user.task;
+      if (!live(other) || other.desired() < TASK_RUNNING || !is_on_its_node(other)) continue;
+      const Node* node = find_node_(other.node_id());
+      if (node != nullptr && node->status().state() != NodeStatus::READY) see(key, other);
+    }
+    const VolumeHome* home = find(key);
+    if (home == nullptr || home->node_id().empty()) home = shared_home(key, suitable);
+    if (home != nullptr && !is_mounted(key, home->node_id())) homes.push_back(*home);
+  }
+  return homes;
+}
+
+std::vector<const Task*> VolumeLedger::users_of(const Key& key, const std::string& node_id) const {
+  std::vector<const Task*> tasks;
+  const auto users = users_.find(key);
+  if (users == users_.end()) return tasks;
+  for (const auto& [id, user] : users->second)
+    if (user.task->node_id() == node_id && is_on_its_node(*user.task)) tasks.push_back(user.task.get());
+  return tasks;
+}
+
+VolumeLedger::Changes VolumeLedger::changes() const {
+  Changes changes{{}, {mounted_.begin(), mounted_.end()}};
+  for (auto at = unlogged_.begin(); at != unlogged_.end() && changes.seen.size() < kHomesPerRecord; ++at)
+    changes.seen.push_back(at->second);
+  make_room(changes);
+  return changes;
+}
+
+// At the limit, the oldest homes that no task uses are forgotten.
+void VolumeLedger::make_room(Changes& changes) const {
+  const auto is_new = [&](const VolumeHome& home) {
+    return volume_homes::find(*cluster_, {home.volume(), home.service()}) == nullptr;
+  };
+  const auto surplus = std::ranges::count_if(changes.seen, is_new) + cluster_->volumes_size() - volume_homes::kHomesMax;
+  if (surplus <= 0) return;
+  std::vector<std::pair<std::uint64_t, Key>> unused;
+  for (const VolumeHome& home : cluster_->volumes())
+    if (Key key{home.volume(), home.service()}; !users_.contains(key) && !mounted_.contains(key))
+      unused.emplace_back(home.index(), std::move(key));
+  std::ranges::sort(unused);
+  unused.resize(std::min(unused.size(), static_cast<std::size_t>(surplus)));
+  for (auto& [index, key] : unused) changes.forget.push_back(std::move(key));
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,76 @@
+// VolumeLedger: which node has the data of each owned volume, by the log and by the tasks that use it.
+//
+// The log has the homes (events/domain/volume_homes.h). Tasks show where they must change: when the only wanted tasks
+// that have started with a volume are on another node, and the home is older than their state. Such homes count at
+// once, and are handed out to be logged. So an upgraded cluster gets its homes from the tasks that run, and a new
+// leader finds those that the last one did not log.
+//
+// Keeps only tasks and services that have local volumes. One owner, no threads, no clock.
+#pragma once
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/plan/service/slots.h"
+#include "events/domain/spec/owned_volumes.h"
+#include "events/domain/volume_homes.h"
+#include "events/views/view.h"
+
+namespace skein::plan {
+
+class VolumeLedger {
+ public:
+  using Key = volume_homes::Key;
+
+  explicit VolumeLedger(FindNode find_node) : find_node_{std::move(find_node)} {}
+
+  // In any order, but a service before its tasks. A new leader passes all tasks with `seeding`, then calls seeded().
+  void cluster_is(ClusterPtr cluster);
+  bool service_is(const ServicePtr& service, bool removed);  // false: it does not concern volumes
+  void task_is(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding = false);
+  void seeded();
+  void node_is(const Node& node);
+
+  // The homes that a waiting task's slot owns, those without a node left out. A volume that the slot has not used yet
+  // is at the home that another service has for it, if that node is `suitable`.
+  std::vector<VolumeHome> homes_of(const Task& task, const SpecVersion& spec,
+                                   const std::function<bool(const Node&)>& suitable);
+  // The tasks on that node which have the volume and have not ended.
+  std::vector<const Task*> users_of(const Key& key, const std::string& node_id) const;
+  bool waits() const;  // the setting volumes.wait
+
+  struct Changes {
+    std::vector<VolumeHome> seen;
+    std::vector<Key> forget;
+  };
+  bool has_changes() const { return !unlogged_.empty() || !mounted_.empty(); }
+  Changes changes() const;  // for volume_homes::record
+
+ private:
+  struct User {
+    TaskPtr task;
+    service::LocalVolume volume;
+  };
+  using Users = std::map<std::string, User>;  // by task
+
+  const VolumeHome* find(const Key& key) const;
+  bool owns(const User& user) const;
+  bool is_mounted(const Key& key, const std::string& node_id) const;
+  const Task* witness(const Users& users, bool has_home) const;
+  void review(const Key& key);
+  void see(const Key& key, const Task& task);
+  const VolumeHome* shared_home(const Key& key, const std::function<bool(const Node&)>& suitable) const;
+  void make_room(Changes& changes) const;
+
+  FindNode find_node_;
+  ClusterPtr cluster_ = std::make_shared<const Cluster>();
+  std::map<std::string, ServicePtr> services_;       // by id
+  std::map<Key, Users> users_;                       // no entry is empty
+  std::map<std::string, std::set<Key>> by_service_;  // the keys of users_, by the name of the service
+  std::map<Key, VolumeHome> unlogged_;               // index: the revision of the task that shows it
+  std::set<Key> mounted_;                            // logged, but the node says that the data is elsewhere
+};
+
+}  // namespace skein::plan

@@ -1,0 +1,60 @@
+#include "events/base/duration.h"
+
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <string>
+#include <utility>
+
+#include "events/base/ascii.h"
+#include "events/base/clock.h"
+
+namespace skein {
+namespace {
+
+std::optional<std::int64_t> take_unit(std::string_view& text) {
+  using Unit = std::pair<std::string_view, std::int64_t>;
+  static constexpr std::array<Unit, 8> kUnits{{{"ns", 1},
+                                               {"us", 1'000},
+                                               {"µs", 1'000},
+                                               {"ms", 1'000'000},
+                                               {"s", kSecondNs},
+                                               {"m", 60 * kSecondNs},
+                                               {"h", 3'600 * kSecondNs},
+                                               {"d", 86'400 * kSecondNs}}};
+  for (const auto& [name, ns] : kUnits) {
+    if (!text.starts_with(name)) continue;
+    text.remove_prefix(name.size());
+    return ns;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<double> take_number(std::string_view& text) {
+  double number = 0;
+  if (text.empty() || (!is_digit(text.front()) && text.front() != '.')) return std::nullopt;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
+  if (error != std::errc{}) return std::nullopt;
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  return number;
+}
+
+Result<std::int64_t> parse_duration(std::string_view text) {
+  const auto bad = [&](const char* why) { return Refusal{Errc::invalid, why + ('"' + std::string{text} + '"')}; };
+  std::string_view rest = text;
+  if (rest == "0") return 0;
+  double total = 0;
+  do {
+    const auto number = take_number(rest);
+    if (!number) return bad("time: invalid duration ");
+    const auto unit = take_unit(rest);
+    if (!unit) return bad("time: missing or unknown unit in duration ");
+    total += *number * static_cast<double>(*unit);
+  } while (!rest.empty());
+  if (total > 9.2e18) return bad("time: invalid duration ");
+  return std::llround(total);
+}
+
+}  // namespace skein

@@ -1,0 +1,71 @@
+#include "events/domain/spec/owned_volumes.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "events/base/ascii.h"
+#include "events/domain/service.h"
+#include "events/domain/spec/skein_labels.h"
+
+namespace skein::service {
+namespace {
+
+constexpr std::string_view kSlotField = ".Task.Slot";
+
+bool mentions(const std::string& name, std::string_view field) {
+  const auto open = name.find("{{");
+  return open != std::string::npos && name.find(field, open) != std::string::npos;
+}
+
+bool is_plain_local_volume(const Mount& mount) {
+  const bool local = mount.volume_driver().empty() || mount.volume_driver() == "local";
+  const std::string& name = mount.source();
+  return mount.type() == Mount::VOLUME && local && mount.volume_options().empty() && !mount.read_only() &&
+         !name.empty() && !mentions(name, ".Task.ID") && !mentions(name, ".Task.Name") && !mentions(name, ".Node.");
+}
+
+// Without spaces, and without the dashes that remove the spaces around it.
+std::string action_of(std::string text) {
+  if (text.starts_with("- ")) text.erase(0, 1);
+  if (text.ends_with(" -")) text.pop_back();
+  return trimmed(text);
+}
+
+std::string filled_in(const std::string& name, const std::string& service, std::uint64_t slot) {
+  std::string out;
+  std::size_t at = 0;
+  for (std::size_t open = 0, close = 0;
+       (open = name.find("{{", at)) != std::string::npos && (close = name.find("}}", open)) != std::string::npos;
+       at = close + 2) {
+    const std::string action = action_of(name.substr(open + 2, close - open - 2));
+    out += name.substr(at, open - at);
+    if (action == kSlotField) {
+      out += std::to_string(slot);
+    } else {
+      out += action == ".Service.Name" ? service : name.substr(open, close + 2 - open);
+    }
+  }
+  out += name.substr(at);
+  return mentions(out, kSlotField) ? out + "." + std::to_string(slot) : out;
+}
+
+}  // namespace
+
+std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot) {
+  std::vector<LocalVolume> volumes;
+  if (is_global(spec)) return volumes;
+  for (const Mount& mount : spec.task().container().mounts())
+    if (is_plain_local_volume(mount))
+      volumes.push_back({filled_in(mount.source(), spec.name(), slot), mentions(mount.source(), kSlotField)});
+  return volumes;
+}
+
+bool owns(const ServiceSpec& current, const LocalVolume& volume) {
+  return (volume.by_slot || has_one_slot(current)) && !has_disposable_volumes(current);
+}
+
+bool owns_volumes(const ServiceSpec& spec) {
+  return std::ranges::any_of(local_volumes(spec, 1), [&](const LocalVolume& volume) { return owns(spec, volume); });
+}
+
+}  // namespace skein::service

@@ -1,0 +1,142 @@
+#include "events/domain/volume_homes.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace skein::volume_homes {
+namespace {
+
+// The position of the first home that is not before this one.
+int position_of(const Cluster& state, const std::string& volume, const std::string& service) {
+  const auto is_before = [&](const VolumeHome& home) {
+    return std::tie(home.volume(), home.service()) < std::tie(volume, service);
+  };
+  const auto& homes = state.volumes();
+  return static_cast<int>(std::partition_point(homes.begin(), homes.end(), is_before) - homes.begin());
+}
+
+bool is_at(const Cluster& state, int position, const std::string& volume, const std::string& service) {
+  return position < state.volumes_size() && state.volumes(position).volume() == volume &&
+         state.volumes(position).service() == service;
+}
+
+template <class Body>
+VolumeHome& home_of(Cluster& state, const Body& body) {
+  const int position = position_of(state, body.volume(), body.service());
+  auto& homes = *state.mutable_volumes();
+  if (!is_at(state, position, body.volume(), body.service())) {
+    VolumeHome& added = *homes.Add();
+    added.set_volume(body.volume());
+    added.set_service(body.service());
+    std::rotate(homes.pointer_begin() + position, homes.pointer_end() - 1, homes.pointer_end());
+  }
+  return *homes.Mutable(position);
+}
+
+template <class To, class From>
+void describe(To& to, const From& from) {
+  to.set_volume(from.volume());
+  to.set_service(from.service());
+  to.set_node_id(from.node_id());
+  to.set_hostname(from.hostname());
+}
+
+// `from` is nullptr if there was no home; `to` has no node if the data is given up.
+void move_home(const Cluster& state, const VolumeHome* from, const VolumeHome& to, Decision& decision) {
+  if (from != nullptr && from->node_id() == to.node_id()) return;
+  if (from != nullptr && !from->node_id().empty())
+    describe(*decision.events.emplace_back(event_for(state.id())).mutable_volume_left_behind(), *from);
+  if (!to.node_id().empty()) describe(*decision.events.emplace_back(event_for(state.id())).mutable_volume_placed(), to);
+}
+
+Result<void> check_one_node(const std::vector<const VolumeHome*>& homes) {
+  std::string list;
+  const VolumeHome* first = nullptr;
+  bool differ = false;
+  for (const VolumeHome* home : homes) {
+    if (home->node_id().empty()) continue;
+    if (first == nullptr) first = home;
+    differ = differ || home->node_id() != first->node_id();
+    list += (list.empty() ? "" : ", ") + home->service() + " on " + home->hostname();
+  }
+  if (!differ) return {};
+  return Refusal{Errc::invalid,
+                 "several services have a volume " + first->volume() + " (" + list + "): choose one with --service"};
+}
+
+}  // namespace
+
+const VolumeHome* find(const Cluster& state, const Key& key) {
+  const int position = position_of(state, key.volume, key.service);
+  return is_at(state, position, key.volume, key.service) ? &state.volumes(position) : nullptr;
+}
+
+std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string& volume) {
+  std::vector<const VolumeHome*> homes;
+  for (int at = position_of(state, volume, {}); at < state.volumes_size() && state.volumes(at).volume() == volume; ++at)
+    homes.push_back(&state.volumes(at));
+  return homes;
+}
+
+Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::vector<Key>& forget) {
+  Decision decision;
+  int room = kHomesMax - state.volumes_size();
+  for (const Key& key : forget) {
+    if (find(state, key) == nullptr) continue;
+    VolumeForgotten& forgotten = *decision.events.emplace_back(event_for(state.id())).mutable_volume_forgotten();
+    forgotten.set_volume(key.volume);
+    forgotten.set_service(key.service);
+    ++room;
+  }
+  for (const VolumeHome& home : seen) {
+    const VolumeHome* known = find(state, {home.volume(), home.service()});
+    if (known == nullptr ? room-- > 0 : known->index() < home.index()) move_home(state, known, home, decision);
+  }
+  return decision;
+}
+
+Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to) {
+  std::vector<const VolumeHome*> homes = of_volume(state, command.volume());
+  if (!command.service().empty())
+    std::erase_if(homes, [&](const VolumeHome* home) { return home->service() != command.service(); });
+  if (homes.empty()) {
+    const std::string owner =
+        command.service().empty() ? "no service owns" : "service " + command.service() + " does not own";
+    return Refusal{Errc::not_found, owner + " a volume " + command.volume() + "; see \"skein volume owners\""};
+  }
+  if (auto one = check_one_node(homes); !one) return one.refusal();
+  Decision decision;
+  for (const VolumeHome* home : homes) {
+    VolumeHome next = *home;
+    next.set_node_id(to == nullptr ? "" : to->id());
+    next.set_hostname(to == nullptr ? "" : to->description().hostname());
+    move_home(state, home, next, decision);
+  }
+  return decision;
+}
+
+bool is_about_volume(const Event& event) {
+  return event.has_volume_placed() || event.has_volume_left_behind() || event.has_volume_forgotten();
+}
+
+void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+  if (event.has_volume_placed()) {
+    VolumeHome& home = home_of(state, event.volume_placed());
+    describe(home, event.volume_placed());
+    home.set_index(head.index);
+  } else if (event.has_volume_left_behind()) {
+    VolumeHome& home = home_of(state, event.volume_left_behind());
+    home.clear_node_id();
+    home.clear_hostname();
+    home.set_left_on(event.volume_left_behind().hostname());
+    home.set_index(head.index);
+  } else {
+    const VolumeForgotten& forgotten = event.volume_forgotten();
+    const int position = position_of(state, forgotten.volume(), forgotten.service());
+    if (is_at(state, position, forgotten.volume(), forgotten.service()))
+      state.mutable_volumes()->DeleteSubrange(position, 1);
+  }
+}
+
+}  // namespace skein::volume_homes

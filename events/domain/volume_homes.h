@@ -1,0 +1,37 @@
+// Volume homes: on which node the data of each owned volume is (spec/owned_volumes.h). Part of the cluster aggregate.
+//
+//   (scheduler)    VolumePlaced, after VolumeLeftBehind if it was on another node | VolumeForgotten
+//   ReleaseVolume -> VolumeLeftBehind, and VolumePlaced if the command names a node
+//
+// A home is named by the volume and the service's name, so it outlasts the service: two services may each have a volume
+// "data" on different nodes, and a stack that is removed and deployed again finds its data. Pure.
+#pragma once
+#include <compare>
+#include <string>
+#include <vector>
+
+#include "events/domain/decision.h"
+#include "events/proto/state.pb.h"
+
+namespace skein::volume_homes {
+
+inline constexpr int kHomesMax = 10'000;
+
+struct Key {
+  std::string volume, service;
+  auto operator<=>(const Key&) const = default;
+};
+
+const VolumeHome* find(const Cluster& state, const Key& key);                               // nullptr: there is none
+std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string& volume);  // of all services
+
+// Logs where tasks have used volumes. `index` of each is that of the record that shows the use: a home that was changed
+// after that record stays. Homes beyond kHomesMax are not logged.
+Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::vector<Key>& forget);
+// `to`: the node of command.node_id, or nullptr. Refused: no slot owns it; several do, on different nodes.
+Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to);
+
+bool is_about_volume(const Event& event);
+void evolve(Cluster& state, const Event& event, const RecordHead& head);
+
+}  // namespace skein::volume_homes

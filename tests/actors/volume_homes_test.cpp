@@ -1,0 +1,406 @@
+// Tasks stay with their volumes. The truth is on which machines containers have run, not what the log says.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "events/domain/settings.h"
+#include "events/domain/volume_homes.h"
+#include "tests/actors/test_swarm.h"
+
+namespace skein::test {
+namespace {
+
+using namespace std::chrono_literals;
+using Machines = std::set<std::string>;
+
+void set_label(ServiceSpec& spec, const std::string& key, const std::string& value) {
+  Label& label = *spec.add_labels();
+  label.set_key(key);
+  label.set_value(value);
+}
+
+// Managers that run nothing, three workers, and a service "db".
+class VolumeSwarm {
+ public:
+  explicit VolumeSwarm(std::uint64_t seed = 1, std::size_t managers = 1) : swarm{{.seed = seed}} {
+    swarm.found(managers);
+    for (int i = 0; i < 3; ++i) swarm.join(swarm.add(), WORKER);
+    pass(2s);
+    Command command = create_service("db");
+    spec = command.create_service().spec();
+    spec.mutable_replicated()->set_replicas(1);
+    spec.mutable_task()->mutable_placement()->add_constraints("node.role==worker");
+    spec.mutable_task()->mutable_restart()->set_delay_ns(100'000'000);
+    mount().set_type(Mount::VOLUME);
+    mount().set_source("data");
+    mount().set_target("/data");
+  }
+
+  Mount& mount() {
+    auto& mounts = *spec.mutable_task()->mutable_container()->mutable_mounts();
+    return mounts.empty() ? *mounts.Add() : mounts[0];
+  }
+  Outcome give(const Command& command) {
+    swarm.pass_until("a manager leads", [this] { return swarm.leader() != nullptr; });
+    return swarm.done(*swarm.leader(), command);
+  }
+  void read(const std::function<void(const View&)>& reader) {
+    swarm.pass_until("a manager leads", [this] { return swarm.leader() != nullptr; });
+    ASSERT_TRUE(swarm.read(*swarm.leader(), reader));
+  }
+  // Creates or updates the service of `spec`.
+  void deploy() {
+    ServicePtr now;
+    read([&](const View& view) { now = view.service_named(spec.name()); });
+    Command command;
+    if (now) command.mutable_update_service()->set_service_id(now->id());
+    if (now) command.mutable_update_service()->set_expected_revision(now->revision());
+    *(now ? command.mutable_update_service()->mutable_spec() : command.mutable_create_service()->mutable_spec()) = spec;
+    const Outcome outcome = give(command);
+    EXPECT_EQ(outcome.code(), 0U) << outcome.text();
+  }
+  void update() {
+    spec.mutable_task()->set_force_update(spec.task().force_update() + 1);
+    deploy();
+  }
+  void remove() {
+    Command command;
+    read([&](const View& view) { command.mutable_remove_service()->set_service_id(view.service_named("db")->id()); });
+    EXPECT_EQ(give(command).code(), 0U);
+  }
+  void set_availability(const std::string& node, NodeSpec::Availability availability) {
+    swarm.update(node, [&](NodeSpec& wanted) { wanted.set_availability(availability); });
+  }
+  void set_waiting(const std::string& value) {
+    Command command;
+    command.mutable_change_setting()->set_name(std::string{settings::kVolumesWait});
+    command.mutable_change_setting()->set_value(value);
+    EXPECT_EQ(give(command).code(), 0U);
+  }
+  Outcome release(const std::string& node = {}) {
+    Command command;
+    command.mutable_release_volume()->set_volume("data");
+    command.mutable_release_volume()->set_node_id(node);
+    return give(command);
+  }
+
+  // Containers take a moment for everything, so that two of them can meet.
+  void pass(milliseconds time) {
+    for (milliseconds passed{0}; passed < time; passed += 50ms) {
+      swarm.pass(50ms);
+      for (const auto& host : swarm.hosts()) {
+        host->executor.waits = true;
+        if (host->up() && passed.count() % 200 == 0) host->executor.answer_all();
+      }
+      look();
+    }
+  }
+  std::multimap<std::uint64_t, std::string> running(const std::string& service = "db") {
+    std::multimap<std::uint64_t, std::string> machines;
+    for (const auto& host : swarm.hosts())
+      for (const auto& [id, container] : host->executor.containers)
+        if (container.running && container.task->service_name() == service)
+          machines.emplace(container.task->slot(), host->id());
+    return machines;
+  }
+  std::string only_machine() {
+    const auto now = running();
+    return now.size() == 1 ? now.begin()->second : std::to_string(now.size()) + " tasks run";
+  }
+  std::string start() {
+    deploy();
+    pass(2s);
+    return only_machine();
+  }
+  std::string why_waiting() {
+    std::string why;
+    read([&](const View& view) {
+      for (const TaskPtr& task : view.tasks_on_node({}))
+        if (task->status().state() == TASK_PENDING) why = task->status().error();
+    });
+    return why;
+  }
+  VolumeHome home() {
+    VolumeHome found;
+    read([&](const View& view) {
+      if (const VolumeHome* logged = volume_homes::find(*view.cluster(), {"data", "db"})) found = *logged;
+    });
+    return found;
+  }
+  TestHost& host(const std::string& id) {
+    return **std::ranges::find_if(swarm.hosts(), [&](const auto& one) { return one->id() == id; });
+  }
+  // Makes `machine` the worst choice of the scheduler.
+  void crowd(const std::string& machine) {
+    Command command = create_service("filler");
+    ServiceSpec& filler = *command.mutable_create_service()->mutable_spec();
+    filler.mutable_replicated()->set_replicas(3);
+    filler.mutable_task()->mutable_placement()->add_constraints("node.id==" + machine);
+    EXPECT_EQ(give(command).code(), 0U);
+  }
+
+  TestSwarm swarm;
+  ServiceSpec spec;
+  std::map<std::uint64_t, Machines> ran_on;  // by slot
+  std::set<std::string> tasks_started;
+  bool ran_twice = false;  // two containers of one slot at a time
+
+ private:
+  void look() {
+    const auto now = running();
+    for (const auto& [slot, machine] : now) {
+      ran_on[slot].insert(machine);
+      ran_twice = ran_twice || now.count(slot) > 1;
+    }
+    for (const auto& one : swarm.hosts())
+      for (const auto& [id, container] : one->executor.containers)
+        if (container.running && container.task->service_name() == "db") tasks_started.insert(id);
+  }
+};
+
+struct VolumeHomesTest : testing::Test, VolumeSwarm {};
+
+TEST_F(VolumeHomesTest, UpdatesStayOnTheNodeWithTheSettingOnOrOff) {
+  spec.mutable_task()->mutable_placement()->set_max_replicas(1);  // the old task holds the room of the new one
+  const std::string first = start();
+  EXPECT_EQ(home().node_id(), first);
+  crowd(first);
+  for (const char* value : {"on", "off"}) {
+    set_waiting(value);
+    update();
+    pass(4s);
+    EXPECT_EQ(only_machine(), first) << value;
+  }
+  EXPECT_EQ(tasks_started.size(), 3U);
+  EXPECT_EQ(ran_on[1], Machines{first});
+  EXPECT_FALSE(ran_twice);
+}
+
+TEST_F(VolumeHomesTest, ADrainedNodeIsWaitedForUntilTheDataIsGivenUp) {
+  const std::string first = start();
+  set_availability(first, NodeSpec::DRAIN);
+  pass(5s);
+  EXPECT_TRUE(running().empty());
+  EXPECT_EQ(why_waiting(),
+            "volume data is on " + first + ", which is drained; to start without this data: skein volume release data");
+  EXPECT_EQ(release().code(), 0U);
+  pass(2s);
+  ASSERT_EQ(running().size(), 1U);
+  EXPECT_EQ(home().node_id(), only_machine());
+  EXPECT_EQ(home().left_on(), first);
+}
+
+TEST_F(VolumeHomesTest, TheDataCanBeDeclaredToBeOnAnotherNode) {
+  const std::string first = start();
+  const std::string other = first == "node2" ? "node3" : "node2";
+  crowd(other);
+  set_availability(first, NodeSpec::DRAIN);
+  EXPECT_EQ(release("nowhere").code(), static_cast<std::uint32_t>(Errc::not_found));
+  EXPECT_EQ(release(other).code(), 0U);
+  pass(3s);
+  EXPECT_EQ(only_machine(), other);
+}
+
+TEST_F(VolumeHomesTest, ATaskThatWasOnlyCutOffGoesOnWhenItsNodeReturns) {
+  const std::string first = start();
+  swarm.net.cut_off(first);
+  pass(90s);
+  EXPECT_TRUE(why_waiting().starts_with("volume data is on " + first + ", which is down")) << why_waiting();
+  swarm.net.mend();
+  pass(15s);
+  EXPECT_EQ(only_machine(), first);
+  EXPECT_EQ(tasks_started.size(), 1U);
+  EXPECT_EQ(why_waiting(), "");
+}
+
+TEST_F(VolumeHomesTest, WithTheSettingOffATaskMovesAsLateAsInSwarmAndTheLogSaysWhatWasLeft) {
+  set_waiting("off");
+  const std::string first = start();
+  swarm.net.cut_off(first);
+  pass(10s);  // three heartbeats after the last one, which was 5 s before the cut at most
+  EXPECT_EQ(ran_on[1], Machines{first});
+  pass(9s);
+  EXPECT_EQ(ran_on[1].size(), 2U);
+  EXPECT_EQ(home().left_on(), first);
+}
+
+TEST_F(VolumeHomesTest, AServiceThatIsRemovedAndCreatedAgainFindsItsData) {
+  const std::string first = start();
+  crowd(first);
+  remove();
+  EXPECT_EQ(start(), first);
+  EXPECT_FALSE(ran_twice);
+}
+
+TEST_F(VolumeHomesTest, AServiceThatIsScaledDownToOneOwnsItsVolume) {
+  spec.mutable_replicated()->set_replicas(3);
+  start();
+  EXPECT_EQ(home().node_id(), "");
+  spec.mutable_replicated()->set_replicas(1);
+  const std::string last = start();
+  EXPECT_EQ(home().node_id(), last);
+  EXPECT_EQ(home().left_on(), "");
+}
+
+TEST_F(VolumeHomesTest, AnotherServiceJoinsTheVolumeUnlessItsConstraintsForbidThat) {
+  const std::string first = start();
+  const std::string other = first == "node2" ? "node3" : "node2";
+  spec.set_name("backup");
+  start();
+  spec.set_name("apart");
+  spec.mutable_task()->mutable_placement()->add_constraints("node.id==" + other);
+  start();
+  EXPECT_EQ(running("backup"), (std::multimap<std::uint64_t, std::string>{{1, first}}));
+  EXPECT_EQ(running("apart"), (std::multimap<std::uint64_t, std::string>{{1, other}}));
+  EXPECT_NE(release().text().find("choose one with --service"), std::string::npos);
+}
+
+TEST_F(VolumeHomesTest, TheLabelLetsAWaitingTaskGo) {
+  const std::string first = start();
+  set_availability(first, NodeSpec::DRAIN);
+  pass(2s);
+  set_label(spec, "skein.volumes", "disposable");
+  start();
+  EXPECT_EQ(ran_on[1].size(), 2U);
+}
+
+TEST(VolumesThatNobodyOwnsTest, MoveAsInSwarm) {
+  const std::map<std::string, std::function<void(VolumeSwarm&)>> kinds{
+      {"read-only", [](VolumeSwarm& s) { s.mount().set_read_only(true); }},
+      {"anonymous", [](VolumeSwarm& s) { s.mount().clear_source(); }},
+      {"NFS", [](VolumeSwarm& s) { s.mount().add_volume_options()->set_key("type"); }},
+      {"one for each node", [](VolumeSwarm& s) { s.mount().set_source("data-{{.Node.Hostname}}"); }},
+      {"two replicas", [](VolumeSwarm& s) { s.spec.mutable_replicated()->set_replicas(2); }}};
+  for (const auto& [kind, change] : kinds) {
+    VolumeSwarm s;
+    change(s);
+    s.start();
+    s.set_availability(s.running().begin()->second, NodeSpec::DRAIN);
+    s.pass(3s);
+    EXPECT_EQ(s.ran_on[1].size(), 2U) << kind;
+    s.read([](const View& view) { EXPECT_EQ(view.cluster()->volumes_size(), 0); });
+  }
+}
+
+// ---- failover without volumes --------------------------------------------------------------------------------------
+
+// From the cut until a second container of the slot runs.
+milliseconds failover_time(const std::function<void(VolumeSwarm&)>& change) {
+  VolumeSwarm s;
+  s.spec.mutable_task()->mutable_container()->clear_mounts();
+  change(s);
+  s.start();
+  s.swarm.net.cut_off(s.running().begin()->second);
+  milliseconds passed{0};
+  for (; s.ran_on[1].size() < 2 && passed < 100s; passed += 200ms) s.pass(200ms);
+  return passed;
+}
+
+TEST(FailoverTest, ReplicasAreReplacedSoonAndASingleOneAsInSwarm) {
+  EXPECT_LE(failover_time([](VolumeSwarm& s) { s.spec.mutable_replicated()->set_replicas(2); }), 3s);
+  const milliseconds single = failover_time([](VolumeSwarm&) {});
+  EXPECT_GE(single, 10s);
+  EXPECT_LE(single, 17s);
+}
+
+TEST(FailoverTest, TheHeartbeatPeriodDecides) {
+  const milliseconds time = failover_time([](VolumeSwarm& s) {
+    Command command;
+    s.read(
+        [&](const View& view) { command.mutable_update_cluster()->set_expected_revision(view.cluster()->revision()); });
+    command.mutable_update_cluster()->mutable_spec()->set_dispatcher_heartbeat_ns(20 * kSecondNs);
+    EXPECT_EQ(s.give(command).code(), 0U);
+    s.read([](const View& view) { EXPECT_TRUE(settings::is_on(view.cluster()->spec(), settings::kVolumesWait)); });
+  });
+  EXPECT_GE(time, 40s);
+  EXPECT_LE(time, 65s);
+}
+
+TEST(FailoverTest, TheLabelDecides) {
+  EXPECT_LE(failover_time([](VolumeSwarm& s) { set_label(s.spec, "skein.failover-after", "0s"); }), 3s);
+  const milliseconds time = failover_time([](VolumeSwarm& s) {
+    s.spec.mutable_replicated()->set_replicas(2);
+    set_label(s.spec, "skein.failover-after", "30s");
+  });
+  EXPECT_GE(time, 30s);
+  EXPECT_LE(time, 33s);
+}
+
+// ---- random days ---------------------------------------------------------------------------------------------------
+
+void power_off(VolumeSwarm& s, TestHost& host) {
+  host.kill();
+  s.swarm.net.cut_off(host.id());
+  for (auto& [id, container] : host.executor.containers) container.running = false;
+}
+
+void power_on_all(VolumeSwarm& s) {
+  s.swarm.net.mend();
+  for (const auto& host : s.swarm.hosts())
+    if (!host->up()) host->start(TestHost::Start::joins);
+}
+
+void end_a_container(TestHost& host) {
+  for (const auto& [id, container] : host.executor.containers)
+    if (container.running && host.up()) return host.executor.exit(id, 1);
+}
+
+void one_ordinary_thing(VolumeSwarm& s, Rng& rng, std::uint64_t replicas) {
+  TestHost& worker = s.swarm.host(4 + rng.below(3));
+  const std::vector<std::function<void()>> things{
+      [&] { s.update(); },
+      [&] { s.set_availability(worker.id(), static_cast<NodeSpec::Availability>(rng.below(3))); },
+      [&] { s.swarm.net.cut_off(worker.id()); },
+      [&] { worker.kill(); },
+      [&] { power_off(s, worker); },
+      [&] { power_on_all(s); },
+      [&] { end_a_container(worker); },
+      [&] {
+        s.spec.mutable_replicated()->set_replicas(rng.below(replicas + 1));
+        s.deploy();
+      },
+      [&] {
+        s.remove();
+        s.deploy();
+      },
+      [&] {
+        TestHost& manager = s.swarm.host(1 + rng.below(3));
+        manager.kill();
+        s.pass(500ms);
+        manager.start(TestHost::Start::joins);
+      },
+      [&] {
+        for (const auto& host : s.swarm.hosts()) power_off(s, *host);
+        power_on_all(s);
+      }};
+  things[rng.below(things.size())]();
+  s.pass(milliseconds{rng.below(6) == 0 ? 20'000 : rng.below(2'500)});
+}
+
+class OrdinaryDaysTest : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(OrdinaryDaysTest, NoSlotRunsOnASecondMachineOrTwiceOnOne) {
+  VolumeSwarm s{GetParam(), 3};
+  SeededRng rng{GetParam()};
+  const std::uint64_t replicas = GetParam() % 2 == 0 ? 3 : 1;
+  if (replicas > 1) s.mount().set_source("data-{{ .Task.Slot }}");
+  s.spec.mutable_replicated()->set_replicas(replicas);
+  s.start();
+  for (int step = 0; step < 25; ++step) one_ordinary_thing(s, rng, replicas);
+  power_on_all(s);
+  for (std::size_t worker = 4; worker <= 6; ++worker) s.set_availability(s.swarm.host(worker).id(), NodeSpec::ACTIVE);
+  s.spec.mutable_replicated()->set_replicas(replicas);
+  s.update();
+  s.pass(30s);
+  EXPECT_EQ(s.running().size(), replicas) << s.why_waiting();
+  EXPECT_EQ(s.ran_on.size(), replicas);
+  for (const auto& [slot, machines] : s.ran_on) EXPECT_EQ(machines.size(), 1U) << "slot " << slot;
+  EXPECT_FALSE(s.ran_twice);
+  s.swarm.expect_agreement();
+}
+INSTANTIATE_TEST_SUITE_P(Seeds, OrdinaryDaysTest, testing::Range<std::uint64_t>(1, 13));
+
+}  // namespace
+}  // namespace skein::test

@@ -1,0 +1,49 @@
+// setting: ls, set. The settings of the cluster (events/domain/settings.h).
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <ostream>
+
+#include "events/domain/settings.h"
+#include "tools/skein/commands/cluster_state.h"
+
+namespace skein::cli {
+namespace {
+
+int list_settings(Session& session, const ReadFlags& flags) {
+  return list_of_cluster(session, flags, [](const Cluster& cluster) {
+    Listing out{{{"NAME", "Name"}, {"VALUE", "Value"}, {"WHEN ON", "Effect"}}};
+    for (const settings::Setting& setting : settings::all())
+      out.add({std::string{setting.name}, settings::is_on(cluster.spec(), setting.name) ? "on" : "off",
+               std::string{setting.effect}});
+    return out;
+  });
+}
+
+int change_setting(Session& session, std::string name, std::string value) {
+  if (const auto equals = name.find('='); equals != std::string::npos && value.empty()) {
+    value = name.substr(equals + 1);
+    name.resize(equals);
+  }
+  Command command;
+  command.mutable_change_setting()->set_name(name);
+  command.mutable_change_setting()->set_value(value);
+  if (const auto done = submit_to_newer_leader(session, std::move(command)); !done) return session.fail(done.refusal());
+  session.console.out << name << ' ' << value << '\n';
+  return kDone;
+}
+
+}  // namespace
+
+void add_setting_commands(CLI::App& app, Session& session) {
+  CLI::App* setting = app.add_subcommand("setting", "Manage settings of the cluster")->require_subcommand(1);
+  add_list_of_cluster(*setting->add_subcommand("ls", "List settings"), session, list_settings);
+  CLI::App* set = setting->add_subcommand("set", "Turn a setting on or off");
+  const auto words = std::make_shared<std::pair<std::string, std::string>>();
+  set->add_option("name", words->first)->required();
+  set->add_option("value", words->second, "on or off");
+  set->callback([=, &session] {
+    session.action = [=, &session] { return change_setting(session, words->first, words->second); };
+  });
+}
+
+}  // namespace skein::cli

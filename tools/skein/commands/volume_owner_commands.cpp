@@ -1,0 +1,72 @@
+// volume owners, volume release: the nodes that have the data of services (events/domain/volume_homes.h).
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <ostream>
+
+#include "tools/skein/commands/cluster_state.h"
+
+namespace skein::cli {
+namespace {
+
+int list_owners(Session& session, const ReadFlags& flags) {
+  return list_of_cluster(session, flags, [](const Cluster& cluster) {
+    Listing out{{{"VOLUME", "Name"},
+                 {"SERVICE", "Service"},
+                 {"NODE", "Node"},
+                 {"LEFT BEHIND ON", "LeftBehindOn"},
+                 {nullptr, "NodeID"}}};
+    for (const VolumeHome& home : cluster.volumes())
+      out.add({home.volume(), home.service(), home.hostname(), home.left_on() == home.hostname() ? "" : home.left_on(),
+               home.node_id()});
+    return out;
+  });
+}
+
+struct ReleaseFlags {
+  std::vector<std::string> volumes;
+  std::string service, node;
+};
+
+Result<std::string> id_of_node(Session& session, const std::string& typed) {
+  if (typed.empty()) return typed;
+  control::Question question;
+  question.set_kind(control::NODES);
+  question.add_typed(typed);
+  const auto answer = session.ask(question);
+  if (!answer) return answer.refusal();
+  if (!answer->missing().empty()) return Refusal{Errc::not_found, answer->missing(0).text()};
+  return answer->nodes(0).id();
+}
+
+int release_volumes(Session& session, const ReleaseFlags& flags) {
+  const Result<std::string> node = id_of_node(session, flags.node);
+  if (!node) return session.fail(node.refusal());
+  int code = kDone;
+  for (const std::string& volume : flags.volumes) {
+    Command command;
+    command.mutable_release_volume()->set_volume(volume);
+    command.mutable_release_volume()->set_service(flags.service);
+    command.mutable_release_volume()->set_node_id(*node);
+    if (const auto done = submit_to_newer_leader(session, std::move(command)); !done) {
+      code = session.fail(done.refusal());
+    } else {
+      session.console.out << volume << '\n';
+    }
+  }
+  return code;
+}
+
+}  // namespace
+
+void add_volume_owner_commands(CLI::App& volume, Session& session) {
+  add_list_of_cluster(*volume.add_subcommand("owners", "List the volumes that services own, and their nodes"), session,
+                      list_owners);
+  CLI::App* release = volume.add_subcommand("release", "Let tasks start without the data that a node has of a volume");
+  const auto flags = std::make_shared<ReleaseFlags>();
+  release->add_option("--node", flags->node, "Start them on this node, to which you have copied the data");
+  release->add_option("--service", flags->service, "Only the volume of this service");
+  release->add_option("volumes", flags->volumes)->required();
+  release->callback([=, &session] { session.action = [=, &session] { return release_volumes(session, *flags); }; });
+}
+
+}  // namespace skein::cli
