@@ -94,6 +94,7 @@ Json common_fields() {
       {"type", text_schema("of the event; Bookmark: a position, and the index and digest of the record before it")},
       {"aggregate", text_schema("kind of object: service, task, node ...")},
       {"id", text_schema("of the object")},
+      {"omitted_bytes", number_schema("size of the whole line, if skein log ship has left `event` empty")},
       {"event",
        {{"type", "object"}, {"description", "fields that are set, as defined for the type; 64-bit numbers are text"}}}};
 }

@@ -192,7 +192,8 @@ TEST_F(ShipByHttp, LokiGetsStreamsWithTimesInNanoseconds) {
 TEST_F(ShipByHttp, ElasticsearchGetsDocumentsThatItTakesOnce) {
   answer_ = R"({"errors":true,"items":[{"create":{"_id":"1.1","status":409}}]})";  // it has that one already
   EXPECT_EQ(ship("elasticsearch+" + url_).code, 0);
-  EXPECT_THAT(text(), StartsWith("{\"create\":{\"_id\":\"1.1\"}}\n{\"@timestamp\":\""));
+  EXPECT_THAT(text(), StartsWith("{\"create\":{\"_id\":\"1.1-"));
+  EXPECT_THAT(text(), HasSubstr("\"}}\n{\"@timestamp\":\""));
   world_.gateway->append(removal());
   answer_ = R"({"errors":true,"items":[{"create":{"_id":"9.1","status":400,"error":{"reason":"mapping"}}}]})";
   EXPECT_THAT(ship("elasticsearch+" + url_).err, HasSubstr("event 9.1: {\"reason\":\"mapping\"}"));

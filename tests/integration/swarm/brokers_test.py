@@ -1,11 +1,13 @@
-"""`skein log ship` to message brokers: the mock cluster of librdkafka, and a NATS server with JetStream."""
+"""`skein log ship` to the mock cluster of librdkafka, a NATS server with JetStream, and receivers with size limits."""
 from __future__ import annotations
 
 import base64
+import http.server
 import json
 import os
 import socket
 import subprocess
+import threading
 import unittest
 from typing import Any
 
@@ -61,9 +63,43 @@ class Nats:
             raise ConnectionError("the NATS server has closed the connection")
 
 
+class BulkApi(http.server.HTTPServer):
+    """The action `create` of Elasticsearch's Bulk API, which refuses an id that exists, and large requests."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self) -> None:  # noqa: N802
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            fits = len(body) <= self.server.bytes_max
+            answer = json.dumps(self.server.create(body) if fits else {}).encode()
+            self.send_response(200 if fits else 413)
+            self.send_header("Content-Length", str(len(answer)))
+            self.end_headers()
+            self.wfile.write(answer)
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    def __init__(self, bytes_max: int) -> None:
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.bytes_max = bytes_max
+        self.documents: dict[str, dict[str, Any]] = {}
+        self.url = "elasticsearch+http://127.0.0.1:%d" % self.server_port
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def create(self, body: bytes) -> dict[str, Any]:
+        lines, items = [json.loads(line) for line in body.splitlines()], []
+        for action, document in zip(lines[::2], lines[1::2]):
+            name = action["create"]["_id"]
+            items.append({"create": {"_id": name, "status": 409 if name in self.documents else 201}})
+            del document["@timestamp"]
+            self.documents.setdefault(name, document)
+        return {"errors": any(item["create"]["status"] != 201 for item in items), "items": items}
+
+
 class BrokersTest(unittest.TestCase):
     lab: Lab
     node: Daemon
+    other: Daemon  # a second cluster, whose log has one event of more than 1.2 MB
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -74,6 +110,14 @@ class BrokersTest(unittest.TestCase):
         for number in range(5):
             cls.node.create("shipped%d" % number, "--replicas", "0")
             cls.node.docker("service", "update", "-d", "--label-add", "x=y", "shipped%d" % number)
+        cls.other = cls.lab.daemon("other").start()
+        cls.other.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        container = {"Image": "skein/whoami:1", "Env": ["V%d=%s" % (number, "x" * 4000) for number in range(200)]}
+        status, answer = cls.other.http("POST", "/v1.44/services/create", {
+            "Name": "large", "Labels": {"l%d" % number: "x" * 4000 for number in range(100)},
+            "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {"ContainerSpec": container}})
+        assert status == 201, answer
+        cls.other.create("after-large", "--replicas", "0")
 
     def begin(self, *command: str) -> subprocess.Popen[str]:
         server = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
@@ -82,15 +126,85 @@ class BrokersTest(unittest.TestCase):
         self.addCleanup(server.kill)
         return server
 
-    def ship(self, destination: str, *flags: str, timeout: int = 60) -> subprocess.CompletedProcess[str]:
-        cursor = os.path.join(self.node.home, "cursor-" + self.id().rsplit(".", 1)[-1])
-        environment = dict(os.environ, SKEIN_HOST="unix://%s/control.sock" % self.node.exec_root)
-        return subprocess.run([binary("skein"), "log", "ship", destination, "--once", "--cursor", cursor, *flags],
-                              env=environment, capture_output=True, text=True, timeout=timeout, check=False)
+    def cursor(self, node: Daemon) -> str:
+        return os.path.join(node.home, "cursor-" + self.id().rsplit(".", 1)[-1])
 
-    def lines(self) -> list[dict[str, Any]]:
-        _, text = self.node.http("GET", "/skein/v2/log", raw=True)
+    def ship(self, destination: str, *flags: str, node: Daemon | None = None) -> subprocess.CompletedProcess[str]:
+        node = node or self.node
+        environment = dict(os.environ, SKEIN_HOST="unix://%s/control.sock" % node.exec_root)
+        command = [binary("skein"), "log", "ship", destination, "--once", "--cursor", self.cursor(node), *flags]
+        return subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60, check=False)
+
+    def lines(self, node: Daemon | None = None) -> list[dict[str, Any]]:
+        _, text = (node or self.node).http("GET", "/skein/v2/log", raw=True)
         return [json.loads(line) for line in text.splitlines()]
+
+    def ship_both(self, destination: str, *flags: str) -> list[dict[str, Any]]:
+        """Ships the logs of both clusters. -> the lines that must have arrived, the large one without its details"""
+        wanted = self.lines() + self.lines(self.other)
+        for node in (self.node, self.other):
+            done = self.ship(destination, *flags, node=node)
+            self.assertEqual(done.returncode, 0, done.stderr)
+        large, = [line for line in wanted if len(json.dumps(line)) > 1200000]
+        self.assertIn("Event %s has" % large["position"], done.stderr)
+        large.update(event={}, omitted_bytes=len(json.dumps(large, separators=(",", ":"))))
+        return wanted
+
+    def assert_each_once(self, wanted: list[dict[str, Any]], arrived: list[dict[str, Any]]) -> None:
+        self.assertEqual([line["position"] for line in wanted if arrived.count(line) != 1], [])
+
+    def test_an_index_has_the_events_of_two_clusters(self) -> None:
+        index = BulkApi(bytes_max=8000)  # less than a batch of small events
+        self.addCleanup(index.server_close)
+        self.addCleanup(index.shutdown)
+        self.ship_both(index.url)
+        for node in (self.node, self.other):
+            os.remove(self.cursor(node))
+        self.assert_each_once(self.ship_both(index.url), list(index.documents.values()))
+
+    def test_nats_has_the_events_of_two_clusters(self) -> None:
+        for limits in ({}, {"max_msg_size": 100000}):  # the limit of the server, and that of the stream
+            with self.subTest(limits):
+                nats, url = self.nats_stream(limits, "max_payload: 8MB" if limits else "")
+                wanted = self.ship_both(url)
+                count = nats.ask("$JS.API.STREAM.INFO.EVENTS", {})["state"]["messages"]
+                self.assert_each_once(wanted, [self.stored(nats, number + 1) for number in range(count)])
+                for node in (self.node, self.other):
+                    os.remove(self.cursor(node))
+
+    def test_kafka_gets_the_events_after_a_large_one(self) -> None:
+        server = self.begin("/usr/bin/python3", "-c", KAFKA)
+        assert server.stdin and server.stdout
+        wanted = self.ship_both("kafka://" + server.stdout.readline().strip() + "/events")
+        server.stdin.write("\n")
+        server.stdin.flush()
+        self.assert_each_once(wanted, [json.loads(json.loads(line)[2]) for line in server.stdout])
+
+    def test_syslog_by_udp_gets_the_events_after_a_large_one(self) -> None:
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as receiver:
+            receiver.bind(("127.0.0.1", 0))
+            receiver.settimeout(20)
+            url = "syslog+udp://127.0.0.1:%d" % receiver.getsockname()[1]
+            lines = self.ship_both(url, "--filter", "type=ServiceCreated")  # few enough for the socket's buffer
+            wanted = [line for line in lines if line["type"] == "ServiceCreated"]
+            self.assertEqual([json.loads(receiver.recv(65536).split(b" - - - ", 1)[1]) for _ in wanted], wanted)
+
+    def test_a_cursor_of_version_0_2_is_continued(self) -> None:
+        lines, path = self.lines(), self.node.home + "/continued.json"
+        with open(self.cursor(self.node), "w", encoding="utf-8") as file:
+            json.dump({"position": lines[4]["position"], "record": lines[4]["index"], "digest": lines[4]["digest"]},
+                      file)
+        self.assertEqual(self.ship(path).returncode, 0)
+        with open(path, encoding="utf-8") as file:
+            self.assertEqual([json.loads(line) for line in file][:len(lines) - 5], lines[5:])
+
+    def test_a_long_line_that_was_written_in_part_is_removed_from_a_file(self) -> None:
+        lines, path = self.lines(), self.node.home + "/torn.json"
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(json.dumps(lines[0]) + '\n{"schema":2,"event":"' + "x" * 5000000)
+        self.assertEqual(self.ship(path).returncode, 0)
+        with open(path, encoding="utf-8") as file:
+            self.assertEqual([json.loads(line) for line in file][:len(lines)], lines)
 
     def test_kafka_has_every_event_in_the_order_of_its_object(self) -> None:
         server = self.begin("/usr/bin/python3", "-c", KAFKA)
@@ -112,24 +226,35 @@ class BrokersTest(unittest.TestCase):
             self.assertGreater(place, last.get(key, (0,)))
             last[key] = place
 
-    def test_a_stream_of_nats_has_every_event_once(self) -> None:
+    def nats_stream(self, limits: dict[str, int], settings: str = "") -> tuple[Nats, str]:
+        """Starts a server with the stream EVENTS. -> a client, and the destination"""
         port = free_port()
-        url = "nats://127.0.0.1:%d/cluster.events" % port
-        self.begin("nats-server", "-a", "127.0.0.1", "-p", str(port), "-js", "-sd", self.node.home + "/nats")
+        store = "%s/nats%d" % (self.node.home, port)
+        with open(store + ".conf", "w", encoding="utf-8") as file:
+            file.write("listen: 127.0.0.1:%d\n%s\n" % (port, settings))
+        self.begin("nats-server", "-c", store + ".conf", "-js", "-sd", store)
         nats = wait_until(lambda: self.connected(port), "the NATS server")
-        created = nats.ask("$JS.API.STREAM.CREATE.EVENTS", {"name": "EVENTS", "subjects": ["cluster.*"]})
+        created = nats.ask("$JS.API.STREAM.CREATE.EVENTS", {"name": "EVENTS", "subjects": ["cluster.*"], **limits})
         self.assertNotIn("error", created)
+        return nats, "nats://127.0.0.1:%d/cluster.events" % port
+
+    @staticmethod
+    def stored(nats: Nats, number: int) -> Any:
+        message = nats.ask("$JS.API.STREAM.MSG.GET.EVENTS", {"seq": number})["message"]
+        return json.loads(base64.b64decode(message["data"]))
+
+    def test_a_stream_of_nats_has_every_event_once(self) -> None:
+        nats, url = self.nats_stream({})
         done = self.ship(url)
         self.assertEqual(done.returncode, 0, done.stderr)
-        os.remove(os.path.join(self.node.home, "cursor-" + self.id().rsplit(".", 1)[-1]))
+        os.remove(self.cursor(self.node))
         done = self.ship(url)  # all of them again, and the server drops what it has
         self.assertEqual(done.returncode, 0, done.stderr)
         state = nats.ask("$JS.API.STREAM.INFO.EVENTS", {})["state"]
         wanted = self.lines()
         self.assertTrue(5 < state["messages"] <= len(wanted), state)
         for number in (1, state["messages"]):
-            message = nats.ask("$JS.API.STREAM.MSG.GET.EVENTS", {"seq": number})["message"]
-            self.assertEqual(json.loads(base64.b64decode(message["data"])), wanted[number - 1])
+            self.assertEqual(self.stored(nats, number), wanted[number - 1])
 
     @staticmethod
     def connected(port: int) -> Nats | None:

@@ -1,7 +1,7 @@
 // EventSink: a destination of `skein log ship`.
 //
 // If it is uncertain whether events have arrived, they are sent again, so a sink gets each event at least once. Every
-// event has a position (runtime/stream/log_line.h), by which a receiver can detect repetitions. One thread.
+// event has an id (shipped_event.h), by which a receiver can detect repetitions. One thread.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -18,7 +18,8 @@ using EventLines = std::vector<EventLine>;
 class EventSink {
  public:
   virtual ~EventSink() = default;
-  // On return the destination has accepted all events. unavailable: try again; other refusals are final.
+  // On return the destination has accepted all events. unavailable: try again; exhausted: the events, or one of them,
+  // are too large for it; other refusals are final.
   virtual Result<void> send(const EventLines& events) = 0;
   // The last event that it had when it was opened; nullopt: unknown.
   virtual std::optional<EventLine> last_event() const { return {}; }

@@ -14,7 +14,18 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::uint64_t kTailBytes = std::uint64_t{4} * 1024 * 1024;  // longer than any line
+constexpr std::uint64_t kTailBytesFirst = std::uint64_t{64} << 10;
+constexpr std::uint64_t kTailBytesMax = std::uint64_t{64} << 20;  // more than two lines of any size
+
+// The end of a file, with its last complete line. Empty: it cannot be read.
+std::string tail_with_last_line(int file, std::uint64_t size) {
+  for (std::uint64_t bytes = kTailBytesFirst;; bytes *= 4) {
+    std::string tail(std::min(size, bytes), '\0');
+    const auto count = ::pread(file, tail.data(), tail.size(), static_cast<off_t>(size - tail.size()));
+    if (count != static_cast<ssize_t>(tail.size())) return {};
+    if (bytes >= std::min(size, kTailBytesMax) || tail.find('\n') != tail.rfind('\n')) return tail;
+  }
+}
 
 class FileSink final : public EventSink {
  public:
@@ -44,9 +55,7 @@ void FileSink::cut_torn_line() {
   struct stat info {};
   if (!file || ::fstat(file.get(), &info) != 0 || info.st_size == 0) return;
   const auto size = static_cast<std::uint64_t>(info.st_size);
-  std::string tail(std::min(size, kTailBytes), '\0');
-  const auto count = ::pread(file.get(), tail.data(), tail.size(), static_cast<off_t>(size - tail.size()));
-  if (count != static_cast<ssize_t>(tail.size())) return;
+  const std::string tail = tail_with_last_line(file.get(), size);
   const std::size_t end = tail.rfind('\n') + 1;  // 0: there is no newline
   if (end == 0 && tail.size() < size) return;    // not written by this program
   if (end != tail.size() && ::ftruncate(file.get(), static_cast<off_t>(size - tail.size() + end)) != 0) return;

@@ -6,8 +6,10 @@
 #include <array>
 #include <map>
 
+#include "events/base/ascii.h"
 #include "events/base/clock.h"
 #include "events/base/text_encoding.h"
+#include "tools/skein/ship/shipped_event.h"
 
 namespace skein::cli {
 namespace {
@@ -35,11 +37,11 @@ std::string loki_body(const EventLines& events) {
   return dump(body);
 }
 
-// The position is the document's id, so that a repeated event is refused instead of stored twice.
+// The document has the id of the event, so that a repeated event is refused instead of stored twice.
 std::string bulk_body(const EventLines& events) {
   std::string body;
   for (const EventLine& event : events) {
-    const Json head{{"create", {{"_id", event.position}}}};
+    const Json head{{"create", {{"_id", shipped_id(event)}}}};
     const Json time{{"@timestamp", event_in(event).value("time", "")}};
     std::string document = dump(time);
     document.back() = ',';
@@ -88,6 +90,15 @@ std::string path_for(Receiver receiver) {
   return kPaths.at(static_cast<std::size_t>(receiver));
 }
 
+// Loki limits the size of a line, and Elasticsearch that of one value in a document. Both answer 400.
+Errc refusal_code_of(Receiver receiver, long status, const std::string& text) {
+  if (status >= 500 || status == 429 || status == 408) return Errc::unavailable;
+  const auto says = [&text](const char* words) { return lower_case(text).find(words) != std::string::npos; };
+  const bool too_large = status == 413 || (receiver == Receiver::loki && says("max entry size")) ||
+                         (receiver == Receiver::elasticsearch && says(" immense "));
+  return too_large ? Errc::exhausted : Errc::invalid;
+}
+
 Result<void> check_answer(Receiver receiver, const std::string& body) {
   if (receiver != Receiver::elasticsearch) return {};
   const Json answer = Json::parse(body, nullptr, false);
@@ -96,8 +107,8 @@ Result<void> check_answer(Receiver receiver, const std::string& body) {
     const Json made = item.value("create", Json::object());
     const int status = made.value("status", 0);
     if (status < 300 || status == 409) continue;  // 409: the event is stored already
-    return Refusal{status == 429 || status >= 500 ? Errc::unavailable : Errc::invalid,
-                   fmt::format("event {}: {}", made.value("_id", ""), dump(made.value("error", Json::object())))};
+    const std::string error = dump(made.value("error", Json::object()));
+    return Refusal{refusal_code_of(receiver, status, error), fmt::format("event {}: {}", made.value("_id", ""), error)};
   }
   return {};
 }

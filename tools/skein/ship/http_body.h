@@ -16,6 +16,9 @@ ShipBody body_for(Receiver receiver, const EventLines& events);
 // The default path, for destinations without one.
 std::string path_for(Receiver receiver);
 
+// What a status of 300 or more means, in the terms of EventSink::send. `text`: the body of the response.
+Errc refusal_code_of(Receiver receiver, long status, const std::string& text);
+
 // Finds errors in a response with status 200: Elasticsearch reports a status for each event. unavailable: try again.
 Result<void> check_answer(Receiver receiver, const std::string& body);
 

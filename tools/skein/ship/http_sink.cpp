@@ -11,6 +11,7 @@
 #include "runtime/images/registry/http_fetch.h"
 #include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/http_body.h"
+#include "tools/skein/ship/shipped_event.h"
 
 namespace skein::cli {
 namespace {
@@ -93,8 +94,7 @@ class HttpSink final : public EventSink {
     const auto reply = fetch_.run(request);
     if (!reply) return reply.refusal();
     if (reply->status >= 200 && reply->status < 300) return check_answer(target_.receiver, reply->body);
-    const bool passes = reply->status >= 500 || reply->status == 429 || reply->status == 408;
-    return Refusal{passes ? Errc::unavailable : Errc::invalid,
+    return Refusal{refusal_code_of(target_.receiver, reply->status, reply->body),
                    fmt::format("{} answered {}: {}", images::shown_url(request.url), reply->status,
                                reply->body.substr(0, kShownBytes))};
   }
@@ -104,7 +104,7 @@ class HttpSink final : public EventSink {
 
   // A repeated request with the same events has the same id, so that the receiver can detect it.
   void sign(images::HttpRequest& request, const EventLines& events, const std::string& body) const {
-    const std::string id = "skein_" + events.front().position + "_" + events.back().position;
+    const std::string id = "skein_" + events.front().position + "_" + shipped_id(events.back());
     const std::int64_t now =
         std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count();
     request.headers.push_back("webhook-id: " + id);

@@ -1,7 +1,7 @@
 // Events to a topic of Kafka, by librdkafka: kafka://HOST:PORT[,HOST:PORT...]/TOPIC.
 //
 // The key of a message is the id of the object that the event is about, so events of one object stay in order. The
-// header `position` tells repetitions apart. An event counts as sent once all replicas in sync have it.
+// header `event-id` identifies repetitions. An event counts as sent once all replicas in sync have it.
 #include <fmt/format.h>
 #include <librdkafka/rdkafka.h>
 
@@ -13,6 +13,7 @@
 #include "tools/skein/ship/client_library.h"
 #include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/event_sink.h"
+#include "tools/skein/ship/shipped_event.h"
 
 namespace skein::cli {
 namespace {
@@ -80,12 +81,9 @@ struct Deliveries {
 
 // These do not pass by themselves.
 bool is_lasting(rd_kafka_resp_err_t error) {
-  constexpr std::array kLasting{RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,
-                                RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
-                                RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED,
-                                RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION,
-                                RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC,
-                                RD_KAFKA_RESP_ERR__AUTHENTICATION};
+  constexpr std::array kLasting{RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
+                                RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED, RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION,
+                                RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC, RD_KAFKA_RESP_ERR__AUTHENTICATION};
   return std::find(kLasting.begin(), kLasting.end(), error) != kLasting.end();
 }
 
@@ -144,9 +142,11 @@ class KafkaSink final : public EventSink {
     const Json& line = event.json.contains("data") ? event.json["data"] : event.json;
     std::string key = line.value("id", "");
     if (key.empty()) key = kNoObject;  // Kafka spreads messages without a key
+    const std::string id = shipped_id(event);
     return library_.produce(producer_, RD_KAFKA_V_TOPIC(target_.topic.c_str()), RD_KAFKA_V_KEY(key.data(), key.size()),
                             RD_KAFKA_V_VALUE(const_cast<char*>(event.text.data()), event.text.size()),
                             RD_KAFKA_V_HEADER("position", event.position.data(), event.position.size()),
+                            RD_KAFKA_V_HEADER("event-id", id.data(), id.size()),
                             RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_END);
   }
 
@@ -154,7 +154,10 @@ class KafkaSink final : public EventSink {
   Refusal fail(rd_kafka_resp_err_t error) {
     const std::string trouble = deliveries_.trouble.empty() ? "" : " (" + deliveries_.trouble + ")";
     close();
-    return {is_lasting(error) ? Errc::invalid : Errc::unavailable,
+    const bool too_large =
+        error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || error == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE;
+    const Errc otherwise = is_lasting(error) ? Errc::invalid : Errc::unavailable;
+    return {too_large ? Errc::exhausted : otherwise,
             fmt::format("Kafka at {}: {}{}", target_.brokers, library_.text_of(error), trouble)};
   }
 

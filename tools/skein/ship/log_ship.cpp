@@ -10,12 +10,12 @@
 #include "tools/skein/flags/log_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/ship/ship_cursor.h"
+#include "tools/skein/ship/shipped_event.h"
 
 namespace skein::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kFirstRetry{500}, kLastRetry{30000};
-constexpr std::size_t kEventsAtOnce = 1000;
 constexpr const char* kHeartbeatSeconds = "10";  // how often the cursor is updated while no event passes the filter
 
 class Shipping {
@@ -23,13 +23,7 @@ class Shipping {
   Shipping(Session& session, EventSink& sink, ShipCursor& cursor) : session_{session}, sink_{sink}, cursor_{cursor} {}
 
   bool take(const EventLines& lines) {
-    const auto first_event = [](const EventLine& line) { return !line.is_bookmark; };
-    EventLines events;
-    std::ranges::copy_if(lines, std::back_inserter(events), first_event);
-    for (std::size_t at = 0; at < events.size() && !refusal_; at += kEventsAtOnce) {
-      const auto begin = events.begin() + static_cast<std::ptrdiff_t>(at);
-      send({begin, begin + static_cast<std::ptrdiff_t>(std::min(kEventsAtOnce, events.size() - at))});
-    }
+    for (const EventLines& batch : shipped_batches(lines)) send(batch);
     if (!refusal_ && lines.back().is_bookmark) note(cursor_.move_on(lines.back()));
     return !refusal_;
   }
@@ -39,7 +33,29 @@ class Shipping {
   void note(const Result<void>& done) {
     if (!done) refusal_ = done.refusal();
   }
+  // Divides events that are too large for the destination. A single one is sent without its details.
   void send(const EventLines& events) {
+    if (refusal_) return;
+    Result<void> sent = deliver(events);
+    const bool too_large = !sent && sent.refusal().code == Errc::exhausted;
+    if (too_large && events.size() > 1) {
+      const auto middle = events.begin() + static_cast<std::ptrdiff_t>(events.size() / 2);
+      send(EventLines(events.begin(), middle));
+      send(EventLines(middle, events.end()));
+      return;
+    }
+    if (too_large) {
+      const EventLine& event = events.front();
+      session_.console.err << printable("Event {} has {} bytes, and is sent without its details: {}\n", event.position,
+                                        event.text.size(), sent.refusal().text);
+      session_.console.err.flush();
+      sent = deliver(EventLines(1, without_details(event)));
+    }
+    note(sent);
+    if (sent) note(cursor_.move_on(events.back()));
+  }
+  // Repeats the events while the destination is unavailable.
+  Result<void> deliver(const EventLines& events) {
     auto sent = sink_.send(events);
     bool told = false;
     for (auto pause = kFirstRetry; !sent && sent.refusal().code == Errc::unavailable;
@@ -51,8 +67,7 @@ class Shipping {
       sent = sink_.send(events);
     }
     if (told && sent) session_.console.err << "Shipping goes on.\n";
-    note(sent);
-    if (sent) note(cursor_.move_on(events.back()));
+    return sent;
   }
 
   Session& session_;

@@ -1,16 +1,18 @@
 // Events to a JetStream stream of NATS: nats://HOST:PORT/SUBJECT, or tls:// after "nats+".
 //
-// A message's id is the position of its event, so the server drops repetitions. An event counts as sent once the stream
+// A message has the id of its event, so the server drops repetitions. An event counts as sent once the stream
 // has acknowledged it. If the server has no JetStream, or no stream stores the subject, shipping waits and says so.
 #include <fmt/format.h>
 #include <nats/nats.h>
 
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include "tools/skein/ship/client_library.h"
 #include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/event_sink.h"
+#include "tools/skein/ship/shipped_event.h"
 
 namespace skein::cli {
 namespace {
@@ -66,17 +68,19 @@ class PublishFailure {
   static void on_error(jsCtx* /*stream*/, jsPubAckErr* error, void* closure) {
     auto& self = *static_cast<PublishFailure*>(closure);
     const std::lock_guard lock{self.mutex_};
-    if (self.why_.empty()) self.why_ = error->ErrText != nullptr ? error->ErrText : "not acknowledged";
-    if (error->Err == NATS_NO_RESPONDERS) self.why_ = "no JetStream stream stores this subject; create one first";
+    if (self.why_) return;
+    const char* text = error->ErrText != nullptr ? error->ErrText : "not acknowledged";
+    if (error->Err == NATS_NO_RESPONDERS) text = "no JetStream stream stores this subject; create one first";
+    self.why_ = Refusal{error->ErrCode == JSStreamMessageExceedsMaximumErr ? Errc::exhausted : Errc::unavailable, text};
   }
-  std::string take() {
+  std::optional<Refusal> take() {
     const std::lock_guard lock{mutex_};
-    return std::exchange(why_, {});
+    return std::exchange(why_, std::nullopt);
   }
 
  private:
   std::mutex mutex_;
-  std::string why_;
+  std::optional<Refusal> why_;
 };
 
 struct NatsTarget {
@@ -108,6 +112,7 @@ class NatsSink final : public EventSink {
   }
 
   Result<void> send(const EventLines& events) override {
+    failure_.take();  // a late one concerns earlier events
     natsStatus status = connect();
     for (const EventLine& event : events)
       if (status == NATS_OK) status = publish(event);
@@ -115,11 +120,12 @@ class NatsSink final : public EventSink {
     library_.publish_options(&wait);
     wait.MaxWait = kAcknowledgedWithin_ms;
     if (status == NATS_OK) status = library_.complete(stream_, &wait);
-    const std::string failure = failure_.take();
-    if (status == NATS_OK && failure.empty()) return {};
+    const std::optional<Refusal> failure = failure_.take();
+    if (status == NATS_OK && !failure) return {};
     close();
-    return Refusal{Errc::unavailable,
-                   fmt::format("NATS at {}: {}", target_.url, failure.empty() ? library_.text_of(status) : failure)};
+    const Refusal why = failure.value_or(
+        Refusal{status == NATS_MAX_PAYLOAD ? Errc::exhausted : Errc::unavailable, library_.text_of(status)});
+    return Refusal{why.code, fmt::format("NATS at {}: {}", target_.url, why.text)};
   }
 
  private:
@@ -143,7 +149,8 @@ class NatsSink final : public EventSink {
   natsStatus publish(const EventLine& event) {
     jsPubOptions settings;
     library_.publish_options(&settings);
-    settings.MsgId = event.position.c_str();
+    const std::string id = shipped_id(event);
+    settings.MsgId = id.c_str();
     return library_.publish(stream_, target_.subject.c_str(), event.text.data(), static_cast<int>(event.text.size()),
                             &settings);
   }

@@ -114,9 +114,10 @@ class SyslogSink final : public EventSink {
     return queued == 0 && ::poll(&entry, 1, 0) == 0;
   }
   Refusal lost() {
-    Refusal refusal{Errc::unavailable, fmt::format("syslog at {}: {}", target_.host, std::strerror(errno))};
+    const int error = errno;
     fd_.reset();
-    return refusal;
+    return {error == EMSGSIZE ? Errc::exhausted : Errc::unavailable,
+            fmt::format("syslog at {}: {}", target_.host, std::strerror(error))};
   }
 
   const SyslogTarget target_;
