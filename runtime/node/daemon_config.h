@@ -55,6 +55,7 @@ struct DaemonConfig {
   std::vector<std::string> registry_mirrors;  // http(s)://HOST[:PORT][/PATH], of Docker Hub
   int downloads_max = 3;                      // layers of one pull at a time
   int download_attempts = 5;
+  int registry_retry_delay_s = 5;
   std::string http_proxy, https_proxy, no_proxy;  // for registries; may hold a password
 
   // Of containers that do not say otherwise.

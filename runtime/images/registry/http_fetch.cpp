@@ -195,7 +195,7 @@ void HttpFetch::prepare(Exchange& exchange, const std::string& url) {
     curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYPEER, 0L);
     curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYHOST, 0L);
   }
-  if (!request.certificates.empty() && origin_of(url) == origin_of(request.url)) use_certificates(request.certificates);
+  if (!request.certificates.empty()) use_certificates(request.certificates);
   if (request.from > 0) curl_easy_setopt(curl_, CURLOPT_RANGE, (std::to_string(request.from) + "-").c_str());
   if (!request.form.empty()) {
     curl_easy_setopt(curl_, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.form.size()));
@@ -273,6 +273,7 @@ Result<HttpReply> HttpFetch::run(const HttpRequest& request) {
   for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
     const bool with_authorization = !request.authorization.empty() && origin_of(url) == home;
     auto reply = once(request, url, with_authorization);
+    if (reply) reply->from_elsewhere = origin_of(url) != home;
     if (!reply || !is_redirect(reply->status)) return reply;
     char* next = nullptr;
     curl_easy_getinfo(curl_, CURLINFO_REDIRECT_URL, &next);

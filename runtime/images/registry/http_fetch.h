@@ -21,6 +21,7 @@ struct HttpReply {
   long status = 0;
   std::multimap<std::string, std::string> headers;    // names in lower case
   std::string body;                                   // what the sink did not take
+  bool from_elsewhere = false;                        // a redirect has led to another scheme, host or port
   std::string header(const std::string& name) const;  // the first; empty: none
 };
 
@@ -35,7 +36,7 @@ struct HttpRequest {
   std::uint64_t file_from = 0, file_size = 0;
   std::function<void(std::uint64_t sent)> sent;  // how much of it is on its way
   std::uint64_t from = 0;                        // Range: bytes=<from>-
-  std::string certificates;                      // a directory with *.crt, X.cert, X.key; for the URL's own host alone
+  std::string certificates;                      // a directory with *.crt, X.cert, X.key; also for redirects
   bool allow_http = false;  // registry is insecure: plain http and unverified certificates are fine
   // Takes the body of a 200 or 206; without it the body is collected.
   std::function<Result<void>(const HttpReply& head, std::string_view bytes)> sink;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "events/base/check.h"
 #include "runtime/images/archive/byte_pipe.h"
@@ -20,16 +21,11 @@ using nlohmann::json;
 constexpr const char* kManifest = "application/vnd.docker.distribution.manifest.v2+json";
 constexpr const char* kConfig = "application/vnd.docker.container.image.v1+json";
 constexpr std::size_t kPushedPiece = std::size_t{128} << 10;
+constexpr std::size_t kMountAttemptsMax = 3;  // for one layer, as in Docker
 constexpr const char* kLayer = "application/vnd.docker.image.rootfs.diff.tar.gzip";
 
-// Adds the repositories from which blobs may be mounted to the scope of the token.
-RegistryAccess for_writing(RegistryAccess access, const KnownBlobs& known) {
+RegistryAccess for_writing(RegistryAccess access) {
   access.writes = true;
-  for (const auto& [diff_id, blob] : known)
-    for (const Reference& repository : blob.repositories)
-      if (repository.domain == access.reference.domain && repository.path != access.reference.path &&
-          std::find(access.mounts_from.begin(), access.mounts_from.end(), repository.path) == access.mounts_from.end())
-        access.mounts_from.push_back(repository.path);
   return access;
 }
 
@@ -57,7 +53,7 @@ ImagePush::ImagePush(Content& content, RegistryAccess access, const Progress& pr
       access_{std::move(access)},
       progress_{progress},
       known_{known_blobs(content)},
-      registry_{for_writing(access_, known_)},
+      registry_{for_writing(access_)},
       upload_{registry_} {}
 
 Result<void> ImagePush::run(const PushedTags& tags) {
@@ -98,8 +94,11 @@ Result<bool> ImagePush::is_there(const std::string& id, const KnownBlob& known) 
     tell_status(progress_, "Layer already exists", id);
     return true;
   }
+  std::set<std::string> tried;
   for (const Reference& from : known.repositories) {
     if (from.domain != access_.reference.domain || from.path == access_.reference.path) continue;
+    if (tried.size() == kMountAttemptsMax) break;
+    if (!tried.insert(from.path).second) continue;
     auto mounted = upload_.mount(known.blob.digest, from.path);
     if (!mounted) return mounted;
     if (!*mounted) continue;

@@ -21,6 +21,7 @@ LayerDownloads::~LayerDownloads() {
     const std::lock_guard lock{mutex_};
     stopping_ = true;
   }
+  changed_.notify_all();
   for (auto& thread : threads_) thread.join();
 }
 
@@ -61,6 +62,16 @@ Result<void> LayerDownloads::go_on() {
   return {};
 }
 
+Result<void> LayerDownloads::wait_to_retry(const std::string& id, std::chrono::milliseconds length) {
+  if (const auto count = std::chrono::duration_cast<std::chrono::seconds>(length).count(); count > 0)
+    tell_status(progress_, "Retrying in " + std::to_string(count) + (count == 1 ? " second" : " seconds"), id);
+  {
+    std::unique_lock lock{mutex_};
+    changed_.wait_for(lock, length, [this] { return failure_.has_value() || stopping_; });
+  }
+  return go_on();
+}
+
 void LayerDownloads::work() {
   HttpFetch http{silence_s_};  // one connection a thread
   while (const auto at = take_next()) put(*at, fetch(http, layers_[*at]));
@@ -87,7 +98,8 @@ Result<void> LayerDownloads::download(HttpFetch& http, const Descriptor& blob, c
     meter.at(end);
     return go_on();
   };
-  if (auto r = registry_.blob(http, blob, take); !r) return r;
+  const auto between_attempts = [&](std::chrono::milliseconds length) { return wait_to_retry(id, length); };
+  if (auto r = registry_.blob(http, blob, take, between_attempts); !r) return r;
   tell_status(progress_, "Verifying Checksum", id);
   tell_status(progress_, "Download complete", id);
   tell_bytes(progress_, "Extracting", id, blob.size, blob.size);  // most of it is done

@@ -5,6 +5,7 @@
 // verified. Progress is told by one thread at a time (moby xfer/download.go's lines). Threads: start, wait and
 // destruction by one owner.
 #pragma once
+#include <chrono>
 #include <condition_variable>
 #include <mutex>
 #include <optional>
@@ -42,7 +43,8 @@ class LayerDownloads {
   Result<void> download(HttpFetch& http, const Descriptor& blob, const ByteSink& sink);
   std::optional<std::size_t> take_next();
   void put(std::size_t at, const Result<void>& outcome);
-  Result<void> go_on();  // refuses once something failed
+  Result<void> go_on();                                                                 // refuses once something failed
+  Result<void> wait_to_retry(const std::string& id, std::chrono::milliseconds length);  // or until something fails
 
   Content& content_;
   RegistryClient& registry_;

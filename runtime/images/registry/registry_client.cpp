@@ -16,10 +16,6 @@ constexpr const char* kAccept =
     "Accept: application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
     "application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
 
-bool is_worth_a_retry(long status) { return status == 408 || status == 429 || status >= 500; }
-
-void pause_before(int next_try) { std::this_thread::sleep_for(std::chrono::milliseconds{100 << next_try}); }
-
 // Docker Hub's name is not where its registry is.
 std::string api_host(const std::string& domain) { return domain == "docker.io" ? "registry-1.docker.io" : domain; }
 
@@ -112,10 +108,8 @@ Result<void> RegistryClient::connect() {
     reply = ping(base_);
   }
   if (!reply) return scrubbed(reply.refusal());
-  if (reply->status != 200 && reply->status != 401) {
-    return Refusal{Errc::fault, "Get \"" + shown_url(base_ + "/v2/") +
-                                    "\": received unexpected HTTP status: " + std::to_string(reply->status)};
-  }
+  // Only the challenge matters: a proxy may pass nothing but the paths of repositories. A failing mirror is skipped.
+  if (!access_.mirror.empty() && is_worth_a_retry(reply->status)) return refusal_of(*reply);
   if (reply->status == 401) challenge_ = challenge_in(*reply);
   return {};
 }
@@ -157,8 +151,7 @@ HttpRequest RegistryClient::token_request() const {
   const std::string actions = access_.writes ? ":pull,push" : ":pull";
   if (!access_.reference.path.empty())
     query += "&scope=" + percent_encode("repository:" + access_.reference.path + actions);
-  for (const std::string& other : access_.mounts_from)
-    query += "&scope=" + percent_encode("repository:" + other + ":pull");
+  if (!mount_source_.empty()) query += "&scope=" + percent_encode("repository:" + mount_source_ + ":pull");
   HttpRequest request;
   request.allow_http = access_.insecure;
   request.certificates = access_.certificates;  // a private registry's token service has the same CA
@@ -181,7 +174,8 @@ Result<std::string> RegistryClient::token(HttpFetch& fetch) {
   }
   auto reply = fetch.run(token_request());
   if (!reply) return reply.refusal();
-  if (reply->status != 200) return registry_refusal(*reply, access_.reference);
+  if (is_worth_a_retry(reply->status)) return Refusal{Errc::unavailable, refusal_of(*reply).text};
+  if (reply->status != 200) return refusal_of(*reply);
   const auto body = parse_json(reply->body);
   std::string token = text_at(body, "token");
   if (token.empty()) token = text_at(body, "access_token");
@@ -189,7 +183,7 @@ Result<std::string> RegistryClient::token(HttpFetch& fetch) {
   return token;
 }
 
-// With a new token once, if the one at hand has run out.
+// Repeats the request once: if the token has expired, or if the registry sends its first challenge.
 Result<HttpReply> RegistryClient::get(HttpFetch& fetch, HttpRequest request) {
   request.allow_http = access_.insecure;
   request.certificates = access_.certificates;
@@ -201,18 +195,35 @@ Result<HttpReply> RegistryClient::get(HttpFetch& fetch, HttpRequest request) {
     auto reply = fetch.run(request);
     if (!reply) return scrubbed(reply.refusal());
     const std::lock_guard lock{mutex_};
+    if (!again && !challenge_ && reply->status == 401 && at_home && !reply->from_elsewhere) {
+      challenge_ = challenge_in(*reply);
+      if (challenge_) continue;
+    }
     const bool ran_out = reply->status == 401 && challenge_ && challenge_->scheme == "bearer" && !token_.empty();
     if (again || !ran_out) return reply;
     if (*value == "Bearer " + token_) token_.clear();
   }
 }
 
-Result<HttpReply> RegistryClient::get_retrying(const HttpRequest& request) {
+void RegistryClient::set_mount_source(const std::string& repository) {
+  const std::lock_guard lock{mutex_};
+  if (repository != mount_source_) token_.clear();
+  mount_source_ = repository;
+}
+
+bool RegistryClient::wait_to_retry(RetryKind kind, int failures, std::chrono::seconds asked, const Wait& wait) const {
+  const auto length = retry_pause(kind, failures, std::chrono::seconds{access_.retry_delay_s}, asked);
+  if (!length || failures >= access_.attempts) return false;
+  if (wait) return static_cast<bool>(wait(*length));
+  std::this_thread::sleep_for(*length);
+  return true;
+}
+
+Result<HttpReply> RegistryClient::get_retrying(const HttpRequest& request, RetryKind kind) {
   for (int tries = 1;; ++tries) {
     auto reply = get(fetch_, request);
     const bool retry = reply ? is_worth_a_retry(reply->status) : reply.refusal().code == Errc::unavailable;
-    if (!retry || tries >= access_.attempts) return reply;
-    pause_before(tries);
+    if (!retry || !wait_to_retry(kind, tries, reply ? retry_after(*reply) : std::chrono::seconds{0})) return reply;
   }
 }
 
@@ -221,7 +232,11 @@ Result<HttpReply> RegistryClient::call(HttpRequest request, bool again) {
 }
 
 Refusal RegistryClient::refusal_of(const HttpReply& reply) const {
-  return scrubbed(registry_refusal(reply, access_.reference));
+  const bool pulls = !access_.writes && !access_.reference.path.empty();
+  Refusal refusal = scrubbed(pulls ? registry_refusal(reply, access_.reference) : plain_registry_refusal(reply));
+  if (const std::chrono::seconds asked = retry_after(reply); asked.count() > 0)
+    refusal.text += " (retry after " + std::to_string(asked.count()) + " s)";
+  return refusal;
 }
 
 Result<ServedManifest> RegistryClient::manifest(const std::string& tag_or_digest) {
@@ -230,7 +245,7 @@ Result<ServedManifest> RegistryClient::manifest(const std::string& tag_or_digest
   request.headers = {kAccept};
   auto reply = get_retrying(request);
   if (!reply) return reply.refusal();
-  if (reply->status != 200) return scrubbed(registry_refusal(*reply, access_.reference));
+  if (reply->status != 200) return refusal_of(*reply);
   ServedManifest served{std::move(reply->body), {}, {}};
   served.digest = sha256_of(served.bytes);
   const std::string said = reply->header("docker-content-digest");
@@ -248,16 +263,17 @@ Result<ServedManifest> RegistryClient::manifest(const std::string& tag_or_digest
 Result<std::string> RegistryClient::small_blob(const Descriptor& described) {
   HttpRequest request;
   request.url = url("blobs", described.digest);
-  auto reply = get_retrying(request);
+  auto reply = get_retrying(request, RetryKind::blob);
   if (!reply) return reply.refusal();
-  if (reply->status != 200) return scrubbed(registry_refusal(*reply, access_.reference));
+  if (reply->status != 200) return refusal_of(*reply);
   if (sha256_of(reply->body) != described.digest) {
     return Refusal{Errc::invalid, "image config verification failed for digest " + described.digest};
   }
   return std::move(reply->body);
 }
 
-Result<void> RegistryClient::blob(HttpFetch& fetch, const Descriptor& described, const BlobSink& sink) {
+Result<void> RegistryClient::blob(HttpFetch& fetch, const Descriptor& described, const BlobSink& sink,
+                                  const Wait& wait) {
   Download download{described, sink, {}, 0, false};
   HttpRequest request;
   request.url = url("blobs", described.digest);
@@ -270,17 +286,17 @@ Result<void> RegistryClient::blob(HttpFetch& fetch, const Descriptor& described,
     auto reply = get(fetch, request);
     const bool broke = !reply && reply.refusal().code == Errc::unavailable;
     if (!reply && !broke) return reply.refusal();
-    if (reply && !is_worth_a_retry(reply->status) && reply->status != 200 && reply->status != 206) {
-      return scrubbed(registry_refusal(*reply, access_.reference));
-    }
-    const bool done = reply && download.have == described.size && (reply->status == 200 || reply->status == 206);
-    if (done) break;
-    tries = download.have > before ? 1 : tries + 1;
-    if (tries >= access_.attempts || resumes == kResumesMax) {
-      return broke ? reply.refusal()
-                   : Refusal{Errc::unavailable, "Get \"" + shown_url(request.url) + "\": unexpected EOF"};
-    }
-    pause_before(tries);
+    const bool served = reply && (reply->status == 200 || reply->status == 206);
+    if (reply && !served && !is_worth_a_retry(reply->status)) return refusal_of(*reply);
+    if (served && download.have == described.size) break;
+    const bool progressed = download.have > before;
+    tries = progressed ? 1 : tries + 1;
+    const std::chrono::seconds asked = reply ? retry_after(*reply) : std::chrono::seconds{0};
+    const RetryKind kind = progressed ? RetryKind::quick : RetryKind::blob;
+    if (resumes < kResumesMax && wait_to_retry(kind, tries, asked, wait)) continue;
+    if (broke) return reply.refusal();
+    if (!served) return Refusal{Errc::unavailable, refusal_of(*reply).text};
+    return Refusal{Errc::unavailable, "Get \"" + shown_url(request.url) + "\": unexpected EOF"};
   }
   return download.hash.digest() == described.digest ? Result<void>{} : download.wrong();
 }

@@ -7,13 +7,13 @@
 // unless the registry itself is plain http; they are blotted out of every refusal. Threads: any, each with its own
 // HttpFetch. Errors: registry_errors.h; unavailable for the network.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "events/base/result.h"
 #include "runtime/images/image_store.h"
@@ -21,6 +21,7 @@
 #include "runtime/images/reference.h"
 #include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/registry/registry_auth.h"
+#include "runtime/images/registry/registry_retry.h"
 
 namespace skein::images {
 
@@ -29,12 +30,12 @@ struct RegistryAccess {
   RegistryCredentials credentials;
   bool insecure = false;
   std::uint32_t silence_s = 30;
-  std::string certificates;                   // a directory of the registry's own (http_fetch.h)
-  bool writes = false;                        // may push
-  std::vector<std::string> mounts_from = {};  // other repositories there whose blobs it may take
-  std::string mirror = {};                    // the URL to use in place of the registry's own; empty: none
-  int attempts = 5;                           // of one download or call
-  int downloads_max = 3;                      // layers at a time
+  std::string certificates;  // a directory of the registry's own (http_fetch.h)
+  bool writes = false;       // may push
+  std::string mirror = {};   // the URL to use in place of the registry's own; empty: none
+  int attempts = 5;          // of one download or call
+  int retry_delay_s = 5;     // registry_settings.h
+  int downloads_max = 3;     // layers at a time
 };
 
 struct ServedManifest {
@@ -53,18 +54,24 @@ class RegistryClient {
   // `at`: the offset of the bytes. It returns to 0 if the download is interrupted and the registry does not know
   // ranges. The blob is verified at the end, so the sink must not rely on the bytes before blob() has returned.
   using BlobSink = std::function<Result<void>(std::string_view bytes, std::uint64_t at)>;
-  Result<void> blob(HttpFetch& fetch, const Descriptor& described, const BlobSink& sink);
+  // Waits between two attempts; a refusal ends the download. Without one, the thread sleeps.
+  using Wait = std::function<Result<void>(std::chrono::milliseconds pause)>;
+  Result<void> blob(HttpFetch& fetch, const Descriptor& described, const BlobSink& sink, const Wait& wait = {});
 
   // One authorized call; `again`: repeated while the network or the registry fails. `kind`: "blobs", "manifests".
   Result<HttpReply> call(HttpRequest request, bool again = true);
   std::string url(const char* kind, const std::string& what) const;
   Refusal refusal_of(const HttpReply& reply) const;
+  // Later tokens also allow reading this other repository, to mount its blobs. Empty: none.
+  void set_mount_source(const std::string& repository);
+  // Waits after so many failed attempts. False: there is to be no further attempt. `asked`: see retry_after().
+  bool wait_to_retry(RetryKind kind, int failures, std::chrono::seconds asked, const Wait& wait = {}) const;
 
  private:
   struct Download;
   Result<HttpReply> ping(const std::string& base);
   Result<HttpReply> get(HttpFetch& fetch, HttpRequest request);
-  Result<HttpReply> get_retrying(const HttpRequest& request);
+  Result<HttpReply> get_retrying(const HttpRequest& request, RetryKind kind = RetryKind::quick);
   Result<std::string> authorization(HttpFetch& fetch, const std::string& url);
   Result<std::string> token(HttpFetch& fetch);
   HttpRequest token_request() const;
@@ -76,6 +83,7 @@ class RegistryClient {
   std::mutex mutex_;  // guards what follows
   std::optional<Challenge> challenge_;
   std::string token_;
+  std::string mount_source_;
 };
 
 }  // namespace skein::images

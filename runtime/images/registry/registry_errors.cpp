@@ -77,4 +77,11 @@ Refusal registry_refusal(const HttpReply& reply, const Reference& reference) {
   return {Errc::fault, text};
 }
 
+Refusal plain_registry_refusal(const HttpReply& reply) {
+  const RegistryError error = read_error(reply);
+  if (error.code == "MANIFEST_UNKNOWN") return {Errc::fault, "received unexpected HTTP status: 404"};  // see by_status
+  if (error.code == "DENIED") return {Errc::forbidden, worded(error)};
+  return {error.code == "UNAUTHORIZED" ? Errc::unauthenticated : Errc::fault, worded(error)};
+}
+
 }  // namespace skein::images

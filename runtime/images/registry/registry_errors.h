@@ -7,6 +7,7 @@
 
 namespace skein::images {
 
-Refusal registry_refusal(const HttpReply& reply, const Reference& reference);
+Refusal registry_refusal(const HttpReply& reply, const Reference& reference);  // of a pull
+Refusal plain_registry_refusal(const HttpReply& reply);  // of a push or a login: "denied: <the registry's words>"
 
 }  // namespace skein::images

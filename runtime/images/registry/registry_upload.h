@@ -1,8 +1,10 @@
 // RegistryUpload: uploads blobs and manifests to a repository (OCI distribution-spec 1.0, "Push").
 //
-// A blob is sent in one request. If the connection breaks, the registry is asked how much it has, and the rest is sent.
+// A blob is sent in one request. If that fails, the registry is asked how much it has, and the rest is sent. If it does
+// not say, or does not take the rest, a new upload begins.
 // Threads: one owner. Errors: registry_errors.h; unavailable for network errors.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -26,9 +28,15 @@ class RegistryUpload {
   Result<void> put_manifest(const std::string& tag, const std::string& media_type, const std::string& text);
 
  private:
+  struct Upload {
+    std::string location;           // empty: none is open
+    std::uint64_t from = 0;         // bytes that the registry has
+    std::chrono::seconds asked{0};  // Retry-After of the last refusal
+  };
   Result<std::string> open();  // the URL for the upload
-  Result<std::string> close(const std::string& location, const std::string& digest);
-  Result<std::uint64_t> received(std::string& location);
+  Result<void> send_rest(Upload& upload, const Descriptor& blob, const std::string& file, const Sent& sent);
+  Refusal failure_of(Upload& upload, const HttpReply& reply) const;
+  Upload resumed(const Upload& upload, std::uint64_t size);
 
   RegistryClient& registry_;
 };

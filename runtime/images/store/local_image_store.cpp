@@ -225,6 +225,7 @@ RegistryAccess LocalImageStore::access_to(Reference reference, const RegistryCre
   const std::string certificates = options_.certificates_root + "/" + reference.domain;
   RegistryAccess access{std::move(reference), credentials, insecure, options_.registry_silence_s, certificates};
   access.attempts = settings.download_attempts;
+  access.retry_delay_s = settings.retry_delay_s;
   access.downloads_max = settings.downloads_max;
   return access;
 }

@@ -88,8 +88,12 @@ void describe_images(CLI::App& app, DaemonConfig& config) {
   app.add_option("--max-concurrent-downloads", config.downloads_max, "Number of layers that a pull downloads at a time")
       ->check(CLI::Range(0, 1000))
       ->capture_default_str();
-  app.add_option("--max-download-attempts", config.download_attempts, "Attempts to download a layer")
+  app.add_option("--max-download-attempts", config.download_attempts, "Attempts to download or upload a layer")
       ->check(CLI::Range(0, 1000))
+      ->capture_default_str();
+  app.add_option("--registry-retry-delay", config.registry_retry_delay_s,
+                 "Seconds before a layer is downloaded or uploaded again; grows by as much with each attempt")
+      ->check(CLI::Range(0, 600))
       ->capture_default_str();
   app.add_option("--http-proxy", config.http_proxy, "Proxy for registries without TLS (default: $HTTP_PROXY)");
   app.add_option("--https-proxy", config.https_proxy, "Proxy for registries (default: $HTTPS_PROXY)");

@@ -21,6 +21,7 @@ constexpr FlagRow kRows[] = {
     // Flags that only skeind has.
     {"control", "control"},
     {"registry-certs", "registry-certs"},
+    {"registry-retry-delay", "registry-retry-delay"},
     {"hostname", "hostname"},
     {"node-comeback", "node-comeback"},
     {"log-head-interval", "log-head-interval"},

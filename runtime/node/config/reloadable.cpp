@@ -10,6 +10,7 @@ RegistrySettings registry_settings(const DaemonConfig& config) {
   RegistrySettings settings{config.insecure_registries, config.registry_mirrors};
   if (config.downloads_max > 0) settings.downloads_max = config.downloads_max;
   if (config.download_attempts > 0) settings.download_attempts = config.download_attempts;
+  settings.retry_delay_s = config.registry_retry_delay_s;
   return settings;
 }
 

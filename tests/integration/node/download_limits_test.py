@@ -14,7 +14,7 @@ class DownloadLimitsTest(unittest.TestCase):
         self.addCleanup(self.lab.clean)
         self.node = self.lab.daemon()
         self.config = os.path.join(self.node.home, "skeind.json")
-        self.node.flags += ["--config-file", self.config]
+        self.node.flags += ["--config-file", self.config, "--registry-retry-delay", "0"]
 
     def limit(self, downloads: int, attempts: int) -> None:
         with open(self.config, "w", encoding="utf-8") as file:

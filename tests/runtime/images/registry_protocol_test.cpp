@@ -5,6 +5,7 @@
 #include "runtime/images/digest.h"
 #include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/registry/registry_auth.h"
+#include "runtime/images/registry/registry_retry.h"
 #include "runtime/images/registry/registry_trust.h"
 #include "tests/runtime/images/scripted_server.h"
 #include "tests/runtime/images/store_fixture.h"
@@ -93,7 +94,7 @@ TEST_F(RegistryProtocolTest, RetriesAreBounded) {
     ++asked;
     return reply(503, "");
   }};
-  EXPECT_FALSE(pull(server));
+  EXPECT_EQ(refusal_text(pull(server)), "received unexpected HTTP status: 503");
   EXPECT_EQ(asked, 5);
   EXPECT_EQ(entries_in(root() + "/tmp"), 0u);
 }
@@ -164,6 +165,18 @@ TEST_F(RegistryProtocolTest, ARedirectToAnotherHostLosesTheAuthorization) {
   EXPECT_FALSE(storage.seen()[0].headers.contains("authorization"));
 }
 
+TEST_F(RegistryProtocolTest, AChallengeOfAnotherHostIsNotAnswered) {
+  const ScriptedServer storage{[](const SeenRequest& request) {
+    return reply(401, "", "WWW-Authenticate: Bearer realm=\"http://" + request.headers.at("host") + "/token\"\r\n");
+  }};
+  const ScriptedServer server{[&](const SeenRequest& request) {
+    if (request.target != image.layer_path) return image.serve(request);
+    return reply(307, "", "Location: http://" + storage.host() + "/signed\r\n");
+  }};
+  EXPECT_FALSE(pull(server, {"ann", "word", "", ""}));
+  EXPECT_EQ(storage.seen().size(), 1u);
+}
+
 TEST_F(RegistryProtocolTest, CredentialsThatARegistryRepeatsAreBlottedOut) {
   const RegistryCredentials own{"ann", "s3cret-word", "", ""};
   const ScriptedServer server{[&](const SeenRequest& request) {
@@ -210,6 +223,33 @@ TEST(RegistryTrustTest, OnlyLoopbackAndListedRegistriesGoWithoutTls) {
   for (const char* domain : {"reg.example", "reg.example:5001", "10.2.0.1", "[fe80::1]", "docker.io", "128.0.0.1"}) {
     EXPECT_FALSE(is_insecure_registry(domain, {"reg.example:5000", "10.1.0.0/16"})) << domain;
   }
+}
+
+TEST(RegistryRetryTest, PausesAreDockersUnlessTheRegistryAsksForMore) {
+  const auto pause_ms = [](RetryKind kind, int failures, int asked) {
+    const auto length = retry_pause(kind, failures, std::chrono::seconds{5}, std::chrono::seconds{asked});
+    return length.value_or(std::chrono::milliseconds{-1}).count();
+  };
+  EXPECT_EQ(pause_ms(RetryKind::blob, 1, 0), 5000);
+  EXPECT_EQ(pause_ms(RetryKind::blob, 4, 1), 20000);
+  EXPECT_EQ(pause_ms(RetryKind::blob, 1, 60), 60000);
+  EXPECT_EQ(pause_ms(RetryKind::blob, 1, 61), -1);
+  EXPECT_EQ(pause_ms(RetryKind::quick, 1, 0), 200);
+  EXPECT_EQ(pause_ms(RetryKind::quick, 999, 0), 3200);
+  EXPECT_EQ(pause_ms(RetryKind::quick, 1, 11), -1);
+}
+
+TEST(RegistryRetryTest, RetryAfterIsSecondsOrADate) {
+  const auto asked_s = [](const char* value) {
+    HttpReply answer;
+    answer.headers.emplace("date", "Sun, 06 Nov 1994 08:49:37 GMT");
+    answer.headers.emplace("retry-after", value);
+    return retry_after(answer).count();
+  };
+  EXPECT_EQ(asked_s("7"), 7);
+  EXPECT_EQ(asked_s("Sun, 06 Nov 1994 08:50:07 GMT"), 30);
+  EXPECT_EQ(asked_s("-3"), 0);
+  EXPECT_EQ(asked_s("soon"), 0);
 }
 
 TEST(HttpFetchTest, UrlsAreShownWithoutWhatIsSecretInThem) {

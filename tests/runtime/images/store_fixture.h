@@ -55,7 +55,9 @@ class StoreTest : public testing::Test {
   StoreTest() { open(); }
   void open() {
     store.reset();
-    auto opened = ImageStore::open({root(), {}, {}, 5});
+    RegistrySettings registries;
+    registries.retry_delay_s = 0;
+    auto opened = ImageStore::open({root(), registries, {}, 5});
     ASSERT_TRUE(opened) << opened.refusal().text;
     store = *std::move(opened);
   }
