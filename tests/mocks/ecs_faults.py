@@ -5,6 +5,8 @@ They are set as one JSON object; what it lacks is as usual.
   throttle_every   every so manieth request is answered Throttling.User
   errors           list of {action, status, code, times, html}: so many requests of that action are answered this way
   cut              {action: times}: so many take effect, but the connection ends without an answer
+  older            as an older private cloud: the classic network, no VPC API, no NextToken, no list of Permissions
+  no_default_vpc   the region has none
   looks, hidden_looks, initializing, stuck, no_public_ip   see Instances
 """
 from ecs_api_error import ApiError
@@ -25,11 +27,13 @@ class Faults:
         self._cut: dict[str, int] = {}
         self._throttle_every = 0
         self._requests = 0
+        self.older = self.no_default_vpc = False
 
     def set(self, wanted: Json) -> None:
         self._errors = wanted.get("errors", [])
         self._cut = wanted.get("cut", {})
         self._throttle_every = wanted.get("throttle_every", 0)
+        self.older, self.no_default_vpc = wanted.get("older", False), wanted.get("no_default_vpc", False)
         for name in OF_INSTANCES:
             if name in wanted:
                 setattr(self._instances, name, wanted[name])

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ecs_api_error import ApiError, not_found
+from ecs_offer import takes
 from ecs_request import Action, Json, Query
 
 BETWEEN = {"Pending": "Stopped", "Starting": "Running", "Stopping": "Stopped"}
@@ -92,8 +93,11 @@ class Instances:
             raise not_found("KeyPairName")
         if query.get("KeyPairName") and query.get("Password"):
             raise ApiError(400, "InvalidParameter.Conflict", "Password and KeyPairName exclude each other.")
-        number = next(self._numbers)
+        for parameter, disk in (("SystemDisk.Category", "System"), ("DataDisk.1.Category", "Data")):
+            if not takes(query.get("InstanceType"), query.get(parameter)):
+                raise ApiError(400, "Invalid%sDiskCategory.ValueNotSupported" % disk, "The category is not valid.")
         network = self.zone_of_vswitch(query.get("VSwitchId"))
+        number = next(self._numbers)
         instance = Instance("i-%04d" % number, query.of_object(), query.tags(), "%s.1.%d" % (self.network, number),
                             looks=self.looks, vpc=network.get("VpcId", ""), initializing=self.initializing)
         self.all[instance.id] = instance
@@ -115,10 +119,10 @@ class Instances:
     def list(self, query: Query) -> Json:
         if self.hidden_looks > 0 and self.all:
             self.hidden_looks -= 1
-            return query.page(("Instances", "Instance"), [])
+            return query.page_by_token(("Instances", "Instance"), [])
         wanted = query.tags().items()
         found = [each for each in self.all.values() if wanted <= each.tags.items()]
-        answer = query.page(("Instances", "Instance"), [each.described() for each in found])
+        answer = query.page_by_token(("Instances", "Instance"), [each.described() for each in found])
         for each in found:
             self._look(each)
         return answer

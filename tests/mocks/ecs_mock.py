@@ -4,7 +4,10 @@
 usage: ecs_mock.py [--port N] [--hosts FOLDER --programs FOLDER] [--network 10.90]
 
 It answers the requests that `skein machine create -d aliyunecs` needs, as the real API does: signatures, nonces and
-times are checked, a repeated ClientToken gives the same object, lists have pages. PUT /faults takes the faults of
+times are checked, a repeated ClientToken gives the same object, lists have pages. What the provider has
+retired or deprecated is refused: the classic network, the actions of VPCs in the ECS API, and some parameters.
+
+PUT /faults takes the faults of
 ecs_faults.py, GET /state answers what exists, and how often each action was called. Its only account has the access key
 "testid" with the secret "testsecret", and "temporary" with "testsecret" and the security token "testtoken".
 
@@ -39,8 +42,8 @@ class Cloud:
     def __init__(self, hosts: Hosts, looks: int = 2, network: str = "10.90") -> None:
         self.instances = Instances(hosts, looks, network)
         self.groups = SecurityGroups(FOREIGN_GROUPS)
-        self.networks = VirtualNetworks(self.instances)
         self.faults = Faults(self.instances)
+        self.networks = VirtualNetworks(self.instances, self.faults)
         self.calls: collections.Counter[str] = collections.Counter()
         self._authority = Authority(KEYS, TOKENS)
         self._actions = {**self.instances.actions(), **self.groups.actions(), **self.networks.actions(),
@@ -51,12 +54,12 @@ class Cloud:
     def answer(self, text: str) -> Json | None:
         """-> None: the answer is lost. Raises ApiError and Html."""
         with self._lock:
-            query = Query(text)
+            query = Query(text, self.faults.older)
             action = query.need("Action")
             self.calls[action] += 1
             self._authority.check(query.all)
             self.faults.before(action)
-            if action not in self._actions:
+            if action not in self._actions or not self.networks.has(action, query.get("Version")):
                 raise ApiError(404, "InvalidAction.NotFound", "Specified api is not found.")
             answer = self._once(action, query)
             return None if self.faults.loses_answer(action) else {"RequestId": "R-%d" % self.calls.total(), **answer}

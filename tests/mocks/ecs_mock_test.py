@@ -29,7 +29,8 @@ class EcsMockTest(unittest.TestCase):
         return caught.exception.code
 
     def create(self, **more: str) -> str:
-        wanted = {"ImageId": "debian", "InstanceType": "ecs.n4.small", "SecurityGroupId": "sg-0001", **more}
+        wanted = {"ImageId": "debian", "InstanceType": "ecs.n4.small", "SecurityGroupId": "sg-0001",
+                  "VSwitchId": "vsw-1", **more}
         return self.query("CreateInstance", **wanted)
 
     def test_signatures_are_those_of_the_documentation(self) -> None:
@@ -42,7 +43,7 @@ class EcsMockTest(unittest.TestCase):
         self.assertEqual(signature(second, "testsecret"), "6UM4N+WmNPD6fsxBPyxWPNjheo8=")
 
     def test_a_changed_byte_or_a_repeated_nonce_is_refused(self) -> None:
-        text = self.query("DescribeVpcs")
+        text = self.query("DescribeImages")
         self.assertEqual(self.refusal(text.replace("cn-hangzhou", "cn-hangzhoV")), "SignatureDoesNotMatch")
         self.assertIsNotNone(self.cloud.answer(text))
         self.assertEqual(self.refusal(text), "SignatureNonceUsed")
@@ -57,14 +58,29 @@ class EcsMockTest(unittest.TestCase):
 
     def test_instances_of_run_instances_start_by_themselves(self) -> None:
         answer = self.cloud.answer(self.query("RunInstances", ImageId="debian", InstanceType="ecs.n4.small",
-                                              SecurityGroupId="sg-0001", Amount="2")) or {}
+                                              SecurityGroupId="sg-0001", VSwitchId="vsw-1", Amount="2")) or {}
         ids = answer["InstanceIdSets"]["InstanceIdSet"]
         self.assertEqual([self.cloud.instances.all[key].status for key in ids], ["Starting", "Starting"])
 
     def test_lists_have_pages(self) -> None:
-        answer = self.cloud.answer(self.query("DescribeSecurityGroups", PageSize="50", PageNumber="2")) or {}
-        self.assertEqual(len(answer["SecurityGroups"]["SecurityGroup"]), 10)
-        self.assertEqual(answer["TotalCount"], 60)
+        first = self.cloud.answer(self.query("DescribeSecurityGroups", MaxResults="50")) or {}
+        last = self.cloud.answer(self.query("DescribeSecurityGroups", NextToken=first["NextToken"])) or {}
+        self.assertEqual((len(last["SecurityGroups"]["SecurityGroup"]), last["NextToken"]), (10, ""))
+
+    def test_what_is_retired_is_refused_unless_the_cloud_is_older(self) -> None:
+        def requests() -> list[str]:
+            return [self.create(VSwitchId=""), self.query("AllocateEipAddress", Bandwidth="1"),
+                    self.query("DescribeRouteTables", VRouterId="vrt-1"),
+                    self.query("DescribeInstances", PageNumber="1"),
+                    self.query("AuthorizeSecurityGroup", SecurityGroupId="sg-0001", IpProtocol="tcp",
+                               PortRange="22/22", SourceCidrIp="0.0.0.0/0")]
+
+        self.assertEqual([self.refusal(text) for text in requests()],
+                         ["InvalidOperation.NetworkType", "InvalidAction.NotFound", "InvalidAction.NotFound",
+                          "InvalidParameter", "MissingParameter"])
+        self.cloud.faults.set({"older": True})
+        for text in requests():
+            self.assertIsNotNone(self.cloud.answer(text))
 
 
 if __name__ == "__main__":

@@ -3,11 +3,21 @@ import itertools
 import json
 
 from ecs_api_error import ApiError, not_found
+from ecs_faults import Faults
 from ecs_instances import Instance, Instances
 from ecs_request import Action, Json, Query
 
-VPC = {"VpcId": "vpc-1", "VRouterId": "vrt-1", "CidrBlock": "10.90.0.0/16"}
-VSWITCH = {"VSwitchId": "vsw-1", "VpcId": "vpc-1", "ZoneId": "cn-hangzhou-b", "AvailableIpAddressCount": 250}
+VPC = {"VpcId": "vpc-1", "VRouterId": "vrt-1", "IsDefault": False}
+DEFAULT_VPC = {"VpcId": "vpc-2", "VRouterId": "vrt-2", "IsDefault": True}
+VSWITCHES = [{"VSwitchId": key, "VpcId": vpc, "ZoneId": "cn-hangzhou-" + zone, "AvailableIpAddressCount": free}
+             for key, vpc, zone, free in (("vsw-1", "vpc-1", "b", 250), ("vsw-2", "vpc-2", "h", 250),
+                                          ("vsw-3", "vpc-2", "b", 0), ("vsw-4", "vpc-2", "b", 250))]
+ECS_VERSION, VPC_VERSION = "2014-05-26", "2016-04-28"
+VERSIONS = {"DescribeRouteTables": [ECS_VERSION], "DescribeRouteTableList": [VPC_VERSION],
+            "DescribeRouteEntryList": [VPC_VERSION],
+            **{action: [ECS_VERSION, VPC_VERSION] for action in (
+                "DescribeVpcs", "DescribeVSwitches", "CreateRouteEntry", "DeleteRouteEntry", "AllocateEipAddress",
+                "DescribeEipAddresses", "AssociateEipAddress", "UnassociateEipAddress", "ReleaseEipAddress")}}
 BALANCER = "lb-1"
 
 
@@ -16,7 +26,7 @@ class SecurityGroups:
         """`foreign`: so many groups of others come first in the list."""
         self.all: dict[str, Json] = {}
         for number in range(foreign):
-            self._add("other-%d" % number, "", "")
+            self._add("other-%d" % number, "vpc-2", "")
 
     def actions(self) -> dict[str, Action]:
         return {"DescribeSecurityGroups": self.list, "DescribeSecurityGroupAttribute": self.describe,
@@ -40,7 +50,7 @@ class SecurityGroups:
     def list(self, query: Query) -> Json:
         found = [{key: value for key, value in group.items() if key != "rules"} for group in self.all.values()
                  if not query.get("VpcId") or group["VpcId"] == query.get("VpcId")]
-        return query.page(("SecurityGroups", "SecurityGroup"), found)
+        return query.page_by_token(("SecurityGroups", "SecurityGroup"), found)
 
     def describe(self, query: Query) -> Json:
         group = self._find(query)
@@ -49,9 +59,11 @@ class SecurityGroups:
 
     def authorize(self, query: Query) -> Json:
         group = self._find(query)
-        rule = {"IpProtocol": query.need("IpProtocol").upper(), "PortRange": query.need("PortRange"),
-                "SourceCidrIp": query.need("SourceCidrIp"), "NicType": query.get("NicType") or "intranet"}
-        if group["VpcId"] and query.get("NicType") == "internet":
+        prefix = "" if query.is_older else "Permissions.1."
+        rule = {"IpProtocol": query.need(prefix + "IpProtocol").upper(), "PortRange": query.need(prefix + "PortRange"),
+                "SourceCidrIp": query.need(prefix + "SourceCidrIp"),
+                "NicType": query.get(prefix + "NicType") or "intranet"}
+        if group["VpcId"] and rule["NicType"] == "internet":
             raise ApiError(400, "InvalidNicType.Mismatch", "A group of a VPC has no such card.")
         if rule not in group["rules"]:
             group["rules"].append(rule)
@@ -59,9 +71,10 @@ class SecurityGroups:
 
 
 class VirtualNetworks:
-    """One VPC with one vSwitch; elastic addresses change their state as they are looked at."""
+    """A user's VPC and the default one; elastic addresses change their state as they are looked at."""
 
-    def __init__(self, instances: Instances) -> None:
+    def __init__(self, instances: Instances, faults: Faults) -> None:
+        self._faults = faults
         self.routes: list[Json] = []
         self.addresses: dict[str, Json] = {}
         self.backends: dict[str, int] = {}
@@ -72,18 +85,28 @@ class VirtualNetworks:
 
     def actions(self) -> dict[str, Action]:
         return {"DescribeVpcs": self.list_vpcs, "DescribeVSwitches": self.list_vswitches,
-                "DescribeRouteTables": self.list_tables, "CreateRouteEntry": self.create_route,
+                "DescribeRouteTableList": self.list_tables, "DescribeRouteEntryList": self.list_routes,
+                "DescribeRouteTables": self.list_tables_with_routes, "CreateRouteEntry": self.create_route,
                 "DeleteRouteEntry": self.delete_route, "AllocateEipAddress": self.allocate,
                 "DescribeEipAddresses": self.list_addresses, "AssociateEipAddress": self.associate,
                 "UnassociateEipAddress": self.unassociate, "ReleaseEipAddress": self.release,
                 "DescribeLoadBalancerAttribute": self.describe_balancer, "AddBackendServers": self.add_backends,
                 "RemoveBackendServers": self.remove_backends}
 
-    @staticmethod
-    def _network_of(vswitch: str) -> dict[str, str]:
-        if vswitch and vswitch != VSWITCH["VSwitchId"]:
+    def has(self, action: str, version: str) -> bool:
+        """Whether the action exists in this version of the API. Those of instances and balancers always do."""
+        served = ECS_VERSION if self._faults.older else VPC_VERSION
+        return action not in VERSIONS or (version == served and version in VERSIONS[action])
+
+    def _network_of(self, vswitch: str) -> dict[str, str]:
+        if not vswitch and self._faults.older:
+            return {}
+        if not vswitch:
+            raise ApiError(403, "InvalidOperation.NetworkType", "The classic network has ended.")
+        found = [each for each in VSWITCHES if each["VSwitchId"] == vswitch]
+        if not found:
             raise not_found("VSwitchId")
-        return {"VpcId": VPC["VpcId"]} if vswitch else {}
+        return {"VpcId": str(found[0]["VpcId"])}
 
     def _before_delete(self, instance: Instance) -> None:
         if any(route["InstanceId"] == instance.id for route in self.routes):
@@ -93,16 +116,30 @@ class VirtualNetworks:
                 address.update(Status="Available", InstanceId="")
         self.backends.pop(instance.id, None)
 
-    @staticmethod
-    def list_vpcs(query: Query) -> Json:
-        return query.page(("Vpcs", "Vpc"), [VPC] if query.get("VpcId") in ("", VPC["VpcId"]) else [])
+    def list_vpcs(self, query: Query) -> Json:
+        vpcs = [VPC] if self._faults.older or self._faults.no_default_vpc else [VPC, DEFAULT_VPC]
+        return query.page(("Vpcs", "Vpc"), [each for each in vpcs if query.get("VpcId") in ("", each["VpcId"]) and
+                                            query.get("IsDefault") in ("", str(each["IsDefault"]).lower())])
 
     @staticmethod
     def list_vswitches(query: Query) -> Json:
-        fits = query.get("VpcId") in ("", VPC["VpcId"]) and query.get("VSwitchId") in ("", VSWITCH["VSwitchId"])
-        return query.page(("VSwitches", "VSwitch"), [VSWITCH] if fits else [])
+        found = [each for each in VSWITCHES if all(query.get(key) in ("", each[key]) for key in ("VpcId", "VSwitchId"))]
+        return query.page(("VSwitches", "VSwitch"), found)
 
-    def list_tables(self, query: Query) -> Json:
+    @staticmethod
+    def list_tables(query: Query) -> Json:
+        tables = {"vpc-1": {"vtb-2": "Custom", "vtb-1": "System"}, "vpc-2": {"vtb-3": "System"}}
+        found = [{"RouteTableId": key, "RouteTableType": kind}
+                 for key, kind in tables.get(query.need("VpcId"), {}).items()]
+        return query.page(("RouterTableList", "RouterTableListType"), found)
+
+    def list_routes(self, query: Query) -> Json:
+        routes = [{"DestinationCidrBlock": route["DestinationCidrBlock"], "Status": route["Status"],
+                   "NextHops": {"NextHop": [{"NextHopType": "Instance", "NextHopId": route["InstanceId"]}]}}
+                  for route in self.routes if query.need("RouteTableId") == "vtb-1"]
+        return query.page_by_token(("RouteEntrys", "RouteEntry"), routes, "MaxResult")
+
+    def list_tables_with_routes(self, query: Query) -> Json:
         if query.need("VRouterId") != VPC["VRouterId"]:
             raise not_found("VRouterId")
         tables = [{"RouteTableId": "vtb-2", "RouteTableType": "Custom", "RouteEntrys": {"RouteEntry": []}},

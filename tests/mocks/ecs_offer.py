@@ -9,6 +9,11 @@ IMAGES = [("ubuntu_16_0402_64_20G_alibase_20171227.vhd", "2017-12-27T00:00:00Z")
           ("debian_11_9_x64_20G_alibase_20250614.vhd", "2025-06-14T00:00:00Z")]
 
 
+def takes(instance_type: str, disk_category: str) -> bool:
+    """The seventh generation has ESSD only."""
+    return disk_category in (("", "cloud_essd") if "7." in instance_type else ("", "cloud_ssd", "cloud_efficiency"))
+
+
 def actions() -> dict[str, Action]:
     return {"DescribeImages": list_images, "DescribeAvailableResource": list_types}
 
@@ -20,8 +25,10 @@ def list_images(query: Query) -> Json:
 
 def list_types(query: Query) -> Json:
     wanted, zones = query.get("InstanceType"), []
-    for zone, types in STOCK.items():
-        supported = [{"Value": name, "Status": status} for name, status in types.items() if wanted in ("", name)]
+    disks = (query.get("SystemDiskCategory"), query.get("DataDiskCategory"))
+    for zone, types in STOCK.items() if query.is_older or query.get("NetworkCategory") != "classic" else ():
+        supported = [{"Value": name, "Status": status} for name, status in types.items()
+                     if wanted in ("", name) and all(takes(name, disk) for disk in disks)]
         if query.get("ZoneId") in ("", zone) and supported:
             resource = {"Type": "InstanceType", "SupportedResources": {"SupportedResource": supported}}
             zones.append({"ZoneId": zone, "Status": "Available",

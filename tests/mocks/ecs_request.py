@@ -65,7 +65,8 @@ class Authority:
 class Query:
     """The parameters of a request."""
 
-    def __init__(self, text: str) -> None:
+    def __init__(self, text: str, is_older: bool = False) -> None:
+        self.is_older = is_older  # the fault `older` of ecs_faults.py
         pairs = parse_qsl(text, keep_blank_values=True, strict_parsing=bool(text))
         self.all = dict(pairs)
         if len(self.all) != len(pairs):
@@ -95,6 +96,16 @@ class Query:
             raise ApiError(400, "InvalidParameter", "The page does not exist.")
         shown = items[(number - 1) * size:number * size]
         return {path[0]: {path[1]: shown}, "TotalCount": len(items), "PageNumber": number, "PageSize": size}
+
+    def page_by_token(self, path: tuple[str, str], items: list[Json], limit: str = "MaxResults") -> Json:
+        """The same for actions that have NextToken. Their parameters for numbered pages are refused."""
+        if self.is_older:
+            return self.page(path, items)
+        if self.get("PageNumber") or self.get("PageSize"):
+            raise ApiError(400, "InvalidParameter", "Use NextToken.")
+        begin = int(self.get("NextToken") or 0)
+        end = begin + int(self.get(limit) or PAGE_SIZE)
+        return {path[0]: {path[1]: items[begin:end]}, "NextToken": str(end) if end < len(items) else ""}
 
 
 Action = Callable[[Query], Json]

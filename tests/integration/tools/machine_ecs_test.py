@@ -52,7 +52,7 @@ class EcsMachineTest(unittest.TestCase):
         self.machine("create", "-d", "aliyunecs", "node1")
         self.assertEqual(self.machine("ls", "--format", "{{.Name}} {{.DriverName}} {{.State}}"),
                          "node1 aliyunecs Running")
-        self.assertEqual(self.machine("ip", "node1"), self.network + ".2.2")
+        self.assertEqual(self.machine("ip", "node1"), self.network + ".3.2")
         self.assertEqual(self.machine("ssh", "node1", "hostname"), "node1")
         self.assertEqual(self.engine_name(), "node1")
         self.machine("kill", "node1")

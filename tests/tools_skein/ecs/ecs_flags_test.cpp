@@ -58,7 +58,6 @@ TEST(EcsFlagsTest, DefaultsAreThoseOfDockerMachine) {
                     {"InternetChargeType", "PayByTraffic"},
                     {"SecurityGroupName", "docker-machine"},
                     {"SystemDiskSize", 40},
-                    {"SystemDiskCategory", "cloud_ssd"},
                     {"DiskFS", "ext4"},
                     {"IoOptimized", true},
                     {"PrivateIPOnly", false}};

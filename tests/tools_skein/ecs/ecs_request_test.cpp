@@ -43,6 +43,10 @@ TEST(EcsSignatureTest, CoversSpecialCharacters) {
 TEST(EcsEndpointTest, OldRegionsShareOneAndOthersHaveTheirOwn) {
   EXPECT_EQ(ecs_endpoint("cn-beijing"), "https://ecs-cn-hangzhou.aliyuncs.com");
   EXPECT_EQ(ecs_endpoint("eu-central-1"), "https://ecs.eu-central-1.aliyuncs.com");
+  EXPECT_EQ(vpc_endpoint("cn-beijing"), "https://vpc.aliyuncs.com");
+  EXPECT_EQ(vpc_endpoint("eu-central-1"), "https://vpc.eu-central-1.aliyuncs.com");
+  EXPECT_TRUE(is_public_cloud(ecs_endpoint("eu-central-1")));
+  EXPECT_FALSE(is_public_cloud("https://ecs.example.com"));
   EXPECT_FALSE(is_region_name("evil.example/"));
 }
 

@@ -32,7 +32,54 @@ class EcsDriverTest : public testing::Test {
   MockedMachine machine_{cloud_, "node1"};
 };
 
+TEST_F(EcsDriverTest, WithoutFlagsAMachineIsInTheDefaultVpcWhereItsTypeIsSold) {
+  ASSERT_EQ(text_of(machine_.create()), "done");
+  EXPECT_EQ(machine_.work().field("VSwitchId"), "vsw-4");
+  EXPECT_EQ(machine_.work().field("SystemDiskCategory"), "cloud_ssd");
+  EXPECT_EQ(machine_.work().field("IPAddress"), "10.90.3.2");
+  ASSERT_EQ(text_of(machine_.driver.remove(machine_.work())), "done");
+  expect_nothing_left();
+}
+
+TEST_F(EcsDriverTest, WithoutADefaultVpcTheFlagsAreNamed) {
+  cloud_.set_faults(Json::parse(R"({"no_default_vpc": true})"));
+  EXPECT_THAT(text_of(machine_.create()), HasSubstr("--aliyunecs-vpc-id and --aliyunecs-vswitch-id"));
+  expect_nothing_left();
+}
+
+TEST_F(EcsDriverTest, DisksHaveACategoryThatTheTypeTakes) {
+  EXPECT_THAT(text_of(machine_.create({{"instance-type", "ecs.g7.large"}, {"system-disk-category", "cloud_ssd"}})),
+              HasSubstr("change or omit --aliyunecs-system-disk-category"));
+  expect_nothing_left();
+  ASSERT_EQ(text_of(machine_.create({{"instance-type", "ecs.g7.large"}})), "done");
+  EXPECT_EQ(machine_.work().field("SystemDiskCategory"), "cloud_essd");
+}
+
+// The record is as version 0.2 wrote it, which used the older API and had no field VPCEndpoint.
+TEST_F(EcsDriverTest, WhatWasMadeByTheOlderApiIsRemovedByEither) {
+  MockedMachine::Flags flags = kInVpc;
+  flags["route-cidr"] = "172.18.3.0/24";
+  for (const char* at_removal : {R"({"older": true})", "{}"}) {
+    MockedMachine machine{cloud_, "node2"};
+    cloud_.set_faults(Json::parse(R"({"older": true})"));
+    ASSERT_EQ(text_of(machine.create(flags)), "done");
+    machine.work().fields().erase("VPCEndpoint");
+    cloud_.set_faults(Json::parse(at_removal));
+    ASSERT_EQ(text_of(machine.driver.remove(machine.work())), "done");
+    expect_nothing_left();
+  }
+}
+
+TEST_F(EcsDriverTest, AnAddressDoesNotCountAsReleasedIfTheActionIsMissing) {
+  ASSERT_EQ(text_of(machine_.create()), "done");
+  Json missing = error("ReleaseEipAddress", "InvalidAction.NotFound");
+  missing["times"] = 100;
+  cloud_.set_faults({{"errors", Json::array({missing})}});
+  EXPECT_THAT(text_of(machine_.driver.remove(machine_.work())), HasSubstr("the elastic address eip-0002"));
+}
+
 TEST_F(EcsDriverTest, MachineOfTheClassicNetworkRunsAndGoes) {
+  cloud_.set_faults(Json::parse(R"({"older": true})"));
   ASSERT_EQ(text_of(machine_.create()), "done");
   EXPECT_EQ(machine_.work().field("IPAddress"), "10.90.2.2");
   EXPECT_EQ(machine_.work().field("ImageID"), "debian_12_9_x64_20G_alibase_20250113.vhd");
@@ -87,7 +134,7 @@ TEST_F(EcsDriverTest, MachinesThatAreMadeAtOnceShareASecurityGroup) {
   for (std::thread& thread : threads) thread.join();
   const Json groups = cloud_.state()["groups"];
   ASSERT_EQ(groups.size(), 1U);  // found again on the second page
-  EXPECT_EQ(groups[0]["rules"].size(), 9U);
+  EXPECT_EQ(groups[0]["rules"].size(), 5U);
 }
 
 TEST_F(EcsDriverTest, ThrottlingAndFaultsInBetweenAreWaitedOut) {

@@ -18,7 +18,7 @@ Result<void> allocate_eip(EcsSession& session) {
     if (auto noted = session.note("EipToken", new_ecs_token()); !noted) return noted;
   const std::int64_t bandwidth = number_part(session.work.fields(), "InternetMaxBandwidthOut");
   const auto answer =
-      session.api.call("AllocateEipAddress", {{"Bandwidth", std::to_string(bandwidth)},
+      session.vpc.call("AllocateEipAddress", {{"Bandwidth", std::to_string(bandwidth)},
                                               {"InternetChargeType", session.field("InternetChargeType")},
                                               {"ClientToken", session.field("EipToken")}});
   if (answer) return session.note("EipAllocationId", text_part(*answer, "AllocationId"));
@@ -30,7 +30,7 @@ Result<void> allocate_eip(EcsSession& session) {
 Result<ElasticAddress> describe_eip(const EcsSession& session) {
   const std::string id = session.field("EipAllocationId");
   ElasticAddress found;
-  const auto searched = session.api.each("DescribeEipAddresses", {{"AllocationId", id}}, {"EipAddresses", "EipAddress"},
+  const auto searched = session.vpc.each("DescribeEipAddresses", {{"AllocationId", id}}, {"EipAddresses", "EipAddress"},
                                          [&](const Json& item) {
                                            if (text_part(item, "AllocationId") != id) return true;
                                            found = {text_part(item, "Status"), text_part(item, "InstanceId")};
@@ -42,7 +42,7 @@ Result<ElasticAddress> describe_eip(const EcsSession& session) {
 
 Result<void> change_eip(const EcsSession& session, const char* action, const std::string& instance) {
   return not_yet_if_busy(
-      session.api.call(action, {{"AllocationId", session.field("EipAllocationId")}, {"InstanceId", instance}}));
+      session.vpc.call(action, {{"AllocationId", session.field("EipAllocationId")}, {"InstanceId", instance}}));
 }
 
 Result<void> give_elastic_address(EcsSession& session) {

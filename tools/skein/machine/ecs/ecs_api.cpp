@@ -37,6 +37,12 @@ Refusal ecs_refusal(const std::string& action, const EcsReply& reply, const Json
   return refusal;
 }
 
+// The parameter that limits a page. With MaxResults and MaxResult, the answer has a token for the next page.
+const char* page_size_parameter(const std::string& action) {
+  if (action == "DescribeInstances" || action == "DescribeSecurityGroups") return "MaxResults";
+  return action == "DescribeRouteEntryList" ? "MaxResult" : "PageSize";
+}
+
 // Between half of `pause` and all of it, so that several clients do not come back together.
 milliseconds spread(milliseconds pause) {
   const auto half = static_cast<std::uint64_t>(pause.count() / 2);
@@ -65,10 +71,11 @@ std::function<Result<EcsReply>(const std::string& url)> ecs_exchange() {
 EcsApi::EcsApi(EcsService service, EcsAccess access, EcsSurroundings around)
     : service_{std::move(service)}, access_{std::move(access)}, around_{std::move(around)} {}
 
-std::string EcsApi::signed_url(const std::string& action, const EcsParameters& parameters) const {
+std::string EcsApi::signed_url(const std::string& action, const EcsParameters& parameters,
+                               const std::string& version) const {
   EcsParameters all = parameters;
   all["Action"] = action;
-  all["Version"] = service_.version;
+  all["Version"] = version;
   all["Format"] = "JSON";
   all["RegionId"] = service_.region;
   all["AccessKeyId"] = access_.key_id;
@@ -81,8 +88,9 @@ std::string EcsApi::signed_url(const std::string& action, const EcsParameters& p
   return service_.url + "/?" + signed_query(all, access_.secret);
 }
 
-Result<Json> EcsApi::once(const std::string& action, const EcsParameters& parameters) const {
-  const auto reply = around_.get(signed_url(action, parameters));
+Result<Json> EcsApi::once(const std::string& action, const EcsParameters& parameters,
+                          const std::string& version) const {
+  const auto reply = around_.get(signed_url(action, parameters, version));
   if (!reply) return Refusal{reply.refusal().code, action + ": " + reply.refusal().text};
   has_answered_ = true;
   Json answer = Json::parse(reply->body, nullptr, false);
@@ -93,7 +101,9 @@ Result<Json> EcsApi::once(const std::string& action, const EcsParameters& parame
 Result<Json> EcsApi::call(const std::string& action, const EcsParameters& parameters) const {
   const std::int64_t began = around_.now().ns;
   for (milliseconds pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
-    auto answer = once(action, parameters);
+    auto answer = once(action, parameters, service_.version);
+    if (!answer && answer.refusal().code == Errc::unimplemented && !service_.other_version.empty())
+      answer = once(action, parameters, service_.other_version);
     if (answer || answer.refusal().code != Errc::unavailable || around_.interrupted()) return answer;
     const milliseconds next = spread(pause);
     const std::int64_t waited = around_.now().ns - began;
@@ -107,18 +117,23 @@ Result<Json> EcsApi::call(const std::string& action, const EcsParameters& parame
 
 Result<void> EcsApi::each(const std::string& action, EcsParameters parameters, Path path,
                           const std::function<bool(const Json&)>& visit) const {
-  parameters["PageSize"] = std::to_string(kPageSize);
+  parameters[page_size_parameter(action)] = std::to_string(kPageSize);
+  std::int64_t seen = 0;
   for (int page = 1; page <= kPagesMax; ++page) {
-    parameters["PageNumber"] = std::to_string(page);
     const auto answer = call(action, parameters);
     if (!answer) return answer.refusal();
     const Json* items = &*answer;
     for (const char* key : path) items = &part(*items, key);
-    if (!items->is_array() || items->empty()) return {};
+    if (!items->is_array()) return {};
     for (const Json& item : *items)
       if (!visit(item)) return {};
-    const std::int64_t size = number_part(*answer, "PageSize");
-    if (page * (size > 0 ? size : kPageSize) >= number_part(*answer, "TotalCount")) return {};
+    seen += static_cast<std::int64_t>(items->size());
+    if (const std::string token = text_part(*answer, "NextToken"); !token.empty()) {
+      parameters["NextToken"] = token;
+      continue;
+    }
+    if (items->empty() || parameters.contains("NextToken") || seen >= number_part(*answer, "TotalCount")) return {};
+    parameters["PageNumber"] = std::to_string(page + 1);
   }
   return {};
 }

@@ -26,6 +26,7 @@ struct EcsService {
   std::string url;  // without a path
   std::string version;
   std::string region;
+  std::string other_version{};  // for actions that the endpoint does not have in `version`; empty: none
 };
 
 struct EcsReply {
@@ -57,8 +58,8 @@ class EcsApi {
                     const std::function<bool(const Json&)>& visit) const;
 
  private:
-  Result<Json> once(const std::string& action, const EcsParameters& parameters) const;
-  std::string signed_url(const std::string& action, const EcsParameters& parameters) const;
+  Result<Json> once(const std::string& action, const EcsParameters& parameters, const std::string& version) const;
+  std::string signed_url(const std::string& action, const EcsParameters& parameters, const std::string& version) const;
   const EcsService service_;
   const EcsAccess access_;
   const EcsSurroundings around_;

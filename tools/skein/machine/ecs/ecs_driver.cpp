@@ -118,7 +118,7 @@ Result<void> EcsDriver::check(MachineWork& work) const {
   if (is_begun(work)) return {};
   auto session = open_ecs_session(work);
   if (!session) return session.refusal();
-  if (auto offered = check_ecs_offer(*session); !offered) return offered;
+  if (auto offered = choose_ecs_offer(*session); !offered) return offered;
   if (auto chosen = choose_ecs_image(*session); !chosen) return chosen;
   return work.field("SLBID").empty() ? Result<void>{} : check_load_balancer(work);
 }
@@ -126,6 +126,8 @@ Result<void> EcsDriver::check(MachineWork& work) const {
 Result<void> EcsDriver::create(MachineWork& work) const {
   auto session = open_ecs_session(work);
   if (!session) return session.refusal();
+  if (!is_begun(work))  // a repeated `create` has read the flags again, without check()
+    if (auto offered = choose_ecs_offer(*session); !offered) return offered;
   for (const EcsStep& step : kSteps)
     if (step.is_wanted(work.fields()))
       if (auto done = work.step(step.id, step.title, [&] { return step.action(*session); }); !done) return done;

@@ -36,6 +36,12 @@ std::string slb_endpoint(const std::string& region) {
   return is_oldest(region) ? "https://slb.aliyuncs.com" : "https://slb." + region + ".aliyuncs.com";
 }
 
+std::string vpc_endpoint(const std::string& region) {
+  return is_oldest(region) ? "https://vpc.aliyuncs.com" : "https://vpc." + region + ".aliyuncs.com";
+}
+
+bool is_public_cloud(const std::string& url) { return images::origin_of(url).ends_with(".aliyuncs.com:443"); }
+
 bool is_region_name(const std::string& text) {
   const auto fits = [](char c) { return is_lower(c) || is_digit(c) || c == '-'; };
   return !text.empty() && text.size() <= 63 && is_lower(text.front()) && text.back() != '-' &&

@@ -10,6 +10,9 @@ namespace skein::cli {
 // of all others. REQUIRES is_region_name(region).
 std::string ecs_endpoint(const std::string& region);
 std::string slb_endpoint(const std::string& region);  // of the load balancers, likewise
+std::string vpc_endpoint(const std::string& region);  // of networks, routes and elastic addresses, likewise
+// Whether the URL is one of the public cloud, and not one of a private cloud.
+bool is_public_cloud(const std::string& url);
 
 // Small letters, digits and hyphens: such a text can stand in a host's name.
 bool is_region_name(const std::string& text);

@@ -14,6 +14,8 @@ struct ErrorMeaning {
 
 constexpr std::string_view kOtherType =
     "Try another --aliyunecs-instance-type, or another --aliyunecs-zone or vSwitch.";
+constexpr std::string_view kOtherDisk = "Try another --aliyunecs-system-disk-category or --aliyunecs-disk-category.";
+constexpr std::string_view kOtherEndpoint = "Check --aliyunecs-api-endpoint and --aliyunecs-vpc-endpoint.";
 constexpr std::string_view kOtherKey = "Check ECS_ACCESS_KEY_ID and ECS_ACCESS_KEY_SECRET.";
 
 constexpr ErrorMeaning kMeanings[] = {
@@ -48,11 +50,19 @@ constexpr ErrorMeaning kMeanings[] = {
     {"OperationDenied.NoStock", Errc::exhausted, kOtherType},
     {"OperationDenied", Errc::exhausted, kOtherType},
     {"InvalidResourceType.NotSupported", Errc::exhausted, kOtherType},
+    {"InvalidInstanceType.NotSupportDiskCategory", Errc::invalid, kOtherDisk},
+    {"InvalidSystemDiskCategory", Errc::invalid, kOtherDisk},
+    {"InvalidDataDiskCategory", Errc::invalid, kOtherDisk},
+    {"InvalidDiskCategory", Errc::invalid, kOtherDisk},
     {"InvalidInstanceType", Errc::exhausted, kOtherType},
     {"Zone.NotOnSale", Errc::exhausted, kOtherType},
     {"ResourceNotAvailable", Errc::exhausted, kOtherType},
     {"InvalidAccountStatus.NotEnoughBalance", Errc::exhausted, "Top up the account."},
     {"QuotaExceed", Errc::exhausted, "Remove what is not needed, or ask the provider for a higher quota."},
+    {"InvalidAction", Errc::unimplemented, kOtherEndpoint},
+    {"InvalidApi.NotFound", Errc::unimplemented, kOtherEndpoint},
+    {"InvalidVersion", Errc::unimplemented, kOtherEndpoint},
+    {"NoSuchVersion", Errc::unimplemented, kOtherEndpoint},
     {"InvalidRegionId", Errc::invalid, "Check --aliyunecs-region."},
     {"NotSupportedEndpoint", Errc::invalid, "Check --aliyunecs-region and --aliyunecs-api-endpoint."},
 };

@@ -10,6 +10,7 @@
 //   conflict             the ClientToken was used with other parameters, so what it stands for exists
 //   exhausted            no stock, quota or money: another instance type or zone may do
 //   unauthenticated, forbidden   the access key
+//   unimplemented        the endpoint does not have this action, or this version of it
 //   invalid              everything else
 //
 // Pure.

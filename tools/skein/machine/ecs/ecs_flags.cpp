@@ -45,17 +45,18 @@ std::vector<DriverFlag> list_ecs_flags() {
       {"aliyunecs-internet-max-bandwidth", "ECS_INTERNET_MAX_BANDWIDTH", "1", "Mbit/s to the Internet, up to 100",
        Kind::number},
       {"aliyunecs-internet-charge-type", "ECS_INTERNET_CHARGE_TYPE", "PayByTraffic", "PayByTraffic or PayByBandwidth"},
-      {"aliyunecs-vpc-id", "ECS_VPC_ID", "", "VPC; the classic network by default"},
+      {"aliyunecs-vpc-id", "ECS_VPC_ID", "", "VPC; the region's default VPC unless given"},
       {"aliyunecs-vswitch-id", "ECS_VSWITCH_ID", "", "vSwitch of that VPC"},
       {"aliyunecs-security-group", "ECS_SECURITY_GROUP", "docker-machine",
        "Name of the security group, made if missing"},
       {"aliyunecs-private-address-only", "ECS_PRIVATE_ADDR_ONLY", "false", "No address in the Internet", Kind::boolean},
       {"aliyunecs-private-ip", "ECS_VPC_PRIVATE_IP", "", "Address within the vSwitch"},
       {"aliyunecs-system-disk-size", "ECS_SYSTEM_DISK_SIZE", "40", "GB of the system disk", Kind::number},
-      {"aliyunecs-system-disk-category", "ECS_SYSTEM_DISK_CATEGORY", "", "Its category; cloud_ssd by default"},
+      {"aliyunecs-system-disk-category", "ECS_SYSTEM_DISK_CATEGORY", "",
+       "Its category; by default one that the instance type takes"},
       {"aliyunecs-disk-size", "ECS_DISK_SIZE", "0", "GB of a data disk for images and containers; 0: none",
        Kind::number},
-      {"aliyunecs-disk-category", "ECS_DISK_CATEGORY", "", "Its category; cloud_ssd by default"},
+      {"aliyunecs-disk-category", "ECS_DISK_CATEGORY", "", "Its category; by default one that the instance type takes"},
       {"aliyunecs-disk-fs", "ECS_DISK_FS", "ext4", "Its file system: ext4 or xfs"},
       {"aliyunecs-io-optimized", "ECS_IO_OPTIMIZED", "true", "I/O-optimized instance"},
       {"aliyunecs-route-cidr", "ECS_ROUTE_CIDR", "", "Containers' subnet that the VPC routes to the machine"},
@@ -65,6 +66,7 @@ std::vector<DriverFlag> list_ecs_flags() {
       {"aliyunecs-resource-group-id", "ECS_RESOURCE_GROUP_ID", "", "Resource group"},
       {"aliyunecs-upgrade-kernel", "ECS_UPGRADE_KERNEL", "false", "Ignored", Kind::boolean},
       {"aliyunecs-api-endpoint", "ECS_API_ENDPOINT", "", "URL of the ECS API; that of the region by default"},
+      {"aliyunecs-vpc-endpoint", "ECS_VPC_ENDPOINT", "", "URL of the VPC API; that of the region by default"},
       {"aliyunecs-slb-endpoint", "ECS_SLB_ENDPOINT", "", "URL of the SLB API; that of the region by default"},
   };
 }
@@ -102,7 +104,7 @@ class EcsFieldReader {
     need(is_region_name(region), "--aliyunecs-region: '" + region + "' is no name of a region, like cn-hangzhou");
     need(!url.empty() || zone.empty() || zone.starts_with(region),
          "--aliyunecs-zone: " + zone + " is not in the region " + region);
-    for (const std::string& endpoint : {url, text("slb-endpoint")})
+    for (const std::string& endpoint : {url, text("slb-endpoint"), text("vpc-endpoint")})
       if (const auto checked = endpoint.empty() ? Result<void>{} : check_endpoint(endpoint); !checked)
         need(false, checked.refusal().text);
     need(url.empty() || text("slb-id").empty() || !text("slb-endpoint").empty(),
@@ -110,6 +112,7 @@ class EcsFieldReader {
     fields_["Region"] = region;
     fields_["Zone"] = zone;
     fields_["APIEndpoint"] = url;
+    fields_["VPCEndpoint"] = text("vpc-endpoint");
     fields_["SLBID"] = text("slb-id");
     fields_["SLBEndpoint"] = text("slb-endpoint");
   }
@@ -143,9 +146,8 @@ class EcsFieldReader {
     fields_["DiskFS"] = fs;
     fields_["DiskSize"] = number("disk-size");
     fields_["SystemDiskSize"] = number("system-disk-size");
-    for (const auto& [field, flag] :
-         {std::pair{"DiskCategory", "disk-category"}, {"SystemDiskCategory", "system-disk-category"}})
-      fields_[field] = text(flag).empty() && optimized ? "cloud_ssd" : text(flag);
+    fields_["DiskCategory"] = text("disk-category");
+    fields_["SystemDiskCategory"] = text("system-disk-category");
   }
 
   void read_login() {

@@ -1,8 +1,8 @@
 // The flags of `skein machine create -d aliyunecs`, and what the machine's record keeps of them.
 //
-// Names, variables and defaults are those of docker-machine's driver; the fields have its spelling, too. Two defaults
-// differ: the image (ecs_offer.h), and a key pair of the machine's own in place of a random password. Secrets are in
-// none of the fields. Pure, but for a look at the file of --aliyunecs-ssh-keypath.
+// Names, variables and defaults are those of docker-machine's driver; the fields have its spelling, too. Some defaults
+// differ: the image, the network and the disks (ecs_offer.h), and a key pair of the machine's own in place of a random
+// password. Secrets are in none of the fields. Pure, but for a look at the file of --aliyunecs-ssh-keypath.
 #pragma once
 #include <string>
 #include <vector>

@@ -8,8 +8,8 @@ namespace skein::cli {
 // packages are made for that system.
 Result<void> choose_ecs_image(EcsSession& session);
 
-// Whether the VPC has the vSwitch, and the zone the instance type; else the refusal names zones or types that there
-// are. Endpoints that cannot tell are no obstacle.
-Result<void> check_ecs_offer(EcsSession& session);
+// Sets the vSwitch and the categories of the disks, unless the user has chosen them, to ones with which the instance
+// type is in stock. Otherwise the refusal names flags, zones or types. Endpoints that cannot tell are no obstacle.
+Result<void> choose_ecs_offer(EcsSession& session);
 
 }  // namespace skein::cli

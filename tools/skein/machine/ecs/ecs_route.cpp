@@ -18,7 +18,7 @@ struct VpcRoutes {
 Result<std::string> router_of(const EcsSession& session) {
   std::string router;
   const auto searched =
-      session.api.each("DescribeVpcs", {{"VpcId", session.field("VpcId")}}, {"Vpcs", "Vpc"}, [&](const Json& vpc) {
+      session.vpc.each("DescribeVpcs", {{"VpcId", session.field("VpcId")}}, {"Vpcs", "Vpc"}, [&](const Json& vpc) {
         router = text_part(vpc, "VRouterId");
         return false;
       });
@@ -35,7 +35,8 @@ void read_route_table(const Json& table, VpcRoutes& out) {
     out.entries.push_back({id, text_part(entry, "DestinationCidrBlock"), text_part(entry, "InstanceId")});
 }
 
-Result<VpcRoutes> read_routes(const EcsSession& session) {
+// For endpoints of private clouds that have no VPC API.
+Result<VpcRoutes> read_routes_by_ecs(const EcsSession& session) {
   const auto router = router_of(session);
   if (!router) return router.refusal();
   VpcRoutes out;
@@ -48,9 +49,37 @@ Result<VpcRoutes> read_routes(const EcsSession& session) {
   return out;
 }
 
+std::string next_hop_of(const Json& entry) {
+  const Json& hops = part(entry, "NextHops", "NextHop");
+  return hops.is_array() && !hops.empty() ? text_part(hops.front(), "NextHopId") : std::string{};
+}
+
+Result<VpcRoutes> read_routes(const EcsSession& session) {
+  VpcRoutes out;
+  std::vector<std::string> tables;
+  const auto listed = session.vpc.each("DescribeRouteTableList", {{"VpcId", session.field("VpcId")}},
+                                       {"RouterTableList", "RouterTableListType"}, [&](const Json& table) {
+                                         tables.push_back(text_part(table, "RouteTableId"));
+                                         if (text_part(table, "RouteTableType") == "System") out.table = tables.back();
+                                         return true;
+                                       });
+  if (!listed && listed.refusal().code == Errc::unimplemented) return read_routes_by_ecs(session);
+  if (!listed) return listed.refusal();
+  if (out.table.empty()) return invalid("there is no VPC " + session.field("VpcId") + " in " + session.api.region());
+  for (const std::string& id : tables) {
+    const auto read = session.vpc.each(
+        "DescribeRouteEntryList", {{"RouteTableId", id}}, {"RouteEntrys", "RouteEntry"}, [&](const Json& entry) {
+          out.entries.push_back({id, text_part(entry, "DestinationCidrBlock"), next_hop_of(entry)});
+          return true;
+        });
+    if (!read) return read.refusal();
+  }
+  return out;
+}
+
 Result<void> change_route(const EcsSession& session, const char* action, const RouteEntry& entry) {
   const bool is_new = action == std::string{"CreateRouteEntry"};
-  return not_yet_if_busy(session.api.call(action, {{"RouteTableId", entry.table},
+  return not_yet_if_busy(session.vpc.call(action, {{"RouteTableId", entry.table},
                                                    {"DestinationCidrBlock", entry.subnet},
                                                    {"NextHopId", entry.instance},
                                                    {"NextHopType", is_new ? "Instance" : ""}}));

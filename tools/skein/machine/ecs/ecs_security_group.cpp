@@ -57,17 +57,27 @@ Result<SecurityGroup> describe_group(const EcsSession& session, const std::strin
   return group;
 }
 
+Result<Json> authorize_rule(const EcsSession& session, const std::string& group, const EcsParameters& rule,
+                            const std::string& prefix) {
+  EcsParameters parameters;
+  parameters["SecurityGroupId"] = group;
+  for (const auto& [name, value] : rule) parameters[prefix + name] = value;
+  return session.api.call("AuthorizeSecurityGroup", parameters);
+}
+
 // A rule that exists already is no error. The classic network has two cards, and the engine needs the outer one only.
 Result<void> open_port(const EcsSession& session, const std::string& group, const char* protocol,
                        const std::string& ports) {
   const bool is_classic = session.field("VpcId").empty();
   for (const char* card : {"internet", "intranet"}) {
     if (card == std::string{"intranet"} && (!is_classic || ports == kEnginePort)) continue;
-    const auto done = session.api.call("AuthorizeSecurityGroup", {{"SecurityGroupId", group},
-                                                                  {"IpProtocol", protocol},
-                                                                  {"PortRange", ports},
-                                                                  {"SourceCidrIp", "0.0.0.0/0"},
-                                                                  {"NicType", is_classic ? card : ""}});
+    const EcsParameters rule{{"IpProtocol", protocol},
+                             {"PortRange", ports},
+                             {"SourceCidrIp", "0.0.0.0/0"},
+                             {"NicType", is_classic ? card : ""}};
+    auto done = authorize_rule(session, group, rule, "Permissions.1.");
+    if (!done && done.refusal().code == Errc::invalid && !session.field("APIEndpoint").empty())
+      done = authorize_rule(session, group, rule, "");  // the older form, for private clouds
     if (!done && done.refusal().code != Errc::already_exists) return done.refusal();
   }
   return {};

@@ -9,6 +9,7 @@ namespace skein::cli {
 namespace {
 
 constexpr const char* kEcsVersion = "2014-05-26";
+constexpr const char* kVpcVersion = "2016-04-28";
 constexpr const char* kSlbVersion = "2014-05-15";
 
 // A store that docker-machine wrote has it in a field.
@@ -39,14 +40,22 @@ EcsSurroundings surroundings_of(const MachineWork& work) {
           .interrupted = around.interrupted};
 }
 
-Result<EcsApi> open_api(const MachineWork& work, std::string url, const char* version) {
+Result<EcsApi> open_api(const MachineWork& work, std::string url, const char* version, const char* other_version = "") {
   auto access = access_of(work);
   if (!access) return access.refusal();
-  return EcsApi{{std::move(url), version, work.field("Region")}, std::move(*access), surroundings_of(work)};
+  return EcsApi{
+      {std::move(url), version, work.field("Region"), other_version}, std::move(*access), surroundings_of(work)};
 }
 
 std::string url_or(const std::string& own, const std::string& usual) {
   return own.empty() ? usual : own.substr(0, own.find_last_not_of('/') + 1);
+}
+
+// A private cloud may have a single endpoint, and the actions of VPCs only as a part of its ECS API.
+Result<EcsApi> open_vpc_api(const MachineWork& work, const std::string& ecs_url) {
+  const std::string own = work.field("VPCEndpoint");
+  if (own.empty() && !is_public_cloud(ecs_url)) return open_api(work, ecs_url, kVpcVersion, kEcsVersion);
+  return open_api(work, url_or(own, vpc_endpoint(work.field("Region"))), kVpcVersion);
 }
 
 }  // namespace
@@ -59,9 +68,12 @@ Result<void> EcsSession::note(const char* key, const std::string& value) {
 Result<EcsSession> open_ecs_session(MachineWork& work) {
   const std::string region = work.field("Region");
   if (!is_region_name(region)) return invalid("the machine's record names no region");
-  auto api = open_api(work, url_or(work.field("APIEndpoint"), ecs_endpoint(region)), kEcsVersion);
+  const std::string url = url_or(work.field("APIEndpoint"), ecs_endpoint(region));
+  auto api = open_api(work, url, kEcsVersion);
   if (!api) return api.refusal();
-  return EcsSession{work, std::move(*api)};
+  auto vpc = open_vpc_api(work, url);
+  if (!vpc) return vpc.refusal();
+  return EcsSession{work, std::move(*api), std::move(*vpc)};
 }
 
 Result<EcsApi> open_slb_api(MachineWork& work) {

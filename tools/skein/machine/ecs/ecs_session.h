@@ -21,6 +21,7 @@ namespace skein::cli {
 struct EcsSession {
   MachineWork& work;
   EcsApi api;
+  EcsApi vpc;  // of networks, routes and elastic addresses
 
   std::string field(const char* key) const { return work.field(key); }
   // Sets the field and saves the record.
