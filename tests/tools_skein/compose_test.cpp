@@ -42,6 +42,12 @@ TEST_F(ComposeTest, VariablesArePutIn) {
   EXPECT_FALSE(interpolated("a$", only_tag));
 }
 
+TEST_F(ComposeTest, ADefaultKeepsItsDollarsExceptForVariables) {
+  EXPECT_EQ(*interpolated("${NO:-$2y$05$abc} ${NO-a$} ${NO:-$$TAG} ${NO:-a{b}", only_tag), "$2y$05$abc a$ $$TAG a{b");
+  EXPECT_EQ(*interpolated("${NO:-$TAG-x} ${NO:-${NO:-$1}} ${TAG:-{{.Name}}}", only_tag), "7-x $1 7");
+  EXPECT_FALSE(interpolated("${NO:-${NO:?tell me}}", only_tag));
+}
+
 TEST_F(ComposeTest, AServiceBecomesItsSpec) {
   const auto spec = service(
       "image: 'bb:$TAG', command: httpd -f -p 80, environment: [A=b, 'C=d e'],"

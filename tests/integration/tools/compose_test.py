@@ -5,7 +5,9 @@ tools_skein_test compares values with it. Here, the client of this machine is as
 SKEIN_REWRITE=1 notes its answers anew.
 """
 import glob
+import json
 import os
+import random
 import re
 import subprocess
 import tempfile
@@ -62,6 +64,25 @@ class ComposeTest(unittest.TestCase):
                     self.assertEqual(docker.startswith("refused: "), refused, docker)
                     if not refused:
                         self.assertEqual(config("docker", ["-"], ours), docker)
+
+    def test_defaults_of_variables_are_those_of_the_docker_client(self):
+        """Without what skein reads differently on purpose: variables and balanced braces within a default."""
+        chance = random.Random(1)
+        pieces = ["$", "$$", "$2y", "$05", "$abc", "${", "{", "a", "7", " ", "-", "?", "=", "/", "#", "\\", "'", "%"]
+        labels, wanted = {}, {}
+        for number in range(2000):
+            name, operator = chance.choice(["NOT_SET", "EMPTY", "TAG"]), chance.choice([":-", "-"])
+            default = "".join(chance.choices(pieces, k=chance.randrange(6)))
+            after, its_value = chance.choice([("", ""), ("x", "x"), ("${TAG}", "7"), ("$$", "$")])
+            value = "7" if name == "TAG" else "" if (name, operator) == ("EMPTY", "-") else default
+            labels["l%d" % number] = "<${%s%s%s}%s>" % (name, operator, default, after)
+            wanted["l%d" % number] = ("<%s%s>" % (value, its_value)).replace("$", "$$")
+        typed, plain = (json.dumps({"version": "3.9", "services": {"app": {"image": "x", "labels": each}}})
+                        for each in (labels, wanted))
+        for program in ["docker"] * docker_can() + [binary("skein")]:
+            answer = config(program, ["-"], typed)
+            self.assertFalse(answer.startswith("refused: "), answer)
+            self.assertEqual(answer.splitlines(), config(program, ["-"], plain).splitlines(), program)
 
     def test_what_skein_prints_it_reads_the_same(self):
         for name, files, stored in self.cases():

@@ -27,30 +27,50 @@ bool has_operator(std::string_view text, std::size_t at) {
   return at < text.size() && (text[at] == '-' || text[at] == '?');
 }
 
-// The position of the brace that closes the one before `at`.
+// The position of the brace that closes the one before `at`. If braces are not balanced, it is the first closing one.
 std::size_t closing_brace(std::string_view text, std::size_t at) {
-  for (int open = 0; at < text.size(); ++at) {
-    if (text[at] == '{') ++open;
-    if (text[at] == '}' && open-- == 0) break;
+  int open = 0;
+  for (std::size_t i = at; i < text.size(); ++i) {
+    if (text[i] == '{') ++open;
+    if (text[i] == '}' && open-- == 0) return i;
   }
-  return at;
+  return std::min(text.find('}', at), text.size());
 }
 
 class Substitution {
  public:
-  Substitution(const std::string& text, const Environment& environment) : text_{text}, environment_{environment} {}
+  // `is_default`: the text is the default of a variable, in which a "$" can be an ordinary character.
+  Substitution(const std::string& text, const Environment& environment, bool is_default)
+      : text_{text}, environment_{environment}, is_default_{is_default} {}
 
   Result<std::string> run() {
     for (std::size_t dollar = 0; (dollar = text_.find('$', at_)) != std::string::npos;) {
       out_.append(text_, at_, dollar - at_);
       at_ = dollar + 1;
-      if (auto done = variable(); !done) return done.refusal();
+      if (is_default_ && !is_variable_in_default()) {
+        const std::size_t length = text_.compare(at_, 1, "$") == 0 ? 2 : 1;
+        out_.append(length, '$');
+        at_ = dollar + length;
+      } else if (auto done = variable(); !done) {
+        return done.refusal();
+      }
     }
     return out_.append(text_, at_);
   }
 
  private:
   Refusal no_variable() const { return invalid(in_quotes(text_)); }
+
+  // After a "$" in a default: a complete ${NAME...}, or the name of a variable that is set.
+  bool is_variable_in_default() const {
+    const bool braced = text_.compare(at_, 1, "{") == 0;
+    const std::size_t begin = braced ? at_ + 1 : at_;
+    const std::size_t end = end_of_name(text_, begin);
+    if (end == begin) return false;
+    if (!braced) return environment_(text_.substr(begin, end - begin)).has_value();
+    const std::size_t close = closing_brace(text_, end);
+    return close < text_.size() && (close == end || has_operator(text_, end));
+  }
 
   // Replaces the variable after a "$".
   Result<void> variable() {
@@ -61,7 +81,7 @@ class Substitution {
     if (end == at_) return no_variable();
     const std::string name = text_.substr(at_, end - at_);
     std::size_t close = braced ? closing_brace(text_, end) : std::min(text_.find('}', end), text_.size());
-    const bool with_operator = has_operator(text_, end);
+    const bool with_operator = (braced || !is_default_) && has_operator(text_, end);
     if (!with_operator && !braced) close = end;
     if (braced && (close == text_.size() || (!with_operator && close != end))) return no_variable();
     at_ = close + (braced ? 1 : 0);
@@ -77,7 +97,8 @@ class Substitution {
     if (rest.front() == '?')
       return invalid(in_quotes("required variable " + name + " is missing a value: " + rest.substr(1)));
     if (!braced) return out_ += rest.substr(1), Result<void>{};
-    const auto other = interpolated(rest.substr(1), environment_);
+    const std::string operand = rest.substr(1);
+    const auto other = Substitution(operand, environment_, true).run();
     if (!other) return other.refusal();
     out_ += *other;
     return {};
@@ -85,6 +106,7 @@ class Substitution {
 
   const std::string& text_;
   const Environment& environment_;
+  const bool is_default_;
   std::size_t at_ = 0;
   std::string out_;
 };
@@ -191,7 +213,7 @@ Result<void> interpolate(YamlValue& value, Path& path, const Environment& enviro
 }  // namespace
 
 Result<std::string> interpolated(const std::string& text, const Environment& environment) {
-  return Substitution{text, environment}.run();
+  return Substitution{text, environment, false}.run();
 }
 
 Result<void> interpolate(YamlValue& document, const Environment& environment) {

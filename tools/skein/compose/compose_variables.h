@@ -1,7 +1,8 @@
 // Variables in compose files: $NAME, ${NAME}, ${NAME:-default}, ${NAME-default}, ${NAME:?error}, ${NAME?error}, $$.
 //
-// As in the docker client, $NAME can have a default, too: in "app:$TAG-alpine", "alpine" is the default for TAG. Unlike
-// there, a default in braces may contain variables. Pure. Errors: invalid, with the value's path. Source: docker/cli
+// As in the docker client, $NAME can have a default, too: in "app:$TAG-alpine", "alpine" is the default for TAG; and a
+// default is taken as it is written, with its "$" and "$$". Unlike there, a default in braces may contain balanced
+// braces, ${NAME}, and $NAME if that variable is set. Pure. Errors: invalid, with the value's path. Source: docker/cli
 // cli/compose/{template,interpolation}, cli/compose/loader/interpolate.go.
 #pragma once
 #include <string>
