@@ -88,6 +88,8 @@ class PackageTest(unittest.TestCase):
         machine.copy(shutil.which("docker"), "/usr/local/bin/")
         machine.run(INSTALL + PACKAGE)
         self.assertEqual(machine.run("systemctl is-active skeind"), "active")
+        self.assertEqual(machine.run("systemctl show --value -p TimeoutStartUSec skeind"), "infinity")
+        self.assertEqual(machine.run("systemctl show --value -p OOMScoreAdjust skeind"), "-500")
         machine.run("skein-quickstart")
         self.take_the_tour(machine)
         self.read_the_events_by_a_program(machine)
