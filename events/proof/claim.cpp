@@ -81,10 +81,11 @@ Result<bool> compare(const Claim& claim, const TreeHead& now, const TreeHead& he
 }
 
 // Whether more than half of the managers that signed the held head have signed this one, too, with the same keys.
+// Signatures of witnesses do not count.
 bool same_signers(const SignedNote& held, const std::string& origin, const std::vector<NoteKey>& signers) {
   std::set<std::string> signed_by;
   for (const NoteSignature& signature : held.signatures)
-    if (signature.name != origin) signed_by.insert(signature.name);
+    if (signature.name.starts_with(cosigner_name(origin, ""))) signed_by.insert(signature.name);
   const auto again = std::count_if(signers.begin(), signers.end(),
                                    [&](const NoteKey& key) { return vouches(key, held) == Vouching::good; });
   return static_cast<std::size_t>(again) > signed_by.size() / 2;

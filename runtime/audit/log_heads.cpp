@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "events/base/epoch.h"
+#include "events/base/files.h"
 #include "events/proof/claim.h"
+#include "events/proof/witness_signatures.h"
 #include "runtime/audit/chain_check.h"
 #include "runtime/audit/log_check.h"
 #include "runtime/audit/log_repair.h"
@@ -22,8 +24,10 @@ constexpr std::chrono::seconds kLook{30};           // how often a manager check
 constexpr std::chrono::seconds kCatchUp{3};         // time to receive records that the other manager has committed
 constexpr std::chrono::seconds kTreeWait{60};       // for callers on this manager
 constexpr std::chrono::seconds kTreeWaitOfPeer{2};  // for other managers, which wait only a few seconds in total
-constexpr std::size_t kRecordsMax = 1000;           // in one claim
-constexpr std::size_t kOlderMax = 100;              // with which one claim can be compared
+constexpr std::chrono::seconds kWitnessWait{5};     // of a caller, for the signatures of witnesses
+constexpr const char* kWitnessedFile = "/witnessed";
+constexpr std::size_t kRecordsMax = 1000;  // in one claim
+constexpr std::size_t kOlderMax = 100;     // with which one claim can be compared
 constexpr int kLowestPriority = 19;
 constexpr ReadBounds kCopyBounds{1000, 4 * 1024 * 1024};  // that another manager gets at once
 
@@ -55,6 +59,12 @@ Result<NoteKey> good_key(const std::string& name, const std::string& text, const
   return key;
 }
 
+// The daemon has checked them with its other settings.
+std::vector<NoteKey> witness_keys_in(const HeadSettings& settings) {
+  const Result<std::vector<NoteKey>> keys = parse_witness_keys(settings.witness_keys);
+  return keys ? *keys : std::vector<NoteKey>{};
+}
+
 }  // namespace
 
 LogHeads::LogHeads(Parts parts)
@@ -62,7 +72,8 @@ LogHeads::LogHeads(Parts parts)
       origin_{origin_of_log(parts_.cluster_id)},
       signer_{parts_.key.bytes()},
       tree_{parts_.log, parts_.segments},
-      sender_{parts_.settings.urls,
+      witnessed_{read_text(parts_.directory + kWitnessedFile)},
+      sender_{parts_.settings.urls, witness_keys_in(parts_.settings),
               [this](std::uint64_t old, std::uint64_t size) { return tree_.consistency(old, size); }} {}
 
 void LogHeads::begin() {
@@ -109,9 +120,36 @@ void LogHeads::send_out() {
     has_new_head_ = false;
     newest = to_send_;
   }
-  if (!newest || !sender_.send(newest->head, newest->signed_head.checkpoint)) return;
+  if (!newest) return;
+  const bool all_witnesses = sender_.send(HeadSender::To::witnesses, newest->head, newest->signed_head.checkpoint);
+  const std::string lines = sender_.cosignatures(newest->head);
+  keep_witnessed(*newest, lines);
+  const bool all_webhooks =
+      sender_.send(HeadSender::To::webhooks, newest->head, newest->signed_head.checkpoint + lines);
   const std::lock_guard lock{mutex_};
-  if (to_send_ && to_send_->head == newest->head) to_send_.reset();
+  if (all_witnesses && all_webhooks && to_send_ && to_send_->head == newest->head) to_send_.reset();
+}
+
+// Only thread_ writes witnessed_, so it reads it without the lock.
+void LogHeads::keep_witnessed(const Made& made, const std::string& lines) {
+  const std::string note = Checkpoint{origin_, made.head}.text() + "\n" + lines;
+  const bool is_new = !lines.empty() && note != witnessed_;
+  Result<void> kept = is_new ? replace_file(parts_.directory + kWitnessedFile, note) : Result<void>{};
+  if (is_new && kept && !parts_.settings.file.empty())
+    kept = append_note(parts_.settings.file, made.signed_head.checkpoint + lines);
+  if (!kept) spdlog::error("heads: cannot store the signatures of witnesses error={:?}", kept.refusal().text);
+  const std::lock_guard lock{mutex_};
+  if (is_new) witnessed_ = note;
+  witnesses_asked_ = made.head.size;
+  wake_.notify_all();
+}
+
+void LogHeads::add_witnessed(Made& made, std::chrono::seconds wait_at_most) {
+  if (parts_.settings.witness_keys.empty() || parts_.settings.urls.empty()) return;
+  const std::string text = Checkpoint{origin_, made.head}.text() + "\n";
+  std::unique_lock lock{mutex_};
+  wake_.wait_for(lock, wait_at_most, [&] { return stopped_ || witnesses_asked_ >= made.head.size; });
+  if (witnessed_.starts_with(text)) made.signed_head.checkpoint += witnessed_.substr(text.size());
 }
 
 Result<void> LogHeads::make_tree(Gateway& gateway) {
@@ -315,6 +353,7 @@ Result<SignedLogHead> LogHeads::sign_head() {
   const std::shared_lock call{calls_};
   Result<Made> made = make();
   if (!made) return made.refusal();
+  add_witnessed(*made, kWitnessWait);
   return std::move(made->signed_head);
 }
 
@@ -322,6 +361,7 @@ Result<SignedLogHead> LogHeads::last_head() {
   const std::shared_lock call{calls_};
   Result<Made> made = last_made();
   if (!made) return made.refusal();
+  add_witnessed(*made, std::chrono::seconds{0});
   return std::move(made->signed_head);
 }
 
@@ -439,14 +479,16 @@ Result<Claim> LogHeads::claim_by(const Made& made, const std::vector<LogIndex>& 
 Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::vector<std::uint64_t>& older) {
   if (records.size() > kRecordsMax || older.size() > kOlderMax) return too_much();
   const std::shared_lock call{calls_};
-  const Result<Made> made = make();
+  Result<Made> made = make();
+  if (made) add_witnessed(*made, kWitnessWait);
   return made ? claim_by(*made, records, older) : made.refusal();
 }
 
 Result<Claim> LogHeads::prove_by_last_head(const std::vector<LogIndex>& records) {
   if (records.size() > kRecordsMax) return too_much();
   const std::shared_lock call{calls_};
-  const Result<Made> made = last_made();
+  Result<Made> made = last_made();
+  if (made) add_witnessed(*made, std::chrono::seconds{0});
   return made ? claim_by(*made, records, {}) : made.refusal();
 }
 

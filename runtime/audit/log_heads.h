@@ -36,9 +36,10 @@ namespace skein {
 struct LogCheckOrder;
 
 struct HeadSettings {
-  std::chrono::seconds interval{3600};  // 0: only on request
-  std::string file;                     // each signed head is appended to it; empty: none
-  std::vector<std::string> urls = {};   // each signed head is sent to them (head_sender.h)
+  std::chrono::seconds interval{3600};         // 0: only on request
+  std::string file;                            // each signed head is appended to it; empty: none
+  std::vector<std::string> urls = {};          // each signed head is sent to them (head_sender.h)
+  std::vector<std::string> witness_keys = {};  // as text; signatures by these keys become a part of the head
 };
 
 class LogHeads final : public LogAudit, public HeadCosigner {
@@ -76,6 +77,8 @@ class LogHeads final : public LogAudit, public HeadCosigner {
 
   void run();
   void send_out();
+  void keep_witnessed(const Made& made, const std::string& lines);
+  void add_witnessed(Made& made, std::chrono::seconds wait_at_most);
   Result<void> make_tree(Gateway& gateway);
   Result<void> wait_for_tree(std::chrono::seconds at_most);
   Result<void> check_unread(LogIndex last);
@@ -110,7 +113,9 @@ class LogHeads final : public LogAudit, public HeadCosigner {
   bool has_tree_ = false;        // guarded by mutex_
   bool has_new_head_ = false;    // likewise
   std::optional<Made> to_send_;  // likewise: the newest head, until all receivers have accepted it
-  HeadSender sender_;            // used by thread_ only
+  std::string witnessed_;  // likewise: the newest head that witnesses have signed, as a note with only their lines
+  std::uint64_t witnesses_asked_ = 0;  // likewise: size of the newest head that was sent to them
+  HeadSender sender_;                  // used by thread_ only
   std::mutex checking_;
   bool checked_ = false;  // guarded by checking_: the newest records can be read
   std::condition_variable wake_;

@@ -1,4 +1,4 @@
-"""A witness of transparency logs (C2SP tlog-witness) that verifies what it is sent, and a webhook that remembers."""
+"""A witness of transparency logs (C2SP tlog-witness) that verifies and signs heads, and a webhook that remembers."""
 from __future__ import annotations
 
 import base64
@@ -6,7 +6,10 @@ import ctypes
 import hashlib
 import http.server
 import os
+import subprocess
+import tempfile
 import threading
+import time
 from typing import NamedTuple
 
 CLONE_NEWNET = 0x40000000
@@ -42,6 +45,27 @@ def extends(new: Head, old: Head, path: list[bytes]) -> bool:
     return first == old.root and second == new.root and last == 0
 
 
+class Cosigner:
+    """An Ed25519 key of OpenSSL that signs as C2SP tlog-cosignature says."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self._private = subprocess.check_output(["openssl", "genpkey", "-algorithm", "ed25519"])
+        public = b"\4" + subprocess.check_output(["openssl", "pkey", "-pubout", "-outform", "DER"],
+                                                 input=self._private)[-32:]
+        self._id = hashlib.sha256(name.encode() + b"\n" + public).digest()[:4]
+        self.key = "%s+%s+%s" % (name, self._id.hex(), base64.b64encode(public).decode())
+
+    def line(self, text: str) -> str:
+        now = int(time.time())
+        with tempfile.NamedTemporaryFile() as message:
+            message.write(("cosignature/v1\ntime %d\n%s" % (now, text)).encode())
+            message.flush()
+            signature = subprocess.check_output(["openssl", "pkeyutl", "-sign", "-rawin", "-inkey", "/dev/stdin", "-in",
+                                                 message.name], input=self._private)
+        return "\u2014 %s %s\n" % (self.name, base64.b64encode(self._id + now.to_bytes(8, "big") + signature).decode())
+
+
 class _Server(http.server.ThreadingHTTPServer):
     witness: Witness
 
@@ -53,7 +77,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         text = self.rfile.read(int(self.headers["Content-Length"])).decode()
         status, answer = self.server.witness.take(self.path, text)
         self.send_response(status)
-        self.send_header("Content-Length", str(len(answer)))
+        self.send_header("Content-Length", str(len(answer.encode())))
         self.end_headers()
         self.wfile.write(answer.encode())
 
@@ -67,6 +91,8 @@ class Witness:
     def __init__(self, netns: str) -> None:
         self.seen = Head(0, b"")
         self.hooked: list[str] = []
+        self.signers = [Cosigner("witness.test/w1"), Cosigner("witness.test/other")]
+        self.signs_other_text = False
         made: list[_Server] = []
         maker = threading.Thread(target=lambda: made.append(self._listen(netns)))  # a thread can enter a namespace
         maker.start()
@@ -100,4 +126,5 @@ class Witness:
         if 0 < self.seen.size < new.size and not extends(new, self.seen, [base64.b64decode(each) for each in proof]):
             return 422, ""
         self.seen = new
-        return 200, ""
+        signed = "other\n" if self.signs_other_text else checkpoint.split("\n\n")[0] + "\n"
+        return 200, "".join(signer.line(signed) for signer in self.signers)

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "events/proof/witness_signatures.h"
 #include "runtime/access/access_rules.h"
 #include "runtime/containers/logs/log_settings.h"
 #include "runtime/images/registry/http_fetch.h"
@@ -71,6 +72,11 @@ std::string check_head_urls(const std::vector<std::string>& urls) {
   return "";
 }
 
+std::string check_witness_keys(const std::vector<std::string>& texts) {
+  const Result<std::vector<NoteKey>> keys = parse_witness_keys(texts);
+  return keys ? std::string{} : "--log-witness-key: " + keys.refusal().text;
+}
+
 std::string check_addresses(const DaemonConfig& config) {
   const std::pair<const char*, const std::string&> addresses[] = {{"--metrics-addr ", config.metrics_addr},
                                                                   {"--catalog-addr ", config.catalog_addr},
@@ -100,6 +106,7 @@ std::string check_settings(DaemonConfig& config) {
   if (wrong.empty()) wrong = check_defaults(config);
   if (wrong.empty()) wrong = check_mirrors(config.registry_mirrors);
   if (wrong.empty()) wrong = check_head_urls(config.head_urls);
+  if (wrong.empty()) wrong = check_witness_keys(config.witness_keys);
   if (wrong.empty()) wrong = tidy_registries(config.insecure_registries);
   return wrong;
 }

@@ -65,6 +65,8 @@ void describe_cluster(CLI::App& app, DaemonConfig& config) {
                  "File to which this manager appends the heads that it has signed");
   app.add_option("--log-head-url", config.head_urls,
                  "Webhook, or witness (URL/add-checkpoint), to which this manager sends the heads that it has signed");
+  app.add_option("--log-witness-key", config.witness_keys,
+                 "Public key of a witness (NAME+ID+KEY), whose signature then becomes a part of heads and claims");
   app.add_option("--log-access", config.log_access,
                  "Accesses on this node that are written to the event log: off, changes or all")
       ->check(CLI::IsMember({"off", "changes", "all"}))

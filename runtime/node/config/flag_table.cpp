@@ -27,6 +27,7 @@ constexpr FlagRow kRows[] = {
     {"log-head-interval", "log-head-interval"},
     {"log-head-file", "log-head-file"},
     {"log-head-url", "log-head-urls"},
+    {"log-witness-key", "log-witness-keys"},
     {"log-access", "log-access"},
     {"log-failure-lines", "log-failure-lines"},
     {"access-rules", "access-rules"},

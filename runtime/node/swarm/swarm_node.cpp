@@ -113,7 +113,8 @@ MembershipParts SwarmNode::membership_parts() const {
           std::chrono::seconds{parts_.config.restart_grace_s},
           parts_.catalog,
           parts_.access,
-          {std::chrono::seconds{parts_.config.head_interval_s}, parts_.config.head_file, parts_.config.head_urls},
+          {std::chrono::seconds{parts_.config.head_interval_s}, parts_.config.head_file, parts_.config.head_urls,
+           parts_.config.witness_keys},
           parts_.on_refused};
 }
 

@@ -152,6 +152,41 @@ class WitnessTest(unittest.TestCase):
         wait_until(lambda: witness.seen.size == size, "the witness has the second head")
         self.assertEqual([text.strip() for text in witness.hooked], [first.strip(), second.strip()])
 
+    def test_the_signature_of_a_witness_is_verified_and_is_a_part_of_heads_and_claims(self):
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        node = lab.daemon()
+        witness = Witness("/run/netns/" + node.netns)
+        self.addCleanup(witness.close)
+        known, unknown = witness.signers
+        heads, claim = node.home + "/heads", node.home + "/claim"
+        node.flags += ["--log-head-url", witness.url + "/add-checkpoint", "--log-witness-key", known.key,
+                       "--log-head-file", heads]
+        node.start().docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+
+        def witnessed(path, *command):
+            """A command waits only some seconds for the witness."""
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(text := node.skein("log", *command) + "\n")
+            return known.name in text and text
+
+        held = node.home + "/held"
+        self.assertNotIn(unknown.name, wait_until(lambda: witnessed(held, "head"), "a head with the signature"))
+        with open(heads, encoding="utf-8") as file:
+            self.assertIn(known.name, file.read())
+        node.http("POST", "/v1.44/configs/create", {"Name": "one", "Data": "eA=="})
+        wait_until(lambda: witnessed(claim, "prove", "--head", held, "1"), "a claim with the signature")
+        self.assertIn("The witness %s has signed" % known.name,
+                      node.skein("log", "check", "--head", held, "--witness", known.key, claim))
+        self.assertIn("give --witness KEY", node.skein("log", "check", claim))
+        node.skein("log", "check", "--witness", unknown.key, claim, status=1)
+        self.assertIn("NOT PROVEN: the head has no valid signature of the witness " + unknown.name, node.stderr)
+
+        witness.signs_other_text = True
+        node.http("POST", "/v1.44/configs/create", {"Name": "two", "Data": "eA=="})
+        self.assertNotIn(known.name, node.skein("log", "head"))
+        wait_until(lambda: "the signature of %s is not valid" % known.name in node.log(), "the daemon says why")
+
 
 class RepairTest(unittest.TestCase):
     def test_a_manager_replaces_its_damaged_records_by_copies_of_another(self):

@@ -8,6 +8,7 @@
 
 #include "events/base/text_file.h"
 #include "events/proof/claim.h"
+#include "events/proof/witness_signatures.h"
 #include "tools/skein/commands/why_search.h"
 #include "tools/skein/format/record_text.h"
 #include "tools/skein/format/text_format.h"
@@ -100,7 +101,26 @@ void show_signers(Console& console, const CheckedClaim& checked) {
                    "you have stored (--head FILE).\n";
 }
 
-int check(Session& session, const std::string& file, const Files& files) {
+// Each of the witnesses must have signed the claim's head. Returns what to tell about the signatures of witnesses.
+Result<Printable> witnesses_of_claim(const Claim& claim, const std::string& origin, const std::vector<NoteKey>& keys) {
+  const Result<SignedNote> note = SignedNote::parse(claim.checkpoint());
+  if (!note) return note.refusal();
+  Printable told;
+  for (const NoteKey& key : keys) {
+    if (vouches(key, *note) != Vouching::good)
+      return Refusal{Errc::conflict, "the head has no valid signature of the witness " + key.name};
+    told += printable("The witness {} has signed this head.\n", key.name);
+  }
+  for (const NoteSignature& signature : note->signatures)
+    if (keys.empty() && !signature.name.starts_with(origin))
+      told +=
+          printable("The head has a signature in the name of {}. To verify it, give --witness KEY.\n", signature.name);
+  return told;
+}
+
+int check(Session& session, const std::string& file, const Files& files, const std::vector<std::string>& witnesses) {
+  const Result<std::vector<NoteKey>> witness_keys = parse_witness_keys(witnesses);
+  if (!witness_keys) return session.misuse("--witness: " + witness_keys.refusal().text);
   const Result<std::string> text = read_text_file(file == "-" ? "/dev/stdin" : file);
   if (!text) return session.misuse(text.refusal().text);
   const auto heads = read_heads(files);
@@ -108,8 +128,11 @@ int check(Session& session, const std::string& file, const Files& files) {
   const Result<Claim> claim = claim_from_json(*text);
   const Result<CheckedClaim> checked = claim ? check_claim(*claim, *heads) : claim.refusal();
   if (!checked) return session.complain(printable("NOT PROVEN: {}", checked.refusal().text));
+  const Result<Printable> witnessed = witnesses_of_claim(*claim, checked->checkpoint.origin, *witness_keys);
+  if (!witnessed) return session.complain(printable("NOT PROVEN: {}", witnessed.refusal().text));
   Console& console = session.console;
   show_signers(console, *checked);
+  console.out << *witnessed;
   console.out << printable("Proven to be in the log, and unchanged: {} {}.\n\n", checked->records.size(),
                            checked->records.size() == 1 ? "record" : "records");
   for (const Record& record : checked->records) {
@@ -141,7 +164,12 @@ void add_proof_commands(CLI::App& log, Session& session) {
   const auto held = std::make_shared<Files>();
   check_command->add_option("file", *file, "Claim written by log prove, or - for standard input")->required();
   add_head_option(*check_command, *held, "Head that you have stored: shows that its records are unchanged");
-  check_command->callback([=, &session] { session.action = [=, &session] { return check(session, *file, *held); }; });
+  const auto witnesses = std::make_shared<std::vector<std::string>>();
+  check_command->add_option("--witness", *witnesses, "Public key of a witness that must have signed the claim's head")
+      ->allow_extra_args(false)
+      ->type_name("KEY");
+  check_command->callback(
+      [=, &session] { session.action = [=, &session] { return check(session, *file, *held, *witnesses); }; });
 }
 
 }  // namespace skein::cli
