@@ -17,7 +17,7 @@ START = """
 mount -t tmpfs tmpfs /run
 echo %(name)s >/proc/sys/kernel/hostname
 exec dockerd --host unix://%(home)s/docker.sock --data-root %(data)s --exec-root /run/docker \\
-  --pidfile /run/dockerd.pid --cgroup-parent %(cgroup)s
+  --pidfile /run/dockerd.pid --cgroup-parent %(cgroup)s %(more)s
 """
 
 
@@ -27,9 +27,11 @@ class DockerDaemon(Daemon):
     def __init__(self, netns, name, flags=()):
         super().__init__(netns, name, flags)
         self.socket = os.path.join(self.home, "docker.sock")
+        self.config_file = None
 
     def start(self, wait=True):
-        script = START % {"name": self.name, "home": self.home, "data": self.data_root, "cgroup": self.cgroup}
+        script = START % {"name": self.name, "home": self.home, "data": self.data_root, "cgroup": self.cgroup,
+                          "more": "--config-file " + self.config_file if self.config_file else ""}
         command = ["nsenter", "--net=/run/netns/" + self.netns, "unshare", "--mount", "--pid", "--uts", "--fork",
                    "--kill-child", "--mount-proc", "sh", "-c", script]
         with open(self.log_path, "ab") as log:
