@@ -141,6 +141,7 @@ class Applying {
 
   Result<void> carry_out(const EditRules& step) {
     if (step.space == kNodeSpace) {
+      if (step.family == kIp6Family) return handles_.nft_ip6.write(step.edits);
       return (step.family == kBridgeFamily ? handles_.nft_bridge : handles_.nft_ip).write(step.edits);
     }
     return handles_.in(step.space, [&](Links&) -> Result<void> {

@@ -10,6 +10,8 @@ Result<std::unique_ptr<KernelHandles>> open_handles(const std::string& netns_fol
   if (!links) return links.refusal();
   auto nft_ip = Nft::open(kIpFamily);
   if (!nft_ip) return nft_ip.refusal();
+  auto nft_ip6 = Nft::open(kIp6Family);
+  if (!nft_ip6) return nft_ip6.refusal();
   auto nft_bridge = Nft::open(kBridgeFamily);
   if (!nft_bridge) return nft_bridge.refusal();
   auto flows = Flows::open();
@@ -18,6 +20,7 @@ Result<std::unique_ptr<KernelHandles>> open_handles(const std::string& netns_fol
   if (!listeners) return listeners.refusal();
   return std::unique_ptr<KernelHandles>{new KernelHandles{*std::move(links),
                                                           *std::move(nft_ip),
+                                                          *std::move(nft_ip6),
                                                           *std::move(nft_bridge),
                                                           *std::move(flows),
                                                           *std::move(listeners),

@@ -21,6 +21,7 @@ namespace skein::mesh {
 struct KernelHandles {
   Links links;
   Nft nft_ip;
+  Nft nft_ip6;
   Nft nft_bridge;
   Flows flows;
   Listeners listeners;

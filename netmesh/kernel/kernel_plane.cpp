@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <filesystem>
 #include <set>
@@ -13,6 +15,7 @@
 #include "events/base/overloaded.h"
 #include "netmesh/dns/dns_server.h"
 #include "netmesh/kernel/applier.h"
+#include "netmesh/kernel/host_firewall.h"
 #include "netmesh/kernel/ipsec.h"
 #include "netmesh/kernel/ipvs.h"
 #include "netmesh/kernel/kernel_handles.h"
@@ -30,7 +33,10 @@
 namespace skein {
 
 struct KernelPlane::State {
-  explicit State(const Options& options) : dns{options.resolv_conf} {}
+  explicit State(const Options& options)
+      : firewall{options.exec_root + "/forwarding", options.allows_routing, options.run_program},
+        dns{options.resolv_conf} {}
+  mesh::HostFirewall firewall;
   mesh::DnsServer dns;
   mesh::PortRelay relay;
   std::unique_ptr<mesh::KernelHandles> handles;
@@ -42,9 +48,12 @@ struct KernelPlane::State {
   std::shared_ptr<const NetworkState> last_word;
   std::string file_problem;
   std::vector<std::string> last_steps;
+  std::atomic<std::chrono::steady_clock::time_point> swept_at{std::chrono::steady_clock::now()};
 };
 
 namespace {
+
+constexpr std::chrono::seconds kShortestSweepPause{2};
 
 void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
@@ -75,6 +84,13 @@ std::set<std::string> touched(const std::vector<mesh::Step>& steps) {
                step);
   }
   return spaces;
+}
+
+std::size_t node_transactions(const std::vector<mesh::Step>& steps) {
+  return static_cast<std::size_t>(std::ranges::count_if(steps, [](const mesh::Step& step) {
+    const auto* edit = std::get_if<mesh::EditRules>(&step);
+    return edit != nullptr && edit->space == mesh::kNodeSpace;
+  }));
 }
 
 bool has_address(const mesh::SeenNetns& space, mesh::Ipv4 address) {
@@ -160,10 +176,27 @@ WantedNetwork KernelPlane::with_last_word(WantedNetwork wanted) {
   return wanted;
 }
 
+// iptables is updated first, because its policy must be there before forwarding is switched on.
+Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
+  std::vector<std::string> bridges{mesh::kBridgeLink};
+  for (const Network& network : wanted.own)
+    if (mesh::is_bridge(network)) bridges.push_back(mesh::bridge_link_of(network));
+  const mesh::Transit transit = state_->firewall.update(bridges);
+  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
+  if (seen) seen->transit = transit;
+  return seen;
+}
+
+bool KernelPlane::is_sweep_due() const {
+  const auto pause = std::chrono::steady_clock::now() - state_->swept_at.load();
+  return pause >= kShortestSweepPause && state_->firewall.has_changed();
+}
+
 Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   const WantedNetwork wanted = mesh::without_needless_egress(with_last_word(asked));
   state_->last_steps.clear();
-  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
+  state_->swept_at = std::chrono::steady_clock::now();
+  auto seen = read(wanted);
   if (!seen) return seen.refusal();
   const mesh::Balancer balancer = state_->handles->balancer;
   mesh::Plan plan = mesh::plan(wanted, state_->subnet, balancer, *seen);
@@ -175,6 +208,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     for (const mesh::Step& step : plan.steps) state_->last_steps.push_back(mesh::text(step));
     auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
     state_->memory = std::move(applied.memory);
+    state_->firewall.count_own_transactions(node_transactions(plan.steps));
     append(problems, std::move(applied.problems));
     seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();
@@ -270,13 +304,19 @@ Result<std::vector<std::string>> KernelPlane::used_subnets() const {
   if (!own) return own.refusal();
   const auto links = own->links();
   if (!links) return links.refusal();
+  std::vector<std::string> used{state_->subnet.text()};
+  for (const mesh::Subnet& each : mesh::link_subnets(*links)) used.push_back(each.text());
+  return used;
+}
+
+Result<std::vector<std::string>> KernelPlane::routed_subnets() {
   auto routing = mesh::Routing::open();
   if (!routing) return routing.refusal();
   const auto routes = routing->routes();
   if (!routes) return routes.refusal();
-  std::vector<std::string> used{state_->subnet.text()};
-  for (const mesh::Subnet& each : mesh::used_subnets(*links, *routes)) used.push_back(each.text());
-  return used;
+  std::vector<std::string> routed;
+  for (const mesh::Subnet& each : mesh::routed_subnets(*routes)) routed.push_back(each.text());
+  return routed;
 }
 
 const char* KernelPlane::balancer() const { return mesh::name_of(state_->handles->balancer); }
@@ -284,8 +324,9 @@ const char* KernelPlane::balancer() const { return mesh::name_of(state_->handles
 Result<void> KernelPlane::clear() {
   mesh::KernelHandles& handles = *state_->handles;
   state_->relay.close_others({});
-  if (auto dropped = handles.nft_ip.drop(); !dropped) return dropped;
-  if (auto dropped = handles.nft_bridge.drop(); !dropped) return dropped;
+  Result<void> firewall = state_->firewall.clear();
+  for (mesh::Nft* table : {&handles.nft_ip, &handles.nft_ip6, &handles.nft_bridge})
+    if (auto dropped = table->drop(); !dropped) return dropped;
   const auto links = handles.links.links();
   if (!links) return links.refusal();
   std::vector<std::string> ours;
@@ -320,7 +361,7 @@ Result<void> KernelPlane::clear() {
     return Refusal{Errc::fault, fmt::format("remove {}: {}", path, std::strerror(errno))};
   }
   state_->memory = {};
-  return {};
+  return firewall;
 }
 
 }  // namespace skein

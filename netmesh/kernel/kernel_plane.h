@@ -9,6 +9,7 @@
 // meeting. Needs CAP_NET_ADMIN and CAP_SYS_ADMIN. One thread at a time; blocks for the length of the kernel's work.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -31,6 +32,9 @@ class KernelPlane final : public NetworkPlane {
     std::vector<std::string> bridge_subnet_pool;   // CIDRs, first that is free; empty: Docker's default pools
     std::string balancer = {};                     // "ipvs", "nftables"; empty: IPVS where the kernel has it
     std::string resolv_conf = "/etc/resolv.conf";  // who is asked for names the swarm does not know
+    bool allows_routing = false;  // between the node's other networks, if ip_forward has to be switched on
+    // Runs iptables (mesh::RunProgram); empty: it is not used.
+    std::function<Result<std::string>(const std::vector<std::string>&, const std::string&)> run_program = {};
   };
 
   static Result<std::unique_ptr<KernelPlane>> open(Options options);
@@ -38,9 +42,14 @@ class KernelPlane final : public NetworkPlane {
 
   Result<NetworkSeen> apply(const WantedNetwork& wanted) override;
   Result<BridgeInfo> bridge() const override;  // known from open() on, also before the bridge is made
-  Result<std::vector<std::string>> used_subnets() const override;  // any thread, also while apply() runs
-  // Leaves net.ipv4.ip_forward as it is: somebody else may rely on it by now.
+  // Those of the node's addresses, and of its routes. Any thread, also while apply() runs.
+  Result<std::vector<std::string>> used_subnets() const override;
+  static Result<std::vector<std::string>> routed_subnets();
   Result<void> clear() override;
+
+  // Whether apply() should be called although nothing new is wanted: others have changed firewall rules.
+  // Any thread in the node's namespace.
+  bool is_sweep_due() const;
 
   const char* balancer() const;  // "ipvs" or "nftables"
 
@@ -51,6 +60,7 @@ class KernelPlane final : public NetworkPlane {
   struct State;
   explicit KernelPlane(std::unique_ptr<State> state);
   WantedNetwork with_last_word(WantedNetwork wanted);
+  Result<mesh::Seen> read(const WantedNetwork& wanted);
   void leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan& plan);
   std::vector<std::string> attend_sandboxes(const WantedNetwork& wanted, const mesh::Seen& seen);
   NetworkSeen report(const WantedNetwork& wanted, const mesh::Plan& plan, const mesh::Seen& seen) const;

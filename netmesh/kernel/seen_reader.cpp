@@ -13,6 +13,7 @@
 #include "netmesh/plan/bridge_networks.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
+#include "netmesh/plan/subnet_choice.h"
 #include "netmesh/relay/relay_socket.h"
 
 namespace skein::mesh {
@@ -91,6 +92,17 @@ Result<void> read_inside(Links& inside, Balancer balancer, bool overlay, bool ta
   return tables ? read_tables(balancer, overlay, space) : Result<void>{};
 }
 
+// An address on the loopback or on a dummy link is meant to be reached by other links.
+std::map<std::string, Subnet> uplinks_of(const std::map<std::string, SeenLink>& links) {
+  std::map<std::string, Subnet> uplinks;
+  for (const auto& [name, link] : links) {
+    if (name == "lo" || link.kind == "dummy") continue;
+    for (const std::string& cidr : link.addresses)
+      if (const auto subnet = network_of(cidr)) uplinks[cidr.substr(0, cidr.find('/'))] = *subnet;
+  }
+  return uplinks;
+}
+
 class Reading {
  public:
   Reading(KernelHandles& handles, const WantedNetwork& wanted, const std::set<std::string>* only)
@@ -129,18 +141,26 @@ class Reading {
     SeenNetns space;
     auto links = handles_.links.links();
     if (!links) return links.refusal();
+    seen.uplinks = uplinks_of(*links);
     for (auto& [name, link] : *links) {
       if (is_our_link_name(name) || seen.memory.bridges.contains(name)) space.links.emplace(name, std::move(link));
     }
-    std::vector<std::string> keys{"net.ipv4.ip_forward", fmt::format("net.ipv4.conf.{}.route_localnet", kBridgeLink)};
-    for (const std::string& bridge : seen.memory.bridges)
+    std::vector<std::string> keys{"net.ipv4.ip_forward", "net.ipv6.conf.default.accept_ra"};
+    std::set<std::string> bridges = seen.memory.bridges;
+    bridges.emplace(kBridgeLink);
+    for (const std::string& bridge : bridges) {
       keys.push_back(fmt::format("net.ipv4.conf.{}.route_localnet", bridge));
+      keys.push_back(fmt::format("net.ipv6.conf.{}.accept_ra", bridge));
+    }
     for (const char* family : {"ipv4", "ipv6"})
       for (const int n : {1, 2, 3}) keys.push_back(fmt::format("net.{}.neigh.default.gc_thresh{}", family, n));
     read_sysctls(keys, space);
     auto rules = handles_.nft_ip.read();
     if (!rules) return rules.refusal();
     space.rules = *std::move(rules);
+    auto rules6 = handles_.nft_ip6.read();
+    if (!rules6) return rules6.refusal();
+    space.rules6 = *std::move(rules6);
     auto isolation = handles_.nft_bridge.read();
     if (!isolation) return isolation.refusal();
     space.bridge_rules = *std::move(isolation);

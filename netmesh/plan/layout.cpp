@@ -118,7 +118,7 @@ class LayingOut {
     for (const auto& [id, network] : facts_.networks)
       if (network.is_bridge()) bridges.push_back(network);
     for (const BridgeNetwork& bridge : bridges) add_bridge(bridge, space);
-    space.sysctls["net.ipv4.ip_forward"] = "1";
+    ignore_router_advertisements(bridges, space);
     const Overlay* ingress = index_.ingress();
     BackendsByPort ports = port_table(tasks_, memory_, ingress == nullptr, layout_.problems);
     if (ingress != nullptr) {
@@ -132,8 +132,19 @@ class LayingOut {
     raise_neighbour_limits(space);
     layout_.relayed = relayed_ports(ports);
     space.rules = node_rules(bridges, ports, {vxlan_port(false), vxlan_port(true)});
+    if (facts_.transit != Transit::allowed) keep_ports_on_their_links(space.rules, bridges, ports, facts_.uplinks);
+    if (facts_.transit == Transit::dropped_by_own_table) drop_transit(space.rules, bridges);
+    space.rules6 = node_rules6(bridges);
     space.bridge_rules = isolation_rules();
     space.sealing = sealing();
+  }
+
+  // Otherwise a container could become the node's IPv6 router (CVE-2020-13401). A link with a small MTU has no IPv6.
+  void ignore_router_advertisements(const std::vector<BridgeNetwork>& bridges, Netns& space) const {
+    constexpr std::uint32_t kLeastIpv6Mtu = 1280;
+    if (!facts_.sysctls.contains("net.ipv6.conf.default.accept_ra")) return;
+    for (const BridgeNetwork& bridge : bridges)
+      if (bridge.mtu >= kLeastIpv6Mtu) space.sysctls[fmt::format("net.ipv6.conf.{}.accept_ra", bridge.link)] = "0";
   }
 
   // What tasks know of their neighbours counts against the node's limits. They are only in the first namespace of a

@@ -16,6 +16,7 @@
 #include "netmesh/plan/balancer.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "netmesh/plan/netns.h"
+#include "netmesh/plan/seen.h"
 
 namespace skein::mesh {
 
@@ -37,6 +38,8 @@ struct KernelFacts {
   std::map<std::string, std::string> sysctls = {};  // of the node's own namespace, as they are
   std::set<PortKey> taken = {};                     // by programs of the node, before a rule of ours led elsewhere
   BridgeNetworks networks = {};                     // the node's own, beside docker_gwbridge
+  Transit transit = Transit::allowed;
+  std::map<std::string, Subnet> uplinks = {};  // as in Seen
 };
 
 Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts);

@@ -7,7 +7,7 @@
 //   skn<12 digits>  the same on a bridge network of the node alone, whose own bridge has a name of Docker's: br-<12 of
 //                   id>, docker0, or what its user chose. memory.h has the names of those that are ours
 //   eth0, eth1...   the inside ends, in the task's namespace: overlays first, docker_gwbridge last
-//   table skein     every nftables rule: family ip, and family bridge for what passes between ports of the bridge
+//   table skein     every nftables rule: families ip and ip6, and bridge for what passes between ports of the bridge
 // Linux allows 15 bytes for an interface name.
 #pragma once
 #include <string>
@@ -25,6 +25,8 @@ inline constexpr char kOverlayVxlan[] = "skvxlan";
 inline constexpr char kIngressLink[] = "eth0";  // the ingress network's leg on docker_gwbridge
 inline constexpr char kTaskLinkPrefix[] = "skt";
 inline constexpr char kNodeLegPrefix[] = "skn";
+// Of the bridges behind which the nodes of the demo and local machines run. Their scripts own them.
+inline constexpr char kDemoLinkPrefix[] = "skein-";
 inline constexpr char kDefaultBridge[] = "bridge";  // the id of the network that containers are on unless they say so
 inline constexpr char kTable[] = "skein";
 inline constexpr char kIpFamily[] = "ip";

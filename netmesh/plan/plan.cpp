@@ -54,7 +54,9 @@ class Planning {
                 seen.can_seal,
                 seen.spaces.at(kNodeSpace).sysctls,
                 taken_ports(seen),
-                bridge_networks(wanted.own, plan_.problems)},
+                bridge_networks(wanted.own, plan_.problems),
+                seen.transit,
+                seen.uplinks},
         seen_{seen},
         have_{seen.spaces},
         ingress_{ingress_sandbox(wanted)} {
@@ -79,6 +81,7 @@ class Planning {
       if (name != kNodeSpace) rules(name, space);
     }
     rules(kNodeSpace, layout_.spaces.at(kNodeSpace));
+    forward_last();
     published_ports();
     removals();
     return std::move(plan_);
@@ -240,6 +243,13 @@ class Planning {
     edit(name, kIp6Family, want.rules6, have.rules6);
     if (name != kNodeSpace) edit(name, kBridgeFamily, want.bridge_rules, have.bridge_rules);
     if (want.services != have.services) add(EditServices{name, want.services});
+  }
+
+  // After the rules that restrict it.
+  void forward_last() {
+    const auto& sysctls = have_[kNodeSpace].sysctls;
+    const auto now = sysctls.find("net.ipv4.ip_forward");
+    if (now == sysctls.end() || now->second != "1") add(SetSysctl{kNodeSpace, "net.ipv4.ip_forward", "1"});
   }
 
   // UDP clients that began before their port was published are known to conntrack as going nowhere.

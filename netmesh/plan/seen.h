@@ -12,6 +12,9 @@
 
 namespace skein::mesh {
 
+// What happens to packets from one of the node's other networks to another one (netmesh/kernel/host_firewall.h).
+enum class Transit : std::uint8_t { allowed, dropped_by_iptables, dropped_by_own_table };
+
 struct Seen {
   Memory memory;
   std::map<std::string, SeenNetns> spaces;  // "": the node's own
@@ -21,6 +24,8 @@ struct Seen {
   std::uint16_t last_ephemeral = 60999;
   bool filters_bridged = false;  // br_netfilter is there
   bool can_seal = false;         // ESP is there
+  Transit transit = Transit::allowed;
+  std::map<std::string, Subnet> uplinks;  // the node's IPv4 addresses on links to other machines -> their subnets
 };
 
 }  // namespace skein::mesh

@@ -3,22 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 
 #include "netmesh/plan/names.h"
 
 namespace skein::mesh {
-namespace {
 
-// "10.1.2.3/24" -> 10.1.2.0/24; host addresses (/31, /32) count as themselves.
 std::optional<Subnet> network_of(const std::string& cidr) {
   const auto slash = cidr.find('/');
   const auto address = Ipv4::parse(cidr.substr(0, slash));
   if (!address || slash == std::string::npos) return std::nullopt;
   return Subnet::around(*address, static_cast<unsigned>(std::stoul(cidr.substr(slash + 1))));
 }
-
-}  // namespace
 
 std::vector<std::string> default_bridge_pool() {
   std::vector<std::string> pool;
@@ -27,11 +22,17 @@ std::vector<std::string> default_bridge_pool() {
   return pool;
 }
 
-std::vector<Subnet> used_subnets(const std::map<std::string, SeenLink>& links, const std::set<Route>& routes) {
-  std::vector<Subnet> used;
+std::vector<Subnet> routed_subnets(const std::set<Route>& routes) {
+  constexpr unsigned kShortestPrefix = 8;
+  std::vector<Subnet> routed;
   for (const Route& route : routes) {
-    if (!route.destination.none()) used.push_back(route.destination);
+    if (route.destination.prefix >= kShortestPrefix) routed.push_back(route.destination);
   }
+  return routed;
+}
+
+std::vector<Subnet> link_subnets(const std::map<std::string, SeenLink>& links) {
+  std::vector<Subnet> used;
   for (const auto& [name, link] : links) {
     for (const std::string& address : link.addresses) {
       if (const auto network = network_of(address)) used.push_back(*network);
@@ -47,12 +48,17 @@ Result<Subnet> choose_subnet(const std::vector<std::string>& pool, const std::ma
     const auto ours = network_of(*bridge->second.addresses.begin());
     if (ours && ours->prefix >= 8 && ours->prefix <= 30) return *ours;
   }
-  const std::vector<Subnet> used = used_subnets(links, routes);
-  for (const std::string& text : pool) {
-    const auto candidate = Subnet::parse(text);
-    if (!candidate) return candidate.refusal();
-    const auto meets = [&](const Subnet& other) { return candidate->overlaps(other); };
-    if (std::none_of(used.begin(), used.end(), meets)) return *candidate;
+  const std::vector<Subnet> used = link_subnets(links), routed = routed_subnets(routes);
+  for (const bool within_routes : {false, true}) {
+    for (const std::string& text : pool) {
+      const auto candidate = Subnet::parse(text);
+      if (!candidate) return candidate.refusal();
+      const auto meets = [&](const Subnet& other) { return candidate->overlaps(other); };
+      const auto is_in_the_way = [&](const Subnet& route) {
+        return meets(route) && (!within_routes || route.prefix >= candidate->prefix);
+      };
+      if (std::ranges::none_of(used, meets) && std::ranges::none_of(routed, is_in_the_way)) return *candidate;
+    }
   }
   return Refusal{Errc::exhausted, "could not find an available, non-overlapping IPv4 address pool for docker_gwbridge"};
 }

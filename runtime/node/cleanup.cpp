@@ -20,6 +20,7 @@
 #include "runtime/containers/processes/process.h"
 #include "runtime/images/image_store.h"
 #include "runtime/node/daemon_config.h"
+#include "runtime/node/networks/host_programs.h"
 #include "runtime/node/root_lock.h"
 
 namespace skein {
@@ -76,6 +77,7 @@ Result<void> end_networks(const DaemonConfig& config) {
   KernelPlane::Options options;
   options.exec_root = config.exec_root;
   options.data_root = config.data_root;
+  options.run_program = run_host_program;
   Result<std::unique_ptr<KernelPlane>> plane = KernelPlane::open(std::move(options));
   return plane ? (*plane)->clear() : plane.refusal();
 }

@@ -31,6 +31,7 @@
 #include "runtime/node/daemon_log.h"
 #include "runtime/node/host_facts.h"
 #include "runtime/node/metrics.h"
+#include "runtime/node/networks/host_programs.h"
 #include "runtime/node/networks/node_plane.h"
 #include "runtime/node/node_catalog.h"
 #include "runtime/node/process_memory.h"
@@ -61,13 +62,15 @@ void block_signals() {
   ::signal(SIGPIPE, SIG_IGN);
 }
 
-// Once a minute, unmaps the code that has been used since. An idle daemon then needs little of it.
-int next_signal() {
-  constexpr timespec kMinute{60, 0};
+// Calls `each_second` while it waits. Once a minute, unmaps the code that has been used since. An idle daemon then needs
+// little of it.
+int next_signal(const std::function<void()>& each_second) {
+  constexpr timespec kSecond{1, 0};
   const sigset_t set = awaited_signals();
-  for (;;) {
-    if (const int signal = ::sigtimedwait(&set, nullptr, &kMinute); signal > 0) return signal;
-    unmap_unused_code();
+  for (unsigned seconds = 1;; ++seconds) {
+    if (const int signal = ::sigtimedwait(&set, nullptr, &kSecond); signal > 0) return signal;
+    each_second();
+    if (seconds % 60 == 0) unmap_unused_code();
   }
 }
 
@@ -104,6 +107,7 @@ class Daemon {
       : config_{config}, passed_{PassedSockets::take()}, manager_{ServiceManager::take()} {}
   Result<void> start();
   void reload(const ReadConfig& read);
+  void follow_host();
   void stop();
 
  private:
@@ -198,7 +202,8 @@ Result<void> Daemon::open_networks(const std::string& id) {
   // The first subnet of a pool is for the default bridge, as Docker has it.
   const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
   Result<std::unique_ptr<KernelPlane>> plane =
-      KernelPlane::open({config_.exec_root, config_.data_root, others, config_.balancer, *resolvers});
+      KernelPlane::open({config_.exec_root, config_.data_root, others, config_.balancer, *resolvers,
+                         config_.allows_routing, run_host_program});
   if (!plane) return plane.refusal();
   plane_ = std::move(*plane);
   Result<NetworkSpec> bridge = default_bridge(config_);
@@ -207,6 +212,7 @@ Result<void> Daemon::open_networks(const std::string& id) {
                             clock_};
   parts.bridge = std::move(*bridge);
   parts.subnet_pool = std::move(*pool);
+  parts.routed_subnets = KernelPlane::routed_subnets;
   parts.bridge_is_used = has_processes_on_bridge(executor_->directory());
   Result<std::unique_ptr<NodeNetworks>> networks = NodeNetworks::open(std::move(parts));
   if (!networks) return networks.refusal();
@@ -415,6 +421,12 @@ void Daemon::reload(const ReadConfig& read) {
   manager_.ready();
 }
 
+// Others change the machine's addresses and firewall rules while the daemon runs.
+void Daemon::follow_host() {
+  node_->follow_address();
+  if (plane_->is_sweep_due()) node_->sweep_networks();
+}
+
 void Daemon::stop() {
   manager_.stopping();
   if (node_) node_->stop();  // first: calls that wait for the cluster are answered
@@ -442,7 +454,7 @@ Result<void> run_daemon(const DaemonConfig& config, const ReadConfig& read) {
     return started;
   }
   int signal = 0;
-  while ((signal = next_signal()) == SIGHUP) daemon.reload(read);
+  while ((signal = next_signal([&daemon] { daemon.follow_host(); })) == SIGHUP) daemon.reload(read);
   spdlog::info("daemon: stopping, containers keep running signal={}", signal);
   daemon.stop();
   return {};

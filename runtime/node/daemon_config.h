@@ -75,6 +75,7 @@ struct DaemonConfig {
   int mtu = 0;                                                 // 0: 1500
   bool icc = true;                                             // its containers reach each other
   bool masquerade = true;                                      // what leaves it has the node's address
+  bool allows_routing = false;                                 // between the node's other networks
   std::string published_ip;                                    // of ports published without an address; empty: all
   // Of every bridge network that names no subnet: base=CIDR,size=LENGTH. None: Docker's.
   std::vector<std::string> address_pools;

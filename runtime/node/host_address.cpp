@@ -4,17 +4,21 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <sys/ioctl.h>
 
 #include <algorithm>
 #include <memory>
 #include <vector>
+
+#include "events/base/unique_fd.h"
 
 namespace skein {
 namespace {
 
 struct Found {
   std::string address, interface;
-  bool global = false;  // others may reach it
+  bool global = false;     // others may reach it
+  bool has_subnet = true;  // it is not a /32
 };
 
 bool is_link_local(const in_addr& address) { return (ntohl(address.s_addr) >> 16) == 0xA9FE; }
@@ -35,7 +39,8 @@ std::vector<Found> addresses() {
     const in_addr& address = reinterpret_cast<const sockaddr_in*>(at->ifa_addr)->sin_addr;
     if (inet_ntop(AF_INET, &address, text, sizeof text) == nullptr) continue;
     const bool global = (at->ifa_flags & IFF_LOOPBACK) == 0 && (at->ifa_flags & IFF_UP) != 0 && !is_link_local(address);
-    found.push_back({text, at->ifa_name, global});
+    const auto* mask = reinterpret_cast<const sockaddr_in*>(at->ifa_netmask);
+    found.push_back({text, at->ifa_name, global, mask == nullptr || mask->sin_addr.s_addr != INADDR_NONE});
   }
   return found;
 }
@@ -103,6 +108,25 @@ Result<std::string> resolve_address(const std::string& host, AddressFor purpose)
   const bool zero = host == "0.0.0.0" || host == "::";
   if (!is_ip(host) || (zero && purpose != AddressFor::listening)) return no_address(host, purpose);
   return host;
+}
+
+bool is_first_address(const std::string& address, const std::string& interface) {
+  const UniqueFd socket{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
+  ifreq request{};
+  interface.copy(request.ifr_name, IFNAMSIZ - 1);
+  in_addr expected{};
+  return socket && ::ioctl(socket.get(), SIOCGIFADDR, &request) == 0 &&
+         inet_pton(AF_INET, address.c_str(), &expected) == 1 &&
+         reinterpret_cast<const sockaddr_in*>(&request.ifr_addr)->sin_addr.s_addr == expected.s_addr;
+}
+
+std::optional<std::string> lasting_address(const std::string& interface) {
+  std::vector<Found> found = addresses();
+  std::erase_if(found,
+                [&](const Found& one) { return one.interface != interface || one.address.starts_with("169.254."); });
+  if (found.size() > 1) std::erase_if(found, [](const Found& one) { return !one.has_subnet; });
+  if (found.size() != 1) return std::nullopt;
+  return found.front().address;
 }
 
 std::string interface_of(const std::string& address) {

@@ -3,6 +3,7 @@
 //
 // Threads: any. Errors: Errc::invalid with Docker's texts. Source: moby daemon/cluster/listen_addr.go.
 #pragma once
+#include <optional>
 #include <string>
 
 #include "events/base/result.h"
@@ -25,5 +26,11 @@ Result<std::string> resolve_address(const std::string& host, AddressFor purpose)
 
 // Empty: no interface of this machine has that address.
 std::string interface_of(const std::string& address);
+
+// Whether it is the interface's first address. Unlike interface_of(), this does not list all interfaces.
+bool is_first_address(const std::string& address, const std::string& interface);
+
+// The only address of the interface, apart from link-local ones and, if there is another, virtual ones (/32).
+std::optional<std::string> lasting_address(const std::string& interface);
 
 }  // namespace skein

@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "runtime/node/host_address.h"
@@ -36,6 +37,12 @@ Result<std::string> advertised(const std::string& host, const std::string& seen)
   return host.empty() ? choose_address() : resolve_address(host, AddressFor::advertising);
 }
 
+// The address that the interface has in place of `address`; none: the machine still has that one, or it is not clear.
+std::optional<std::string> successor_of(const std::string& address, const std::string& interface) {
+  if (interface.empty() || is_first_address(address, interface) || !interface_of(address).empty()) return std::nullopt;
+  return lasting_address(interface);
+}
+
 }  // namespace
 
 Result<NodeFile> place_node(NodeFile file, const TypedAddresses& typed, const std::string& seen) {
@@ -54,6 +61,7 @@ Result<NodeFile> place_node(NodeFile file, const TypedAddresses& typed, const st
   file.interface = interface_of(*addr);
   file.manager_addr = join_host_port(*addr, *port);
   file.data_path_addr = *data_path;
+  file.data_path_interface = *data_path == *addr ? "" : interface_of(*data_path);
   return file;
 }
 
@@ -71,9 +79,10 @@ Result<NodeFile> move_node(NodeFile file, const TypedAddresses& typed) {
 }
 
 bool follow_interface(NodeFile& file) {
-  if (file.interface.empty() || !interface_of(file.addr).empty()) return false;
-  const Result<std::string> now = resolve_address(file.interface, AddressFor::advertising);
-  if (!now) return false;
+  const std::optional<std::string> data_path = successor_of(file.data_path_addr, file.data_path_interface);
+  if (data_path) file.data_path_addr = *data_path;
+  const std::optional<std::string> now = successor_of(file.addr, file.interface);
+  if (!now) return data_path.has_value();
   const std::string before = std::exchange(file.addr, *now);
   if (file.data_path_addr == before) file.data_path_addr = *now;
   for (std::string* each : {&file.listen_addr, &file.manager_addr})

@@ -24,9 +24,9 @@ Result<NodeFile> place_node(NodeFile file, const TypedAddresses& typed, const st
 // its default counts as not typed. A data path address that this machine has not is let go.
 Result<NodeFile> move_node(NodeFile file, const TypedAddresses& typed);
 
-// After a restart: if the machine has lost the address under which others know this node, the one that the same
-// interface has now takes its place. Keeps what it cannot better: an address that never was this machine's (NAT), an
-// interface that has none yet or several. True: changed.
+// If the machine has lost the address under which others know this node, or its data path address, the one that the
+// same interface has takes its place. Keeps an address that never was this machine's (NAT), and one whose interface has
+// none yet or several. True: changed.
 bool follow_interface(NodeFile& file);
 
 }  // namespace skein

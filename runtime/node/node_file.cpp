@@ -24,6 +24,7 @@ Result<std::optional<NodeFile>> read_node_file(const std::string& path) {
   read.listen_addr = json.value("listen_addr", "");
   read.manager_addr = json.value("manager_addr", "");
   read.data_path_addr = json.value("data_path_addr", "");
+  read.data_path_interface = json.value("data_path_interface", "");
   read.founding = json.value("founding", false);
   read.restored = json.value("restored", false);
   for (const auto& [id, addr] : json.value("managers", std::map<std::string, std::string>{})) {
@@ -44,6 +45,7 @@ Result<void> write_node_file(const std::string& path, const NodeFile& file) {
                                {"listen_addr", file.listen_addr},
                                {"manager_addr", file.manager_addr},
                                {"data_path_addr", file.data_path_addr},
+                               {"data_path_interface", file.data_path_interface},
                                {"managers", managers},
                                {"founding", file.founding},
                                {"restored", file.restored}};

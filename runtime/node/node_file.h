@@ -18,6 +18,7 @@ struct NodeFile {
   std::string listen_addr;                     // host:port that this node's server listens on while it is a manager
   std::string manager_addr;                    // host:port where others reach it
   std::string data_path_addr;                  // packets of overlay networks go here
+  std::string data_path_interface;             // which had it when it was chosen, if it is not `addr`
   std::vector<wire::ManagerAddress> managers;  // as last heard
   bool restored = false;                       // from a backup: the other managers are lost, go on alone
   bool founding = false;                       // the swarm is not founded yet: forget it if this is found at a start

@@ -56,18 +56,18 @@ class DockerDaemon(Daemon):
         self.process.wait()
 
 
-def _kind():
+def engine_kind():
     return DockerDaemon if shutil.which("dockerd", path=PATH) else Daemon
 
 
 def old_engine(lab):
     """A started engine, which the lab removes."""
-    return lab.daemon("old", kind=_kind()).start()
+    return lab.daemon("old", kind=engine_kind()).start()
 
 
 def old_swarm(lab, count):
     """A swarm of engines on the lab's switch, old1 and so on. The first is its manager."""
-    nodes = [lab.host("old%d" % (number + 1), kind=_kind()).start() for number in range(count)]
+    nodes = [lab.host("old%d" % (number + 1), kind=engine_kind()).start() for number in range(count)]
     nodes[0].docker("swarm", "init", "--advertise-addr", nodes[0].address)
     for node in nodes[1:]:
         node.join(nodes[0])

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/rules/expressions.h"
 
@@ -27,12 +29,13 @@ void add_frame(RuleSet& rules) {
 }
 
 // route_localnet is on for the bridge, so that 127.0.0.1:<published> works; the guard keeps tasks from using it the
-// other way, to reach what listens on the node's loopback (CVE-2020-8558). A VXLAN device takes a frame from anybody:
-// by the data path's ports a task could put frames on networks that it is not on, here and, under this node's address,
-// elsewhere.
+// other way, to reach what listens on the node's loopback (CVE-2020-8558) or to send from it. A VXLAN device takes a
+// frame from anybody: by the data path's ports a task could put frames on networks that it is not on, here and, under
+// this node's address, elsewhere.
 void add_guard(RuleSet& rules, const BridgeNetwork& bridge, const std::vector<std::uint16_t>& data_path) {
   auto& guard = rules.chains["guard"];
   guard.push_back(rule(from(bridge), match(field("ip", "daddr"), prefix(loopback())), verdict("drop")));
+  guard.push_back(rule(from(bridge), match(field("ip", "saddr"), prefix(loopback())), verdict("drop")));
   for (const std::uint16_t port : data_path)
     guard.push_back(rule(from(bridge), match(field("udp", "dport"), port), verdict("drop")));
 }
@@ -43,9 +46,18 @@ void add_hairpin(RuleSet& rules, const BridgeNetwork& bridge) {
                                          was_translated(), set(meta("mark"), kHairpinMark)));
 }
 
-void add_lookups(RuleSet& rules) {
-  rules.chains["prerouting"] = {rule(to_this_space(), judged(port_fields(), "@published"))};
-  rules.chains["output"] = rules.chains["prerouting"];
+json port_lookup() { return judged(port_fields(), "@published"); }
+
+// Translation comes before the kernel's check of addresses, so a neighbour that routes 127.0.0.1 or a bridge's address
+// through this node would reach the ports that are published there. `accept` leaves a packet untranslated.
+void add_lookups(RuleSet& rules, const std::vector<BridgeNetwork>& bridges) {
+  auto& prerouting = rules.chains["prerouting"];
+  prerouting.push_back(rule(match(field("ip", "daddr"), prefix(loopback())), verdict("accept")));
+  for (const BridgeNetwork& bridge : bridges) prerouting.push_back(rule(from(bridge), to_this_space(), port_lookup()));
+  for (const BridgeNetwork& bridge : bridges)
+    prerouting.push_back(rule(match(field("ip", "daddr"), bridge.gateway.text()), verdict("accept")));
+  prerouting.push_back(rule(to_this_space(), port_lookup()));
+  rules.chains["output"] = {prerouting.back()};
   rules.chains["input"] = {rule(match(ct("state"), "new", "in"), match(port_fields(), "@refused"), go_to("refuse"))};
   add_refusing_chain(rules, "refuse");
 }
@@ -109,7 +121,7 @@ RuleSet node_rules(const std::vector<BridgeNetwork>& bridges, const BackendsByPo
   RuleSet rules;
   add_frame(rules);
   add_published_ports(rules, ports);
-  add_lookups(rules);
+  add_lookups(rules, bridges);
   for (const BridgeNetwork& bridge : bridges)
     if (bridge.internal) add_internal(rules, bridge);
   for (const BridgeNetwork& bridge : bridges) {
@@ -118,6 +130,47 @@ RuleSet node_rules(const std::vector<BridgeNetwork>& bridges, const BackendsByPo
     if (!bridge.internal) add_forward(rules, bridge);
     add_postrouting(rules, bridge);
   }
+  return rules;
+}
+
+// A client in the address's own subnet may arrive by another link, if the node has two there.
+void keep_ports_on_their_links(RuleSet& rules, const std::vector<BridgeNetwork>& bridges, const BackendsByPort& ports,
+                               const std::map<std::string, Subnet>& uplinks) {
+  const json by_other_link = match({{"fib", {{"result", "type"}, {"flags", {"daddr", "iif"}}}}}, "local", "!=");
+  auto& prerouting = rules.chains["prerouting"];
+  for (const auto& [port, targets] : ports) {
+    const auto uplink = uplinks.find(port.address);
+    const auto has_it = [&address = port.address](const BridgeNetwork& one) { return one.gateway.text() == address; };
+    if (uplink == uplinks.end() || std::any_of(bridges.begin(), bridges.end(), has_it)) continue;
+    const Subnet& subnet = uplink->second;
+    const json neighbours = subnet.prefix == 32 ? json(subnet.base.text()) : prefix(subnet);
+    const json number = field(protocol_name(port.protocol).c_str(), "dport");
+    prerouting.insert(std::prev(prerouting.end()),
+                      rule(match(field("ip", "daddr"), port.address), match(number, port.number),
+                           match(field("ip", "saddr"), neighbours, "!="), by_other_link, verdict("accept")));
+  }
+}
+
+// Packets into a bridge have been judged by the rules before.
+void drop_transit(RuleSet& rules, const std::vector<BridgeNetwork>& bridges) {
+  auto& forward = rules.chains["forward"];
+  for (const BridgeNetwork& bridge : bridges) forward.push_back(rule(from(bridge), verdict("accept")));
+  const std::string demo = std::string{kDemoLinkPrefix} + "*";
+  forward.push_back(rule(match(meta("iifname"), demo), verdict("accept")));
+  forward.push_back(
+      rule(match(meta("oifname"), demo), match(ct("state"), {"established", "related"}, "in"), verdict("accept")));
+  forward.push_back(rule(verdict("drop")));
+}
+
+RuleSet node_rules6(const std::vector<BridgeNetwork>& bridges) {
+  RuleSet rules;
+  if (std::all_of(bridges.begin(), bridges.end(), [](const BridgeNetwork& one) { return one.six.empty(); }))
+    return rules;
+  add_base_chain(rules, "forward", "filter", "forward", 0);
+  for (const BridgeNetwork& bridge : bridges)
+    if (!bridge.six.empty() && bridge.internal) add_internal(rules, bridge);
+  for (const BridgeNetwork& bridge : bridges)
+    if (!bridge.six.empty() && !bridge.internal && !bridge.open_by_ipv6) add_forward(rules, bridge);
   return rules;
 }
 

@@ -23,6 +23,16 @@ using BackendsByPort = std::map<PortKey, std::vector<Backend>>;
 RuleSet node_rules(const std::vector<BridgeNetwork>& bridges, const BackendsByPort& ports,
                    const std::vector<std::uint16_t>& data_path);
 
+// For a node that is no router. A port that is published on one of the `uplinks` (address -> subnet) is not reached
+// from the node's other networks.
+void keep_ports_on_their_links(RuleSet& rules, const std::vector<BridgeNetwork>& bridges, const BackendsByPort& ports,
+                               const std::map<std::string, Subnet>& uplinks);
+// Drops forwarded packets that neither come from a bridge nor go to one.
+void drop_transit(RuleSet& rules, const std::vector<BridgeNetwork>& bridges);
+
+// Family ip6: the same filtering for bridges with IPv6, in case the node forwards it. Empty if there is none.
+RuleSet node_rules6(const std::vector<BridgeNetwork>& bridges);
+
 // Family bridge: no frame passes from one task's port to another's, whatever its protocol, except flows that a
 // published port of this node sent that way. Bridge port isolation would do but for br_netfilter: where that is on (any
 // machine that ran Docker) a translated packet between two ports is bridged, not routed, and isolation drops it.

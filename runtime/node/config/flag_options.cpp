@@ -133,6 +133,8 @@ void describe_networks(CLI::App& app, DaemonConfig& config) {
   app.add_option("--mtu", config.mtu, "MTU of the default bridge (default 1500)")->check(CLI::Range(0, 65535));
   app.add_flag("--icc", config.icc, "Allow containers on the default bridge to reach each other (default true)");
   app.add_option("--ip", config.published_ip, "Default address of published ports (default 0.0.0.0)");
+  app.add_flag("--ip-forward-no-drop", config.allows_routing,
+               "Forward packets between the other networks of this machine, too");
   app.add_flag("--ip-masq", config.masquerade, "Masquerade packets that leave the default bridge (default true)");
 }
 

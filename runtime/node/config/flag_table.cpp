@@ -9,8 +9,7 @@ constexpr FlagUse kNoEffect = FlagUse::no_effect, kFixed = FlagUse::fixed;
 constexpr bool kSwitch = true;
 
 constexpr std::string_view kOwnRules =
-    "skeind's networks need firewall rules. They are in separate nftables tables and do not change other rules; remove "
-    "this option";
+    "skeind's networks need firewall rules; remove this option, and restrict published ports in the chain DOCKER-USER";
 constexpr std::string_view kNoContainerd = "containers are run by crun and conmon, without containerd";
 constexpr std::string_view kOneRuntime = "containers are run by crun; remove this option";
 constexpr std::string_view kRealtime =
@@ -145,8 +144,7 @@ constexpr FlagRow kRows[] = {
     {"", "host-gateway-ips", kFixed, "write one address as host-gateway-ip"},
     {"ip-forward", "ip-forward", kFixed, "the node must forward packets, so that containers can reach other machines",
      "true", kSwitch},
-    {"ip-forward-no-drop", "ip-forward-no-drop", kNoEffect, "skeind does not change the policy of the FORWARD chain",
-     "true", kSwitch},
+    {"ip-forward-no-drop", "ip-forward-no-drop"},
     {"iptables", "iptables", kFixed, kOwnRules, "true", kSwitch},
     {"ip6tables", "ip6tables", kFixed, kOwnRules, "true", kSwitch},
     {"allow-direct-routing", "allow-direct-routing", kFixed,

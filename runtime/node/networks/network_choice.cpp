@@ -20,12 +20,24 @@ bool meets_any(const IpPrefix& subnet, const std::vector<std::string>& used) {
   });
 }
 
+// A route to a larger subnet is not in the way: the kernel prefers the bridge's.
+bool is_taken(const IpPrefix& subnet, const SubnetFacts& facts) {
+  return meets_any(subnet, facts.used) || std::ranges::any_of(facts.routed, [&](const std::string& text) {
+           const auto route = IpPrefix::parse(text);
+           return route && route->overlaps(subnet) && route->length() >= subnet.length();
+         });
+}
+
 // The default bridge gets the first subnet of Docker's pool.
 Result<IpPrefix> free_subnet(const SubnetFacts& facts, bool is_default) {
   std::vector<std::string> pool = facts.pool.empty() ? mesh::default_bridge_pool() : facts.pool;
   if (is_default && facts.pool.empty()) pool.insert(pool.begin(), "172.17.0.0/16");
-  for (const std::string& text : pool)
-    if (const auto subnet = IpPrefix::parse(text); subnet && !meets_any(*subnet, facts.used)) return *subnet;
+  for (const bool within_routes : {false, true}) {
+    for (const std::string& text : pool) {
+      const auto subnet = IpPrefix::parse(text);
+      if (subnet && !is_taken(*subnet, facts) && (within_routes || !meets_any(*subnet, facts.routed))) return *subnet;
+    }
+  }
   return refused(
       "could not find an available, non-overlapping IPv4 address pool among the defaults to assign to the network");
 }
@@ -40,13 +52,13 @@ Result<IpPrefix> free_ipv6_subnet(const std::vector<std::string>& used, const st
 }
 
 // Checks the subnet that the user has given, and that its gateway, range and reserved addresses are in it.
-Result<void> check_config(const std::vector<std::string>& used, IpamConfig& config) {
+Result<void> check_config(const SubnetFacts& facts, IpamConfig& config) {
   const auto subnet = IpPrefix::parse(config.subnet());
   if (!subnet) return Refusal{Errc::invalid, "invalid subnet " + config.subnet() + ": invalid CIDR block notation"};
   config.set_subnet(subnet->network().text());  // "10.1.0.1/24" stands for the subnet that contains the address
   if (subnet->length() > (subnet->is_v4() ? 30U : 126U) || subnet->length() < 8)
     return Refusal{Errc::invalid, "invalid subnet " + config.subnet() + ": it is too small for containers"};
-  if (meets_any(*subnet, used)) return refused("Pool overlaps with other one on this address space");
+  if (is_taken(*subnet, facts)) return refused("Pool overlaps with other one on this address space");
   if (config.gateway().empty()) config.set_gateway(subnet->address(1).address_text());
   const auto gateway = IpPrefix::parse_address(config.gateway());
   if (!gateway || !subnet->contains(*gateway)) return refused("no matching subnet for gateway " + config.gateway());
@@ -133,7 +145,7 @@ Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
   *network.mutable_ipam() = network.spec().ipam();
   for (IpamConfig& config : *network.mutable_ipam())
     if (!config.subnet().empty())
-      if (auto fine = check_config(facts.used, config); !fine) return fine;
+      if (auto fine = check_config(facts, config); !fine) return fine;
   for (const bool v4 : {true, false}) {
     if (config_of(network, v4) != nullptr || (!v4 && !network.spec().ipv6())) continue;
     const auto subnet =

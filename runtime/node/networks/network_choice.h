@@ -10,9 +10,10 @@
 namespace skein {
 
 struct SubnetFacts {
-  std::vector<std::string> used;       // CIDRs
-  std::string unique_local;            // a /48 for this node, for IPv6
-  std::vector<std::string> pool = {};  // IPv4 subnets in the order in which they are used; empty: Docker's
+  std::vector<std::string> used;         // CIDRs
+  std::string unique_local;              // a /48 for this node, for IPv6
+  std::vector<std::string> pool = {};    // IPv4 subnets in the order in which they are used; empty: Docker's
+  std::vector<std::string> routed = {};  // CIDRs of the node's routes. A subnet may be a part of one, if it has to
 };
 
 // Adds what the network's spec leaves open: a subnet that does not overlap with a used one, gateways, and with IPv6 a

@@ -123,15 +123,23 @@ Result<Network> NodeNetworks::made(const NetworkSpec& spec, const std::string& i
   if (spec.driver().empty()) network.mutable_spec()->set_driver("bridge");
   // A macvlan network shares the subnet of its parent interface, so it may overlap with the node's subnets.
   const bool is_shared = !mesh::is_bridge(network) && !spec.ipam().empty();
-  auto used = is_shared ? Result<std::vector<std::string>>{std::vector<std::string>{}} : parts_.used_subnets();
+  const Result<std::vector<std::string>> none{std::vector<std::string>{}};
+  auto used = is_shared ? none : parts_.used_subnets();
   if (!used) return used.refusal();
-  if (before != nullptr)
-    for (const IpamConfig& config : before->ipam()) std::erase(*used, config.subnet());
+  auto routed = is_shared || !parts_.routed_subnets ? none : parts_.routed_subnets();
+  if (!routed) return routed.refusal();
+  if (before != nullptr) {
+    for (const IpamConfig& config : before->ipam()) {
+      std::erase(*used, config.subnet());
+      std::erase(*routed, config.subnet());
+    }
+  }
   for (const Network& other : networks_)
     for (const IpamConfig& config : other.ipam()) used->push_back(config.subnet());
   for (const IpamConfig& config : default_.ipam()) used->push_back(config.subnet());
   network.set_created_at_ns(parts_.clock.now().ns);
-  if (auto chosen = choose_subnets({*used, unique_local(parts_.node_id), parts_.subnet_pool}, network); !chosen)
+  if (auto chosen = choose_subnets({*used, unique_local(parts_.node_id), parts_.subnet_pool, *routed}, network);
+      !chosen)
     return chosen.refusal();
   return network;
 }

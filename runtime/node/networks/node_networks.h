@@ -23,11 +23,12 @@ class NodeNetworks {
   struct Parts {
     std::string path;
     std::string node_id;  // id of the engine, from which its IPv6 subnets are derived
-    std::function<Result<std::vector<std::string>>()> used_subnets;  // subnets that the node has routes to or uses
+    std::function<Result<std::vector<std::string>>()> used_subnets;  // those of the node's addresses
     const Clock& clock;
     NetworkSpec bridge = {};                    // settings of the default bridge, without the name of its interface
     std::vector<std::string> subnet_pool = {};  // CIDRs; the first free one is used; empty: Docker's
     bool bridge_is_used = false;                // running containers use it, so its settings are not changed
+    std::function<Result<std::vector<std::string>>()> routed_subnets = {};  // of the node's routes; may be empty
   };
   static Result<std::unique_ptr<NodeNetworks>> open(Parts parts);
 

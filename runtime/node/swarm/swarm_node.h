@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,10 @@ class SwarmNode final : public NodeControl {
   // On networks of the swarm, too (actors/node_system.h). not_found: this node is in no swarm.
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
   void leave_networks(const TaskId& container);
+
+  // To be called regularly (host_changes.cpp). Both do nothing while the node joins or leaves.
+  void follow_address();  // if the node's interface has another address, takes part in the swarm with that one
+  void sweep_networks();  // repairs the kernel's networking
 
   std::shared_ptr<Gateway> gateway() const;       // nullptr while not a manager
   std::shared_ptr<LogAudit> audit() const;        // likewise
@@ -94,7 +99,8 @@ class SwarmNode final : public NodeControl {
   std::mutex changing_;             // one change of place at a time
   mutable std::mutex mutex_;        // membership_, locked_
   std::shared_ptr<SwarmMembership> membership_;
-  bool locked_ = false;  // a manager that waits for the unlock key; its containers run on
+  bool locked_ = false;                    // a manager that waits for the unlock key; its containers run on
+  std::optional<std::string> moving_key_;  // under changing_: the unlock key, from follow_address() until it succeeds
   mutable std::mutex attached_mutex_;
   std::map<TaskId, WantedSandbox> attached_;  // of standalone containers, since this began
 };

@@ -1,0 +1,170 @@
+#include "netmesh/kernel/host_firewall.h"
+
+#include <arpa/inet.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <utility>
+
+#include "events/base/files.h"
+#include "netmesh/kernel/netlink.h"
+#include "netmesh/kernel/sysctl.h"
+#include "netmesh/plan/rules/iptables_edits.h"
+
+namespace skein::mesh {
+namespace {
+
+constexpr char kIpForward[] = "net.ipv4.ip_forward";
+constexpr char kIptables[] = "iptables";
+constexpr char kPolicyWord[] = "policy";
+constexpr std::chrono::seconds kShortestListingPause{2};  // while rules change all the time
+constexpr std::chrono::seconds kLongestListingPause{25};  // less than the time between two sweeps
+
+std::string boot_id() { return read_text("/proc/sys/kernel/random/boot_id"); }
+
+bool has_legacy_table() {
+  return read_text("/proc/thread-self/net/ip_tables_names").find("filter") != std::string::npos;
+}
+
+// The kernel counts the transactions of nftables in each namespace. 0: it does not answer.
+std::uint32_t nftables_generation() {
+  std::uint32_t generation = 0;
+  auto netlink = Netlink::open(NETLINK_NETFILTER);
+  if (!netlink) return 0;
+  Message question{NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETGEN, 0};
+  question.header(nfgenmsg{});
+  const auto asked = netlink->dump(question, [&generation](nlmsghdr* answer) {
+    if (nlattr* id = nlmsg_find_attr(answer, sizeof(nfgenmsg), NFTA_GEN_ID)) generation = ntohl(nla_get_u32(id));
+  });
+  return asked ? generation : 0;
+}
+
+// Grows by 2 with each transaction.
+std::uint64_t rules_version() { return std::uint64_t{nftables_generation()} * 2 + (has_legacy_table() ? 1 : 0); }
+
+// `iptables` is one of these two. The kernel applies the rules of both.
+std::vector<std::string> other_programs() {
+  if (!has_legacy_table()) return {};
+  return {"iptables-legacy", "iptables-nft"};
+}
+
+bool is_set(const char* sysctl, const char* value) {
+  const auto now = read_sysctl(sysctl);
+  return now && *now == value;
+}
+
+}  // namespace
+
+HostFirewall::HostFirewall(std::string note_path, bool allows_routing, RunProgram run)
+    : note_path_{std::move(note_path)}, allows_routing_{allows_routing}, run_{std::move(run)} {
+  const std::string text = read_text(note_path_);
+  note_.was_off = !text.empty() && text.starts_with(boot_id());
+  note_.set_policy = note_.was_off && text.ends_with(kPolicyWord);
+}
+
+void HostFirewall::save(Note note) {
+  if (std::exchange(note_, note) == note) return;
+  if (!note.was_off) {
+    ::unlink(note_path_.c_str());
+  } else if (auto saved = replace_file(note_path_, boot_id() + (note.set_policy ? kPolicyWord : ""), Flush::none);
+             !saved) {
+    spdlog::warn("firewall: cannot record that forwarding was off error={:?}", saved.refusal().text);
+  }
+}
+
+Result<std::string> HostFirewall::list(const std::string& program) const {
+  if (!run_) return Refusal{Errc::not_found, "iptables is not used"};
+  return run_({program, "--wait", "5", "-S"}, "");
+}
+
+Result<void> HostFirewall::edit(const std::string& program, const std::string& edits) {
+  if (edits.empty()) return {};
+  const auto done = run_({program + "-restore", "--wait", "5", "--noflush"}, edits);
+  if (!done) return done.refusal();
+  version_ = rules_version();
+  return {};
+}
+
+Result<void> HostFirewall::update_default(bool is_off) {
+  const auto listing = list(kIptables);
+  if (!listing) return listing.refusal();
+  if (allows_routing_ && note_.set_policy) {
+    if (auto accepted = edit(kIptables, accept_policy_edit()); !accepted) return accepted;
+    save({});
+  }
+  WantedFilter wanted{bridges_};
+  wanted.sets_drop_policy = note_.was_off && !allows_routing_ && (is_off || !has_own_chain(*listing));
+  if (wanted.sets_drop_policy && !has_drop_policy(*listing)) save({true, true});
+  wanted.accepts_bridged = note_.set_policy && has_physdev_ && is_set("net.bridge.bridge-nf-call-iptables", "1");
+  auto edited = edit(kIptables, filter_edits(*listing, wanted));
+  if (edited || !wanted.accepts_bridged) return edited;
+  wanted.accepts_bridged = false;
+  edited = edit(kIptables, filter_edits(*listing, wanted));
+  has_physdev_ = !edited;
+  return edited;
+}
+
+// A table that nobody uses is left alone, and so is the one of `iptables`, which has been updated.
+Result<void> HostFirewall::update_other(const std::string& program) {
+  const auto listing = list(program);
+  if (!listing) return unless(Errc::not_found, listing.refusal());
+  const bool is_used = has_drop_policy(*listing) || has_foreign_rules(*listing) || has_own_chain(*listing) ||
+                       listing->find("\n-N ") != std::string::npos;
+  WantedFilter wanted{bridges_};
+  wanted.accepts_bridged = note_.set_policy && listing->find("--physdev-is-bridged") != std::string::npos;
+  return is_used ? edit(program, filter_edits(*listing, wanted)) : Result<void>{};
+}
+
+Transit HostFirewall::update(const std::vector<std::string>& bridges) {
+  const bool is_off = is_set(kIpForward, "0");
+  if (is_off && !allows_routing_) save({true, note_.set_policy});
+  const auto now = std::chrono::steady_clock::now();
+  const auto pause = now - read_at_.load();
+  const bool is_due = pause >= kLongestListingPause || (pause >= kShortestListingPause && has_changed());
+  if (is_off || bridges != bridges_ || is_due) {
+    bridges_ = bridges;
+    read_at_ = now;
+    version_ = rules_version();
+    Result<void> updated = update_default(is_off);
+    has_iptables_ = has_iptables_ || static_cast<bool>(updated);
+    updated = unless(Errc::not_found, updated);
+    for (const std::string& program : other_programs())
+      if (auto other = update_other(program); !other) updated = other;
+    const std::string problem = updated ? "" : updated.refusal().text;
+    if (std::exchange(problem_, problem) != problem && !problem.empty())
+      spdlog::warn("firewall: cannot update iptables; DOCKER-USER may have no effect error={:?}", problem);
+  }
+  if (!note_.was_off || allows_routing_) return Transit::allowed;
+  return has_iptables_ ? Transit::dropped_by_iptables : Transit::dropped_by_own_table;
+}
+
+bool HostFirewall::has_changed() const {
+  if (version_ != rules_version()) return true;
+  return std::chrono::steady_clock::now() - read_at_.load() >= kLongestListingPause && has_legacy_table();
+}
+
+void HostFirewall::count_own_transactions(std::size_t count) { version_ += count * 2; }
+
+Result<void> HostFirewall::clear() {
+  const auto listing = list(kIptables);
+  const bool others_forward = listing && has_drop_policy(*listing) && has_foreign_rules(*listing);
+  if (note_.was_off && !others_forward) {
+    if (auto off = write_sysctl(kIpForward, "0"); !off) return off;
+    if (listing && note_.set_policy)
+      if (auto accepted = edit(kIptables, accept_policy_edit()); !accepted) return accepted;
+  }
+  save({});
+  bridges_.clear();
+  std::vector<std::string> programs = other_programs();
+  programs.emplace_back(kIptables);
+  for (const std::string& program : programs) {
+    const auto now = list(program);
+    if (!now || !has_own_chain(*now)) continue;
+    if (auto removed = edit(program, filter_removal(*now)); !removed) return removed;
+  }
+  return {};
+}
+
+}  // namespace skein::mesh

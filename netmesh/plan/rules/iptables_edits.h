@@ -1,0 +1,29 @@
+// What Skein needs in the table `filter` of iptables, as edits of what is there. Pure.
+//
+// An `accept` in the table `skein` does not override a `drop` in another table. So the chain FORWARD gets two jumps:
+//   DOCKER-USER     first. It has the administrator's rules, and Skein never changes them.
+//   SKEIN-FORWARD   last, so that all other rules hold, but before a final rule that drops everything. It accepts the
+//                   packets of containers, which the table `skein` filters.
+// A listing is the output of `iptables -S`. Edits are input for `iptables-restore --noflush`; empty: nothing to do.
+#pragma once
+#include <string>
+#include <vector>
+
+namespace skein::mesh {
+
+struct WantedFilter {
+  std::vector<std::string> bridges;
+  bool sets_drop_policy = false;
+  bool accepts_bridged = false;  // packets within other programs' bridges, which br_netfilter shows to FORWARD
+};
+
+std::string filter_edits(const std::string& listing, const WantedFilter& wanted);
+// Removes SKEIN-FORWARD, and DOCKER-USER if it is empty and dockerd has no rules.
+std::string filter_removal(const std::string& listing);
+std::string accept_policy_edit();
+
+bool has_own_chain(const std::string& listing);
+bool has_drop_policy(const std::string& listing);
+bool has_foreign_rules(const std::string& listing);  // in FORWARD or DOCKER-USER
+
+}  // namespace skein::mesh

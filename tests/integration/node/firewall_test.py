@@ -1,0 +1,195 @@
+"""What a node's neighbours can reach, and how Skein works beside other firewall rules.
+
+  near 10.77.0.x --- 10.77.0.1 node 10.88.0.1 --- 10.88.0.2 far       both route everything through the node
+"""
+import os
+import subprocess
+import sys
+import unittest
+
+import old_engine
+import shell_image
+from lab import Lab, binary, wait_until
+
+SHELL = shell_image.NAME
+NODE, NODE_FAR, FAR = "10.77.0.1", "10.88.0.1", "10.88.0.2"
+CONNECT = "import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])), float(sys.argv[3]))"
+LISTEN = "import socket, sys; s = socket.create_server(('', 80)); print(flush=True); sys.stdin.read()"
+
+
+def run(netns, script):
+    done = subprocess.run(["nsenter", "--net=/run/netns/" + netns, "sh", "-ec", script], capture_output=True,
+                          text=True, check=False)
+    assert done.returncode == 0, script + "\n" + done.stderr
+    return done.stdout
+
+
+def connects(netns, address, port, seconds=0.5):
+    """The kernels answer by themselves, so load does not delay this. `netns`: a name or a path."""
+    command = ["nsenter", "--net=" + os.path.join("/run/netns", netns), sys.executable, "-Sc", CONNECT, address,
+               str(port), str(seconds)]
+    return subprocess.run(command, capture_output=True, check=False).returncode == 0
+
+
+class TwoNetworks(unittest.TestCase):
+    def prepare(self, **kind):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+        self.node = self.lab.host(**kind)
+        self.near, self.far = self.lab.outside(), self.lab.outside()
+        self.near_address = run(self.near, "ip -4 -br addr show eth0").split()[2].split("/")[0]
+        run(self.far, "ip link del eth0; ip link add eth0 type veth peer name eth1 netns %s; ip link set eth0 up;"
+            "ip addr add %s/24 dev eth0; ip route add default via %s" % (self.node.netns, FAR, NODE_FAR))
+        self.on_node("ip addr add %s/24 dev eth1; ip link set eth1 up; sysctl -w net.ipv4.ip_forward=0" % NODE_FAR)
+        run(self.near, "ip route add default via " + NODE)
+        server = subprocess.Popen(["nsenter", "--net=/run/netns/" + self.far, sys.executable, "-c", LISTEN],
+                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.addCleanup(server.communicate)
+        server.stdout.readline()
+
+    def on_node(self, script):
+        return run(self.node.netns, script)
+
+    def serve(self, *flags):
+        """Starts the container `web`. -> the path of its namespace"""
+        shell_image.load(self.node)
+        self.node.docker("run", "-d", "--name", "web", "-p", "8080:80", *flags, SHELL, "httpd", "-f", "-h", "/data")
+        inside = "/proc/%s/ns/net" % self.node.docker("inspect", "-f", "{{.State.Pid}}", "web")
+        self.reaches(self.near, NODE, 8080)
+        self.reaches(inside, FAR, 80)
+        return inside
+
+    def reaches(self, netns, address, port):
+        wait_until(lambda: connects(netns, address, port), "%s reaches %s:%d" % (netns, address, port), 40)
+
+    def is_no_router(self):
+        self.assertFalse(connects(self.near, FAR, 80))
+
+
+class AsDockerTest(TwoNetworks):
+    """The same commands and results with both engines."""
+
+    def check(self):
+        self.node.start()
+        self.serve()
+        self.is_no_router()
+        address = self.node.docker("inspect", "-f", "{{.NetworkSettings.Networks.bridge.IPAddress}}", "web")
+        self.node.docker("exec", "-d", "web", "httpd", "-f", "-p", "81")
+        self.reaches(self.node.netns, address, 81)
+        self.assertFalse(connects(self.near, address, 81), "a port that is not published")
+        self.on_node("iptables -I DOCKER-USER -s %s -p tcp --dport 80 -j DROP" % self.near_address)
+        self.assertFalse(connects(self.near, NODE, 8080))
+        self.reaches(self.far, NODE_FAR, 8080)
+        self.on_node("iptables -D DOCKER-USER 1; iptables -I DOCKER-USER -i eth0 -o eth1 -j ACCEPT;"
+                     "iptables -I DOCKER-USER -i eth1 -o eth0 -j ACCEPT")
+        self.reaches(self.near, FAR, 80)
+
+    def test_skein(self):
+        self.prepare()
+        self.check()
+
+    def test_the_other_engine(self):
+        self.prepare(kind=old_engine.engine_kind())
+        self.check()
+
+
+class FirewallTest(TwoNetworks):
+    def setUp(self):
+        self.prepare()
+
+    def test_ports_on_one_address_stay_there(self):
+        self.node.start()
+        gateway = self.node.docker("network", "inspect", "-f", "{{(index .IPAM.Config 0).Gateway}}", "bridge")
+        inside = self.serve("-p", "127.0.0.1:8081:80", "-p", gateway + ":8082:80", "-p", NODE_FAR + ":8083:80")
+        run(self.near, "ip addr del 127.0.0.1/8 dev lo; sysctl -w net.ipv4.conf.all.route_localnet=1")
+        for address, port, client in (("127.0.0.1", 8081, self.node.netns), (gateway, 8082, inside),
+                                      (NODE_FAR, 8083, self.far)):
+            self.reaches(client, address, port)
+            self.reaches(self.node.netns, address, port)
+            self.assertFalse(connects(self.near, address, port), address)
+        self.reaches(inside, NODE_FAR, 8083)
+        self.reaches(self.near, NODE_FAR, 8080)
+        self.assertNotIn("not applied", self.node.log())
+
+    def test_no_router_after_restarts_and_flushes_and_all_is_undone(self):
+        self.node.start()
+        self.serve()
+        self.node.kill()
+        self.node.start()
+        self.is_no_router()
+        self.on_node("nft flush ruleset")
+        self.reaches(self.near, NODE, 8080)
+        self.is_no_router()
+        self.node.stop()
+        self.is_no_router()
+        self.on_node("%s cleanup --data-root %s --exec-root %s --cgroup-parent %s" %
+                     (binary("skeind"), self.node.data_root, self.node.exec_root, self.node.cgroup))
+        self.assertEqual(self.on_node("iptables -S; sysctl -n net.ipv4.ip_forward"),
+                         "-P INPUT ACCEPT\n-P FORWARD ACCEPT\n-P OUTPUT ACCEPT\n0\n")
+
+    def test_no_router_without_iptables_unless_it_is_wanted(self):
+        os.symlink("/bin/false", os.path.join(self.node.home, "iptables"))
+        self.node.wrapper = ["env", "PATH=%s:%s" % (self.node.home, os.environ["PATH"])]
+        self.node.start()
+        self.serve()
+        self.node.kill()
+        self.node.start()
+        self.is_no_router()
+        self.assertIn("cannot update iptables", self.node.log())
+        self.assertNotIn("not applied", self.node.log())
+        self.node.stop()
+        self.node.wrapper = []
+        self.node.start()
+        self.is_no_router()
+        self.node.stop()
+        self.node.flags.append("--ip-forward-no-drop")
+        self.node.start()
+        self.reaches(self.near, FAR, 80)
+
+    def test_a_router_stays_one_and_keeps_containers_private_by_ipv6(self):
+        self.on_node("sysctl -w net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1;"
+                     "ip addr add fd77::1/64 dev eth0 nodad")
+        run(self.near, "ip addr add fd77::99/64 dev eth0 nodad; ip -6 route add default via fd77::1")
+        self.node.start()
+        shell_image.load(self.node)
+        self.reaches(self.near, FAR, 80)
+        for name, options in (("a", ()), ("b", ("-o", "com.docker.network.bridge.gateway_mode_ipv6=nat-unprotected"))):
+            self.node.docker("network", "create", "--ipv6", "--subnet", "fd01:%s::/64" % name, *options, name)
+            self.node.docker("run", "-d", "--network", name, "--ip6", "fd01:%s::7" % name, SHELL, "httpd", "-f")
+            self.reaches(self.node.netns, "fd01:%s::7" % name, 80)
+        self.reaches(self.near, "fd01:b::7", 80)
+        self.assertFalse(connects(self.near, "fd01:a::7", 80))
+        self.node.docker("run", "--rm", "--network", "a", SHELL, "ping", "-c", "1", "-w", "20", "fd77::99")
+        self.assertEqual(self.on_node("sysctl -n net.ipv6.conf.docker0.accept_ra"), "0\n")
+        self.assertNotIn("not applied", self.node.log())
+
+    def test_beside_the_rules_of_others(self):
+        """Rules that drop everything give way to containers, and rules that name somebody hold."""
+        self.on_node("iptables -P FORWARD DROP; iptables -A FORWARD -s %s -p tcp --syn -j DROP;"
+                     "iptables -A FORWARD -j REJECT" % FAR)
+        self.node.start()
+        inside = self.serve()
+        self.assertFalse(connects(self.far, NODE_FAR, 8080))
+        self.on_node("iptables-legacy -P FORWARD DROP")
+        self.reaches(self.near, NODE, 8080)
+        self.reaches(inside, FAR, 80)
+        self.node.docker("network", "create", "later")
+        self.node.docker("run", "--rm", "--network", "later", SHELL, "ping", "-c", "1", "-w", "20", self.near_address)
+
+    def test_with_the_routes_of_a_vpn(self):
+        for route in ("0.0.0.0/1", "128.0.0.0/1", "172.16.0.0/12", "172.18.0.0/16", "192.168.0.0/16"):
+            self.on_node("ip route add %s via %s" % (route, FAR))
+        self.node.start()
+        self.serve()
+        self.node.docker("network", "create", "any")
+        self.node.docker("network", "create", "--subnet", "10.5.0.0/24", "chosen")
+        self.node.docker("network", "create", "--subnet", "172.18.0.0/16", "taken", status=1)
+        self.assertEqual(self.on_node("ip route show 172.18.0.0/16").split()[1:], ["via", FAR, "dev", "eth1"])
+        self.on_node("ip route del 172.16.0.0/12; ip route add 172.16.0.0/13 via " + FAR)
+        self.node.docker("network", "create", "beside")
+        self.assertEqual(self.node.docker("network", "inspect", "-f", "{{(index .IPAM.Config 0).Subnet}}", "beside"),
+                         "172.24.0.0/16")
+
+
+if __name__ == "__main__":
+    unittest.main()
