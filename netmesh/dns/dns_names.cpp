@@ -33,6 +33,42 @@ DnsNames::DnsNames(const WantedNetwork& wanted) {
   add_own(wanted);
 }
 
+DnsNames::DnsNames(const ProxyNames& message) {
+  for (const ProxyAddress& six : message.sixes()) sixes_[Ipv4{six.address()}] = six.text();
+  for (const ProxyZone& zone : message.zones()) {
+    Names& names = networks_[zone.network_id()];
+    names.network = zone.network_name();
+    for (const ProxyAddress& pointer : zone.pointers()) names.names[Ipv4{pointer.address()}] = pointer.text();
+    for (const ProxyName& name : zone.names()) {
+      Named& named = names.named[name.name()];
+      named.has_six = name.has_six();
+      for (const std::uint32_t address : name.addresses()) named.addresses.push_back({address});
+    }
+  }
+}
+
+ProxyNames DnsNames::message() const {
+  const auto fill = [](ProxyAddress& entry, Ipv4 address, const std::string& text) {
+    entry.set_address(address.value);
+    entry.set_text(text);
+  };
+  ProxyNames message;
+  for (const auto& [address, six] : sixes_) fill(*message.add_sixes(), address, six);
+  for (const auto& [id, names] : networks_) {
+    ProxyZone& zone = *message.add_zones();
+    zone.set_network_id(id);
+    zone.set_network_name(names.network);
+    for (const auto& [address, name] : names.names) fill(*zone.add_pointers(), address, name);
+    for (const auto& [text, named] : names.named) {
+      ProxyName& name = *zone.add_names();
+      name.set_name(text);
+      name.set_has_six(named.has_six);
+      for (const Ipv4 address : named.addresses) name.add_addresses(address.value);
+    }
+  }
+  return message;
+}
+
 void DnsNames::add_own(const WantedNetwork& wanted) {
   for (const Network& network : wanted.own)
     if (network.id() != kDefaultBridge) networks_[network.id()].network = lower_case(network.spec().name());

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "actors/ports/network_plane.h"
+#include "events/proto/network_proxy.pb.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/network_index.h"
 
@@ -28,6 +29,8 @@ class DnsNames {
   };
 
   explicit DnsNames(const WantedNetwork& wanted);
+  explicit DnsNames(const ProxyNames& message);
+  ProxyNames message() const;
 
   // Asked by a task on these networks, in its order. No value: the swarm knows no such name there.
   std::optional<Named> find(const std::string& name, const std::vector<std::string>& networks) const;

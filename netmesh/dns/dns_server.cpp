@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <set>
 
 #include "events/base/ascii.h"
 #include "netmesh/dns/dns_message.h"
@@ -31,17 +32,15 @@ sockaddr_in own_address() {
   return address;
 }
 
-Result<int> listen_here(int kind) {
-  const int socket = ::socket(AF_INET, kind | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (socket < 0) return Refusal{Errc::fault, fmt::format("DNS: {}", std::strerror(errno))};
+Result<UniqueFd> listen_here(int kind) {
+  UniqueFd socket{::socket(AF_INET, kind | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+  if (!socket) return Refusal{Errc::fault, fmt::format("DNS: {}", std::strerror(errno))};
   const int yes = 1;
-  if (kind == SOCK_STREAM) ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  if (kind == SOCK_STREAM) ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   const sockaddr_in address = own_address();
-  const bool bound = ::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
-  if (bound && (kind == SOCK_DGRAM || ::listen(socket, 64) == 0)) return socket;
-  const Refusal why{Errc::fault, fmt::format("DNS: bind {}:{}: {}", kDnsAddress, kDnsPort, std::strerror(errno))};
-  ::close(socket);
-  return why;
+  const bool bound = ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+  if (bound && (kind == SOCK_DGRAM || ::listen(socket.get(), 64) == 0)) return socket;
+  return Refusal{Errc::fault, fmt::format("DNS: bind {}:{}: {}", kDnsAddress, kDnsPort, std::strerror(errno))};
 }
 
 }  // namespace
@@ -68,44 +67,40 @@ void DnsServer::know(std::shared_ptr<const DnsNames> names) {
   loop_.post([this, names = std::move(names)] { names_ = names; });
 }
 
-Result<void> DnsServer::attend(const std::string& space, DnsAsker asker) {
-  const auto datagrams = listen_here(SOCK_DGRAM);
+Result<DnsSockets> open_dns_sockets() {
+  auto datagrams = listen_here(SOCK_DGRAM);
   if (!datagrams) return datagrams.refusal();
-  const auto listener = listen_here(SOCK_STREAM);
-  if (!listener) {
-    ::close(*datagrams);
-    return listener.refusal();
-  }
+  auto listener = listen_here(SOCK_STREAM);
+  if (!listener) return listener.refusal();
+  return DnsSockets{*std::move(datagrams), *std::move(listener)};
+}
+
+void DnsServer::attend(const std::string& space, DnsAsker asker, int datagrams, int listener) {
   auto sandbox = std::make_shared<Sandbox>();
   sandbox->asker = std::move(asker);
-  sandbox->datagrams = *datagrams;
-  sandbox->listener = *listener;
-  attended_[space] = sandbox->asker;
+  sandbox->datagrams = datagrams;
+  sandbox->listener = listener;
   loop_.post([this, space, sandbox] {
     sandboxes_[space] = sandbox;
     loop_.watch(sandbox->datagrams, EPOLLIN, [this, sandbox](std::uint32_t) { on_datagram(sandbox); });
     loop_.watch(sandbox->listener, EPOLLIN, [this, sandbox](std::uint32_t) { on_connection(sandbox); });
   });
-  return {};
 }
 
-std::set<std::string> DnsServer::attended() const {
-  std::set<std::string> spaces;
-  for (const auto& [space, asker] : attended_) spaces.insert(space);
-  return spaces;
+void DnsServer::stop_listening() {
+  loop_.post([this] {
+    for (const auto& [space, sandbox] : sandboxes_)
+      for (const int socket : {sandbox->datagrams, sandbox->listener}) loop_.watch(socket, 0, [](std::uint32_t) {});
+  });
 }
 
 void DnsServer::change(const std::string& space, DnsAsker asker) {
-  const auto known = attended_.find(space);
-  if (known == attended_.end() || known->second == asker) return;
-  known->second = asker;
   loop_.post([this, space, asker = std::move(asker)] {
     if (const auto found = sandboxes_.find(space); found != sandboxes_.end()) found->second->asker = asker;
   });
 }
 
 void DnsServer::leave(const std::string& space) {
-  if (attended_.erase(space) == 0) return;
   loop_.post([this, space] {
     const auto found = sandboxes_.find(space);
     if (found == sandboxes_.end()) return;

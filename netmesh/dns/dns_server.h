@@ -4,17 +4,16 @@
 // node's own namespace. What the swarm knows (dns_names.h) is answered from memory, shuffled, with a short life; the
 // rest is forwarded to the task's own nameservers or the node's, and fails for tasks without a way outside.
 // A sandbox must be left before it is removed: a socket keeps its namespace alive.
-// know(), change() and leave() are called from one thread; attend() from a thread inside the sandbox, while that one
-// waits.
+// All functions are called from one thread.
 #pragma once
 #include <map>
 #include <memory>
 #include <random>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "events/base/result.h"
+#include "events/base/unique_fd.h"
 #include "netmesh/base/event_loop.h"
 #include "netmesh/dns/dns_forwarder.h"
 #include "netmesh/dns/dns_names.h"
@@ -32,15 +31,21 @@ struct DnsAsker {
 };
 DnsAsker asker_of(const WantedSandbox& sandbox, const BridgeNetworks& own);
 
+struct DnsSockets {
+  UniqueFd datagrams, listener;
+};
+Result<DnsSockets> open_dns_sockets();  // in the calling thread's namespace
+
 class DnsServer {
  public:
   explicit DnsServer(std::string resolv_conf) : resolv_conf_{std::move(resolv_conf)} {}
 
   void know(std::shared_ptr<const DnsNames> names);
-  Result<void> attend(const std::string& space, DnsAsker asker);
+  // Takes ownership of the sockets. REQUIRES that the space is not attended.
+  void attend(const std::string& space, DnsAsker asker, int datagrams, int listener);
   void change(const std::string& space, DnsAsker asker);  // of one that is attended
   void leave(const std::string& space);
-  std::set<std::string> attended() const;
+  void stop_listening();  // questions that have been read are still answered
 
  private:
   struct Sandbox;
@@ -54,8 +59,7 @@ class DnsServer {
   void forward(const SandboxPtr& sandbox, const std::string& query, bool by_tcp, Reply reply);
 
   const std::string resolv_conf_;
-  std::map<std::string, DnsAsker> attended_;  // of the callers' thread
-  std::shared_ptr<const DnsNames> names_;     // of the loop's thread, like all below
+  std::shared_ptr<const DnsNames> names_;  // of the loop's thread, like all below
   std::map<std::string, SandboxPtr> sandboxes_;
   std::mt19937 random_{std::random_device{}()};
   DnsForwarder forwarder_{loop_};

@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "events/base/overloaded.h"
-#include "netmesh/dns/dns_server.h"
 #include "netmesh/kernel/applier.h"
 #include "netmesh/kernel/host_firewall.h"
 #include "netmesh/kernel/ipsec.h"
@@ -27,7 +26,7 @@
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/plan.h"
 #include "netmesh/plan/subnet_choice.h"
-#include "netmesh/relay/port_relay.h"
+#include "netmesh/proxy/proxy_client.h"
 #include "netmesh/relay/relay_socket.h"
 
 namespace skein {
@@ -35,10 +34,9 @@ namespace skein {
 struct KernelPlane::State {
   explicit State(const Options& options)
       : firewall{options.exec_root + "/forwarding", options.allows_routing, options.run_program},
-        dns{options.resolv_conf} {}
+        proxy{options.exec_root + "/proxy", options.resolv_conf, options.start_proxy} {}
   mesh::HostFirewall firewall;
-  mesh::DnsServer dns;
-  mesh::PortRelay relay;
+  mesh::ProxyClient proxy;
   std::unique_ptr<mesh::KernelHandles> handles;
   mesh::Subnet subnet;
   mesh::Memory memory;  // as on disk
@@ -123,6 +121,18 @@ void refuse_unmade(const WantedNetwork& wanted, const std::vector<std::string>& 
   }
 }
 
+Result<mesh::DnsSockets> open_resolver(mesh::KernelHandles& handles, const std::string& sandbox) {
+  mesh::DnsSockets sockets;
+  const auto entered = handles.in(sandbox, [&sockets](mesh::Links&) -> Result<void> {
+    auto opened = mesh::open_dns_sockets();
+    if (!opened) return opened.refusal();
+    sockets = *std::move(opened);
+    return {};
+  });
+  if (!entered) return entered.refusal();
+  return sockets;
+}
+
 // A task whose port cannot be opened for IPv6 clients does not start.
 void refuse_unserved(const WantedNetwork& wanted, const mesh::PortKey& port, const std::string& why, mesh::Plan& plan) {
   for (const WantedSandbox& sandbox : wanted.sandboxes) {
@@ -182,6 +192,7 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
   for (const Network& network : wanted.own)
     if (mesh::is_bridge(network)) bridges.push_back(mesh::bridge_link_of(network));
   const mesh::Transit transit = state_->firewall.update(bridges);
+  state_->handles->listeners.leave_out(state_->proxy.inodes());
   auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
   if (seen) seen->transit = transit;
   return seen;
@@ -189,7 +200,7 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
 
 bool KernelPlane::is_sweep_due() const {
   const auto pause = std::chrono::steady_clock::now() - state_->swept_at.load();
-  return pause >= kShortestSweepPause && state_->firewall.has_changed();
+  return state_->proxy.has_failed() || (pause >= kShortestSweepPause && state_->firewall.has_changed());
 }
 
 Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
@@ -203,7 +214,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   std::vector<std::string> problems = std::move(plan.problems);
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
   leave_sandboxes(wanted, plan);
-  state_->relay.close_others(plan.relayed);
+  state_->proxy.close_others(plan.relayed);
   if (!plan.steps.empty()) {
     for (const mesh::Step& step : plan.steps) state_->last_steps.push_back(mesh::text(step));
     auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
@@ -216,12 +227,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     refuse_unmade(wanted, problems, plan);
     for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text(step));
   }
-  append(problems, attend_sandboxes(wanted, *seen));
-  for (auto& [port, why] : state_->relay.serve(plan.relayed)) {
-    refuse_unserved(wanted, port, why, plan);
-    problems.push_back(why);
-  }
-  state_->handles->listeners.leave_out(state_->relay.inodes());
+  append(problems, update_proxy(wanted, *seen, plan));
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
   NetworkSeen report_now = report(wanted, plan, *seen);
@@ -231,32 +237,32 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
 
 // Before the steps: a socket would keep a removed namespace alive.
 void KernelPlane::leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan& plan) {
-  std::set<std::string> gone = state_->dns.attended();
+  std::set<std::string> gone = state_->proxy.sandboxes();
   for (const WantedSandbox& sandbox : wanted.sandboxes) gone.erase(sandbox.task.str());
   for (const mesh::Step& step : plan.steps) {
     if (const auto* anew = std::get_if<mesh::MakeSpace>(&step)) gone.insert(anew->space);
   }
-  for (const std::string& space : gone) state_->dns.leave(space);
+  for (const std::string& space : gone) state_->proxy.leave(space);
 }
 
-std::vector<std::string> KernelPlane::attend_sandboxes(const WantedNetwork& wanted, const mesh::Seen& seen) {
-  state_->dns.know(std::make_shared<const mesh::DnsNames>(wanted));
+std::vector<std::string> KernelPlane::update_proxy(const WantedNetwork& wanted, const mesh::Seen& seen,
+                                                   mesh::Plan& plan) {
+  mesh::WantedProxy served;
+  served.ports = plan.relayed;
   std::vector<std::string> problems, told_by_the_plan;
   const mesh::BridgeNetworks own = mesh::bridge_networks(wanted.own, told_by_the_plan);
-  const std::set<std::string> attended = state_->dns.attended();
   for (const WantedSandbox& sandbox : wanted.sandboxes) {
-    const std::string& name = sandbox.task.str();
-    const auto space = seen.spaces.find(name);
-    const bool ready = space != seen.spaces.end() && space->second.bound;
-    if (!ready || !mesh::has_names(sandbox)) continue;
-    mesh::DnsAsker asker = mesh::asker_of(sandbox, own);
-    if (attended.contains(name)) {
-      state_->dns.change(name, std::move(asker));
-      continue;
-    }
-    const auto served =
-        state_->handles->in(name, [&](mesh::Links&) { return state_->dns.attend(name, std::move(asker)); });
-    if (!served) problems.push_back(fmt::format("task {}: {}", name, served.refusal().text));
+    const auto space = seen.spaces.find(sandbox.task.str());
+    if (space != seen.spaces.end() && space->second.bound && mesh::has_names(sandbox))
+      served.resolvers[space->first] = mesh::asker_of(sandbox, own);
+  }
+  if (!served.resolvers.empty()) served.names = mesh::DnsNames{wanted}.message();
+  served.open_resolver = [this](const std::string& sandbox) { return open_resolver(*state_->handles, sandbox); };
+  const mesh::ProxyProblems unserved = state_->proxy.serve(served);
+  for (const auto& [sandbox, why] : unserved.resolvers) problems.push_back(fmt::format("task {}: {}", sandbox, why));
+  for (const auto& [port, why] : unserved.ports) {
+    refuse_unserved(wanted, port, why, plan);
+    problems.push_back(why);
   }
   return problems;
 }
@@ -323,7 +329,7 @@ const char* KernelPlane::balancer() const { return mesh::name_of(state_->handles
 
 Result<void> KernelPlane::clear() {
   mesh::KernelHandles& handles = *state_->handles;
-  state_->relay.close_others({});
+  state_->proxy.clear();
   Result<void> firewall = state_->firewall.clear();
   for (mesh::Nft* table : {&handles.nft_ip, &handles.nft_ip6, &handles.nft_bridge})
     if (auto dropped = table->drop(); !dropped) return dropped;
@@ -336,7 +342,6 @@ Result<void> KernelPlane::clear() {
   if (!ours.empty()) {
     if (auto removed = handles.links.remove_all(ours); !removed) return removed;
   }
-  for (const std::string& space : state_->dns.attended()) state_->dns.leave(space);
   const auto sandboxes = handles.sandboxes.list();
   if (!sandboxes) return sandboxes.refusal();
   for (const auto& [space, bound] : *sandboxes) {

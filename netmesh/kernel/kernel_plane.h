@@ -35,6 +35,8 @@ class KernelPlane final : public NetworkPlane {
     bool allows_routing = false;  // between the node's other networks, if ip_forward has to be switched on
     // Runs iptables (mesh::RunProgram); empty: it is not used.
     std::function<Result<std::string>(const std::vector<std::string>&, const std::string&)> run_program = {};
+    // Starts the network proxy (mesh::ProxyClient::Start); empty: names and IPv6 ports are served by this process.
+    std::function<Result<void>(const std::string&, const std::string&)> start_proxy = {};
   };
 
   static Result<std::unique_ptr<KernelPlane>> open(Options options);
@@ -47,8 +49,8 @@ class KernelPlane final : public NetworkPlane {
   static Result<std::vector<std::string>> routed_subnets();
   Result<void> clear() override;
 
-  // Whether apply() should be called although nothing new is wanted: others have changed firewall rules.
-  // Any thread in the node's namespace.
+  // Whether apply() should be called although nothing new is wanted: others have changed firewall rules, or the
+  // network proxy has ended. Any thread in the node's namespace.
   bool is_sweep_due() const;
 
   const char* balancer() const;  // "ipvs" or "nftables"
@@ -62,7 +64,7 @@ class KernelPlane final : public NetworkPlane {
   WantedNetwork with_last_word(WantedNetwork wanted);
   Result<mesh::Seen> read(const WantedNetwork& wanted);
   void leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan& plan);
-  std::vector<std::string> attend_sandboxes(const WantedNetwork& wanted, const mesh::Seen& seen);
+  std::vector<std::string> update_proxy(const WantedNetwork& wanted, const mesh::Seen& seen, mesh::Plan& plan);
   NetworkSeen report(const WantedNetwork& wanted, const mesh::Plan& plan, const mesh::Seen& seen) const;
   std::unique_ptr<State> state_;
 };

@@ -3,13 +3,11 @@
 // packets to IPv4 addresses (relayed_ports.h). Tasks see the gateway of their bridge as the client. The reasons are in
 // docs/dev/decisions/0009-published-ports-by-ipv6-are-relayed.md.
 //
-// Ports are open while they are wanted and this process runs; TCP connections last until one side or this process ends
-// them. Called by one thread at a time, in the network namespace of the ports; a thread of its own does the relaying.
+// TCP connections last until one side or this process ends them, also when their port is closed. Called by one thread
+// at a time, in the network namespace of the ports; a thread of its own does the relaying.
 #pragma once
-#include <cstdint>
+#include <cstddef>
 #include <map>
-#include <set>
-#include <string>
 #include <vector>
 
 #include "netmesh/base/event_loop.h"
@@ -23,23 +21,16 @@ class PortRelay {
  public:
   PortRelay();
 
-  // Opens and closes ports and changes their targets to match `wanted`. Returns which ports could not be opened, and
-  // why; the next call tries them again.
-  std::map<PortKey, std::string> serve(const BackendsByPort& wanted);
-  // Closes ports that are not in `wanted`. They are free on return.
-  void close_others(const BackendsByPort& wanted);
-  std::set<std::uint32_t> inodes() const;  // of the open ports' sockets
+  // Takes ownership of a socket from open_port(). REQUIRES that the port is not open, and at least one backend.
+  void open(const PortKey& key, int socket, const std::vector<Backend>& backends);
+  void change(const PortKey& key, const std::vector<Backend>& backends);  // REQUIRES that it is open
+  void close(const PortKey& key);                                         // it is free on return
+  std::size_t connections();                                              // of TCP
 
  private:
-  struct Port {
-    int socket = -1;
-    std::uint32_t inode = 0;
-    std::vector<Backend> backends;
-  };
-  Result<void> open(const PortKey& key, const std::vector<Backend>& backends);
-  void change(const PortKey& key, Port& port, const std::vector<Backend>& backends);
+  void run_on_loop(const EventLoop::Work& work);  // and waits for it
 
-  std::map<PortKey, Port> ports_;
+  std::map<PortKey, int> sockets_;
   std::map<int, RelayTargetsPtr> targets_;  // this and the following are used on the loop's thread
   StreamRelay streams_;
   DatagramRelay datagrams_;

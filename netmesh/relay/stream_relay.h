@@ -23,6 +23,7 @@ class StreamRelay {
 
   void open(int listener, RelayTargetsPtr targets);  // takes ownership of the socket
   void close(int listener);
+  std::size_t connections() const { return pairs_; }
 
  private:
   struct Pair;

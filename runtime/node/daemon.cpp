@@ -62,8 +62,8 @@ void block_signals() {
   ::signal(SIGPIPE, SIG_IGN);
 }
 
-// Calls `each_second` while it waits. Once a minute, unmaps the code that has been used since. An idle daemon then needs
-// little of it.
+// Calls `each_second` while it waits. Once a minute, unmaps the code that has been used since. An idle daemon then
+// needs little of it.
 int next_signal(const std::function<void()>& each_second) {
   constexpr timespec kSecond{1, 0};
   const sigset_t set = awaited_signals();
@@ -203,7 +203,7 @@ Result<void> Daemon::open_networks(const std::string& id) {
   const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
   Result<std::unique_ptr<KernelPlane>> plane =
       KernelPlane::open({config_.exec_root, config_.data_root, others, config_.balancer, *resolvers,
-                         config_.allows_routing, run_host_program});
+                         config_.allows_routing, run_host_program, start_network_proxy});
   if (!plane) return plane.refusal();
   plane_ = std::move(*plane);
   Result<NetworkSpec> bridge = default_bridge(config_);

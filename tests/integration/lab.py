@@ -231,7 +231,7 @@ class Daemon:
                         time.sleep(0.05)
 
     def _watchers(self):
-        """The conmon processes of this daemon's containers: those that name its roots."""
+        """The conmon processes of this daemon's containers, and its network proxies: those that name its roots."""
         for path in glob.glob("/proc/[0-9]*/cmdline"):
             try:
                 with open(path, "rb") as file:
@@ -239,7 +239,8 @@ class Daemon:
             except OSError:
                 continue
             roots = (self.home.encode(), self.exec_root.encode())
-            if words[0].endswith(b"conmon") and any(w.startswith(roots) for w in words):
+            is_watcher = words[0].endswith(b"conmon") or b"network-proxy" in words
+            if is_watcher and any(w.startswith(roots) for w in words):
                 yield int(path.split("/")[2])
 
     def mounts(self):

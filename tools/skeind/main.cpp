@@ -1,5 +1,6 @@
 // skeind: the Skein daemon. `skeind cleanup` ends what a stopped one has left running; it takes the same flags, because
-// they say where that is. The daemon starts `skeind check-log` itself (runtime/audit/log_check.h).
+// they say where that is. The daemon starts `skeind check-log` (runtime/audit/log_check.h) and
+// `skeind network-proxy` (netmesh/proxy/proxy_process.h) itself.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -10,6 +11,7 @@
 #include "runtime/node/cleanup.h"
 #include "runtime/node/config/flag_reading.h"
 #include "runtime/node/daemon.h"
+#include "runtime/node/networks/host_programs.h"
 
 namespace {
 
@@ -30,6 +32,8 @@ skein::Result<skein::DaemonConfig> read_again(int argc, const char* const* argv)
 int main(int argc, char** argv) {
   if (argc > 1 && std::string_view{argv[1]} == skein::kCheckLogWord)
     return skein::run_log_check({argv + 2, argv + argc});
+  if (argc > 1 && std::string_view{argv[1]} == skein::kNetworkProxyWord)
+    return skein::run_network_proxy({argv + 2, argv + argc});
   const bool cleans_up = argc > 1 && std::string_view{argv[1]} == "cleanup";
   if (cleans_up) --argc, ++argv;
   const skein::ParsedFlags flags = skein::parse_flags(argc, argv);
