@@ -8,7 +8,7 @@ namespace {
 
 MachineFacts good_machine() {
   MachineFacts facts;
-  facts.flush_ms = 1;
+  facts.disk.flush_ms = 1;
   facts.inotify_instances = 8192;
   return facts;
 }
@@ -44,8 +44,34 @@ TEST(Doctor, ReadsWhichFirewallsDropForwardedPackets) {
     {"chain": {"family": "inet", "table": "open", "name": "f", "hook": "forward", "policy": "accept"}},
     {"chain": {"family": "ip", "table": "skein", "name": "forward", "hook": "forward", "policy": "drop"}},
     {"chain": {"family": "ip", "table": "filter", "name": "DOCKER"}}]})";
-  EXPECT_EQ(dropping_chains(chains), std::vector<std::string>{"ip filter FORWARD"});
-  EXPECT_TRUE(dropping_chains("").empty());
+  EXPECT_EQ(other_firewalls(chains).dropping_chains, std::vector<std::string>{"ip filter FORWARD"});
+  EXPECT_EQ(other_firewalls(chains).other_chains, std::vector<std::string>{"inet open f"});
+  EXPECT_TRUE(other_firewalls("").dropping_chains.empty());
+}
+
+TEST(Doctor, JudgesAFirewallByConnectionsNotByItsPolicy) {
+  MachineFacts facts = good_machine();
+  facts.forwarding.was_tried = true;
+  facts.firewalls.dropping_chains = {"inet filter forward"};
+  EXPECT_TRUE(diagnose(facts).empty());
+  facts.firewalls = {};
+  facts.firewalls.has_user_rules = true;
+  facts.forwarding.leads_in = false;
+  ASSERT_EQ(diagnose(facts).size(), 1U);
+  EXPECT_FALSE(diagnose(facts)[0].is_fault) << "the administrator restricts published ports";
+  facts.forwarding.leads_out = false;
+  EXPECT_TRUE(diagnose(facts)[0].is_fault);
+}
+
+TEST(Doctor, TellsAFullDiskFromOneThatIsAlmostFull) {
+  MachineFacts facts = good_machine();
+  facts.disk.total_bytes = std::uint64_t{100} << 30U;
+  facts.disk.free_bytes = std::uint64_t{5} << 30U;
+  EXPECT_TRUE(diagnose(facts).empty());
+  facts.disk.free_bytes = 1U << 30U;
+  EXPECT_FALSE(diagnose(facts).at(0).is_fault);
+  facts.disk.free_bytes = 1U << 20U;
+  EXPECT_TRUE(diagnose(facts).at(0).is_fault);
 }
 
 TEST(Doctor, ReadsWhichControllersOfCgroupsAreMissing) {

@@ -1,6 +1,7 @@
 """What `skein doctor` and a failed `docker swarm join` say of the network, and that the recommended commands help."""
 import os
 import re
+import shutil
 import subprocess
 import unittest
 from typing import Any
@@ -29,7 +30,7 @@ def mend(test: unittest.TestCase, said: str, host: Any) -> None:
     """Types the command that was recommended."""
     command = re.search(r"-> on (?:that|this|both) \w+: (.*)", said)
     assert command, said
-    test.assertEqual(on(host, *command[1].split()).returncode, 0, command[1])
+    test.assertEqual(on(host, "sh", "-c", command[1]).returncode, 0, command[1])
 
 
 class DoctorTest(unittest.TestCase):
@@ -48,7 +49,10 @@ class DoctorTest(unittest.TestCase):
         on(self.one, "ip", "link", "set", "eth0", "mtu", "1500")
         rules = "add table ip other; add chain ip other f { type filter hook forward priority 0; policy drop; }"
         self.assertEqual(on(self.one, "nft", rules).returncode, 0)
-        self.assertIn("another firewall drops forwarded packets (chain ip other f)", doctor(self, self.one))
+        said = doctor(self, self.one)
+        self.assertIn("another firewall drops forwarded packets (chain ip other f)", said)
+        mend(self, said, self.one)
+        self.assertEqual(doctor(self, self.one), "", "the policy is still drop, but connections pass")
 
     def test_lost_packets_of_containers_are_found(self) -> None:
         self.one.create("web", "--mode", "global", "--publish", "8080:80")
@@ -60,6 +64,67 @@ class DoctorTest(unittest.TestCase):
                       (self.two.name, self.two.address), said)
         mend(self, said, self.two)
         self.assertEqual(doctor(self, self.one), "")
+
+
+class MachineTest(unittest.TestCase):
+    """On a machine by itself."""
+
+    def setUp(self) -> None:
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+        self.node = self.lab.host()
+
+    def test_firewalls_that_reject_by_a_rule(self) -> None:
+        self.node.start()
+        before = on(self.node, "sh", "-c", "ip -br link | cut -d' ' -f1; nft list tables").stdout
+        self.assertNotIn("forwards packets", on(self.node, binary("skein"), "doctor").stdout)
+        self.assertEqual(on(self.node, "sh", "-c", "ip -br link | cut -d' ' -f1; nft list tables").stdout, before)
+        on(self.node, "iptables", "-P", "FORWARD", "ACCEPT")
+        self.assertIn("forwards packets between its networks", on(self.node, binary("skein"), "doctor").stdout)
+        on(self.node, "sh", "-c", "iptables -N ALL; iptables -A ALL -j REJECT; iptables -I FORWARD 2 -j ALL")
+        said = doctor(self, self.node)
+        self.assertIn("another firewall drops forwarded packets (iptables)", said)
+        mend(self, said, self.node)
+        self.assertEqual(doctor(self, self.node), "")
+        rules = ("add table inet firewalld; add chain inet firewalld f { type filter hook forward priority 10; };"
+                 "add rule inet firewalld f ct state established accept;"
+                 "add rule inet firewalld f ct status dnat accept;"
+                 "add rule inet firewalld f reject with icmpx admin-prohibited")
+        self.assertEqual(on(self.node, "nft", rules).returncode, 0)
+        said = doctor(self, self.node)
+        self.assertIn("(firewalld)\n       containers on this node cannot reach other machines\n", said)
+        self.assertIn("firewall-cmd --permanent --zone=trusted", said)
+
+    def test_a_full_disk_and_an_unusable_certificate(self) -> None:
+        """The doctor is not told the data root."""
+        os.mkdir(self.node.data_root)
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", self.node.data_root], check=True)
+        self.node.start().docker("swarm", "init", "--advertise-addr", self.node.address)
+        self.assertIn("This machine is ready", on(self.node, binary("skein"), "doctor").stdout)
+        filler = os.path.join(self.node.data_root, "filler")
+        subprocess.run(["fallocate", "-l", str(shutil.disk_usage(self.node.data_root).free - 2 ** 20), filler],
+                       check=True)
+        said = on(self.node, binary("skein"), "doctor").stdout
+        self.assertIn("the disk of %s is full" % self.node.data_root, said)
+        self.assertNotIn("ready", said)
+        os.unlink(filler)
+        self.node.stop()
+        for start, end, expected in (("20200101000000Z", "20200401000000Z", "expired at 2020-04-01"),
+                                     ("20900101000000Z", "20900401000000Z", "is not valid before 2090-01-01")):
+            self.replace_certificate(start, end)
+            self.assertIn("the certificate of this node " + expected, doctor(self, self.node))
+
+    def replace_certificate(self, start: str, end: str) -> None:
+        """By one with the same names that is valid between these times."""
+        config = ("[ca]\ndefault_ca=own\n[own]\ndatabase=index\nserial=serial\nnew_certs_dir=.\ndefault_md=sha256\n"
+                  "policy=names\npreserve=yes\nunique_subject=no\n[names]\nO=supplied\nOU=supplied\nCN=supplied\n")
+        script = ("printf %s \"$1\" >config; touch index; openssl ecparam -name prime256v1 -genkey -out key;"
+                  "openssl x509 -x509toreq -in $0 -signkey key -out request;"
+                  "openssl ca -batch -notext -rand_serial -config config -selfsign -keyfile key -in request -out $0"
+                  " -startdate $2 -enddate $3")
+        path = os.path.join(self.node.data_root, "swarm/certificates/swarm-node.crt")
+        subprocess.run(["sh", "-ec", script, path, config, start, end], cwd=self.node.home, check=True,
+                       capture_output=True)
 
 
 class JoinTest(unittest.TestCase):

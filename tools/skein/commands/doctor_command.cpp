@@ -8,15 +8,17 @@
 #include "runtime/system/system_ports.h"
 #include "tools/skein/doctor/diagnosis.h"
 #include "tools/skein/doctor/machine_reader.h"
+#include "tools/skein/doctor/paths/certificate_reader.h"
 #include "tools/skein/doctor/paths/cluster_reader.h"
+#include "tools/skein/doctor/paths/forward_probe.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
 namespace {
 
 struct DoctorFlags {
-  std::string data_root = "/var/lib/skein";
-  std::string join;  // address of a manager
+  std::string data_root;  // empty: the daemon's
+  std::string join;       // address of a manager
   bool faults_only = false;
 };
 
@@ -27,11 +29,22 @@ void print(Console& console, const Finding& finding) {
   if (!finding.mend.empty()) console.out << printable("       -> {}\n", finding.mend);
 }
 
+std::string data_folder(Session& session, const DoctorFlags& flags) {
+  std::string folder = flags.data_root;
+  if (folder.empty()) {
+    const auto about = session.engine().get("/info");
+    folder = about ? about->value("DockerRootDir", "") : "/var/lib/skein";
+  }
+  return std::filesystem::exists(folder) ? folder : "/var/lib";
+}
+
 int examine(Session& session, const DoctorFlags& flags) {
   if (::geteuid() != 0) return session.misuse("skein doctor must run as root");
-  const std::string folder = std::filesystem::exists(flags.data_root) ? flags.data_root : "/var/lib";
+  const std::string folder = data_folder(session, flags);
   MachineFacts facts = read_machine(folder);
   const SystemClock clock;
+  facts.forwarding = try_forwarding(folder);
+  facts.certificate = read_certificate(folder, clock.now());
   if (flags.join.empty()) {
     auto engine = session.engine();
     read_cluster(engine, clock, facts);
@@ -52,9 +65,8 @@ int examine(Session& session, const DoctorFlags& flags) {
 void add_doctor_command(CLI::App& app, Session& session) {
   CLI::App* command = app.add_subcommand("doctor", "Check this machine for problems that affect Skein");
   const auto flags = std::make_shared<DoctorFlags>();
-  command
-      ->add_option("--data-root", flags->data_root, "Folder of the daemon's state; the speed of its disk is measured")
-      ->capture_default_str();
+  command->add_option("--data-root", flags->data_root,
+                      "Folder of the daemon's state (default: that of the running daemon, or /var/lib/skein)");
   command->add_option("--join", flags->join, "Also check the connection to this manager, which the machine is to join");
   command->add_flag("--faults-only", flags->faults_only, "Print only faults");
   command->callback([=, &session] { session.action = [=, &session] { return examine(session, *flags); }; });

@@ -22,13 +22,45 @@ struct NodePath {
   bool loses_vxlan = false;
 };
 
+// What came of real connections through this machine (paths/forward_probe.h).
+struct Forwarding {
+  bool was_tried = false;     // not if the daemon has made no bridges yet
+  bool is_on = true;          // ip_forward
+  bool leads_out = true;      // from containers to other machines
+  bool leads_in = true;       // from other machines to published ports
+  bool leads_across = false;  // from one of the machine's other networks to another one
+};
+
+// Where forwarded packets may be dropped. This explains a failed connection, and proves nothing.
+struct OtherFirewalls {
+  bool has_firewalld = false;
+  std::vector<std::string> dropping_chains;  // of nftables, with the policy drop: "inet filter forward"
+  std::vector<std::string> other_chains;     // with the policy accept
+  bool has_user_rules = false;               // in DOCKER-USER
+};
+
+struct DataDisk {
+  std::string folder;
+  std::string write_error;  // empty: a file could be written
+  std::uint64_t free_bytes = UINT64_MAX, total_bytes = 0;
+  double flush_ms = 0;  // of a small write, median
+};
+
+struct NodeCertificate {
+  enum class State : std::uint8_t { usable, expired, not_yet_valid, invalid };  // usable also: there is none
+  State state = State::usable;
+  std::string detail;  // the time at which it ends or begins, or why it is invalid
+};
+
 struct MachineFacts {
   bool has_overlayfs = true, has_vxlan = true, has_ipvs = true, has_esp = true;
   std::vector<std::string> missing_controllers;  // cgroup controllers that limits of containers need: "memory"
-  std::vector<std::string> dropping_chains;  // of other firewalls, in the way of forwarded packets: "ip filter FORWARD"
+  Forwarding forwarding;
+  OtherFirewalls firewalls;
   std::vector<TakenPort> taken_ports;
   bool clock_is_synchronised = true;
-  double flush_ms = 0;  // of a small write, median
+  DataDisk disk;
+  NodeCertificate certificate;
   std::uint64_t inotify_instances = 0;
   bool has_name_server = true;
   std::vector<NodePath> paths;  // to the other nodes of the swarm, if this is a manager

@@ -1,14 +1,17 @@
 #include "tools/skein/doctor/machine_reader.h"
 
 #include <fcntl.h>
+#include <sys/statvfs.h>
 #include <sys/timex.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -19,6 +22,7 @@ namespace skein::cli {
 namespace {
 
 constexpr std::size_t kFlushes = 21;
+constexpr std::size_t kTrialBytes = 65536;
 
 // `command` is ours, never typed text. Its standard output; `status`: how it ended.
 std::string output_of(const char* command, int* status = nullptr) {
@@ -38,19 +42,36 @@ bool works(const char* command) {
   return status == 0;
 }
 
-double flush_ms(const std::string& folder) {
-  const std::string path = folder + "/.skein-doctor";
-  const UniqueFd file{::open(path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)};
-  if (!file) return 0;
+double flush_ms(const UniqueFd& file) {
   std::array<double, kFlushes> took{};
   for (double& one : took) {
     const auto began = std::chrono::steady_clock::now();
     if (::pwrite(file.get(), "x", 1, 0) != 1 || ::fdatasync(file.get()) != 0) break;
     one = std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - began).count();
   }
-  ::unlink(path.c_str());
   std::nth_element(took.begin(), took.begin() + kFlushes / 2, took.end());
   return took[kFlushes / 2];
+}
+
+// The daemon is root, so the blocks that are reserved for root count as free.
+DataDisk read_disk(const std::string& folder) {
+  DataDisk disk;
+  disk.folder = folder;
+  if (struct statvfs about{}; ::statvfs(folder.c_str(), &about) == 0 && about.f_blocks > 0) {
+    disk.free_bytes = std::uint64_t{about.f_bfree} * about.f_frsize;
+    disk.total_bytes = std::uint64_t{about.f_blocks} * about.f_frsize;
+  }
+  const std::string path = folder + "/.skein-doctor", block(kTrialBytes, 'x');
+  const UniqueFd file{::open(path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)};
+  const ssize_t written = file ? ::write(file.get(), block.data(), block.size()) : -1;
+  if (written >= 0 && written < std::ssize(block)) errno = ENOSPC;
+  if (written == std::ssize(block) && ::fdatasync(file.get()) == 0) {
+    disk.flush_ms = flush_ms(file);
+  } else {
+    disk.write_error = std::strerror(errno);
+  }
+  ::unlink(path.c_str());
+  return disk;
 }
 
 bool clock_is_synchronised() {
@@ -73,16 +94,26 @@ std::uint64_t number_in(const char* path) {
 
 }  // namespace
 
-std::vector<std::string> dropping_chains(const std::string& json) {
-  std::vector<std::string> found;
+OtherFirewalls other_firewalls(const std::string& json) {
+  OtherFirewalls found;
   const auto listed = nlohmann::json::parse(json, nullptr, false);
   if (!listed.is_object()) return found;
+  bool has_own_chain = false;
   for (const auto& each : listed.value("nftables", nlohmann::json::array())) {
     const auto chain = each.value("chain", nlohmann::json::object());
-    const bool drops = chain.value("hook", "") == "forward" && chain.value("policy", "") == "drop";
-    if (drops && chain.value("table", "") != "skein")
-      found.push_back(chain.value("family", "") + " " + chain.value("table", "") + " " + chain.value("name", ""));
+    const std::string family = chain.value("family", ""), table = chain.value("table", "");
+    has_own_chain = has_own_chain || chain.value("name", "") == "SKEIN-FORWARD";
+    if (chain.value("hook", "") != "forward" || (family != "ip" && family != "inet") || table == "skein") continue;
+    if (table == "firewalld") {
+      found.has_firewalld = true;
+    } else {
+      auto& chains = chain.value("policy", "") == "drop" ? found.dropping_chains : found.other_chains;
+      chains.push_back(family);
+      chains.back().append(" ").append(table).append(" ").append(chain.value("name", ""));
+    }
   }
+  if (has_own_chain)
+    for (auto* chains : {&found.dropping_chains, &found.other_chains}) std::erase(*chains, "ip filter FORWARD");
   return found;
 }
 
@@ -122,10 +153,12 @@ MachineFacts read_machine(const std::string& data_root) {
       "'rfc4106(gcm(aes))' 0x0102030405060708090a0b0c0d0e0f1011121314 128 2>/dev/null");
   facts.missing_controllers = missing_controllers(
       output_of("cat /sys/fs/cgroup/cgroup.controllers 2>/dev/null; awk '$4 == 1 {print $1}' /proc/cgroups"));
-  facts.dropping_chains = dropping_chains(output_of("nft -j list chains 2>/dev/null"));
+  facts.firewalls = other_firewalls(output_of("nft -j list chains 2>/dev/null"));
+  facts.firewalls.has_user_rules =
+      works("iptables -w 5 -S DOCKER-USER 2>/dev/null | grep ^-A | grep -qv -e '-j RETURN$' -e '-j SKEIN-FORWARD$'");
   facts.taken_ports = taken_ports(output_of("ss -Hlntup 2>/dev/null"));
   facts.clock_is_synchronised = clock_is_synchronised();
-  facts.flush_ms = flush_ms(data_root);
+  facts.disk = read_disk(data_root);
   facts.inotify_instances = number_in("/proc/sys/fs/inotify/max_user_instances");
   facts.has_name_server = has_line_with("/etc/resolv.conf", "nameserver");
   return facts;

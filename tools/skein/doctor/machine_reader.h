@@ -11,8 +11,8 @@ namespace skein::cli {
 
 MachineFacts read_machine(const std::string& data_root);
 
-// Of `nft -j list chains`: base chains that drop forwarded packets, but those of `skein`.
-std::vector<std::string> dropping_chains(const std::string& json);
+// Of `nft -j list chains`: base chains that see forwarded packets, but Skein's and those that jump to SKEIN-FORWARD.
+OtherFirewalls other_firewalls(const std::string& json);
 // Cgroup controllers that limits of containers need, but for those that are `there`: names with white space between.
 std::vector<std::string> missing_controllers(const std::string& there);
 // Of `ss -Hlntup`: who listens on the ports of a swarm, but skeind.
