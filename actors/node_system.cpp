@@ -57,6 +57,9 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
   void detach(const TaskId& container) { caf::anon_send(mesh_, MeshDetach{container}); }
   void apply_networks() { caf::anon_send(mesh_, MeshApply{}); }
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
+  std::vector<Network> node_networks_of(const TaskId& container) const {
+    return attached_.node_networks_of(container.str());
+  }
   void leave_networks(const TaskId& container) {
     if (attached_.forget(container.str())) tell_hello();
   }
@@ -267,6 +270,9 @@ void NodeSystem::detach(const TaskId& container) { impl_->detach(container); }
 void NodeSystem::apply_networks() { impl_->apply_networks(); }
 Result<std::vector<TaskNetwork>> NodeSystem::join_networks(const AttachedContainer& container) {
   return impl_->join_networks(container);
+}
+std::vector<Network> NodeSystem::node_networks_of(const TaskId& container) const {
+  return impl_->node_networks_of(container);
 }
 void NodeSystem::leave_networks(const TaskId& container) { impl_->leave_networks(container); }
 std::shared_ptr<const NetworkState> NodeSystem::networks() const { return impl_->networks(); }

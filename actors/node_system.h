@@ -82,6 +82,7 @@ class NodeSystem {
   // Networks of the swarm for such a container, by id and with its addresses there, which the leader gives: all it is
   // to be on from now on. Blocks. Refused: a network is not there, not attachable or full; no leader answers.
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
+  std::vector<Network> node_networks_of(const TaskId& container) const;  // those of them that are not overlays
   void leave_networks(const TaskId& container);
   // What the leader last told this node of the swarm's networks: those it takes part in. Null: nothing yet.
   std::shared_ptr<const NetworkState> networks() const;

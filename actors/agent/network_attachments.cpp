@@ -42,6 +42,7 @@ bool NetworkAttachments::forget(const std::string& id) {
   const std::lock_guard lock{mutex_};
   auto request = requests_.extract(id);
   if (!request.empty()) request.mapped().answer.set_value(Refusal{Errc::not_found, "No such container: " + id});
+  node_networks_.erase(id);
   return attached_.erase(id) > 0 || !request.empty();
 }
 
@@ -52,6 +53,12 @@ std::vector<AttachedContainer> NetworkAttachments::all() const {
   std::vector<AttachedContainer> out;
   for (auto& [id, container] : told) out.push_back(std::move(container));
   return out;
+}
+
+std::vector<Network> NetworkAttachments::node_networks_of(const std::string& id) const {
+  const std::lock_guard lock{mutex_};
+  const auto found = node_networks_.find(id);
+  return found == node_networks_.end() ? std::vector<Network>{} : found->second;
 }
 
 // The leader answers each report for all its containers. An answer to an earlier report has another number of networks.
@@ -75,6 +82,7 @@ void NetworkAttachments::answered(const wire::AttachAnswer& answer) {
   AttachedContainer& container = request.mapped().container;
   *container.mutable_networks() = answer.networks();
   attached_[answer.id()] = container;
+  node_networks_[answer.id()].assign(answer.node_networks().begin(), answer.node_networks().end());
   request.mapped().answer.set_value(Networks{answer.networks().begin(), answer.networks().end()});
 }
 

@@ -31,6 +31,7 @@ class NetworkAttachments {
   void close();                          // refuses the requests that wait, and all later ones
 
   std::vector<AttachedContainer> all() const;
+  std::vector<Network> node_networks_of(const std::string& id) const;  // of the answer to its last request
   void answered(const wire::AttachAnswer& answer);
 
  private:
@@ -44,6 +45,7 @@ class NetworkAttachments {
 
   mutable std::mutex mutex_;
   std::map<std::string, AttachedContainer> attached_;  // as answered last
+  std::map<std::string, std::vector<Network>> node_networks_;
   std::map<std::string, Request> requests_;
   bool closed_ = false;
 };

@@ -48,6 +48,11 @@ void prepare(RunnerSelf self) {
   if (!files) return self->send(self, ContainerAnswer{ContainerAnswer::Kind::prepared, files.refusal()});
   PrepareRequest request;
   request.task = state.progress->task();
+  if (!state.sandbox.chosen.empty()) {
+    auto addressed = std::make_shared<AssignedTask>(*request.task);
+    plan::set_chosen_addresses(state.sandbox.chosen, *addressed);
+    request.task = std::move(addressed);
+  }
   request.netns_path = state.sandbox.netns_path;
   request.address = state.sandbox.address;
   request.files = *std::move(files);

@@ -87,6 +87,7 @@ AssignedTask AssignmentSet::assigned(const TaskForNode& item) const {
   AssignedTask assigned = plan::assignment_of(*item.task, *item.spec);
   if (!assigned.spec().has_log_driver() && !default_log_.name().empty())
     *assigned.mutable_spec()->mutable_log_driver() = default_log_;
+  for (const NetworkPtr& network : item.node_networks) *assigned.add_node_networks() = *network;
   if (!is_runnable_desired(item.task->desired()) || is_terminal(item.task->status().state())) return assigned;
   add_files(*world_, item, assigned);
   add_credentials(*world_, assigned);

@@ -32,6 +32,15 @@ TaskForNode with_files(TaskPtr task, SpecPtr spec, FindSecret secret, FindConfig
   return item;
 }
 
+// Adds the networks on which the task has no address from the leader. `network` finds a NetworkPtr by id.
+template <class FindNetwork>
+TaskForNode with_node_networks(TaskForNode item, FindNetwork network) {
+  for (const TaskNetwork& attachment : item.task->networks())
+    if (NetworkPtr found = attachment.addresses().empty() ? network(attachment.network_id()) : nullptr)
+      item.node_networks.push_back(std::move(found));
+  return item;
+}
+
 bool is_serving(const Task& task);  // on a network
 
 class AssignmentSet {

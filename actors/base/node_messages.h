@@ -20,6 +20,7 @@ struct TaskForNode {
   SpecPtr spec;
   bool removed = false;
   std::vector<std::pair<FilePtr, bool>> files;  // secrets (true) and configs that the spec refers to
+  std::vector<NetworkPtr> node_networks{};      // its networks that are not overlays
 };
 struct FlushAssignments {};
 struct MakeRoom {};

@@ -111,9 +111,10 @@ void LeaderActors::start_service(const std::string& id, ServicePtr service,
 
 TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const {
   if (removed) return {task, spec, true, {}};
-  return with_files(
+  TaskForNode item = with_files(
       task, spec, [&](const std::string& id) { return admission_.file(Aggregate::secret, id); },
       [&](const std::string& id) { return admission_.file(Aggregate::config, id); });
+  return with_node_networks(std::move(item), [&](const std::string& id) { return admission_.network(id); });
 }
 
 void LeaderActors::start_nodes() {

@@ -10,13 +10,15 @@
 namespace skein::networks_actor {
 namespace {
 
-void answer(const ToAgentSink& to, const std::string& id, const Result<std::vector<TaskNetwork>>& networks) {
+void answer(const ToAgentSink& to, const std::string& id, const Result<std::vector<TaskNetwork>>& networks,
+            const std::vector<Network>& node_networks = {}) {
   if (!to) return;
   auto message = std::make_shared<wire::ToAgent>();
   wire::AttachAnswer& said = *message->mutable_attach_answer();
   said.set_id(id);
   if (networks) {
     *said.mutable_networks() = {networks->begin(), networks->end()};
+    *said.mutable_node_networks() = {node_networks.begin(), node_networks.end()};
   } else {
     said.set_code(static_cast<std::uint32_t>(networks.refusal().code));
     said.set_text(networks.refusal().text);
@@ -43,10 +45,14 @@ void attach(Self self, const AttachContainers& all, AttachedContainer container)
       plan::attach(self->state.book, self->state.news, all.node_id, container);
   if (!networks) return answer(all.answers, id, networks);
   std::vector<TaskNetwork> told = plan::in_order_of(container, self->state.news, *networks);
+  std::vector<Network> node_networks;
+  for (const TaskNetwork& each : *networks)
+    if (each.addresses().empty()) node_networks.push_back(*self->state.news.find_network(each.network_id()));
   *container.mutable_networks() = {networks->begin(), networks->end()};
   const auto on_outcome = [me = NetworksActor{self}, to = all.answers, holder = plan::attached_holder(all.node_id, id),
-                           id, told = std::move(told)](const Outcome& outcome) {
-    if (outcome.code() == 0) return answer(to, id, told);
+                           id, told = std::move(told),
+                           node_networks = std::move(node_networks)](const Outcome& outcome) {
+    if (outcome.code() == 0) return answer(to, id, told, node_networks);
     caf::anon_send(me, EndpointUnused{holder});
     answer(to, id, Refusal{static_cast<Errc>(outcome.code()), outcome.text()});
   };

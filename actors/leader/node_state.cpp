@@ -23,10 +23,12 @@ void queue_passivation(Self self) {
 
 static std::vector<TaskForNode> tasks_for(const View& view, const std::string& node_id) {
   std::vector<TaskForNode> items;
-  for (const TaskPtr& task : view.tasks_on_node(node_id))
-    items.push_back(with_files(
+  for (const TaskPtr& task : view.tasks_on_node(node_id)) {
+    TaskForNode item = with_files(
         task, view.spec_of(*task), [&](const std::string& id) { return view.secret(id); },
-        [&](const std::string& id) { return view.config(id); }));
+        [&](const std::string& id) { return view.config(id); });
+    items.push_back(with_node_networks(std::move(item), [&](const std::string& id) { return view.network(id); }));
+  }
   return items;
 }
 

@@ -12,6 +12,22 @@
 namespace skein::network {
 namespace {
 
+// Each node takes the subnet and the options from a network of its own, and chooses the addresses there.
+Result<void> validate_node_driver(const NetworkSpec& spec) {
+  const std::string& driver = spec.driver();
+  if (driver != "macvlan" && driver != "ipvlan" && driver != "bridge")
+    return Refusal{Errc::unimplemented, "network driver " + driver +
+                                            " is not supported: swarm networks use overlay, macvlan, ipvlan or bridge"};
+  if (spec.config_from().empty() && driver != "bridge")
+    return invalid("a " + driver +
+                   " network of the swarm needs --config-from: create a network with --config-only and an --ip-range "
+                   "of its own on each node");
+  if (!spec.config_from().empty() && (!spec.ipam().empty() || !spec.driver_options().empty() || spec.ipv6()))
+    return Refusal{Errc::forbidden,
+                   "user-specified configurations are not supported if the network depends on a configuration network"};
+  return {};
+}
+
 Result<void> validate(const NetworkSpec& spec) {
   if (spec.ingress() && spec.driver() != kOverlay)
     return Refusal{Errc::unimplemented, "only overlay driver is currently supported for ingress network"};
@@ -26,13 +42,11 @@ Result<void> validate(const NetworkSpec& spec) {
                                           "users"};
     }
   }
-  if (spec.driver() != kOverlay)
-    return Refusal{Errc::unimplemented,
-                   "network driver " + spec.driver() + " is not supported: swarm networks use the overlay driver"};
+  if (!spec.ipam_driver().empty() && spec.ipam_driver() != "default") return invalid("invalid IPAM specified");
+  if (spec.driver() != kOverlay) return validate_node_driver(spec);
   if (!spec.config_from().empty())
     return Refusal{Errc::unimplemented,
                    "a configuration from network " + spec.config_from() + " is not supported by the overlay driver"};
-  if (!spec.ipam_driver().empty() && spec.ipam_driver() != "default") return invalid("invalid IPAM specified");
   return {};
 }
 
@@ -84,6 +98,11 @@ Result<Decision> decide(const Network& state, const CreateNetwork& command, cons
     return Refusal{Errc::already_exists, "network with name " + spec.name() + " already exists"};
   if (spec.ingress() && !facts.ingress_id.empty())
     return Refusal{Errc::already_exists, "ingress network (" + facts.ingress_id + ") is already present"};
+  Decision decision;
+  if (spec.driver() != kOverlay) {
+    decision.events.push_back(created(state.id(), std::move(spec), {}, 0));
+    return decision;
+  }
   auto ipam = plan_subnets(spec, facts);
   if (!ipam) return ipam.refusal();
   const auto vni = plan_vni(spec, facts);
@@ -92,7 +111,6 @@ Result<Decision> decide(const Network& state, const CreateNetwork& command, cons
     return config.subnet().find(':') != std::string::npos;
   });
   if (spec.ipv6() && !has_v6) ipam->push_back(own_v6_subnet(*vni));
-  Decision decision;
   decision.events.push_back(created(state.id(), std::move(spec), *std::move(ipam), *vni));
   return decision;
 }

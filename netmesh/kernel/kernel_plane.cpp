@@ -113,6 +113,9 @@ std::string task_of(const WantedNetwork& wanted, const mesh::Step& step) {
 // A task whose own interface is not as it was asked for does not start.
 void refuse_unmade(const WantedNetwork& wanted, const std::vector<std::string>& problems, mesh::Plan& plan) {
   for (const mesh::Step& step : plan.steps) {
+    // Its MAC address is in use until the kernel has destroyed the namespace of the address's last holder.
+    if (const auto* dress = std::get_if<mesh::DressLink>(&step); dress != nullptr && !dress->link.parent.empty())
+      plan.missing[dress->space].push_back("on " + dress->link.parent);
     const std::string task = task_of(wanted, step);
     if (task.empty()) continue;
     const auto why = std::find_if(problems.begin(), problems.end(),

@@ -282,7 +282,10 @@ BackendsByPort port_table(const WantedTasks& wanted, const Memory& memory, bool 
   for (const auto& [task, sandbox] : wanted) {
     const Allocation& allocation = memory.allocations.at(task);
     const Ipv4 address = allocation.outside();
-    if (!sandbox->ports.empty() && !sandbox->egress && address.none()) {
+    const auto needs_bridge = [&](const PortConfig& port) {
+      return local_ingress || port.publish_mode() == PortConfig::HOST;
+    };
+    if (!sandbox->egress && address.none() && std::ranges::any_of(sandbox->ports, needs_bridge)) {
       problems.push_back(
           fmt::format("task {}: it has published ports but no interface on docker_gwbridge", task.str()));
     }

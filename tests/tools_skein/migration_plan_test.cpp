@@ -180,6 +180,13 @@ TEST_F(MigrationPlanTest, NetworksThatEveryEngineHasAreNotTakenOver) {
   EXPECT_THAT(told(), ElementsAre(HasSubstr("network plugged: not possible (its driver \"weave\" is a plugin")));
 }
 
+TEST_F(MigrationPlanTest, AConfigOnlyNetworkComesBeforeTheOneThatUsesIt) {
+  from.networks = list_of(R"([{"Name":"lan","Driver":"macvlan","Scope":"swarm","ConfigFrom":{"Network":"wire"}},
+    {"Name":"wire","Driver":"null","Scope":"local","ConfigOnly":true}])");
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("network wire"), HasSubstr("network lan")));
+  EXPECT_THAT(told(), testing::Each(testing::Not(HasSubstr("not possible"))));
+}
+
 TEST_F(MigrationPlanTest, TheSummaryCounts) {
   std::vector<MigrationStep> steps{{.kind = ObjectKind::image, .name = "a", .bytes = 2'000'000},
                                    {.kind = ObjectKind::image, .name = "b", .state = State::there, .bytes = 5}};

@@ -8,6 +8,7 @@ namespace {
 // Reserves the addresses that the user chose. They are then returned like others, so the log needs no list of them.
 Result<void> choose(AddressBook& book, const std::string& holder, std::vector<TaskNetwork>& networks) {
   for (TaskNetwork& network : networks) {
+    if (!book.knows(network.network_id())) network.clear_chosen();  // the node does that
     for (const std::string& address : network.chosen())
       if (Result<void> had = book.choose(holder, network.network_id(), address); !had) return had;
     network.clear_chosen();

@@ -55,7 +55,8 @@ MeshTask mesh_task(const std::string& node_id, const AttachedContainer& containe
   shown.set_id(container.id());
   shown.set_node_id(node_id);
   shown.set_name(container.name());
-  *shown.mutable_networks() = container.networks();
+  for (const TaskNetwork& network : container.networks())
+    if (!network.addresses().empty()) *shown.add_networks() = network;
   for (const TaskNetwork& network : container.networks())
     for (const std::string& alias : network.aliases()) shown.add_names(alias);
   shown.set_serving(true);
@@ -111,6 +112,8 @@ const Network* NetworkUpdates::find_network(const std::string& typed) const {
   if (by_id != networks_.end()) return by_id->second.network.get();
   for (const auto& [id, known] : networks_)
     if (known.network && known.network->spec().name() == typed) return known.network.get();
+  for (const auto& [id, network] : node_networks_)
+    if (id == typed || network->spec().name() == typed) return network.get();
   return nullptr;
 }
 
@@ -198,7 +201,7 @@ void NetworkUpdates::node_gone(const std::string& id) {
 }
 
 void NetworkUpdates::network_is(const NetworkPtr& network) {
-  if (network->spec().driver() != network::kOverlay) return;
+  if (network->spec().driver() != network::kOverlay) return void(node_networks_[network->id()] = network);
   networks_[network->id()].network = network;
   if (!network->spec().ingress()) return;
   ingress_id_ = network->id();
@@ -207,6 +210,7 @@ void NetworkUpdates::network_is(const NetworkPtr& network) {
 
 // Who was on it is to hear of that yet.
 void NetworkUpdates::network_gone(const std::string& id) {
+  node_networks_.erase(id);
   Names* news = news_on(id);
   if (news == nullptr) return;
   news->networks.insert(id);

@@ -108,6 +108,7 @@ class NetworkUpdates {
   std::vector<NetworkKey> keys_;
   std::map<std::string, KnownNode> nodes_;
   std::map<std::string, KnownNetwork> networks_;
+  std::map<std::string, NetworkPtr> node_networks_;  // those that are not overlays: no node is told of them here
   std::map<std::string, KnownService> services_;
   std::map<std::string, MeshTask> tasks_;    // serving: as far as the task itself goes
   std::set<std::string> hearing_;            // nodes that listen and are not down

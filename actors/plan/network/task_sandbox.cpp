@@ -12,9 +12,16 @@ WantedSandbox task_sandbox(const AssignedTask& task) {
   wanted.ports.assign(task.endpoint().ports().begin(), task.endpoint().ports().end());
   for (const TaskNetwork& network : task.networks())  // each has a leg on the node's own bridge anyway
     if (network.network_id() != network::kBridge) wanted.networks.push_back(network);
+  wanted.node_networks.assign(task.node_networks().begin(), task.node_networks().end());
   wanted.dns = task.spec().container().dns();
   wanted.since = task.index();
   return wanted;
+}
+
+void set_chosen_addresses(const std::vector<TaskNetwork>& chosen, AssignedTask& task) {
+  for (const TaskNetwork& one : chosen)
+    for (TaskNetwork& network : *task.mutable_networks())
+      if (network.network_id() == one.network_id()) *network.mutable_addresses() = one.addresses();
 }
 
 }  // namespace skein::plan

@@ -6,5 +6,6 @@
 namespace skein::plan {
 
 WantedSandbox task_sandbox(const AssignedTask& task);
+void set_chosen_addresses(const std::vector<TaskNetwork>& chosen, AssignedTask& task);  // of SandboxSeen
 
 }  // namespace skein::plan

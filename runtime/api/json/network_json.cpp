@@ -97,6 +97,10 @@ Json local_network_to_json(const LocalNetwork& network) {
   out["Driver"] = network.driver;
   if (network.whole.ipam().empty() && !network.subnet.empty())
     out["IPAM"]["Config"].push_back(Json{{"Subnet", network.subnet}, {"Gateway", network.gateway}});
+  if (network.whole.spec().driver() == "null") {
+    out["ConfigOnly"] = true;
+    out["IPAM"]["Config"] = ipam_configs(network.whole.spec().ipam());
+  }
   out["Containers"] = Json::object();
   return out;
 }

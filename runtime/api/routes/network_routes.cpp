@@ -72,7 +72,7 @@ bool has_container(const ApiContext& context, const ShownNetwork& network) {
 }
 
 bool is_dangling(const ApiContext& context, Gateway* gateway, const ShownNetwork& network) {
-  if (network.builtin) return false;
+  if (network.builtin || network.driver == "null") return false;  // Docker does not prune config-only networks
   if (!network.swarm) return !network.local->whole.id().empty() && !has_container(context, network);
   if (!gateway) return false;
   const NetworkUsers users = read(*gateway, [&](const View& view) { return users_of(view, *network.swarm); });
@@ -187,6 +187,22 @@ Result<void> check_name_and_driver(const NetworkSpec& spec) {
                                       "available drivers are bridge, ipvlan, macvlan and overlay"};
 }
 
+// --config-only and --config-from each give a part of a network's settings.
+Result<void> check_config_options(const JsonReader& from, const NetworkSpec& spec) {
+  const auto forbidden = [](const char* text) { return Refusal{Errc::forbidden, text}; };
+  if (from.flag("ConfigOnly") && !spec.config_from().empty())
+    return forbidden("a configuration network cannot depend on another configuration network");
+  if (from.flag("ConfigOnly") &&
+      (spec.ingress() || spec.internal() || spec.attachable() || from.text("Scope") == "swarm"))
+    return forbidden(
+        "configuration network can only contain network specific fields. Network operator fields like [ ingress | "
+        "internal | attachable | scope ] are not supported.");
+  if (!spec.config_from().empty() && (!spec.ipam().empty() || !spec.driver_options().empty() || spec.ipv6()))
+    return forbidden(
+        "user-specified configurations are not supported if the network depends on a configuration network");
+  return {};
+}
+
 // A network of this node.
 Result<Response> create_local(const ApiContext& context, const JsonReader& from, const ReadFault& fault,
                               const NetworkSpec& spec) {
@@ -195,7 +211,7 @@ Result<Response> create_local(const ApiContext& context, const JsonReader& from,
         "EnableIPv4 cannot be disabled: local networks always have IPv4 addresses, and with EnableIPv6 also IPv6 "
         "addresses");
   if (const std::string scope = from.text("Scope"); !scope.empty() && scope != "local")
-    from.complain("Scope \"" + scope + "\" is not supported: " + spec.driver() + " networks have scope local");
+    from.complain("Scope \"" + scope + "\" is not supported: " + spec.driver() + " networks have scope local or swarm");
   if (from.flag("Ingress")) from.complain("Ingress network can only be of driver overlay");
   if (const std::string driver = spec.ipam_driver(); !driver.empty() && driver != "default")
     from.complain("IPAM.Driver \"" + driver + "\" is not supported: the only driver is \"default\"");
@@ -212,14 +228,15 @@ Result<Response> create_network(const ApiContext& context, const Request& reques
   if (!body) return body.refusal();
   ReadFault fault;
   const JsonReader from{*body, "NetworkCreateRequest", fault};
-  const NetworkSpec spec = network_spec_from_json(from);
+  NetworkSpec spec = network_spec_from_json(from);
   const bool config_only = from.flag("ConfigOnly");
   if (auto fine = fault.result(); !fine) return fine.refusal();
-  if (config_only || !spec.config_from().empty())
-    return Refusal{Errc::unimplemented, "config-only networks are not supported: give each network its own options"};
   if (auto known = check_name_and_driver(spec); !known) return known.refusal();
+  if (auto fine = check_config_options(from, spec); !fine) return fine.refusal();
   if (auto free = check_name_is_free(context, spec.name()); !free) return free.refusal();
-  if (is_local(spec)) return create_local(context, from, fault, spec);
+  if (config_only) spec.set_driver("null");
+  if (config_only || (is_local(spec) && from.text("Scope") != "swarm")) return create_local(context, from, fault, spec);
+  if (spec.driver().empty()) spec.set_driver("bridge");
   check_overlay(from);
   if (auto fine = fault.result(); !fine) return fine.refusal();
   auto gateway = manager_of(context);

@@ -67,6 +67,17 @@ Result<void> check_interface(const Network& network) {
                                      ", and this network needs its own: choose another " + kBridgeName};
 }
 
+// Checks the subnets without reserving them.
+Result<Network> config_only_network(const NetworkSpec& spec, const std::string& id, WallTime now) {
+  Network network;
+  network.set_id(id);
+  *network.mutable_spec() = spec;
+  network.set_created_at_ns(now.ns);
+  if (auto valid = choose_subnets({{}, unique_local(id)}, network); !valid) return valid.refusal();
+  network.clear_ipam();
+  return network;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<NodeNetworks>> NodeNetworks::open(Parts parts) {
@@ -158,10 +169,10 @@ Result<Network> NodeNetworks::find(const std::string& typed) const {
   const std::lock_guard lock{mutex_};
   if (typed == kBridgeNetwork || typed == "default") return default_;
   for (const Network& each : networks_)
-    if (each.id() == typed || each.spec().name() == typed) return each;
+    if (each.id() == typed || (each.spec().name() == typed && is_network_of_node(each.id()))) return each;
   const Network* found = nullptr;
   for (const Network& each : networks_) {
-    if (typed.empty() || !each.id().starts_with(typed)) continue;
+    if (typed.empty() || !each.id().starts_with(typed) || !is_network_of_node(each.id())) continue;
     if (found != nullptr) return Refusal{Errc::invalid, "network " + typed + " is ambiguous"};
     found = &each;
   }
@@ -183,10 +194,55 @@ Result<Network> NodeNetworks::create(const NetworkSpec& spec) {
   if (std::any_of(networks_.begin(), networks_.end(),
                   [&](const Network& one) { return one.spec().name() == spec.name(); }))
     return Refusal{Errc::already_exists, "network with name " + spec.name() + " already exists"};
-  auto network = made(spec, random_hex(kIdDigits));
+  return add(spec, random_hex(kIdDigits));
+}
+
+Result<Network> NodeNetworks::add_of_swarm(const Network& network) {
+  const std::lock_guard lock{mutex_};
+  const auto known = std::ranges::find(networks_, network.id(), &Network::id);
+  return known != networks_.end() ? *known : add(network.spec(), network.id());
+}
+
+// If the file cannot be written, the next call tries again.
+void NodeNetworks::keep_of_swarm(const std::set<std::string>& ids) {
+  const std::lock_guard lock{mutex_};
+  const auto is_unused = [&ids](const Network& one) {
+    return !is_network_of_node(one.id()) && !ids.contains(one.id());
+  };
+  if (std::ranges::none_of(networks_, is_unused)) return;
+  std::vector<Network> after = networks_;
+  std::erase_if(after, is_unused);
+  if (auto saved = save(std::move(after)); !saved)
+    spdlog::warn("networks: cannot remove an unused network of the swarm error={:?}", saved.refusal().text);
+}
+
+Result<NetworkSpec> NodeNetworks::with_config(NetworkSpec spec) const {
+  if (spec.config_from().empty()) return spec;
+  const auto config = std::ranges::find_if(networks_, [&spec](const Network& one) {
+    return is_config_only(one) && one.spec().name() == spec.config_from();
+  });
+  if (config == networks_.end())
+    return Refusal{Errc::not_found,
+                   "configuration network \"" + spec.config_from() +
+                       "\" does not exist on this node; create it with docker network create --config-only"};
+  const NetworkSpec& from = config->spec();
+  *spec.mutable_driver_options() = from.driver_options();
+  *spec.mutable_ipam() = from.ipam();
+  *spec.mutable_ipam_options() = from.ipam_options();
+  spec.set_ipv6(from.ipv6());
+  if (spec.labels().empty()) *spec.mutable_labels() = from.labels();
+  return spec;
+}
+
+Result<Network> NodeNetworks::add(const NetworkSpec& spec, const std::string& id) {
+  const Result<NetworkSpec> whole = with_config(spec);
+  if (!whole) return whole.refusal();
+  auto network = spec.driver() == "null" ? config_only_network(spec, id, parts_.clock.now()) : made(*whole, id);
   if (!network) return network;
-  const auto free = mesh::is_bridge(*network) ? check_interface(*network) : check_parent(*network, networks_);
-  if (!free) return free.refusal();
+  if (!is_config_only(*network)) {
+    const auto free = mesh::is_bridge(*network) ? check_interface(*network) : check_parent(*network, networks_);
+    if (!free) return free.refusal();
+  }
   std::vector<Network> after = networks_;
   after.push_back(*network);
   if (auto saved = save(std::move(after)); !saved) return saved.refusal();
@@ -195,8 +251,13 @@ Result<Network> NodeNetworks::create(const NetworkSpec& spec) {
 
 Result<void> NodeNetworks::remove(const std::string& id) {
   const std::lock_guard lock{mutex_};
+  const auto gone = std::ranges::find(networks_, id, &Network::id);
+  if (gone == networks_.end()) return not_found(id);
+  const std::string& name = gone->spec().name();
+  if (std::ranges::any_of(networks_, [&name](const Network& one) { return one.spec().config_from() == name; }))
+    return Refusal{Errc::forbidden, "error while removing network: configuration network \"" + name + "\" is in use"};
   std::vector<Network> after = networks_;
-  if (std::erase_if(after, [&](const Network& one) { return one.id() == id; }) == 0) return not_found(id);
+  std::erase_if(after, [&](const Network& one) { return one.id() == id; });
   return save(std::move(after));
 }
 

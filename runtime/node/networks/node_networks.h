@@ -2,13 +2,15 @@
 //
 // These are the networks of `docker network create`, and the default bridge, which always exists. Their kernel objects
 // are in netmesh/plan/bridge_networks.h, their containers in the containers' records. Ids: "bridge" for the default
-// one, otherwise 64 hex digits, to distinguish them from the 25 characters of the swarm's. Threads: any at once.
-// Errors: Docker's texts; a damaged file is Errc::fault.
+// one, otherwise 64 hex digits, to distinguish them from the 25 characters of the swarm's. A network of the swarm that
+// is not an overlay is here, too, while it is used. A config-only network has the driver "null", and subnets only in
+// its spec. Threads: any at once. Errors: Docker's texts; a damaged file is Errc::fault.
 #pragma once
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +19,8 @@
 #include "events/proto/state.pb.h"
 
 namespace skein {
+
+inline bool is_config_only(const Network& network) { return network.spec().driver() == "null"; }
 
 class NodeNetworks {
  public:
@@ -32,18 +36,22 @@ class NodeNetworks {
   };
   static Result<std::unique_ptr<NodeNetworks>> open(Parts parts);
 
-  std::vector<Network> all() const;  // networks that must exist in the kernel, sorted by id
+  std::vector<Network> all() const;  // sorted by id
   Network default_bridge() const;    // one of them
-  // By id, name or the beginning of an id. not_found: "network x not found"
+  // By id, name or the beginning of an id; one of the swarm by its id only. not_found: "network x not found"
   Result<Network> find(const std::string& typed) const;
   Result<Network> create(const NetworkSpec& spec);
   Result<void> remove(const std::string& id);
+  Result<Network> add_of_swarm(const Network& network);  // returns it as it is on this node; it may be there already
+  void keep_of_swarm(const std::set<std::string>& ids);  // removes the swarm's others
 
  private:
   explicit NodeNetworks(Parts parts) : parts_{std::move(parts)} {}
   std::string default_interface(const Network* kept) const;  // `kept`: the bridge of an earlier start, if any
   Result<void> open_default();
   Result<void> change_default(const Network& old, const NetworkSpec& wanted);
+  Result<NetworkSpec> with_config(NetworkSpec spec) const;
+  Result<Network> add(const NetworkSpec& spec, const std::string& id);
   Result<void> save(std::vector<Network> networks);
   // `before`: the network that the new one replaces, if any.
   Result<Network> made(const NetworkSpec& spec, const std::string& id, const Network* before = nullptr) const;

@@ -7,6 +7,7 @@
 
 #include "events/base/text_encoding.h"
 #include "netmesh/plan/bridge_networks.h"
+#include "runtime/containers/standalone_containers.h"
 #include "runtime/node/swarm/swarm_node.h"
 
 namespace skein {
@@ -39,7 +40,8 @@ std::vector<LocalNetwork> SwarmNode::local_networks() const {
   const Network usual = parts_.networks.default_bridge();
   networks.push_back(shown(usual, hex_id(id + "/bridge")));
   for (const Network& network : parts_.networks.all())
-    if (network.id() != usual.id()) networks.push_back(shown(network, network.id()));
+    if (network.id() != usual.id() && is_network_of_node(network.id()))
+      networks.push_back(shown(network, network.id()));
   const Result<BridgeInfo> bridge = parts_.plane.bridge();
   if (bridge && membership())  // through which tasks reach other machines
     networks.push_back({hex_id(id + "/gwbridge"), bridge->name, "bridge", bridge->subnet, bridge->gateway, 0});
@@ -58,7 +60,7 @@ Result<std::string> SwarmNode::create_network(const NetworkSpec& spec) {
   const Result<Network> made = parts_.networks.create(spec);
   if (!made) return made.refusal();
   apply_networks();
-  if (!mesh::is_bridge(*made)) return made->id();
+  if (!mesh::is_bridge(*made) || is_config_only(*made)) return made->id();
   const std::string link = mesh::bridge_link_of(*made);
   for (int look = 0; look < kBridgeLooks && ::if_nametoindex(link.c_str()) == 0; ++look)
     std::this_thread::sleep_for(kBridgeLookEvery);
@@ -72,10 +74,17 @@ Result<void> SwarmNode::remove_network(const std::string& id) {
   return {};
 }
 
+std::vector<Network> SwarmNode::node_networks_of(const TaskId& container) const {
+  const auto here = membership();
+  return here ? here->system().node_networks_of(container) : std::vector<Network>{};
+}
+
 std::vector<NetworkPtr> SwarmNode::carried_networks() const {
   const auto here = membership();
   const std::shared_ptr<const NetworkState> state = here ? here->system().networks() : nullptr;
   std::vector<NetworkPtr> carried;
+  for (Network& network : parts_.networks.all())
+    if (!is_network_of_node(network.id())) carried.push_back(std::make_shared<const Network>(std::move(network)));
   if (!state) return carried;
   for (const Network& network : state->networks()) carried.emplace_back(state, &network);
   return carried;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "actors/plan/network/task_sandbox.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/files/root_fs.h"
@@ -57,6 +58,8 @@ Result<void> StandaloneNetworking::resolve(AssignedTask& task) const {
     }
     const auto network = networks_.find(typed);
     if (!network && network.refusal().code != Errc::not_found) return network.refusal();
+    if (network && is_config_only(*network))
+      return Refusal{Errc::forbidden, "cannot create endpoint on configuration-only network"};
     if (!network || network->id() == typed) continue;
     each.set_network_id(network->id());
     move_endpoint_options(typed, network->id(), task);
@@ -76,10 +79,17 @@ Result<void> StandaloneNetworking::join_swarm(AssignedTask& task) {
   for (TaskNetwork& each : *task.mutable_networks()) {
     if (!is_network_of_swarm(each.network_id()) || next == joined->end()) continue;
     const std::string typed = each.network_id();
-    each = *next++;
+    TaskNetwork given = *next++;
+    if (given.addresses().empty()) {  // this node chooses them
+      *given.mutable_chosen() = each.chosen();
+      given.set_mac(each.mac());
+    }
+    each = std::move(given);
     move_endpoint_options(typed, each.network_id(), task);
   }
   drop_repeated_networks(task);
+  const std::vector<Network> of_nodes = node_.node_networks_of(TaskId{task.id()});
+  task.mutable_node_networks()->Assign(of_nodes.begin(), of_nodes.end());
   return {};
 }
 
@@ -168,6 +178,7 @@ Result<PrepareRequest> StandaloneNetworking::attach(AssignedTask task) {
                                       ": the ports could not be published"};
     }
     task.mutable_endpoint()->mutable_ports()->Assign(sandbox->host_ports.begin(), sandbox->host_ports.end());
+    plan::set_chosen_addresses(sandbox->chosen, task);
     request.netns_path = sandbox->netns_path;
     request.address = sandbox->address;
   }

@@ -48,6 +48,7 @@ class SwarmNode final : public NodeControl {
   void detach(const TaskId& container);
   // On networks of the swarm, too (actors/node_system.h). not_found: this node is in no swarm.
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
+  std::vector<Network> node_networks_of(const TaskId& container) const;  // those of them that are not overlays
   void leave_networks(const TaskId& container);
 
   // To be called regularly (host_changes.cpp). Both do nothing while the node joins or leaves.

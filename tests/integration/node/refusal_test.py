@@ -53,8 +53,8 @@ TABLE = [
      409, "network with name ingress already exists"),
     ("network of single nodes", "POST", "/v1.44/networks/create", {"Name": "lan", "Driver": "weave"},
      404, "plugin not found"),
-    ("config-only network", "POST", "/v1.44/networks/create", {"Name": "lan", "Driver": "overlay", "ConfigOnly": True},
-     501, "config-only networks are not supported"),
+    ("config-only network", "POST", "/v1.44/networks/create", {"Name": "lan", "ConfigOnly": True, "Internal": True},
+     403, "configuration network can only contain network specific fields"),
     ("used network removed", "DELETE", "/v1.44/networks/back", None, 400, "in use by service taken"),
     ("used ingress network removed", "DELETE", "/v1.44/networks/ingress", None, 400, "rpc error: code = "
      "FailedPrecondition desc = ingress network cannot be removed because service taken depends on it"),

@@ -53,11 +53,21 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to) {
   return step;
 }
 
+bool is_config_only(const Json& network) { return part(network, "ConfigOnly") == Json(true); }
+
 Json network_body(const Json& network) {
   Json body = Json::object();
   for (const char* key : {"Name", "Driver", "Internal", "Attachable", "EnableIPv6", "IPAM", "Options", "Labels"})
     body[key] = part(network, key);
   if (body["Options"].is_object()) body["Options"].erase(kVniOption);
+  if (text_part(network, "Scope") == "swarm" && text_part(network, "Driver") != "overlay") body["Scope"] = "swarm";
+  if (is_config_only(network)) {
+    body["ConfigOnly"] = true;
+    body.erase("Driver");
+  } else if (!text_part(part(network, "ConfigFrom"), "Network").empty()) {
+    body["ConfigFrom"] = part(network, "ConfigFrom");
+    for (const char* key : {"EnableIPv6", "IPAM", "Options"}) body.erase(key);  // they are those of the other network
+  }
   return body;
 }
 
@@ -66,13 +76,9 @@ MigrationStep network_step(const Json& network, const EngineListing& to) {
   MigrationStep step{.kind = ObjectKind::network, .name = text_part(network, "Name"), .body = network_body(network)};
   step.other_names = {text_part(network, "Id")};
   step.of_cluster = text_part(network, "Scope") == "swarm";
-  const std::string from_other = text_part(part(network, "ConfigFrom"), "Network");
   if (find_named(to.networks, step.name) != nullptr) {
     step.state = State::there;
-  } else if (part(network, "ConfigOnly") == Json(true) || !from_other.empty()) {
-    step.state = State::impossible;
-    step.note = "networks with --config-only or --config-from are not supported: give it its own options";
-  } else if (std::ranges::find(kNetworkDrivers, driver) == kNetworkDrivers.end()) {
+  } else if (!is_config_only(network) && std::ranges::find(kNetworkDrivers, driver) == kNetworkDrivers.end()) {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin, and there are none here";
   }
@@ -120,10 +126,11 @@ void plan_volumes(const BothEngines& engines, MigrationSteps& into) {
 }
 
 void plan_networks(const BothEngines& engines, MigrationSteps& into) {
-  for (const Json& network : engines.from.networks)
-    if (std::ranges::find(kPredefined, text_part(network, "Name")) == kPredefined.end() &&
-        part(network, "Ingress") != Json(true))
-      into.push_back(network_step(network, engines.to));
+  for (const bool config_only : {true, false})  // others refer to them
+    for (const Json& network : engines.from.networks)
+      if (std::ranges::find(kPredefined, text_part(network, "Name")) == kPredefined.end() &&
+          part(network, "Ingress") != Json(true) && is_config_only(network) == config_only)
+        into.push_back(network_step(network, engines.to));
 }
 
 void plan_containers(const BothEngines& engines, bool start, MigrationSteps& into) {
