@@ -13,6 +13,10 @@ std::uint32_t level_of(const Event& event) {
       return event.service_updated().keeps_run() ? 2 : kFirstLogLevel;
     case Event::kServiceRolledBack:
       return event.service_rolled_back().keeps_run() ? 2 : kFirstLogLevel;
+    case Event::kNetworkCreated: {  // an earlier leader would not tell nodes about a network that is not an overlay
+      const std::string& driver = event.network_created().spec().driver();
+      return driver == "macvlan" || driver == "ipvlan" || driver == "bridge" ? 2 : kFirstLogLevel;
+    }
     default:
       return kFirstLogLevel;
   }

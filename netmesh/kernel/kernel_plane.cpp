@@ -4,15 +4,17 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <filesystem>
 #include <set>
 #include <utility>
 
 #include "events/base/overloaded.h"
-#include "netmesh/dns/dns_server.h"
 #include "netmesh/kernel/applier.h"
+#include "netmesh/kernel/host_firewall.h"
 #include "netmesh/kernel/ipsec.h"
 #include "netmesh/kernel/ipvs.h"
 #include "netmesh/kernel/kernel_handles.h"
@@ -24,15 +26,17 @@
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/plan.h"
 #include "netmesh/plan/subnet_choice.h"
-#include "netmesh/relay/port_relay.h"
+#include "netmesh/proxy/proxy_client.h"
 #include "netmesh/relay/relay_socket.h"
 
 namespace skein {
 
 struct KernelPlane::State {
-  explicit State(const Options& options) : dns{options.resolv_conf} {}
-  mesh::DnsServer dns;
-  mesh::PortRelay relay;
+  explicit State(const Options& options)
+      : firewall{options.exec_root + "/forwarding", options.allows_routing, options.run_program},
+        proxy{options.exec_root + "/proxy", options.resolv_conf, options.start_proxy} {}
+  mesh::HostFirewall firewall;
+  mesh::ProxyClient proxy;
   std::unique_ptr<mesh::KernelHandles> handles;
   mesh::Subnet subnet;
   mesh::Memory memory;  // as on disk
@@ -42,9 +46,12 @@ struct KernelPlane::State {
   std::shared_ptr<const NetworkState> last_word;
   std::string file_problem;
   std::vector<std::string> last_steps;
+  std::atomic<std::chrono::steady_clock::time_point> swept_at{std::chrono::steady_clock::now()};
 };
 
 namespace {
+
+constexpr std::chrono::seconds kShortestSweepPause{2};
 
 void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
@@ -77,6 +84,13 @@ std::set<std::string> touched(const std::vector<mesh::Step>& steps) {
   return spaces;
 }
 
+std::size_t node_transactions(const std::vector<mesh::Step>& steps) {
+  return static_cast<std::size_t>(std::ranges::count_if(steps, [](const mesh::Step& step) {
+    const auto* edit = std::get_if<mesh::EditRules>(&step);
+    return edit != nullptr && edit->space == mesh::kNodeSpace;
+  }));
+}
+
 bool has_address(const mesh::SeenNetns& space, mesh::Ipv4 address) {
   const std::string begins = address.text() + "/";
   return !address.none() && std::any_of(space.links.begin(), space.links.end(), [&](const auto& entry) {
@@ -99,12 +113,27 @@ std::string task_of(const WantedNetwork& wanted, const mesh::Step& step) {
 // A task whose own interface is not as it was asked for does not start.
 void refuse_unmade(const WantedNetwork& wanted, const std::vector<std::string>& problems, mesh::Plan& plan) {
   for (const mesh::Step& step : plan.steps) {
+    // Its MAC address is in use until the kernel has destroyed the namespace of the address's last holder.
+    if (const auto* dress = std::get_if<mesh::DressLink>(&step); dress != nullptr && !dress->link.parent.empty())
+      plan.missing[dress->space].push_back("on " + dress->link.parent);
     const std::string task = task_of(wanted, step);
     if (task.empty()) continue;
     const auto why = std::find_if(problems.begin(), problems.end(),
                                   [&](const std::string& problem) { return problem.starts_with(mesh::text(step)); });
     if (why != problems.end()) plan.refused.emplace(TaskId{task}, *why);
   }
+}
+
+Result<mesh::DnsSockets> open_resolver(mesh::KernelHandles& handles, const std::string& sandbox) {
+  mesh::DnsSockets sockets;
+  const auto entered = handles.in(sandbox, [&sockets](mesh::Links&) -> Result<void> {
+    auto opened = mesh::open_dns_sockets();
+    if (!opened) return opened.refusal();
+    sockets = *std::move(opened);
+    return {};
+  });
+  if (!entered) return entered.refusal();
+  return sockets;
 }
 
 // A task whose port cannot be opened for IPv6 clients does not start.
@@ -160,21 +189,40 @@ WantedNetwork KernelPlane::with_last_word(WantedNetwork wanted) {
   return wanted;
 }
 
+// iptables is updated first, because its policy must be there before forwarding is switched on.
+Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
+  std::vector<std::string> bridges{mesh::kBridgeLink};
+  for (const Network& network : wanted.own)
+    if (mesh::is_bridge(network)) bridges.push_back(mesh::bridge_link_of(network));
+  const mesh::Transit transit = state_->firewall.update(bridges);
+  state_->handles->listeners.leave_out(state_->proxy.inodes());
+  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
+  if (seen) seen->transit = transit;
+  return seen;
+}
+
+bool KernelPlane::is_sweep_due() const {
+  const auto pause = std::chrono::steady_clock::now() - state_->swept_at.load();
+  return state_->proxy.has_failed() || (pause >= kShortestSweepPause && state_->firewall.has_changed());
+}
+
 Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   const WantedNetwork wanted = mesh::without_needless_egress(with_last_word(asked));
   state_->last_steps.clear();
-  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
+  state_->swept_at = std::chrono::steady_clock::now();
+  auto seen = read(wanted);
   if (!seen) return seen.refusal();
   const mesh::Balancer balancer = state_->handles->balancer;
   mesh::Plan plan = mesh::plan(wanted, state_->subnet, balancer, *seen);
   std::vector<std::string> problems = std::move(plan.problems);
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
   leave_sandboxes(wanted, plan);
-  state_->relay.close_others(plan.relayed);
+  state_->proxy.close_others(plan.relayed);
   if (!plan.steps.empty()) {
     for (const mesh::Step& step : plan.steps) state_->last_steps.push_back(mesh::text(step));
     auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
     state_->memory = std::move(applied.memory);
+    state_->firewall.count_own_transactions(node_transactions(plan.steps));
     append(problems, std::move(applied.problems));
     seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();
@@ -182,12 +230,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     refuse_unmade(wanted, problems, plan);
     for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text(step));
   }
-  append(problems, attend_sandboxes(wanted, *seen));
-  for (auto& [port, why] : state_->relay.serve(plan.relayed)) {
-    refuse_unserved(wanted, port, why, plan);
-    problems.push_back(why);
-  }
-  state_->handles->listeners.leave_out(state_->relay.inodes());
+  append(problems, update_proxy(wanted, *seen, plan));
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
   NetworkSeen report_now = report(wanted, plan, *seen);
@@ -197,32 +240,32 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
 
 // Before the steps: a socket would keep a removed namespace alive.
 void KernelPlane::leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan& plan) {
-  std::set<std::string> gone = state_->dns.attended();
+  std::set<std::string> gone = state_->proxy.sandboxes();
   for (const WantedSandbox& sandbox : wanted.sandboxes) gone.erase(sandbox.task.str());
   for (const mesh::Step& step : plan.steps) {
     if (const auto* anew = std::get_if<mesh::MakeSpace>(&step)) gone.insert(anew->space);
   }
-  for (const std::string& space : gone) state_->dns.leave(space);
+  for (const std::string& space : gone) state_->proxy.leave(space);
 }
 
-std::vector<std::string> KernelPlane::attend_sandboxes(const WantedNetwork& wanted, const mesh::Seen& seen) {
-  state_->dns.know(std::make_shared<const mesh::DnsNames>(wanted));
+std::vector<std::string> KernelPlane::update_proxy(const WantedNetwork& wanted, const mesh::Seen& seen,
+                                                   mesh::Plan& plan) {
+  mesh::WantedProxy served;
+  served.ports = plan.relayed;
   std::vector<std::string> problems, told_by_the_plan;
   const mesh::BridgeNetworks own = mesh::bridge_networks(wanted.own, told_by_the_plan);
-  const std::set<std::string> attended = state_->dns.attended();
   for (const WantedSandbox& sandbox : wanted.sandboxes) {
-    const std::string& name = sandbox.task.str();
-    const auto space = seen.spaces.find(name);
-    const bool ready = space != seen.spaces.end() && space->second.bound;
-    if (!ready || !mesh::has_names(sandbox)) continue;
-    mesh::DnsAsker asker = mesh::asker_of(sandbox, own);
-    if (attended.contains(name)) {
-      state_->dns.change(name, std::move(asker));
-      continue;
-    }
-    const auto served =
-        state_->handles->in(name, [&](mesh::Links&) { return state_->dns.attend(name, std::move(asker)); });
-    if (!served) problems.push_back(fmt::format("task {}: {}", name, served.refusal().text));
+    const auto space = seen.spaces.find(sandbox.task.str());
+    if (space != seen.spaces.end() && space->second.bound && mesh::has_names(sandbox))
+      served.resolvers[space->first] = mesh::asker_of(sandbox, own);
+  }
+  if (!served.resolvers.empty()) served.names = mesh::DnsNames{wanted}.message();
+  served.open_resolver = [this](const std::string& sandbox) { return open_resolver(*state_->handles, sandbox); };
+  const mesh::ProxyProblems unserved = state_->proxy.serve(served);
+  for (const auto& [sandbox, why] : unserved.resolvers) problems.push_back(fmt::format("task {}: {}", sandbox, why));
+  for (const auto& [port, why] : unserved.ports) {
+    refuse_unserved(wanted, port, why, plan);
+    problems.push_back(why);
   }
   return problems;
 }
@@ -270,22 +313,29 @@ Result<std::vector<std::string>> KernelPlane::used_subnets() const {
   if (!own) return own.refusal();
   const auto links = own->links();
   if (!links) return links.refusal();
+  std::vector<std::string> used{state_->subnet.text()};
+  for (const mesh::Subnet& each : mesh::link_subnets(*links)) used.push_back(each.text());
+  return used;
+}
+
+Result<std::vector<std::string>> KernelPlane::routed_subnets() {
   auto routing = mesh::Routing::open();
   if (!routing) return routing.refusal();
   const auto routes = routing->routes();
   if (!routes) return routes.refusal();
-  std::vector<std::string> used{state_->subnet.text()};
-  for (const mesh::Subnet& each : mesh::used_subnets(*links, *routes)) used.push_back(each.text());
-  return used;
+  std::vector<std::string> routed;
+  for (const mesh::Subnet& each : mesh::routed_subnets(*routes)) routed.push_back(each.text());
+  return routed;
 }
 
 const char* KernelPlane::balancer() const { return mesh::name_of(state_->handles->balancer); }
 
 Result<void> KernelPlane::clear() {
   mesh::KernelHandles& handles = *state_->handles;
-  state_->relay.close_others({});
-  if (auto dropped = handles.nft_ip.drop(); !dropped) return dropped;
-  if (auto dropped = handles.nft_bridge.drop(); !dropped) return dropped;
+  state_->proxy.clear();
+  Result<void> firewall = state_->firewall.clear();
+  for (mesh::Nft* table : {&handles.nft_ip, &handles.nft_ip6, &handles.nft_bridge})
+    if (auto dropped = table->drop(); !dropped) return dropped;
   const auto links = handles.links.links();
   if (!links) return links.refusal();
   std::vector<std::string> ours;
@@ -295,7 +345,6 @@ Result<void> KernelPlane::clear() {
   if (!ours.empty()) {
     if (auto removed = handles.links.remove_all(ours); !removed) return removed;
   }
-  for (const std::string& space : state_->dns.attended()) state_->dns.leave(space);
   const auto sandboxes = handles.sandboxes.list();
   if (!sandboxes) return sandboxes.refusal();
   for (const auto& [space, bound] : *sandboxes) {
@@ -320,7 +369,7 @@ Result<void> KernelPlane::clear() {
     return Refusal{Errc::fault, fmt::format("remove {}: {}", path, std::strerror(errno))};
   }
   state_->memory = {};
-  return {};
+  return firewall;
 }
 
 }  // namespace skein
