@@ -74,6 +74,7 @@ class CrunExecutor::Core {
 
   std::string containers_dir() const { return options_.data_root + "/containers"; }
   void load();  // records of an earlier life; strays are swept up
+  void adopt(Container container);
   void sweep_stray(const std::string& dir);
 
   void begin(Order order);
@@ -108,8 +109,6 @@ class CrunExecutor::Core {
   void tell_exit(const ContainerRecord& ended);
   void answer_stops(const std::string& task, const Result<ContainerInfo>& answer);
   void rotate_logs();
-  void release_volumes(const Container& container);
-  bool has_another(const std::string& volume, const Container& container) const;  // container, that is
 
   const Options options_;
   const Cgroups cgroups_;

@@ -146,23 +146,8 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   forwarders_.end(task);
   take_down(*container);
   table_.erase(task);
-  release_volumes(*container);
   answer_stops(task, container->info());  // of one that could not be started nobody would tell
   return container->info();
-}
-
-bool CrunExecutor::Core::has_another(const std::string& volume, const Container& container) const {
-  const auto others = table_.list();
-  return std::any_of(others.begin(), others.end(), [&](const ContainerRecord& other) {
-    return other.id != container.record.id &&
-           std::any_of(other.mounts.begin(), other.mounts.end(),
-                       [&](const Mount& each) { return each.type() == Mount::VOLUME && each.source() == volume; });
-  });
-}
-
-void CrunExecutor::Core::release_volumes(const Container& container) {
-  for (const auto& mount : container.record.mounts)
-    if (mount.type() == Mount::VOLUME && !has_another(mount.source(), container)) volumes_.release(mount.source());
 }
 
 void CrunExecutor::Core::wait_for_end(const Container& container) {
@@ -178,10 +163,8 @@ void CrunExecutor::Core::wait_for_end(const Container& container) {
 void CrunExecutor::Core::take_down(const Container& container) {
   crun_.remove(container.record.id);
   cgroups_of(container.record, cgroups_).remove(container.record.id);
-  std::vector<std::string> unused;  // one without a name of its own can be mounted elsewhere by the name it was given
-  for (const auto& volume : container.anonymous_volumes)
-    if (!has_another(volume, container)) unused.push_back(volume);
-  builder_.discard(container.dir, unused);
+  volumes_.remove_user(container.record.id);
+  builder_.discard(container.dir, container.anonymous_volumes);
 }
 
 void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,

@@ -146,7 +146,7 @@ void CrunExecutor::Core::load() {
   for (const auto& entry : fs::directory_iterator{containers_dir(), ignored}) {
     auto container = load_container(entry.path().string());
     if (container && !table_.get(container->record.task_id))
-      table_.put_loaded(std::move(*container));
+      adopt(std::move(*container));
     else
       sweep_stray(entry.path().string());
   }
@@ -155,6 +155,13 @@ void CrunExecutor::Core::load() {
   for (const auto& id : crun_.ids()) {
     if (!known.contains(id)) sweep_stray(containers_dir() + "/" + id);
   }
+  volumes_.finish_removals();
+}
+
+void CrunExecutor::Core::adopt(Container container) {
+  for (const Mount& mount : container.record.mounts)
+    if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), container.record.id);
+  table_.put_loaded(std::move(container));
 }
 
 void CrunExecutor::Core::sweep_stray(const std::string& dir) {
@@ -238,10 +245,11 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
   const std::shared_lock making{making_};
   if (order.era != era_ && !is_standalone(*request.task))
     return Refusal{Errc::unavailable, "this node has left the swarm of task " + request.task->id()};
-  const auto image = options_.images->find(image_id);
-  if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
   Container container;
   container.record.id = random_hex(64);
+  const auto held = options_.images->hold(image_id, container.record.id);  // until the container is in the table
+  const auto image = options_.images->find(image_id);
+  if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
   container.record.created = system_time();
   container.dir = containers_dir() + "/" + container.record.id;
   if (::mkdir(container.dir.c_str(), 0700) != 0) {

@@ -132,6 +132,9 @@ class ImageStore {
   // forced.
   virtual Result<RemovedImage> remove(const std::string& reference, bool force,
                                       const std::function<std::string(const std::string& image_id)>& in_use) = 0;
+  // While the result lives, remove() takes the image as used by that container, which `in_use` does not know yet. Call
+  // it before find().
+  virtual std::shared_ptr<void> hold(const std::string& /*image_id*/, const std::string& /*container*/) { return {}; }
   virtual Result<std::string> pull(const PullRequest& request, const Progress& progress) = 0;  // image id
   // All that the registry has of a repository.
   virtual Result<std::vector<std::string>> tags(const PullRequest&) {

@@ -191,8 +191,11 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
       prune_names(context, image, deleted);
       continue;
     }
-    const auto removed =
-        context.images.remove(image.id, true, [&](const std::string& id) { return user_of(context, id); });
+    const auto removed = context.images.remove(image.id, true, [&](const std::string& id) {
+      const auto now = context.images.find(id);
+      const bool tagged_meanwhile = id == image.id && now && now->tags != image.tags;
+      return tagged_meanwhile ? id : user_of(context, id);  // any answer but an empty one keeps the image
+    });
     if (!removed) continue;
     put_removed(deleted, context, image.id, *removed);
     if (!removed->deleted.empty()) freed += image.size_bytes;

@@ -172,7 +172,8 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
       continue;
     const std::uint64_t written = context.live.written_bytes(container.id);
     const auto now = context.plain.lock(container);
-    if (!now || is_up(*now) || !context.plain.remove(*now)) continue;
+    if (!now || is_up(*now) || now->prepared) continue;  // prepared: `docker run` has attached, and starts it next
+    if (!context.plain.remove(*now)) continue;
     deleted.push_back(container.id);
     freed += written;
   }

@@ -79,16 +79,9 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
 
 Result<Response> remove_volume(const ApiContext& context, const Request& request) {
   const std::string& name = request.capture("name");
-  const auto volume = context.volumes.find(name);
-  if (!volume && request.target.query.flag("force")) return plain_response(204);
-  if (!volume) return volume.refusal();
-  const auto users = volume_users(context.containers);
-  if (const auto found = users.find(name); found != users.end()) {
-    std::string ids;
-    for (const std::string& id : found->second) ids += (ids.empty() ? "" : ", ") + id;
-    return Refusal{Errc::conflict, "remove " + name + ": volume is in use - [" + ids + "]"};
-  }
-  context.volumes.remove(name);
+  const Result<void> removed = context.volumes.remove(name);
+  const bool excused = !removed && removed.refusal().code == Errc::not_found && request.target.query.flag("force");
+  if (!removed && !excused) return removed.refusal();
   return plain_response(204);
 }
 
@@ -106,8 +99,9 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
     if (users.contains(volume.name) || !(*all || volume.anonymous) ||
         !filters->labels("label", as_labels(volume.labels)))
       continue;
-    freed += context.volumes.size_bytes(volume.name);
-    context.volumes.remove(volume.name);
+    const std::uint64_t bytes = context.volumes.size_bytes(volume.name);
+    if (!context.volumes.remove(volume.name)) continue;  // a container has taken it meanwhile
+    freed += bytes;
     deleted.push_back(volume.name);
   }
   return json_response(Json{{"VolumesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}});

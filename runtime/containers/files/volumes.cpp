@@ -1,6 +1,7 @@
 #include "runtime/containers/files/volumes.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -17,6 +18,7 @@
 #include "runtime/containers/files/tree_copy.h"
 #include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/processes/mount_namespace.h"
+#include "runtime/containers/random_hex.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
@@ -24,6 +26,8 @@ namespace {
 
 namespace fs = std::filesystem;
 using nlohmann::json;
+
+constexpr const char* kRemovedPrefix = ".removed-";  // no name of a volume begins with a dot
 
 bool is_word(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
@@ -160,9 +164,33 @@ Result<void> Volumes::mount_if_needed(const Volume& volume) {
                                   "': failed to mount local volume: " + mounted.refusal().text};
 }
 
-void Volumes::release(const std::string& name) {
-  const std::lock_guard lock{mutex_};
+void Volumes::unmount(const std::string& name) const {
   if (is_name(name) && is_mounted(name)) ::umount2((dir(name) + "/_data").c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
+}
+
+void Volumes::add_user(const std::string& name, const std::string& container) {
+  const std::lock_guard lock{users_mutex_};
+  users_[name].insert(container);
+}
+
+std::set<std::string> Volumes::users_of(const std::string& name) const {
+  const std::lock_guard lock{users_mutex_};
+  const auto found = users_.find(name);
+  return found == users_.end() ? std::set<std::string>{} : found->second;
+}
+
+void Volumes::remove_user(const std::string& container) {
+  std::vector<std::string> unused;
+  {
+    const std::lock_guard lock{users_mutex_};
+    for (auto& [name, users] : users_)
+      if (users.erase(container) > 0 && users.empty()) unused.push_back(name);
+    for (const std::string& name : unused) users_.erase(name);
+  }
+  for (const std::string& name : unused) {
+    const std::lock_guard lock{mutex_};
+    if (users_of(name).empty()) unmount(name);
+  }
 }
 
 // Containers that have the volume already may put anything into it at any moment, links too.
@@ -182,11 +210,31 @@ Result<void> Volumes::copy_up(const std::string& data_dir, const std::string& ro
                  "cannot copy the image's " + target + " into volume " + data_dir + ": " + copied.refusal().text};
 }
 
-void Volumes::remove(const std::string& name) {
-  if (!is_name(name)) return;
-  release(name);
+// A container that becomes a user after the check waits for mutex_ in ensure(), and then creates a new volume.
+Result<void> Volumes::remove(const std::string& name) {
+  const std::string removed = dir(kRemovedPrefix + random_hex(16));
+  std::error_code error;
+  {
+    const std::lock_guard lock{mutex_};
+    if (!is_name(name) || !fs::exists(dir(name), error))
+      return Refusal{Errc::not_found, "get " + name + ": no such volume"};
+    if (const auto users = users_of(name); !users.empty())
+      return Refusal{Errc::conflict, fmt::format("remove {}: volume is in use - [{}]", name, fmt::join(users, ", "))};
+    unmount(name);
+    if (is_mounted(name)) return Refusal{Errc::fault, "remove " + name + ": cannot unmount " + dir(name) + "/_data"};
+    fs::rename(dir(name), removed, error);
+    if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
+    if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
+    tell(name, false);
+  }
+  fs::remove_all(removed, error);
+  return {};
+}
+
+void Volumes::finish_removals() const {
   std::error_code ignored;
-  if (fs::remove_all(dir(name), ignored) > 0) tell(name, false);
+  for (const auto& entry : fs::directory_iterator{root_, ignored})
+    if (entry.path().filename().string().starts_with(kRemovedPrefix)) fs::remove_all(entry.path(), ignored);
 }
 
 }  // namespace skein

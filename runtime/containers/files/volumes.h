@@ -3,13 +3,15 @@
 // Is: the local driver: made on demand or by name, filled once from the image's directory that they cover, removed by
 // name, or with their container. With the options type, device and o a volume is a mount (tmpfs, nfs, a
 // disk), made when a container needs it and taken away when the last one has gone. Is not: volume plugins.
-// Invariant: a volume is filled by one thread only, and only while it is empty (moby: copy-up).
+// Invariants: a volume is filled by one thread only, and only while it is empty (moby: copy-up). A volume that has a
+// user is neither unmounted nor removed.
 // Threads: any at once. Errors: Docker's texts: "get x: no such volume", "create x: ...". Source: moby volume/local.
 #pragma once
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,7 +38,15 @@ class Volumes {
   std::vector<Volume> list() const;
   // Of its files; 0 for what is mounted.
   std::uint64_t size_bytes(const std::string& name) const;
-  void remove(const std::string& name);
+  // The name is free before the files are deleted. Refused: it has a user (conflict), or cannot be unmounted.
+  Result<void> remove(const std::string& name);
+  // Deletes the files of volumes whose removal was interrupted. Call before the first remove().
+  void finish_removals() const;
+
+  // Call before ensure(), so that no removal comes between ensure() and the container's start.
+  void add_user(const std::string& name, const std::string& container);
+  // Of all its volumes. Those without another user are unmounted.
+  void remove_user(const std::string& container);
 
   // The one listener hears of every volume that is made (or removed) from now on, on the thread that does it, and must
   // not block. With an empty one: once this returns, nobody is told any more.
@@ -47,8 +57,6 @@ class Volumes {
   // name. `anonymous`: nobody has chosen that name, so that a prune may take the volume.
   Result<std::string> ensure(const Mount& mount, bool anonymous = false);
   bool is_mounted(const std::string& name) const;
-  // No container has it any more: takes its mount away, if it is one.
-  void release(const std::string& name);
   // Copies what `root` holds at `target` into the volume, if the volume is empty and there is such a directory.
   Result<void> copy_up(const std::string& data_dir, const std::string& root, const std::string& target);
 
@@ -56,10 +64,15 @@ class Volumes {
   std::string dir(const std::string& name) const { return root_ + "/" + name; }
   Result<void> mount_if_needed(const Volume& volume);
   Result<Volume> make(Volume wanted, bool& made);
+  std::set<std::string> users_of(const std::string& name) const;
+  void unmount(const std::string& name) const;  // REQUIRES mutex_
   void tell(const std::string& name, bool made);
 
   const std::string root_;
   std::mutex mutex_;
+  // Not mutex_, which a slow mount holds: containers without volumes must not wait for that. Taken after mutex_.
+  mutable std::mutex users_mutex_;
+  std::map<std::string, std::set<std::string>> users_;  // ids of containers, by volume
   std::mutex told_mutex_;
   OnChange told_;  // guarded by told_mutex_
 };

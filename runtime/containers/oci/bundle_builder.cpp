@@ -76,8 +76,9 @@ Result<void> BundleBuilder::make(const PrepareRequest& request, const Image& ima
   if (!layers) return layers.refusal();
   if (auto mounted = mount_root(container.dir, *layers); !mounted) return mounted;
   if (auto marked = add_docker_files(container.dir + "/merged"); !marked) return marked;
-  auto mounts =
-      plan_mounts({request, image.config, *process, settings_.node, container.dir, settings_.defaults}, volumes_);
+  auto mounts = plan_mounts(
+      {request, image.config, *process, settings_.node, container.dir, settings_.defaults, container.record.id},
+      volumes_);
   if (!mounts) return mounts.refusal();
   container.anonymous_volumes = mounts->anonymous_volumes;
   container.record.mounts = mounts->shown;
@@ -160,7 +161,7 @@ void BundleBuilder::fill_record(const PrepareRequest& request, const Image& imag
 void BundleBuilder::discard(const std::string& dir, const std::vector<std::string>& anonymous_volumes) const {
   unmount_root(dir);
   const bool unmounted = unmount_sources(dir);
-  for (const auto& name : anonymous_volumes) volumes_.remove(name);
+  for (const auto& name : anonymous_volumes) (void)volumes_.remove(name);  // kept if another container has it
   if (!unmounted) return spdlog::error("containers: cannot remove a folder with active mounts folder={:?}", dir);
   std::error_code ignored;
   // The record is removed after the volumes that it lists and before the other files, so that a crash cannot leave a

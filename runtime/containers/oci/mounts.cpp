@@ -180,6 +180,7 @@ class Planner {
       mount.set_source(random_hex(64));
       plan_.anonymous_volumes.push_back(mount.source());
     }
+    volumes_.add_user(mount.source(), input_.container_id);
     auto data = volumes_.ensure(mount, anonymous);
     if (!data) return data.refusal();
     if (!mount.volume_subpath().empty()) {

@@ -35,6 +35,7 @@ struct MountInput {
   const NodeFacts& node;
   std::string dir;  // the container's directory; <dir>/merged is mounted
   ContainerDefaults defaults = {};
+  std::string container_id = {};  // becomes a user of its volumes, also if the plan is refused
 };
 
 // Where a mount goes, written in one way only: "/a/b/../c/" is "/a/c".

@@ -57,14 +57,12 @@ HostMount mount_below(const std::string& path) {
   return {};
 }
 
+// Not by the names in mountinfo: the path may lead through a symbolic link. A mount whose server is gone gives an error.
 bool is_mount_point(const std::string& path) {
-  std::ifstream file{"/proc/self/mountinfo"};
-  for (std::string line; std::getline(file, line);) {
-    std::istringstream fields{line};
-    std::string id, parent, device, root, point;
-    if (fields >> id >> parent >> device >> root >> point && point == path) return true;
-  }
-  return false;
+  struct statx info = {};
+  if (::statx(AT_FDCWD, path.c_str(), AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &info) != 0)
+    return errno != ENOENT && errno != ENOTDIR;
+  return (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
 Result<std::unique_ptr<RuntimeNamespace>> RuntimeNamespace::open(CgroupMode mode, const std::string& shared_dir) {

@@ -189,12 +189,25 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
   });
 }
 
+std::shared_ptr<void> LocalImageStore::hold(const std::string& image_id, const std::string& container) {
+  const std::lock_guard lock{holds_mutex_};
+  return {nullptr, [this, held = holds_.emplace(image_id, container)](void*) {
+            const std::lock_guard releasing{holds_mutex_};
+            holds_.erase(held);
+          }};
+}
+
 Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool force,
                                              const std::function<std::string(const std::string& image_id)>& in_use) {
+  const auto user_of = [&](const std::string& id) {
+    const auto held = holds_.find(id);
+    return held != holds_.end() ? held->second : in_use ? in_use(id) : std::string{};
+  };
   RemovedImage removed;
+  std::unique_lock lock{holds_mutex_};
   const auto changed = content_->change([&](References& references) -> Result<void> {
     const auto before = content_->catalog();
-    auto planned = plan_removal({reference, force, in_use}, *before, references);
+    auto planned = plan_removal({reference, force, user_of}, *before, references);
     if (!planned) return planned.refusal();
     removed = *std::move(planned);
     if (removed.deleted.empty()) return {};
@@ -208,6 +221,7 @@ Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool 
     }
     return {};
   });
+  lock.unlock();
   if (!changed) return changed.refusal();
   if (!removed.deleted.empty()) content_->collect();
   return removed;

@@ -25,6 +25,7 @@ class LocalImageStore final : public ImageStore {
   Result<void> tag(const std::string& reference, const std::string& repository, const std::string& tag) override;
   Result<RemovedImage> remove(const std::string& reference, bool force,
                               const std::function<std::string(const std::string& image_id)>& in_use) override;
+  std::shared_ptr<void> hold(const std::string& image_id, const std::string& container) override;
   Result<std::string> pull(const PullRequest& request, const Progress& progress) override;
   Result<std::vector<std::string>> tags(const PullRequest& request) override;
   Result<void> push(const PushRequest& request, const Progress& progress) override;
@@ -63,6 +64,8 @@ class LocalImageStore final : public ImageStore {
   RegistrySettings registries_;  // guarded by it
   std::unique_ptr<Content> content_;
   SharedPulls pulls_;
+  std::mutex holds_mutex_;                         // held while a removal is decided and recorded
+  std::multimap<std::string, std::string> holds_;  // containers, by image id
 };
 
 }  // namespace skein::images

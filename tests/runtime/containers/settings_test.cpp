@@ -93,7 +93,7 @@ TEST_F(SettingsTest, AVolumeWithOptionsIsAMountWhileItHasContainers) {
   EXPECT_TRUE(executor_->volumes().find("ram"));
   Volume bad{.name = "bad", .options = {{"colour", "red"}}};
   EXPECT_EQ(executor_->volumes().create(bad).refusal().text, "create bad: invalid option: \"colour\"");
-  executor_->volumes().remove("ram");
+  EXPECT_TRUE(executor_->volumes().remove("ram"));
   EXPECT_EQ(executor_->volumes().find("ram").refusal().text, "get ram: no such volume");
 }
 
