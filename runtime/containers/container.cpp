@@ -151,6 +151,8 @@ std::optional<Container> load_container(const std::string& dir) {
     if (parsed.at("format") != kFormat) return std::nullopt;
     auto container = from_json(parsed);
     container.dir = dir;
+    if (std::string& log = container.record.log_path; !log.empty())  // the data root may have been moved
+      log = dir + log.substr(log.rfind('/'));
     auto task = std::make_shared<AssignedTask>();
     if (!task->ParseFromString(read_text(dir + kTaskFile)) || task->id().empty()) return std::nullopt;
     container.record.task = std::move(task);

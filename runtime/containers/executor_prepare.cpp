@@ -15,6 +15,7 @@
 
 #include "events/base/files.h"
 #include "runtime/containers/container_cgroups.h"
+#include "runtime/containers/copied_root.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/logs/log_rotation.h"
@@ -105,6 +106,7 @@ Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options opt
   if (options.crun_path.empty()) return Refusal{Errc::fault, "crun is not on PATH: install package crun"};
   if (options.conmon_path.empty()) return Refusal{Errc::fault, "conmon is not on PATH: install package conmon"};
   if (auto made = make_dirs(options); !made) return made.refusal();
+  if (auto own = check_none_runs_elsewhere(options.data_root); !own) return own.refusal();
   const auto cgroups = Cgroups::detect(options.cgroup_parent);
   if (!cgroups) return cgroups.refusal();
   if (auto ready = cgroups->prepare_parent(); !ready) return ready.refusal();
@@ -159,6 +161,9 @@ void CrunExecutor::Core::load() {
 }
 
 void CrunExecutor::Core::adopt(Container container) {
+  const auto layers = options_.images->layers(container.record.image_id);
+  if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
+    spdlog::warn("containers: layers not found container={} error={:?}", container.record.id, linked.refusal().text);
   for (const Mount& mount : container.record.mounts)
     if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), container.record.id);
   table_.put_loaded(std::move(container));

@@ -41,15 +41,6 @@ Result<void> make_dir(const std::string& path, mode_t mode) {
   return fault("cannot create " + path, errno);
 }
 
-Result<void> link_layers(const std::string& dir, const std::vector<std::string>& layers) {
-  for (std::size_t n = 0; n < layers.size(); ++n) {
-    const auto link = dir + "/lower/" + std::to_string(n);
-    if (::symlink(layers[n].c_str(), link.c_str()) != 0 && errno != EEXIST)
-      return fault("cannot link layer " + layers[n], errno);
-  }
-  return layers.empty() ? make_dir(dir + "/lower/0", 0755) : Result<void>{};  // overlayfs needs a lower directory
-}
-
 // "2:1:0": the top first.
 std::string names_of_links(std::size_t layers) {
   std::string names;
@@ -76,6 +67,16 @@ Result<void> mount_links(const std::string& dir, std::size_t layers) {
 }
 
 }  // namespace
+
+Result<void> link_layers(const std::string& dir, const std::vector<std::string>& layers) {
+  for (std::size_t n = 0; n < layers.size(); ++n) {
+    const auto link = dir + "/lower/" + std::to_string(n);
+    if (link_at(AT_FDCWD, link) == layers[n]) continue;
+    ::unlink(link.c_str());
+    if (::symlink(layers[n].c_str(), link.c_str()) != 0) return fault("cannot link layer " + layers[n], errno);
+  }
+  return layers.empty() ? make_dir(dir + "/lower/0", 0755) : Result<void>{};  // overlayfs needs a lower directory
+}
 
 Result<void> mount_root(const std::string& dir, const std::vector<std::string>& layers) {
   for (const char* name : {"/lower", "/work", "/upper", "/merged"}) {

@@ -21,6 +21,8 @@ namespace skein {
 
 // `layers` bottom first, absolute.
 Result<void> mount_root(const std::string& dir, const std::vector<std::string>& layers);
+// Corrects links to layers that lie elsewhere than when the links were made: the data root was moved.
+Result<void> link_layers(const std::string& dir, const std::vector<std::string>& layers);
 // As it was mounted before, if it is not: a reboot takes mounts away.
 Result<void> remount_root(const std::string& dir);
 // Also when it is not mounted. Detached, so that a busy file cannot hold the removal up.
