@@ -72,7 +72,7 @@ PeersNow PeerHealth::table(const raft::Raft& raft) const {
   table.term = raft.term();
   table.leader = raft.leader();
   table.hopeless = hopeless() && raft.leader().empty();
-  table.blocked = blocked(raft);
+  table.blocked = table.hopeless ? why_no_vote() : blocked(raft);
   for (const RaftPeer& peer : raft.membership().peers()) {
     const auto progress = raft.progress().find(peer.id());
     const std::uint64_t has = progress == raft.progress().end() ? 0 : progress->second.match().value();
@@ -95,6 +95,11 @@ std::uint32_t PeerHealth::common_log_level(const raft::Raft& raft, std::uint32_t
   return common;
 }
 
+std::string PeerHealth::why_no_vote() const {
+  if (own_trouble_.empty()) return {};
+  return "The swarm does not have a leader, and this manager cannot take part in an election: " + own_trouble_;
+}
+
 // A leader that hears nobody loses its lead in a moment, so silence alone is no reason.
 std::string PeerHealth::blocked(const raft::Raft& raft) const {
   if (raft.role() != raft::Role::leader && told_by_ != raft.leader()) return {};  // the last leader's view
@@ -109,9 +114,13 @@ std::string PeerHealth::blocked(const raft::Raft& raft) const {
                      voters.size(), *hindered, why);
 }
 
-bool PeerHealth::others_suffice(const raft::Raft& raft) const {
+bool PeerHealth::others_suffice(const raft::Raft& raft, LogIndex unwritten) const {
   const std::vector<std::string> voters = raft.membership().voters();
-  const auto can = [&](const std::string& voter) { return voter != raft.id() && can_write(voter); };
+  const auto can = [&](const std::string& voter) {
+    const auto progress = raft.progress().find(voter);
+    return voter != raft.id() && can_write(voter) && progress != raft.progress().end() &&
+           progress->second.match() >= unwritten;
+  };
   return static_cast<std::size_t>(std::ranges::count_if(voters, can)) > voters.size() / 2;
 }
 

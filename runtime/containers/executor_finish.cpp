@@ -59,7 +59,7 @@ void CrunExecutor::Core::tell_exit(const ContainerRecord& ended) {
 
 Container CrunExecutor::Core::ended(Container container) {
   auto& record = container.record;
-  const auto code = read_exit_code(container.dir, record.id);
+  const auto code = crun_.exit_code(record.id, container.dir);
   if (!code) {
     signal_process(container.init, SIGKILL);
     record.error = "the container's monitor was lost; the container has been killed";
@@ -194,7 +194,8 @@ Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
         watch(container);
       } else {
         container = ended(std::move(container));
-        if (auto saved = table_.put(container); !saved) return saved.refusal();
+        if (auto saved = table_.put(container); !saved)  // on a full disk: the next start finds the end again
+          spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
         failure = failure_of(container.record.task_id);
       }
     }

@@ -110,6 +110,8 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               command.bundle + "/conmon.pid",
                               "--exit-dir",
                               command.bundle,
+                              "--persist-dir",
+                              root_ + "/" + command.id,
                               "--full-attach",
                               "--no-sync-log",
                               "--log-level",
@@ -214,11 +216,11 @@ std::string docker_error(const std::string& crun_message, const std::string& pro
          why + ": unknown";
 }
 
-std::optional<int> read_exit_code(const std::string& bundle, const std::string& id) {
-  std::ifstream file{bundle + "/" + id};
-  int code = 0;
-  if (!(file >> code)) return std::nullopt;
-  return code;
+// The copy in the bundle survives a reboot; the one in crun's folder is written on a full disk, too.
+std::optional<int> Crun::exit_code(const std::string& id, const std::string& bundle) const {
+  for (const std::string& path : {bundle + "/" + id, root_ + "/" + id + "/exit"})
+    if (int code = 0; std::ifstream{path} >> code) return code;
+  return std::nullopt;
 }
 
 }  // namespace skein

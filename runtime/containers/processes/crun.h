@@ -57,6 +57,8 @@ class Crun {
   // Starts a process inside; its exit code is that of the child to wait for.
   Result<pid_t> exec(const ExecCommand& exec) const;
   std::vector<std::string> ids() const;
+  // What conmon has written; nothing if it has not (yet).
+  std::optional<int> exit_code(const std::string& id, const std::string& bundle) const;
 
  private:
   ProcessSpec crun(const std::vector<std::string>& arguments) const;
@@ -67,7 +69,5 @@ class Crun {
 
 // "executable file `x' not found in $PATH..." as Docker says it.
 std::string docker_error(const std::string& crun_message, const std::string& program);
-// The exit code that conmon left in a bundle; nothing if it has not (yet).
-std::optional<int> read_exit_code(const std::string& bundle, const std::string& id);
 
 }  // namespace skein

@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <spdlog/spdlog.h>
 #include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <set>
 
@@ -41,6 +43,7 @@ Result<void> Content::start() {
   }
   catalog_ = std::move(catalog);
   collect();
+  reserve_space();
   return {};
 }
 
@@ -90,11 +93,27 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
     if (!read) return read.refusal();
     after->documents[id] = *read;
   }
-  const ScratchPath aside = scratch_.path("references");
-  if (auto r = save_references(after->references, aside.str(), references_path()); !r) return r;
+  if (auto r = save(before->references, after->references); !r) return r;
   const std::lock_guard lock{catalog_mutex_};
   catalog_ = std::move(after);
   return {};
+}
+
+// A removal needs space for the new list before it frees any. On a full disk the list is written over the reserve, whose
+// space no other process can take.
+Result<void> Content::save(const References& before, const References& after) {
+  const auto entries = [](const References& all) { return all.images.size() + all.names.size() + all.digests.size(); };
+  Result<void> saved = save_references(after, scratch_.path("references").str(), references_path());
+  if (!saved && entries(after) < entries(before)) saved = save_references(after, reserve_path(), references_path());
+  reserve_space();
+  return saved;
+}
+
+// As much as the list has. If that fails, the next change tries again.
+void Content::reserve_space() const {
+  struct stat list = {};
+  if (::stat(references_path().c_str(), &list) != 0) return;
+  if (const auto file = open_file(reserve_path(), O_WRONLY | O_CREAT)) ::fallocate(file->get(), 0, 0, list.st_size);
 }
 
 void Content::collect() {

@@ -49,6 +49,9 @@ class Content {
   explicit Content(const std::string& root);
   Result<void> start();
   Result<std::shared_ptr<const ImageDocument>> document(const Catalog& before, const std::string& id) const;
+  Result<void> save(const References& before, const References& after);
+  void reserve_space() const;
+  std::string reserve_path() const { return root_ + "/reserve"; }
   std::string references_path() const { return root_ + "/references.json"; }
 
   std::string root_;

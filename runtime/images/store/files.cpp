@@ -105,9 +105,10 @@ Result<void> rename_durably(const std::string& from, const std::string& to, bool
 
 Result<void> replace_file(const std::string& aside, const std::string& path, std::string_view content) {
   crash_point("write aside");
-  auto fd = open_file(aside, O_WRONLY | O_CREAT | O_TRUNC);
+  auto fd = open_file(aside, O_WRONLY | O_CREAT);  // not truncated first: its space may be all that there is
   if (!fd) return fd.refusal();
   if (auto r = write_all(fd->get(), content, aside); !r) return r;
+  if (::ftruncate(fd->get(), static_cast<off_t>(content.size())) != 0) return disk_fault("truncate " + aside, errno);
   if (auto r = sync_file(fd->get(), aside); !r) return r;
   return rename_durably(aside, path, true);
 }

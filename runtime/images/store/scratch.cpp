@@ -14,10 +14,13 @@ ScratchPath::~ScratchPath() {
 }
 
 Result<void> Scratch::empty() {
-  std::error_code error;
-  std::filesystem::remove_all(directory_, error);
-  if (error) return disk_fault("remove " + directory_, error.value());
-  return make_directory(directory_);
+  if (auto made = make_directory(directory_); !made) return made;
+  std::error_code error;  // the folder itself stays: a full disk may have no space for a new one
+  for (const auto& stray : std::filesystem::directory_iterator{directory_, error}) {
+    std::filesystem::remove_all(stray.path(), error);
+    if (error) break;
+  }
+  return error ? disk_fault("empty " + directory_, error.value()) : Result<void>{};
 }
 
 ScratchPath Scratch::path(const char* kind) {

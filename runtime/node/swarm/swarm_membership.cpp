@@ -78,6 +78,7 @@ Result<void> SwarmMembership::begin(std::vector<FoundContainer> found, const std
     wake_.notify_all();
   });
   start_renewal();
+  watch_disk();
   role_thread_ = std::thread{[this] { follow_role(); }};
   return {};
 }
@@ -131,7 +132,20 @@ NodeDescription SwarmMembership::description() const {
 
 void SwarmMembership::show_description() {
   const std::lock_guard lock{showing_};  // the newest is shown last
-  system_->show(description());
+  NodeDescription now = description();
+  now.set_disk_trouble(disk_trouble_);
+  system_->show(std::move(now));
+}
+
+void SwarmMembership::watch_disk() {
+  const std::string data_root = std::filesystem::path{parts_.dir}.parent_path();
+  disk_watch_ = std::make_unique<DiskWatch>(data_root, [this](const std::string& trouble) {
+    {
+      const std::lock_guard lock{showing_};
+      disk_trouble_ = trouble;
+    }
+    show_description();
+  });
 }
 
 void SwarmMembership::stop() {
@@ -140,6 +154,7 @@ void SwarmMembership::stop() {
     if (std::exchange(ending_, true)) return;
   }
   wake_.notify_all();
+  disk_watch_.reset();
   enroll_.stop();
   shared_images_->stop();
   if (role_thread_.joinable()) role_thread_.join();

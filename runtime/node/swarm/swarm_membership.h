@@ -25,6 +25,7 @@
 #include "runtime/containers/logs/node_log_orders.h"
 #include "runtime/identity/node_identity.h"
 #include "runtime/identity/renewal.h"
+#include "runtime/node/disk_watch.h"
 #include "runtime/node/manager_keys.h"
 #include "runtime/node/node_file.h"
 #include "runtime/node/shared_images.h"
@@ -102,6 +103,7 @@ class SwarmMembership {
   Result<void> open_identity(const std::string& unlock_key);
   NodeDescription description() const;
   void show_description();
+  void watch_disk();
   void start_renewal();
   Result<void> begin_managing(LogStart start);
   Result<void> begin_restored(EventLog& log, LogStart& start) const;
@@ -140,8 +142,10 @@ class SwarmMembership {
   std::unique_ptr<NodeIdentity> identity_;
   std::unique_ptr<GrpcSessionWire> sessions_;
   std::unique_ptr<NodeSystem> system_;
-  std::mutex writing_;  // serialises write_file(); lock it before mutex_
-  std::mutex showing_;  // one description at a time
+  std::mutex writing_;        // serialises write_file(); lock it before mutex_
+  std::mutex showing_;        // one description at a time
+  std::string disk_trouble_;  // guarded by showing_
+  std::unique_ptr<DiskWatch> disk_watch_;
   const std::shared_ptr<SharedImages> shared_images_ =
       std::make_shared<SharedImages>(parts_.images, [this] { return gateway(); });
   NodeLogOrders logs_{parts_.executor.directory(), parts_.images};
