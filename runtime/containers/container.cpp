@@ -76,7 +76,8 @@ json to_json(const Container& c) {
             {"max_size", c.log.max_size},
             {"max_file", c.log.max_file},
             {"compress", c.log.compress},
-            {"readable", c.log.readable}}},
+            {"readable", c.log.readable},
+            {"spooled", c.log.spooled}}},
           {"stop_signal", c.stop_signal},
           {"image_health", health_json(c.image_health)}};
 }
@@ -106,8 +107,12 @@ Container from_json(const json& j) {
   c.start_error = j.at("start_error"), c.netns_path = j.at("netns_path");
   c.anonymous_volumes = j.at("anonymous_volumes").get<std::vector<std::string>>();
   const auto& log = j.at("log");
-  c.log = {log.at("driver"), log.at("max_size"), log.at("max_file"), log.value("compress", false),
-           log.value("readable", true)};
+  c.log = {log.at("driver"),
+           log.at("max_size"),
+           log.at("max_file"),
+           log.value("compress", false),
+           log.value("readable", true),
+           log.value("spooled", false)};
   c.stop_signal = j.at("stop_signal");
   (void)pbutil::JsonStringToMessage(j.at("image_health").dump(), &c.image_health);
   c.set_phase(c.phase);

@@ -6,6 +6,7 @@
 
 #include "runtime/containers/logs/log_reader.h"
 #include "runtime/containers/logs/log_rotation.h"
+#include "runtime/containers/logs/log_spool.h"
 
 namespace skein {
 namespace {
@@ -174,6 +175,7 @@ Result<void> ContainerTable::logs(const std::string& id, const LogQuery& query,
   if (!found->log.kept() || !found->log.readable) {
     return Refusal{Errc::unimplemented, "configured logging driver does not support reading: " + found->log.driver};
   }
+  if (found->log.spooled) (void)copy_spool(spooled_log_of(*found));  // on a full disk, what has been copied is shown
   const auto& task = found->record.task_id;
   const LogSource source{found->record.log_path, [this, &task] { return running(task); }};
   return read_log(source, query, line, cancelled);

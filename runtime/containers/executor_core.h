@@ -17,6 +17,7 @@
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/crun_live.h"
 #include "runtime/containers/files/volumes.h"
+#include "runtime/containers/logs/log_copier.h"
 #include "runtime/containers/logs/log_forwarder.h"
 #include "runtime/containers/oci/bundle_builder.h"
 #include "runtime/containers/processes/cgroups.h"
@@ -88,6 +89,8 @@ class CrunExecutor::Core {
   Result<ContainerInfo> renew_now(PrepareRequest request);
   Result<ContainerInfo> rewire_now(const PrepareRequest& request);
   Result<ContainerInfo> change_now(const AssignedTask& task);
+  Result<std::string> open_output(const Container& container);  // returns the file that conmon is to write
+  void close_output(const Container& container);
   void create(Container& container);  // the runtime's part; trouble becomes start_error
   Result<ContainerInfo> start_now(const std::string& task);
   struct Started {
@@ -117,6 +120,7 @@ class CrunExecutor::Core {
   BundleBuilder builder_;
   Crun crun_;
   ContainerTable table_;
+  LogCopier copier_;
   std::mutex told_mutex_;  // guards told_, and is held during each call of it
   std::function<void(ContainerExit)> told_;
   std::atomic<std::uint64_t> era_{0};  // orders of an older one are cancelled

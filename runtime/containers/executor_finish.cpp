@@ -57,7 +57,15 @@ void CrunExecutor::Core::tell_exit(const ContainerRecord& ended) {
   if (told_) told_(std::move(exit));
 }
 
+void CrunExecutor::Core::close_output(const Container& container) {
+  if (!container.log.spooled) return;
+  copier_.forget(container.dir);
+  if (auto closed = close_spool(spooled_log_of(container)); !closed)
+    spdlog::warn("containers: cannot write the end of a log error={:?}", closed.refusal().text);
+}
+
 Container CrunExecutor::Core::ended(Container container) {
+  close_output(container);  // before anybody sees the end, and stops following the log
   auto& record = container.record;
   const auto code = crun_.exit_code(record.id, container.dir);
   if (!code) {
@@ -163,6 +171,7 @@ void CrunExecutor::Core::wait_for_end(const Container& container) {
 void CrunExecutor::Core::take_down(const Container& container) {
   crun_.remove(container.record.id);
   cgroups_of(container.record, cgroups_).remove(container.record.id);
+  copier_.forget(container.dir);
   volumes_.remove_user(container.record.id);
   builder_.discard(container.dir, container.anonymous_volumes);
 }

@@ -166,6 +166,7 @@ void CrunExecutor::Core::adopt(Container container) {
     spdlog::warn("containers: layers not found container={} error={:?}", container.record.id, linked.refusal().text);
   for (const Mount& mount : container.record.mounts)
     if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), container.record.id);
+  if (container.log.spooled && container.has_processes()) copier_.follow(spooled_log_of(container));
   table_.put_loaded(std::move(container));
 }
 
@@ -189,10 +190,11 @@ void CrunExecutor::Core::rotate_logs() {
 
 void CrunExecutor::Core::begin(Order order) {
   const auto task = order.request.task->id();
-  if (!options_.defaults.log.name().empty()) {
+  if (!options_.defaults.log.name().empty() || options_.defaults.limit_logs) {
     auto whole = std::make_shared<AssignedTask>(*order.request.task);
     LogDriver& log = *whole->mutable_spec()->mutable_log_driver();
     log = with_defaults(std::move(log), options_.defaults.log);
+    if (options_.defaults.limit_logs) log = with_size_limit(std::move(log));
     order.request.task = std::move(whole);
   }
   lanes_.post(task, [this, order = std::move(order)](Turn turn) { prepare_now(order, std::move(turn)); });
@@ -307,6 +309,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   container.record.id = old->record.id;
   container.record.created = old->record.created;
   container.record.restart = old->record.restart;
+  container.record.log_path = old->record.log_path;
   container.dir = old->dir;
   auto made = make_in_place(request, *image, container, true);
   if (!made) {
@@ -366,7 +369,20 @@ Result<ContainerInfo> CrunExecutor::Core::change_now(const AssignedTask& task) {
   return container->info();
 }
 
+Result<std::string> CrunExecutor::Core::open_output(const Container& container) {
+  if (!container.log.spooled) return container.record.log_path;
+  SpooledLog log = spooled_log_of(container);
+  if (auto opened = open_spool(log); !opened) return opened.refusal();
+  copier_.follow(std::move(log));
+  return container.dir + "/" + kSpoolName;
+}
+
 void CrunExecutor::Core::create(Container& container) {
+  const Result<std::string> output = open_output(container);
+  if (!output) {
+    container.start_error = output.refusal().text;
+    return;
+  }
   const auto& spec = container.record.task->spec().container();
   for (const auto& mount : container.record.mounts) {  // mounts the runtime's own namespace may not have seen
     if (mount.type() != Mount::BIND && !(mount.type() == Mount::VOLUME && volumes_.is_mounted(mount.source())))
@@ -377,7 +393,7 @@ void CrunExecutor::Core::create(Container& container) {
   const auto& argv = container.record.argv;
   const auto created = crun_.create({.id = container.record.id,
                                      .bundle = container.dir,
-                                     .log_path = container.record.log_path,
+                                     .log_path = *output,
                                      .log_size_max = container.log.monitor_bound(),
                                      .tty = spec.tty(),
                                      .in = spec.open_stdin(),
@@ -386,6 +402,7 @@ void CrunExecutor::Core::create(Container& container) {
   if (!created) {
     container.start_error = created.refusal().text;
     crun_.remove(container.record.id);
+    close_output(container);
     return;
   }
   container.init = created->init;

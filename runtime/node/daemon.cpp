@@ -71,11 +71,15 @@ int next_signal() {
   }
 }
 
+// A data root without an engine id is new, and gets this file. Others keep whole logs, which their users may count on.
+constexpr const char* kLimitLogsFile = "/limit-logs";
+
 // The engine's own id: made once, kept beside the data.
 Result<std::string> engine_id(const std::string& data_root, Rng& rng) {
   const std::string path = data_root + "/engine-id";
   std::string id;
   if (std::ifstream{path} >> id) return id;
+  if (Result<void> marked = replace_file(data_root + kLimitLogsFile, ""); !marked) return marked.refusal();
   id = random_id(rng);
   if (Result<void> written = replace_file(path, id + "\n"); !written) return written.refusal();
   return id;
@@ -181,6 +185,7 @@ Result<void> Daemon::open_executor(const HostFacts& facts) {
   containers.images = images_.get();
   containers.node_hostname = facts.hostname;
   containers.defaults = std::move(*defaults);
+  containers.defaults.limit_logs = ::access((config_.data_root + kLimitLogsFile).c_str(), F_OK) == 0;
   containers.init_path = config_.init_path;
   containers.failure_lines = config_.failure_lines;
   Result<std::unique_ptr<CrunExecutor>> executor = CrunExecutor::open(std::move(containers));

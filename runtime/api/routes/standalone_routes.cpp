@@ -10,6 +10,7 @@
 #include "runtime/api/random_name.h"
 #include "runtime/api/routes/other_containers.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/containers/logs/log_spool.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/images/manifest.h"
 
@@ -170,7 +171,7 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
     if (!is_standalone(container) || is_up(container) || container.created.ns >= until->ns ||
         !filters->labels("label", container.task->spec().container().labels()))
       continue;
-    const std::uint64_t written = context.live.written_bytes(container.id);
+    const std::uint64_t written = context.live.written_bytes(container.id) + log_disk_bytes(container.log_path);
     const auto now = context.plain.lock(container);
     if (!now || is_up(*now) || now->prepared) continue;  // prepared: `docker run` has attached, and starts it next
     if (!context.plain.remove(*now)) continue;

@@ -9,6 +9,7 @@
 #include "runtime/api/routes/container_rows.h"
 #include "runtime/api/routes/layer_shares.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/containers/logs/log_spool.h"
 
 namespace skein {
 namespace {
@@ -61,7 +62,11 @@ Json containers_of(const ApiContext& context, const std::vector<ContainerRecord>
   const NetworkNames names = network_names(context);
   for (const ContainerRecord& container : all) {
     containers.push_back(container_row(context, container, names));
-    put_size(containers.back(), context, container);
+    Json& row = containers.back();
+    put_size(row, context, container);
+    const std::uint64_t log = log_disk_bytes(container.log_path);
+    put(row, "SizeRw", row.value("SizeRw", std::uint64_t{0}) + log);  // the one size that clients add up
+    row["SizeLog"] = log;
   }
   return containers;
 }

@@ -1,4 +1,5 @@
-// LogFormat: one line of conmon's k8s-file log, and the joining of its partial lines. Pure.
+// LogFormat: one line of a container's log, and the joining of partial lines. A line has conmon's format ("time stream
+// F|P text") or that of Docker's json-file driver; one file may have both. Pure.
 #pragma once
 #include <array>
 #include <optional>
@@ -13,11 +14,15 @@ struct LogPiece {
   bool error_stream = false;
   bool full = true;  // F: ends with a newline; P: more of the same line follows
   WallTime at;
-  std::string_view text;  // without newline
+  std::string text;  // without newline
 };
 
-// `line` without its newline; nothing if it is not in the format.
+// `line` without its newline; nothing if it has neither format.
 std::optional<LogPiece> parse_log_line(std::string_view line);
+
+// Appends one line of Docker's json-file format. `attrs`: a JSON object, or empty. Bytes that are not UTF-8 become
+// U+FFFD, as with Docker.
+void append_json_line(const LogPiece& piece, std::string_view attrs, std::string& out);
 
 class LineJoiner {
  public:

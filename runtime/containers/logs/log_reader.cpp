@@ -18,6 +18,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kReadBlockBytes = 64 * 1024;
+constexpr std::size_t kLastReadBytes = 128;  // more than the time stamp of a line
 constexpr int kFollowMs = 250;
 constexpr int kFilesMax = 1000;
 
@@ -116,6 +117,7 @@ class LogReading {
   void run() {
     if (query_.follow) watch_directory();
     go_to_start();
+    begin_file();
     while (!done_ && !cancelled_()) {
       const bool ended = !source_.running();  // asked before reading: what came until then is in the file
       read_to_end();
@@ -163,11 +165,36 @@ class LogReading {
   void read_to_end() {
     std::array<char, kReadBlockBytes> block;
     while (fd_ && !done_) {
+      rewind_if_truncated();
       const auto n = ::read(fd_.get(), block.data(), block.size());
       if (n <= 0 || cancelled_()) return;
-      buffer_.append(block.data(), static_cast<std::size_t>(n));
+      const std::string_view bytes{block.data(), static_cast<std::size_t>(n)};
+      last_read_ = bytes.substr(bytes.size() - std::min(bytes.size(), kLastReadBytes));
+      buffer_ += bytes;
       take_lines();
     }
+  }
+
+  // logrotate's copytruncate empties the file, which may have grown past this position again.
+  void rewind_if_truncated() {
+    if (bytes_before(last_read_.size()) == last_read_) return;
+    ::lseek(fd_.get(), 0, SEEK_SET);
+    begin_file();
+  }
+
+  // Those before the position of fd_; fewer if the file does not have them.
+  std::string bytes_before(std::size_t count) const {
+    const off_t end = ::lseek(fd_.get(), 0, SEEK_CUR);
+    const off_t size = std::clamp<off_t>(end, 0, static_cast<off_t>(count));
+    std::string bytes(static_cast<std::size_t>(size), '\0');
+    const ssize_t read = ::pread(fd_.get(), bytes.data(), bytes.size(), end - size);
+    bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(read, 0)));
+    return bytes;
+  }
+
+  void begin_file() {
+    buffer_.clear();
+    last_read_ = bytes_before(kLastReadBytes);
   }
 
   void take_lines() {
@@ -196,14 +223,14 @@ class LogReading {
       if (fd_ && read_more()) return true;
       fd_ = unpacked(std::move(newer_.back()));
       newer_.pop_back();
-      buffer_.clear();
+      begin_file();
       return true;
     }
     auto next = unpacked(fd_ ? open_following(source_.path, fd_) : open_log(source_.path, 0));
     if (!next) return false;
     if (fd_ && read_more()) return true;  // written between our last read and the rotation
     fd_ = std::move(next);
-    buffer_.clear();
+    begin_file();
     return true;
   }
 
@@ -232,6 +259,7 @@ class LogReading {
   UniqueFd fd_, inotify_;
   std::vector<UniqueFd> newer_;  // those that were there at the start and come after fd_, the next one last
   std::string buffer_;
+  std::string last_read_;  // the bytes before the position of fd_
   LineJoiner joiner_;
   bool done_ = false;
 };

@@ -68,17 +68,26 @@ bool is_packed(int fd) {
 
 bool has_outgrown(const LogSettings& settings, const std::string& path) {
   struct stat info = {};
-  return settings.rotated_here() && ::stat(path.c_str(), &info) == 0 && info.st_size >= settings.max_size;
+  return !settings.spooled && settings.rotated_here() && ::stat(path.c_str(), &info) == 0 &&
+         info.st_size >= settings.max_size;
 }
 
 void rotate_log(const LogSettings& settings, const std::string& path, const std::string& bundle) {
   if (!has_outgrown(settings, path)) return;
   const UniqueFd control{::open((bundle + "/ctl").c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
   if (!control) return;  // the monitor has gone; nothing is written any more
-  for (const char* suffix : {"", kPacked}) ::unlink((name_of(path, settings.max_file - 1) + suffix).c_str());
-  for (int age = settings.max_file - 2; age >= 0; --age) move_on(path, age);
+  shift_log_files(settings, path);
   constexpr std::string_view kReopen = "2 0 0\n";  // conmon's control protocol: reopen the logs
   (void)!::write(control.get(), kReopen.data(), kReopen.size());
+  pack_log_files(settings, path);
+}
+
+void shift_log_files(const LogSettings& settings, const std::string& path) {
+  for (const char* suffix : {"", kPacked}) ::unlink((name_of(path, settings.max_file - 1) + suffix).c_str());
+  for (int age = settings.max_file - 2; age >= 0; --age) move_on(path, age);
+}
+
+void pack_log_files(const LogSettings& settings, const std::string& path) {
   if (settings.compress && settings.max_file > 2 && ::access(name_of(path, 2).c_str(), F_OK) == 0)
     pack(name_of(path, 2));
 }

@@ -32,7 +32,7 @@ Result<int> parse_count(const std::string& value) {
 // max-size, max-file and compress, with or without "cache-" before them. False: it is none of them.
 Result<bool> apply_to_file(LogSettings& settings, std::string_view name, const std::string& value) {
   if (name == "max-size") {
-    const auto size = parse_size(value);
+    const auto size = parse_size(value == "-1" ? "0" : value);  // both: no limit
     if (!size) return size.refusal();
     settings.max_size = *size;
   } else if (name == "max-file") {
@@ -69,7 +69,7 @@ Result<void> apply(LogSettings& settings, const std::string& key, const std::str
 
 // Numbers are moby's: of the local driver, which its cache is made of, too.
 LogSettings defaults_of(const std::string& driver) {
-  if (driver == "json-file" || driver == "none") return {.driver = driver};
+  if (driver == "json-file" || driver == "none") return {.driver = driver, .spooled = driver == "json-file"};
   return {.driver = driver, .max_size = 20 << 20, .max_file = 5, .compress = true};
 }
 
@@ -105,6 +105,19 @@ LogDriver with_defaults(LogDriver wanted, const LogDriver& of_node) {
     if (std::none_of(wanted.options().begin(), wanted.options().end(), same)) *wanted.add_options() = option;
   }
   return wanted;
+}
+
+LogDriver with_size_limit(LogDriver wanted) {
+  const auto is_size = [](const Label& option) { return option.key() == "max-size"; };
+  if (std::any_of(wanted.options().begin(), wanted.options().end(), is_size)) return wanted;
+  LogDriver limited;
+  limited.set_name("json-file");
+  for (const auto& [key, value] : {std::pair{"max-file", "5"}, {"max-size", "20m"}}) {  // those of the local driver
+    Label& option = *limited.add_options();
+    option.set_key(key);
+    option.set_value(value);
+  }
+  return with_defaults(std::move(wanted), limited);
 }
 
 Result<std::int64_t> parse_size(const std::string& text) {

@@ -1,6 +1,6 @@
 // LogSettings: what a task's log driver and its options mean on this node.
 //
-// Every driver but none writes a file here, conmon's, from which logs are read back. json-file and local are nothing
+// Every driver but none writes a file here, from which logs are read back. json-file and local are nothing
 // else; syslog, journald and gelf send its lines on (log_forwarder.h), and the file is Docker's "dual logging" cache.
 // Other names are refused as Docker refuses a plugin that is not there.
 // max-size bounds one file, max-file their number, compress packs those that nobody writes any more (log_rotation.h).
@@ -22,15 +22,18 @@ struct LogSettings {
   int max_file = 1;
   bool compress = false;
   bool readable = true;  // by `logs`; false: the file is only for the forwarder
+  bool spooled = false;  // the daemon writes the file (log_spool.h); false: conmon does
 
   bool kept() const { return driver != "none"; }
   bool forwarded() const { return driver == "syslog" || driver == "journald" || driver == "gelf"; }
   bool rotated_here() const { return kept() && max_size > 0 && max_file > 1; }
   // What conmon is told.
   std::int64_t monitor_bound() const {
-    return rotated_here() ? std::max(kGuardBytes, 4 * max_size * max_file) : max_size;
+    if (spooled && max_size == 0) return kSpoolBytes;
+    return spooled || rotated_here() ? std::max(kGuardBytes, 4 * max_size * max_file) : max_size;
   }
   static constexpr std::int64_t kGuardBytes = 64 << 20;
+  static constexpr std::int64_t kSpoolBytes = std::int64_t{4} << 30;
 };
 
 // The drivers of this node, by name.
@@ -38,6 +41,8 @@ const std::vector<std::string>& log_drivers();
 Result<LogSettings> log_settings(const LogDriver& driver);
 // What a container asks for; a driver it does not name, and options of that driver it does not set, are the node's.
 LogDriver with_defaults(LogDriver wanted, const LogDriver& of_node);
+// A json-file log that has no max-size gets one, and max-file if it has none.
+LogDriver with_size_limit(LogDriver wanted);
 // "10m" -> 10485760; k, m, g, t with or without b or ib.
 Result<std::int64_t> parse_size(const std::string& text);
 

@@ -205,7 +205,8 @@ Json container_to_json(const ContainerRecord& container, const NetworkNames& nam
   for (std::size_t i = 1; i < container.argv.size(); ++i) out["Args"].push_back(container.argv[i]);
   out["State"] = state_json(container);
   out["Image"] = container.image_id;
-  out["LogPath"] = container.log_path;
+  const std::string& driver = container.task->spec().log_driver().name();
+  out["LogPath"] = driver.empty() || driver == "json-file" ? container.log_path : "";
   out["Name"] = "/" + container.name;
   out["RestartCount"] = container.restart.count;
   out["Driver"] = "overlay2";

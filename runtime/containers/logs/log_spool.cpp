@@ -1,0 +1,285 @@
+#include "runtime/containers/logs/log_spool.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "events/base/unique_fd.h"
+#include "runtime/containers/logs/log_format.h"
+#include "runtime/containers/logs/log_message.h"
+#include "runtime/containers/logs/log_rotation.h"
+
+namespace skein {
+namespace {
+
+constexpr std::int64_t kSpoolBlockBytes = std::int64_t{64} << 10;  // a line of conmon has at most 8 KiB of text
+constexpr std::int64_t kHoleBytes = std::int64_t{256} << 10;
+constexpr std::size_t kEntryTextMax = LogMessages::kTextMax;
+constexpr std::int64_t kPositionBytesMax = 2 * kEntryTextMax + 256;
+
+struct SpoolPosition {
+  std::uint64_t number = 0;
+  std::int64_t offset = 0, log_size = 0;
+  std::array<LogPiece, 2> begun{LogPiece{false, false, {}, {}}, LogPiece{true, false, {}, {}}};  // stdout, stderr
+};
+
+std::string encode_position(const SpoolPosition& at) {
+  const auto& [out, err] = at.begun;
+  return fmt::format("{} {} {} {} {} {} {}\n{}{}", at.number, at.offset, at.log_size, out.at.ns, out.text.size(),
+                     err.at.ns, err.text.size(), out.text, err.text);
+}
+
+// A damaged one, after a power failure, reads as the beginning.
+SpoolPosition decode_position(const std::string& text) {
+  SpoolPosition at;
+  auto& [out, err] = at.begun;
+  std::size_t out_size = 0, err_size = 0;
+  const std::size_t texts = text.find('\n') + 1;
+  std::istringstream numbers{text.substr(0, texts)};
+  numbers >> at.number >> at.offset >> at.log_size >> out.at.ns >> out_size >> err.at.ns >> err_size;
+  if (!numbers || at.offset < 0 || out_size > text.size() - texts) return {};
+  out.text = text.substr(texts, out_size);
+  err.text = text.substr(texts + out_size, err_size);
+  return at;
+}
+
+std::int64_t size_of_file(const UniqueFd& file) {
+  struct stat info = {};
+  return ::fstat(file.get(), &info) == 0 ? info.st_size : 0;
+}
+
+// Fewer bytes at the end of the file.
+std::string read_range(const UniqueFd& file, std::int64_t offset, std::int64_t size) {
+  std::string bytes(static_cast<std::size_t>(std::max<std::int64_t>(size, 0)), '\0');
+  const ssize_t count = ::pread(file.get(), bytes.data(), bytes.size(), offset);
+  bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+  return bytes;
+}
+
+Refusal spool_fault(const std::string& path) {
+  return {Errc::fault, "cannot write " + path + ": " + std::generic_category().message(errno)};
+}
+
+// conmon cuts lines wherever a read ends. An entry of the log is a whole line, or 16 KiB of it, as with Docker.
+void add_piece(LogPiece piece, std::string_view attrs, SpoolPosition& at, std::string& out) {
+  LogPiece& begun = at.begun[piece.error_stream ? 1 : 0];
+  if (!begun.text.empty()) {
+    piece.text.insert(0, std::exchange(begun.text, {}));
+    piece.at = begun.at;
+  }
+  while (piece.text.size() > kEntryTextMax) {
+    std::size_t size = kEntryTextMax;  // not within a character of UTF-8
+    while (size > kEntryTextMax - 3 && (static_cast<unsigned char>(piece.text[size]) & 0xc0U) == 0x80) --size;
+    append_json_line({piece.error_stream, false, piece.at, piece.text.substr(0, size)}, attrs, out);
+    piece.text.erase(0, size);
+  }
+  if (piece.full)
+    append_json_line(piece, attrs, out);
+  else
+    begun = std::move(piece);
+}
+
+// Holds the lock of one container's spool while it lives.
+class SpoolCopy {
+ public:
+  SpoolCopy(const SpooledLog& log, int create)
+      : log_{log}, position_file_{::open(position_path().c_str(), O_RDWR | O_CLOEXEC | create, 0600)} {
+    if (!position_file_) return;
+    while (::flock(position_file_.get(), LOCK_EX) != 0 && errno == EINTR) continue;
+    at_ = decode_position(read_range(position_file_, 0, std::min(size_of_file(position_file_), kPositionBytesMax)));
+  }
+  SpoolCopy(const SpoolCopy&) = delete;
+  SpoolCopy& operator=(const SpoolCopy&) = delete;
+  // Not by closing: a child process has a copy of the descriptor until it calls exec.
+  ~SpoolCopy() { ::flock(position_file_.get(), LOCK_UN); }
+
+  Result<void> open() {
+    if (!position_file_) return spool_fault(position_path());
+    if (auto closed = close(); !closed) return closed;
+    if (auto opened = open_log_file(); !opened) return opened;
+    at_ = {};
+    at_.log_size = size_of_file(file_);
+    if (auto saved = save(at_); !saved) return saved;
+    const UniqueFd spool{::open(spool_path().c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
+    return spool ? link_spool(0) : spool_fault(spool_path());
+  }
+
+  Result<bool> copy(std::int64_t bytes_max) {
+    if (!position_file_) return false;
+    for (;;) {
+      const UniqueFd spool{::open(link_path(at_.number).c_str(), O_RDWR | O_CLOEXEC)};
+      const bool replaced = is_replaced(spool);  // asked first: then the size is final
+      const std::int64_t size = size_of_file(spool);
+      while (at_.offset < size) {
+        if (bytes_max <= 0) return true;
+        const std::int64_t before = at_.offset;
+        if (auto copied = copy_block(spool, size); !copied) return copied.refusal();
+        if (at_.offset == before) break;  // conmon is in the middle of a line
+        bytes_max -= at_.offset - before;
+      }
+      if (!replaced) return false;
+      if (auto moved = take_next_spool(); !moved) return moved.refusal();
+    }
+  }
+
+  Result<void> close() {
+    if (!position_file_) return {};
+    if (auto copied = copy(INT64_MAX); !copied) return copied.refusal();
+    SpoolPosition next = at_;
+    std::string out;
+    for (LogPiece& begun : next.begun) {
+      if (!begun.text.empty()) append_json_line(begun, log_.attrs, out);
+      begun.text.clear();
+    }
+    if (!out.empty()) {
+      if (auto ready = make_room(); !ready) return ready;
+      if (auto written = write(out, std::move(next)); !written) return written;
+    }
+    ::unlink(spool_path().c_str());
+    ::unlink(link_path(at_.number).c_str());
+    return {};
+  }
+
+ private:
+  std::string position_path() const { return log_.dir + "/output.position"; }
+  std::string spool_path() const { return log_.dir + "/" + kSpoolName; }
+  std::string link_path(std::uint64_t number) const { return fmt::format("{}/output.{}", log_.dir, number); }
+
+  // Whether there is a spool, and `copied` is not that one.
+  bool is_replaced(const UniqueFd& copied) const {
+    struct stat newest = {}, own = {};
+    if (::stat(spool_path().c_str(), &newest) != 0) return false;
+    if (!copied) return ::access(link_path(at_.number).c_str(), F_OK) != 0;
+    return ::fstat(copied.get(), &own) == 0 && own.st_ino != newest.st_ino;
+  }
+
+  Result<void> link_spool(std::uint64_t number) const {
+    const std::string link = link_path(number);
+    ::unlink(link.c_str());
+    if (::link(spool_path().c_str(), link.c_str()) != 0) return spool_fault(link);
+    return {};
+  }
+
+  Result<void> take_next_spool() {
+    SpoolPosition next = at_;
+    ++next.number;
+    next.offset = 0;
+    if (auto linked = link_spool(next.number); !linked) return linked;
+    if (auto saved = save(std::move(next)); !saved) return saved;
+    ::unlink(link_path(at_.number - 1).c_str());
+    return {};
+  }
+
+  Result<void> copy_block(const UniqueFd& spool, std::int64_t spool_size) {
+    const std::string block = read_range(spool, at_.offset, std::min(spool_size - at_.offset, kSpoolBlockBytes));
+    const bool is_damaged = block.find('\n') == std::string::npos;
+    if (is_damaged && std::ssize(block) < kSpoolBlockBytes) return {};
+    if (auto ready = make_room(); !ready) return ready;
+    SpoolPosition next = at_;
+    std::string out;
+    std::size_t begin = is_damaged ? block.size() : 0;
+    for (std::size_t end = 0; (end = block.find('\n', begin)) != std::string::npos; begin = end + 1) {
+      if (is_full(at_.log_size + std::ssize(out))) break;
+      if (auto piece = parse_log_line(std::string_view{block}.substr(begin, end - begin)))
+        add_piece(*std::move(piece), log_.attrs, next, out);
+    }
+    next.offset += static_cast<std::int64_t>(begin);
+    const std::int64_t freed = at_.offset / kHoleBytes * kHoleBytes, unused = next.offset / kHoleBytes * kHoleBytes;
+    if (auto written = write(out, std::move(next)); !written) return written;
+    if (unused > freed) ::fallocate(spool.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, freed, unused - freed);
+    return {};
+  }
+
+  bool is_full(std::int64_t log_size) const { return log_.settings.max_size > 0 && log_size >= log_.settings.max_size; }
+
+  // By its name each time, because logrotate may have renamed it.
+  Result<void> open_log_file() {
+    file_.reset(::open(log_.path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
+    return file_ ? Result<void>{} : spool_fault(log_.path);
+  }
+
+  // Opens the log, and rotates it if it is full.
+  Result<void> make_room() {
+    if (auto opened = open_log_file(); !opened) return opened;
+    if (is_full(std::min(at_.log_size, size_of_file(file_)))) {
+      shift_log_files(log_.settings, log_.path);
+      if (auto opened = open_log_file(); !opened) return opened;
+      pack_log_files(log_.settings, log_.path);
+      if (size_of_file(file_) > 0) return Refusal{Errc::fault, "cannot rotate " + log_.path};
+    }
+    SpoolPosition next = at_;
+    next.log_size = size_of_file(file_);
+    return next.log_size < at_.log_size ? save(std::move(next)) : Result<void>{};  // rotated, or truncated
+  }
+
+  // `out` is what the input up to `next` gives. An earlier attempt may have written its beginning.
+  Result<void> write(std::string_view out, SpoolPosition next) {
+    const std::int64_t size = size_of_file(file_);
+    const std::string written = read_range(file_, at_.log_size, std::min(size - at_.log_size, std::ssize(out)));
+    const bool is_own = out.starts_with(written);
+    next.log_size = (is_own ? at_.log_size : size) + std::ssize(out);
+    if (is_own) out.remove_prefix(written.size());
+    while (!out.empty()) {
+      const ssize_t count = ::write(file_.get(), out.data(), out.size());
+      if (count <= 0) return spool_fault(log_.path);
+      out.remove_prefix(static_cast<std::size_t>(count));
+    }
+    return save(std::move(next));
+  }
+
+  // In place, by one call, and into space that is there: the end of the process or a full disk cannot tear it.
+  Result<void> save(SpoolPosition next) {
+    const std::string text = encode_position(next);
+    const int fd = position_file_.get();
+    const bool grows = std::ssize(text) > size_of_file(position_file_);
+    if (grows && ::fallocate(fd, 0, 0, std::ssize(text)) != 0 && errno != EOPNOTSUPP)
+      return spool_fault(position_path());
+    if (::pwrite(fd, text.data(), text.size(), 0) != std::ssize(text)) return spool_fault(position_path());
+    at_ = std::move(next);
+    return {};
+  }
+
+  const SpooledLog& log_;
+  const UniqueFd position_file_;
+  UniqueFd file_;  // the log
+  SpoolPosition at_;
+};
+
+}  // namespace
+
+SpooledLog spooled_log_of(const Container& container) {
+  nlohmann::json attrs;
+  for (const auto& [key, value] : log_details(container.record)) attrs[key] = value;
+  return {container.dir, container.record.log_path,
+          attrs.is_null() ? "" : attrs.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), container.log};
+}
+
+Result<void> open_spool(const SpooledLog& log) { return SpoolCopy{log, O_CREAT}.open(); }
+Result<bool> copy_spool(const SpooledLog& log, std::int64_t bytes_max) { return SpoolCopy{log, 0}.copy(bytes_max); }
+Result<void> close_spool(const SpooledLog& log) { return SpoolCopy{log, 0}.close(); }
+
+std::uint64_t log_disk_bytes(const std::string& path) {
+  constexpr std::int64_t kStatBlockBytes = 512;
+  if (path.empty()) return 0;
+  std::int64_t bytes = 0;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator{std::filesystem::path{path}.parent_path(), ignored}) {
+    const bool counts = entry.path().string().starts_with(path) || entry.path().filename() == kSpoolName;
+    if (struct stat info = {}; counts && ::lstat(entry.path().c_str(), &info) == 0)
+      bytes += std::min<std::int64_t>(info.st_size, info.st_blocks * kStatBlockBytes);  // a spool has holes
+  }
+  return static_cast<std::uint64_t>(bytes);
+}
+
+}  // namespace skein
