@@ -68,6 +68,10 @@ Result<void> ContainerTable::put(const Container& container) {
 void ContainerTable::put_loaded(Container container) {
   const std::lock_guard lock{mutex_};
   if (container.phase != Phase::running) paused_.erase(container.record.task_id);
+  if (const auto found = health_.find(container.record.task_id); found != health_.end()) {
+    if (container.phase == Phase::ended) found->second.health = Health::unhealthy;  // as Docker shows it
+    if (container.phase == Phase::created) found->second.health = Health::starting;
+  }
   by_task_[container.record.task_id] = std::move(container);
 }
 
@@ -102,9 +106,10 @@ void ContainerTable::health_is(const std::string& task_id, Health health, std::u
   const std::optional<ContainerRecord> before = shown_of(task_id);
   {
     const std::lock_guard lock{mutex_};
-    if (!by_task_.contains(task_id)) return;
+    const auto found = by_task_.find(task_id);
+    if (found == by_task_.end()) return;
     HealthRecord& record = health_[task_id];
-    record.health = health;
+    record.health = found->second.phase == Phase::ended ? Health::unhealthy : health;
     record.failing = failing;
   }
   tell(before, task_id);

@@ -81,7 +81,7 @@ std::vector<Notice> container_notices(const ContainerRecord* before, const Conta
   if (started) out.push_back(container_notice(*after, "start", after->started.ns));
   const bool ran = started || (before != nullptr && before->running);
   if (ran && has_ended(*after)) put_end(*after, out);
-  if (health_of(before) != health_of(after))
+  if (after->running && health_of(before) != health_of(after))
     out.push_back(container_notice(*after, "health_status: " + health_word(health_of(after)), now.ns));
   return out;
 }

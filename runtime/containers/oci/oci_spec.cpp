@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "runtime/containers/oci/capabilities.h"
+#include "runtime/containers/oci/masked_paths.h"
 #include "runtime/containers/oci/seccomp.h"
 
 namespace skein {
@@ -67,7 +68,7 @@ json process(const ContainerFacts& facts, const std::vector<std::string>& capabi
               {"capabilities", {{"bounding", capabilities}, {"effective", capabilities}, {"permitted", capabilities}}},
               {"rlimits", rlimits(facts)},
               {"noNewPrivileges", spec.privileges().no_new_privileges() || facts.defaults.no_new_privileges}};
-  if (spec.oom_score_adj() != 0) out["oomScoreAdj"] = spec.oom_score_adj();
+  out["oomScoreAdj"] = spec.oom_score_adj();  // also 0: the process would inherit the daemon's
   if (!facts.apparmor_profile.empty()) out["apparmorProfile"] = facts.apparmor_profile;
   return out;
 }
@@ -107,17 +108,7 @@ json linux_part(const ContainerFacts& facts) {
               {"namespaces", namespaces(facts)},
               {"rootfsPropagation", root_propagation(facts.mounts)}};
   if (auto set = sysctls(facts); !set.empty()) out["sysctl"] = std::move(set);
-  out["maskedPaths"] = {"/proc/asound",
-                        "/proc/acpi",
-                        "/proc/kcore",
-                        "/proc/keys",
-                        "/proc/latency_stats",
-                        "/proc/timer_list",
-                        "/proc/timer_stats",
-                        "/proc/sched_debug",
-                        "/proc/scsi",
-                        "/sys/firmware",
-                        "/sys/devices/virtual/powercap"};
+  out["maskedPaths"] = masked_paths();
   out["readonlyPaths"] = {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"};
   return out;
 }

@@ -76,6 +76,7 @@ StandaloneHealth::~StandaloneHealth() {
 void StandaloneHealth::watch(const ContainerRecord& container) {
   const auto check = plan::health_check(container.task->spec().container(), container.image_health);
   if (!check) return;
+  if (!container.running) return executor_.health_is(TaskId{container.task_id}, Health::unhealthy, 0);
   const std::int64_t now = system_time().ns;
   {
     const std::lock_guard lock{watched_->mutex};

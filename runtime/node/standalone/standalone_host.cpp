@@ -50,7 +50,7 @@ StandaloneHost::StandaloneHost(CrunExecutor& executor, SwarmNode& node, NodeNetw
     if (!container.prepared && restarts_with_daemon(container))
       executor_.restart_is(TaskId{container.task_id}, {container.restart.count, false, true});
     (void)hold(container);  // one that has ended is looked at now
-    if (container.running) health_.watch(container);
+    if (container.started.ns != 0) health_.watch(container);
   }
 }
 
