@@ -45,6 +45,7 @@ MAY_INCLUDE = {
     "runtime/http": BASE,
     "runtime/identity": WIRE + STORE,
     "runtime/grpc": BASE,
+    "runtime/template": BASE,
     "runtime/catalog": WIRE + ["netmesh/base", "runtime/http"],
     "runtime/control": EVENTS + ["actors/ports", "runtime/http", "runtime/grpc"] + IMAGES + CONTAINERS + API,
     "runtime/console": EVENTS + ["actors/ports", "runtime/http", "runtime/control"] + IMAGES + CONTAINERS + API,
@@ -58,7 +59,7 @@ MAY_INCLUDE.update({folder: WIRE + ["actors/ports"] + NET_PLAN for folder in NET
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/identity"] + NODE_WIRE
                     for folder in NODE_WIRE})
 MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
-MAY_INCLUDE.update({folder: WIRE + ["actors/ports"] + IMAGES + CONTAINERS for folder in CONTAINERS})
+MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES + CONTAINERS for folder in CONTAINERS})
 MAY_INCLUDE["runtime/audit"] = (EVENTS + ["actors/ports", "runtime/identity", "runtime/images/registry"] + CONTAINERS
                                 + NODE_WIRE)
 MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports"] + IMAGES + CONTAINERS

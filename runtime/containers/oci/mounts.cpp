@@ -270,7 +270,7 @@ class Planner {
     if (kind != "secret" && kind != "config") return std::nullopt;
     for (const AssignedFile& file : input_.request.task->files())
       if (file.secret() == (kind == "secret") && file.reference().file_name() == name) return file.data();
-    return Refusal{Errc::invalid, "expanding template failed: " + kind + " target " + name + " not found"};
+    return Refusal{Errc::invalid, kind + " target " + name + " not found"};
   }
 
   Result<void> add_task_files() {

@@ -4,72 +4,61 @@
 #include <optional>
 #include <vector>
 
-#include "events/base/ascii.h"
+#include "runtime/template/go_template.h"
 
 namespace skein {
 namespace {
 
-constexpr const char* kBlanks = " \t\r\n";
+using TemplateValue = go_template::Value;
+
+constexpr std::size_t kTemplateWorkMax = std::size_t{16} << 20;
 
 std::string slot_text(const AssignedTask& task) {
   return task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
 }
 
-// Go prints a map as map[a:1 b:2], sorted by key.
-std::string labels_text(const AssignedTask& task) {
-  std::string out = "map[";
-  for (const auto& label : task.service_labels()) {
-    out += (out.size() > 4 ? " " : "") + label.key() + ":" + label.value();
+TemplateValue template_data(const AssignedTask& task, const NodeFacts& node) {
+  TemplateValue data;
+  data["Service"] = {{"ID", task.service_id()}, {"Name", task.service_name()}, {"Labels", TemplateValue::object()}};
+  for (const Label& label : task.service_labels()) data["Service"]["Labels"][label.key()] = label.value();
+  data["Node"] = {{"ID", node.id}, {"Hostname", node.hostname}};
+  data["Node"]["Platform"] = {{"Architecture", node.architecture}, {"OS", node.os}};
+  data["Task"] = {{"ID", task.id()}, {"Name", task_name(task)}, {"Slot", slot_text(task)}};
+  return data;
+}
+
+// {{join "-" "a" "b"}}
+Result<TemplateValue> join_texts(const go_template::Arguments& arguments) {
+  const auto& separator = arguments.at(0).get_ref<const std::string&>();
+  std::string out;
+  for (std::size_t n = 1; n < arguments.size(); ++n) {
+    if (out.size() > go_template::kResultBytesMax) return invalid("the result is too long");
+    out.append(n == 1 ? "" : separator).append(arguments[n].get_ref<const std::string&>());
   }
-  return out + "]";
+  return TemplateValue(out);
 }
 
-std::string label(const AssignedTask& task, const std::string& key) {
-  for (const auto& each : task.service_labels()) {
-    if (each.key() == key) return each.value();
-  }
-  return {};
-}
-
-// {{index .Service.Labels "key"}}
-std::optional<std::string> indexed(const std::string& action, const AssignedTask& task) {
-  if (!action.starts_with("index ")) return std::nullopt;
-  const auto rest = trimmed(action.substr(6));
-  const std::string map = ".Service.Labels";
-  if (!rest.starts_with(map + " ")) return std::nullopt;
-  const auto key = trimmed(rest.substr(map.size()));
-  if (key.size() < 2 || key.front() != '"' || key.back() != '"') return std::nullopt;
-  return label(task, key.substr(1, key.size() - 2));
-}
-
-std::optional<std::string> field(const std::string& action, const AssignedTask& task, const NodeFacts& node) {
-  if (action == ".Service.ID") return task.service_id();
-  if (action == ".Service.Name") return task.service_name();
-  if (action == ".Service.Labels") return labels_text(task);
-  if (action == ".Node.ID") return node.id;
-  if (action == ".Node.Hostname") return node.hostname;
-  if (action == ".Node.Platform.Architecture") return node.architecture;
-  if (action == ".Node.Platform.OS") return node.os;
-  if (action == ".Task.ID") return task.id();
-  if (action == ".Task.Name") return task_name(task);
-  if (action == ".Task.Slot") return slot_text(task);
-  const std::string labels = ".Service.Labels.";
-  if (action.starts_with(labels) && action.find(' ') == std::string::npos)
-    return label(task, action.substr(labels.size()));
-  return indexed(action, task);
-}
-
-// {{secret "target"}}
-std::optional<Result<std::string>> called(const std::string& action, const TemplateFunction& function) {
-  const auto blank = action.find_first_of(kBlanks);
-  if (!function || blank == std::string::npos) return std::nullopt;
-  const auto argument = trimmed(action.substr(blank));
-  if (argument.size() < 2 || argument.front() != '"' || argument.back() != '"') return std::nullopt;
-  return function(action.substr(0, blank), argument.substr(1, argument.size() - 2));
-}
-
-Refusal not_understood(const std::string& action) {
-  return {Errc::invalid, "expanding template failed: {{" + action + "}} is not supported"};
+go_template::Dialect service_dialect(const TemplateValue& labels, const TemplateFunction& function) {
+  go_template::Dialect dialect;
+  dialect.work_max = kTemplateWorkMax;
+  dialect.functions["join"] = join_texts;
+  // As in Go. The slot is text, so {{if eq .Task.Slot 1}} would be false for every task.
+  for (const char* name : {"eq", "ne", "lt", "le", "gt", "ge"})
+    dialect.functions[name] = [name](const go_template::Arguments& all) -> Result<TemplateValue> {
+      const auto differs = [&](const TemplateValue& each) { return each.is_string() != all.front().is_string(); };
+      if (std::any_of(all.begin(), all.end(), differs)) return invalid("incompatible types for comparison");
+      return go_template::predefined_functions().at(name)(all);
+    };
+  dialect.missing = [&labels](const TemplateValue& of, const std::string&, const go_template::Arguments&) {
+    return of == labels ? std::optional{TemplateValue("")} : std::nullopt;
+  };
+  if (!function) return dialect;
+  for (const char* name : {"secret", "config", "env"})
+    dialect.functions[name] = [name, &function](const go_template::Arguments& all) -> Result<TemplateValue> {
+      const auto text = function(name, all.at(0).get<std::string>()).value_or(invalid("there is no such function"));
+      return text ? Result<TemplateValue>{TemplateValue(*text)} : text.refusal();
+    };
+  return dialect;
 }
 
 }  // namespace
@@ -82,26 +71,12 @@ std::string task_name(const AssignedTask& task) {
 Result<std::string> expand_template(const std::string& text, const AssignedTask& task, const NodeFacts& node,
                                     const TemplateFunction& function) {
   if (task.service_id().empty()) return text;  // of a standalone container, as typed
-  std::string out;
-  std::size_t at = 0;
-  for (std::size_t open = 0; (open = text.find("{{", at)) != std::string::npos;) {
-    const auto close = text.find("}}", open);
-    if (close == std::string::npos) return Refusal{Errc::invalid, "expanding template failed: unclosed action"};
-    auto action = text.substr(open + 2, close - open - 2);
-    const bool trim_left = action.starts_with("- ");
-    const bool trim_right = action.size() > 2 && action.ends_with(" -");
-    out += text.substr(at, open - at);
-    if (trim_left) out.erase(out.find_last_not_of(kBlanks) + 1), action.erase(0, 2);
-    if (trim_right) action.erase(action.size() - 2);
-    auto value = called(trimmed(action), function);
-    if (!value) value = field(trimmed(action), task, node);
-    if (!value) return not_understood(action);
-    if (!*value) return value->refusal();
-    out += **value;
-    at = close + 2;
-    if (trim_right) at = std::min(text.find_first_not_of(kBlanks, at), text.size());
-  }
-  return out + text.substr(at);
+  if (text.find("{{") == std::string::npos) return text;
+  const TemplateValue data = template_data(task, node);
+  const go_template::Dialect dialect = service_dialect(data["Service"]["Labels"], function);
+  const auto tree = go_template::parse(text, dialect);
+  Result<std::string> expanded = tree ? go_template::run(**tree, data, dialect) : tree.refusal();
+  return expanded ? expanded : invalid("expanding template failed: " + expanded.refusal().text);
 }
 
 std::vector<std::string*> templates_of(Mount& mount) {
@@ -113,13 +88,18 @@ std::vector<std::string*> templates_of(Mount& mount) {
 
 Result<void> check_templates(const ContainerSpec& spec) {
   AssignedTask task;
-  task.set_service_id("any");
+  const std::string any(64, 'x');  // long enough for {{slice .Task.ID 0 12}}
+  task.set_id(any);
+  task.set_service_id(any);
+  task.set_service_name(any);
+  task.set_slot(1);
+  const NodeFacts node{any, any, any, any};
   std::vector<std::string> texts(spec.env().begin(), spec.env().end());
   texts.push_back(spec.hostname());
   for (Mount mount : spec.mounts())
     for (const std::string* text : templates_of(mount)) texts.push_back(*text);
   for (const std::string& text : texts)
-    if (const auto expanded = expand_template(text, task, {}); !expanded) return expanded.refusal();
+    if (const auto expanded = expand_template(text, task, node); !expanded) return expanded.refusal();
   return {};
 }
 

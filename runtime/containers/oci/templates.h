@@ -1,11 +1,9 @@
 // Templates: {{.Service.Name}} and its like in env, hostname, mounts, and in secrets and configs made with a template
 // driver; expanded on the node that runs the task.
 //
-// A subset of Go's text/template, as SwarmKit's documentation lists it:
-// .Service.{ID,Name,Labels}, .Node.{ID,Hostname,Platform.{Architecture,OS}}, .Task.{ID,Name,Slot}, and
-// {{index .Service.Labels "key"}}; trimming dashes. In secrets and configs also {{secret "target"}}, {{config
-// "target"}} and {{env "NAME"}}. Slot is the node id for a global service. Is not: the rest of Go's language (pipes,
-// conditions, functions); that is refused with what was not understood. Pure.
+// The language is Go's text/template (runtime/template) with SwarmKit's data: .Service.{ID,Name,Labels},
+// .Node.{ID,Hostname,Platform.{Architecture,OS}}, .Task.{ID,Name,Slot}; and its functions: join, and in secrets and
+// configs secret, config and env. Slot is the node id for a global service. A label that is missing is empty. Pure.
 #pragma once
 #include <functional>
 #include <optional>

@@ -1,4 +1,5 @@
 // The pure parts: users, capabilities, templates, argv and environment, sizes, error texts.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
 
@@ -97,6 +98,14 @@ TEST(Templates, FieldsAreExpanded) {
   EXPECT_EQ(expand("a {{- .Task.Slot -}} b"), "a2b");
 }
 
+TEST(Templates, WorkAndNestingAreLimited) {
+  const auto refusal = [](const std::string& text) { return expand_template(text, task_of(1), kNode).refusal().text; };
+  EXPECT_THAT(refusal("{{range 1000000000000}}{{end}}"), testing::HasSubstr("too many steps"));
+  EXPECT_THAT(refusal("{{$a := \"x\"}}{{range 99}}{{$a = print $a $a}}{{end}}"), testing::HasSubstr("too much output"));
+  EXPECT_THAT(refusal(R"({{define "a"}}{{template "a"}}{{end}}{{template "a"}})"), testing::HasSubstr("depth"));
+  EXPECT_THAT(refusal("{{" + std::string(100'000, '(') + "}}"), testing::HasSubstr("nested more than 100 deep"));
+}
+
 TEST(Templates, SlotOfAGlobalTaskIsItsNode) {
   EXPECT_EQ(*expand_template("{{.Task.Slot}}", task_of(0), kNode), "n1");
   EXPECT_EQ(task_name(task_of(0)), "web.n1.t1");
@@ -104,7 +113,8 @@ TEST(Templates, SlotOfAGlobalTaskIsItsNode) {
 
 TEST(Templates, WhatIsNotUnderstoodIsRefused) {
   EXPECT_FALSE(expand_template("{{.Service.Nope}}", task_of(1), kNode));
-  EXPECT_FALSE(expand_template("{{if true}}x{{end}}", task_of(1), kNode));
+  for (const char* text : {"{{if true}}", "{{nope}}", "{{secret \"x\"}}", "{{eq .Task.Slot 1}}", "{{break}}", "{{$x}}"})
+    EXPECT_FALSE(expand_template(text, task_of(1), kNode)) << text;
   EXPECT_FALSE(expand_template("{{.Task.ID", task_of(1), kNode));
   ContainerSpec spec;
   spec.set_hostname("{{.Node.Hostname}}");
