@@ -293,16 +293,6 @@ void hand_over(LogSelf self) {
   pump(self);
 }
 
-// Raft's heartbeats go on while the disk takes nothing, so the others would wait for this leader for ever. It keeps the
-// lead if they have no majority without it: they could elect nobody, and reads need a leader.
-void give_way(LogSelf self) {
-  LogState& state = self->state;
-  if (state.leading == Term{} || disk_trouble(state).empty()) return;
-  const std::vector<RecordPtr>& stuck = state.group->records;
-  const LogIndex unwritten = stuck.empty() ? LogIndex{} : LogIndex{stuck.back()->index()};
-  if (state.heard.others_suffice(*state.raft, unwritten)) state.raft->step_down();
-}
-
 void on_messages(LogSelf self, const FromPeers& told) {
   LogState& state = self->state;
   for (raft::Message& message : *told.messages) {
@@ -312,7 +302,6 @@ void on_messages(LogSelf self, const FromPeers& told) {
     if (const Result<void> taken = state.raft->step(std::move(message)); !taken && state.trouble.empty())
       spdlog::warn("raft: message dropped from={} reason={:?}", from, taken.refusal().text);
   }
-  give_way(self);
   pump_soon(self);
 }
 
@@ -345,6 +334,14 @@ void stand_now(LogSelf self, StandNow now) {
 
 bool is_alone(const LogState& state) { return skein::is_alone(*state.raft, state.args.raft.id); }
 
+// Raft's heartbeats go on while the disk takes nothing, so the others would wait for this leader for ever. It keeps the
+// lead if they have no majority without it: they could elect nobody, and reads need a leader.
+void give_way(LogSelf self) {
+  LogState& state = self->state;
+  if (state.leading == Term{} || disk_trouble(state).empty()) return;
+  if (state.heard.others_suffice(*state.raft, state.group->records)) state.raft->step_down();
+}
+
 void mind_the_disk(LogSelf self) {
   LogState& state = self->state;
   if (!state.group || !state.disk_full.empty() || ++state.group_ticks * kRaftTick != kDiskPatience) return;
@@ -362,9 +359,7 @@ void tick(LogSelf self) {
   give_way(self);
   state.reads.tick();
   if (state.heard.hopeless()) {
-    const std::string own = state.heard.why_no_vote();
-    for (const ReadQueue::Done& done : state.reads.give_up())
-      done(Refusal{Errc::unavailable, own.empty() ? kNoLeader : own});
+    for (const ReadQueue::Done& done : state.reads.give_up()) done(state.heard.no_leader());
     self->send(state.args.view, NoneComes{});
   }
   pump(self);

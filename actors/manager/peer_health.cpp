@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "actors/ports/gateway.h"
+
 namespace skein {
 
 void PeerHealth::begin_leading(const raft::Membership& peers) {
@@ -72,7 +74,7 @@ PeersNow PeerHealth::table(const raft::Raft& raft) const {
   table.term = raft.term();
   table.leader = raft.leader();
   table.hopeless = hopeless() && raft.leader().empty();
-  table.blocked = table.hopeless ? why_no_vote() : blocked(raft);
+  table.blocked = table.hopeless && !own_trouble_.empty() ? no_leader().text : blocked(raft);
   for (const RaftPeer& peer : raft.membership().peers()) {
     const auto progress = raft.progress().find(peer.id());
     const std::uint64_t has = progress == raft.progress().end() ? 0 : progress->second.match().value();
@@ -95,9 +97,9 @@ std::uint32_t PeerHealth::common_log_level(const raft::Raft& raft, std::uint32_t
   return common;
 }
 
-std::string PeerHealth::why_no_vote() const {
-  if (own_trouble_.empty()) return {};
-  return "The swarm does not have a leader, and this manager cannot take part in an election: " + own_trouble_;
+Refusal PeerHealth::no_leader() const {
+  if (own_trouble_.empty()) return {Errc::unavailable, kNoLeader};
+  return {Errc::unavailable, "The swarm does not have a leader, and this manager cannot vote: " + own_trouble_};
 }
 
 // A leader that hears nobody loses its lead in a moment, so silence alone is no reason.
@@ -114,12 +116,13 @@ std::string PeerHealth::blocked(const raft::Raft& raft) const {
                      voters.size(), *hindered, why);
 }
 
-bool PeerHealth::others_suffice(const raft::Raft& raft, LogIndex unwritten) const {
+bool PeerHealth::others_suffice(const raft::Raft& raft, const std::vector<RecordPtr>& unwritten) const {
+  const LogIndex needed{unwritten.empty() ? 0 : unwritten.back()->index()};
   const std::vector<std::string> voters = raft.membership().voters();
   const auto can = [&](const std::string& voter) {
     const auto progress = raft.progress().find(voter);
     return voter != raft.id() && can_write(voter) && progress != raft.progress().end() &&
-           progress->second.match() >= unwritten;
+           progress->second.match() >= needed;
   };
   return static_cast<std::size_t>(std::ranges::count_if(voters, can)) > voters.size() / 2;
 }

@@ -25,13 +25,13 @@ class PeerHealth {
   void own_trouble_is(const std::string& id, const std::string& why);  // `id`: this manager's. Empty: it can write
 
   bool hopeless() const { return leaderless_ticks_ > kHopeTicks; }
-  std::string why_no_vote() const;  // for a refusal without a leader; empty: this manager is not the reason
+  Refusal no_leader() const;  // names this manager's own trouble, if it has any
   PeersNow table(const raft::Raft& raft) const;
   // What all managers can read; 0: not all have said so. `own`: of this one.
   std::uint32_t common_log_level(const raft::Raft& raft, std::uint32_t own) const;
   // Whether the other voters can elect a leader and commit records without this one. Only those count that have stored
   // `unwritten`, which this leader cannot store: the disks of managers often fill at the same record.
-  bool others_suffice(const raft::Raft& raft, LogIndex unwritten) const;
+  bool others_suffice(const raft::Raft& raft, const std::vector<RecordPtr>& unwritten) const;
   // The voter in reach whose log is the longest; empty: there is none but this one.
   std::string transfer_target(const raft::Raft& raft) const;
 

@@ -1,4 +1,4 @@
-// DiskWatch: finds out whether the disk of the data root is full or does not respond, so that the node gets no new tasks.
+// DiskWatch: reports when the disk of the data root is full or does not respond. The node then gets no new tasks.
 //
 // Threads: one thread writes to the disk every second, and may block there for ever; a second
 // one measures how long that takes, and calls back. Nothing waits for the first, not even the destructor.

@@ -75,5 +75,28 @@ TEST_F(BlockedWritesTest, ALeaderWithoutRoomKeepsTheLeadWhileTheOthersHaveNoMajo
   expect_recovery(full, healthy);
 }
 
+TEST_F(BlockedWritesTest, WhenAllDisksFillAtOnceTheLeaderStaysAndReadsGoOn) {
+  TestHost& leader = *swarm.leader();
+  for (const auto& host : swarm.hosts()) host->log->set_odds(always, {.disk_full = 1'000'000});
+  expect_refusals(leader, follower(1));
+  swarm.pass(20s);
+  EXPECT_EQ(swarm.leader(), &leader);
+  for (const auto& host : swarm.hosts()) EXPECT_TRUE(swarm.read(*host, [](const View&) {})) << host->id();
+  for (const auto& host : swarm.hosts()) host->log->set_odds(always, {});
+  expect_recovery(leader, leader);
+}
+
+TEST_F(BlockedWritesTest, WithoutALeaderARefusalNamesTheFullDisk) {
+  TestHost &leader = *swarm.leader(), &full = follower(1), &other = follower(2);
+  for (TestHost* const host : {&full, &other}) host->log->set_odds(always, {.disk_full = 1'000'000});
+  EXPECT_NE(swarm.done(leader, create_service("first")).code(), 0U);
+  leader.kill();
+  swarm.pass(10s);
+  EXPECT_THAT(swarm.done(full, create_service("more")).text(), HasSubstr("no space left"));
+  const auto read = swarm.read(full, [](const View&) {});
+  ASSERT_FALSE(read);
+  EXPECT_THAT(read.refusal().text, HasSubstr("no space left"));
+}
+
 }  // namespace
 }  // namespace skein::test

@@ -83,6 +83,19 @@ class UpgradeTest(unittest.TestCase):
         asking.end()
         self.assertEqual(set(asking.answers), {(0, "ok\n")})
         self.assertEqual(self.processes(node), before)
+        self.check_logs(node)
+
+    def check_logs(self, node: Any) -> None:
+        """The earlier release's monitor goes on writing its own format; the next start continues in Docker's."""
+        first = node.docker("logs", "alone") + node.stderr
+        self.assertTrue(first)
+        node.docker("restart", "--time", "0", "alone")
+        wait_until(lambda: len(node.docker("logs", "alone") + node.stderr) > len(first), "it has written again")
+        self.assertIn(first.splitlines()[0], (node.docker("logs", "alone") + node.stderr).splitlines()[0])
+        with open(node.docker("inspect", "--format", "{{.LogPath}}", "alone"), encoding="utf-8") as file:
+            self.assertEqual([line.startswith('{"log":') for line in file][-1], True)
+        made = node.docker("create", "skein/whoami:1")
+        self.assertEqual(node.docker("inspect", "--format", "{{.HostConfig.LogConfig.Config}}", made), "map[]")
 
     @staticmethod
     def processes(node: Any) -> list[str]:

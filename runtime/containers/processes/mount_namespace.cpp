@@ -57,7 +57,7 @@ HostMount mount_below(const std::string& path) {
   return {};
 }
 
-// Not by the names in mountinfo: the path may lead through a symbolic link. A mount whose server is gone gives an error.
+// Not by the names in mountinfo: the path may lead through a link. A mount whose server is gone gives an error.
 bool is_mount_point(const std::string& path) {
   struct statx info = {};
   if (::statx(AT_FDCWD, path.c_str(), AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &info) != 0)

@@ -99,8 +99,8 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
   return {};
 }
 
-// A removal needs space for the new list before it frees any. On a full disk the list is written over the reserve, whose
-// space no other process can take.
+// A removal needs space for the new list before it frees any. On a full disk the list is written over the reserve,
+// whose space no other process can take.
 Result<void> Content::save(const References& before, const References& after) {
   const auto entries = [](const References& all) { return all.images.size() + all.names.size() + all.digests.size(); };
   Result<void> saved = save_references(after, scratch_.path("references").str(), references_path());

@@ -161,7 +161,9 @@ class LogDriverTest(unittest.TestCase):
         path = os.path.join(self.node.exec_root, "late")
         container = self.run_with("syslog", "syslog-address=unix://" + path, "cache-max-size=10k", "cache-max-file=20",
                                   script="for i in 1 2 3 4 5 6 7 8; do seq ${i}000 ${i}999; sleep 0.7; done; sleep 99")
-        log = self.node.docker("inspect", "-f", "{{.LogPath}}", container)
+        whole_id, shown = self.node.docker("inspect", "-f", "{{.Id}}|{{.LogPath}}", container).split("|")
+        self.assertEqual(shown, "", "only the file of json-file is for other programs")
+        log = os.path.join(self.node.data_root, "containers", whole_id, whole_id + "-local.log")
         wait_until(lambda: os.path.exists(log + ".3.gz"), "three files are behind, and old ones packed", 60)
         server = self.receiver(socket.AF_UNIX, socket.SOCK_STREAM, path, end=b"\n")
         numbers = [int(server.messages.get(timeout=60).rsplit(b" ", 1)[1]) for _ in range(8000)]

@@ -21,6 +21,7 @@ class RotationTest : public ExecutorTest {
 
 TEST_F(RotationTest, FollowerSeesEveryLineAndOldFilesAreKeptToTheirNumber) {
   auto task = script_task("i=0; while true; do seq $i $((i+99)); i=$((i+100)); done");
+  task.mutable_spec()->mutable_log_driver()->set_name("local");  // json-file: log_spool_test.cpp
   add_option(task, "max-size", "10k");
   add_option(task, "max-file", "3");
   task.mutable_spec()->mutable_container()->set_stop_signal("KILL");
@@ -41,9 +42,9 @@ TEST_F(RotationTest, FollowerSeesEveryLineAndOldFilesAreKeptToTheirNumber) {
   EXPECT_FALSE(fs::exists(path + ".3"));
 }
 
-// Every driver with a file: named max-size and so on, or, where lines are sent away, cache-max-size.
+// Every driver whose file conmon writes: named max-size and so on, or, where lines are sent away, cache-max-size.
 TEST_F(RotationTest, PackedFilesAreReadBack) {
-  for (const auto& [driver, prefix] : {std::pair{"json-file", ""}, {"local", ""}, {"gelf", "cache-"}}) {
+  for (const auto& [driver, prefix] : {std::pair{"local", ""}, {"gelf", "cache-"}}) {
     fs::create_directories(root_ / driver);
     auto task =
         script_task("for i in 1 2 3 4; do seq ${i}000 ${i}999; until test -e /go/$i; do sleep 0.05; done; done");
@@ -70,6 +71,16 @@ TEST_F(RotationTest, PackedFilesAreReadBack) {
     EXPECT_TRUE(fs::exists(path + ".4.gz")) << driver;
     EXPECT_EQ(log_of(task), written) << driver;
   }
+}
+
+TEST_F(RotationTest, PackedJsonFilesAreReadBack) {
+  auto task = script_task("seq 1000 1999");
+  for (const auto& [key, value] : {std::pair{"max-size", "10k"}, {"max-file", "9"}, {"compress", "true"}})
+    add_option(task, key, value);
+  std::string written;
+  for (int n = 1000; n < 2000; ++n) written += std::to_string(n) + "\n";
+  EXPECT_EQ(output_of(task), written);
+  EXPECT_TRUE(fs::exists(record(task).log_path + ".4.gz"));
 }
 
 TEST_F(RotationTest, OneFileStaysWithinItsSize) {

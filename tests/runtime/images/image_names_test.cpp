@@ -54,6 +54,15 @@ TEST_F(ImageNamesTest, TagsMoveAndSurviveARestart) {
             "refusing to create an ambiguous tag using digest algorithm as name");
 }
 
+TEST_F(ImageNamesTest, AnImageStaysWhileAContainerIsBeingCreatedFromIt) {
+  const std::string id = load_image("x:1", "1");
+  auto held = store->hold(id, "c0ffee");
+  EXPECT_THAT(refusal_text(store->remove("x:1", false, nobody_uses)), testing::HasSubstr("container c0ffee is using"));
+  EXPECT_FALSE(store->remove(id, true, nobody_uses));
+  held.reset();
+  EXPECT_TRUE(store->remove(id, false, nobody_uses));
+}
+
 TEST_F(ImageNamesTest, RemovingTheLastNameRemovesImageAndUnsharedLayers) {
   const std::string one = load_image("x:1", "1");
   load_image("x:2", "2");

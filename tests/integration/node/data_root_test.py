@@ -1,0 +1,93 @@
+"""The data root of a node is full, does not respond, or was copied to another place."""
+import os
+import subprocess
+import unittest
+
+import shell_image
+from lab import Lab, binary, wait_until
+from own_disk import OwnDisk
+
+SHELL = shell_image.NAME
+
+
+class DataRootTest(unittest.TestCase):
+    def setUp(self):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+
+    def test_a_daemon_starts_on_a_full_disk_and_lets_people_free_space(self):
+        node = self.lab.daemon()
+        disk = OwnDisk(node)
+        node.start().swarm()
+        shell_image.load(node)
+        node.docker("run", "--name", "old", "-v", "kept:/v", SHELL, "sh", "-c", "seq 9999 | tee /f /v/f")
+        node.docker("run", "-d", "--name", "runs", SHELL, "sleep", "999")
+        node.docker("run", "-d", "--name", "ends", SHELL, "sh", "-c", "trap 'exit 7' TERM; echo up; sleep 999 & wait")
+        wait_until(lambda: node.docker("logs", "ends") == "up", "it has set its trap")
+        pid = int(node.docker("inspect", "-f", "{{.State.Pid}}", "ends"))
+        node.kill()
+        disk.fill()
+        os.kill(pid, 15)
+        wait_until(lambda: not os.path.exists("/proc/%d" % pid), "its end")
+        node.start()
+        self.assertEqual(node.docker("wait", "ends"), "7")
+        self.assertIn("Containers", node.docker("system", "df"))
+        node.docker("create", SHELL, "true", status=1)
+        self.assertIn("no space left", node.stderr.lower())
+        for command in ("rmi skein/whoami:1", "rm -f runs", "container prune -f", "volume prune -af", "image prune -af"):
+            disk.fill()
+            node.docker(*command.split())
+        self.assertEqual([node.docker(*words.split()) for words in ("ps -aq", "images -q", "volume ls -q")], [""] * 3)
+        disk.empty()
+        shell_image.load(node)
+        self.assertEqual(node.docker("run", "--rm", SHELL, "echo", "again"), "again")
+        wait_until(lambda: node.http("POST", "/v1.44/configs/create", {"Name": "c", "Data": "eA=="})[0] == 201,
+                   "the swarm takes commands again")
+
+    def test_a_node_reports_a_disk_that_is_full_or_hangs(self):
+        manager, worker = self.lab.host().start(), self.lab.host()
+        disk = OwnDisk(worker)
+        manager.docker("swarm", "init", "--advertise-addr", manager.address)
+        worker.start().join(manager)
+
+        def wait_for(words):
+            def last():
+                lines = manager.skein("log", "tail", "--format", "json").splitlines()
+                return ([""] + [line for line in lines if "NodeDescribed" in line and worker.name in line])[-1]
+            wait_until(lambda: words in last() if words else "disk of the data root" not in last(), last)
+
+        disk.fill()
+        wait_for("no space left")
+        disk.empty()
+        wait_for("")
+        with disk.frozen():
+            wait_for("does not respond")
+            self.assertEqual(manager.nodes()[worker.name][0], "Ready")
+        wait_for("")
+
+    def test_a_copy_works_at_another_path_once_the_containers_are_stopped(self):
+        node = self.lab.daemon().start()
+        shell_image.load(node)
+        node.docker("run", "--name", "ended", SHELL, "sh", "-c", "echo own > /own")
+        node.docker("run", "-d", "--stop-signal", "KILL", "--name", "db", "--restart", "always", "-v",
+                    "rows:/v", SHELL, "sh", "-c", "echo x >> /v/f; echo x >> /f; echo started; sleep 999")
+        wait_until(lambda: node.docker("logs", "db") == "started", "it has started")
+        node.stop()
+        old, node.data_root = node.data_root, os.path.join(node.home, "bigger")
+        subprocess.run(["cp", "-a", old, node.data_root], check=True)
+        self.assertEqual(node.start(wait=False).process.wait(timeout=60), 1)
+        self.assertIn("skeind cleanup --data-root " + old, node.log())
+        subprocess.run(["nsenter", "--net=/run/netns/" + node.netns, binary("skeind"), "cleanup", "--data-root", old,
+                        "--exec-root", node.exec_root, "--cgroup-parent", node.cgroup], check=True)
+        subprocess.run(["sh", "-ec", 'rm -r "$1"; cp -a "$0" "$1"; rm -r "$0"', old, node.data_root], check=True)
+        node.start()
+        wait_until(lambda: node.docker("logs", "db") == "started\nstarted", lambda: node.docker("ps", "-a"))
+        self.assertEqual(node.docker("exec", "db", "cat", "/v/f", "/f").split(), ["x"] * 4)
+        self.assertNotIn(old, node.docker("inspect", "db", "ended"))
+        for path in ("/own", "/data/seed"):
+            node.docker("cp", "ended:" + path, node.home)
+        self.assertEqual(node.docker("diff", "ended"), "A /own")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,37 @@
+"""A small ext4 of its own as the data root of a daemon, to be filled or frozen."""
+import contextlib
+import os
+import subprocess
+from typing import Any, Iterator
+
+
+class OwnDisk:
+    """Make it before the daemon starts. The lab unmounts it."""
+
+    def __init__(self, daemon: Any, mib: int = 64) -> None:
+        self.root = daemon.data_root
+        image = os.path.join(daemon.home, "disk")
+        os.makedirs(self.root)
+        for command in (["truncate", "-s", "%dM" % mib, image], ["mkfs.ext4", "-q", "-m0", "-b4096", image],
+                        ["mount", "-o", "loop", image, self.root]):
+            subprocess.run(command, check=True)
+
+    def fill(self) -> None:
+        """Twice: ext4 gives back some of what it has reserved when it writes the data."""
+        for _ in range(2):
+            with open(self.root + "/ballast", "ab", buffering=0) as file, contextlib.suppress(OSError):
+                while True:
+                    file.write(bytes(4096))
+            subprocess.run(["sync", "--file-system", self.root], check=True)
+
+    def empty(self) -> None:
+        os.remove(self.root + "/ballast")
+
+    @contextlib.contextmanager
+    def frozen(self) -> Iterator[None]:
+        assert os.path.ismount(self.root)  # else fsfreeze would take the machine's own disk
+        subprocess.run(["fsfreeze", "--freeze", self.root], check=True)
+        try:
+            yield
+        finally:
+            subprocess.run(["fsfreeze", "--unfreeze", self.root], check=True)
