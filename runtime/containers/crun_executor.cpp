@@ -30,6 +30,7 @@ void CrunExecutor::renew(PrepareRequest request, Done done) { core_->renew(std::
 void CrunExecutor::rewire(PrepareRequest request, Done done) { core_->rewire(std::move(request), std::move(done)); }
 void CrunExecutor::change(AssignedTask task, Done done) { core_->change(std::move(task), std::move(done)); }
 void CrunExecutor::restart_is(const TaskId& task, const RestartState& state) { core_->restart_is(task.str(), state); }
+void CrunExecutor::fail_start(const TaskId& task, const std::string& why) { core_->fail_start(task.str(), why); }
 void CrunExecutor::on_next_exit(const TaskId& task, Done done) { core_->on_next_exit(task.str(), std::move(done)); }
 
 void CrunExecutor::exec_health(const TaskId& task, std::vector<std::string> argv, std::int64_t timeout_ms,

@@ -83,6 +83,8 @@ class CrunExecutor final : public Executor {
   void change(AssignedTask task, Done done);
   // Of a standalone container: kept with it.
   void restart_is(const TaskId& task, const RestartState& state);
+  // Records why a container without processes could not get any.
+  void fail_start(const TaskId& task, const std::string& why);
   // `done` once, when it ends next or is removed.
   void on_next_exit(const TaskId& task, Done done);
 

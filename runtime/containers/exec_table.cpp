@@ -25,7 +25,7 @@ struct ExecTable::Exec {
   bool claimed = false;  // somebody starts it, or has
   UniqueFd terminal;     // to resize it by
   TerminalSize wanted;   // asked for before there was a terminal
-  std::string path;      // path.json, path.pid and path.sock are its files beside the container, until it ends
+  std::string path;      // path.json, path.pid and path.sock are its files in crun's folder, until it ends
   WallTime ended_at;
 };
 
@@ -64,8 +64,9 @@ Result<nlohmann::json> process_of(const Container& container, const ExecRequest&
   std::ifstream file{container.dir + "/config.json"};
   auto config = nlohmann::json::parse(file, nullptr, false);
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
+  const auto& groups = container.record.task->spec().container().groups();
   return exec_process_of(std::move(config["process"]), request, size,
-                         "/proc/" + std::to_string(container.init.pid) + "/root");
+                         "/proc/" + std::to_string(container.init.pid) + "/root", {groups.begin(), groups.end()});
 }
 
 Result<UniqueFd> listen_on(const std::string& path) {
@@ -165,7 +166,8 @@ Result<void> ExecTable::prepare(const Exec& exec, const std::string& dir, Start&
 
 Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& container, bool attached,
                                         TerminalSize size) {
-  exec->path = container.dir + "/exec-" + exec->state.id.substr(0, 16);
+  const std::string folder = crun_.folder(container.record.id);
+  exec->path = folder + "/exec-" + exec->state.id.substr(0, 16);
   {
     const std::lock_guard lock{mutex_};
     if (exec->wanted.rows == 0) exec->wanted = size;  // crun 1.8 has no size for the terminal of an exec
@@ -178,7 +180,7 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
   Start start;
   ProcessStreams streams;
   if (attached) {
-    if (auto ready = prepare(*exec, container.dir, start, streams); !ready) return ready.refusal();
+    if (auto ready = prepare(*exec, folder, start, streams); !ready) return ready.refusal();
   }
   const auto crun = crun_.exec({.id = container.record.id,
                                 .process_file = exec->path + ".json",
@@ -226,6 +228,7 @@ void ExecTable::ended(const ExecPtr& exec, int code) {
     exec->state.exit_code = code;
     exec->terminal.reset();
     exec->ended_at = system_time();
+    std::ifstream{exec->path + ".pid"} >> exec->state.pid;
     for (const char* suffix : {".json", ".pid", ".sock"}) ::unlink((exec->path + suffix).c_str());
     changed_.notify_all();
     state = exec->state;

@@ -45,6 +45,7 @@ class CrunExecutor::Core {
   void rewire(PrepareRequest request, Done done);
   void change(AssignedTask task, Done done);
   void restart_is(const std::string& task, const RestartState& state);
+  void fail_start(const std::string& task, const std::string& why);
   void on_next_exit(const std::string& task, Done done);
   void exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                    std::function<void(Result<int>)> done);
@@ -87,6 +88,7 @@ class CrunExecutor::Core {
   Result<ContainerInfo> make_in_place(const PrepareRequest& request, const Image& image, Container& container,
                                       bool with_processes);
   Result<ContainerInfo> renew_now(PrepareRequest request);
+  void update_links_to(const ContainerRecord& target);
   Result<ContainerInfo> rewire_now(const PrepareRequest& request);
   Result<ContainerInfo> change_now(const AssignedTask& task);
   Result<std::string> open_output(const Container& container);  // returns the file that conmon is to write

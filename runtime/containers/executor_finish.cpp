@@ -10,13 +10,17 @@
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
+#include "runtime/containers/oci/etc_files.h"
 #include "runtime/containers/restart_rule.h"
+#include "runtime/containers/standalone_containers.h"
+#include "runtime/containers/standalone_links.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
 namespace {
 
 constexpr int kEndTimeoutMs = 10'000;
+constexpr int kStartFailed = 128;  // Docker's
 constexpr int kUnknownExit = 137;  // nobody saw the end: as if killed
 
 // When conmon wrote the exit code, which may be long before we read it.
@@ -106,6 +110,36 @@ void CrunExecutor::Core::restart_is(const std::string& task, const RestartState&
     done.set_value();
   });
   done.get_future().wait();
+}
+
+void CrunExecutor::Core::fail_start(const std::string& task, const std::string& why) {
+  std::promise<void> done;
+  lanes_.post(task, [&](const Turn&) {
+    if (auto container = table_.get(task); container && container->phase == Phase::ended) {
+      container->record.error = why;
+      container->record.exit_code = kStartFailed;
+      (void)table_.put(*container);  // the caller has the reason, too
+    }
+    done.set_value();
+  });
+  done.get_future().wait();
+}
+
+// Its former address may belong to another container by now.
+void CrunExecutor::Core::update_links_to(const ContainerRecord& target) {
+  std::string address;
+  for (const TaskNetwork& network : target.task->networks())
+    if (network.network_id() == kBridgeNetwork && !network.addresses().empty()) address = network.addresses(0);
+  if (address.empty()) return;
+  for (const Container& other : table_.all()) {
+    if (!other.has_processes() || !is_standalone(other.record) || !is_on_bridge(*other.record.task)) continue;
+    for (const ContainerLink& link : links_of(*other.record.task)) {
+      const Result<ContainerRecord> linked = table_.find(link.container);
+      if (!linked || linked->id != target.id) continue;
+      if (auto changed = change_link(link.alias, address.substr(0, address.find('/')), other.dir); !changed)
+        spdlog::warn("containers: link not updated container={} error={:?}", other.record.id, changed.refusal().text);
+    }
+  }
 }
 
 void CrunExecutor::Core::on_next_exit(const std::string& task, Done done) {

@@ -319,6 +319,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   container.anonymous_volumes = old->anonymous_volumes;
   if (auto saved = save_task(container); !saved) return saved.refusal();
   if (auto saved = table_.put(container); !saved) return saved.refusal();
+  update_links_to(container.record);
   return made;
 }
 

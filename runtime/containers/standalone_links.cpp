@@ -23,6 +23,20 @@ std::vector<ContainerLink> links_of(const AssignedTask& task) {
   return links;
 }
 
+bool move_links(AssignedTask& task, const std::string& from, const std::string& to) {
+  nlohmann::json options = run_options(task);
+  if (!options.contains("Links")) return false;
+  bool moved = false;
+  for (nlohmann::json& typed : options["Links"]) {
+    const ContainerLink link = read_link(typed);
+    if (link.container != from && link.container != "/" + from) continue;
+    typed = to + ":" + link.alias;
+    moved = true;
+  }
+  if (moved) set_run_options(task, options);
+  return moved;
+}
+
 bool drop_link(AssignedTask& task, const std::string& alias) {
   nlohmann::json options = run_options(task);
   nlohmann::json kept = nlohmann::json::array();

@@ -14,5 +14,7 @@ struct ContainerLink {
 
 std::vector<ContainerLink> links_of(const AssignedTask& task);
 bool drop_link(AssignedTask& task, const std::string& alias);  // false: there is none
+// Links to `from` lead to `to`, and keep their aliases. False: there is none.
+bool move_links(AssignedTask& task, const std::string& from, const std::string& to);
 
 }  // namespace skein

@@ -213,6 +213,17 @@ Result<void> change_names(const PrepareRequest& before, const PrepareRequest& no
   return write_file(dir + "/hosts", text, 0644);
 }
 
+Result<void> change_link(const std::string& alias, const std::string& address, const std::string& dir) {
+  const std::string before = read_text(dir + "/hosts");
+  std::istringstream lines{before};
+  std::string text;
+  for (std::string line; std::getline(lines, line);) {
+    const bool is_link = first_name(line) == alias && line.find("\t" + alias + " ") != std::string::npos;
+    text += (is_link ? address + line.substr(line.find('\t')) : line) + "\n";
+  }
+  return text == before ? Result<void>{} : write_file(dir + "/hosts", text, 0644);
+}
+
 Result<void> write_resolv_conf(const PrepareRequest& request, const DnsConfig& defaults, const std::string& dir) {
   return write_file(dir + "/resolv.conf", resolv_text(request, defaults), 0644);
 }

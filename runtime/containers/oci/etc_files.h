@@ -26,5 +26,7 @@ Result<void> change_names(const PrepareRequest& before, const PrepareRequest& no
 Result<void> write_resolv_conf(const PrepareRequest& request, const DnsConfig& defaults, const std::string& dir);
 // One path a file, in their order.
 Result<std::vector<std::string>> write_task_files(const std::vector<TaskFile>& files, const std::string& dir);
+// The line of a link in /etc/hosts gets another address.
+Result<void> change_link(const std::string& alias, const std::string& address, const std::string& dir);
 
 }  // namespace skein

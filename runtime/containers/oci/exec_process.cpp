@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -69,10 +70,19 @@ Result<void> check_program(const std::string& program, const Texts& env, const s
   return cannot_exec(program, denied ? std::string{kDenied} : "executable file not found in $PATH");
 }
 
+// runc refuses a relative path, too; crun takes it from the root.
+Result<void> check_directory(const std::string& dir, const std::string& root) {
+  if (open_in_root(root, dir, O_PATH) || errno != ENOENT) return {};
+  return Refusal{Errc::failed_precondition,
+                 "OCI runtime exec failed: exec failed: unable to start container process: chdir to cwd (\"" + dir +
+                     "\") set in config.json failed: no such file or directory: unknown"};
+}
+
 // A user of its own brings its home, unless the caller gave one.
-Result<void> put_user(json& process, Texts& env, const ExecRequest& request, const std::string& root) {
+Result<void> put_user(json& process, Texts& env, const ExecRequest& request, const std::string& root,
+                      const Texts& groups) {
   if (request.user.empty()) return {};
-  const auto user = resolve_user(request.user, {}, read_accounts(root));
+  const auto user = resolve_user(request.user, groups, read_accounts(root));
   if (!user) return user.refusal();
   process["user"] = {{"uid", user->uid}, {"gid", user->gid}};
   if (!user->additional_gids.empty()) process["user"]["additionalGids"] = user->additional_gids;
@@ -90,10 +100,11 @@ Result<void> give_privileges(json& process) {
   return {};
 }
 
-Result<json> exec_process_of(json process, const ExecRequest& request, TerminalSize size, const std::string& root) {
+Result<json> exec_process_of(json process, const ExecRequest& request, TerminalSize size, const std::string& root,
+                             const Texts& groups) {
   auto env = process.value("env", Texts{});
   if (request.tty) replace_variable(env, "TERM=xterm");
-  if (auto put = put_user(process, env, request, root); !put) return put.refusal();
+  if (auto put = put_user(process, env, request, root, groups); !put) return put.refusal();
   for (const auto& entry : request.env) {
     if (entry.find('=') != std::string::npos)
       replace_variable(env, entry);
@@ -102,6 +113,7 @@ Result<json> exec_process_of(json process, const ExecRequest& request, TerminalS
   }
   if (!request.working_dir.empty()) process["cwd"] = request.working_dir;
   const auto dir = process.value("cwd", std::string{"/"});
+  if (auto fine = check_directory(dir, root); !fine) return fine.refusal();
   if (auto fine = check_program(request.argv.front(), env, dir, root); !fine) return fine.refusal();
   if (request.privileged) {
     if (auto given = give_privileges(process); !given) return given.refusal();
@@ -115,6 +127,9 @@ Result<json> exec_process_of(json process, const ExecRequest& request, TerminalS
   return process;
 }
 
-int refused_exit_code(const Refusal& refusal) { return refusal.text.find(kDenied) == std::string::npos ? 127 : 126; }
+int refused_exit_code(const Refusal& refusal) {
+  const bool is_of_program = refusal.text.find(": exec: \"") != std::string::npos;
+  return is_of_program && refusal.text.find(kDenied) == std::string::npos ? 127 : 126;
+}
 
 }  // namespace skein

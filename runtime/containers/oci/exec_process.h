@@ -6,6 +6,7 @@
 #pragma once
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <vector>
 
 #include "events/base/result.h"
 #include "runtime/containers/live_containers.h"
@@ -13,9 +14,10 @@
 namespace skein {
 
 // `process`: the container's, of its config.json. `root`: a directory that shows the container's files.
+// `groups`: of `--group-add`.
 Result<nlohmann::json> exec_process_of(nlohmann::json process, const ExecRequest& request, TerminalSize size,
-                                       const std::string& root);
-// What a shell would say of a refusal made above: 126 for a program that may not be run, else 127.
+                                       const std::string& root, const std::vector<std::string>& groups = {});
+// What a shell would say of a refusal made above: 127 for a program that is not there, else 126.
 int refused_exit_code(const Refusal& refusal);
 
 // All capabilities that this process has itself, and no AppArmor: `--privileged`, of an exec or of a container.

@@ -111,7 +111,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "--exit-dir",
                               command.bundle,
                               "--persist-dir",
-                              root_ + "/" + command.id,
+                              folder(command.id),
                               "--full-attach",
                               "--no-sync-log",
                               "--log-level",
@@ -218,7 +218,7 @@ std::string docker_error(const std::string& crun_message, const std::string& pro
 
 // The copy in the bundle survives a reboot; the one in crun's folder is written on a full disk, too.
 std::optional<int> Crun::exit_code(const std::string& id, const std::string& bundle) const {
-  for (const std::string& path : {bundle + "/" + id, root_ + "/" + id + "/exit"})
+  for (const std::string& path : {bundle + "/" + id, folder(id) + "/exit"})
     if (int code = 0; std::ifstream{path} >> code) return code;
   return std::nullopt;
 }

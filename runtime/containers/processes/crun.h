@@ -57,6 +57,8 @@ class Crun {
   // Starts a process inside; its exit code is that of the child to wait for.
   Result<pid_t> exec(const ExecCommand& exec) const;
   std::vector<std::string> ids() const;
+  // Exists from create() to remove(). For small files that are needed while the disk is full, too.
+  std::string folder(const std::string& id) const { return root_ + "/" + id; }
   // What conmon has written; nothing if it has not (yet).
   std::optional<int> exit_code(const std::string& id, const std::string& bundle) const;
 

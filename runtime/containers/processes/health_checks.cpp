@@ -1,7 +1,7 @@
 #include "runtime/containers/processes/health_checks.h"
 
-#include <fcntl.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -46,16 +46,15 @@ std::string seconds_text(std::int64_t ms) {
   return std::to_string(ms) + "ms";
 }
 
-// A file, because a pipe would be held open by whatever the check leaves running.
-UniqueFd unnamed_file(const std::string& dir) {
-  return UniqueFd{::open(dir.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600)};
-}
+// A file, because a pipe would be held open by whatever the check leaves running. In memory, which counts as the
+// container's: a full disk must not make a check fail.
+UniqueFd unnamed_file() { return UniqueFd{::memfd_create("health", MFD_CLOEXEC)}; }
 
 std::string beginning_of(const UniqueFd& file) {
-  std::string text(kOutputMax, '\0');
+  std::string text(kOutputMax + 1, '\0');
   const ssize_t size = file ? ::pread(file.get(), text.data(), text.size(), 0) : 0;
   text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, size)));
-  return text;
+  return text.size() > kOutputMax ? text.substr(0, kOutputMax) + "..." : text;
 }
 
 Result<void> write_process(const Container& container, const std::vector<std::string>& argv, const std::string& path) {
@@ -73,10 +72,10 @@ Result<void> write_process(const Container& container, const std::vector<std::st
 
 Result<HealthChecks::CheckPtr> HealthChecks::begin(const Container& container, const std::vector<std::string>& argv) {
   auto check = std::make_shared<Check>();
-  check->process_file = container.dir + "/exec-" + random_hex(16) + ".json";
+  check->process_file = crun_.folder(container.record.id) + "/exec-" + random_hex(16) + ".json";
   check->pid_file = check->process_file + ".pid";
   if (auto written = write_process(container, argv, check->process_file); !written) return written.refusal();
-  check->output = unnamed_file(container.dir);
+  check->output = unnamed_file();
   ExecCommand command;
   command.id = container.record.id;
   command.process_file = check->process_file;

@@ -7,6 +7,7 @@
 #include <future>
 
 #include "runtime/containers/restart_rule.h"
+#include "runtime/containers/standalone_links.h"
 #include "runtime/node/standalone/shared_namespaces.h"
 #include "runtime/node/standalone/standalone_exits.h"
 #include "runtime/node/standalone/standing_sandboxes.h"
@@ -104,7 +105,9 @@ Result<void> StandaloneHost::make_ready(const ContainerRecord& container) {
   const auto now = lock(container);
   if (!now) return now.refusal();
   if (now->prepared) return {};
-  return give_processes(*now->task);
+  Result<void> ready = give_processes(*now->task);
+  if (!ready) executor_.fail_start(TaskId{container.task_id}, ready.refusal().text);
+  return ready;
 }
 
 // One at a time: outside a swarm only what is prepared keeps its sandbox while another one is made. What it is to
@@ -194,7 +197,16 @@ Result<void> StandaloneHost::rename(const ContainerRecord& container, const std:
   if (Result<void> free = may_have_name(name); !free) return free;
   AssignedTask task = *container.task;
   task.set_service_name(name);
-  return rewire(container, std::move(task));
+  if (Result<void> renamed = rewire(container, std::move(task)); !renamed) return renamed;
+  for (const ContainerRecord& other : executor_.directory().list()) {
+    if (!is_standalone(other) || !is_on_bridge(*other.task)) continue;
+    AssignedTask linking = *other.task;
+    if (!move_links(linking, container.name, name)) continue;
+    const auto changed = done_by([&](Executor::Done done) { executor_.change(std::move(linking), std::move(done)); });
+    if (!changed)
+      spdlog::warn("containers: link not updated container={} error={:?}", other.id, changed.refusal().text);
+  }
+  return {};
 }
 
 Result<void> StandaloneHost::rewire(const ContainerRecord& container, AssignedTask task) {

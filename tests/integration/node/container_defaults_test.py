@@ -26,6 +26,9 @@ class ContainerDefaultsTest(OneNodeTest):
         self.node.docker("run", "-d", "--name", "checked", "--health-cmd", "true", "--health-interval", "100ms", SHELL,
                          "sleep", "99")
         wait_until(lambda: health() == "healthy", health)
+        self.node.docker("pause", "checked")
+        self.assertEqual(health(), "unhealthy")
+        self.node.docker("unpause", "checked")
         self.node.docker("stop", "-t", "0", "checked")
         self.assertEqual(health(), "unhealthy")
         self.node.stop()

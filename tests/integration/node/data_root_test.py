@@ -21,7 +21,8 @@ class DataRootTest(unittest.TestCase):
         node.start().swarm()
         shell_image.load(node)
         node.docker("run", "--name", "old", "-v", "kept:/v", SHELL, "sh", "-c", "seq 9999 | tee /f /v/f")
-        node.docker("run", "-d", "--name", "runs", SHELL, "sleep", "999")
+        node.docker("run", "-d", "--name", "runs", "--health-cmd", "echo well", "--health-interval", "100ms", SHELL,
+                    "sleep", "999")
         node.docker("run", "-d", "--name", "ends", SHELL, "sh", "-c", "trap 'exit 7' TERM; echo up; sleep 999 & wait")
         wait_until(lambda: node.docker("logs", "ends") == "up", "it has set its trap")
         pid = int(node.docker("inspect", "-f", "{{.State.Pid}}", "ends"))
@@ -31,10 +32,13 @@ class DataRootTest(unittest.TestCase):
         wait_until(lambda: not os.path.exists("/proc/%d" % pid), "its end")
         node.start()
         self.assertEqual(node.docker("wait", "ends"), "7")
+        wait_until(lambda: node.docker("ps", "-qf", "health=healthy"), lambda: node.docker("inspect", "runs"))
+        self.assertEqual(node.docker("exec", "runs", "echo", "here"), "here")
         self.assertIn("Containers", node.docker("system", "df"))
         node.docker("create", SHELL, "true", status=1)
         self.assertIn("no space left", node.stderr.lower())
-        for command in ("rmi skein/whoami:1", "rm -f runs", "container prune -f", "volume prune -af", "image prune -af"):
+        for command in ("rmi skein/whoami:1", "rm -f runs", "container prune -f", "volume prune -af",
+                        "image prune -af"):
             disk.fill()
             node.docker(*command.split())
         self.assertEqual([node.docker(*words.split()) for words in ("ps -aq", "images -q", "volume ls -q")], [""] * 3)

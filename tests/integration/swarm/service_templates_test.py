@@ -16,12 +16,13 @@ backup-{{"{{"}} .Extension }}
 {{range .Service.Labels}}{{if eq . "1"}}{{continue}}{{end}}{{.}}{{break}}{{end}}
 {{with index .Service.Labels "no"}}{{.}}{{else}}none{{end}} {{or (index .Service.Labels "no") "default"}}
 {{$a := 1}}{{if true}}{{$a = 2}}{{end}}{{if true}}{{$a := 3}}{{end}}{{$a}} {{and 1 0}} {{not ""}} {{lt 1 2}}
-a {{- /* note }} */ -}} b {{- 3 -}} c {{print 1 2 "x" 3}} {{(.Node).Platform.OS}} {{with .Task}}{{$.Service.Name}}{{end}}
+a {{- /* note }} */ -}} b {{- 3 -}} c {{print 1 2 "x" 3}} {{(.Node).Platform.OS}}
+{{with .Task}}{{$.Service.Name}}{{end}}
 {{define "t"}}<{{.}}>{{end}}{{template "t" .Task.Slot}}{{block "b" "x"}}[{{.}}]{{end}}
 {{html "<a&'>"}} {{js "a'<=\""}} {{urlquery "a b/c~"}}
 """.strip().splitlines()
-REFUSED = ["{{.Nope}}", "{{.Task.Nope}}", "{{upper .Task.ID}}", "{{if true}}", "{{end}}", "{{.Task.ID", '{{"a}}', "{{}}",
-           "{{$x}}", "{{eq .Task.Slot 1}}", '{{secret "s"}}', '{{.Task.ID "x"}}', '{{template "no"}}', "{{(1}}"]
+REFUSED = ["{{.Nope}}", "{{.Task.Nope}}", "{{upper .Task.ID}}", "{{if true}}", "{{end}}", "{{.Task.ID", '{{"a}}',
+           "{{}}", "{{$x}}", "{{eq .Task.Slot 1}}", '{{secret "s"}}', '{{.Task.ID "x"}}', '{{template "no"}}', "{{(1}}"]
 CONFIG = '{{if eq (env "MODE") "a"}}{{secret "word" | printf "%q"}}{{end}} {{.Task.Slot}}'
 
 
@@ -32,10 +33,10 @@ class ServiceTemplatesTest(unittest.TestCase):
         node.docker("secret", "create", "word", "-", typed="open")
         node.docker("config", "create", "--template-driver", "golang", "file", "-", typed=CONFIG)
         variables = [word for number, text in enumerate(TAKEN) for word in ("-e", "T%02d=%s" % (number, text))]
-        node.docker("service", "create", "-d", "--no-resolve-image", "--name", "shop", "--label", "b=2", "--label", "a=1",
-                    "--label", "c=3", "--secret", "word", "--config", "file", "-e", "MODE=a", *variables,
+        node.docker("service", "create", "-d", "--no-resolve-image", "--name", "shop", "--label=b=2", "--label=a=1",
+                    "--label=c=3", "--secret", "word", "--config", "file", "-e", "MODE=a", *variables,
                     shell_image.NAME, "sleep", "99")
-        container = wait_until(lambda: node.docker("ps", "-q"), lambda: node.docker("service", "ps", "--no-trunc", "shop"))
+        container = wait_until(lambda: node.docker("ps", "-q"), lambda: node.tasks("shop", running=False))
         seen = json.loads(node.docker("inspect", "-f", "{{json .Config.Env}}", container))
         taken = []
         for text in REFUSED:

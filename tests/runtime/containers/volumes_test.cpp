@@ -57,7 +57,8 @@ TEST_F(VolumesTest, RemovalLeavesTheMountedFilesAlsoBelowALinkedDataRoot) {
   fs::create_directories(root_ / "precious");
   std::ofstream{root_ / "precious/f"} << "rows";
   Volumes volumes{root_ / "link/volumes"};
-  ASSERT_TRUE(volumes.create({.name = "bound", .options = {{"type", "none"}, {"o", "bind"}, {"device", root_ / "precious"}}}));
+  ASSERT_TRUE(
+      volumes.create({.name = "bound", .options = {{"type", "none"}, {"o", "bind"}, {"device", root_ / "precious"}}}));
   Mount mount;
   mount.set_source("bound");
   ASSERT_TRUE(volumes.ensure(mount));

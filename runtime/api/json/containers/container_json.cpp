@@ -84,6 +84,7 @@ Json state_json(const ContainerRecord& container) {
            {"StartedAt", time_json(container.started.ns)},
            {"FinishedAt", time_json(container.finished.ns)}};
   if (container.health) out["Health"] = health_json(*container.health);
+  if (container.health && container.paused) out["Health"]["Status"] = health_word(Health::unhealthy);
   return out;
 }
 

@@ -127,6 +127,10 @@ class Reading {
     read_network();
     read_port_bindings(host_, *out_.task.mutable_endpoint());
     out_.publish_all = host_.flag("PublishAllPorts");
+    if (out_.publish_all) {  // inspect shows these, without the ports that -P adds
+      const nlohmann::json typed = nlohmann::json::parse(host_.raw("PortBindings"), nullptr, false);
+      out_.options["PortBindings"] = typed.is_object() ? typed : nlohmann::json::object();
+    }
     expose_ports(config_.keys("ExposedPorts"), out_);
     out_.task.set_desired(host_.flag("AutoRemove") ? TASK_REMOVE : TASK_RUNNING);
     return std::move(out_);
