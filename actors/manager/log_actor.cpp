@@ -338,8 +338,8 @@ bool is_alone(const LogState& state) { return skein::is_alone(*state.raft, state
 // lead if they have no majority without it: they could elect nobody, and reads need a leader.
 void give_way(LogSelf self) {
   LogState& state = self->state;
-  if (state.leading == Term{} || disk_trouble(state).empty() || !state.heard.others_suffice(*state.raft)) return;
-  state.raft->step_down();
+  if (state.leading == Term{} || disk_trouble(state).empty()) return;
+  if (state.heard.others_suffice(*state.raft, state.group->records)) state.raft->step_down();
 }
 
 void mind_the_disk(LogSelf self) {
@@ -359,7 +359,7 @@ void tick(LogSelf self) {
   give_way(self);
   state.reads.tick();
   if (state.heard.hopeless()) {
-    for (const ReadQueue::Done& done : state.reads.give_up()) done(Refusal{Errc::unavailable, kNoLeader});
+    for (const ReadQueue::Done& done : state.reads.give_up()) done(state.heard.no_leader());
     self->send(state.args.view, NoneComes{});
   }
   pump(self);

@@ -17,6 +17,7 @@
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/crun_live.h"
 #include "runtime/containers/files/volumes.h"
+#include "runtime/containers/logs/log_copier.h"
 #include "runtime/containers/logs/log_forwarder.h"
 #include "runtime/containers/oci/bundle_builder.h"
 #include "runtime/containers/processes/cgroups.h"
@@ -44,6 +45,7 @@ class CrunExecutor::Core {
   void rewire(PrepareRequest request, Done done);
   void change(AssignedTask task, Done done);
   void restart_is(const std::string& task, const RestartState& state);
+  void fail_start(const std::string& task, const std::string& why);
   void on_next_exit(const std::string& task, Done done);
   void exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                    std::function<void(Result<int>)> done);
@@ -74,6 +76,7 @@ class CrunExecutor::Core {
 
   std::string containers_dir() const { return options_.data_root + "/containers"; }
   void load();  // records of an earlier life; strays are swept up
+  void adopt(Container container);
   void sweep_stray(const std::string& dir);
 
   void begin(Order order);
@@ -85,8 +88,11 @@ class CrunExecutor::Core {
   Result<ContainerInfo> make_in_place(const PrepareRequest& request, const Image& image, Container& container,
                                       bool with_processes);
   Result<ContainerInfo> renew_now(PrepareRequest request);
+  void update_links_to(const ContainerRecord& target);
   Result<ContainerInfo> rewire_now(const PrepareRequest& request);
   Result<ContainerInfo> change_now(const AssignedTask& task);
+  Result<std::string> open_output(const Container& container);  // returns the file that conmon is to write
+  void close_output(const Container& container);
   void create(Container& container);  // the runtime's part; trouble becomes start_error
   Result<ContainerInfo> start_now(const std::string& task);
   struct Started {
@@ -108,8 +114,6 @@ class CrunExecutor::Core {
   void tell_exit(const ContainerRecord& ended);
   void answer_stops(const std::string& task, const Result<ContainerInfo>& answer);
   void rotate_logs();
-  void release_volumes(const Container& container);
-  bool has_another(const std::string& volume, const Container& container) const;  // container, that is
 
   const Options options_;
   const Cgroups cgroups_;
@@ -118,6 +122,7 @@ class CrunExecutor::Core {
   BundleBuilder builder_;
   Crun crun_;
   ContainerTable table_;
+  LogCopier copier_;
   std::mutex told_mutex_;  // guards told_, and is held during each call of it
   std::function<void(ContainerExit)> told_;
   std::atomic<std::uint64_t> era_{0};  // orders of an older one are cancelled

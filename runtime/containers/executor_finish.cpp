@@ -10,13 +10,17 @@
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
+#include "runtime/containers/oci/etc_files.h"
 #include "runtime/containers/restart_rule.h"
+#include "runtime/containers/standalone_containers.h"
+#include "runtime/containers/standalone_links.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
 namespace {
 
 constexpr int kEndTimeoutMs = 10'000;
+constexpr int kStartFailed = 128;  // Docker's
 constexpr int kUnknownExit = 137;  // nobody saw the end: as if killed
 
 // When conmon wrote the exit code, which may be long before we read it.
@@ -57,9 +61,17 @@ void CrunExecutor::Core::tell_exit(const ContainerRecord& ended) {
   if (told_) told_(std::move(exit));
 }
 
+void CrunExecutor::Core::close_output(const Container& container) {
+  if (!container.log.spooled) return;
+  copier_.forget(container.dir);
+  if (auto closed = close_spool(spooled_log_of(container)); !closed)
+    spdlog::warn("containers: cannot write the end of a log error={:?}", closed.refusal().text);
+}
+
 Container CrunExecutor::Core::ended(Container container) {
+  close_output(container);  // before anybody sees the end, and stops following the log
   auto& record = container.record;
-  const auto code = read_exit_code(container.dir, record.id);
+  const auto code = crun_.exit_code(record.id, container.dir);
   if (!code) {
     signal_process(container.init, SIGKILL);
     record.error = "the container's monitor was lost; the container has been killed";
@@ -98,6 +110,36 @@ void CrunExecutor::Core::restart_is(const std::string& task, const RestartState&
     done.set_value();
   });
   done.get_future().wait();
+}
+
+void CrunExecutor::Core::fail_start(const std::string& task, const std::string& why) {
+  std::promise<void> done;
+  lanes_.post(task, [&](const Turn&) {
+    if (auto container = table_.get(task); container && container->phase == Phase::ended) {
+      container->record.error = why;
+      container->record.exit_code = kStartFailed;
+      (void)table_.put(*container);  // the caller has the reason, too
+    }
+    done.set_value();
+  });
+  done.get_future().wait();
+}
+
+// Its former address may belong to another container by now.
+void CrunExecutor::Core::update_links_to(const ContainerRecord& target) {
+  std::string address;
+  for (const TaskNetwork& network : target.task->networks())
+    if (network.network_id() == kBridgeNetwork && !network.addresses().empty()) address = network.addresses(0);
+  if (address.empty()) return;
+  for (const Container& other : table_.all()) {
+    if (!other.has_processes() || !is_standalone(other.record) || !is_on_bridge(*other.record.task)) continue;
+    for (const ContainerLink& link : links_of(*other.record.task)) {
+      const Result<ContainerRecord> linked = table_.find(link.container);
+      if (!linked || linked->id != target.id) continue;
+      if (auto changed = change_link(link.alias, address.substr(0, address.find('/')), other.dir); !changed)
+        spdlog::warn("containers: link not updated container={} error={:?}", other.record.id, changed.refusal().text);
+    }
+  }
 }
 
 void CrunExecutor::Core::on_next_exit(const std::string& task, Done done) {
@@ -146,23 +188,8 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   forwarders_.end(task);
   take_down(*container);
   table_.erase(task);
-  release_volumes(*container);
   answer_stops(task, container->info());  // of one that could not be started nobody would tell
   return container->info();
-}
-
-bool CrunExecutor::Core::has_another(const std::string& volume, const Container& container) const {
-  const auto others = table_.list();
-  return std::any_of(others.begin(), others.end(), [&](const ContainerRecord& other) {
-    return other.id != container.record.id &&
-           std::any_of(other.mounts.begin(), other.mounts.end(),
-                       [&](const Mount& each) { return each.type() == Mount::VOLUME && each.source() == volume; });
-  });
-}
-
-void CrunExecutor::Core::release_volumes(const Container& container) {
-  for (const auto& mount : container.record.mounts)
-    if (mount.type() == Mount::VOLUME && !has_another(mount.source(), container)) volumes_.release(mount.source());
 }
 
 void CrunExecutor::Core::wait_for_end(const Container& container) {
@@ -178,10 +205,9 @@ void CrunExecutor::Core::wait_for_end(const Container& container) {
 void CrunExecutor::Core::take_down(const Container& container) {
   crun_.remove(container.record.id);
   cgroups_of(container.record, cgroups_).remove(container.record.id);
-  std::vector<std::string> unused;  // one without a name of its own can be mounted elsewhere by the name it was given
-  for (const auto& volume : container.anonymous_volumes)
-    if (!has_another(volume, container)) unused.push_back(volume);
-  builder_.discard(container.dir, unused);
+  copier_.forget(container.dir);
+  volumes_.remove_user(container.record.id);
+  builder_.discard(container.dir, container.anonymous_volumes);
 }
 
 void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,
@@ -211,7 +237,8 @@ Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
         watch(container);
       } else {
         container = ended(std::move(container));
-        if (auto saved = table_.put(container); !saved) return saved.refusal();
+        if (auto saved = table_.put(container); !saved)  // on a full disk: the next start finds the end again
+          spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
         failure = failure_of(container.record.task_id);
       }
     }

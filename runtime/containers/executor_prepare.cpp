@@ -15,6 +15,7 @@
 
 #include "events/base/files.h"
 #include "runtime/containers/container_cgroups.h"
+#include "runtime/containers/copied_root.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/logs/log_rotation.h"
@@ -105,6 +106,7 @@ Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options opt
   if (options.crun_path.empty()) return Refusal{Errc::fault, "crun is not on PATH: install package crun"};
   if (options.conmon_path.empty()) return Refusal{Errc::fault, "conmon is not on PATH: install package conmon"};
   if (auto made = make_dirs(options); !made) return made.refusal();
+  if (auto own = check_none_runs_elsewhere(options.data_root); !own) return own.refusal();
   const auto cgroups = Cgroups::detect(options.cgroup_parent);
   if (!cgroups) return cgroups.refusal();
   if (auto ready = cgroups->prepare_parent(); !ready) return ready.refusal();
@@ -146,7 +148,7 @@ void CrunExecutor::Core::load() {
   for (const auto& entry : fs::directory_iterator{containers_dir(), ignored}) {
     auto container = load_container(entry.path().string());
     if (container && !table_.get(container->record.task_id))
-      table_.put_loaded(std::move(*container));
+      adopt(std::move(*container));
     else
       sweep_stray(entry.path().string());
   }
@@ -155,6 +157,17 @@ void CrunExecutor::Core::load() {
   for (const auto& id : crun_.ids()) {
     if (!known.contains(id)) sweep_stray(containers_dir() + "/" + id);
   }
+  volumes_.finish_removals();
+}
+
+void CrunExecutor::Core::adopt(Container container) {
+  const auto layers = options_.images->layers(container.record.image_id);
+  if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
+    spdlog::warn("containers: layers not found container={} error={:?}", container.record.id, linked.refusal().text);
+  for (const Mount& mount : container.record.mounts)
+    if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), container.record.id);
+  if (container.log.spooled && container.has_processes()) copier_.follow(spooled_log_of(container));
+  table_.put_loaded(std::move(container));
 }
 
 void CrunExecutor::Core::sweep_stray(const std::string& dir) {
@@ -177,10 +190,11 @@ void CrunExecutor::Core::rotate_logs() {
 
 void CrunExecutor::Core::begin(Order order) {
   const auto task = order.request.task->id();
-  if (!options_.defaults.log.name().empty()) {
+  if (!options_.defaults.log.name().empty() || options_.defaults.limit_logs) {
     auto whole = std::make_shared<AssignedTask>(*order.request.task);
     LogDriver& log = *whole->mutable_spec()->mutable_log_driver();
     log = with_defaults(std::move(log), options_.defaults.log);
+    if (options_.defaults.limit_logs) log = with_size_limit(std::move(log));
     order.request.task = std::move(whole);
   }
   lanes_.post(task, [this, order = std::move(order)](Turn turn) { prepare_now(order, std::move(turn)); });
@@ -238,10 +252,11 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
   const std::shared_lock making{making_};
   if (order.era != era_ && !is_standalone(*request.task))
     return Refusal{Errc::unavailable, "this node has left the swarm of task " + request.task->id()};
-  const auto image = options_.images->find(image_id);
-  if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
   Container container;
   container.record.id = random_hex(64);
+  const auto held = options_.images->hold(image_id, container.record.id);  // until the container is in the table
+  const auto image = options_.images->find(image_id);
+  if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
   container.record.created = system_time();
   container.dir = containers_dir() + "/" + container.record.id;
   if (::mkdir(container.dir.c_str(), 0700) != 0) {
@@ -294,6 +309,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   container.record.id = old->record.id;
   container.record.created = old->record.created;
   container.record.restart = old->record.restart;
+  container.record.log_path = old->record.log_path;
   container.dir = old->dir;
   auto made = make_in_place(request, *image, container, true);
   if (!made) {
@@ -303,6 +319,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   container.anonymous_volumes = old->anonymous_volumes;
   if (auto saved = save_task(container); !saved) return saved.refusal();
   if (auto saved = table_.put(container); !saved) return saved.refusal();
+  update_links_to(container.record);
   return made;
 }
 
@@ -353,7 +370,20 @@ Result<ContainerInfo> CrunExecutor::Core::change_now(const AssignedTask& task) {
   return container->info();
 }
 
+Result<std::string> CrunExecutor::Core::open_output(const Container& container) {
+  if (!container.log.spooled) return container.record.log_path;
+  SpooledLog log = spooled_log_of(container);
+  if (auto opened = open_spool(log); !opened) return opened.refusal();
+  copier_.follow(std::move(log));
+  return container.dir + "/" + kSpoolName;
+}
+
 void CrunExecutor::Core::create(Container& container) {
+  const Result<std::string> output = open_output(container);
+  if (!output) {
+    container.start_error = output.refusal().text;
+    return;
+  }
   const auto& spec = container.record.task->spec().container();
   for (const auto& mount : container.record.mounts) {  // mounts the runtime's own namespace may not have seen
     if (mount.type() != Mount::BIND && !(mount.type() == Mount::VOLUME && volumes_.is_mounted(mount.source())))
@@ -364,7 +394,7 @@ void CrunExecutor::Core::create(Container& container) {
   const auto& argv = container.record.argv;
   const auto created = crun_.create({.id = container.record.id,
                                      .bundle = container.dir,
-                                     .log_path = container.record.log_path,
+                                     .log_path = *output,
                                      .log_size_max = container.log.monitor_bound(),
                                      .tty = spec.tty(),
                                      .in = spec.open_stdin(),
@@ -373,6 +403,7 @@ void CrunExecutor::Core::create(Container& container) {
   if (!created) {
     container.start_error = created.refusal().text;
     crun_.remove(container.record.id);
+    close_output(container);
     return;
   }
   container.init = created->init;

@@ -180,6 +180,7 @@ class Planner {
       mount.set_source(random_hex(64));
       plan_.anonymous_volumes.push_back(mount.source());
     }
+    volumes_.add_user(mount.source(), input_.container_id);
     auto data = volumes_.ensure(mount, anonymous);
     if (!data) return data.refusal();
     if (!mount.volume_subpath().empty()) {
@@ -269,7 +270,7 @@ class Planner {
     if (kind != "secret" && kind != "config") return std::nullopt;
     for (const AssignedFile& file : input_.request.task->files())
       if (file.secret() == (kind == "secret") && file.reference().file_name() == name) return file.data();
-    return Refusal{Errc::invalid, "expanding template failed: " + kind + " target " + name + " not found"};
+    return Refusal{Errc::invalid, kind + " target " + name + " not found"};
   }
 
   Result<void> add_task_files() {

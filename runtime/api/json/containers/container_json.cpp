@@ -84,6 +84,7 @@ Json state_json(const ContainerRecord& container) {
            {"StartedAt", time_json(container.started.ns)},
            {"FinishedAt", time_json(container.finished.ns)}};
   if (container.health) out["Health"] = health_json(*container.health);
+  if (container.health && container.paused) out["Health"]["Status"] = health_word(Health::unhealthy);
   return out;
 }
 
@@ -205,7 +206,8 @@ Json container_to_json(const ContainerRecord& container, const NetworkNames& nam
   for (std::size_t i = 1; i < container.argv.size(); ++i) out["Args"].push_back(container.argv[i]);
   out["State"] = state_json(container);
   out["Image"] = container.image_id;
-  out["LogPath"] = container.log_path;
+  const std::string& driver = container.task->spec().log_driver().name();
+  out["LogPath"] = driver.empty() || driver == "json-file" ? container.log_path : "";
   out["Name"] = "/" + container.name;
   out["RestartCount"] = container.restart.count;
   out["Driver"] = "overlay2";
