@@ -132,8 +132,11 @@ void look_at_host_again(const DaemonConfig& config, HostFacts& facts) {
   if (!facts.ipv4_forwarding) facts.warnings.emplace_back("WARNING: IPv4 forwarding is disabled");
 }
 
-NodeDescription describe_node(const HostFacts& facts) {
+NodeDescription describe_node(const HostFacts& facts, const std::vector<std::string>& mounted_volumes) {
+  constexpr int kMountedVolumesMax = 500;  // a description has 256 KiB at most
   NodeDescription description;
+  for (const std::string& name : mounted_volumes)
+    if (description.mounted_volumes_size() < kMountedVolumesMax) description.add_mounted_volumes(name);
   description.set_hostname(facts.hostname);
   description.mutable_platform()->set_architecture(facts.architecture);
   description.mutable_platform()->set_os("linux");

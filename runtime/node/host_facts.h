@@ -14,6 +14,6 @@ HostFacts read_host_facts(const DaemonConfig& config, const std::string& engine_
 void look_at_host_again(const DaemonConfig& config, HostFacts& facts);
 // Those that a reload of the configuration changes.
 void put_settings(const DaemonConfig& config, HostFacts& facts);
-NodeDescription describe_node(const HostFacts& facts);
+NodeDescription describe_node(const HostFacts& facts, const std::vector<std::string>& mounted_volumes = {});
 
 }  // namespace skein

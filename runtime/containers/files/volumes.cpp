@@ -72,6 +72,16 @@ Result<void> write_volume(const Volume& volume, const std::string& dir) {
 
 }  // namespace
 
+Volumes::Volumes(std::string root) : root_{std::move(root)} {
+  for (const Volume& volume : list())
+    if (!volume.options.empty()) mounts_.insert(volume.name);
+}
+
+std::vector<std::string> Volumes::names_of_mounts() const {
+  const std::lock_guard lock{users_mutex_};
+  return {mounts_.begin(), mounts_.end()};
+}
+
 void Volumes::on_change(OnChange told) {
   const std::lock_guard lock{told_mutex_};
   told_ = std::move(told);
@@ -101,6 +111,10 @@ Result<Volume> Volumes::make(Volume wanted, bool& made) {
   if (auto written = write_volume(wanted, dir(wanted.name)); !written) return written.refusal();
   auto volume = find(wanted.name);
   made = static_cast<bool>(volume);
+  if (made && !volume->options.empty()) {
+    const std::lock_guard names{users_mutex_};
+    mounts_.insert(volume->name);
+  }
   return volume;
 }
 
@@ -226,6 +240,8 @@ Result<void> Volumes::remove(const std::string& name) {
     if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
     tell(name, false);
+    const std::lock_guard names{users_mutex_};
+    mounts_.erase(name);
   }
   fs::remove_all(removed, error);
   return {};

@@ -30,12 +30,14 @@ struct Volume {
 
 class Volumes {
  public:
-  explicit Volumes(std::string root) : root_{std::move(root)} {}
+  explicit Volumes(std::string root);
 
   // What is there stays as it is. Refused: a bad name, an option the local driver does not know.
   Result<Volume> create(Volume wanted);
   Result<Volume> find(const std::string& name) const;
   std::vector<Volume> list() const;
+  // The names of those that are mounts, sorted. Reads no disk and waits for no mount.
+  std::vector<std::string> names_of_mounts() const;
   // Of its files; 0 for what is mounted.
   std::uint64_t size_bytes(const std::string& name) const;
   // The name is free before the files are deleted. Refused: it has a user (conflict), or cannot be unmounted.
@@ -73,6 +75,7 @@ class Volumes {
   // Not mutex_, which a slow mount holds: containers without volumes must not wait for that. Taken after mutex_.
   mutable std::mutex users_mutex_;
   std::map<std::string, std::set<std::string>> users_;  // ids of containers, by volume
+  std::set<std::string> mounts_;                        // guarded by users_mutex_, too
   std::mutex told_mutex_;
   OnChange told_;  // guarded by told_mutex_
 };

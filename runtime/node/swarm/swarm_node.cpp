@@ -108,7 +108,7 @@ MembershipParts SwarmNode::membership_parts() const {
           parts_.plane,
           parts_.clock,
           parts_.make_rng,
-          [this] { return describe_node(facts()); },
+          [this] { return describe_node(facts(), parts_.executor.volumes().names_of_mounts()); },
           parts_.give_up,
           std::chrono::seconds{parts_.config.restart_grace_s},
           parts_.catalog,

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "runtime/system/system_ports.h"
+#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/doctor/diagnosis.h"
 #include "tools/skein/doctor/machine_reader.h"
 #include "tools/skein/doctor/paths/certificate_reader.h"
@@ -51,8 +52,10 @@ int examine(Session& session, const DoctorFlags& flags) {
   } else {
     facts.managers.push_back(read_manager(flags.join, clock));
   }
+  std::vector<Finding> findings = diagnose(facts);
+  for (Finding& finding : setting_findings(session)) findings.push_back(std::move(finding));
   bool has_fault = false;
-  for (const Finding& finding : diagnose(facts)) {
+  for (const Finding& finding : findings) {
     has_fault = has_fault || finding.is_fault;
     if (finding.is_fault || !flags.faults_only) print(session.console, finding);
   }
