@@ -17,6 +17,7 @@ namespace {
 struct RunnerState {
   static inline const char* name = "runner";
   RunnerArgs args;
+  std::int64_t clock_offset_ns = 0;
   std::optional<plan::TaskProgress> progress;
   SandboxSeen sandbox;
   std::shared_ptr<const TaskFailureDescribed> failure;  // as seen at its container's end
@@ -90,12 +91,14 @@ void carry_out(RunnerSelf self, plan::Effect effect) {
   }
 }
 
-std::int64_t now(RunnerSelf self) { return self->state.args.world->clock->now().ns; }
+// The wall clock at the runner's start, continued by the monotonic clock: health checks keep their intervals.
+std::int64_t now(RunnerSelf self) { return self->state.clock_offset_ns + self->state.args.world->clock->steady_ns(); }
 
 void go_on(RunnerSelf self) {
   RunnerState& state = self->state;
   plan::ProgressOutput out = state.progress->take_output();
   const std::string& id = state.progress->task()->id();
+  for (TaskStatus& status : out.reports) status.set_at_ns(state.args.world->clock->now().ns);
   if (!out.reports.empty()) self->send(state.args.parent, RunnerReport{id, std::move(out.reports), state.failure});
   if (out.health) state.args.executor->health_is(TaskId{id}, out.health->health, out.health->failing);
   for (const plan::Effect effect : out.effects) carry_out(self, effect);
@@ -142,7 +145,8 @@ RunnerActor::behavior_type runner(RunnerSelf self, const RunnerArgs& args) {
   crash_loudly(self);
   self->state.args = args;
   if (args.found) self->state.failure = args.found->failure;
-  self->state.progress.emplace(args.task, args.found, args.world->clock->now().ns);
+  self->state.clock_offset_ns = args.world->clock->now().ns - args.world->clock->steady_ns();
+  self->state.progress.emplace(args.task, args.found, now(self));
   go_on(self);
   return {
       [self](const RunnerAssigned& assigned) {

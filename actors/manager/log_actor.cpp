@@ -13,6 +13,7 @@
 
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/catch_up.h"
+#include "actors/manager/cluster_clock.h"
 #include "actors/manager/payload_attacher.h"
 #include "actors/manager/peer_health.h"
 #include "actors/manager/raft_peers.h"
@@ -99,6 +100,7 @@ void follow_role(LogSelf self, const raft::SoftState& soft) {
   spdlog::info("raft: role changed role={} term={}", raft::name_of(soft.role), soft.term.value());
   if (state.leading != Term{}) {
     state.heard.begin_leading(state.raft->membership());
+    state.args.clock->begin_leading(*state.raft);
     const Result<LogIndex> began = state.raft->epoch_began();
     if (!began) return state.args.give_up(began.refusal());
     state.epoch_began = *began;
@@ -108,12 +110,11 @@ void follow_role(LogSelf self, const raft::SoftState& soft) {
   self->send(state.args.view, LeadLost{before});
 }
 
-bool disk_hangs(const LogState& state) { return state.group && state.group_ticks * kRaftTick >= kDiskPatience; }
-
 // Why the disk takes no records; empty: it does.
 std::string disk_trouble(const LogState& state) {
   if (!state.disk_full.empty()) return state.disk_full;
-  return disk_hangs(state) ? "the disk that holds the event log does not respond" : std::string{};
+  const bool hangs = state.group && state.group_ticks * kRaftTick >= kDiskPatience;
+  return hangs ? "the disk that holds the event log does not respond" : std::string{};
 }
 
 // Why this manager cannot follow the others; empty: it can.
@@ -125,7 +126,8 @@ std::string trouble_of(const LogState& state) {
 void send_to_peers(LogSelf self, std::vector<raft::Message> messages) {
   LogState& state = self->state;
   if (state.args.peers == nullptr || messages.empty()) return;
-  state.args.peers->send(state.mail->seal(std::move(messages), state.heard, trouble_of(state)));
+  state.args.peers->send(
+      state.mail->seal(state.args.clock->stamp(std::move(messages)), state.heard, trouble_of(state)));
 }
 
 // A manager whose log differs from the leader's cannot confirm any read index.
@@ -236,8 +238,7 @@ void pump(LogSelf self) {
 
 // With many clients the mailbox is full of proposals and answers: one group and one message a peer serve them all.
 void pump_soon(LogSelf self) {
-  if (std::exchange(self->state.pump_queued, true)) return;
-  self->send(self, PumpNow{});
+  if (!std::exchange(self->state.pump_queued, true)) self->send(self, PumpNow{});
 }
 
 // ---- what is asked of it -------------------------------------------------------------------------------------------
@@ -299,6 +300,7 @@ void on_messages(LogSelf self, const FromPeers& told) {
     const std::string from = message.from();
     state.heard.note(message.head);
     if (state.catch_up->take(message.head, state.raft->leader())) continue;
+    state.args.clock->hear(message.head, *state.raft);
     if (const Result<void> taken = state.raft->step(std::move(message)); !taken && state.trouble.empty())
       spdlog::warn("raft: message dropped from={} reason={:?}", from, taken.refusal().text);
   }
@@ -332,8 +334,6 @@ void stand_now(LogSelf self, StandNow now) {
   pump(self);
 }
 
-bool is_alone(const LogState& state) { return skein::is_alone(*state.raft, state.args.raft.id); }
-
 // Raft's heartbeats go on while the disk takes nothing, so the others would wait for this leader for ever. It keeps the
 // lead if they have no majority without it: they could elect nobody, and reads need a leader.
 void give_way(LogSelf self) {
@@ -354,6 +354,8 @@ void tick(LogSelf self) {
   mind_the_disk(self);
   state.raft->snapshot_is_at(state.args.disk->newest_snapshot());
   state.catch_up->tick(other_managers(*state.raft, state.args.raft.id));
+  if (disk_trouble(state).empty())
+    state.args.clock->tick(*state.raft, [self](std::uint32_t level) { return reach_log_level(self, level); });
   state.raft->tick(state.args.world->clock->now().ns);
   state.heard.tick(*state.raft);
   give_way(self);
@@ -385,7 +387,7 @@ void open_another_term(LogSelf self) {
   LogState& state = self->state;
   spdlog::info("log: writes resumed");
   state.raft->step_down();
-  if (is_alone(state)) state.raft->campaign();
+  if (is_alone(*state.raft, state.args.raft.id)) state.raft->campaign();
   pump(self);
 }
 
@@ -453,8 +455,8 @@ void begin(LogSelf self, const LogArgs& args) {
   state.log_level = args.log_level_in_force;
   state.raft.emplace(args.raft, args.recovered, *state.rng);
   tell_wire(state);
-  state.raft->tick(args.world->clock->now().ns);  // so that a term's first record has a time
-  if (is_alone(state)) state.raft->campaign();    // nobody to wait for
+  state.raft->tick(args.world->clock->now().ns);                    // so that a term's first record has a time
+  if (is_alone(*state.raft, args.raft.id)) state.raft->campaign();  // nobody to wait for
   pump(self);
   self->delayed_send(self, kRaftTick, RaftTick{});
 }

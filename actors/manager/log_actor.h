@@ -47,6 +47,8 @@ class actor_system;
 
 namespace skein {
 
+class ClusterClock;
+
 inline constexpr std::chrono::milliseconds kRaftTick{100};
 
 struct LogArgs {
@@ -58,6 +60,7 @@ struct LogArgs {
   std::shared_ptr<PeerTable> table;
   ViewActor view;
   WorldPtr world;
+  ClusterClock* clock = nullptr;                // that of `world`, which owns it; this actor sets it
   std::uint32_t log_level_in_force = 0;         // by the View it starts from (events/store/log_level.h)
   std::uint32_t log_level = kLogLevel;          // what this manager can read
   bool detached = true;                         // a thread of its own: heartbeats wait for nobody's work

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/leader/leadership_actor.h"
+#include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_actor.h"
 #include "actors/manager/view_actor.h"
 #include "events/raft/membership.h"
@@ -17,6 +18,16 @@ namespace {
 
 constexpr std::chrono::seconds kReplayNews{5};
 constexpr std::chrono::seconds kHandOverWait{2};
+
+// The World of a manager's actors, with the clock that it refers to.
+struct ManagerWorld {
+  explicit ManagerWorld(const ManagerArgs& args)
+      : clock{*args.clock}, world{&clock, args.make_rng, [log = args.parts.log](const std::string& digest) {
+                                    return log->payload(digest);
+                                  }} {}
+  ClusterClock clock;
+  World world;
+};
 
 raft::Config raft_config(const ManagerArgs& args) {
   raft::Config config;
@@ -64,8 +75,8 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   handles.signal = std::make_shared<CommitSignal>();
   handles.table = std::make_shared<PeerTable>();
   if (args.managers) handles.table->publish(*args.managers);
-  handles.world = std::make_shared<const World>(
-      World{args.clock, args.make_rng, [log](const std::string& digest) { return log->payload(digest); }});
+  const auto owner = std::make_shared<ManagerWorld>(args);
+  handles.world = WorldPtr{owner, &owner->world};
   handles.leadership = spawn_leadership(system, {args.node_id, handles.world, LeaderSeeker{args.session}, handles.table,
                                                  args.parts.restart_grace.count() * 1'000'000'000});
   group->read_past(args.parts.segments);
@@ -76,7 +87,7 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   handles.log_actor =
       spawn_log(system, {raft_config(args), std::move(*recovered), log.get(), group->disk_.get(), args.parts.peers,
                          args.managers ? std::make_shared<PeerTable>() : handles.table, handles.view, handles.world,
-                         log_level, args.parts.log_level, threads, args.give_up});
+                         &owner->clock, log_level, args.parts.log_level, threads, args.give_up});
   handles.forwarder =
       spawn_forwarder(system, {args.node_id, handles.leadership, handles.view, args.parts.peers, handles.table});
   const auto ended = [latch = group->ended_] { latch->count_down(); };

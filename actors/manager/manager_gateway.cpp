@@ -8,6 +8,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/manager/log_tail.h"
 #include "actors/manager/past/log_replay.h"
+#include "actors/manager/past/time_search.h"
 
 namespace skein {
 namespace {
@@ -47,7 +48,8 @@ class ManagerGateway final : public Gateway {
   Result<void> barrier() override;
   void read(const std::function<void(const View&)>& reader) override;
   Result<void> read_at(Moment moment, const std::function<void(const View&)>& reader) override {
-    return manager_.past->read_at(moment, reader);
+    if (std::holds_alternative<LogIndex>(moment)) return manager_.past->read_at(moment, reader);
+    return manager_.past->read_at(moment, reader, set_back());
   }
   Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) override {
     return manager_.past->where(query, from);
@@ -64,9 +66,16 @@ class ManagerGateway final : public Gateway {
   }
   std::string node_id() const override { return manager_.node_id; }
   std::string leader_id() const override { return manager_.table->now()->leader; }
+  std::optional<WallTime> cluster_time() const override { return manager_.world->clock->now(); }
   std::vector<ManagerSeen> managers() const override;
 
  private:
+  std::vector<TimeSetBack> set_back() {
+    std::vector<TimeSetBack> all;
+    read([&all](const View& view) { all = view.set_back(); });
+    return all;
+  }
+
   std::shared_ptr<const void> keep_;  // first: destroyed last
   ManagerHandles manager_;
 };
@@ -146,7 +155,8 @@ Result<RecordPtr> ManagerGateway::record(LogIndex index) {
 
 Result<LogIndex> ManagerGateway::first_since(WallTime time) {
   const LogIndex committed = manager_.signal->index();
-  const Result<LogIndex> before = manager_.log->index_at(std::max<std::int64_t>(time.ns, 0) - 1);
+  const Result<LogIndex> before =
+      last_index_until(*manager_.log, set_back(), committed, WallTime{std::max<std::int64_t>(time.ns, 0) - 1});
   if (!before) return before;
   return next(std::min(std::max(*before, manager_.log->base().index), committed));
 }

@@ -15,6 +15,7 @@
 #include "actors/manager/log_packing.h"
 #include "actors/manager/past/segment_recorder.h"
 #include "actors/plan/network/freed_addresses.h"
+#include "events/store/log_time.h"
 #include "events/views/access_memory.h"
 #include "events/views/digest_ledger.h"
 
@@ -191,6 +192,7 @@ void on_committed(ViewSelf self, const Committed& batch) {
     tell_of_nodes(self, *folded);
     for (const FoldedChange& change : folded->changes)
       state.freed.follow(change.change, committed.record->index(), committed.record->at_ns());
+    if (steps_clock(*committed.record)) state.freed.restart(*state.args.view);
     if (opens_own_term(self, *committed.record, batch.leading)) {
       state.leading = batch.leading;
       self->send(state.args.leadership, Lead{seed_of(self, batch.leading), batch.log});

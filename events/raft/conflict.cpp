@@ -4,6 +4,7 @@
 #include <string>
 
 #include "events/base/check.h"
+#include "events/store/log_time.h"
 
 namespace skein::raft {
 
@@ -32,7 +33,7 @@ Result<void> continues(const LogPosition& position, const Record& record, Term l
   };
   if (record.index() != next(position.index).value()) return broken("leaves a gap");
   if (record.term() < position.term.value() || record.term() > leader_term.value()) return broken("has a wrong term");
-  if (record.at_ns() < position.at_ns) return broken("goes back in time");
+  if (!follows_in_time(position.at_ns, record)) return broken("goes back in time");
   if (record.digest() != chain_digest(position.digest, record)) return broken("breaks the hash chain");
   return {};
 }

@@ -7,6 +7,7 @@
 #include "events/raft/conflict.h"
 #include "events/raft/quorum.h"
 #include "events/raft/raft.h"
+#include "events/store/log_time.h"
 
 namespace skein::raft {
 
@@ -43,7 +44,7 @@ Proposed Raft::append_own(std::vector<Record> drafts) {
     const LogPosition& last = log_.last();
     draft.set_index(next(last.index).value());
     draft.set_term(hard_.term.value());
-    draft.set_at_ns(std::max(draft.at_ns(), last.at_ns));
+    if (!follows_in_time(last.at_ns, draft)) draft.set_at_ns(last.at_ns);
     draft.set_digest(chain_digest(last.digest, draft));
     append_record(std::make_shared<const Record>(std::move(draft)));
   }
@@ -283,6 +284,12 @@ void Raft::send_heartbeats(std::uint64_t round) {
 
 void Raft::step_down() {
   if (role_ == Role::leader) become_follower(hard_.term, {});
+}
+
+void Raft::open_next_term() {
+  if (role_ != Role::leader) return;
+  step_down();
+  stand(false, true);
 }
 
 Result<void> Raft::transfer_leadership(const std::string& peer) {

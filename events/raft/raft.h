@@ -55,12 +55,13 @@ class Raft {
 
   // One tick of time has passed. `now_ns`, the host's clock, only stamps the record that opens a term.
   void tick(std::int64_t now_ns);
+  void set_time(std::int64_t now_ns) { now_ns_ = now_ns; }  // the host's clock has changed between two ticks
   // A message from a peer. Refused: not ours, a newer protocol, records that do not chain (Errc::fault). A message that
   // is merely stale is no refusal.
   Result<void> step(Message message);
 
   // Appends drafts, in order, as one step of the log. A draft has events, origin and at_ns (the host's clock; raised if
-  // it would go back); Raft sets index, term and digest. `payloads` go with them into the next group.
+  // it would go back: log_time.h); Raft sets index, term and digest. `payloads` go with them into the next group.
   // Refused: not the leader, lead being handed over (unavailable); too much uncommitted (exhausted).
   Result<Proposed> propose(std::vector<Record> drafts, std::vector<Payload> payloads = {});
   // The same for one record that also changes the membership; `draft` may carry further events.
@@ -74,6 +75,7 @@ class Raft {
   void campaign();
   // A leader that can no longer do its work becomes a follower in its term; nothing for anybody else.
   void step_down();
+  void open_next_term();  // a leader steps down and stands for election at once; nothing for anybody else
   // The host has reason to believe that `peer` is gone. If it leads, others who stand are no longer turned away for its
   // sake (4.2.3), until it is heard of again.
   void report_gone(const std::string& peer);

@@ -3,6 +3,7 @@
 #include "events/base/check.h"
 #include "events/store/chain.h"
 #include "events/store/event_kinds.h"
+#include "events/store/log_time.h"
 
 namespace skein {
 
@@ -26,7 +27,7 @@ Result<void> check_fill(const LogPosition& base, const LogPosition& before, cons
   for (const RecordPtr& record : records) {
     if (auto known = check_kinds(*record); !known) return known;
     const bool follows = record->index() == next(last.index).value() && record->term() >= last.term.value() &&
-                         record->at_ns() >= last.at_ns && record->digest() == chain_digest(last.digest, *record);
+                         follows_in_time(last.at_ns, *record) && record->digest() == chain_digest(last.digest, *record);
     if (!follows) return bad;
     last = position_of(*record);
   }
@@ -37,7 +38,7 @@ Result<void> check_fill(const LogPosition& base, const LogPosition& before, cons
 void check_follows(const LogPosition& last, const Record& record, std::string_view canonical) {
   CHECK(record.index() == last.index.value() + 1, "gap in the log");
   CHECK(record.term() >= last.term.value(), "term falls along the log");
-  CHECK(record.at_ns() >= last.at_ns, "time falls along the log");
+  CHECK(follows_in_time(last.at_ns, record), "time falls along the log");
   CHECK(record.digest() == view(sha256(last.digest, canonical)), "record breaks the hash chain");
 }
 

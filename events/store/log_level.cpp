@@ -4,6 +4,7 @@ namespace skein {
 
 std::uint32_t level_of(const Event& event) {
   switch (event.body_case()) {
+    case Event::kClockStepped:
     case Event::kSettingChanged:
     case Event::kVolumePlaced:
     case Event::kVolumeLeftBehind:

@@ -106,8 +106,9 @@ Change& Fold::change_of(Aggregate kind, const std::string& id) {
   return changes_[at->second];
 }
 
-// What the log says of itself, and what stands beside the state, changes no aggregate.
+// What the log says of itself, and what stands beside the state, changes no aggregate; a step of the clock does.
 void Fold::fold_log(const Event& event) {
+  if (event.has_clock_stepped()) fold_clock_step(event.clock_stepped());
   if (event.has_log_level_raised()) tables_.log_level = event.log_level_raised().level();
   if (event.has_membership_changed())
     tables_.managers = {event.membership_changed().peers().begin(), event.membership_changed().peers().end()};

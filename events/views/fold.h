@@ -28,6 +28,7 @@ class Fold {
 
   void fold(Aggregate kind, const Event& event);
   void fold_log(const Event& event);
+  void fold_clock_step(const ClockStepped& stepped);  // REQUIRES: the only event of its record
   void fold_node(const Event& event);
   void fold_cluster(const Event& event);
   void fold_service(const Event& event);

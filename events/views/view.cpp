@@ -48,6 +48,7 @@ std::vector<Change> View::apply(const Record& record) { return Fold{*state_, rec
 
 LogIndex View::index() const { return LogIndex{state_->index}; }
 Term View::term() const { return Term{state_->term}; }
+const std::vector<TimeSetBack>& View::set_back() const { return state_->set_back; }
 WallTime View::time() const { return WallTime{state_->at_ns}; }
 const std::string& View::record_digest() const { return state_->record_digest; }
 std::string View::state_digest() const { return state_->settle().bytes(); }

@@ -22,6 +22,7 @@ void write_head(const ViewTables& tables, StateDelta& out) {
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
   out.set_log_level(tables.log_level);
+  for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
 }
 
@@ -93,6 +94,7 @@ class Assembly {
     tables_.record_digest = newest.record_digest();
     tables_.managers = {newest.managers().begin(), newest.managers().end()};
     tables_.log_level = newest.log_level();
+    tables_.set_back = {newest.set_back().begin(), newest.set_back().end()};
     tables_.access_tokens = {newest.access_tokens().begin(), newest.access_tokens().end()};
     tables_.removals.restore(newest.removed_nodes());
   }

@@ -38,6 +38,7 @@ void read_head(const Snapshot& snapshot, ViewTables& tables) {
   tables.record_digest = snapshot.record_digest();
   tables.managers = {snapshot.managers().begin(), snapshot.managers().end()};
   tables.log_level = snapshot.log_level();
+  tables.set_back = {snapshot.set_back().begin(), snapshot.set_back().end()};
   tables.access_tokens = {snapshot.access_tokens().begin(), snapshot.access_tokens().end()};
   if (snapshot.has_cluster()) tables.cluster = std::make_shared<Cluster>(snapshot.cluster());
 }
@@ -100,6 +101,7 @@ FrozenView View::frozen() const {
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
   out.set_log_level(tables.log_level);
+  for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
   out.set_state_digest(state_digest());
   return {std::move(out), tables.tasks.bytes()};

@@ -41,6 +41,7 @@ struct ViewTables {
   // Of the log itself, not covered by the digest.
   std::vector<RaftPeer> managers;
   std::uint32_t log_level = 0;
+  std::vector<TimeSetBack> set_back;
   std::vector<AccessToken> access_tokens;  // by name; likewise not covered
 
   DigestSum settle();  // brings all sums up to date and adds them

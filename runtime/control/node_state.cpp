@@ -46,6 +46,7 @@ control::NodeStateReply node_state(const NodeControl& node, const ContainerDirec
   if (gateway == nullptr) return out;
   gateway->read([&](const View& view) {
     out.set_index(view.index().value());
+    for (const TimeSetBack& each : view.set_back()) *out.add_set_back() = each;
     out.set_term(view.term().value());
     out.set_state_digest(view.state_digest());
   });

@@ -41,7 +41,7 @@ Renewal::~Renewal() {
 void Renewal::follow(const wire::SwarmNews& news) {
   const std::lock_guard lock{mutex_};
   if (!news.has_role()) return;
-  if (role_ != news.role() || issuer_ != news.cert_issuer_public_key()) not_before_ = {};
+  if (role_ != news.role() || issuer_ != news.cert_issuer_public_key()) not_before_ns_ = 0;
   role_ = news.role();
   issuer_ = news.cert_issuer_public_key();
   term_ = Term{news.term()};
@@ -70,7 +70,8 @@ bool Renewal::is_as_wished() const {
 
 bool Renewal::is_due() const {
   const WallTime now = parts_.clock.now();
-  return now >= not_before_ && (now >= due_ || !is_as_wished());
+  const bool early = now < parts_.identity.credentials()->self.valid_from;  // issued by a clock that was ahead
+  return parts_.clock.steady_ns() >= not_before_ns_ && (now >= due_ || early || !is_as_wished());
 }
 
 // False if there are none. Else the lock was let go, and all may be different now.
@@ -93,9 +94,9 @@ void Renewal::run() {
       lock.lock();
       continue;
     }
-    const std::int64_t now = parts_.clock.now().ns;
-    const std::int64_t next = not_before_.ns > now ? not_before_.ns : due_.ns;
-    wake_.wait_for(lock, std::chrono::nanoseconds{std::clamp<std::int64_t>(next - now, 1'000'000, kLookNs)});
+    const std::int64_t pause = not_before_ns_ - parts_.clock.steady_ns();
+    const std::int64_t wait = pause > 0 ? pause : due_.ns - parts_.clock.now().ns;
+    wake_.wait_for(lock, std::chrono::nanoseconds{std::clamp<std::int64_t>(wait, 1'000'000, kLookNs)});
   }
 }
 
@@ -116,7 +117,7 @@ void Renewal::settle(const Result<void>& renewed) {
     const WallTime now = parts_.clock.now();
     if (renewed) due_ = renewal_time(parts_.identity.credentials()->self, *parts_.rng);
     const bool good = renewed && is_as_wished() && due_ > now;
-    not_before_ = good ? WallTime{} : WallTime{now.ns + retry_after(failures_)};
+    not_before_ns_ = good ? 0 : parts_.clock.steady_ns() + retry_after(failures_);
     failures_ = good ? 0 : failures_ + 1;
     if (ending_) return;
   }

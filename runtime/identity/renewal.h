@@ -3,10 +3,10 @@
 // Renews at a random moment between 50 % and 80 % of the certificate's life, and at once when the swarm wishes this
 // node another role, has another root sign, or was begun anew (so that the certificate says so to managers that were
 // left behind). After a failure it tries again, after 1 s first, then twice as long each time up to 5 min. Every
-// certificate gets a new key. A certificate that has expired (the machine was off) is asked for in the same way; `ask`
-// chooses the call for that. Threads: one of its own, which alone calls `ask`; follow() from any, returns at once.
-// The destructor waits for a call of `ask` under way: end that first. Source: swarmkit ca/renewer.go
-// (swarm-features 13.1).
+// certificate gets a new key. A certificate that has expired (the machine was off) or is not valid yet (a clock was
+// ahead) is replaced in the same way; `ask` chooses the call for that.
+// Threads: one of its own, which alone calls `ask`; follow() from any, returns at once. The destructor waits for a call
+// of `ask` under way: end that first. Source: swarmkit ca/renewer.go (swarm-features 13.1).
 #pragma once
 #include <condition_variable>
 #include <functional>
@@ -62,7 +62,7 @@ class Renewal {
   Term term_;          // of the leader that spoke last
   std::string roots_;  // to be written down
   WallTime due_;
-  WallTime not_before_;  // after a failure
+  std::int64_t not_before_ns_ = 0;  // after a failure; by the monotonic clock
   int failures_ = 0;
   std::thread thread_;  // last: it uses the others
 };

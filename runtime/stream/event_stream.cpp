@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "events/views/log_times.h"
 #include "runtime/api/api_context.h"
 #include "runtime/stream/log_search.h"
 
@@ -46,6 +47,7 @@ Result<void> EventStream::find_end() {
   const WallTime time = std::get<WallTime>(*question_.to);
   if (question_.follow && ports_.clock.now().ns <= time.ns + kLateNs) {
     until_ = time;
+    set_back_ = read(*ports_.gateway, [](const View& view) { return view.set_back(); });
     return {};
   }
   const auto beyond = ports_.gateway->first_since(WallTime{time.ns + 1});
@@ -126,7 +128,7 @@ EventStream::Going EventStream::send_picked(const LineBatch& batch, LogIndex end
   std::string lines;
   for (LogIndex at = at_; at <= end; at = next(at)) {
     const Record& record = batch.record(at);
-    if (record.at_ns() > until_.ns) {
+    if (corrected_time(set_back_, record) > until_) {
       at_ = at;
       write(lines);
       return Going::over;

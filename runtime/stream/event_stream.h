@@ -50,7 +50,8 @@ class EventStream {
   LogIndex last_;   // the last record to read
   WallTime until_;  // newer records are not sent
   std::unique_ptr<LogTail> tail_;
-  LogIndex tail_at_;  // the next record of tail_
+  LogIndex tail_at_;                   // the next record of tail_
+  std::vector<TimeSetBack> set_back_;  // as the stream began; for until_
   Steady::time_point sent_ = Steady::now();
 };
 

@@ -16,6 +16,12 @@ WallTime SystemClock::now() const {
   return {static_cast<std::int64_t>(time.tv_sec) * 1'000'000'000 + time.tv_nsec};
 }
 
+std::int64_t SystemClock::steady_ns() const {
+  std::timespec time{};
+  clock_gettime(CLOCK_BOOTTIME, &time);
+  return static_cast<std::int64_t>(time.tv_sec) * kSecondNs + time.tv_nsec;
+}
+
 // A call to the kernel for each of the 25 draws of an id was a seventh of a leader's work. What was drawn is wiped.
 std::uint64_t SystemRng::next() {
   thread_local std::array<std::uint64_t, 32> drawn{};  // as much as getrandom gives without an interruption

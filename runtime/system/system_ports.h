@@ -12,6 +12,7 @@ namespace skein {
 class SystemClock final : public Clock {
  public:
   WallTime now() const override;
+  std::int64_t steady_ns() const override;  // CLOCK_BOOTTIME: goes on while the machine is suspended
 };
 
 class SystemRng final : public Rng {

@@ -13,6 +13,7 @@
 
 #include "actors/manager/past/next_records.h"
 #include "actors/manager/past/term_search.h"
+#include "actors/manager/past/time_search.h"
 #include "events/proto/history.pb.h"
 
 namespace skein {
@@ -46,7 +47,7 @@ struct PastReader::Threads {
 PastReader::PastReader(Parts parts) : parts_{std::move(parts)} {}
 PastReader::~PastReader() = default;
 
-Result<LogIndex> PastReader::index_of(const Moment& moment) const {
+Result<LogIndex> PastReader::index_of(const Moment& moment, const std::vector<TimeSetBack>& set_back) const {
   const LogIndex committed = parts_.committed();
   if (const auto* index = std::get_if<LogIndex>(&moment)) {
     if (*index <= committed && index->value() > 0) return *index;
@@ -54,10 +55,10 @@ Result<LogIndex> PastReader::index_of(const Moment& moment) const {
                    fmt::format("index {} is not in the log; it goes from 1 to {}", index->value(), committed.value())};
   }
   const WallTime time = std::get<WallTime>(moment);
-  Result<LogIndex> found = parts_.log->index_at(time.ns);
+  Result<LogIndex> found = last_index_until(*parts_.log, set_back, committed, time);
   if (!found) return found;
   if (found->value() == 0) return Refusal{Errc::invalid, fmt::format("the log starts after {}", rfc3339(time))};
-  return std::min(*found, committed);
+  return found;
 }
 
 // Returns the state before the first record, which is empty, if no state is stored.
@@ -99,8 +100,9 @@ Result<std::vector<LogIndex>> PastReader::unstored_segments(LogIndex last) const
   return parts_.segments->missing(last);
 }
 
-Result<void> PastReader::read_at(const Moment& moment, const std::function<void(const View&)>& reader) {
-  const Result<LogIndex> index = index_of(moment);
+Result<void> PastReader::read_at(const Moment& moment, const std::function<void(const View&)>& reader,
+                                 const std::vector<TimeSetBack>& set_back) {
+  const Result<LogIndex> index = index_of(moment, set_back);
   if (!index) return index.refusal();
   std::call_once(started_, [this] { threads_ = std::make_unique<Threads>(); });
   std::packaged_task<Result<void>()> job{[&]() -> Result<void> {

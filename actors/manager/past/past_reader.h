@@ -26,7 +26,9 @@ class PastReader {
   explicit PastReader(Parts parts);
   ~PastReader();
 
-  Result<void> read_at(const Moment& moment, const std::function<void(const View&)>& reader);
+  // `set_back`: of the current View; needed if `moment` is a time.
+  Result<void> read_at(const Moment& moment, const std::function<void(const View&)>& reader,
+                       const std::vector<TimeSetBack>& set_back = {});
   Result<View> view_at(LogIndex index) const;
   Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) const;  // see Gateway
   // The ends of the segments up to `last` that are not stored, in order. not_found: there is no segment store.
@@ -35,7 +37,7 @@ class PastReader {
  private:
   struct Threads;
 
-  Result<LogIndex> index_of(const Moment& moment) const;
+  Result<LogIndex> index_of(const Moment& moment, const std::vector<TimeSetBack>& set_back) const;
   Result<View> nearest_state(LogIndex index) const;
   View stored_state(LogIndex index) const;
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "events/base/ascii.h"
+#include "events/base/clock.h"
 #include "runtime/api/json/enum_names.h"
 
 namespace skein {
@@ -142,6 +143,8 @@ std::string other_text(const Event& event) {
       return fmt::format("{} accesses were too many to be logged", event.accesses_dropped().count());
     case Event::kTaskFailureDescribed:
       return failure_words(event.task_failure_described());
+    case Event::kClockStepped:
+      return "the time was " + rfc3339(WallTime{event.clock_stepped().from_ns()});
     case Event::kTermStarted:
       return "leader " + short_id(event.term_started().leader());
     case Event::kNetworkCreated:

@@ -34,7 +34,8 @@ Result<Response> create_token(const ApiContext& context, const Request& request)
   AccessToken& token = *command.mutable_create_access_token()->mutable_token();
   token.set_name(name);
   token.set_digest(access::token_digest(secret));
-  if (seconds > 0) token.set_expires_at_ns(context.clock.now().ns + seconds * kSecondNs);
+  const WallTime now = (*gateway)->cluster_time().value_or(context.clock.now());
+  if (seconds > 0) token.set_expires_at_ns(now.ns + seconds * kSecondNs);
   if (auto outcome = submit(context, **gateway, std::move(command), request); !outcome) return outcome.refusal();
   return json_response(Json{{"Name", name}, {"Token", secret}}, 201);
 }

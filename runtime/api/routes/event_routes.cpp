@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <deque>
 
+#include "events/views/log_times.h"
 #include "runtime/api/filters.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/routes.h"
@@ -104,10 +105,12 @@ class Telling {
     return true;
   }
   // Containers of tasks are told by the log only for the time before this life of the daemon.
-  bool tell(EventNarrator& narrator, const Record& record) {
-    if (!tell_local(kNoWait, record.at_ns())) return false;
-    for (const Notice& notice : narrator.tell(record))
+  bool tell(EventNarrator& narrator, const Record& record, WallTime at) {
+    if (!tell_local(kNoWait, at.ns)) return false;
+    for (Notice& notice : narrator.tell(record)) {
+      notice.at_ns = at.ns;
       if ((notice.swarm || notice.at_ns < local_since_ns_) && !tell(notice)) return false;
+    }
     return true;
   }
   bool late() const { return question_.until && context_.clock.now() > *question_.until; }
@@ -128,7 +131,7 @@ struct Start {
 
 // Where to begin and what to know there. `since` begins with the state of that moment; before the log's first record
 // there was none, so the replay begins at its start with an empty one.
-Result<Start> begin(Gateway& gateway, const EventQuestion& question) {
+Result<Start> begin(Gateway& gateway, const EventQuestion& question, const std::vector<TimeSetBack>& set_back) {
   Start start{EventNarrator{gateway.node_id()}, LogIndex{1}};
   const auto seed = [&](const View& view) {
     start.narrator.seed(view);
@@ -140,7 +143,7 @@ Result<Start> begin(Gateway& gateway, const EventQuestion& question) {
     return start;
   }
   const auto first = gateway.record(LogIndex{1});
-  if (first && (*first)->at_ns() >= question.since->ns) return start;
+  if (first && corrected_time(set_back, **first) >= *question.since) return start;
   if (auto there = gateway.read_at(*question.since, seed); !there) return there.refusal();
   return start;
 }
@@ -148,7 +151,8 @@ Result<Start> begin(Gateway& gateway, const EventQuestion& question) {
 // Ends with the swarm, too: a gateway of a swarm this node has left tells nothing any more.
 Result<void> tell_all(const ApiContext& context, const EventQuestion& question, Gateway& gateway, OutStream& out) {
   Telling telling{context, question, out};
-  auto start = begin(gateway, question);
+  const std::vector<TimeSetBack> set_back = read(gateway, [](const View& view) { return view.set_back(); });
+  auto start = begin(gateway, question, set_back);
   if (!start) return start.refusal();
   if (!out.open()) return {};
   const auto tail = gateway.tail(start->from);
@@ -157,9 +161,10 @@ Result<void> tell_all(const ApiContext& context, const EventQuestion& question, 
     auto records = tail->next(late ? kNoWait : kEventsEvery);
     if (!records) return records.refusal();
     for (const RecordPtr& record : *records) {
-      const bool beyond = question.until && record->at_ns() > question.until->ns;
+      const WallTime at = corrected_time(set_back, *record);
+      const bool beyond = question.until && at > *question.until;
       if (beyond) return (void)telling.tell_local(kNoWait), Result<void>{};
-      if (!telling.tell(start->narrator, *record)) return {};
+      if (!telling.tell(start->narrator, *record, at)) return {};
     }
     if (records->empty() && (!telling.tell_local(kNoWait) || late)) return {};
   }

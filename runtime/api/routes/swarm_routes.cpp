@@ -151,8 +151,8 @@ Result<void> replace_root_if_asked(const ApiContext& context, Gateway& gateway, 
   if (wanted.cert_pem.empty() && (forced == 0 || forced == cluster.spec().ca_force_rotate())) return {};
   const std::lock_guard lock{context.rng_mutex};
   auto next = replace_root(
-      cluster, [&gateway](const std::string& digest) { return gateway.payload(digest); }, wanted, context.clock.now(),
-      context.rng);
+      cluster, [&gateway](const std::string& digest) { return gateway.payload(digest); }, wanted,
+      gateway.cluster_time().value_or(context.clock.now()), context.rng);
   if (!next) return as_rpc_error(next.refusal().code, next.refusal().text);
   *update.mutable_new_root_ca() = *std::move(next);
   return {};

@@ -18,6 +18,11 @@ namespace {
 constexpr std::int64_t kMillisecond = 1'000'000;
 constexpr std::chrono::hours kNothingDue{1};
 
+// Monotonic: setting the machine's clock does not change the intervals.
+std::int64_t health_clock_ns() {
+  return std::chrono::nanoseconds{std::chrono::steady_clock::now().time_since_epoch()}.count();
+}
+
 }  // namespace
 
 struct StandaloneHealth::Watched {
@@ -34,7 +39,7 @@ struct StandaloneHealth::Watched {
 std::optional<std::pair<std::string, HealthConfig>> StandaloneHealth::Watched::next() {
   std::unique_lock lock{mutex};
   while (!closed) {
-    const std::int64_t now = system_time().ns;
+    const std::int64_t now = health_clock_ns();
     std::chrono::nanoseconds wait = kNothingDue;
     for (auto& [id, watch] : containers) {
       if (watch.begin_if_due(now)) return std::pair{id, watch.check()};
@@ -55,7 +60,7 @@ void StandaloneHealth::Watched::answered(CrunExecutor& executor, const std::stri
     containers.erase(found);
     return;
   }
-  found->second.answered(asked ? std::optional{code && *code == 0} : std::nullopt, system_time().ns);
+  found->second.answered(asked ? std::optional{code && *code == 0} : std::nullopt, health_clock_ns());
   executor.health_is(TaskId{id}, found->second.health(), found->second.failing());
   changed.notify_all();
 }
@@ -76,11 +81,11 @@ StandaloneHealth::~StandaloneHealth() {
 void StandaloneHealth::watch(const ContainerRecord& container) {
   const auto check = plan::health_check(container.task->spec().container(), container.image_health);
   if (!check) return;
-  const std::int64_t now = system_time().ns;
+  const std::int64_t now = health_clock_ns();
+  const std::int64_t started = now - std::max<std::int64_t>(0, system_time().ns - container.started.ns);
   {
     const std::lock_guard lock{watched_->mutex};
-    watched_->containers.insert_or_assign(container.task_id,
-                                          plan::HealthWatch{*check, Health::starting, container.started.ns, now});
+    watched_->containers.insert_or_assign(container.task_id, plan::HealthWatch{*check, Health::starting, started, now});
   }
   executor_.health_is(TaskId{container.task_id}, Health::starting, 0);
   watched_->changed.notify_all();

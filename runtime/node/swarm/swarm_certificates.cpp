@@ -9,7 +9,7 @@
 namespace skein {
 namespace {
 
-// TLS refuses an expired certificate, so it is part of the request instead.
+// TLS refuses a certificate that has expired or is not valid yet, so it is part of the request instead.
 Result<wire::Certificate> readmit(EnrollClient& client, const std::string& addr, const Credentials& mine,
                                   const std::string& csr_pem) {
   Result<std::string> signature = sign_text(csr_pem, mine.key_pem);
@@ -78,7 +78,7 @@ Result<wire::Certificate> SwarmMembership::ask_elsewhere(const std::string& csr_
   Refusal why{Errc::unavailable, "no manager of the swarm is known"};
   for (const wire::ManagerAddress& manager : managers()) {
     const auto mine = credentials();
-    const bool expired = mine->self.valid_until < parts_.clock.now();
+    const bool expired = mine->self.valid_until < parts_.clock.now() || mine->self.valid_from > parts_.clock.now();
     Result<wire::Certificate> certificate =
         expired ? readmit(enroll_, manager.addr(), *mine, csr_pem) : enroll_.renew(manager.addr(), *mine, csr_pem);
     if (certificate && (expired || !mine->self.issued.noted() || issued_at(*certificate).term != Term{}))

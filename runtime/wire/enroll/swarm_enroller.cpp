@@ -46,10 +46,11 @@ struct SwarmEnroller::Seen {
   NodeRole role = WORKER;
   IssuedAt at;  // as far as the log was read
   std::vector<NodePtr> managers;
+  WallTime now;  // the cluster's time
 };
 
 Result<SwarmEnroller::Seen> SwarmEnroller::look(const std::string& node_id) const {
-  Seen seen{parts_.gateway(), nullptr, nullptr, WORKER, {}, {}};
+  Seen seen{parts_.gateway(), nullptr, nullptr, WORKER, {}, {}, {}};
   if (!seen.gateway) return Refusal{Errc::unavailable, "this node is not a manager of the swarm; try another node"};
   if (seen.gateway->node_id() != node_id)
     if (auto fresh = seen.gateway->barrier(); !fresh) return fresh.refusal();
@@ -61,6 +62,7 @@ Result<SwarmEnroller::Seen> SwarmEnroller::look(const std::string& node_id) cons
     for (const NodePtr& node : view.nodes())
       if (node->role() == MANAGER) seen.managers.push_back(node);
   });
+  seen.now = seen.gateway->cluster_time().value_or(parts_.clock.now());
   if (!seen.cluster)
     return Refusal{Errc::unavailable, "this manager has not received the swarm's state yet; try another manager"};
   return seen;
@@ -70,8 +72,7 @@ Result<wire::Certificate> SwarmEnroller::issue(const Seen& seen, const std::stri
   auto root = signing_root(*seen.cluster, payloads_of(seen.gateway));
   if (!root) return root.refusal();
   const NodeSubject subject{seen.node->id(), seen.cluster->id(), seen.role, seen.at};
-  auto chain =
-      issue_certificate(*root, csr_pem, subject, seen.cluster->spec().node_cert_expiry_ns(), parts_.clock.now());
+  auto chain = issue_certificate(*root, csr_pem, subject, seen.cluster->spec().node_cert_expiry_ns(), seen.now);
   if (!chain) return chain.refusal();
   wire::Certificate certificate;
   certificate.set_cert_pem(*std::move(chain));
@@ -140,7 +141,9 @@ Result<wire::Certificate> SwarmEnroller::readmit(const wire::ReadmitRequest& req
   if (!is_signed(request.csr_pem(), request.signature(), request.expired_cert_pem()))
     return Refusal{Errc::unauthenticated, "the request is not signed with the expired certificate's key"};
   if (!seen->node || shown->cluster_id != seen->cluster->id()) return not_a_node(shown->node_id);
-  if (seen->node->readmit_until_ns() < parts_.clock.now().ns)
+  // Issued while the cluster's time was ahead. It would become valid by itself, so it needs no operator's permission.
+  const bool early = shown->valid_from > seen->now && !is_superseded(shown->issued, *seen->node);
+  if (!early && seen->node->readmit_until_ns() < seen->now.ns)
     return Refusal{Errc::forbidden, "the certificate of node " + shown->node_id +
                                         " has expired; run \"skein node readmit " + shown->node_id +
                                         "\" on a manager to let it in again"};

@@ -115,6 +115,16 @@ TEST_F(RenewalTest, TriesAgainUntilSomebodyAnswers) {
   EXPECT_EQ(identity_->credentials()->self.valid_until.ns / kHourNs, (clock_.now().ns + kDayNs) / kHourNs);
 }
 
+TEST_F(RenewalTest, ReplacesACertificateThatWasIssuedWhileTheClockWasAhead) {
+  clock_.set({kNow.ns + 30 * kDayNs});
+  renewal_->look_again();
+  wait_for_more(settled_, 0);
+  clock_.set(kNow);
+  renewal_->look_again();
+  wait_for_more(changes_, 1);
+  EXPECT_TRUE(check_certificate(identity_->credentials()->cert_pem, root_.cert_pem, kNow));
+}
+
 TEST_F(RenewalTest, ChangesOverToAnotherRoot) {
   RootCa next = *make_root_ca(kNow);
   next.cross_pem = *cross_sign(next, root_, kNow);

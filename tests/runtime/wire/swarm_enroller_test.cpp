@@ -244,6 +244,21 @@ TEST_F(SwarmEnrollerTest, AnExpiredCertificateTakesAnOperatorsWord) {
   EXPECT_EQ(enroller_.readmit(request).refusal().code, Errc::forbidden) << "the hour is over";
 }
 
+TEST_F(SwarmEnrollerTest, ACertificateFromTheFutureIsReplacedWithoutAnOperator) {
+  const Machine machine;
+  clock_.now_.ns += 100 * kDayNs;
+  wire::ReadmitRequest request;
+  request.set_expired_cert_pem(join(machine, swarm_->worker_token_)->certificate().cert_pem());
+  clock_.now_.ns -= 100 * kDayNs;
+  request.set_csr_pem(make_certificate_request()->csr_pem);
+  request.set_signature(*sign_text(request.csr_pem(), make_certificate_request()->key_pem));
+  EXPECT_EQ(enroller_.readmit(request).refusal().code, Errc::unauthenticated) << "it takes the certificate's key";
+  request.set_signature(*sign_text(request.csr_pem(), machine.first.key_pem));
+  const auto replaced = enroller_.readmit(request);
+  ASSERT_TRUE(replaced) << replaced.refusal().text;
+  EXPECT_TRUE(check_certificate(replaced->cert_pem(), swarm_->root_.cert_pem, clock_.now()));
+}
+
 TEST_F(SwarmEnrollerTest, AWorkerSendsAskersElsewhere) {
   SwarmEnroller enroller{{[] { return nullptr; }, clock_}};
   EXPECT_EQ(enroller.trust().refusal().code, Errc::unavailable);

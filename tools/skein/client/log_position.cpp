@@ -4,18 +4,22 @@
 
 #include <optional>
 #include <tuple>
+#include <vector>
+
+#include "events/views/log_times.h"
 
 namespace skein::cli {
 namespace {
 
 // The time of the record at `index`, or of the next one that exists; nullopt: the log ends before it.
-Result<std::optional<WallTime>> time_at(Session& session, std::uint64_t index) {
+Result<std::optional<WallTime>> time_at(Session& session, const control::NodeStateReply& state, std::uint64_t index) {
+  const std::vector<TimeSetBack> set_back{state.set_back().begin(), state.set_back().end()};
   control::SubscribeRequest request;
   request.set_from(index);
   request.set_records_max(1);
   std::optional<WallTime> time;
   const auto done = session.client->subscribe(request, [&](const control::RecordBatch& batch) {
-    if (!batch.records().empty()) time = WallTime{batch.records(0).at_ns()};
+    if (!batch.records().empty()) time = corrected_time(set_back, batch.records(0));
     return true;
   });
   if (!done) return done.refusal();
@@ -30,7 +34,7 @@ Result<LogIndex> first_record_since(Session& session, WallTime time) {
   std::uint64_t low = 1, high = state->index() + 1;
   while (low < high) {
     const std::uint64_t middle = low + (high - low) / 2;
-    const auto at = time_at(session, middle);
+    const auto at = time_at(session, *state, middle);
     if (!at) return at.refusal();
     if (*at && **at < time)
       low = middle + 1;
@@ -46,7 +50,9 @@ Result<WallTime> time_typed(Session& session, const std::string& typed, Future f
   if (const auto* time = std::get_if<WallTime>(&*moment)) return *time;
   const LogIndex index = std::get<LogIndex>(*moment);
   if (index.value() == 0) return WallTime{};  // docker's value for "from the beginning"
-  const auto time = time_at(session, index.value());
+  const auto state = session.client->node_state();
+  if (!state) return state.refusal();
+  const auto time = time_at(session, *state, index.value());
   if (!time) return time.refusal();
   if (!*time) return Refusal{Errc::invalid, fmt::format("there is no record {} in the log", index.value())};
   return **time;

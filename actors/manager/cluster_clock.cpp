@@ -1,0 +1,86 @@
+#include "actors/manager/cluster_clock.h"
+
+#include <spdlog/spdlog.h>
+
+#include <string>
+#include <utility>
+
+#include "events/store/log_level.h"
+
+namespace skein {
+namespace {
+
+std::vector<std::string> other_voters(const raft::Raft& raft) {
+  std::vector<std::string> voters = raft.membership().voters();
+  std::erase(voters, raft.id());
+  return voters;
+}
+
+}  // namespace
+
+ClusterClock::ClusterClock(const Clock& machine) : machine_{machine}, time_{read()}, offset_ns_{time_.offset_ns()} {}
+
+std::vector<raft::Message> ClusterClock::stamp(std::vector<raft::Message> outgoing) const {
+  const WallTime wall = machine_.now();
+  for (raft::Message& message : outgoing) {
+    message.head.set_wall_ns(wall.ns);
+    if (message.head.has_heartbeat()) message.head.mutable_heartbeat()->set_cluster_time_ns(now().ns);
+  }
+  return outgoing;
+}
+
+void ClusterClock::hear(const RaftMessage& message, raft::Raft& raft) {
+  const bool leads = raft.role() == raft::Role::leader;
+  if (leads && !message.has_heartbeat_reply()) return;  // these come often enough, and appends are many
+  const plan::ClockReading reading = read();
+  time_.heard(message.from(), message.wall_ns(), reading);
+  if (leads) return;
+  if (message.has_heartbeat() && Term{message.term()} >= raft.term())
+    time_.follow(message.heartbeat().cluster_time_ns(), reading);
+  else if (raft.leader().empty())
+    time_.without_leader(other_voters(raft), reading);
+  publish();
+  raft.set_time(now().ns);
+}
+
+void ClusterClock::begin_leading(const raft::Raft& raft) {
+  const Result<RecordPtr> last = raft.record_at(raft.last());
+  if (last) time_.begin_leading((*last)->at_ns(), read());
+  publish();
+}
+
+void ClusterClock::tick(raft::Raft& raft, const ReachLevel& reach_level) {
+  if (raft.role() != raft::Role::leader) return;
+  const std::optional<std::int64_t> due = time_.lead(other_voters(raft), read());
+  publish();
+  if (due)
+    step(raft, *due, reach_level);
+  else
+    warned_ = false;
+}
+
+void ClusterClock::step(raft::Raft& raft, std::int64_t by_ns, const ReachLevel& reach_level) {
+  const WallTime from = now();
+  std::vector<Record> drafts(1);
+  drafts[0].set_at_ns(from.ns + by_ns);
+  drafts[0].mutable_origin()->set_principal("skein");
+  drafts[0].mutable_origin()->set_via("clock");
+  drafts[0].add_events()->mutable_clock_stepped()->set_from_ns(from.ns);
+  const bool may_log = reach_level(level_of(drafts[0].events(0)));
+  if (!may_log && by_ns < 0) {
+    if (!std::exchange(warned_, true))
+      spdlog::warn(
+          "clock: the log's time is ahead of the managers' clocks; it is set back when all managers are up and "
+          "run skein 0.3 or later seconds={}",
+          -by_ns / kSecondNs);
+    return;
+  }
+  if (may_log && !raft.propose(std::move(drafts))) return;  // tried again in the next tick
+  time_.step(by_ns);
+  publish();
+  spdlog::warn("clock: the cluster's time follows the managers' clocks from={} to={}", rfc3339(from), rfc3339(now()));
+  raft.set_time(now().ns);
+  raft.open_next_term();
+}
+
+}  // namespace skein

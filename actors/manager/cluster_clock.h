@@ -1,0 +1,43 @@
+// ClusterClock: the clock of a manager's actors. It shows the cluster's time (actors/plan/node/cluster_time.h), which
+// it keeps by Raft's messages, and logs the steps of that time.
+//
+// Threads: now() and steady_ns() from any; the rest belongs to the log actor.
+#pragma once
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "actors/plan/node/cluster_time.h"
+#include "events/base/clock.h"
+#include "events/raft/raft.h"
+
+namespace skein {
+
+class ClusterClock final : public Clock {
+ public:
+  using ReachLevel = std::function<bool(std::uint32_t log_level)>;  // false: not all managers can read that level
+
+  explicit ClusterClock(const Clock& machine);  // `machine` outlives this
+
+  WallTime now() const override { return {machine_.steady_ns() + offset_ns_.load(std::memory_order_relaxed)}; }
+  std::int64_t steady_ns() const override { return machine_.steady_ns(); }
+
+  std::vector<raft::Message> stamp(std::vector<raft::Message> outgoing) const;
+  void hear(const RaftMessage& message, raft::Raft& raft);  // before Raft takes it
+  void begin_leading(const raft::Raft& raft);
+  // May propose a step and open the next term, whose actors start from the state with the new time.
+  void tick(raft::Raft& raft, const ReachLevel& reach_level);
+
+ private:
+  plan::ClockReading read() const { return {machine_.now().ns, machine_.steady_ns()}; }
+  void publish() { offset_ns_.store(time_.offset_ns(), std::memory_order_relaxed); }
+  void step(raft::Raft& raft, std::int64_t by_ns, const ReachLevel& reach_level);
+
+  const Clock& machine_;
+  plan::ClusterTime time_;
+  std::atomic<std::int64_t> offset_ns_;  // of time_, for other threads
+  bool warned_ = false;                  // that a step back has to wait
+};
+
+}  // namespace skein
