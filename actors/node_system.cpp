@@ -118,7 +118,7 @@ void NodeSystem::Impl::start() {
   session_ = spawn_session(system_, {parts_.node_id, std::move(first), parts_.sessions, parts_.managers, parts_.on_news,
                                      AgentSession{agent_}, NetworkFollower{mesh_}, world, parts_.logs,
                                      [this](const wire::AttachAnswer& answer) { attached_.answered(answer); },
-                                     parts_.catalog, parts_.access});
+                                     parts_.catalog, parts_.access, parts_.ignored_managers});
   follow_containers();
   follow_accesses();
 }

@@ -51,6 +51,7 @@ struct NodeParts {
   std::vector<AttachedContainer> attached;              // containers that no task stands for, on networks of the swarm
   SessionWire* sessions = nullptr;                      // how its agent reaches a leader elsewhere; null: it cannot
   std::vector<wire::ManagerAddress> managers;           // where to look for the leader first
+  std::vector<std::string> ignored_managers;            // as in SessionArgs
   std::function<void(const wire::SwarmNews&)> on_news;  // any thread: managers, roots, the role wanted for this node
   std::function<void(const Refusal&)> give_up;          // the log can no longer be trusted or written
 };

@@ -33,6 +33,7 @@ struct SessionState {
   SessionArgs args;
   std::optional<plan::LeaderSearch> search;
   std::unique_ptr<Rng> rng;
+  std::uint64_t instance = 0;                 // AgentHello.instance
   std::shared_ptr<ManagerEndpoint> endpoint;  // of the manager on this node
   bool endpoint_asked = false;                // in this round
   std::string addr;                           // of the manager asked last; empty: the one on this node
@@ -49,6 +50,9 @@ struct SessionState {
   std::int64_t watch_at_ns = 0;   // when it fires; 0: none is armed
   std::string leader_id;
   bool other_managers = false;  // than the one that leads
+  std::int64_t searching_since_ns = 0;
+  std::string last_refusal;  // in this search
+  bool unconfirmed = false;  // Welcome.unconfirmed of the last session
 };
 
 using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain)>>;
@@ -68,6 +72,14 @@ class MessageSink final : public Sink<wire::ToAgent> {
   const std::uint64_t attempt_;
 };
 
+std::int64_t steady_ns(SessionSelf self) {
+  return std::chrono::nanoseconds{self->clock().now().time_since_epoch()}.count();
+}
+
+bool misses_leader(SessionSelf self) {
+  return std::chrono::nanoseconds{steady_ns(self) - self->state.searching_since_ns} >= kLeaderMissedAfter;
+}
+
 void arm(SessionSelf self, std::int64_t wait_ns) {
   self->delayed_send(self, std::chrono::nanoseconds{wait_ns}, SessionTick{++self->state.timer});
 }
@@ -77,12 +89,14 @@ void put(SessionSelf self, Fill fill) {
   if (!self->state.to_manager) return;
   auto message = std::make_shared<wire::FromAgent>();
   fill(*message);
+  message->set_wall_ns(self->state.args.world->clock->now().ns);
   self->state.to_manager->put(std::move(message));
 }
 
 void say_hello(SessionSelf self) {
   put(self, [&](wire::FromAgent& message) {
     *message.mutable_hello() = self->state.args.hello;
+    message.mutable_hello()->set_instance(self->state.instance);
     message.mutable_hello()->set_watches_nodes(self->state.watch->able());
     const CatalogFeed* const catalog = self->state.args.catalog;
     message.mutable_hello()->set_follows_catalog(catalog != nullptr && catalog->follows());
@@ -135,12 +149,15 @@ void look_again(SessionSelf self, const char* why) {
 
 // Not at once with the one it was with: should that go on accepting and ending sessions, there is a pause in between.
 void look_elsewhere(SessionSelf self, const char* why) {
+  self->state.searching_since_ns = steady_ns(self);
+  self->state.last_refusal.clear();
   self->state.endpoint_asked = self->state.addr.empty();
   self->state.search->begin_round(self->state.addr);
   look_again(self, why);
 }
 
 void look_at_home(SessionSelf self, const char* why) {
+  if (self->state.phase == Phase::attending) self->state.searching_since_ns = steady_ns(self);
   self->state.endpoint_asked = false;
   self->state.search->begin_round({});
   look_again(self, why);
@@ -172,6 +189,7 @@ void on_end(SessionSelf self, const SessionEnded& ended) {
   if (ended.why.code == Errc::removed) return end_all_tasks(self, ended.why);
   if (state.phase == Phase::asking) {
     spdlog::debug("session: connection attempt failed reason={:?}", ended.why.text);
+    state.last_refusal = ended.why.text;
     return ask_next(self);
   }
   spdlog::info("session: ended, looking for the next leader term={} reason={:?}", state.term.value(), ended.why.text);
@@ -179,10 +197,6 @@ void on_end(SessionSelf self, const SessionEnded& ended) {
 }
 
 // ---- watching other machines ---------------------------------------------------------------------------------------
-
-std::int64_t steady_ns(SessionSelf self) {
-  return std::chrono::nanoseconds{self->clock().now().time_since_epoch()}.count();
-}
 
 void arm_watch(SessionSelf self) {
   SessionState& state = self->state;
@@ -240,16 +254,29 @@ void say_containers(SessionSelf self, CatalogReport report) {
   put(self, [&](wire::FromAgent& message) { *message.mutable_catalog_report() = std::move(report); });
 }
 
+// A working majority wins, so the other managers that this node knows get time to answer first.
+bool may_attend_unconfirmed(SessionSelf self) {
+  const SessionState& state = self->state;
+  const auto is_other = [&](const wire::ManagerAddress& manager) { return manager.addr() != state.addr; };
+  const bool knows_others = state.other_managers || std::ranges::any_of(state.args.managers, is_other);
+  return state.unconfirmed || !knows_others || misses_leader(self);
+}
+
 void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   SessionState& state = self->state;
-  if (Term{welcome.term()} < state.term) return look_again(self, "a later term has begun");
+  if (welcome.unconfirmed() && !may_attend_unconfirmed(self)) return look_again(self, "other managers may answer");
+  if (!welcome.unconfirmed() && Term{welcome.term()} < state.term) {
+    state.last_refusal = "the manager at " + state.addr + " leads an earlier term than this node has seen";
+    return look_again(self, "a later term has begun");
+  }
+  state.unconfirmed = welcome.unconfirmed();
   if (Term{welcome.term()} > state.term) state.search->found();  // a new leader: what went before says nothing of it
-  state.term = Term{welcome.term()};
+  if (!state.unconfirmed) state.term = Term{welcome.term()};     // else the node could not return to its managers
   if (welcome.heartbeat_ns() > 0) state.period_ns = welcome.heartbeat_ns();
   arm_heartbeat(self, true);
   if (std::exchange(state.phase, Phase::attending) == Phase::attending) return;  // only the period has changed
   state.unanswered = 0;
-  spdlog::info("session: opened with the leader term={}", state.term.value());
+  spdlog::info("session: opened with the leader term={}", welcome.term());
   if (wire::NodesSeen silent = state.watch->silent(steady_ns(self)); !silent.nodes().empty())
     say_seen(self, std::move(silent));
   state.watch->leader_is({}, {}, steady_ns(self));  // it says whether it is to be watched
@@ -269,7 +296,12 @@ void heartbeat(SessionSelf self) {
   arm_heartbeat(self, false);
 }
 
-void on_news(SessionSelf self, const wire::SwarmNews& news) {
+void on_news(SessionSelf self, wire::SwarmNews news) {
+  const auto is_ignored = [&ids = self->state.args.ignored_managers](const wire::ManagerAddress& manager) {
+    return std::ranges::find(ids, manager.node_id()) != ids.end();
+  };
+  auto& managers = *news.mutable_managers();
+  managers.erase(std::remove_if(managers.begin(), managers.end(), is_ignored), managers.end());
   self->state.search->learn(news);
   self->state.leader_id = news.leader_id();
   self->state.other_managers = news.managers_size() > 1;
@@ -329,8 +361,18 @@ void on_message(SessionSelf self, const FromManager& from) {
   }
 }
 
+// Said by the session to its own node: a warning without a role.
+void report_missing_leader(SessionSelf self) {
+  const SessionState& state = self->state;
+  if (!state.args.on_news || !misses_leader(self)) return;
+  wire::SwarmNews news;
+  news.set_warning(state.last_refusal.empty() ? "no manager answers" : state.last_refusal);
+  state.args.on_news(news);
+}
+
 void on_tick(SessionSelf self, SessionTick tick) {
   if (tick.timer != self->state.timer) return;
+  if (self->state.phase == Phase::resting || self->state.phase == Phase::asking) report_missing_leader(self);
   switch (self->state.phase) {
     case Phase::resting:
       return ask_next(self);
@@ -386,6 +428,8 @@ WatchingSession::behavior_type session(SessionSelf self, const SessionArgs& args
   self->state.logs.emplace(args.logs);
   self->state.search.emplace(args.node_id, args.managers);
   self->state.rng = args.world->make_rng();
+  self->state.searching_since_ns = steady_ns(self);
+  self->state.instance = self->state.rng->next() | 1U;
   self->state.watch.emplace(dynamic_cast<MachineProber*>(args.wire));
   ask_next(self);
   return {

@@ -37,7 +37,9 @@ class actor_system;
 namespace skein {
 
 inline constexpr std::chrono::seconds kAnswerTime{5};  // for a manager to say who it is
-inline constexpr int kUnansweredMax = 3;               // heartbeats; then the leader is looked for elsewhere
+// Without a leader for so long, a node reports it, and accepts the manager of an unconfirmed restore.
+inline constexpr std::chrono::seconds kLeaderMissedAfter{10};
+inline constexpr int kUnansweredMax = 3;  // heartbeats; then the leader is looked for elsewhere
 
 struct SessionArgs {
   std::string node_id;
@@ -52,6 +54,9 @@ struct SessionArgs {
   std::function<void(const wire::AttachAnswer&)> on_attached = {};  // on this actor's thread
   CatalogFeed* catalog = nullptr;                                   // outlives the actor system; null: none
   AccessFeed* access = nullptr;                                     // likewise
+  // Of a restored manager: ids of the other managers in its backup. Their addresses are never learned, because a
+  // session with them would displace the node that the backup was taken from.
+  std::vector<std::string> ignored_managers = {};
 };
 
 SessionActor spawn_session(caf::actor_system& system, SessionArgs args);

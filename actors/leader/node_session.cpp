@@ -32,6 +32,7 @@ void welcome(Self self) {
 void tell_news(Self self) {
   wire::SwarmNews news = self->state.args.facts->news;
   news.set_role(node::acting_role(node_of(self)));
+  news.set_warning(self->state.warnings.text());
   std::string bytes = news.SerializeAsString();
   if (!self->state.to_agent || bytes == self->state.told_news) return;
   self->state.told_news = std::move(bytes);
@@ -147,6 +148,17 @@ static void on_report(Self self, TaskReport said) {
   if (state.budget.may_report(said, item->task->status().state(), steady_ns(self))) report(self, *item, said);
 }
 
+static void on_reports(Self self, const wire::FromAgent& message) {
+  const std::int64_t now_ns = self->state.args.world->clock->now().ns;
+  for (TaskReport report : message.reports().reports()) {
+    const TaskForNode* item = self->state.assigned->find(report.task_id());
+    const std::int64_t previous_ns = item == nullptr ? 0 : item->task->status().at_ns();
+    TaskStatus& status = *report.mutable_status();
+    status.set_at_ns(plan::time_of_report(status.at_ns(), message.wall_ns(), previous_ns, now_ns));
+    on_report(self, std::move(report));
+  }
+}
+
 void spend(Self self) {
   NodeState& state = self->state;
   state.budget_armed = false;
@@ -190,8 +202,7 @@ static void hear(Self self, const NodeSaid& said) {
     case wire::FromAgent::kHello:
       return on_hello(self, said.message->hello());
     case wire::FromAgent::kReports:
-      for (const TaskReport& report : said.message->reports().reports()) on_report(self, report);
-      return;
+      return on_reports(self, *said.message);
     case wire::FromAgent::kHeartbeat:
       return tell(self, [](wire::ToAgent& message) { message.mutable_heartbeat(); });
     case wire::FromAgent::kMeshTrue:
@@ -216,10 +227,22 @@ static void hear(Self self, const NodeSaid& said) {
   }
 }
 
+static void update_warnings(Self self, const wire::FromAgent& message) {
+  plan::NodeWarnings& warnings = self->state.warnings;
+  if (!warnings.hear(message, self->state.args.world->clock->now().ns, steady_ns(self))) return;
+  if (warnings.text().empty())
+    spdlog::info("nodes: warning cleared node={}", node_of(self).id());
+  else
+    spdlog::warn("nodes: node needs attention node={} reason={:?}", node_of(self).id(), warnings.text());
+  settle_status(self);
+  tell_news(self);
+}
+
 void on_said(Self self, const NodeSaid& said) {
   NodeState& state = self->state;
   if (said.session != state.session || !state.to_agent) return;
   state.liveness->heard(steady_ns(self));
+  update_warnings(self, *said.message);
   hear(self, said);
   state.budget.heard(said.message, steady_ns(self));
   arm_budget(self);

@@ -61,6 +61,7 @@ void decide_self(Self self, DecideNode decide, const std::string& principal, Rep
 void settle_status(Self self) {
   SetNodeStatus change;
   *change.mutable_status() = self->state.status;
+  if (change.status().state() == NodeStatus::READY) change.mutable_status()->set_message(self->state.warnings.text());
   const std::string who = change.status().state() == NodeStatus::READY ? "node " + node_of(self).id() : "skein";
   const auto decide = [change = std::move(change)](const Node& node, const DecideContext& context) {
     return node::decide(node, change, context);

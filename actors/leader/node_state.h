@@ -23,6 +23,7 @@
 #include "actors/leader/node_actor.h"
 #include "actors/leader/node_budget.h"
 #include "actors/leader/spend_budget.h"
+#include "actors/plan/node/node_warnings.h"
 
 namespace skein::node_actor {
 
@@ -49,6 +50,7 @@ struct NodeState {
   std::string told_news;                            // the last SwarmNews sent in this session, serialised
   bool knows_networks = false;                      // it got the full state of its networks in this session
   bool follows_catalog = false;                     // it gets the catalog in this session
+  plan::NodeWarnings warnings;
   NodeBudget budget;
   bool budget_armed = false;
   bool flush_queued = false;

@@ -46,6 +46,15 @@ struct LocalState {
   std::string error;                     // why the cluster cannot be used right now ("... does not have a leader ...")
   std::string leader_id;                 // empty: unknown
   std::vector<Manager> remote_managers;  // as this node knows them, also without a view of the cluster
+  std::vector<std::string> warnings;     // about this node: its clock, its identity, its restore
+};
+
+// docs/user/backup-and-upgrade.md
+enum class RestoreKind : unsigned char { unconfirmed, drill, replace };
+
+struct RestoreOutcome {
+  RestoreKind kind = RestoreKind::unconfirmed;  // a drill also if the backup's swarm turned out to work
+  std::vector<std::string> working_managers;    // addresses of that swarm's managers that have a majority
 };
 
 struct ComponentFact {
@@ -97,9 +106,12 @@ class NodeControl {
   virtual Result<void> unlock(const std::string& key) = 0;
   // All that makes this node a manager, written to a new file (0600) while it goes on. unavailable: it is none.
   virtual Result<void> backup(const std::string& file) = 0;
-  // Becomes the manager of a backup and goes on alone: the others are taken for lost. `advertise_addr` may be empty: as
-  // it was. unavailable: "This node is already part of a swarm. ..."
-  virtual Result<void> restore(const std::string& file, const std::string& advertise_addr) = 0;
+  // Becomes the only manager of a backup. `advertise_addr` may be empty: as it was. unavailable: "This node is already
+  // part of a swarm. ..."; conflict: it is to replace a swarm that works.
+  virtual Result<RestoreOutcome> restore(const std::string& file, const std::string& advertise_addr,
+                                         RestoreKind kind) = 0;
+  // A worker whose managers do not answer looks for a manager of its swarm at `addr`, too.
+  virtual Result<void> reconnect(const std::string& addr) = 0;
   virtual LocalState state() const = 0;
   virtual HostFacts facts() const = 0;
   virtual std::vector<LocalNetwork> local_networks() const = 0;

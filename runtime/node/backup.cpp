@@ -181,7 +181,7 @@ Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const
   return draft->publish(file);
 }
 
-Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir) {
+Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const PrepareBackup& prepare) {
   if (fs::exists(swarm_dir)) return Refusal{Errc::already_exists, swarm_dir + " already exists"};
   Scratch draft{swarm_dir + ".new"};
   Scratch::clear(draft.path);
@@ -197,6 +197,7 @@ Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir
     if (auto unpacked = unpack_one(in.get(), entry, name, draft.path); !unpacked)
       return unpacked.refusal().code == Errc::invalid ? no_backup(file) : unpacked.refusal();
   }
+  if (auto prepared = prepare ? prepare(draft.path) : Result<void>{}; !prepared) return prepared;
   if (::rename(draft.path.c_str(), swarm_dir.c_str()) != 0)
     return Refusal{Errc::fault, "cannot rename " + draft.path + " to " + swarm_dir};
   draft.path.clear();

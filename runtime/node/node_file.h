@@ -5,10 +5,17 @@
 #include <string>
 #include <vector>
 
+#include "actors/plan/node/restore_rules.h"
 #include "events/base/result.h"
 #include "events/proto/wire.pb.h"
 
 namespace skein {
+
+// Of a manager that was restored from a backup, until it replaces the cluster of that backup.
+struct RestoreNote {
+  plan::RestoreStatus status;
+  std::vector<wire::ManagerAddress> former;  // the managers of the backup, at their addresses of that time
+};
 
 struct NodeFile {
   std::string node_id;
@@ -19,8 +26,9 @@ struct NodeFile {
   std::string manager_addr;                    // host:port where others reach it
   std::string data_path_addr;                  // packets of overlay networks go here
   std::vector<wire::ManagerAddress> managers;  // as last heard
-  bool restored = false;                       // from a backup: the other managers are lost, go on alone
+  bool restored = false;                       // the log is that of a backup, and has not been started yet
   bool founding = false;                       // the swarm is not founded yet: forget it if this is found at a start
+  std::optional<RestoreNote> restore = {};
 };
 
 // nullopt: there is none. Refused: it cannot be read or makes no sense; the text names it.

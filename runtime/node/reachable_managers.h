@@ -1,19 +1,17 @@
-// Reachable managers: finds out whether the managers that a backup names are still running.
+// Finds out whether a swarm works, by asking managers at known addresses.
 //
-// If they are not, a restored manager begins a new epoch (events/base/epoch.h), and managers that return later join it.
-// If they are, a new epoch would end their swarm although somebody only wanted to try the backup. So none is begun.
-// Threads: any; blocks until all have answered, 3 s at most.
+// An answer proves that it works. No answer proves nothing: the managers may be out of reach, or have other addresses.
+// Threads: any; blocks until all have answered, 7 s at most, or until `client` is stopped.
 #pragma once
 #include <string>
 #include <vector>
 
-#include "events/proto/raft.pb.h"
-#include "runtime/identity/node_identity.h"
+#include "runtime/wire/enroll/enroll_client.h"
 
 namespace skein {
 
-// The addresses of the managers that answer, if one of them leads or they are a majority. Otherwise empty: the swarm is
-// lost. `own`: the credentials for the calls.
-std::vector<std::string> reachable_managers(const Credentials& own, const std::vector<RaftPeer>& managers);
+// The addresses of those `managers` that are part of a working majority. `roots_pem`: the roots of their swarm.
+std::vector<std::string> working_managers(EnrollClient& client, const std::vector<wire::ManagerAddress>& managers,
+                                          const std::string& roots_pem);
 
 }  // namespace skein

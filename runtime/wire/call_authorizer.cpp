@@ -25,8 +25,14 @@ CallerKind CallAuthorizer::kind_of(const PeerIdentity& caller, Certificates good
   return options_.revocations->kind_of(caller, mine.issued, good);
 }
 
+Result<void> CallAuthorizer::check(const PeerIdentity& caller, WireCall call, Certificates good) const {
+  if (options_.filter && !caller.node_id.empty())
+    if (Result<void> passed = options_.filter(caller); !passed) return passed;
+  return may_call(call, kind_of(caller, good));
+}
+
 Result<void> CallAuthorizer::still_good(const PeerIdentity& caller, WireCall call) const {
-  return may_call(call, kind_of(caller, Certificates::all));
+  return check(caller, call, Certificates::all);
 }
 
 Result<PeerIdentity> CallAuthorizer::admit(grpc::CallbackServerContext& context, WireCall call) const {
@@ -39,9 +45,10 @@ Result<PeerIdentity> CallAuthorizer::admit(grpc::CallbackServerContext& context,
     if (!read) return read.refusal();
     caller = *std::move(read);
   }
-  if (auto may = may_call(call, kind_of(caller, Certificates::newest)); !may) return may.refusal();
+  if (auto may = check(caller, call, Certificates::newest); !may) return may.refusal();
   context.AddInitialMetadata(kVersionsKey, std::to_string(*version));
   context.AddInitialMetadata(kClockKey, std::to_string(options_.clock.now().ns));
+  if (call == WireCall::trust) context.AddInitialMetadata(kProcessKey, process_token());
   return caller;
 }
 

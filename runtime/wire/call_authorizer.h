@@ -5,6 +5,7 @@
 #pragma once
 #include <grpcpp/server_context.h>
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -17,6 +18,9 @@
 
 namespace skein {
 
+// Asked about each caller with a certificate, before the access table; empty: all are let through.
+using CallerFilter = std::function<Result<void>(const PeerIdentity& caller)>;
+
 class CallAuthorizer {
  public:
   struct Options {
@@ -24,6 +28,7 @@ class CallAuthorizer {
     std::shared_ptr<const Revocations> revocations;
     const Clock& clock;
     WireVersions versions = kWireVersions;
+    CallerFilter filter = {};
   };
   explicit CallAuthorizer(Options options) : options_{std::move(options)} {}
 
@@ -37,6 +42,8 @@ class CallAuthorizer {
   PeerIdentity own() const { return options_.credentials()->self; }
 
  private:
+  Result<void> check(const PeerIdentity& caller, WireCall call, Certificates good) const;
+
   const Options options_;
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <random>
 
 namespace skein {
 namespace {
@@ -20,6 +21,14 @@ std::optional<WireVersions> parse(std::string_view text) {
 }
 
 }  // namespace
+
+const std::string& process_token() {
+  static const std::string token = [] {
+    std::random_device random;
+    return std::to_string(std::uniform_int_distribution<unsigned long long>{}(random));
+  }();
+  return token;
+}
 
 std::string to_text(const WireVersions& versions) { return fmt::format("{}-{}", versions.oldest, versions.newest); }
 

@@ -20,6 +20,10 @@ inline constexpr WireVersions kWireVersions{1, 1};
 inline constexpr const char* kAddressKey = "skein-address";  // metadata of Deliver: host:port of the calling manager
 inline constexpr const char* kVersionsKey = "skein-wire";    // metadata: "1-2" from the caller, "2" from the called
 inline constexpr const char* kClockKey = "skein-clock";  // metadata of answers: the called node's time, ns since 1970
+inline constexpr const char* kProcessKey = "skein-process";  // metadata of Trust's answer: process_token()
+
+// Differs between processes. A caller finds out by it that an address, for example behind NAT, leads to itself.
+const std::string& process_token();
 
 std::string to_text(const WireVersions& versions);
 // failed_precondition: none in common, or the caller said none.

@@ -94,7 +94,7 @@ class Face {
 struct WireServer::State {
   explicit State(const Options& options)
       : credentials{options.credentials},
-        authorizer{{options.credentials, options.revocations, options.clock, options.versions}},
+        authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter}},
         for_nodes{options, authorizer, slots, kForNodes},
         for_strangers{options, authorizer, slots, kForStrangers} {}
 

@@ -38,6 +38,7 @@ class WireServer {
     std::shared_ptr<ImageProvider> images = {};  // null: it sends none
     std::shared_ptr<HeadCosigner> heads = {};    // null: it signs none
     OnCertificateRefused on_refused = {};        // may be empty
+    CallerFilter filter = {};                    // likewise
   };
   static Result<std::unique_ptr<WireServer>> start(Options options);
   ~WireServer();

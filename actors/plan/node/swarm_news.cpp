@@ -17,7 +17,8 @@ wire::SwarmNews news_of_managers(const std::vector<NodePtr>& nodes, const std::s
 }
 
 void learn_managers(std::vector<wire::ManagerAddress>& known, const wire::SwarmNews& news) {
-  if (news.has_role() && !news.managers().empty()) known.clear();  // only the leader says it
+  // Only the leader says the role. An unconfirmed restore may have to give way to the managers known so far.
+  if (news.has_role() && !news.unconfirmed() && !news.managers().empty()) known.clear();
   for (const wire::ManagerAddress& told : news.managers()) {
     const auto is_it = [&](const auto& each) { return each.node_id() == told.node_id() && each.addr() == told.addr(); };
     if (std::ranges::none_of(known, is_it)) known.push_back(told);

@@ -59,6 +59,7 @@ Json swarm_json(const ApiContext& context) {
            {"Error", state.error}};
   put_managers(out, state, facts);
   put_cluster(out, facts);
+  for (const std::string& warning : state.warnings) out["Warnings"].push_back("WARNING: " + warning);
   return out;
 }
 

@@ -17,9 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::int64_t kMinute_ns = 60'000'000'000;
-constexpr std::int64_t kFirstEpoch_ns = 1'767'225'600'000'000'000;  // 2026; a later start keeps terms short
-
 Result<void> write_hard_state(EventLog& log, HardState state) {
   AppendGroup group;
   group.hard_state = std::move(state);
@@ -67,28 +64,6 @@ Result<void> begin_after(EventLog& log, const IssuedAt& certificate) {
   HardState state = log.hard_state();
   if (log.last() != LogIndex{} || !state.membership.empty() || state.term >= certificate.term) return {};
   state.term = certificate.term;
-  state.voted_for.clear();
-  return write_hard_state(log, std::move(state));
-}
-
-std::vector<RaftPeer> managers_in(const EventLog& log) {
-  const std::string known = log.hard_state().membership;
-  return known.empty() ? std::vector<RaftPeer>{} : raft::MembershipHistory::parse(known).now().peers();
-}
-
-Result<void> go_on_apart(EventLog& log, const std::string& node_id, const std::string& addr) {
-  RaftPeer self;
-  self.set_id(node_id);
-  self.set_addr(addr);
-  HardState state = log.hard_state();
-  state.membership = raft::MembershipHistory{raft::Membership{{std::move(self)}}}.serialized();
-  return write_hard_state(log, std::move(state));
-}
-
-Result<void> outdate_later_epochs(EventLog& log, WallTime now) {
-  HardState state = log.hard_state();
-  const auto minutes = static_cast<std::uint64_t>(std::max<std::int64_t>(0, now.ns - kFirstEpoch_ns) / kMinute_ns);
-  state.term = std::max(state.term, Term{minutes << kEpochShift});
   state.voted_for.clear();
   return write_hard_state(log, std::move(state));
 }

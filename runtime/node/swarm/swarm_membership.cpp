@@ -13,7 +13,6 @@
 #include "events/store/position_file.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/node/backup.h"
-#include "runtime/node/reachable_managers.h"
 #include "runtime/node/standalone/standing_sandboxes.h"
 #include "runtime/node/swarm/swarm_log.h"
 #include "runtime/wire/enroll/swarm_enroller.h"
@@ -79,6 +78,7 @@ Result<void> SwarmMembership::begin(std::vector<FoundContainer> found, const std
   });
   start_renewal();
   role_thread_ = std::thread{[this] { follow_role(); }};
+  if (gives_way()) restore_thread_ = std::thread{[this] { watch_former_managers(); }};
   return {};
 }
 
@@ -117,6 +117,7 @@ void SwarmMembership::start_system(std::vector<FoundContainer> found) {
   node.found = std::move(found);
   node.sessions = sessions_.get();
   node.managers = file_.managers;
+  node.ignored_managers = ignored_managers();
   node.on_news = [this](const wire::SwarmNews& news) { hear(news); };
   node.give_up = parts_.give_up;
   system_ = NodeSystem::start(std::move(node));
@@ -143,6 +144,7 @@ void SwarmMembership::stop() {
   enroll_.stop();
   shared_images_->stop();
   if (role_thread_.joinable()) role_thread_.join();
+  if (restore_thread_.joinable()) restore_thread_.join();
   if (half_ && system_) system_->hand_over();
   if (half_ && half_->server) half_->server->stop();
   if (half_) half_->heads->stop();
@@ -174,14 +176,14 @@ Result<void> SwarmMembership::begin_managing(LogStart start) {
   Result<std::unique_ptr<JournaledLog>> log = open_log();
   if (!log) return log.refusal();
   half->log = std::move(*log);
-  if (start == LogStart::found_anew && file().restored)
-    if (Result<void> restored = begin_restored(*half->log, start); !restored) return restored;
   half->segments = open_segments(*half->log);
   half->heads = open_heads(*half);
   half->keys = std::make_unique<ManagerKeys>(ManagerKeys::Parts{*half->log, *lock_, *identity_});
   half->peers = std::make_unique<GrpcPeerWire>([this] { return identity_->credentials(); }, file().manager_addr);
   half->peers->introduce(managers());
   if (Result<void> serving = serve(*half); !serving) return serving;
+  if (start == LogStart::found_anew)
+    if (Result<void> restored = begin_restored(*half->log, start); !restored) return restored;
   if (Result<void> started = system_->start_manager(manager_parts(*half, start)); !started) return started;
   gateway()->read([&half](const View& view) { half->keys->begin(view); });
   half_ = std::move(half);
@@ -190,18 +192,6 @@ Result<void> SwarmMembership::begin_managing(LogStart start) {
   log_ = half_->log;
   heads_ = half_->heads;
   return {};
-}
-
-// The log of a backup. If its swarm lives, this manager goes on apart from it, and leaves it alone.
-Result<void> SwarmMembership::begin_restored(EventLog& log, LogStart& start) const {
-  const std::vector<std::string> alive = reachable_managers(*credentials(), managers_in(log));
-  if (alive.empty()) return outdate_later_epochs(log, parts_.clock.now());
-  spdlog::warn(
-      "swarm: the swarm of this backup is still running; this manager continues as a separate swarm managers={}",
-      fmt::join(alive, ","));
-  start = LogStart::resume;
-  const NodeFile own = file();
-  return go_on_apart(log, own.node_id, own.manager_addr);
 }
 
 // One that a new cluster has left behind is kept, and another one begun.
@@ -279,12 +269,14 @@ ManagerParts SwarmMembership::manager_parts(const ManagerHalf& half, LogStart st
 
 Result<void> SwarmMembership::serve(ManagerHalf& half) {
   const auto gateway = [this] { return system_->gateway(); };
+  CallerFilter filter;
+  if (file().restore) filter = [this](const PeerIdentity& caller) { return filter_caller(caller); };
   Result<std::unique_ptr<WireServer>> server = WireServer::start(
-      {file().listen_addr, [this] { return identity_->credentials(); }, [this] { return system_->endpoint(); },
+      {file().listen_addr, [this] { return identity_->credentials(); }, [this] { return endpoint_for_others(); },
        std::make_shared<SwarmEnroller>(SwarmEnroller::Parts{gateway, parts_.clock}), half.revocations, parts_.clock,
        kWireVersions,
        [peers = half.peers.get()](const std::string& id, const std::string& addr) { peers->heard_at(id, addr); },
-       shared_images_, half.heads, parts_.on_refused});
+       shared_images_, half.heads, parts_.on_refused, filter});
   if (!server) return server.refusal();
   half.server = std::move(*server);
   return {};
@@ -324,6 +316,11 @@ bool SwarmMembership::end_managing(const IssuedAt& as_of) {
 void SwarmMembership::hear(const wire::SwarmNews& news) {
   {
     const std::lock_guard lock{mutex_};
+    if (news.has_role() && !news.warning().empty() && (!wishes_ || wishes_->warning() != news.warning()))
+      spdlog::warn("swarm: the leader reports a problem reason={:?}", news.warning());
+    if (!news.has_role() && !news.warning().empty() && std::exchange(why_no_leader_, news.warning()).empty())
+      spdlog::warn("session: cannot reach a leader reason={:?}", news.warning());
+    if (news.has_role()) why_no_leader_.clear();
     if (news.has_role()) wishes_ = news;
     if (renewal_) renewal_->follow(news);
     removed_ |= news.removed();
@@ -441,6 +438,11 @@ bool SwarmMembership::attending() const {
 bool SwarmMembership::removed() const {
   const std::lock_guard lock{mutex_};
   return removed_;
+}
+
+std::string SwarmMembership::why_no_leader() const {
+  const std::lock_guard lock{mutex_};
+  return why_no_leader_;
 }
 
 std::shared_ptr<LogAudit> SwarmMembership::audit() const {

@@ -6,8 +6,8 @@
 // renewed (runtime/identity/renewal.h) and this begins or ends managing, while containers run on. What cannot begin now
 // (a port in use) is tried again and told in the log.
 // State on disk, all under `dir`: node.json, certificates/, and for managers data.key and log/.
-// Threads: any at once; one of its own, for changes of role and of the machine. Errors: a damaged file is Errc::fault
-// and named.
+// Threads: any at once; one of its own for changes of role and of the machine, and one after an unconfirmed restore.
+// Errors: a damaged file is Errc::fault and named.
 #pragma once
 #include <chrono>
 #include <condition_variable>
@@ -74,6 +74,8 @@ class SwarmMembership {
   bool attending() const;  // a leader has spoken to this node since it began
   // The swarm has said that this node is none of it any more: it runs nothing and waits for leave.
   bool removed() const;
+  std::string why_no_leader() const;          // empty: it has a leader, or has not been looking for long
+  std::vector<std::string> warnings() const;  // about this node: from the leader, and about its restore
   std::shared_ptr<const Credentials> credentials() const { return identity_->credentials(); }
   std::vector<wire::ManagerAddress> managers() const;  // newest news
 
@@ -104,7 +106,14 @@ class SwarmMembership {
   void show_description();
   void start_renewal();
   Result<void> begin_managing(LogStart start);
-  Result<void> begin_restored(EventLog& log, LogStart& start) const;
+  // swarm_restored.cpp
+  Result<void> begin_restored(EventLog& log, LogStart& start);
+  std::vector<std::string> ignored_managers() const;
+  bool gives_way() const;
+  std::shared_ptr<ManagerEndpoint> endpoint_for_others();
+  Result<void> filter_caller(const PeerIdentity& caller);
+  void watch_former_managers();  // a thread's loop
+
   Result<std::unique_ptr<JournaledLog>> open_log();
   Result<void> keep_log();
   std::shared_ptr<SegmentStore> open_segments(const EventLog& log) const;
@@ -130,6 +139,7 @@ class SwarmMembership {
   bool news_ = false;       // file_ is to be written
   bool attending_ = false;  // the leader has spoken to this node
   bool removed_ = false;
+  std::string why_no_leader_;
   std::optional<wire::SwarmNews> wishes_;  // what the leader last said; it does so before renewal_ is there
   std::optional<IssuedAt> retires_;  // the role thread is to end the manager half: a worker's certificate waits for it
   bool retired_ = false;             // it has, and this node's certificate is to be replaced
@@ -149,6 +159,7 @@ class SwarmMembership {
   EnrollClient enroll_;
   std::unique_ptr<Renewal> renewal_;
   std::thread role_thread_;
+  std::thread restore_thread_;  // only while an unconfirmed restore has former managers to ask
 };
 
 }  // namespace skein

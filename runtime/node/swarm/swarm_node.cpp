@@ -10,7 +10,6 @@
 #include "events/store/position_file.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/identity/key_lock.h"
-#include "runtime/node/backup.h"
 #include "runtime/node/host_facts.h"
 #include "runtime/node/node_addresses.h"
 #include "runtime/node/standalone/standing_sandboxes.h"
@@ -21,8 +20,6 @@ namespace {
 
 constexpr std::chrono::seconds kJoinTime{20};  // Docker's
 
-const char* const kAlreadyPart =
-    "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
 const char* const kLocked =
     "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock "
     "it.";
@@ -30,6 +27,9 @@ const char* const kLeavesLocked =
     "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
 const char* const kRemoved =
     "This node was removed from the swarm. Run \"docker swarm leave\" before it joins a swarm again.";
+constexpr const char* kNoManagerFound =
+    "This node cannot reach the leader of its swarm ({}). Its containers keep running. If a manager has a new "
+    "address, run \"skein swarm reconnect ADDRESS\" on this node.";
 const char* const kJoinsLater =
     "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the "
     "\"docker info\" command to see the current swarm status of your node.";
@@ -45,19 +45,6 @@ Result<void> check_never_managed(const std::string& swarm_dir) {
                              "event log had {} records. Restore the folder; or, to start this node outside the swarm, "
                              "remove {}, then restore a backup or join the swarm again",
                              swarm_dir, known->owner, known->last.index.value(), path)};
-}
-
-// A restored manager is alone, perhaps on another machine.
-Result<void> restored_at(const std::string& path, const std::string& advertise_addr) {
-  Result<std::optional<NodeFile>> file = read_node_file(path);
-  if (!file) return file.refusal();
-  if (!*file) return Refusal{Errc::invalid, path + " is missing in the backup"};
-  NodeFile& own = **file;
-  own.restored = true;
-  own.managers.clear();
-  if (advertise_addr.empty()) return write_node_file(path, own);
-  const Result<NodeFile> moved = move_node(own, {{}, advertise_addr, {}});
-  return moved ? write_node_file(path, *moved) : moved.refusal();
 }
 
 }  // namespace
@@ -215,15 +202,17 @@ Result<std::string> SwarmNode::init(const SwarmInit& typed, const Caller& caller
 Result<void> SwarmNode::found_anew(const SwarmInit& request) {
   const auto here = membership();
   if (!here->gateway()) return Refusal{Errc::unavailable, "--force-new-cluster needs a manager of that swarm"};
-  const Result<NodeFile> file =
+  Result<NodeFile> file =
       move_node(here->file(), {request.listen_addr, request.advertise_addr, request.data_path_addr});
   if (!file) return file.refusal();
+  if (Result<void> confirmed = confirm_restore(*here, *file); !confirmed) return confirmed;
   const std::string unlock_key = here->unlock_key();
   const std::string path = swarm_dir() + "/node.json";
   here->stop();
   Result<void> begun = write_node_file(path, *file);
   if (begun) begun = begin_again(unlock_key, LogStart::found_anew);
   if (begun) {
+    if (Result<void> written = membership()->founded(); !written) return written;
     if (!membership()->wait_addressed(kJoinTime))
       spdlog::warn("swarm: this manager's address is not in the log yet address={}", file->addr);
     return {};
@@ -414,22 +403,6 @@ Result<void> SwarmNode::backup(const std::string& file) {
   return here->backup(file);
 }
 
-Result<void> SwarmNode::restore(const std::string& file, const std::string& advertise_addr) {
-  const std::lock_guard changing{changing_};
-  if (membership() || is_locked()) return Refusal{Errc::unavailable, kAlreadyPart};
-  if (Result<void> unpacked = unpack_backup(file, swarm_dir()); !unpacked) return unpacked;
-  if (Result<void> moved = restored_at(swarm_dir() + "/node.json", advertise_addr); !moved) {
-    forget();
-    return moved;
-  }
-  if (Result<void> back = come_back(); !back) {
-    forget();
-    return back;
-  }
-  spdlog::info("swarm: restored from a backup, as the only manager file={:?}", file);
-  return {};
-}
-
 // ---- facts ---------------------------------------------------------------------------------------------------------
 
 void SwarmNode::settings_are(const DaemonConfig& config) {
@@ -461,6 +434,9 @@ LocalState SwarmNode::state() const {
   for (const wire::ManagerAddress& manager : file.managers)
     state.remote_managers.push_back({manager.node_id(), manager.addr()});
   if (state.remote_managers.empty()) state.remote_managers = {{file.node_id, file.manager_addr}};
+  state.warnings = here->warnings();
+  if (const std::string why = here->why_no_leader(); !why.empty() && !gateway)
+    state.error = fmt::format(kNoManagerFound, why);
   if (here->removed()) {
     state.kind = LocalState::Kind::error;
     state.error = kRemoved;

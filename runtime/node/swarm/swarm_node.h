@@ -21,6 +21,9 @@
 
 namespace skein {
 
+inline constexpr const char* kAlreadyPart =
+    "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
+
 class SwarmNode final : public NodeControl {
  public:
   struct Parts {
@@ -59,7 +62,8 @@ class SwarmNode final : public NodeControl {
   Result<void> leave(bool force, const Caller& caller) override;
   Result<void> unlock(const std::string& key) override;
   Result<void> backup(const std::string& file) override;
-  Result<void> restore(const std::string& file, const std::string& advertise_addr) override;
+  Result<RestoreOutcome> restore(const std::string& file, const std::string& advertise_addr, RestoreKind kind) override;
+  Result<void> reconnect(const std::string& addr) override;
   LocalState state() const override;
   HostFacts facts() const override;
   std::vector<LocalNetwork> local_networks() const override;
@@ -80,6 +84,9 @@ class SwarmNode final : public NodeControl {
   Result<void> resume(const std::string& unlock_key);  // over what the folder holds
   void forget();                                       // the folder
   Result<void> found_anew(const SwarmInit& request);
+  static Result<RestoreOutcome> prepare_restore(const std::string& dir, const std::string& advertise_addr,
+                                                RestoreKind kind);
+  static Result<void> confirm_restore(const SwarmMembership& membership, NodeFile& file);
   Result<void> begin_again(const std::string& unlock_key, LogStart start);
   static Result<void> may_leave(const SwarmMembership& stay);
   void remove_tasks();

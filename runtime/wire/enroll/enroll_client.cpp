@@ -6,16 +6,20 @@
 #include "events/proto/wire.grpc.pb.h"
 #include "runtime/wire/channel.h"
 #include "runtime/wire/live_calls.h"
+#include "runtime/wire/version.h"
 
 namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kPatience{20};
+constexpr std::chrono::seconds kMajorityPatience{7};  // a manager waits 4 s for an election
 
 struct Manager {
   const std::string& addr;
   const char* name;
   std::shared_ptr<grpc::ChannelCredentials> tls;
+  std::chrono::seconds patience = kPatience;
+  bool must_be_other = false;  // than this process
 };
 
 // One blocking call.
@@ -26,12 +30,16 @@ Result<Reply> ask(LiveCalls& calls, const Manager& at,
   const auto stub = wire::Enroll::NewStub(open_channel(at.addr, at.name, at.tls));
   grpc::ClientContext context;
   say_versions(context);
-  context.set_deadline(std::chrono::system_clock::now() + kPatience);
+  context.set_deadline(std::chrono::system_clock::now() + at.patience);
   Reply reply;
   calls.enter(context);
   const grpc::Status status = ((*stub).*method)(&context, request, &reply);
   calls.leave(context);
   if (!status.ok()) return refusal_of(status, at.addr);
+  const auto& said = context.GetServerInitialMetadata();
+  if (const auto token = said.find(kProcessKey);
+      at.must_be_other && token != said.end() && token->second == process_token())
+    return Refusal{Errc::invalid, at.addr + " is an address of this node"};
   return reply;
 }
 
@@ -50,6 +58,14 @@ Result<std::string> EnrollClient::fetch_root(const std::string& addr, const Join
                                       addr +
                                       " belongs to; \"docker swarm join-token worker\" shows the right one there"};
   return std::move(*reply->mutable_root_ca_cert_pem());
+}
+
+// A manager answers Trust only after a read barrier, in all releases.
+Result<void> EnrollClient::find_majority(const std::string& addr, const std::string& roots_pem) {
+  const Result<wire::TrustReply> reply =
+      ask(*calls_, {addr, kAnyManager, nameless_tls(roots_pem), kMajorityPatience, true}, &wire::Enroll::Stub::Trust,
+          wire::TrustRequest{});
+  return reply ? Result<void>{} : reply.refusal();
 }
 
 Result<wire::JoinReply> EnrollClient::join(const std::string& addr, const std::string& root_pem,

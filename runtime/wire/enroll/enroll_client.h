@@ -31,6 +31,9 @@ class EnrollClient {
   // With a certificate that has expired, if an operator lets this node in again.
   Result<wire::Certificate> readmit(const std::string& addr, const std::string& roots_pem,
                                     const wire::ReadmitRequest& request);
+  // Succeeds if another manager under these roots is at `addr`, and has a leader that a majority follows.
+  // Needs no certificate of this node, and changes nothing there. Waits 7 seconds at most.
+  Result<void> find_majority(const std::string& addr, const std::string& roots_pem);
   void stop();
 
  private:

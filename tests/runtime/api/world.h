@@ -76,10 +76,11 @@ class FakeNode final : public NodeControl {
     last_backup = file;
     return {};
   }
-  Result<void> restore(const std::string& file, const std::string&) override {
+  Result<RestoreOutcome> restore(const std::string& file, const std::string&, RestoreKind kind) override {
     last_restore = file;
-    return {};
+    return RestoreOutcome{kind, {}};
   }
+  Result<void> reconnect(const std::string&) override { return {}; }
   LocalState state() const override { return state_now; }
   HostFacts facts() const override;
   std::vector<LocalNetwork> local_networks() const override;

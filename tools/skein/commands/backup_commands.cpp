@@ -23,16 +23,44 @@ int backup(Session& session, const std::string& typed) {
   return kDone;
 }
 
-int restore(Session& session, const std::string& typed, const std::string& address) {
-  const std::string path = "/skein/v1/restore?file=" + url_escaped(whole_path(typed));
-  if (auto done = session.engine().post(path + "&advertise-addr=" + url_escaped(address)); !done)
-    return session.fail(done.refusal());
+struct RestoreFlags {
+  std::string file, address;
+  bool drill = false, replace = false;
+};
+
+void explain_restore(std::ostream& out, const Json& outcome) {
+  const std::string kind = outcome.value("Kind", std::string{});
+  const Json working = outcome.value("WorkingManagers", Json::array());
+  if (!working.empty())
+    out << printable("The swarm of this backup still works: its manager at {} has a majority.\n",
+                     working[0].get<std::string>());
+  if (kind == "drill") {
+    out << "This is a drill: the real swarm and its nodes are not affected. End it with `docker swarm leave "
+           "--force`.\n";
+    return;
+  }
+  if (kind == "replace")
+    out << "It replaces the swarm of this backup: old managers that come back become its workers.\n";
+  else
+    out << "No working manager of this backup was found, but nothing is replaced: if they work again, this node\n"
+           "becomes a drill. If they are lost, confirm that with `docker swarm init --force-new-cluster`.\n";
+  out << "Join or promote other managers. If the address has changed, run `skein swarm reconnect ADDRESS` on "
+         "workers.\n";
+}
+
+int restore(Session& session, const RestoreFlags& flags) {
+  const std::string kind = flags.drill ? "/drill" : flags.replace ? "/replace" : "";
+  const auto outcome =
+      session.engine().post("/skein/v1/restore" + kind + "?file=" + url_escaped(whole_path(flags.file)) +
+                            "&advertise-addr=" + url_escaped(flags.address));
+  if (!outcome) return session.fail(outcome.refusal());
   const auto info = session.engine().get("/info");
   if (!info) return session.fail(info.refusal());
   if (info->at("Swarm").value("LocalNodeState", std::string{}) == "locked")
     session.console.out << "This node is restored and locked. Unlock it with `skein swarm unlock`.\n";
   else
-    session.console.out << "This node is restored and is the only manager. Join or promote other managers.\n";
+    session.console.out << "This node is restored and is the only manager.\n";
+  if (outcome->is_object()) explain_restore(session.console.out, *outcome);  // release 0.2 does not say it
   return kDone;
 }
 
@@ -40,14 +68,17 @@ int restore(Session& session, const std::string& typed, const std::string& addre
 
 void add_backup_commands(CLI::App& app, Session& session) {
   const auto file = std::make_shared<std::string>();
-  const auto address = std::make_shared<std::string>();
   CLI::App* out = app.add_subcommand("backup", "Write the log, keys and identity of this manager to a new file");
   out->add_option("file", *file)->required();
   out->callback([=, &session] { session.action = [=, &session] { return backup(session, *file); }; });
   CLI::App* in = app.add_subcommand("restore", "Restore this node as a manager from a backup");
-  in->add_option("--advertise-addr", *address, "Address of this machine, if it has changed since the backup");
-  in->add_option("file", *file)->required();
-  in->callback([=, &session] { session.action = [=, &session] { return restore(session, *file, *address); }; });
+  const auto flags = std::make_shared<RestoreFlags>();
+  in->add_option("--advertise-addr", flags->address, "Address of this machine, if it has changed since the backup");
+  CLI::Option* drill = in->add_flag("--drill", flags->drill, "Only try the backup; the real swarm is never affected");
+  in->add_flag("--replace", flags->replace, "The swarm of the backup is lost; managers that come back become workers")
+      ->excludes(drill);
+  in->add_option("file", flags->file)->required();
+  in->callback([=, &session] { session.action = [=, &session] { return restore(session, *flags); }; });
 }
 
 }  // namespace skein::cli

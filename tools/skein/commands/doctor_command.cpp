@@ -2,10 +2,13 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <memory>
 
 #include "runtime/system/system_ports.h"
+#include "tools/skein/commands/node_findings.h"
 #include "tools/skein/doctor/diagnosis.h"
 #include "tools/skein/doctor/machine_reader.h"
 #include "tools/skein/doctor/paths/cluster_reader.h"
@@ -39,7 +42,9 @@ int examine(Session& session, const DoctorFlags& flags) {
     facts.managers.push_back(read_manager(flags.join, clock));
   }
   bool has_fault = false;
-  for (const Finding& finding : diagnose(facts)) {
+  std::vector<Finding> findings = diagnose(facts);
+  if (flags.join.empty()) std::ranges::move(node_findings(session), std::back_inserter(findings));
+  for (const Finding& finding : findings) {
     has_fault = has_fault || finding.is_fault;
     if (finding.is_fault || !flags.faults_only) print(session.console, finding);
   }

@@ -260,6 +260,18 @@ int unlock(Session& session) {
   return done ? kDone : session.fail(done.refusal());
 }
 
+void add_reconnect(CLI::App& swarm, Session& session) {
+  CLI::App* command = swarm.add_subcommand("reconnect", "Tell this worker the new address of a manager");
+  const auto address = std::make_shared<std::string>();
+  command->add_option("address", *address, "HOST[:PORT]")->required();
+  act(*command, session, [=, &session] {
+    const auto done = session.engine().post("/skein/v1/reconnect?addr=" + url_escaped(*address));
+    if (!done) return session.fail(done.refusal());
+    session.console.out << "This node is connected to its swarm.\n";
+    return kDone;
+  });
+}
+
 void add_unlock(CLI::App& swarm, Session& session) {
   act(*swarm.add_subcommand("unlock", "Unlock swarm"), session, [&session] { return unlock(session); });
   CLI::App* command = swarm.add_subcommand("unlock-key", "Manage the unlock key");
@@ -278,6 +290,7 @@ void add_swarm_commands(CLI::App& app, Session& session) {
   add_leave(*swarm, session);
   add_join_token(*swarm, session);
   add_update_swarm(*swarm, session);
+  add_reconnect(*swarm, session);
   add_unlock(*swarm, session);
   add_swarm_ca_command(*swarm, session);
 }

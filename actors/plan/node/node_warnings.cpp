@@ -1,0 +1,82 @@
+#include "actors/plan/node/node_warnings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "actors/plan/node/cluster_time.h"
+#include "events/base/text_encoding.h"
+
+namespace skein::plan {
+namespace {
+
+// Messages that were held up arrive together, and look like a clock that is behind.
+constexpr std::int64_t kDiffersFor_ns = 3 * kSecondNs;
+// A late message of a daemon that has been restarted causes two returns.
+constexpr int kReturnsOfTwoMachines = 3;
+constexpr std::int64_t kReturnsForgotten_ns = 30 * kSecondNs;
+constexpr std::size_t kAgentsKept = 8;
+constexpr std::size_t kAddressShownMax = 64;
+
+}  // namespace
+
+bool NodeWarnings::hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns) {
+  // A reported clock must come closer than that, or one that is at the limit would change the status again and again.
+  if (std::abs(ahead_ns) <= (ahead_ns_ == 0 ? kClockTolerance_ns : kClockTolerance_ns / 2)) {
+    differs_since_ns_.reset();
+    return std::exchange(ahead_ns_, 0) != 0;
+  }
+  if (ahead_ns_ != 0 && std::abs(ahead_ns / 2 - ahead_ns_ / 2) <= kClockTolerance_ns / 2) {
+    differs_since_ns_.reset();
+    return false;
+  }
+  if (!differs_since_ns_) differs_since_ns_ = steady_ns;
+  if (steady_ns - *differs_since_ns_ < kDiffersFor_ns) return false;
+  differs_since_ns_.reset();
+  ahead_ns_ = ahead_ns;
+  return true;
+}
+
+bool NodeWarnings::hear_hello(const wire::AgentHello& hello, std::int64_t steady_ns) {
+  Agent agent{hello.instance(), bounded_text(hello.addr(), kAddressShownMax)};
+  const auto known = std::ranges::find_if(agents_, [&](const Agent& each) { return each.is(agent); });
+  if (known != agents_.end() && known == agents_.begin()) return false;
+  const bool returns = known != agents_.end();
+  if (returns) agents_.erase(known);
+  agents_.push_front(std::move(agent));
+  if (agents_.size() > kAgentsKept) agents_.pop_back();
+  if (!returns) return false;
+  returned_ns_ = steady_ns;
+  returns_ = std::min(returns_ + 1, kReturnsOfTwoMachines);
+  if (returns_ < kReturnsOfTwoMachines || !machines_.empty()) return false;
+  const auto [first, second] = std::minmax(agents_[0].addr, agents_[1].addr);
+  machines_ = first == second ? "both at " + first : first + " and " + second;
+  return true;
+}
+
+bool NodeWarnings::hear(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns) {
+  bool changed = false;
+  if (returns_ > 0 && steady_ns - returned_ns_ > kReturnsForgotten_ns) {
+    returns_ = 0;
+    changed = !std::exchange(machines_, {}).empty();
+  }
+  if (message.has_hello()) changed |= hear_hello(message.hello(), steady_ns);
+  if (message.wall_ns() > 0) changed |= hear_clock(message.wall_ns() - cluster_ns, steady_ns);
+  if (!changed) return false;
+  text_ = machines_.empty() ? "" : fmt::format("{} ({})", kIdentityWarning, machines_);
+  if (ahead_ns_ == 0) return true;
+  const std::int64_t seconds = (std::abs(ahead_ns_) + kSecondNs / 2) / kSecondNs;
+  text_ += fmt::format("{}{}{} s {} the cluster's time", text_.empty() ? "" : kWarningSeparator, kClockWarning, seconds,
+                       ahead_ns_ > 0 ? "ahead of" : "behind");
+  return true;
+}
+
+std::int64_t time_of_report(std::int64_t report_ns, std::int64_t sent_ns, std::int64_t previous_ns,
+                            std::int64_t now_ns) {
+  const std::int64_t age_ns = report_ns > 0 && sent_ns > report_ns ? sent_ns - report_ns : 0;
+  return std::min(now_ns, std::max(previous_ns, now_ns - age_ns));
+}
+
+}  // namespace skein::plan
