@@ -52,7 +52,7 @@ void TestHost::start(Start how) {
   const auto no_payloads = [](const std::string&) -> Result<Payload> {
     return Refusal{Errc::not_found, "payloads exist only on managers"};
   };
-  const auto world = std::make_shared<const World>(World{&parts_.clock, [this] { return make_rng(); }, no_payloads});
+  const auto world = std::make_shared<const World>(World{&clock_, [this] { return make_rng(); }, no_payloads});
   const std::vector<FoundContainer> found = *executor.recover();
   std::vector<WantedSandbox> sandboxes;  // those that containers live in
   for (const FoundContainer& one : found) sandboxes.emplace_back().task = one.task;
@@ -61,10 +61,16 @@ void TestHost::start(Start how) {
       actors->system(), {&plane, sandboxes, false, parts_.id, [true_to](std::uint64_t index) { (*true_to)(index); }}));
   const AgentActor agent = actors->root(spawn_agent(actors->system(), {found, &executor, mesh, world}));
   executor.on_exit([agent](ContainerExit exit) { caf::anon_send(agent, ContainerExited{std::move(exit)}); });
-  session_ =
-      actors->root(spawn_session(actors->system(), {parts_.id, hello(false), &parts_.net.sessions(parts_.id), managers,
-                                                    [this](const wire::SwarmNews& news) { hear(news); },
-                                                    AgentSession{agent}, NetworkFollower{mesh}, world}));
+  SessionArgs args{parts_.id,
+                   hello(false),
+                   &parts_.net.sessions(parts_.id),
+                   managers,
+                   [this](const wire::SwarmNews& news) { hear(news); },
+                   AgentSession{agent},
+                   NetworkFollower{mesh},
+                   world};
+  args.ignored_managers = ignored_managers;
+  session_ = actors->root(spawn_session(actors->system(), std::move(args)));
   *true_to = [session = session_](std::uint64_t index) { caf::anon_send(session, MeshIsTrue{index}); };
   if (role == MANAGER) begin_managing(how);
   actors->run();
@@ -90,7 +96,7 @@ void TestHost::begin_managing(Start how) {
   args.parts.records_for_snapshot = records_for_snapshot;
   args.parts.log_level = log_level;
   args.parts.on_state = on_state;
-  args.clock = &parts_.clock;
+  args.clock = &clock_;
   args.make_rng = [this] { return make_rng(); };
   args.session = session_;
   args.give_up = [this](const Refusal& why) { given_up.push_back(why); };
@@ -103,7 +109,7 @@ void TestHost::begin_managing(Start how) {
   const std::shared_ptr<ManagerEndpoint> endpoint = make_endpoint(manager_->handles(), nullptr);
   caf::anon_send(session_, HelloChanged{hello(true)});
   caf::anon_send(session_, EndpointChanged{endpoint});
-  parts_.net.open(parts_.id, endpoint);
+  parts_.net.open(parts_.id, guard_endpoint ? guard_endpoint(endpoint) : endpoint);
 }
 
 bool TestHost::end_managing(LogIndex as_of) {

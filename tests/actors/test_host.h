@@ -61,6 +61,7 @@ class TestHost {
   void go_on() { stopped_ = false; }
   bool stopped() const { return stopped_; }
   void set_speed(std::uint64_t percent) { speed_ = percent; }
+  void set_clock(std::chrono::seconds ahead) { clock_.ahead = ahead; }  // its wall clock, against the true time
 
   std::unique_ptr<ActorFixture> actors;
   std::shared_ptr<FaultyLog> log;
@@ -75,14 +76,26 @@ class TestHost {
   std::uint64_t records_for_snapshot = 50'000;
   std::uint32_t log_level = kLogLevel;
   std::function<void(const View&)> on_state;
+  // Of a restored manager; from the next start on. What other nodes reach, and as in SessionArgs.
+  std::function<std::shared_ptr<ManagerEndpoint>(std::shared_ptr<ManagerEndpoint>)> guard_endpoint;
+  std::vector<std::string> ignored_managers;
 
  private:
+  struct HostClock final : Clock {
+    explicit HostClock(const Clock& true_time) : truth{true_time} {}
+    WallTime now() const override { return {truth.now().ns + std::chrono::nanoseconds{ahead}.count()}; }
+    std::int64_t steady_ns() const override { return truth.now().ns - 1'600'000'000 * kSecondNs; }
+    const Clock& truth;
+    std::chrono::seconds ahead{0};
+  };
+
   std::unique_ptr<Rng> make_rng();
   Term replaced_in() const;
   wire::AgentHello hello(bool managing) const;
   void hear(const wire::SwarmNews& news);
 
   Parts parts_;
+  HostClock clock_{parts_.clock};
   SessionActor session_;
   std::uint64_t lives_ = 0;
   std::uint64_t drawn_ = 0;

@@ -38,6 +38,7 @@ class TestSwarm {
   void update(const std::string& node, const std::function<void(NodeSpec&)>& edit);
   void snapshot_every(std::uint64_t records);
 
+  WallTime true_time() const { return clock_.now(); }
   void pass(milliseconds time);
   // CHECKs that it comes true within `at_most`; returns after how long it did.
   milliseconds pass_until(const std::string& what, const std::function<bool()>& so,

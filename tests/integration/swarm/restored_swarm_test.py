@@ -1,36 +1,76 @@
-"""A manager that is restored from a backup takes the place of its old swarm, but leaves one that lives alone."""
+"""A restored backup replaces its swarm only when the operator says so; copies of a node are reported."""
 import os
+import subprocess
 import unittest
 
-from lab import Lab, binary, wait_until
+from lab import binary, wait_until
+from wrong_clock import DAY, ShiftedLab, doctor_says
 
 
 def is_worker(host):
     return host.docker("info", "--format", "{{.Swarm.ControlAvailable}}", status=None) == "false"
 
 
+def warnings(host):
+    return str(host.get("/info")["Warnings"])
+
+
 class RestoredSwarmTest(unittest.TestCase):
     def setUp(self):
-        self.lab = Lab()
+        self.lab = ShiftedLab()
         self.addCleanup(self.lab.clean)
 
-    def test_managers_that_come_back_join_it(self):
-        one, two, three = self.lab.swarm(managers=3)
-        one.create("web", "--replicas", "1")
+    def spare(self):
+        host = self.lab.host().start()
+        host.docker("load", "-i", binary("whoami.tar"))
+        return host
+
+    def let_certificates_of_today_expire(self, managers):
+        for host in self.lab.daemons:
+            host.set_clock(80 * DAY)
+        for host in managers:
+            host.stop()
+        for host in managers:
+            host.start(wait=False)
+        wait_until(lambda: all("has a new certificate" in host.log() for host in managers), "all have renewed", 90)
+        for host in self.lab.daemons:
+            host.set_clock(95 * DAY)
+
+    def test_a_working_majority_wins_until_the_operator_replaces_it(self):
+        one, two, three = managers = self.lab.swarm(managers=3)
+        new = self.spare()
         file = os.path.join(one.home, "backup")
         one.skein("backup", file)
-        new = self.lab.host().start()
-        new.docker("load", "-i", binary("whoami.tar"))
-        new.skein("restore", "--advertise-addr", new.address, file)
+        restore = ("restore", "--advertise-addr", new.address, file)
+        self.let_certificates_of_today_expire(managers)
+        one.create("newer", "--mode", "global")
+        one.wait_running("newer", 3, 60)
+        containers = [host.docker("ps", "-q") for host in managers]
+
+        new.skein(*restore, "--replace", status=1)
+        self.assertIn("still works", new.stderr)
+        self.assertRegex(new.skein(*restore), "still works.*\nThis is a drill")
         new.create("apart", "--replicas", "1")
-        one.create("here", "--replicas", "1")
-        self.assertEqual(set(one.docker("service", "ls", "--format", "{{.Name}}").split()), {"web", "here"})
+        new.docker("swarm", "init", "--force-new-cluster", status=1)
+        self.assertIn("is a drill", new.stderr)
+        new.docker("swarm", "leave", "--force")
+
+        self.lab.cut(new)
+        self.assertIn("nothing is replaced", new.skein(*restore))
+        new.stop()
+        new.start()
+        self.assertIn("gives way", warnings(new))
+        self.lab.mend(new)
+        wait_until(lambda: "is a drill" in warnings(new), "it finds the majority", 60)
+        self.assertEqual(one.docker("service", "ls", "--format", "{{.Name}}"), "newer")
+        self.assertEqual([host.docker("ps", "-q") for host in managers], containers)
+        self.assertEqual(one.get("/nodes/node1")["Status"]["Addr"], one.address)
         self.assertEqual([state[2] for state in one.nodes().values()].count("Reachable"), 2, "it has lost nobody")
         new.docker("swarm", "leave", "--force")
 
-        for host in (one, two, three):
+        for host in managers:
             host.kill()
-        new.skein("restore", "--advertise-addr", new.address, file)
+        self.assertIn("It replaces the swarm", new.skein(*restore, "--replace"))
         for host in (two, three):  # a majority of the old managers: they could elect a leader
             host.start(wait=False)
         workers = {"node2": ("Ready", "Active", ""), "node3": ("Ready", "Active", "")}
@@ -40,6 +80,63 @@ class RestoredSwarmTest(unittest.TestCase):
             wait_until(lambda h=host: is_worker(h), "%s is no manager" % host.name, 60)
         new.create("after", "--replicas", "1")
         new.wait_running("after", 1, 60)
+
+    def test_a_worker_is_led_to_a_manager_at_another_address(self):
+        one, worker = self.lab.swarm(workers=1)
+        new = self.spare()
+        one.create("db", "--constraint", "node.role==worker")
+        one.wait_running("db", 1, 60)
+        container = worker.docker("ps", "-q")
+        file = os.path.join(one.home, "backup")
+        one.skein("backup", file)
+        restore = ("restore", "--advertise-addr", new.address, file)
+        self.assertIn("This is a drill", new.skein(*restore, "--drill"))
+        worker.skein("swarm", "reconnect", new.address, status=1)
+        self.assertIn("has a working manager", worker.stderr)
+        new.docker("swarm", "leave", "--force")
+
+        one.kill()
+        wait_until(lambda: "skein swarm reconnect" in worker.get("/info")["Swarm"]["Error"], "the worker says it", 60)
+        self.assertEqual(worker.docker("ps", "-q"), container)
+        worker.skein("swarm", "reconnect", new.address, status=1)
+        self.assertIn("no working manager", worker.stderr)
+        new.skein(*restore)
+        worker.skein("swarm", "reconnect", new.address)
+        self.assertEqual(worker.get("/info")["Swarm"]["Error"], "")
+        new.wait_running("db", 1, 60)
+
+        new.docker("swarm", "init", "--force-new-cluster")
+        self.assertNotIn("backup", warnings(new))
+        wait_until(lambda: "has a new certificate" in worker.log(), "the worker follows into the new epoch", 60)
+
+    def test_managers_can_join_a_restore_that_is_not_confirmed(self):
+        one, two = self.lab.swarm(workers=1)
+        file = os.path.join(one.home, "backup")
+        one.skein("backup", file)
+        one.docker("swarm", "leave", "--force")
+        one.skein("restore", file)
+        one.docker("node", "promote", "node2")
+        wait_until(lambda: one.nodes()["node2"] == ("Ready", "Active", "Reachable"), "it is a manager", 60)
+        one.stop()
+        one.start()
+        two.create("web")
+        one.wait_running("web", 1, 60)
+        self.assertNotIn("backup", warnings(one))
+
+    def test_a_copy_of_a_worker_is_reported(self):
+        manager, worker = self.lab.swarm(workers=1)
+        copy = self.lab.host("node2")
+        os.mkdir(copy.data_root)
+        worker.stop()
+        subprocess.run(["cp", "-a", worker.data_root + "/swarm", copy.data_root], check=True)
+        worker.start()
+        copy.start()
+        both = "two machines use the identity of this node (%s and %s)" % (worker.address, copy.address)
+        wait_until(lambda: manager.get("/nodes/node2")["Status"].get("Message") == both, "its status says it", 60)
+        self.assertIn(both, manager.log())
+        self.assertIn("node node2: " + both, "\n".join(doctor_says(manager)))
+        for host in (worker, copy):
+            wait_until(lambda h=host: both in warnings(h), "%s is told" % host.address)
 
 
 if __name__ == "__main__":

@@ -19,11 +19,13 @@ constexpr std::uint64_t kSettles_ms = 120'000;
 }  // namespace
 
 // An image that nobody has is no fault that ends: roll-outs of it must come to their end all the same. Then it appears.
+// They must also end whatever the clocks say, so these are corrected only afterwards.
 void WholeSwarm::heal() {
   swarm_.net.set_odds({});
   swarm_.net.mend();
   rest_until("a roll-out did not end", [this] { return rolling(); });
   for (const auto& host : swarm_.hosts()) host->executor.missing_image.clear();
+  for (const auto& host : swarm_.hosts()) host->set_clock({});
   rest_until("never settled after the faults ended", [this] { return unsettled(); });
 }
 
@@ -61,8 +63,24 @@ std::string WholeSwarm::unsettled() {
   leader->read([&](const View& view) {
     why = unsettled_roles(view, *leader->peers());
     if (why.empty()) why = unsettled_tasks(view);
+    if (why.empty()) why = wrong_times(*leader, view);
   });
   return why.empty() ? disagreement() : why;
+}
+
+std::string WholeSwarm::wrong_times(TestHost& leader, const View& view) {
+  const std::int64_t now = swarm_.true_time().ns;
+  if (std::abs(leader.manager().world->clock->now().ns - now) > kSecondNs) return "the cluster's time is wrong";
+  if (view.time().ns > now) return "the log's time is ahead";
+  for (const ServicePtr& service : view.services())
+    if (std::max(service->updated_at_ns(), service->update_status().started_at_ns()) > now)
+      return service->spec().name() + " is from the future";
+  for (const TaskPtr& task : view.tasks())
+    if (std::max({task->updated_at_ns(), task->status().at_ns(), task->running_since_ns()}) > now)
+      return "task " + task->id() + " is from the future";
+  for (const NodePtr& node : view.nodes())
+    if (!node->status().message().empty()) return node->id() + ": " + node->status().message();
+  return {};
 }
 
 std::string WholeSwarm::disagreement() {
@@ -130,6 +148,7 @@ std::string WholeSwarm::unsettled_node(const View& view, TestHost& host) {
 
 void WholeSwarm::check_promises() {
   swarm_.leader()->read([this](const View& view) {
+    if (!view.set_back().empty()) struck("log's time set back", *swarm_.leader());
     for (const std::string& name : there_)
       if (!removed_.contains(name) && !view.service_named(name))
         break_down("the acknowledged service " + name + " is lost");

@@ -10,6 +10,7 @@ void WholeSwarm::trouble() {
   TestHost& host = *swarm_.hosts()[rng_.below(swarm_.hosts().size())];
   if (host.life() == 0) return;  // it has not joined yet
   if (!host.up()) return host.start(TestHost::Start::joins);
+  if (chance(15)) return trouble_with_clocks(host);
   switch (rng_.below(5)) {
     case 0:
     case 1:
@@ -74,6 +75,15 @@ void WholeSwarm::trouble_with_the_process(TestHost& host) {
       struck("process killed", host);
       return end(host);
   }
+}
+
+void WholeSwarm::trouble_with_clocks(TestHost& host) {
+  constexpr std::array kAhead{0, 3, -3, 120, -120, 2 * 86'400, -86'400, 3'650 * 86'400};
+  const std::chrono::seconds ahead{kAhead[rng_.below(kAhead.size())]};
+  const bool all = chance(40);
+  struck(all ? "all clocks jump" : "one clock jumps", host);
+  for (const auto& each : swarm_.hosts())
+    if (all || each.get() == &host) each->set_clock(ahead);
 }
 
 void WholeSwarm::trouble_with_containers(TestHost& host) {

@@ -9,6 +9,7 @@
 //   no acknowledged command is lost, none is carried out twice, and none that was refused
 //   every service is as its spec and policies want it, no roll-out goes on for ever, no task outlives its service
 //   nothing runs on a drained node, and what the view says is what runs
+//   the cluster's time is the true time, nothing in the state is from the future, and no node is reported as wrong
 //
 // While it lasts, a read behind a barrier shows everything that was acknowledged before it was asked for.
 #pragma once
@@ -88,6 +89,7 @@ class WholeSwarm {
   void trouble_on_the_network(test::TestHost& host);
   void trouble_on_the_disk(test::TestHost& host);
   void trouble_with_the_process(test::TestHost& host);
+  void trouble_with_clocks(test::TestHost& host);
   void trouble_with_containers(test::TestHost& host);
   void end_jobs();
   void end_who_gave_up();
@@ -98,6 +100,7 @@ class WholeSwarm {
   std::string rolling();
   std::string unsettled();
   std::string disagreement();
+  std::string wrong_times(test::TestHost& leader, const View& view);
   std::string unsettled_tasks(const View& view);
   std::string unsettled_roles(const View& view, const PeersNow& peers);
   std::string unsettled_role(const View& view, const PeersNow& peers, test::TestHost& host);
