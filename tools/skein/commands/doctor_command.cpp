@@ -2,11 +2,14 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <memory>
 
 #include "runtime/system/system_ports.h"
 #include "tools/skein/commands/cluster_state.h"
+#include "tools/skein/commands/node_findings.h"
 #include "tools/skein/doctor/diagnosis.h"
 #include "tools/skein/doctor/machine_reader.h"
 #include "tools/skein/doctor/paths/certificate_reader.h"
@@ -53,7 +56,10 @@ int examine(Session& session, const DoctorFlags& flags) {
     facts.managers.push_back(read_manager(flags.join, clock));
   }
   std::vector<Finding> findings = diagnose(facts);
-  for (Finding& finding : setting_findings(session)) findings.push_back(std::move(finding));
+  if (flags.join.empty()) {
+    std::ranges::move(node_findings(session), std::back_inserter(findings));
+    std::ranges::move(setting_findings(session), std::back_inserter(findings));
+  }
   bool has_fault = false;
   for (const Finding& finding : findings) {
     has_fault = has_fault || finding.is_fault;
