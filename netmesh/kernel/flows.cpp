@@ -32,7 +32,7 @@ std::string bytes_of(const nlattr* attribute) {
   return {static_cast<const char*>(nla_data(attribute)), static_cast<std::size_t>(nla_len(attribute))};
 }
 
-Ipv4 address_in(const nlattr* attribute) { return attribute ? Ipv4{ntohl(nla_get_u32(attribute))} : Ipv4{}; }
+Ipv4 address_of_attribute(const nlattr* attribute) { return attribute ? Ipv4{ntohl(nla_get_u32(attribute))} : Ipv4{}; }
 
 Tuple tuple_in(nlattr* attribute) {
   Tuple tuple;
@@ -41,8 +41,8 @@ Tuple tuple_in(nlattr* attribute) {
   std::array<nlattr*, CTA_PROTO_MAX + 1> proto{};
   if (attribute == nullptr || nla_parse_nested(parts.data(), CTA_TUPLE_MAX, attribute, nullptr) < 0) return tuple;
   if (parts[CTA_TUPLE_IP] && nla_parse_nested(ip.data(), CTA_IP_MAX, parts[CTA_TUPLE_IP], nullptr) == 0) {
-    tuple.source = address_in(ip[CTA_IP_V4_SRC]);
-    tuple.destination = address_in(ip[CTA_IP_V4_DST]);
+    tuple.source = address_of_attribute(ip[CTA_IP_V4_SRC]);
+    tuple.destination = address_of_attribute(ip[CTA_IP_V4_DST]);
   }
   if (parts[CTA_TUPLE_PROTO] && nla_parse_nested(proto.data(), CTA_PROTO_MAX, parts[CTA_TUPLE_PROTO], nullptr) == 0) {
     if (proto[CTA_PROTO_NUM]) tuple.protocol = nla_get_u8(proto[CTA_PROTO_NUM]);

@@ -28,7 +28,7 @@ struct RestoreFlags {
   bool drill = false, replace = false;
 };
 
-void explain_restore(std::ostream& out, const Json& outcome) {
+void explain_restore(Output& out, const Json& outcome) {
   const std::string kind = outcome.value("Kind", std::string{});
   const Json working = outcome.value("WorkingManagers", Json::array());
   if (!working.empty())
