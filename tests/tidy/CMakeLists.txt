@@ -18,4 +18,5 @@ skein_python_test(kept_findings_test ${PROJECT_SOURCE_DIR}/tests/support/cases.p
   ${CMAKE_CURRENT_SOURCE_DIR}/kept_findings_test.py)
 skein_python_test(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.py ${PROJECT_SOURCE_DIR})
 skein_python_test(cpp_lint ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint.py ${PROJECT_BINARY_DIR})
-set_tests_properties(cpp_lint PROPERTIES TIMEOUT 1200)
+# It starts first, and runs at the lowest priority for as long as the other tests do.
+set_tests_properties(cpp_lint PROPERTIES TIMEOUT 3600 COST 10000)

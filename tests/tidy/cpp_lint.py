@@ -87,6 +87,7 @@ def groups_of(paths: list[str]) -> Iterator[list[str]]:
 
 
 def main() -> int:
+    os.nice(19)  # the tests that run beside it have time limits
     build, chosen = os.path.abspath(sys.argv[1]), sys.argv[2:]
     with open(os.path.join(HERE, "older_sources.txt"), encoding="utf-8") as file:
         older = {line.strip() for line in file if not line.startswith("#")}
