@@ -13,6 +13,7 @@
 #include "actors/agent/session_actor.h"
 #include "actors/base/commit_signal.h"
 #include "actors/leader/leadership_actor.h"
+#include "actors/manager/cluster_clock.h"
 #include "actors/manager/forwarder_actor.h"
 #include "actors/manager/log_actor.h"
 #include "actors/manager/log_disk.h"
@@ -78,6 +79,7 @@ class TestNode {
   void stop();
 
   FixtureClock clock_{actors};
+  ClusterClock cluster_clock_{clock_};
   raft::StoredLog reader_{log};
   std::unique_ptr<CommitSignal> signal_;
   std::unique_ptr<LogDisk> disk_;

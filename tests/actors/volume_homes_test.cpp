@@ -13,7 +13,7 @@ namespace skein::test {
 namespace {
 
 using namespace std::chrono_literals;
-using Machines = std::set<std::string>;
+using MachineIds = std::set<std::string>;
 
 void set_label(ServiceSpec& spec, const std::string& key, const std::string& value) {
   Label& label = *spec.add_labels();
@@ -143,7 +143,7 @@ class VolumeSwarm {
 
   TestSwarm swarm;
   ServiceSpec spec;
-  std::map<std::uint64_t, Machines> ran_on;  // by slot
+  std::map<std::uint64_t, MachineIds> ran_on;  // by slot
   std::set<std::string> tasks_started;
   bool ran_twice = false;  // two containers of one slot at a time
 
@@ -174,7 +174,7 @@ TEST_F(VolumeHomesTest, UpdatesStayOnTheNodeWithTheSettingOnOrOff) {
     EXPECT_EQ(only_machine(), first) << value;
   }
   EXPECT_EQ(tasks_started.size(), 3U);
-  EXPECT_EQ(ran_on[1], Machines{first});
+  EXPECT_EQ(ran_on[1], MachineIds{first});
   EXPECT_FALSE(ran_twice);
 }
 
@@ -220,7 +220,7 @@ TEST_F(VolumeHomesTest, WithTheSettingOffATaskMovesAsLateAsInSwarmAndTheLogSaysW
   const std::string first = start();
   swarm.net.cut_off(first);
   pass(10s);  // three heartbeats after the last one, which was 5 s before the cut at most
-  EXPECT_EQ(ran_on[1], Machines{first});
+  EXPECT_EQ(ran_on[1], MachineIds{first});
   pass(9s);
   EXPECT_EQ(ran_on[1].size(), 2U);
   EXPECT_EQ(home().left_on(), first);

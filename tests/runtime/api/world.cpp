@@ -419,7 +419,7 @@ ApiWorld::ApiWorld()
 
 void ApiWorld::found_swarm() {
   gateway = std::make_shared<FakeGateway>();
-  node.state_now = {LocalState::Kind::active, true, kNode1, "10.98.0.1", "", kNode1, {}};
+  node.state_now = {LocalState::Kind::active, true, kNode1, "10.98.0.1", "", kNode1, {}, {}};
   gateway->payloads = {{"worker-digest", "SWMTKN-1-aaa-worker"}, {"manager-digest", "SWMTKN-1-aaa-manager"}};
   Record birth;
   birth.mutable_origin()->set_principal("root (uid 0)");

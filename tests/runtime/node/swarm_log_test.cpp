@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "actors/manager/restored_manager.h"
 #include "events/base/epoch.h"
 #include "events/raft/succession.h"
 #include "events/store/memory_log.h"
@@ -49,11 +50,14 @@ TEST(SwarmLog, AnEmptyOneBeginsInTheClusterOfTheCertificate) {
 TEST(SwarmLog, OfABackupGoesOnApartFromASwarmThatLives) {
   MemoryLog log;
   write_state(log, Term{7}, members({"a", "b", "c"}));
-  ASSERT_TRUE(go_on_apart(log, "b", "192.0.2.1:2377"));
+  const Result<Term> term = continue_apart(log, "b", "192.0.2.1:2377", WallTime{1'800'000'000'000'000'000});
+  ASSERT_TRUE(term);
   const raft::MembershipHistory now = raft::MembershipHistory::parse(log.hard_state().membership);
   EXPECT_EQ(now.now().voters(), std::vector<std::string>{"b"});
   EXPECT_FALSE(raft::Succession::parse(log.hard_state().membership).left_anybody());
-  EXPECT_EQ(log.hard_state().term, Term{7});
+  EXPECT_EQ(log.hard_state().term, *term);
+  EXPECT_GT(*term, Term{7});
+  EXPECT_EQ(epoch_of(*term), epoch_of(Term{7})) << "only a later epoch replaces a cluster";
 }
 
 TEST(SwarmLog, OfABackupGoesOnInALaterEpochThanAnyThatWasBegunSince) {
@@ -61,15 +65,15 @@ TEST(SwarmLog, OfABackupGoesOnInALaterEpochThanAnyThatWasBegunSince) {
   const WallTime next_minute{now.ns + 60'000'000'000};
   MemoryLog log;
   write_state(log, Term{7}, members({"a", "b", "c"}));
-  ASSERT_TRUE(outdate_later_epochs(log, now));
+  ASSERT_TRUE(prepare_replacement(log, {}, now));
   EXPECT_EQ(managers_in(log).size(), 3U);
   const Term restored = next_epoch(log.hard_state().term);
   EXPECT_GT(restored, next_epoch(next_epoch(Term{7}))) << "forced twice since the backup";
   MemoryLog again;
   write_state(again, Term{7}, members({"a", "b", "c"}));
-  ASSERT_TRUE(outdate_later_epochs(again, next_minute));
+  ASSERT_TRUE(prepare_replacement(again, {}, next_minute));
   EXPECT_GT(next_epoch(again.hard_state().term), restored) << "the same backup was restored before";
-  ASSERT_TRUE(outdate_later_epochs(again, now));
+  ASSERT_TRUE(prepare_replacement(again, {}, now));
   EXPECT_GT(next_epoch(again.hard_state().term), restored) << "a clock that goes back changes nothing";
 }
 
