@@ -9,6 +9,7 @@ namespace {
 constexpr std::int64_t kPeriod_ns = 250'000'000;  // the default if the leader gives no period
 constexpr std::size_t kOpenQuestions = 16;        // for each machine
 constexpr std::ptrdiff_t kKeptQuestions = 2;  // the oldest stay open, because on a slow link they are answered first
+constexpr std::size_t kSlowMachines = 64;     // that are remembered
 // Changing the leader costs more than a report to it, so more probes must stay unanswered.
 constexpr int kEnoughOfLeader = 16;
 
@@ -21,7 +22,9 @@ void NodeWatch::follow(const wire::WatchNodes& told, std::int64_t now_ns) {
     const std::int64_t period_ns = node.period_ns() > 0 ? node.period_ns() : kPeriod_ns;
     auto kept = before.extract(node.node_id());
     if (kept.empty() || kept.mapped().addr != node.addr()) {
-      nodes_.try_emplace(node.node_id(), Watched{node.addr(), {period_ns, plan::ProbedMachine::kEnough, now_ns}});
+      const auto slow = slow_.extract(node.node_id());
+      const plan::ProbedMachine machine{period_ns, plan::ProbedMachine::kEnough, now_ns, slow ? slow.mapped() : 0};
+      nodes_.try_emplace(node.node_id(), Watched{node.addr(), machine});
       continue;
     }
     Watched& watched = kept.mapped();
@@ -35,6 +38,9 @@ void NodeWatch::follow(const wire::WatchNodes& told, std::int64_t now_ns) {
     }
     nodes_.insert(std::move(kept));
   }
+  for (const auto& [id, watched] : before)
+    if (watched.machine.late_ns() > plan::ProbedMachine::kPatience_ns) slow_[id] = watched.machine.late_ns();
+  while (slow_.size() > kSlowMachines) slow_.erase(slow_.begin());
   leader_period_ns_ = told.leader_period_ns();
   if (leader_ && leader_period_ns_ > 0) leader_->machine.set_period(leader_period_ns_);
 }

@@ -54,7 +54,9 @@ class NodeWatch {
 
   MachineProber* prober_;
   std::map<std::string, Watched> nodes_;  // by id
-  std::string leader_id_;                 // empty: its machine is not watched
+  // ProbedMachine::late_ns of slow machines that were watched before: who watches whom changes with each suspicion.
+  std::map<std::string, std::int64_t> slow_;
+  std::string leader_id_;  // empty: its machine is not watched
   std::unique_ptr<Watched> leader_;
   std::int64_t leader_period_ns_ = 0;  // 0: the leader's machine is not watched
   std::string last_id_;                // of the previous leader

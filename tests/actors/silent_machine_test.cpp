@@ -84,7 +84,7 @@ TEST_P(SilentMachineTest, IsNoneWhoseLinkHasBecomeSlow) {
     ASSERT_TRUE(passed < 3s || state == NodeStatus::READY) << passed.count();
   }
   swarm.net.cut_off(slow);
-  EXPECT_LE(until(slow, NodeStatus::DOWN), 7s);
+  EXPECT_LE(until(slow, NodeStatus::DOWN), 17s) << "by missed heartbeats at the latest";
 }
 
 TEST_P(SilentMachineTest, IsNoneThatReachesOnlyFollowers) {
@@ -97,6 +97,7 @@ TEST_P(SilentMachineTest, IsNoneThatReachesOnlyFollowers) {
     ASSERT_EQ(state_at(*swarm.leader(), worker), NodeStatus::READY) << passed.count();
   }
   Command command = create_service("web");
+  command.mutable_create_service()->mutable_spec()->mutable_replicated()->set_replicas(1);
   command.mutable_create_service()->mutable_spec()->mutable_task()->mutable_placement()->add_constraints("node.id==" +
                                                                                                          worker);
   EXPECT_EQ(swarm.done(*swarm.leader(), command).code(), 0U);

@@ -194,7 +194,7 @@ TEST_F(VolumeHomesTest, ADrainedNodeIsWaitedForUntilTheDataIsGivenUp) {
 
 TEST_F(VolumeHomesTest, TheDataCanBeDeclaredToBeOnAnotherNode) {
   const std::string first = start();
-  const std::string other = first == "node2" ? "node3" : "node2";
+  const std::string other = swarm.host(first == swarm.host(2).id() ? 3 : 2).id();
   crowd(other);
   set_availability(first, NodeSpec::DRAIN);
   EXPECT_EQ(release("nowhere").code(), static_cast<std::uint32_t>(Errc::not_found));
@@ -246,7 +246,7 @@ TEST_F(VolumeHomesTest, AServiceThatIsScaledDownToOneOwnsItsVolume) {
 
 TEST_F(VolumeHomesTest, AnotherServiceJoinsTheVolumeUnlessItsConstraintsForbidThat) {
   const std::string first = start();
-  const std::string other = first == "node2" ? "node3" : "node2";
+  const std::string other = swarm.host(first == swarm.host(2).id() ? 3 : 2).id();
   spec.set_name("backup");
   start();
   spec.set_name("apart");

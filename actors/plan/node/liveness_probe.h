@@ -26,8 +26,8 @@ class ProbedMachine {
 
   enum class Finding : unsigned char { open, answers, silent };
 
-  ProbedMachine(std::int64_t period_ns, int enough, std::int64_t now_ns)
-      : period_ns_{period_ns}, enough_{enough}, next_ns_{now_ns} {}
+  ProbedMachine(std::int64_t period_ns, int enough, std::int64_t now_ns, std::int64_t late_ns = 0)
+      : period_ns_{period_ns}, enough_{enough}, next_ns_{now_ns}, late_ns_{late_ns} {}
 
   void set_period(std::int64_t period_ns) { period_ns_ = period_ns; }
   void look_anew(std::int64_t now_ns);                        // sets the finding to open
@@ -38,6 +38,7 @@ class ProbedMachine {
 
   std::int64_t next_ns() const { return next_ns_; }
   Finding finding() const { return finding_; }
+  std::int64_t late_ns() const { return late_ns_; }  // how long recent answers took, at least
   bool answered_before() const { return answered_ns_ != 0; }
   std::int64_t answered_ns() const { return answered_ns_; }       // when the last answered probe was sent; 0: none
   std::int64_t unanswered_since_ns() const { return since_ns_; }  // the first probe without an answer since; 0: none
@@ -54,7 +55,7 @@ class ProbedMachine {
   std::int64_t since_ns_ = 0;
   std::int64_t answered_ns_ = 0;
   std::int64_t looked_ns_ = 0;  // when a probe was last found unanswered
-  std::int64_t late_ns_ = 0;    // how long recent answers took, at least
+  std::int64_t late_ns_;
 };
 
 }  // namespace skein::plan
