@@ -97,6 +97,7 @@ struct LeaderSeed {
   std::vector<RememberedCommand> commands;
   std::vector<std::string> removed_nodes;
   std::vector<AccessToken> access_tokens;
+  std::uint32_t log_level = 0;
   std::shared_ptr<const std::vector<plan::FreedAddress>> freed_addresses;
   std::function<void(std::function<void(const View&)>)> read;  // later looks; the reader runs on the view's thread
 };

@@ -9,6 +9,7 @@
 #include "events/domain/service.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/spec/service_spec.h"
+#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -39,6 +40,7 @@ typename Map::mapped_type find_or_null(const Map& map, std::string_view id) {
 Admission::Admission(const LeaderSeed& seed)
     : cluster_{seed.cluster},
       access_tokens_{seed.access_tokens},
+      log_level_{seed.log_level},
       nodes_{std::make_shared<const NodeTable>(seed.nodes)},
       node_count_{seed.nodes.size()},
       removed_nodes_{seed.removed_nodes.begin(), seed.removed_nodes.end()} {
@@ -71,6 +73,17 @@ void Admission::follow(const Change& change) {
     case Aggregate::log:
       return;
   }
+}
+
+void Admission::follow_log_level(const Event& event) {
+  if (event.has_log_level_raised()) log_level_ = event.log_level_raised().level();
+}
+
+Result<void> Admission::check_can_manage(const NodeDescription& node) const {
+  if (level_of_release(node.engine_version()) >= log_level_) return {};
+  return Refusal{Errc::failed_precondition,
+                 "node " + node.hostname() + " runs skein " + node.engine_version() +
+                     ", which cannot read the log of this swarm; update it before it becomes a manager"};
 }
 
 bool Admission::follow_tokens(const Event& event) {

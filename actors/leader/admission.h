@@ -27,6 +27,9 @@ class Admission {
   const ClusterPtr& cluster() const { return cluster_; }  // null: there is none yet
   const std::vector<AccessToken>& access_tokens() const { return access_tokens_; }
   bool follow_tokens(const Event& event);  // true: it has changed them
+  void follow_log_level(const Event& event);
+  // Refused: the node's release cannot read the log, so its daemon would end if it became a manager.
+  Result<void> check_can_manage(const NodeDescription& node) const;
   const std::shared_ptr<const NodeTable>& nodes() const { return nodes_; }
   bool was_removed(std::string_view node_id) const { return removed_nodes_.contains(node_id); }
   ServicePtr service(std::string_view id) const;  // null: there is none; likewise below
@@ -76,6 +79,7 @@ class Admission {
 
   ClusterPtr cluster_;
   std::vector<AccessToken> access_tokens_;
+  std::uint32_t log_level_;
   std::shared_ptr<const NodeTable> nodes_;
   std::size_t node_count_ = 0;
   std::set<std::string, std::less<>> removed_nodes_;

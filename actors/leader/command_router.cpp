@@ -168,6 +168,10 @@ node::NodeFacts CommandRouter::node_facts(const std::string& id) const {
 void CommandRouter::submit_to_node(const Submit& submit) {
   const Command& command = *submit.command;
   const std::string id = node_of(command);
+  if (const NodePtr node = admission_.nodes()->find(id);
+      node && node->spec().role() == WORKER && command.update_node().spec().role() == MANAGER)
+    if (Result<void> able = admission_.check_can_manage(node->description()); !able)
+      return refuse(submit, able.refusal());
   const auto decide = [kept = submit.command, facts = node_facts(id)](const Node& node, const DecideContext& context) {
     return decide_node(node, *kept, facts, context);
   };
@@ -184,6 +188,8 @@ void CommandRouter::join_node(const Submit& submit) {
     return refuse(
         submit, {Errc::removed,
                  "node " + id + " was removed from the swarm; run \"docker swarm leave\" on it before joining again"});
+  if (Result<void> able = admission_.check_can_manage(command.description()); !able && command.role() == MANAGER)
+    return refuse(submit, able.refusal());
   if (Result<void> free = admission_.claim_name(submit.command->id(), Aggregate::node, id); !free)
     return refuse(submit, free.refusal());
   creator_.create(submit, id, [&](const DecideContext& context) { return node::decide(Node{}, command, context); });

@@ -284,6 +284,7 @@ void LeaderActors::follow(const FoldedRecord& record) {
   for (const FoldedChange& change : record.changes) follow(change);
   for (const Event& event : record.record->events()) {
     if (admission_.follow_tokens(event)) tell_nodes();
+    admission_.follow_log_level(event);
     if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
       spdlog::warn("volumes: data is left behind volume={:?} service={} node={:?}", left.volume(), left.service(),
                    left.hostname());

@@ -56,6 +56,7 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   for (RememberedCommand& report : self->state.accesses.all()) seed->commands.push_back(std::move(report));
   seed->removed_nodes = view.removed_nodes();
   seed->access_tokens = view.access_tokens();
+  seed->log_level = view.log_level();
   seed->freed_addresses = std::make_shared<const std::vector<plan::FreedAddress>>(self->state.freed.lately());
   seed->read = [me = ViewActor{self}](auto reader) { caf::anon_send(me, ReadView{std::move(reader)}); };
   return seed;

@@ -23,6 +23,10 @@ std::uint32_t level_of(const Event& event) {
   }
 }
 
+std::uint32_t level_of_release(std::string_view version) {
+  return version.starts_with("0.1.") || version.starts_with("0.2.") ? kFirstLogLevel : kLogLevel;
+}
+
 bool lower_to_first_level(Event& event) {
   if (event.has_service_updated()) event.mutable_service_updated()->clear_keeps_run();
   if (event.has_service_rolled_back()) event.mutable_service_rolled_back()->clear_keeps_run();

@@ -7,6 +7,7 @@
 // level. Pure; any thread.
 #pragma once
 #include <cstdint>
+#include <string_view>
 
 #include "events/proto/events.pb.h"
 
@@ -16,6 +17,7 @@ inline constexpr std::uint32_t kLogLevel = 2;  // of this release
 inline constexpr std::uint32_t kFirstLogLevel = 1;
 
 std::uint32_t level_of(const Event& event);
+std::uint32_t level_of_release(std::string_view version);  // what a node with this engine version can read
 // Gives the event the meaning that it has in earlier releases, where a command must not be refused. False: it has none.
 bool lower_to_first_level(Event& event);
 

@@ -266,6 +266,20 @@ TEST_F(VolumeHomesTest, TheLabelLetsAWaitingTaskGo) {
   EXPECT_EQ(ran_on[1].size(), 2U);
 }
 
+TEST_F(VolumeHomesTest, AVolumeThatItsNodeMountsFromElsewhereHasNoHome) {
+  const std::string first = start();
+  Command command;
+  command.mutable_describe_node()->set_node_id(first);
+  *command.mutable_describe_node()->mutable_description() = description_of(first);
+  command.mutable_describe_node()->mutable_description()->add_mounted_volumes("data");
+  EXPECT_EQ(give(command).code(), 0U);
+  pass(1s);
+  EXPECT_EQ(home().volume(), "");
+  set_availability(first, NodeSpec::DRAIN);
+  pass(2s);
+  EXPECT_EQ(ran_on[1].size(), 2U);
+}
+
 TEST(VolumesThatNobodyOwnsTest, MoveAsInSwarm) {
   const std::map<std::string, std::function<void(VolumeSwarm&)>> kinds{
       {"read-only", [](VolumeSwarm& s) { s.mount().set_read_only(true); }},

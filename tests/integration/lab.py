@@ -136,7 +136,7 @@ class Daemon:
         done = subprocess.run([binary("skein")] + list(arguments), env=environment, capture_output=True, text=True,
                               timeout=60, check=False)
         self.stderr = done.stderr
-        if done.returncode != status:
+        if status is not None and done.returncode != status:
             raise AssertionError("skein %s: status %d\n%s%s" % (" ".join(arguments), done.returncode, done.stdout,
                                                                 done.stderr))
         return done.stdout.strip()

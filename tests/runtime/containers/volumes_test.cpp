@@ -24,6 +24,16 @@ class VolumesTest : public ExecutorTest {
   }
 };
 
+TEST_F(VolumesTest, KnowsWhichAreMountsAlsoAfterARestart) {
+  Volumes volumes{root_ / "some"};
+  ASSERT_TRUE(volumes.create({.name = "folder", .options = {}}));
+  ASSERT_TRUE(volumes.create({.name = "share", .options = {{"type", "nfs"}, {"device", ":/export"}}}));
+  EXPECT_EQ(volumes.names_of_mounts(), std::vector<std::string>{"share"});
+  EXPECT_EQ(Volumes{root_ / "some"}.names_of_mounts(), std::vector<std::string>{"share"});
+  ASSERT_TRUE(volumes.remove("share"));
+  EXPECT_TRUE(volumes.names_of_mounts().empty());
+}
+
 TEST_F(VolumesTest, NoRemovalComesBetweenTheCreationOfAContainerAndItsStart) {
   std::atomic<bool> enough = false;
   std::thread removing{[&] {

@@ -144,6 +144,19 @@ TEST_F(SessionWireTest, ASessionOutlivesARenewalAndEndsWhenItsCertificateExpires
   open();  // with the new certificate
 }
 
+TEST_F(SessionWireTest, OnlyAManagerMayOpenOneForAnotherNode) {
+  said = wire->dial_for(object_id('x'), host.addr(), told);
+  const auto why = told->ends.take();
+  ASSERT_TRUE(why);
+  EXPECT_EQ(why->text, "only managers may do this, and the caller is a worker");
+  Holder manager{swarm.issue(object_id('m'), MANAGER)};
+  GrpcSessionWire between{manager.source()};
+  const FromAgentSink passed_on = between.dial_for(object_id('x'), host.addr(), told);
+  const auto attended = host.endpoint->sessions.take();
+  ASSERT_TRUE(attended);
+  EXPECT_EQ(attended->node_id, object_id('x'));
+}
+
 TEST_F(SessionWireTest, AnAgentThatDoesNotReadIsLeft) {
   const auto stub = wire::Session::NewStub(open_channel(host.addr(), host.id, client_tls(*worker.source()())));
   grpc::ClientContext context;
