@@ -43,7 +43,8 @@ std::optional<Obstacle> obstacle_at(const VolumeHome& home, const WaitingTask& w
     return Obstacle{"where the previous task has to stop first", true, true};
   if (!failure) return std::nullopt;
   const std::string& disk = node->description().disk_trouble();
-  return Obstacle{fmt::format("which cannot take the task ({})", disk.empty() ? reason_of(*failure) : disk)};
+  return Obstacle{fmt::format("which cannot take the task ({})", disk.empty() ? reason_of(*failure) : disk), false,
+                  *failure == Filter::disk};
 }
 
 std::string reason_for(const VolumeHome& home, const Obstacle& obstacle) {

@@ -1,8 +1,9 @@
 // Placement of a task whose slot owns volumes: it goes to the node that has their data.
 //
 // If that node cannot take it, the task waits, and the reason names volume and node. With the setting volumes.wait off
-// it waits only while Swarm would not have moved it either: the node has not missed its heartbeats yet, or the slot's
-// previous task still holds the room. A task never starts beside one that is stopping and has the same volume. Pure.
+// it waits only while Swarm would not have moved it either: the node has not missed its heartbeats yet, the slot's
+// previous task still holds the room, or the disk is in trouble, which Swarm does not know. A task never starts beside
+// one that is stopping and has the same volume. Pure.
 #pragma once
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/volume_ledger.h"
