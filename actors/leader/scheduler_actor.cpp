@@ -136,11 +136,10 @@ void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
   SchedulerState& state = self->state;
   if (const NodePtr node = changed.nodes->find(changed.changed)) {
     state.placer.upsert_node(node);
-    state.volumes.node_is(*node);
-    log_homes(self);
   } else {
     state.placer.remove_node(changed.changed);
   }
+  state.volumes.node_is(changed.changed, state.placer.node(changed.changed));
   queue_again(self);
 }
 
@@ -191,11 +190,12 @@ void place(SchedulerSelf self, const PlaceNow& now) {
   if (now.again) state.fresh.merge(std::exchange(state.held, {}));
   std::vector<plan::WaitingTask> batch;
   batch.reserve(state.fresh.size());
+  const WallTime time = state.args.world->clock->now();
   plan::Placements with_volumes;  // first, because they have no choice
   for (const auto& [id, waiting] : state.fresh)
-    if (!plan::place_with_volumes(waiting, state.volumes, state.placer, with_volumes)) batch.push_back(waiting);
+    if (!plan::place_with_volumes(waiting, state.volumes, state.placer, time, with_volumes)) batch.push_back(waiting);
   carry_out(self, with_volumes);
-  carry_out(self, state.placer.place(batch, state.args.world->clock->now()));
+  carry_out(self, state.placer.place(batch, time));
   state.fresh.clear();
   log_homes(self);
 }
@@ -237,7 +237,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   on_cluster(self, args.seed->cluster);
   for (const NodePtr& node : args.seed->nodes) {
     state.placer.upsert_node(node);
-    state.volumes.node_is(*node);
+    state.volumes.node_is(node->id(), node.get());
   }
   for (const ServicePtr& service : args.seed->services) state.volumes.service_is(service, false);
   for (const auto& [task, spec] : args.seed->tasks) {

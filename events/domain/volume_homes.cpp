@@ -50,6 +50,14 @@ void move_home(const Cluster& state, const VolumeHome* from, const VolumeHome& t
   if (!to.node_id().empty()) describe(*decision.events.emplace_back(event_for(state.id())).mutable_volume_placed(), to);
 }
 
+Result<void> check_new_home(const Cluster& state, const VolumeHome& home) {
+  constexpr std::size_t kNameMax = 255;
+  if (home.volume().empty() || home.volume().size() > kNameMax || home.service().size() > kNameMax)
+    return Refusal{Errc::invalid, "names of volumes and services have 1 to 255 characters"};
+  if (state.volumes_size() < kHomesMax) return {};
+  return Refusal{Errc::exhausted, "too many owned volumes: a cluster has at most " + std::to_string(kHomesMax)};
+}
+
 Result<void> check_one_node(const std::vector<const VolumeHome*>& homes) {
   std::string list;
   const VolumeHome* first = nullptr;
@@ -79,7 +87,7 @@ std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string
   return homes;
 }
 
-Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::vector<Key>& forget) {
+Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget) {
   Decision decision;
   int room = kHomesMax - state.volumes_size();
   for (const Key& key : forget) {
@@ -90,7 +98,8 @@ Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const
     ++room;
   }
   for (const VolumeHome& home : seen) {
-    const VolumeHome* known = find(state, {home.volume(), home.service()});
+    const Key key{home.volume(), home.service()};
+    const VolumeHome* known = forget.contains(key) ? nullptr : find(state, key);
     if (known == nullptr ? room-- > 0 : known->index() < home.index()) move_home(state, known, home, decision);
   }
   return decision;
@@ -100,6 +109,13 @@ Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, cons
   std::vector<const VolumeHome*> homes = of_volume(state, command.volume());
   if (!command.service().empty())
     std::erase_if(homes, [&](const VolumeHome* home) { return home->service() != command.service(); });
+  VolumeHome unused;  // by this service, so far
+  unused.set_volume(command.volume());
+  unused.set_service(command.service());
+  if (homes.empty() && to != nullptr && !command.service().empty()) {
+    if (auto room = check_new_home(state, unused); !room) return room.refusal();
+    homes.push_back(&unused);
+  }
   if (homes.empty()) {
     const std::string owner =
         command.service().empty() ? "no service owns" : "service " + command.service() + " does not own";

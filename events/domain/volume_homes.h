@@ -7,6 +7,7 @@
 // "data" on different nodes, and a stack that is removed and deployed again finds its data. Pure.
 #pragma once
 #include <compare>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,9 +27,11 @@ const VolumeHome* find(const Cluster& state, const Key& key);                   
 std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string& volume);  // of all services
 
 // Logs where tasks have used volumes. `index` of each is that of the record that shows the use: a home that was changed
-// after that record stays. Homes beyond kHomesMax are not logged.
-Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::vector<Key>& forget);
-// `to`: the node of command.node_id, or nullptr. Refused: no slot owns it; several do, on different nodes.
+// after that record stays. One that is in both lists moves without leaving data behind. Homes beyond kHomesMax are not
+// logged.
+Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget);
+// `to`: the node of command.node_id, or nullptr. Refused: no slot owns it, unless the command names service and node;
+// several do, on different nodes.
 Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to);
 
 bool is_about_volume(const Event& event);

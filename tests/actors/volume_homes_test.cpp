@@ -266,18 +266,80 @@ TEST_F(VolumeHomesTest, TheLabelLetsAWaitingTaskGo) {
   EXPECT_EQ(ran_on[1].size(), 2U);
 }
 
-TEST_F(VolumeHomesTest, AVolumeThatItsNodeMountsFromElsewhereHasNoHome) {
-  const std::string first = start();
-  Command command;
-  command.mutable_describe_node()->set_node_id(first);
-  *command.mutable_describe_node()->mutable_description() = description_of(first);
-  command.mutable_describe_node()->mutable_description()->add_mounted_volumes("data");
-  EXPECT_EQ(give(command).code(), 0U);
-  pass(1s);
-  EXPECT_EQ(home().volume(), "");
+TEST_F(VolumeHomesTest, AVolumeWithMountOptionsMovesOnlyToNodesThatHaveItToo) {
+  const auto create_on = [&](const std::string& node) {
+    Command command;
+    command.mutable_describe_node()->set_node_id(node);
+    *command.mutable_describe_node()->mutable_description() = description_of(node);
+    command.mutable_describe_node()->mutable_description()->add_mounted_volumes("data");
+    EXPECT_EQ(give(command).code(), 0U);
+  };
+  const std::string first = swarm.host(3).id();
+  const std::string second = swarm.host(4).id();
+  create_on(first);
+  EXPECT_EQ(start(), first);
   set_availability(first, NodeSpec::DRAIN);
   pass(2s);
-  EXPECT_EQ(ran_on[1].size(), 2U);
+  EXPECT_TRUE(running().empty());
+  create_on(second);
+  pass(2s);
+  EXPECT_EQ(only_machine(), second);
+  EXPECT_EQ(home().node_id(), second);
+  EXPECT_EQ(home().left_on(), "");
+}
+
+TEST_F(VolumeHomesTest, AReaderFollowsTheVolumeWithoutOwningIt) {
+  const std::string first = start();
+  crowd(first);
+  spec.set_name("backup");
+  mount().set_read_only(true);
+  start();
+  EXPECT_EQ(running("backup"), (std::multimap<std::uint64_t, std::string>{{1, first}}));
+  read([](const View& view) { EXPECT_EQ(view.cluster()->volumes_size(), 1); });
+}
+
+TEST_F(VolumeHomesTest, ServicesThatWaitedForOneVolumeGoOnTogether) {
+  const std::string first = start();
+  spec.set_name("backup");
+  start();
+  set_availability(first, NodeSpec::DRAIN);
+  pass(2s);
+  EXPECT_EQ(release().code(), 0U);
+  pass(2s);
+  EXPECT_EQ(running().size(), 1U);
+  EXPECT_EQ(running("backup"), running());
+}
+
+TEST_F(VolumeHomesTest, AServiceWithAnotherNameWaitsUntilTheRemovedOneHasStopped) {
+  const std::string first = start();
+  remove();
+  spec.set_name("postgres");
+  deploy();
+  swarm.pass(1s);  // no container gets an answer, so the old one is still stopping
+  EXPECT_EQ(why_waiting(), "volume data is on " + first + ", where the previous task has to stop first");
+  pass(2s);
+  EXPECT_EQ(running("postgres"), (std::multimap<std::uint64_t, std::string>{{1, first}}));
+}
+
+TEST_F(VolumeHomesTest, AReleaseThatWasNotNeededLosesNothing) {
+  const std::string first = start();
+  crowd(first);
+  EXPECT_EQ(release().code(), 0U);
+  update();
+  pass(3s);
+  EXPECT_EQ(ran_on[1], MachineIds{first});
+  EXPECT_EQ(home().node_id(), first);
+}
+
+TEST_F(VolumeHomesTest, AHomeCanBeNamedBeforeTheServiceExists) {
+  const std::string filled = swarm.host(4).id();
+  crowd(filled);
+  Command command;
+  command.mutable_release_volume()->set_volume("data");
+  command.mutable_release_volume()->set_service("db");
+  command.mutable_release_volume()->set_node_id(filled);
+  EXPECT_EQ(give(command).code(), 0U);
+  EXPECT_EQ(start(), filled);
 }
 
 TEST(VolumesThatNobodyOwnsTest, MoveAsInSwarm) {

@@ -170,6 +170,11 @@ void Placer::place_on(const WaitingTask& waiting, std::string_view node_id, Plac
   claim(waiting, table_.number_of(node_id), Demand{*waiting.spec}, out);
 }
 
+const Node* Placer::node_of(std::string_view task_id) const {
+  const auto holding = holdings_.find(Key{task_id});
+  return holding == holdings_.end() ? nullptr : table_.ledger(holding->second.node).node();
+}
+
 const Node* Placer::node(std::string_view id) const {
   const NodeLedger* ledger = table_.find(id);
   return ledger == nullptr ? nullptr : ledger->node();

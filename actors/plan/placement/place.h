@@ -87,7 +87,10 @@ class Placer {
   // For a task that must go to one node. REQUIRES that it has no failure there, and is not placed.
   void place_on(const WaitingTask& waiting, std::string_view node_id, Placements& out);
   bool has_placed(std::string_view task_id) const { return holdings_.contains(Key{task_id}); }
-  const Node* node(std::string_view id) const;  // nullptr: there is none
+  // REQUIRES node(node_id).
+  std::uint32_t active_tasks(std::string_view node_id) const { return table_.find(node_id)->active_tasks(); }
+  const Node* node_of(std::string_view task_id) const;  // that it holds or claims; nullptr: none
+  const Node* node(std::string_view id) const;          // nullptr: there is none
 
  private:
   // There may be millions of them: keys are hashes of task ids, which are random, and what few have is kept apart.

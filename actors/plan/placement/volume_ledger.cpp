@@ -25,7 +25,6 @@ void VolumeLedger::cluster_is(ClusterPtr cluster) {
     const VolumeHome* logged = volume_homes::find(*cluster_, entry.first);
     return logged != nullptr && logged->index() > entry.second.index();
   });
-  std::erase_if(mounted_, [this](const Key& key) { return volume_homes::find(*cluster_, key) == nullptr; });
 }
 
 bool VolumeLedger::service_is(const ServicePtr& service, bool removed) {
@@ -61,13 +60,21 @@ void VolumeLedger::seeded() {
   for (const auto& [key, users] : users_) review(key);
 }
 
-void VolumeLedger::node_is(const Node& node) {
-  for (const std::string& volume : node.description().mounted_volumes()) {
-    for (const VolumeHome* home : volume_homes::of_volume(*cluster_, volume))
-      if (home->node_id() == node.id()) mounted_.insert({volume, home->service()});
-    for (auto at = unlogged_.lower_bound({volume, {}}); at != unlogged_.end() && at->first.volume == volume;)
-      at = at->second.node_id() == node.id() ? unlogged_.erase(at) : std::next(at);
+void VolumeLedger::node_is(const std::string& id, const Node* node) {
+  if (const auto before = mounted_on_.extract(id))
+    for (const std::string& volume : before.mapped())
+      if (mounting_[volume].erase(id); mounting_[volume].empty()) mounting_.erase(volume);
+  if (node == nullptr) return;
+  for (const std::string& volume : node->description().mounted_volumes()) {
+    mounting_[volume].insert(id);
+    mounted_on_[id].push_back(volume);
   }
+}
+
+const std::set<std::string>& VolumeLedger::nodes_mounting(const std::string& volume) const {
+  static const std::set<std::string> kNone;
+  const auto nodes = mounting_.find(volume);
+  return nodes == mounting_.end() ? kNone : nodes->second;
 }
 
 bool VolumeLedger::waits() const { return settings::is_on(cluster_->spec(), settings::kVolumesWait); }
@@ -80,11 +87,6 @@ const VolumeHome* VolumeLedger::find(const Key& key) const {
 bool VolumeLedger::owns(const User& user) const {
   const auto service = services_.find(user.task->service_id());
   return service != services_.end() && service::owns(service->second->spec(), user.volume);
-}
-
-bool VolumeLedger::is_mounted(const Key& key, const std::string& node_id) const {
-  const Node* node = find_node_(node_id);
-  return node != nullptr && std::ranges::binary_search(node->description().mounted_volumes(), key.volume);
 }
 
 // The task that shows where the data is: the newest wanted one that has started, unless such tasks are on several
@@ -112,7 +114,7 @@ void VolumeLedger::see(const Key& key, const Task& task) {
   const VolumeHome* known = find(key);
   if (known != nullptr && (known->node_id() == task.node_id() || known->index() >= task.revision())) return;
   const Node* node = find_node_(task.node_id());
-  if (node == nullptr || is_mounted(key, node->id())) return;
+  if (node == nullptr) return;
   const VolumeHome* logged = volume_homes::find(*cluster_, key);
   if (logged != nullptr && logged->node_id() == node->id()) return void(unlogged_.erase(key));
   VolumeHome& home = unlogged_[key];
@@ -123,51 +125,72 @@ void VolumeLedger::see(const Key& key, const Task& task) {
   home.set_index(task.revision());
 }
 
+// A node that does not answer may have started its task.
+void VolumeLedger::see_unanswered(const Key& key) {
+  for (const auto& [id, user] : users_.at(key)) {
+    const Task& task = *user.task;
+    if (!live(task) || task.desired() < TASK_RUNNING || !is_on_its_node(task) || !owns(user)) continue;
+    const Node* node = find_node_(task.node_id());
+    if (node != nullptr && node->status().state() != NodeStatus::READY) see(key, task);
+  }
+}
+
 // Not the data that this service has given up.
 const VolumeHome* VolumeLedger::shared_home(const Key& key, const std::function<bool(const Node&)>& suitable) const {
+  std::vector<const VolumeHome*> homes;
+  for (auto at = unlogged_.lower_bound({key.volume, {}}); at != unlogged_.end() && at->first.volume == key.volume; ++at)
+    homes.push_back(&at->second);
+  for (const VolumeHome* logged : volume_homes::of_volume(*cluster_, key.volume))
+    homes.push_back(find({key.volume, logged->service()}));
+  std::ranges::stable_sort(homes, std::greater{}, &VolumeHome::index);
   const VolumeHome* own = find(key);
-  for (const VolumeHome* logged : volume_homes::of_volume(*cluster_, key.volume)) {
-    const VolumeHome* other = find({key.volume, logged->service()});
+  for (const VolumeHome* other : homes) {
     const Node* node = find_node_(other->node_id());
     if (node != nullptr && suitable(*node) && (own == nullptr || own->left_on() != other->hostname())) return other;
   }
   return nullptr;
 }
 
-std::vector<VolumeHome> VolumeLedger::homes_of(const Task& task, const SpecVersion& spec,
-                                               const std::function<bool(const Node&)>& suitable) {
-  std::vector<VolumeHome> homes;
+std::vector<VolumeLedger::Followed> VolumeLedger::followed_by(const Task& task, const SpecVersion& spec,
+                                                              const std::function<bool(const Node&)>& suitable) {
+  std::vector<Followed> followed;
   const auto service = services_.find(task.service_id());
-  if (service == services_.end()) return homes;
-  for (const service::LocalVolume& volume : service::local_volumes(spec.spec(), task.slot())) {
+  if (service == services_.end()) return followed;
+  for (service::LocalVolume& volume : service::local_volumes(spec.spec(), task.slot())) {
     const Key key{volume.name, spec.spec().name()};
-    if (!service::owns(service->second->spec(), volume) || !users_.contains(key)) continue;
-    for (const auto& [id, user] : users_.at(key)) {  // a node that does not answer may have started its task
-      const Task& other = *user.task;
-      if (!live(other) || other.desired() < TASK_RUNNING || !is_on_its_node(other)) continue;
-      const Node* node = find_node_(other.node_id());
-      if (node != nullptr && node->status().state() != NodeStatus::READY) see(key, other);
-    }
+    if (!service::follows(service->second->spec(), volume) || !users_.contains(key)) continue;
+    see_unanswered(key);
     const VolumeHome* home = find(key);
     if (home == nullptr || home->node_id().empty()) home = shared_home(key, suitable);
-    if (home != nullptr && !is_mounted(key, home->node_id())) homes.push_back(*home);
+    followed.push_back({std::move(volume), home == nullptr ? VolumeHome{} : *home});
   }
-  return homes;
+  return followed;
 }
 
-std::vector<const Task*> VolumeLedger::users_of(const Key& key, const std::string& node_id) const {
-  std::vector<const Task*> tasks;
-  const auto users = users_.find(key);
-  if (users == users_.end()) return tasks;
-  for (const auto& [id, user] : users->second)
-    if (user.task->node_id() == node_id && is_on_its_node(*user.task)) tasks.push_back(user.task.get());
-  return tasks;
+std::vector<VolumeLedger::Use> VolumeLedger::uses_of(const std::string& volume) const {
+  std::vector<Use> uses;
+  for (auto at = users_.lower_bound({volume, {}}); at != users_.end() && at->first.volume == volume; ++at) {
+    for (const auto& [id, user] : at->second) {
+      const Task& task = *user.task;
+      const auto service = services_.find(task.service_id());
+      const bool exists = service != services_.end();
+      uses.push_back({&task, user.volume.writable && is_on_its_node(task) && !(exists && wanted(task)),
+                      exists && service::follows(service->second->spec(), user.volume)});
+    }
+  }
+  return uses;
 }
 
 VolumeLedger::Changes VolumeLedger::changes() const {
-  Changes changes{{}, {mounted_.begin(), mounted_.end()}};
-  for (auto at = unlogged_.begin(); at != unlogged_.end() && changes.seen.size() < kHomesPerRecord; ++at)
-    changes.seen.push_back(at->second);
+  Changes changes;
+  for (auto at = unlogged_.begin(); at != unlogged_.end() && changes.seen.size() < kHomesPerRecord; ++at) {
+    const auto& [key, home] = *at;
+    changes.seen.push_back(home);
+    const VolumeHome* before = volume_homes::find(*cluster_, key);
+    const std::set<std::string>& sharing = nodes_mounting(key.volume);
+    if (before != nullptr && sharing.contains(before->node_id()) && sharing.contains(home.node_id()))
+      changes.forget.insert(key);  // no data is left behind
+  }
   make_room(changes);
   return changes;
 }
@@ -181,11 +204,11 @@ void VolumeLedger::make_room(Changes& changes) const {
   if (surplus <= 0) return;
   std::vector<std::pair<std::uint64_t, Key>> unused;
   for (const VolumeHome& home : cluster_->volumes())
-    if (Key key{home.volume(), home.service()}; !users_.contains(key) && !mounted_.contains(key))
+    if (Key key{home.volume(), home.service()}; !users_.contains(key))
       unused.emplace_back(home.index(), std::move(key));
   std::ranges::sort(unused);
   unused.resize(std::min(unused.size(), static_cast<std::size_t>(surplus)));
-  for (auto& [index, key] : unused) changes.forget.push_back(std::move(key));
+  for (auto& [index, key] : unused) changes.forget.insert(std::move(key));
 }
 
 }  // namespace skein::plan

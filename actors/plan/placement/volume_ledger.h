@@ -31,21 +31,32 @@ class VolumeLedger {
   bool service_is(const ServicePtr& service, bool removed);  // false: it does not concern volumes
   void task_is(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding = false);
   void seeded();
-  void node_is(const Node& node);
+  void node_is(const std::string& id, const Node* node);  // nullptr: it was removed
 
-  // The homes that a waiting task's slot owns, those without a node left out. A volume that the slot has not used yet
-  // is at the home that another service has for it, if that node is `suitable`.
-  std::vector<VolumeHome> homes_of(const Task& task, const SpecVersion& spec,
-                                   const std::function<bool(const Node&)>& suitable);
-  // The tasks on that node which have the volume and have not ended.
-  std::vector<const Task*> users_of(const Key& key, const std::string& node_id) const;
+  // A volume that a waiting task follows (owned_volumes.h).
+  struct Followed {
+    service::LocalVolume volume;
+    // Its own, or else that of another service with this volume if that node is suitable. No node: there is none.
+    VolumeHome home;
+  };
+  std::vector<Followed> followed_by(const Task& task, const SpecVersion& spec,
+                                    const std::function<bool(const Node&)>& suitable);
+
+  struct Use {
+    const Task* task = nullptr;
+    bool is_stopping = false;  // it may write, and its service does not want it any more
+    bool follows = false;
+  };
+  std::vector<Use> uses_of(const std::string& volume) const;  // by the tasks of all services
+  // The nodes on which a volume of this name was created with mount options, so that its data may be elsewhere.
+  const std::set<std::string>& nodes_mounting(const std::string& volume) const;
   bool waits() const;  // the setting volumes.wait
 
   struct Changes {
     std::vector<VolumeHome> seen;
-    std::vector<Key> forget;
+    std::set<Key> forget;
   };
-  bool has_changes() const { return !unlogged_.empty() || !mounted_.empty(); }
+  bool has_changes() const { return !unlogged_.empty(); }
   Changes changes() const;  // for volume_homes::record
 
  private:
@@ -57,7 +68,7 @@ class VolumeLedger {
 
   const VolumeHome* find(const Key& key) const;
   bool owns(const User& user) const;
-  bool is_mounted(const Key& key, const std::string& node_id) const;
+  void see_unanswered(const Key& key);
   const Task* witness(const Users& users, bool has_home) const;
   void review(const Key& key);
   void see(const Key& key, const Task& task);
@@ -66,11 +77,12 @@ class VolumeLedger {
 
   FindNode find_node_;
   ClusterPtr cluster_ = std::make_shared<const Cluster>();
-  std::map<std::string, ServicePtr> services_;       // by id
-  std::map<Key, Users> users_;                       // no entry is empty
-  std::map<std::string, std::set<Key>> by_service_;  // the keys of users_, by the name of the service
-  std::map<Key, VolumeHome> unlogged_;               // index: the revision of the task that shows it
-  std::set<Key> mounted_;                            // logged, but the node says that the data is elsewhere
+  std::map<std::string, ServicePtr> services_;                  // by id
+  std::map<Key, Users> users_;                                  // no entry is empty
+  std::map<std::string, std::set<Key>> by_service_;             // the keys of users_, by the name of the service
+  std::map<Key, VolumeHome> unlogged_;                          // index: the revision of the task that shows it
+  std::map<std::string, std::set<std::string>> mounting_;       // node ids, by volume
+  std::map<std::string, std::vector<std::string>> mounted_on_;  // the same, by node
 };
 
 }  // namespace skein::plan

@@ -20,8 +20,8 @@ bool mentions(const std::string& name, std::string_view field) {
 bool is_plain_local_volume(const Mount& mount) {
   const bool local = mount.volume_driver().empty() || mount.volume_driver() == "local";
   const std::string& name = mount.source();
-  return mount.type() == Mount::VOLUME && local && mount.volume_options().empty() && !mount.read_only() &&
-         !name.empty() && !mentions(name, ".Task.ID") && !mentions(name, ".Task.Name") && !mentions(name, ".Node.");
+  return mount.type() == Mount::VOLUME && local && mount.volume_options().empty() && !name.empty() &&
+         !mentions(name, ".Task.ID") && !mentions(name, ".Task.Name") && !mentions(name, ".Node.");
 }
 
 // Without spaces, and without the dashes that remove the spaces around it.
@@ -56,13 +56,16 @@ std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t sl
   if (is_global(spec)) return volumes;
   for (const Mount& mount : spec.task().container().mounts())
     if (is_plain_local_volume(mount))
-      volumes.push_back({filled_in(mount.source(), spec.name(), slot), mentions(mount.source(), kSlotField)});
+      volumes.push_back(
+          {filled_in(mount.source(), spec.name(), slot), mentions(mount.source(), kSlotField), !mount.read_only()});
   return volumes;
 }
 
-bool owns(const ServiceSpec& current, const LocalVolume& volume) {
+bool follows(const ServiceSpec& current, const LocalVolume& volume) {
   return (volume.by_slot || has_one_slot(current)) && !has_disposable_volumes(current);
 }
+
+bool owns(const ServiceSpec& current, const LocalVolume& volume) { return volume.writable && follows(current, volume); }
 
 bool owns_volumes(const ServiceSpec& spec) {
   return std::ranges::any_of(local_volumes(spec, 1), [&](const LocalVolume& volume) { return owns(spec, volume); });

@@ -2,7 +2,8 @@
 //
 // A slot owns a writable, named volume of the driver `local` without mount options, if its service has one replica (a
 // job: one completion), or if the name contains the slot. Nothing is owned by global services, with the label
-// skein.volumes=disposable, or under a name that differs for each task or node. Pure.
+// skein.volumes=disposable, or under a name that differs for each task or node. A slot that only reads such a volume
+// follows it to its node, but does not own it. Pure.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -12,17 +13,19 @@
 
 namespace skein::service {
 
-// A volume that a slot may own.
+// A volume that a slot may own or follow.
 struct LocalVolume {
   // With the slot and the service's name filled in. Other templates stay as they are written; if one of them uses the
   // slot, its number is appended.
   std::string name;
   bool by_slot = false;
+  bool writable = false;
 };
 std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot);
 
 // `current`: the service's spec. Scaling and labels replace no task, so the spec of a task cannot tell.
-bool owns(const ServiceSpec& current, const LocalVolume& volume);
+bool follows(const ServiceSpec& current, const LocalVolume& volume);
+bool owns(const ServiceSpec& current, const LocalVolume& volume);  // follows it, and may write
 bool owns_volumes(const ServiceSpec& spec);
 
 }  // namespace skein::service
