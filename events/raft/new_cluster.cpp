@@ -16,6 +16,8 @@ constexpr std::uint64_t kTellAgainMax = 50;  // ticks
 }  // namespace
 
 Result<LogIndex> Raft::epoch_began() const {
+  // A restore without an epoch begins anew, too: the record that opens its term names the members.
+  if (role_ == Role::leader && term_start_ > LogIndex{1} && membership_.index() == term_start_) return term_start_;
   if (epoch_of(term()) == 0) return LogIndex{};
   const auto before = last_not_newer_than(log_, log_.last().index, Term{epoch_of(term()) << kEpochShift});
   if (!before) return before.refusal();

@@ -10,6 +10,8 @@ constexpr std::int64_t kSampleLife_ns = 2 * kSecondNs;  // managers answer each 
 // Smaller differences are errors of measurement: between two system calls, and over the network.
 constexpr std::int64_t kOwnClockError_ns = 1'000'000;
 constexpr std::int64_t kPeerClockError_ns = kSecondNs;
+// Without a step, records keep the time of the last one until the clock has caught up, and their order by time is lost.
+constexpr std::int64_t kUnloggedBackMax_ns = kSecondNs;
 
 bool clocks_agree(std::int64_t a_ns, std::int64_t b_ns) { return std::abs(a_ns - b_ns) <= kClockTolerance_ns; }
 
@@ -47,7 +49,7 @@ void ClusterTime::adjust(std::int64_t offset_ns, ClockReading now) {
 }
 
 void ClusterTime::follow(std::int64_t leader_time_ns, ClockReading now) {
-  const bool own = leader_time_ns <= 0 || clocks_agree(leader_time_ns, now.wall_ns);
+  const bool own = leader_time_ns <= 0 || std::abs(leader_time_ns - now.wall_ns) <= kPeerClockError_ns;
   adjust(own ? now.offset_ns() : leader_time_ns - now.steady_ns, now);
 }
 
@@ -62,7 +64,7 @@ void ClusterTime::without_leader(const std::vector<std::string>& others, ClockRe
 
 void ClusterTime::begin_leading(std::int64_t last_record_ns, ClockReading now) {
   const std::int64_t log_offset = last_record_ns - now.steady_ns;
-  if (log_offset - offset_ns_ > kClockTolerance_ns) offset_ns_ = log_offset;
+  if (log_offset - offset_ns_ > kUnloggedBackMax_ns) offset_ns_ = log_offset;
   confirmed_ = true;
   wanted_ticks_ = 0;
 }
@@ -73,8 +75,10 @@ std::optional<std::int64_t> ClusterTime::lead(const std::vector<std::string>& ot
     wanted_ticks_ = 0;
     return std::nullopt;
   }
-  if (clocks_agree(*agreed, offset_ns_)) {
-    adjust(*agreed, now);
+  const bool goes_back = offset_ns_ - *agreed > kUnloggedBackMax_ns;
+  const bool is_exact = *agreed == now.offset_ns();  // a peer's clock seems behind by the delay of its messages
+  if (clocks_agree(*agreed, offset_ns_) && !(goes_back && is_exact)) {
+    adjust(goes_back ? offset_ns_ : *agreed, now);
     return std::nullopt;
   }
   wanted_ticks_ = clocks_agree(*agreed, wanted_ns_) ? std::min(wanted_ticks_ + 1, kTicksBeforeStep) : 1;

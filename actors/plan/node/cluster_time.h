@@ -1,8 +1,8 @@
 // ClusterTime: the time that one manager stamps records with and decides by (docs/dev/design/time.md).
 //
 // It runs with the machine's monotonic clock, so it does not jump when a wall clock is set. A follower takes it from
-// the leader. A leader keeps it at the wall clocks on which a majority of the voters agree: it corrects a difference
-// within kClockTolerance_ns by itself, and reports a larger one as a step, which the caller must log first.
+// the leader. A leader keeps it at the wall clocks on which a majority of the voters agree: it corrects a small
+// difference by itself, and reports a larger one as a step, which the caller must log first.
 // Pure: readings of the clocks are handed in.
 #pragma once
 #include <cstdint>
