@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <utility>
 
 #include "events/base/epoch.h"
@@ -15,6 +16,13 @@ constexpr std::int64_t kRetryMaxNs = 300 * kSecondNs;
 constexpr std::int64_t kLookNs = 60 * kSecondNs;
 
 std::int64_t retry_after(int failures) { return std::min(kSecondNs << std::min(failures, 20), kRetryMaxNs); }
+
+// This node's clock is far ahead of the issuer's: `next` would be due at once, and is hardly newer than `current`.
+bool gains_nothing(const PeerIdentity& current, const PeerIdentity& next, WallTime now) {
+  const std::int64_t life = next.valid_until.ns - next.valid_from.ns - kBackdatedNs;
+  return now.ns >= next.valid_until.ns - life / 2 &&
+         std::abs(next.valid_until.ns - current.valid_until.ns) < life / 100;
+}
 
 }  // namespace
 
@@ -105,6 +113,11 @@ Result<void> Renewal::renew() {
   if (!request) return request.refusal();
   auto issued = parts_.ask(request->csr_pem);
   if (!issued) return issued.refusal();
+  if (const auto next = read_identity(issued->cert_pem());
+      next && gains_nothing(parts_.identity.credentials()->self, *next, parts_.clock.now())) {
+    const std::lock_guard lock{mutex_};
+    if (is_as_wished()) return Refusal{Errc::unavailable, "the clock of this node is ahead of the cluster's time"};
+  }
   return parts_.identity.replace({request->key_pem, issued->cert_pem(), issued->root_ca_cert_pem(), {}},
                                  parts_.clock.now());
 }

@@ -257,9 +257,10 @@ std::shared_ptr<SegmentStore> SwarmMembership::open_segments(const EventLog& log
 // Signs by a key that follows from the data key: that one is a manager's own, and lasts as long as its log.
 std::shared_ptr<LogHeads> SwarmMembership::open_heads(const ManagerHalf& half) const {
   const NodeFile own = file();
-  return std::make_shared<LogHeads>(LogHeads::Parts{
-      half.log, half.segments, parts_.dir, lock_->data_key(), own.cluster_id, own.node_id,
-      [this] { return system_->gateway(); }, [this] { return identity_->credentials(); }, parts_.clock, parts_.heads});
+  return std::make_shared<LogHeads>(LogHeads::Parts{half.log, half.segments, parts_.dir, lock_->data_key(),
+                                                    own.cluster_id, own.node_id, [this] { return system_->gateway(); },
+                                                    [this] { return identity_->credentials(); }, parts_.clock,
+                                                    head_settings()});
 }
 
 ManagerParts SwarmMembership::manager_parts(const ManagerHalf& half, LogStart start) const {

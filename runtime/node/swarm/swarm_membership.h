@@ -112,6 +112,7 @@ class SwarmMembership {
   Result<void> begin_restored(EventLog& log, LogStart& start);
   std::vector<std::string> ignored_managers() const;
   bool gives_way() const;
+  HeadSettings head_settings() const;
   std::shared_ptr<ManagerEndpoint> endpoint_for_others();
   Result<void> filter_caller(const PeerIdentity& caller);
   void watch_former_managers();  // a thread's loop

@@ -69,6 +69,14 @@ bool SwarmMembership::gives_way() const {
   return file_.restore && file_.restore->status.gives_way();
 }
 
+// A witness that has accepted a head of this log would refuse those of the real manager, which has the same key.
+HeadSettings SwarmMembership::head_settings() const {
+  HeadSettings settings = parts_.heads;
+  const std::optional<RestoreNote> note = file().restore;
+  if (note && (note->status.mode == plan::RestoreMode::drill || note->status.gives_way())) settings.urls.clear();
+  return settings;
+}
+
 std::shared_ptr<ManagerEndpoint> SwarmMembership::endpoint_for_others() {
   if (!gives_way()) return system_->endpoint();
   return unconfirmed_endpoint(system_->endpoint(), [this] { return gives_way(); });

@@ -66,7 +66,7 @@ class WrongClockTest(unittest.TestCase):
                 self.assertEqual([json.loads(line)["id"] for line in lines.splitlines()],
                                  [node.get("/configs/last")["ID"]], form)
             node.skein("log", "verify")
-            node.skein("replay")
+            node.skein("log", "replay")
             node.stop()
             node.start()
         wait_until(lambda: node.log().count("has a new certificate") == 2, "it replaces the one from the future")
