@@ -17,6 +17,7 @@ constexpr std::int64_t kDiffersFor_ns = 3 * kSecondNs;
 // A late message of a daemon that has been restarted causes two returns.
 constexpr int kReturnsOfTwoMachines = 3;
 constexpr std::int64_t kReturnsForgotten_ns = 30 * kSecondNs;
+constexpr std::int64_t kReportedAgain_ns = 30 * kSecondNs;  // tasks run twice for as long as it lasts
 constexpr std::size_t kAgentsKept = 8;
 constexpr std::size_t kAddressShownMax = 64;
 
@@ -50,7 +51,9 @@ bool NodeWarnings::hear_hello(const wire::AgentHello& hello, std::int64_t steady
   if (!returns) return false;
   returned_ns_ = steady_ns;
   returns_ = std::min(returns_ + 1, kReturnsOfTwoMachines);
-  if (returns_ < kReturnsOfTwoMachines || !machines_.empty()) return false;
+  if (returns_ < kReturnsOfTwoMachines) return false;
+  if (!machines_.empty() && steady_ns - reported_ns_ < kReportedAgain_ns) return false;
+  reported_ns_ = steady_ns;
   const auto [first, second] = std::minmax(agents_[0].addr, agents_[1].addr);
   machines_ = first == second ? "both at " + first : first + " and " + second;
   return true;

@@ -23,7 +23,7 @@ inline constexpr std::string_view kWarningSeparator = "; ";
 
 class NodeWarnings {
  public:
-  // Call it with each message of the node's agent. True: text() has changed.
+  // Call it with each message of the node's agent. True: text() has changed, or is to be logged again.
   bool hear(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns);
   const std::string& text() const { return text_; }  // empty: nothing is wrong
 
@@ -41,6 +41,7 @@ class NodeWarnings {
   std::deque<Agent> agents_;   // those that had the session last; the current one is first
   int returns_ = 0;            // of agents that had lost the session to another
   std::int64_t returned_ns_ = 0;
+  std::int64_t reported_ns_ = 0;
   std::string machines_;  // as reported; empty: there is one
   std::string text_;
 };

@@ -44,6 +44,12 @@ TEST_F(NodeWarningsTest, AgentsThatTakeTurnsAreReportedUntilOneStops) {
   EXPECT_EQ(warnings.text(), "");
 }
 
+TEST_F(NodeWarningsTest, TwoMachinesAreLoggedTwiceAMinute) {
+  int logged = 0;
+  for (int second = 0; second < 120; ++second) logged += hello(1 + second % 2, "10.0.0.1", second) ? 1 : 0;
+  EXPECT_EQ(logged, 4);
+}
+
 TEST_F(NodeWarningsTest, AgentsOfAnEarlierReleaseDifferByAddress) {
   for (int turn = 0; turn < 5; ++turn) hello(0, turn % 2 == 0 ? "10.0.0.2" : "10.0.0.1", turn);
   EXPECT_EQ(warnings.text(), "two machines use the identity of this node (10.0.0.1 and 10.0.0.2)");
