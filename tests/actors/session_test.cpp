@@ -137,7 +137,7 @@ TEST_F(SessionTest, ALeaderThatFallsSilentIsLeft) {
   start({"a", "b"});
   const std::string first = last().addr;
   welcome(last(), 3);
-  actors.pass(21s);
+  for (int seconds = 0; seconds < 21 && wire.calls.size() == 1; ++seconds) actors.pass(1s);  // the first beat is drawn
   ASSERT_EQ(wire.calls.size(), 2U);
   EXPECT_TRUE(wire.calls[0]->ended);
   EXPECT_NE(last().addr, first);
