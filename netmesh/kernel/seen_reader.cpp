@@ -38,8 +38,8 @@ std::vector<std::string> keys_of(const std::string& space, const WantedSandbox* 
   if (is_overlay_space(space)) {
     keys.insert(keys.end(), {"net.ipv4.ip_forward", kFiltersBridged, "net.ipv4.conf.all.send_redirects",
                              "net.ipv4.conf.default.send_redirects"});
-    keys.push_back(fmt::format("net.ipv4.conf.{}.rp_filter", kOverlayBridge));
-    keys.push_back(fmt::format("net.ipv4.conf.{}.send_redirects", kOverlayBridge));
+    for (const char* key : {"rp_filter", "send_redirects", "arp_notify"})
+      keys.push_back(fmt::format("net.ipv4.conf.{}.{}", kOverlayBridge, key));
   }
   if (sandbox != nullptr) {
     for (const Label& setting : sandbox->sysctls) keys.push_back(setting.key());

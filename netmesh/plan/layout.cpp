@@ -223,6 +223,8 @@ class LayingOut {
       space.sysctls[fmt::format("net.ipv4.conf.{}.send_redirects", who)] = "0";
     }
     space.sysctls["net.ipv4.ip_forward"] = "1";
+    // The bridge's MAC address changes with the node's address. Tasks would send their answers to the old one.
+    space.sysctls[fmt::format("net.ipv4.conf.{}.arp_notify", kOverlayBridge)] = "1";
     add_egress(space, overlay_space(overlay.network->id()), kIngressLink);
     const Ipv4 any_router = *Ipv4::parse(kAnyRouter);
     space.routes.insert({{}, facts_.subnet.gateway(), kIngressLink, kWayBackTable});

@@ -24,6 +24,7 @@ class AddressChangeTest(unittest.TestCase):
                 asked = [reach.host_name("/run/netns/" + other.netns, host.address, 8080) for _ in range(4)]
                 return set(asked) == {each.name for each in hosts}
 
+            wait_until(lambda: all_answer(other), "all tasks answer, and know their gateways", 90)
             subprocess.run(["ip", "-n", worker.netns, "addr", "add", "10.77.9.9/32", "dev", "eth0"], check=True)
             for host, address in ((worker, "10.77.0.104"), (leader, "10.77.0.101")):
                 change_address(host, address)
@@ -31,7 +32,7 @@ class AddressChangeTest(unittest.TestCase):
                                                           host.name, status=None) == "ready " + host.address,
                            lambda host=host: "the new address is known\n" + host.log()[-3000:], 90)
                 for entry in (host, other):
-                    wait_until(lambda entry=entry: all_answer(entry), "all tasks answer by " + entry.name, 90)
+                    wait_until(lambda entry=entry: all_answer(entry), "all tasks answer by " + entry.name, 20)
             wait_until(lambda: other.docker("node", "inspect", "-f", "{{.ManagerStatus.Addr}}", leader.name) ==
                        "10.77.0.101:2377", "the manager's new address is in the log")
             leader.docker("service", "update", "--detach", "--label-add", "a=b", "web")
