@@ -139,14 +139,19 @@ Result<Response> inspect_network(const ApiContext& context, const Request& reque
   const auto gateway = context.gateway();
   auto network = find_network(of_scope(context, gateway.get(), query.get("scope")), request.capture("id"));
   if (!network) return network.refusal();
+  // Of a network of the swarm that is not an overlay, only the node knows the subnet and the addresses.
+  const bool is_in_log = network->swarm && gateway && network->driver == "overlay";
+  if (network->swarm && !is_in_log)
+    for (const NetworkPtr& here : context.node.carried_networks())
+      if (here->id() == network->id) network->swarm = here;
   Json out = to_json(*network);
   out["Scope"] = network->scope;
-  if (network->swarm && gateway) {
+  if (is_in_log) {
     const NetworkUsers users = read(*gateway, [&](const View& view) { return users_of(view, *network->swarm); });
     add_users(out, *network->swarm, users, gateway->node_id(), query.flag("verbose"));
   }
   const std::string& id = attached_id(*network);
-  const bool tasks_too = network->swarm && !gateway;  // else they were told by the View, or are on no local network
+  const bool tasks_too = network->swarm && !is_in_log;  // else they were told by the View, or are on no local network
   for (const ContainerRecord& container : context.containers.list())
     if (tasks_too || is_standalone(container)) add_container(out, id, container);
   return json_response(out);

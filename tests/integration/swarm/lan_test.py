@@ -6,12 +6,12 @@ from lab import Lab, binary, wait_until
 from reach import Reach
 
 SHOWN = ("{{.Driver}} {{.Scope}} {{.ConfigOnly}} {{.ConfigFrom.Network}} {{.Options}} "
-         "{{range .IPAM.Config}}{{.Subnet}} {{.IPRange}}{{end}}")
+         "{{range .IPAM.Config}}{{.Subnet}} {{.IPRange}}{{end}}{{range .Containers}} {{.IPv4Address}}{{end}}")
 
 
-def configure(host, ip_range, name="wire"):
-    host.docker("network", "create", "--config-only", "--subnet", "10.77.0.0/24", "--ip-range", ip_range, "-o",
-                "parent=eth0", name)
+def configure(host, ip_range):
+    host.docker("network", "create", "--config-only", "--subnet", "10.77.0.0/24", "--ip-range", ip_range, "--gateway",
+                "10.77.0.200", "-o", "parent=eth0", "wire")
 
 
 class LanTest(unittest.TestCase):
@@ -82,6 +82,7 @@ class LanTest(unittest.TestCase):
             host.docker("network", "create", "-d", "macvlan", "--scope", "swarm", "--config-from", "wire", "lan")
             host.create("web", "--network", "lan", "--hostname", "engine%d" % number)
             self.answers("10.77.0.64", "engine%d" % number)
+            shown.append(host.docker("network", "inspect", "-f", SHOWN, "lan"))
             self.lab.cut(host)
             said.append(shown)
         self.assertEqual(*said)
