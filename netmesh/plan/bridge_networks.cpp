@@ -51,7 +51,6 @@ BridgeNetwork bridge_network(const Network& network) {
   out.internal = network.spec().internal();
   out.isolated = !is_on(network, "com.docker.network.bridge.enable_icc");
   out.masquerade = is_on(network, "com.docker.network.bridge.enable_ip_masquerade");
-  out.open_by_ipv6 = option(network, "com.docker.network.bridge.gateway_mode_ipv6", "") == "nat-unprotected";
   for (const IpamConfig& config : network.ipam()) {
     if (is_v6(config.subnet())) {
       out.six = config.gateway() + config.subnet().substr(config.subnet().find('/'));

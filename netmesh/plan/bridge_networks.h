@@ -26,12 +26,11 @@ struct BridgeNetwork {
   std::uint32_t mode = 0;  // of a macvlan or ipvlan
   Subnet subnet;
   Ipv4 gateway;
-  std::string six = {};       // its IPv6 address with prefix length; empty: none
-  std::uint32_t mtu = 1500;   // 0: that of the node's interface
-  bool isolated = false;      // its containers reach each other by published ports only
-  bool internal = false;      // no packet leaves or enters it
-  bool masquerade = true;     // packets that leave it get the node's address
-  bool open_by_ipv6 = false;  // other machines may connect to the IPv6 addresses of its containers
+  std::string six = {};      // its IPv6 address with prefix length; empty: none
+  std::uint32_t mtu = 1500;  // 0: that of the node's interface
+  bool isolated = false;     // its containers reach each other by published ports only
+  bool internal = false;     // no packet leaves or enters it
+  bool masquerade = true;    // packets that leave it get the node's address
   bool is_bridge() const { return kind == "bridge"; }
 };
 using BridgeNetworks = std::map<std::string, BridgeNetwork>;  // by id

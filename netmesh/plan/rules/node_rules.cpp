@@ -170,7 +170,7 @@ RuleSet node_rules6(const std::vector<BridgeNetwork>& bridges) {
   for (const BridgeNetwork& bridge : bridges)
     if (!bridge.six.empty() && bridge.internal) add_internal(rules, bridge);
   for (const BridgeNetwork& bridge : bridges)
-    if (!bridge.six.empty() && !bridge.internal && !bridge.open_by_ipv6) add_forward(rules, bridge);
+    if (!bridge.six.empty() && !bridge.internal) add_forward(rules, bridge);
   return rules;
 }
 

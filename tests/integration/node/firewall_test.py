@@ -53,11 +53,11 @@ class TwoNetworks(unittest.TestCase):
     def serve(self, *flags):
         """Starts the container `web`. -> the path of its namespace"""
         shell_image.load(self.node)
-        self.node.docker("run", "-d", "--name", "web", "-p", "8080:80", *flags, SHELL, "httpd", "-f", "-h", "/data")
-        inside = "/proc/%s/ns/net" % self.node.docker("inspect", "-f", "{{.State.Pid}}", "web")
+        self.node.docker("run", "-d", "--name", "web", "--stop-signal", "KILL", "-p", "8080:80", *flags, SHELL, "httpd",
+                         "-f", "-h", "/data")
         self.reaches(self.near, NODE, 8080)
-        self.reaches(inside, FAR, 80)
-        return inside
+        self.node.docker("exec", "web", "ping", "-c", "1", "-w", "20", FAR)
+        return "/proc/%s/ns/net" % self.node.docker("inspect", "-f", "{{.State.Pid}}", "web")
 
     def reaches(self, netns, address, port):
         wait_until(lambda: connects(netns, address, port), "%s reaches %s:%d" % (netns, address, port), 40)
@@ -153,13 +153,14 @@ class FirewallTest(TwoNetworks):
         self.node.start()
         shell_image.load(self.node)
         self.reaches(self.near, FAR, 80)
-        for name, options in (("a", ()), ("b", ("-o", "com.docker.network.bridge.gateway_mode_ipv6=nat-unprotected"))):
-            self.node.docker("network", "create", "--ipv6", "--subnet", "fd01:%s::/64" % name, *options, name)
-            self.node.docker("run", "-d", "--network", name, "--ip6", "fd01:%s::7" % name, SHELL, "httpd", "-f")
-            self.reaches(self.node.netns, "fd01:%s::7" % name, 80)
-        self.reaches(self.near, "fd01:b::7", 80)
-        self.assertFalse(connects(self.near, "fd01:a::7", 80))
-        self.node.docker("run", "--rm", "--network", "a", SHELL, "ping", "-c", "1", "-w", "20", "fd77::99")
+        self.node.docker("network", "create", "--ipv6", "--subnet", "fd01::/64", "six")
+        self.node.docker("run", "-d", "--name", "web", "--network", "six", "--ip6", "fd01::7", "--cap-add", "NET_ADMIN",
+                         SHELL, "httpd", "-f")
+        self.node.docker("exec", "web", "ip", "-6", "route", "add", "default", "via", "fd01::1")
+        wait_until(lambda: self.node.docker("exec", "web", "sh", "-c", "ping -c 1 -w 1 fd77::99 >/dev/null && echo yes",
+                                            status=None), "the container reaches the neighbour")
+        self.reaches(self.node.netns, "fd01::7", 80)
+        self.assertFalse(connects(self.near, "fd01::7", 80))
         self.assertEqual(self.on_node("sysctl -n net.ipv6.conf.docker0.accept_ra"), "0\n")
         self.assertNotIn("not applied", self.node.log())
 
