@@ -151,8 +151,10 @@ void refuse_unserved(const WantedNetwork& wanted, const mesh::PortKey& port, con
 
 Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   std::error_code error;
-  std::filesystem::create_directories(options.data_root, error);
-  if (error) return Refusal{Errc::fault, fmt::format("mkdir {}: {}", options.data_root, error.message())};
+  for (const std::string& root : {options.data_root, options.exec_root}) {
+    std::filesystem::create_directories(root, error);
+    if (error) return Refusal{Errc::fault, fmt::format("mkdir {}: {}", root, error.message())};
+  }
   auto handles = mesh::open_handles(options.exec_root + "/netns", options.data_root + "/network.json");
   if (!handles) return handles.refusal();
   auto memory = mesh::load_memory((*handles)->memory_path);
