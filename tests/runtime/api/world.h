@@ -84,6 +84,7 @@ class FakeNode final : public NodeControl {
   LocalState state() const override { return state_now; }
   HostFacts facts() const override;
   std::vector<LocalNetwork> local_networks() const override;
+  Result<std::string> create_network(const NetworkSpec& spec) override { return "local-" + spec.driver(); }
   std::vector<NetworkPtr> carried_networks() const override { return carried; }
 
   std::string data_root = "/var/lib/skein";

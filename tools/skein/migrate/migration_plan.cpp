@@ -89,6 +89,7 @@ class Choosing {
 // By kind, then by name. Containers keep their order, oldest first, because they may need older ones.
 bool comes_before(const MigrationStep& a, const MigrationStep& b) {
   if (a.kind != b.kind || a.kind == ObjectKind::container) return a.kind < b.kind;
+  if (a.kind == ObjectKind::network && a.needs.empty() != b.needs.empty()) return a.needs.empty();  // --config-from
   return natural_less(a.name, b.name);
 }
 

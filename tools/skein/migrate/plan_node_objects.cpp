@@ -76,6 +76,8 @@ MigrationStep network_step(const Json& network, const EngineListing& to) {
   MigrationStep step{.kind = ObjectKind::network, .name = text_part(network, "Name"), .body = network_body(network)};
   step.other_names = {text_part(network, "Id")};
   step.of_cluster = text_part(network, "Scope") == "swarm";
+  if (const std::string config = text_part(part(network, "ConfigFrom"), "Network"); !config.empty())
+    step.needs.push_back({ObjectKind::network, config});
   if (find_named(to.networks, step.name) != nullptr) {
     step.state = State::there;
   } else if (!is_config_only(network) && std::ranges::find(kNetworkDrivers, driver) == kNetworkDrivers.end()) {
@@ -126,11 +128,10 @@ void plan_volumes(const BothEngines& engines, MigrationSteps& into) {
 }
 
 void plan_networks(const BothEngines& engines, MigrationSteps& into) {
-  for (const bool config_only : {true, false})  // others refer to them
-    for (const Json& network : engines.from.networks)
-      if (std::ranges::find(kPredefined, text_part(network, "Name")) == kPredefined.end() &&
-          part(network, "Ingress") != Json(true) && is_config_only(network) == config_only)
-        into.push_back(network_step(network, engines.to));
+  for (const Json& network : engines.from.networks)
+    if (std::ranges::find(kPredefined, text_part(network, "Name")) == kPredefined.end() &&
+        part(network, "Ingress") != Json(true))
+      into.push_back(network_step(network, engines.to));
 }
 
 void plan_containers(const BothEngines& engines, bool start, MigrationSteps& into) {
