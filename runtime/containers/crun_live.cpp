@@ -111,7 +111,7 @@ Result<std::string> CrunLive::make_exec(const std::string& container, ExecReques
   const auto found = running(container);
   if (!found) return found.refusal();
   if (cgroups_of(found->record, cgroups_).is_frozen(found->record.id))
-    return Refusal{Errc::conflict, "Container " + found->record.id + " is paused, unpause the container before exec"};
+    return Refusal{Errc::conflict, "Container " + container + " is paused, unpause the container before exec"};
   return execs_.make(found->record.id, std::move(request));
 }
 

@@ -189,6 +189,7 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
                                 .in_fd = start.in.get(),
                                 .out_fd = start.out.get(),
                                 .err_fd = start.err.get(),
+                                .oom_score_adj = container.record.task->spec().container().oom_score_adj(),
                                 .outlives = true});
   if (!crun) return crun.refusal();
   {

@@ -49,7 +49,7 @@ Result<void> add_volumes_from(const ContainerDirectory& containers, const std::v
 Result<void> check_links(const ContainerDirectory& containers, const std::vector<std::string>& links) {
   for (const std::string& link : links) {
     const std::string name = split(link).container;
-    if (!containers.find(name)) return Refusal{Errc::invalid, "Links: could not get container for " + name};
+    if (!containers.find(name)) return Refusal{Errc::invalid, "could not get container for " + name};
   }
   return {};
 }

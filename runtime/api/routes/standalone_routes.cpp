@@ -11,6 +11,7 @@
 #include "runtime/api/routes/other_containers.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/logs/log_spool.h"
+#include "runtime/containers/oci/masked_paths.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/images/manifest.h"
 
@@ -90,6 +91,8 @@ Result<void> complete(const ApiContext& context, const Image& image, StandaloneW
   if (auto fine = check_lenders(context.containers, wanted.options); !fine) return fine;
   expose_ports(image.config.exposed_ports, wanted);
   settle_ports(wanted);
+  if (!wanted.options.contains("MaskedPaths") && !wanted.options.value("Privileged", false))
+    wanted.options["MaskedPaths"] = masked_paths();
   set_run_options(wanted.task, wanted.options);
   return {};
 }

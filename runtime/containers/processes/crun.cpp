@@ -191,6 +191,7 @@ Result<pid_t> Crun::exec(const ExecCommand& exec) const {
   auto command = crun(arguments);
   command.mount_namespace = space->get();
   command.in_fd = exec.in_fd, command.out_fd = exec.out_fd, command.err_fd = exec.err_fd;
+  command.oom_score_adj = std::to_string(exec.oom_score_adj);
   command.outlives = exec.outlives;
   return spawn(command);
 }

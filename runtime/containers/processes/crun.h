@@ -35,6 +35,7 @@ struct ExecCommand {
   std::string pid_file;          // the pid inside goes here
   std::string console_socket{};  // its terminal's other end is sent there; empty: none
   int in_fd = -1, out_fd = -1, err_fd = -1;
+  std::int64_t oom_score_adj = 0;  // crun 1.8 ignores the one in the process's file
   bool outlives = false;
 };
 

@@ -81,6 +81,7 @@ Result<HealthChecks::CheckPtr> HealthChecks::begin(const Container& container, c
   command.process_file = check->process_file;
   command.pid_file = check->pid_file;
   command.out_fd = command.err_fd = check->output.get();
+  command.oom_score_adj = container.record.task->spec().container().oom_score_adj();
   const auto pid = crun_.exec(command);
   if (!pid) return pid.refusal();
   check->crun = name_process(*pid);

@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <string_view>
 
 // ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It does not intercept __clone.
 #ifdef __SANITIZE_THREAD__
@@ -38,6 +39,7 @@ struct ChildPlan {
   int in_fd;
   int out_fd;
   int err_fd;
+  std::string_view oom_score_adj;
   bool outlives;
   int failed_errno;  // written by the child; its memory is ours until exec
 };
@@ -57,6 +59,11 @@ void default_signals() {
   if (::getppid() != plan->parent) ::_exit(127);  // it died before that took hold
   default_signals();
   ::setsid();
+  if (!plan->oom_score_adj.empty()) {  // the parent keeps its own: the kernel makes an exception for vfork
+    const long score = ::syscall(SYS_openat, AT_FDCWD, "/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+    ::syscall(SYS_write, score, plan->oom_score_adj.data(), plan->oom_score_adj.size());
+    ::syscall(SYS_close, score);
+  }
   bool ok = plan->mount_namespace < 0 || ::setns(plan->mount_namespace, CLONE_NEWNS) == 0;
   ok = ok && ::dup2(plan->in_fd, 0) == 0 && ::dup2(plan->out_fd, 1) == 1 && ::dup2(plan->err_fd, 2) == 2;
   if (plan->sync_fd >= 0) ok = ok && (plan->sync_fd == 3 || ::dup2(plan->sync_fd, 3) == 3);
@@ -120,6 +127,7 @@ Result<pid_t> spawn(const ProcessSpec& command) {
                  .in_fd = given(command.in_fd, null.get()),
                  .out_fd = given(command.out_fd, written),
                  .err_fd = given(command.err_fd, written),
+                 .oom_score_adj = command.oom_score_adj,
                  .outlives = command.outlives,
                  .failed_errno = 0};
   const pid_t pid = clone_child(plan);

@@ -27,6 +27,7 @@ struct ProcessSpec {
   int sync_fd = -1;                          // becomes descriptor 3 of the child; -1: none
   std::string output_path;                   // stdout and stderr are appended here; empty: /dev/null
   int in_fd = -1, out_fd = -1, err_fd = -1;  // become 0, 1 and 2; -1: as said above
+  std::string oom_score_adj = {};            // a number; empty: the daemon's
   bool outlives = false;                     // does not die with the thread that started it
 };
 

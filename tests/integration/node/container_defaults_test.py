@@ -19,6 +19,8 @@ class ContainerDefaultsTest(OneNodeTest):
         self.node.docker("run", "-d", "--name", "scored", SHELL, "sleep", "99")
         scores = self.node.docker("exec", "scored", "cat", "/proc/1/oom_score_adj", "/proc/self/oom_score_adj")
         self.assertEqual(scores.split(), ["0", "0"])
+        with open("/proc/%d/oom_score_adj" % self.node.process.pid, encoding="ascii") as file:
+            self.assertEqual(file.read(), "300\n")
 
     def test_a_container_that_has_ended_is_unhealthy(self):
         def health():

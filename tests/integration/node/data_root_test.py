@@ -48,26 +48,28 @@ class DataRootTest(unittest.TestCase):
         wait_until(lambda: node.http("POST", "/v1.44/configs/create", {"Name": "c", "Data": "eA=="})[0] == 201,
                    "the swarm takes commands again")
 
-    def test_a_node_reports_a_disk_that_is_full_or_hangs(self):
+    def test_a_node_whose_disk_is_full_or_hangs_gets_no_new_tasks(self):
         manager, worker = self.lab.host().start(), self.lab.host()
         disk = OwnDisk(worker)
         manager.docker("swarm", "init", "--advertise-addr", manager.address)
         worker.start().join(manager)
+        worker.docker("load", "-i", binary("whoami.tar"))
 
-        def wait_for(words):
-            def last():
-                lines = manager.skein("log", "tail", "--format", "json").splitlines()
-                return ([""] + [line for line in lines if "NodeDescribed" in line and worker.name in line])[-1]
-            wait_until(lambda: words in last() if words else "disk of the data root" not in last(), last)
+        def has_to_wait(service, reason):
+            wait_until(lambda: reason in manager.skein("log", "tail", "--format", "json"), "the node reports it")
+            manager.create(service, "--constraint", "node.role==worker")
+            wait_until(lambda: "disk" in manager.docker("service", "ps", "--no-trunc", service),
+                       lambda: manager.tasks(service, running=False))
+            self.assertEqual(manager.nodes()[worker.name][0], "Ready")
 
         disk.fill()
-        wait_for("no space left")
+        has_to_wait("first", "no space left")
         disk.empty()
-        wait_for("")
+        running = manager.wait_running("first", 1)
         with disk.frozen():
-            wait_for("does not respond")
-            self.assertEqual(manager.nodes()[worker.name][0], "Ready")
-        wait_for("")
+            has_to_wait("second", "does not respond")
+        manager.wait_running("second", 1)
+        self.assertEqual(manager.tasks("first"), running)
 
     def test_a_copy_works_at_another_path_once_the_containers_are_stopped(self):
         node = self.lab.daemon().start()

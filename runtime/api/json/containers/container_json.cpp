@@ -92,7 +92,15 @@ Json state_json(const ContainerRecord& container) {
 // without what all containers get.
 Json env_json(const ContainerRecord& container) {
   const auto& typed = spec_of(container).env();
-  Json out = texts_json(typed);
+  Json out = Json::array();
+  for (const std::string& entry : typed) {
+    const std::string prefix = entry.substr(0, entry.find('=')) + "=";
+    const auto is_it = [&](const std::string& each) { return each.starts_with(prefix); };
+    const auto expanded = entry.find("{{") == std::string::npos || is_standalone(container)
+                              ? container.env.end()
+                              : std::find_if(container.env.begin(), container.env.end(), is_it);
+    out.push_back(expanded == container.env.end() ? entry : *expanded);
+  }
   const auto is_typed = [&](const std::string& entry) {
     const std::string name = entry.substr(0, entry.find('='));
     return std::any_of(typed.begin(), typed.end(),

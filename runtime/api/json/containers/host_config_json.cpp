@@ -30,7 +30,9 @@ constexpr const char* kDefaults = R"({"Binds":null,"ContainerIDFile":"","LogConf
   "CpuRealtimePeriod":0,"CpuRealtimeRuntime":0,"CpusetCpus":"","CpusetMems":"","Devices":[],"DeviceCgroupRules":null,
   "DeviceRequests":null,"MemoryReservation":0,"MemorySwap":0,"MemorySwappiness":null,"OomKillDisable":null,
   "PidsLimit":null,"Ulimits":[],"CpuCount":0,"CpuPercent":0,"IOMaximumIOps":0,"IOMaximumBandwidth":0,
-  "MaskedPaths":[],"ReadonlyPaths":["/proc/bus","/proc/fs","/proc/irq","/proc/sys","/proc/sysrq-trigger"]})";
+  "MaskedPaths":["/proc/asound","/proc/acpi","/proc/kcore","/proc/keys","/proc/latency_stats","/proc/timer_list",
+    "/proc/timer_stats","/proc/sched_debug","/proc/scsi","/sys/firmware","/sys/devices/virtual/powercap"],
+  "ReadonlyPaths":["/proc/bus","/proc/fs","/proc/irq","/proc/sys","/proc/sysrq-trigger"]})";
 
 void put_list(Json& into, const char* key, const Texts& texts) {
   if (!texts.empty()) into[key] = texts_json(texts);
@@ -81,7 +83,8 @@ void put_process(const ContainerSpec& spec, Json& into) {
 }
 
 void put_task(const AssignedTask& task, Json& into) {
-  into["MaskedPaths"] = masked_paths();
+  // A standalone container has the list of its creation among its options; one of release 0.1 or 0.2, in kDefaults.
+  if (!is_standalone(task)) into["MaskedPaths"] = masked_paths();
   const LogDriver& log = task.spec().log_driver();
   into["LogConfig"] =
       Json{{"Type", log.name().empty() ? "json-file" : log.name()}, {"Config", labels_json(log.options())}};
