@@ -130,12 +130,6 @@ void send_to_peers(LogSelf self, std::vector<raft::Message> messages) {
       state.mail->seal(state.args.clock->stamp(std::move(messages)), state.heard, trouble_of(state)));
 }
 
-// A manager whose log differs from the leader's cannot confirm any read index.
-void refuse_reads(const LogState& state, ReadQueue& reads) {
-  if (state.raft->trouble().empty()) return;
-  for (const ReadQueue::Done& done : reads.give_up()) done(Refusal{Errc::unavailable, state.raft->trouble()});
-}
-
 void publish(LogSelf self) {
   PeersNow now = self->state.heard.table(*self->state.raft);
   now.filling = self->state.catch_up->filling();
@@ -233,7 +227,8 @@ void pump(LogSelf self) {
   }
   follow_replacement(self);
   follow_trouble(self);
-  refuse_reads(state, state.reads);
+  for (ReadQueue::Done& done : state.reads.settle(*state.raft, !disk_trouble(state).empty()))
+    self->send(state.args.view, WhenFolded{state.raft->commit(), std::move(done)});
 }
 
 // With many clients the mailbox is full of proposals and answers: one group and one message a peer serve them all.

@@ -17,6 +17,7 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kReplayNews{5};
+constexpr std::chrono::milliseconds kReplayLook{100};
 constexpr std::chrono::seconds kHandOverWait{2};
 
 // The World of a manager's actors, with the clock that it refers to.
@@ -65,6 +66,8 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   if (!recovered) return recovered.refusal();
   group->alone_ = is_alone(*recovered, args);
   group->last_ = log->last();
+  // What the only voter has stored is committed. So it is folded also if a full disk allows no new term.
+  if (group->alone_ && !args.parts.force_new_cluster) recovered->hard_state.commit = recovered->last.index;
   const bool threads = args.disk == nullptr;
   group->disk_ = threads ? make_threaded_disk(*log) : std::move(args.disk);
 
@@ -113,8 +116,14 @@ ManagerActors::~ManagerActors() {
 }
 
 void ManagerActors::wait_until_folded() const {
-  while (alone_ && handles_.signal->wait_past(last_, kReplayNews) <= last_)
-    spdlog::info("log: replaying records index={} last={}", handles_.signal->index().value(), last_.value());
+  for (int looks = 1; alone_; ++looks) {
+    const LogIndex folded = handles_.signal->wait_past(last_, kReplayLook);
+    const PeersPtr now = handles_.table->now();
+    const PeerNow* const self = now->find(handles_.node_id);
+    if (folded > last_ || (folded == last_ && self != nullptr && !self->trouble.empty())) return;
+    if (looks % (kReplayNews / kReplayLook) == 0)
+      spdlog::info("log: replaying records index={} last={}", folded.value(), last_.value());
+  }
 }
 
 void ManagerActors::hand_over() const {

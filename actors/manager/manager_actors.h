@@ -64,7 +64,7 @@ class ManagerActors {
 
   const ManagerHandles& handles() const { return handles_; }
   // Until the first record of the own term is folded, and with it everything acknowledged in an earlier life. Returns
-  // at once when there are other voters: they may be away.
+  // at once when there are other voters: they may be away. Does not wait for a record that the disk does not take.
   void wait_until_folded() const;
 
   // Gives the lead to another manager, if this one has it and there is one, and waits until it is gone; not for long.

@@ -3,6 +3,8 @@
 #include <iterator>
 #include <utility>
 
+#include "actors/manager/raft_peers.h"
+
 namespace skein {
 
 std::optional<std::uint64_t> ReadQueue::ask() {
@@ -32,6 +34,13 @@ std::vector<ReadQueue::Done> ReadQueue::answered(const raft::ReadState& state) {
   if (state.index) return std::exchange(asked_, {});
   not_asked();
   return {};
+}
+
+std::vector<ReadQueue::Done> ReadQueue::settle(const raft::Raft& raft, bool disk_is_stuck) {
+  if (!raft.trouble().empty())
+    for (const Done& done : give_up()) done(Refusal{Errc::unavailable, raft.trouble()});
+  const bool knows_all = disk_is_stuck && raft.commit() >= raft.persisted() && is_alone(raft, raft.id());
+  return knows_all ? give_up() : std::vector<Done>{};
 }
 
 void ReadQueue::tick() {

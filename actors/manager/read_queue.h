@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "events/raft/raft.h"
 #include "events/raft/ready.h"
 
 namespace skein {
@@ -25,6 +26,9 @@ class ReadQueue {
   void leader_changed();  // whoever was asked does not lead any more, and another may: ask at once
   // Those who may read once the answer's index is folded; nobody if it answers no question of ours.
   std::vector<Done> answered(const raft::ReadState& state);
+  // For those whom Raft will not answer. A manager whose log differs from the leader's refuses them. The only voter
+  // cannot begin a term while its disk is stuck, but nobody else commits: it returns them, to read at its commit index.
+  std::vector<Done> settle(const raft::Raft& raft, bool disk_is_stuck);
   void tick();
   std::vector<Done> give_up();  // everybody who waits
 
