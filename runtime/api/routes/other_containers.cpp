@@ -49,7 +49,8 @@ Result<void> add_volumes_from(const ContainerDirectory& containers, const std::v
 Result<void> check_links(const ContainerDirectory& containers, const std::vector<std::string>& links) {
   for (const std::string& link : links) {
     const std::string name = split(link).container;
-    if (!containers.find(name)) return Refusal{Errc::invalid, "could not get container for " + name};
+    if (const auto found = containers.find(name); !found)
+      return Refusal{Errc::invalid, "could not get container for " + name + ": " + found.refusal().text};
   }
   return {};
 }
