@@ -22,6 +22,7 @@ INTENDED = {
     "Health checks are not reported as exec events, which would be three for each check": ["health: events of checks"],
     "Logs have a size limit by default": ["inspect: created.HostConfig.LogConfig.Config*",
                                           "daemon.json: other log driver.Config*"],
+    "A refusal begins with the name of its parameter": ["links: missing"],
     "exec takes a relative folder from the root, as earlier releases of Skein do": ["exec: relative folder*"],
     "The engine has a label that names its load balancer, for constraints": ["daemon.json: info.Labels"],
 }

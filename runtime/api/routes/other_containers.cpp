@@ -50,7 +50,7 @@ Result<void> check_links(const ContainerDirectory& containers, const std::vector
   for (const std::string& link : links) {
     const std::string name = split(link).container;
     if (const auto found = containers.find(name); !found)
-      return Refusal{Errc::invalid, "could not get container for " + name + ": " + found.refusal().text};
+      return Refusal{Errc::invalid, "Links: could not get container for " + name + ": " + found.refusal().text};
   }
   return {};
 }

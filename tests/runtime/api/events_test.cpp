@@ -79,9 +79,10 @@ TEST_F(EventsTest, VolumesComeAreMountedAndGo) {
   world.containers.change(&before, &after);
   world.containers.containers.front() = after;
   end();
+  world.volumes.add_user("data", after.id);  // as the executor does
   world.ask("DELETE", "/volumes/data?force=1");
   EXPECT_THAT(told(R"({"type":["volume"]})", "destination"), ElementsAre("create", "mount /d", "unmount"));
-  world.containers.containers.clear();
+  world.volumes.remove_user(after.id);
   world.ask("DELETE", "/volumes/data");
   EXPECT_THAT(told(R"({"volume":["data"]})"), ElementsAre("create", "mount", "unmount", "destroy"));
   EXPECT_THAT(told(R"({"volume":["other"]})"), ElementsAre());
