@@ -47,8 +47,8 @@ std::optional<TaskStatus> done_as_told(const AssignedTask& task, const Clock& cl
 
 class SimulatedNodes::One final : public Sink<wire::ToAgent> {
  public:
-  One(NodePtr node, const Clock& clock, std::atomic<std::uint64_t>& started)
-      : node_{std::move(node)}, clock_{clock}, started_{started} {}
+  One(NodePtr node, const Clock& clock, std::shared_ptr<std::atomic<std::uint64_t>> started)
+      : node_{std::move(node)}, clock_{clock}, started_{std::move(started)} {}
 
   void attend(ManagerEndpoint& endpoint, const std::shared_ptr<One>& self) {
     auto message = std::make_shared<wire::FromAgent>();
@@ -84,7 +84,7 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
   void obey(const AssignedTask& task, wire::FromAgent& answer) {
     std::optional<TaskStatus> status = done_as_told(task, clock_);
     if (!status) return;
-    if (status->state() == TASK_RUNNING) ++started_;
+    if (status->state() == TASK_RUNNING) ++*started_;
     TaskReport& report = *answer.mutable_reports()->add_reports();
     report.set_task_id(task.id());
     *report.mutable_status() = *std::move(status);
@@ -96,7 +96,7 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
 
   const NodePtr node_;
   const Clock& clock_;
-  std::atomic<std::uint64_t>& started_;
+  const std::shared_ptr<std::atomic<std::uint64_t>> started_;
   std::mutex mutex_;
   FromAgentSink manager_;  // null: the session is over
 };

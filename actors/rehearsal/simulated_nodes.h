@@ -26,13 +26,14 @@ class SimulatedNodes {
   SimulatedNodes(const SimulatedNodes&) = delete;
   SimulatedNodes& operator=(const SimulatedNodes&) = delete;
 
-  std::uint64_t started() const { return started_; }  // tasks, so far
+  std::uint64_t started() const { return *started_; }  // tasks, so far
 
  private:
   class One;
   void beat(const std::stop_token& stop);
 
-  std::atomic<std::uint64_t> started_{0};
+  // Shared with the nodes, which the manager's actors may still call after this object is destroyed.
+  const std::shared_ptr<std::atomic<std::uint64_t>> started_ = std::make_shared<std::atomic<std::uint64_t>>(0);
   std::vector<std::shared_ptr<One>> nodes_;
   std::jthread hearts_;  // last: it uses the others
 };
