@@ -127,7 +127,8 @@ Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, cons
     VolumeHome next = *home;
     next.set_node_id(to == nullptr ? "" : to->id());
     next.set_hostname(to == nullptr ? "" : to->description().hostname());
-    move_home(state, home, next, decision);
+    const bool has_rejoined = to != nullptr && next.hostname() == home->hostname() && to->id() != home->node_id();
+    move_home(state, has_rejoined ? nullptr : home, next, decision);
   }
   return decision;
 }

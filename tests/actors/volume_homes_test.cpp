@@ -288,6 +288,15 @@ TEST_F(VolumeHomesTest, AVolumeWithMountOptionsMovesOnlyToNodesThatHaveItToo) {
   EXPECT_EQ(home().left_on(), "");
 }
 
+TEST_F(VolumeHomesTest, AMistakeInAConstraintStopsNothingAndAdvisesNoRelease) {
+  const std::string first = start();
+  spec.mutable_task()->mutable_placement()->add_constraints("node.labels.dsik==ssd");
+  EXPECT_EQ(start(), first);
+  EXPECT_EQ(why_waiting(),
+            "volume data is on " + first +
+                ", which cannot take the task (scheduling constraints not satisfied); no other node can take the task");
+}
+
 TEST_F(VolumeHomesTest, AReaderFollowsTheVolumeWithoutOwningIt) {
   const std::string first = start();
   crowd(first);

@@ -170,6 +170,11 @@ void Placer::place_on(const WaitingTask& waiting, std::string_view node_id, Plac
   claim(waiting, table_.number_of(node_id), Demand{*waiting.spec}, out);
 }
 
+bool Placer::fits_anywhere(const SpecVersion& spec) const {
+  const Filters filters{spec};
+  return std::ranges::any_of(table_.known(), [&](auto node) { return !filters.first_failure(table_.ledger(node), 0); });
+}
+
 const Node* Placer::node_of(std::string_view task_id) const {
   const auto holding = holdings_.find(Key{task_id});
   return holding == holdings_.end() ? nullptr : table_.ledger(holding->second.node).node();

@@ -89,6 +89,7 @@ class Placer {
   bool has_placed(std::string_view task_id) const { return holdings_.contains(Key{task_id}); }
   // REQUIRES node(node_id).
   std::uint32_t active_tasks(std::string_view node_id) const { return table_.find(node_id)->active_tasks(); }
+  bool fits_anywhere(const SpecVersion& spec) const;
   const Node* node_of(std::string_view task_id) const;  // that it holds or claims; nullptr: none
   const Node* node(std::string_view id) const;          // nullptr: there is none
 

@@ -34,6 +34,9 @@ Command command_of(const NetworkFlags& flags) {
 }
 
 int create_network(Session& session, const NetworkFlags& flags) {
+  if (flags.driver != "overlay")  // with docker, other drivers mean a network of one node
+    return session.complain("network driver " + flags.driver +
+                            " is not supported by this command; use \"docker network create\"");
   const auto outcome = session.client->submit(command_of(flags));
   if (!outcome) return session.fail(outcome.refusal());
   session.console.out << outcome->object_id() << '\n';
