@@ -98,9 +98,21 @@ class Applying {
     return done;
   }
 
+  // The kernel sends a gratuitous ARP for the addresses that a link has when it comes up. Without one, the LAN's
+  // switches and hosts keep sending to the machine that had the address before.
+  static Result<void> prepare_announcement(Links& links, const DressLink& step) {
+    const auto index = links.index_of(step.name);
+    if (!index) return index.refusal();
+    for (const std::string& cidr : step.link.addresses)
+      if (auto added = is_v6(cidr) ? Result<void>{} : links.add_address(*index, cidr); !added) return added;
+    return write_sysctl("net.ipv4.conf.all.arp_notify", "1");
+  }
+
   Result<void> carry_out(const DressLink& step) {
     if (!step.link.master.empty()) attached_[step.space].insert(step.name);
     return handles_.in(step.space, [&](Links& links) -> Result<void> {
+      if (!step.link.parent.empty())
+        if (auto prepared = prepare_announcement(links, step); !prepared) return prepared;
       if (auto dressed = links.dress(step.name, step.link); !dressed) return dressed;
       const auto index = links.index_of(step.name);
       if (!index) return index.refusal();

@@ -1,4 +1,5 @@
 """Services with an address in the LAN: a config-only network on each node, and a macvlan network of the swarm."""
+import subprocess
 import unittest
 
 import old_engine
@@ -60,6 +61,23 @@ class LanTest(unittest.TestCase):
         for host, network in ((manager, "lan"), (manager, "wire"), (worker, "wire")):
             wait_until(lambda host=host, network=network: host.docker("network", "rm", network, status=None),
                        "%s can be removed" % network)
+
+    def test_an_address_that_moves_is_announced(self):
+        hosts = self.lab.swarm(managers=1, workers=1)
+        self.client = "/run/netns/" + self.lab.outside()
+        for host in hosts:
+            configure(host, "10.77.0.80/32")
+        hosts[0].docker("network", "create", "-d", "macvlan", "--scope", "swarm", "--config-from", "wire", "lan")
+        hosts[0].create("web", "--network", "lan", "--hostname", "{{.Node.Hostname}}", "--constraint",
+                        "node.role==manager")
+        self.answers("10.77.0.80", hosts[0].name)
+        # The client must not ask again: then only an announcement tells the switch of the new port.
+        neighbour = ["nsenter", "--net=" + self.client, "ip", "neigh"]
+        mac = subprocess.check_output(neighbour + ["show", "10.77.0.80"], text=True).split()[4]
+        subprocess.check_call(neighbour + ["replace", "10.77.0.80", "lladdr", mac, "dev", "eth0", "nud", "permanent"])
+        hosts[0].docker("service", "update", "--quiet", "--update-monitor", "1s", "--constraint-rm",
+                        "node.role==manager", "--constraint-add", "node.role==worker", "web")
+        self.answers("10.77.0.80", hosts[1].name)
 
     def test_as_the_other_engine(self):
         said = []
