@@ -25,8 +25,9 @@ using Gz = std::unique_ptr<gzFile_s, CloseGz>;
 
 std::string name_of(const std::string& path, int age) { return age == 0 ? path : path + "." + std::to_string(age); }
 
-void move_on(const std::string& path, int age) {
-  for (const char* suffix : {"", kPacked})
+void shift(const std::string& path, int files, const char* suffix) {
+  ::unlink((name_of(path, files - 1) + suffix).c_str());
+  for (int age = files - 2; age >= 0; --age)
     std::rename((name_of(path, age) + suffix).c_str(), (name_of(path, age + 1) + suffix).c_str());
 }
 
@@ -83,8 +84,8 @@ void rotate_log(const LogSettings& settings, const std::string& path, const std:
 }
 
 void shift_log_files(const LogSettings& settings, const std::string& path) {
-  for (const char* suffix : {"", kPacked}) ::unlink((name_of(path, settings.max_file - 1) + suffix).c_str());
-  for (int age = settings.max_file - 2; age >= 0; --age) move_on(path, age);
+  shift(path, settings.max_file, "");
+  if (settings.compress) shift(path, settings.max_file, kPacked);  // otherwise such files are logrotate's
 }
 
 void pack_log_files(const LogSettings& settings, const std::string& path) {

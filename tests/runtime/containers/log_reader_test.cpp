@@ -169,6 +169,14 @@ TEST_F(LogReaderTest, FollowReadsWhatWasPackedMeanwhile) {
   EXPECT_TRUE(fs::exists(path_ + ".5.gz"));
 }
 
+TEST_F(LogReaderTest, RotationWithoutCompressionLeavesTheFilesOfLogrotate) {
+  std::ofstream{path_ + ".1.gz"}.close();
+  write(line(0, "stdout F 0"));
+  shift_log_files({.max_size = 1, .max_file = 2}, path_);
+  EXPECT_TRUE(fs::exists(path_ + ".1"));
+  EXPECT_TRUE(fs::exists(path_ + ".1.gz"));
+}
+
 // Without being woken, each of them would look again after a quarter of a second.
 TEST_F(LogReaderTest, FollowEndsAtOnceWhenTheContainerHasEnded) {
   constexpr int kRounds = 8;
