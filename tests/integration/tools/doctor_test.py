@@ -63,6 +63,7 @@ class DoctorTest(unittest.TestCase):
         self.assertIn("packets to port 4789/udp are lost between this node and %s (%s)" %
                       (self.two.name, self.two.address), said)
         mend(self, said, self.two)
+        self.assertIn("port 4789/udp cannot be tried", doctor(self, self.one, "--exec-root", self.one.data_root))
         self.assertEqual(doctor(self, self.one), "")
 
 

@@ -22,6 +22,7 @@ namespace {
 
 struct DoctorFlags {
   std::string data_root;  // empty: the daemon's
+  std::string exec_root;  // empty: the folder of the daemon's socket
   std::string join;       // address of a manager
   bool faults_only = false;
 };
@@ -51,7 +52,8 @@ int examine(Session& session, const DoctorFlags& flags) {
   facts.certificate = read_certificate(folder, clock.now());
   if (flags.join.empty()) {
     auto engine = session.engine();
-    read_cluster(engine, clock, facts);
+    const std::string beside_socket = std::filesystem::path{engine.socket()}.parent_path();
+    read_cluster(engine, flags.exec_root.empty() ? beside_socket : flags.exec_root, clock, facts);
   } else {
     facts.managers.push_back(read_manager(flags.join, clock));
   }
@@ -76,6 +78,7 @@ void add_doctor_command(CLI::App& app, Session& session) {
   const auto flags = std::make_shared<DoctorFlags>();
   command->add_option("--data-root", flags->data_root,
                       "Folder of the daemon's state (default: that of the running daemon, or /var/lib/skein)");
+  command->add_option("--exec-root", flags->exec_root, "The daemon's --exec-root (default: the folder of its socket)");
   command->add_option("--join", flags->join, "Also check the connection to this manager, which the machine is to join");
   command->add_flag("--faults-only", flags->faults_only, "Print only faults");
   command->callback([=, &session] { session.action = [=, &session] { return examine(session, *flags); }; });

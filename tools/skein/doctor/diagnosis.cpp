@@ -138,6 +138,10 @@ void judge_packets(const PacketPath& packets, const std::string& to, std::vector
 }
 
 void judge_paths(const MachineFacts& facts, std::vector<Finding>& out) {
+  if (!facts.missing_namespaces.empty() && !facts.paths.empty())
+    out.push_back({true, fmt::format("port {}/udp cannot be tried", facts.data_path_port),
+                   "the daemon's network namespaces are not in " + facts.missing_namespaces,
+                   "run skein doctor --exec-root FOLDER, with the --exec-root of skeind"});
   for (const NodePath& path : facts.paths) {
     const std::string to = fmt::format("{} ({})", path.node, path.address);
     judge_packets(path.packets, to, out);

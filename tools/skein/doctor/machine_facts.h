@@ -63,7 +63,8 @@ struct MachineFacts {
   NodeCertificate certificate;
   std::uint64_t inotify_instances = 0;
   bool has_name_server = true;
-  std::vector<NodePath> paths;  // to the other nodes of the swarm, if this is a manager
+  std::string missing_namespaces;  // the folder in which the daemon's were looked for, to try VXLAN; empty: found
+  std::vector<NodePath> paths;     // to the other nodes of the swarm, if this is a manager
   std::uint32_t data_path_port = 4789;
   std::vector<ManagerPath> managers;  // the other ones of the swarm, or the one that this machine is to join
 };

@@ -47,11 +47,13 @@ std::map<std::string, VxlanTarget> targets(EngineClient& engine) {
   return found;
 }
 
-void read_nodes(EngineClient& engine, const std::string& self, MachineFacts& facts) {
+void read_nodes(EngineClient& engine, const std::string& self, const std::string& exec_root, MachineFacts& facts) {
   const auto nodes = engine.get("/nodes");
   if (!nodes || !nodes->is_array()) return;
   const auto tasks = targets(engine);
-  const std::string namespaces = std::filesystem::path{engine.socket()}.parent_path() / "netns";
+  const std::string namespaces = exec_root + "/netns";
+  if (std::error_code ignored; !tasks.empty() && !std::filesystem::exists(namespaces, ignored))
+    facts.missing_namespaces = namespaces;
   for (const Json& node : *nodes) {
     const std::string id = node.value("ID", "");
     const Json status = part(node, "Status");
@@ -74,14 +76,14 @@ ManagerPath read_manager(const std::string& typed, const Clock& clock) {
   return path;
 }
 
-void read_cluster(EngineClient& engine, const Clock& clock, MachineFacts& facts) {
+void read_cluster(EngineClient& engine, const std::string& exec_root, const Clock& clock, MachineFacts& facts) {
   const auto about = engine.get("/info");
   if (!about) return;
   const Json swarm = part(*about, "Swarm");
   const std::string self = swarm.value("NodeID", "");
   if (const std::uint32_t port = part(swarm, "Cluster").value("DataPathPort", 0U); port != 0)
     facts.data_path_port = port;
-  read_nodes(engine, self, facts);
+  read_nodes(engine, self, exec_root, facts);
   for (const Json& manager : part(swarm, "RemoteManagers")) {
     if (manager.value("NodeID", "") == self) continue;
     const std::string addr = manager.value("Addr", "");

@@ -9,7 +9,7 @@
 
 namespace skein::cli {
 
-void read_cluster(EngineClient& engine, const Clock& clock, MachineFacts& facts);
+void read_cluster(EngineClient& engine, const std::string& exec_root, const Clock& clock, MachineFacts& facts);
 
 // The way to a manager, with that of large packets. `typed`: HOST or HOST:PORT.
 ManagerPath read_manager(const std::string& typed, const Clock& clock);
