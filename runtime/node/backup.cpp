@@ -139,9 +139,16 @@ Result<void> make_folders(const std::string& dir) {
     std::error_code error;
     fs::create_directories(dir + folder, error);
     if (error || ::chmod((dir + folder).c_str(), 0700) != 0)
-      return Refusal{Errc::fault, "cannot create " + dir + folder};
+      return Refusal{Errc::fault, "cannot create " + dir + folder + (error ? ": " + error.message() : "")};
   }
   return {};
+}
+
+Result<void> copy_manager(const std::string& swarm_dir, JournaledLog& log, const std::string& into) {
+  Scratch::clear(into);  // of an attempt that was cut off
+  if (auto made = make_folders(into); !made) return made;
+  if (auto copied = log.copy_to(into + "/log"); !copied) return copied;
+  return copy_identity(swarm_dir, into);
 }
 
 // Only what a backup holds may come out of one: no other names, no links.
@@ -165,11 +172,11 @@ Result<void> unpack_one(archive* in, archive_entry* entry, const std::string& na
 
 Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const std::string& file) {
   if (fs::exists(file)) return Refusal{Errc::already_exists, file + " already exists"};
-  const Scratch copy{swarm_dir + "/backup"};
-  Scratch::clear(copy.path);  // of an attempt that was cut off
-  if (auto made = make_folders(copy.path); !made) return made;
-  if (auto copied = log.copy_to(copy.path + "/log"); !copied) return copied;
-  if (auto copied = copy_identity(swarm_dir, copy.path); !copied) return copied;
+  Scratch copy{swarm_dir + "/backup"};
+  if (!copy_manager(swarm_dir, log, copy.path)) {  // the disk of the data root may be full
+    Scratch::clear(std::exchange(copy.path, file + ".skein-parts"));
+    if (auto copied = copy_manager(swarm_dir, log, copy.path); !copied) return copied;
+  }
   const auto draft = Draft::beside(file);
   if (!draft) return draft.refusal();
   const std::unique_ptr<archive, Free> out{archive_write_new()};

@@ -57,6 +57,8 @@ class FullDiskTest(unittest.TestCase):
         self.assertLess(self.seconds(lambda: full.docker("node", "ls", status=1, timeout=20)), 10)
         self.assertIn("no space left", full.stderr)
         make_configs(two, "more", 1)
+        full.skein("backup", full.home + "/backup")
+        self.assertEqual([name for name in os.listdir(full.home) if name.startswith("backup")], ["backup"])
         os.remove(ballast)
         wait_until(lambda: "Reachable" in one.nodes()[full.name], lambda: "it follows again: %s" % one.nodes())
         self.assertEqual(len(full.get("/v1.44/configs")), 6)
