@@ -57,6 +57,7 @@ Result<std::optional<NodeFile>> read_node_file(const std::string& path) {
   read.data_path_interface = json.value("data_path_interface", "");
   read.founding = json.value("founding", false);
   read.restored = json.value("restored", false);
+  read.original_addr = json.value("original_addr", "");
   read.managers = read_manager_map(json);
   if (json.contains("restore") && json["restore"].is_object())
     read.restore = read_restore_note(json["restore"]);
@@ -77,6 +78,7 @@ Result<void> write_node_file(const std::string& path, const NodeFile& file) {
                          {"managers", manager_map(file.managers)},
                          {"founding", file.founding},
                          {"restored", file.restored}};
+  if (!file.original_addr.empty()) json["original_addr"] = file.original_addr;
   if (file.restore)
     json["restore"] = {{"mode", std::string{plan::name_of(file.restore->status.mode)}},
                        {"since_term", file.restore->status.since.value()},

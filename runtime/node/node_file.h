@@ -30,6 +30,7 @@ struct NodeFile {
   bool restored = false;                       // the log is that of a backup, and has not been started yet
   bool founding = false;                       // the swarm is not founded yet: forget it if this is found at a start
   std::optional<RestoreNote> restore = {};
+  std::string original_addr = {};  // after a restore at another address: of the machine that made the backup
 };
 
 // nullopt: there is none. Refused: it cannot be read or makes no sense; the text names it.

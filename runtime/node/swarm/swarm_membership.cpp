@@ -80,6 +80,8 @@ Result<void> SwarmMembership::begin(std::vector<FoundContainer> found, const std
   watch_disk();
   role_thread_ = std::thread{[this] { follow_role(); }};
   if (gives_way()) restore_thread_ = std::thread{[this] { watch_former_managers(); }};
+  if (const NodeFile own = file(); !own.restore && !own.original_addr.empty())
+    restore_thread_ = std::thread{[this] { watch_original(); }};
   return {};
 }
 

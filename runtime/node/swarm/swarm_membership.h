@@ -6,7 +6,7 @@
 // renewed (runtime/identity/renewal.h) and this begins or ends managing, while containers run on. What cannot begin now
 // (a port in use) is tried again and told in the log.
 // State on disk, all under `dir`: node.json, certificates/, and for managers data.key and log/.
-// Threads: any at once; one of its own for changes of role and of the machine, and one after an unconfirmed restore.
+// Threads: any at once; one of its own for changes of role and of the machine, and one after a restore.
 // Errors: a damaged file is Errc::fault and named.
 #pragma once
 #include <chrono>
@@ -116,6 +116,7 @@ class SwarmMembership {
   std::shared_ptr<ManagerEndpoint> endpoint_for_others();
   Result<void> filter_caller(const PeerIdentity& caller);
   void watch_former_managers();  // a thread's loop
+  void watch_original();         // likewise
 
   Result<std::unique_ptr<JournaledLog>> open_log();
   Result<void> keep_log();
@@ -143,6 +144,7 @@ class SwarmMembership {
   bool attending_ = false;  // the leader has spoken to this node
   bool removed_ = false;
   std::string why_no_leader_;
+  bool original_leads_ = false;            // NodeFile::original_addr answers with a majority
   std::optional<wire::SwarmNews> wishes_;  // what the leader last said; it does so before renewal_ is there
   std::optional<IssuedAt> retires_;  // the role thread is to end the manager half: a worker's certificate waits for it
   bool retired_ = false;             // it has, and this node's certificate is to be replaced
@@ -164,7 +166,7 @@ class SwarmMembership {
   EnrollClient enroll_;
   std::unique_ptr<Renewal> renewal_;
   std::thread role_thread_;
-  std::thread restore_thread_;  // only while an unconfirmed restore has former managers to ask
+  std::thread restore_thread_;  // only after a restore, while there are former managers to ask
 };
 
 }  // namespace skein

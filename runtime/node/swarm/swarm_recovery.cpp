@@ -63,6 +63,7 @@ Result<RestoreOutcome> SwarmNode::prepare_restore(const std::string& dir, const 
     outcome.kind = RestoreKind::drill;
   }
   own->restored = true;
+  if (own->manager_addr != backup->manager_addr) own->original_addr = backup->manager_addr;
   own->managers.clear();
   own->restore = RestoreNote{{mode_of(outcome.kind), {}, false}, std::move(former)};
   if (Result<void> written = write_node_file(path, *own); !written) return written.refusal();

@@ -14,6 +14,10 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kAskFormerEvery{3};
+constexpr std::chrono::seconds kAskOriginalEvery{10};
+constexpr const char* kOriginalWarning =
+    "the machine that made the backup of this manager still serves the old swarm at {}. Run \"docker swarm leave "
+    "--force\" there";
 
 constexpr const char* kDrillWarning =
     "this manager is a drill of a backup: it serves no node of the real swarm. End it with \"docker swarm leave "
@@ -117,12 +121,35 @@ void SwarmMembership::watch_former_managers() {
   }
 }
 
+// That machine has this node's identity, so it cannot join as the other managers do. Ends if another node gets its
+// address.
+void SwarmMembership::watch_original() {
+  const NodeFile own = file();
+  const auto has_its_address = [&own](const wire::ManagerAddress& manager) {
+    return manager.node_id() != own.node_id && manager.addr() == own.original_addr;
+  };
+  for (;;) {
+    const bool answers = static_cast<bool>(enroll_.find_majority(own.original_addr, credentials()->roots_pem));
+    std::unique_lock lock{mutex_};
+    const bool is_reused = std::ranges::any_of(file_.managers, has_its_address);
+    if (!std::exchange(original_leads_, answers && !is_reused) && original_leads_)
+      spdlog::warn("swarm: the machine that made the backup still serves the old swarm addr={}", own.original_addr);
+    if (is_reused) {
+      file_.original_addr.clear();
+      news_ = true;
+      return wake_.notify_all();
+    }
+    if (wake_.wait_for(lock, kAskOriginalEvery, [this] { return ending_; })) return;
+  }
+}
+
 std::vector<std::string> SwarmMembership::warnings() const {
   const std::lock_guard lock{mutex_};
   std::vector<std::string> all;
   if (wishes_ && !wishes_->warning().empty()) all.push_back(wishes_->warning());
   if (file_.restore && file_.restore->status.mode == plan::RestoreMode::drill) all.emplace_back(kDrillWarning);
   if (file_.restore && file_.restore->status.gives_way()) all.emplace_back(kUnconfirmedWarning);
+  if (original_leads_) all.push_back(fmt::format(kOriginalWarning, file_.original_addr));
   return all;
 }
 

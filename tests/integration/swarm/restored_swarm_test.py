@@ -109,6 +109,11 @@ class RestoredSwarmTest(unittest.TestCase):
         self.assertNotIn("backup", warnings(new))
         wait_until(lambda: "has a new certificate" in worker.log(), "the worker follows into the new epoch", 60)
 
+        one.start()
+        wait_until(lambda: "still serves the old swarm at " + one.address in warnings(new), "the original is found", 60)
+        one.docker("swarm", "leave", "--force")
+        wait_until(lambda: "old swarm" not in warnings(new), "the warning ends", 60)
+
     def test_managers_can_join_a_restore_that_is_not_confirmed(self):
         one, two = self.lab.swarm(workers=1)
         file = os.path.join(one.home, "backup")

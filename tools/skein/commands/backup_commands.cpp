@@ -40,7 +40,8 @@ void explain_restore(Output& out, const Json& outcome) {
     return;
   }
   if (kind == "replace")
-    out << "It replaces the swarm of this backup: old managers that come back become its workers.\n";
+    out << "It replaces the swarm of this backup: the other managers become its workers if they come back.\n"
+           "If the machine that made the backup comes back, run `docker swarm leave --force` there.\n";
   else
     out << "No working manager of this backup was found, but nothing is replaced: if they work again, this node\n"
            "becomes a drill. If they are lost, confirm that with `docker swarm init --force-new-cluster`.\n";

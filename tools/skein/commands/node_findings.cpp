@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::string_view kInfoWarning = "WARNING: ";
 constexpr std::string_view kRestoredManager = "this manager ";  // how the warnings about a restore begin
+constexpr std::string_view kOriginalMachine = "the machine that made the backup ";
 
 // `warnings`: as the leader words them (actors/plan/node/node_warnings.h).
 void judge_node_warnings(const std::string& node, std::string_view warnings, std::vector<Finding>& out) {
@@ -61,6 +62,7 @@ std::vector<Finding> node_findings(Session& session) {
     std::string warning = each.is_string() ? each.get<std::string>() : std::string{};
     if (warning.starts_with(kInfoWarning)) warning.erase(0, kInfoWarning.size());
     if (warning.starts_with(kRestoredManager)) out.push_back({false, "this manager runs from a backup", warning, {}});
+    if (warning.starts_with(kOriginalMachine)) out.push_back({true, "two swarms run the same services", warning, {}});
     if (!manages) judge_node_warnings(info->value("Name", std::string{}), warning, out);
   }
   if (!manages || !error.empty()) return out;
