@@ -71,6 +71,7 @@ class VolumeSwarm {
     EXPECT_EQ(give(command).code(), 0U);
   }
   void set_availability(const std::string& node, NodeSpec::Availability availability) {
+    read([](const View&) {});  // waits for a leader
     swarm.update(node, [&](NodeSpec& wanted) { wanted.set_availability(availability); });
   }
   void set_waiting(const std::string& value) {

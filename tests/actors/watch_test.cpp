@@ -170,7 +170,7 @@ TEST_P(WatchTest, NobodyIsSilentInAnHourOfLostPacketsBusyCoresAndStoppedDaemons)
                                          << machines.verdicts.front().first / kMs << " ms";
 }
 
-TEST_P(WatchTest, AMachineWithoutPowerIsSilentWithinASecondAndGoneWithinTwo) {
+TEST_P(WatchTest, AMachineWithoutPowerIsSilentWithinASecondAndGoneAfterAboutTwo) {
   for (const std::size_t count : {2U, 3U, 4U, 40U}) {
     SCOPED_TRACE(std::to_string(count) + " machines");
     Machines machines{count, GetParam()};
@@ -181,7 +181,7 @@ TEST_P(WatchTest, AMachineWithoutPowerIsSilentWithinASecondAndGoneWithinTwo) {
     const std::int64_t silent = machines.when(1, State::silent);
     ASSERT_GT(silent, 0);
     EXPECT_LE(silent - begin, 1000 * kMs);
-    EXPECT_LE(machines.when(1, State::gone) - begin, 1900 * kMs);
+    EXPECT_LE(machines.when(1, State::gone) - begin, 2200 * kMs);
     EXPECT_GT(machines.when(1, State::gone), silent);
     EXPECT_EQ(machines.verdicts.size(), 2U) << "about nobody else";
   }

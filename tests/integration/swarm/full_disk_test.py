@@ -57,11 +57,19 @@ class FullDiskTest(unittest.TestCase):
         self.assertLess(self.seconds(lambda: full.docker("node", "ls", status=1, timeout=20)), 10)
         self.assertIn("no space left", full.stderr)
         make_configs(two, "more", 1)
-        full.skein("backup", full.home + "/backup")
-        self.assertEqual([name for name in os.listdir(full.home) if name.startswith("backup")], ["backup"])
         os.remove(ballast)
         wait_until(lambda: "Reachable" in one.nodes()[full.name], lambda: "it follows again: %s" % one.nodes())
         self.assertEqual(len(full.get("/v1.44/configs")), 6)
+
+    def test_a_backup_needs_no_room_for_a_copy_of_the_log_in_the_data_root(self):
+        (full,), _ = self.swarm_with_full_disks(1, 0)
+        make_configs(full, "c", 10, os.urandom(400_000))
+        full.skein("backup", full.home + "/before")
+        ballast = self.fill(full)
+        os.truncate(ballast, os.path.getsize(ballast) - 2_000_000)
+        full.skein("backup", full.home + "/backup")
+        self.assertGreater(os.path.getsize(full.home + "/backup"), 4_000_000)
+        self.assertEqual([name for name in os.listdir(full.home) if name.startswith("backup")], ["backup"])
 
     def test_without_room_on_a_majority_commands_are_refused_at_once_and_reads_go_on(self):
         full, (one,) = self.swarm_with_full_disks(2, 1)

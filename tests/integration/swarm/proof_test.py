@@ -143,13 +143,14 @@ class WitnessTest(unittest.TestCase):
         node.flags += ["--log-head-url", witness.url + "/hook", "--log-head-url", witness.url + "/add-checkpoint"]
         node.start().docker("swarm", "init", "--advertise-addr", "127.0.0.1")
         first = node.skein("log", "head")
-        wait_until(lambda: witness.seen.size, "the witness has a head")
+        wait_until(lambda: witness.seen.size and witness.hooked, "the witness and the webhook have a head")
         node.http("POST", "/v1.44/configs/create", {"Name": "one", "Data": "eA=="})
         node.stop()
         node.start()  # forgets what the witness has seen
         second = node.skein("log", "head")
         size = int(second.splitlines()[1])
         wait_until(lambda: witness.seen.size == size, "the witness has the second head")
+        wait_until(lambda: len(witness.hooked) >= 2, "the webhook, which is called after the witness, has it too")
         self.assertEqual([text.strip() for text in witness.hooked], [first.strip(), second.strip()])
 
     def test_the_signature_of_a_witness_is_verified_and_is_a_part_of_heads_and_claims(self):
