@@ -20,7 +20,7 @@ inline constexpr int kHomesMax = 10'000;
 
 struct Key {
   std::string volume, service;
-  auto operator<=>(const Key&) const = default;
+  auto operator<=>(const Key&) const = default;  // NOLINT(modernize-use-nullptr): the compiler compares with 0
 };
 
 const VolumeHome* find(const Cluster& state, const Key& key);                               // nullptr: there is none

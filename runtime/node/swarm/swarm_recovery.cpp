@@ -127,7 +127,7 @@ Result<void> SwarmNode::reconnect(const std::string& addr) {
   std::erase_if(file.managers, [](const wire::ManagerAddress& known) { return known.node_id().empty(); });
   file.managers.push_back(manager);
   here->stop();
-  const Result<void> written = write_node_file(swarm_dir() + "/node.json", file);
+  Result<void> written = write_node_file(swarm_dir() + "/node.json", file);
   if (Result<void> begun = begin_again({}, LogStart::resume); !begun) return begun;
   if (!written) return written;
   const auto restarted = membership();
