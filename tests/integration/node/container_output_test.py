@@ -1,7 +1,7 @@
 """The file at LogPath, as log shippers read it."""
 import json
 import os
-import shutil
+import subprocess
 import unittest
 
 import shell_image
@@ -24,11 +24,11 @@ def numbers(first, last):
 
 
 class ContainerOutputTest(OneNodeTest):
-    def counter(self, name):
+    def counter(self, name, *flags):
         """-> its log file, and a function that lets it print the Nth thousand."""
         folder = os.path.join(self.node.home, name)
         os.mkdir(folder)
-        self.node.docker("run", "-d", "--name", name, "-v", folder + ":/go", SHELL, "sh", "-c", COUNTS)
+        self.node.docker("run", "-d", "--name", name, *flags, "-v", folder + ":/go", SHELL, "sh", "-c", COUNTS)
 
         def count(number):
             os.mkdir("%s/%d" % (folder, number))
@@ -52,15 +52,28 @@ class ContainerOutputTest(OneNodeTest):
             found.append((sorted(lines, key=lambda line: line["stream"]), node.docker("logs", "same")))
         self.assertEqual(found[0], found[1])
 
-    def test_the_file_goes_on_after_copytruncate(self):
-        path, count = self.counter("cut")
-        count(1)
-        wait_until(lambda: len(entries(path)) == 1000, "the lines are in the file, without anybody asking for them")
-        shutil.copy(path, path + ".1")
-        os.truncate(path, 0)
-        count(2)
-        wait_until(lambda: [entry["log"] for entry in entries(path)] == numbers(2000, 2999), "the next lines")
-        self.assertEqual(self.node.docker("logs", "--tail", "1001", "cut") + "\n", "".join(numbers(1999, 2999)))
+    def check_logrotate(self, name, *directives):
+        path, count = self.counter(name, "--log-opt", "max-size=-1")
+        config = os.path.join(self.node.home, name + ".conf")
+        with open(config, "w", encoding="utf-8") as file:
+            file.write("%s {\n%s\n}\n" % (path, "\n".join(("rotate 3",) + directives)))
+        for number in (1, 2, 3):
+            if number > 1:
+                subprocess.run(["logrotate", "--force", "--state", config + ".state", config], check=True)
+            count(number)
+            expected = numbers(number * 1000, number * 1000 + 999)
+            wait_until(lambda: os.path.exists(path) and [entry["log"] for entry in entries(path)] == expected,
+                       "the new lines are in the file, without anybody asking for them")
+        self.assertEqual([entry["log"] for entry in entries(path + ".1")], numbers(2000, 2999))
+        self.assertEqual(self.node.docker("logs", "--tail", "1001", name) + "\n", "".join(numbers(2999, 3999)))
+        self.assertEqual(self.node.docker("logs", name) + "\n", "".join(numbers(1000, 3999)))
+
+    def test_the_file_goes_on_after_logrotate_has_cut_it(self):
+        self.check_logrotate("cut", "copytruncate", "compress", "delaycompress")
+
+    def test_the_file_goes_on_after_logrotate_has_renamed_it(self):
+        self.check_logrotate("created", "create")
+        self.check_logrotate("renamed", "nocreate")
 
     def test_output_is_neither_lost_nor_repeated_while_the_daemon_is_down(self):
         path, count = self.counter("alone")
