@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::chrono::seconds kAskFormerEvery{3};
 constexpr std::chrono::seconds kAskOriginalEvery{10};
+constexpr std::chrono::seconds kAskOriginalAtLeastEvery{600};
 constexpr const char* kOriginalWarning =
     "the machine that made the backup of this manager still serves the old swarm at {}. Run \"docker swarm leave "
     "--force\" there";
@@ -122,13 +123,13 @@ void SwarmMembership::watch_former_managers() {
 }
 
 // That machine has this node's identity, so it cannot join as the other managers do. Ends if another node gets its
-// address.
+// address. While nothing answers, the pause is a tenth of the time that this has lasted, within the two bounds.
 void SwarmMembership::watch_original() {
   const NodeFile own = file();
   const auto has_its_address = [&own](const wire::ManagerAddress& manager) {
     return manager.node_id() != own.node_id && manager.addr() == own.original_addr;
   };
-  for (;;) {
+  for (std::chrono::seconds silent_for{0};;) {
     const bool answers = static_cast<bool>(enroll_.find_majority(own.original_addr, credentials()->roots_pem));
     std::unique_lock lock{mutex_};
     const bool is_reused = std::ranges::any_of(file_.managers, has_its_address);
@@ -139,7 +140,10 @@ void SwarmMembership::watch_original() {
       news_ = true;
       return wake_.notify_all();
     }
-    if (wake_.wait_for(lock, kAskOriginalEvery, [this] { return ending_; })) return;
+    const std::chrono::seconds pause =
+        answers ? kAskOriginalEvery : std::clamp(silent_for / 10, kAskOriginalEvery, kAskOriginalAtLeastEvery);
+    silent_for = answers ? std::chrono::seconds{0} : silent_for + pause;
+    if (wake_.wait_for(lock, pause, [this] { return ending_; })) return;
   }
 }
 

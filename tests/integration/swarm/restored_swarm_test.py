@@ -111,8 +111,10 @@ class RestoredSwarmTest(unittest.TestCase):
 
         one.start()
         wait_until(lambda: "still serves the old swarm at " + one.address in warnings(new), "the original is found", 60)
+        self.assertRegex("\n".join(doctor_says(new)), "two swarms run the same services(?s:.*)swarm leave --force")
         one.docker("swarm", "leave", "--force")
         wait_until(lambda: "old swarm" not in warnings(new), "the warning ends", 60)
+        self.assertNotIn("two swarms", "\n".join(doctor_says(new)))
 
     def test_managers_can_join_a_restore_that_is_not_confirmed(self):
         one, two = self.lab.swarm(workers=1)
