@@ -1,6 +1,8 @@
 add_subdirectory(system)
+add_subdirectory(input)
 add_subdirectory(grpc)
 add_subdirectory(identity)
+add_subdirectory(attempts)
 add_subdirectory(images)
 add_subdirectory(template)
 add_subdirectory(containers)

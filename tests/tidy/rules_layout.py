@@ -51,7 +51,7 @@ MAY_INCLUDE = {
     "runtime/control": EVENTS + ["actors/ports", "runtime/http", "runtime/grpc"] + IMAGES + CONTAINERS + API,
     "runtime/console": EVENTS + ["actors/ports", "runtime/http", "runtime/control"] + IMAGES + CONTAINERS + API,
 }
-MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["actors/plan/node"]
+MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/node"]
 MAY_INCLUDE["runtime/stream"] = MAY_INCLUDE["runtime/control"] + ["runtime/control"]
 MAY_INCLUDE.update({folder: DOMAIN + PLAN + ["events/views", "actors/ports"] for folder in PLAN})
 MAY_INCLUDE.update({folder: DOMAIN for folder in DOMAIN if folder.startswith("events/domain")})
@@ -66,6 +66,11 @@ MAY_INCLUDE["runtime/audit"] = (EVENTS + ["actors/ports", "runtime/identity", "r
 MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports"] + IMAGES + CONTAINERS
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/http", "runtime/identity", "runtime/build"] + IMAGES +
                     CONTAINERS + API for folder in API})
+MAY_INCLUDE.update({folder: seen + ["runtime/input"] for folder, seen in MAY_INCLUDE.items()
+                    if folder.startswith("runtime/")})
+MAY_INCLUDE["runtime/input"] = BASE
+MAY_INCLUDE["runtime/attempts"] = BASE
+MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS})
 SEE_ALL_BELOW = ("runtime/node", "tools", "tests")
 
 # path prefix -> outside headers that may not be included there, and why
