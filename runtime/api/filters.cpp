@@ -1,10 +1,8 @@
 #include "runtime/api/filters.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 
-#include "runtime/api/json/json_reader.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -28,6 +26,15 @@ Result<std::vector<std::string>> values_of(const nlohmann::json& element) {
   return values;
 }
 
+Result<void> compile_filters(const std::vector<std::string>& texts, PatternBudget& budget, std::vector<Pattern>& into) {
+  for (const std::string& text : texts) {
+    auto pattern = Pattern::compile_or_nothing(text, budget);
+    if (!pattern) return invalid("invalid filter: " + pattern.refusal().text);
+    into.push_back(*std::move(pattern));
+  }
+  return {};
+}
+
 bool has_label(const Labels& labels, std::string_view wanted) {
   const std::size_t equals = wanted.find('=');
   return std::any_of(labels.begin(), labels.end(), [&](const Label& label) {
@@ -41,16 +48,20 @@ bool has_label(const Labels& labels, std::string_view wanted) {
 Result<Filters> Filters::parse(const std::string& json, std::initializer_list<std::string_view> known) {
   Filters filters;
   if (json.empty()) return filters;
-  if (too_deep(json)) return kBadFilter;
-  const nlohmann::json document = nlohmann::json::parse(json, nullptr, false);
-  if (!document.is_object()) return kBadFilter;
-  for (const auto& [key, element] : document.items()) {
+  JsonFault fault;
+  const auto document = read_json(json, {}, &fault);
+  if (fault.kind == JsonFault::Kind::limit) return invalid("invalid filter: " + document.refusal().text);
+  if (!document || !document->is_object()) return kBadFilter;
+  for (const auto& [key, element] : document->items()) {
     if (std::find(known.begin(), known.end(), key) == known.end())
       return Refusal{Errc::invalid, "invalid filter '" + key + "'"};
     auto values = values_of(element);
     if (!values) return values.refusal();
     filters.values_.emplace(key, std::move(*values));
   }
+  PatternBudget budget;
+  if (auto done = compile_filters(filters.values("name"), budget, filters.names_); !done) return done.refusal();
+  if (auto done = compile_filters(filters.values("id"), budget, filters.ids_); !done) return done.refusal();
   return filters;
 }
 
@@ -62,7 +73,7 @@ const std::vector<std::string>& Filters::values(std::string_view key) const {
 
 bool Filters::exact(std::string_view key, std::string_view text) const {
   const auto& wanted = values(key);
-  return wanted.empty() || std::find(wanted.begin(), wanted.end(), text) != wanted.end();
+  return wanted.empty() || std::binary_search(wanted.begin(), wanted.end(), text);
 }
 
 bool Filters::prefix(std::string_view key, std::string_view text) const {
@@ -79,12 +90,9 @@ bool Filters::contains(std::string_view key, std::string_view text) const {
 }
 
 bool Filters::matches(std::string_view key, std::string_view text) const {
-  const auto& wanted = values(key);
-  return wanted.empty() || std::any_of(wanted.begin(), wanted.end(), [&](const std::string& pattern) {
-           const RE2 expression{pattern, RE2::Quiet};
-           return pattern == text ||
-                  (expression.ok() && RE2::PartialMatch(re2::StringPiece{text.data(), text.size()}, expression));
-         });
+  CHECK(key == "name" || key == "id");
+  const auto is_found = [&](const Pattern& pattern) { return pattern.found_in(text); };
+  return exact(key, text) || std::ranges::any_of(key == "name" ? names_ : ids_, is_found);
 }
 
 bool Filters::labels(std::string_view key, const Labels& labels) const {

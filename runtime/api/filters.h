@@ -10,12 +10,14 @@
 #include <vector>
 
 #include "runtime/api/json/json_out.h"
+#include "runtime/input/pattern.h"
 
 namespace skein {
 
 class Filters {
  public:
-  // Refused (invalid): not JSON of that form; "invalid filter 'x'" for a key not among `known`.
+  // Refused (invalid): not JSON of that form; "invalid filter 'x'" for a key not among `known`; JSON or
+  // patterns past their limits.
   static Result<Filters> parse(const std::string& json, std::initializer_list<std::string_view> known);
 
   bool has(std::string_view key) const { return !values(key).empty(); }
@@ -25,6 +27,7 @@ class Filters {
   bool prefix(std::string_view key, std::string_view text) const;
   bool contains(std::string_view key, std::string_view text) const;
   // The text itself, or a regular expression (Go's) that is found in it. One that is none finds nothing.
+  // REQUIRES the key "name" or "id".
   bool matches(std::string_view key, std::string_view text) const;
   // "k" or "k=v"; what stands under "<key>!" must not be there.
   bool labels(std::string_view key, const Labels& labels) const;
@@ -33,6 +36,7 @@ class Filters {
 
  private:
   std::map<std::string, std::vector<std::string>, std::less<>> values_;
+  std::vector<Pattern> names_, ids_;  // the values of these two keys, compiled
 };
 
 }  // namespace skein

@@ -25,7 +25,8 @@ std::optional<double> take_unit_ms(std::string_view& rest) {
 
 // Parses a duration in Go's format: "1m30s". A negative one counts as none.
 std::optional<double> duration_ms(std::string_view text) {
-  if (text.starts_with('-')) return duration_ms(text.substr(1)) ? std::optional<double>{0} : std::nullopt;
+  const bool negative = text.starts_with('-');
+  if (negative) text.remove_prefix(1);
   if (text == "0") return 0;
   double total = 0;
   if (text.empty()) return std::nullopt;
@@ -38,7 +39,7 @@ std::optional<double> duration_ms(std::string_view text) {
     if (!unit) return std::nullopt;
     total += number * *unit;
   }
-  return total;
+  return negative ? 0 : total;
 }
 
 }  // namespace

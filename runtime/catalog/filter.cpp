@@ -1,7 +1,6 @@
 #include "runtime/catalog/filter.h"
 
 #include <fmt/format.h>
-#include <re2/re2.h>
 
 #include <algorithm>
 #include <array>
@@ -14,6 +13,7 @@
 #include <vector>
 
 #include "events/base/ascii.h"
+#include "runtime/input/pattern.h"
 
 namespace skein::catalog {
 namespace {
@@ -23,6 +23,8 @@ using Path = std::vector<std::string>;
 
 constexpr int kDepthMax = 64;
 constexpr std::size_t kLengthMax = 8192;
+// Less than other requests get: one thread answers all readers, and each byte of a value may visit each instruction.
+constexpr std::size_t kFilterStepsMax = 2000;
 
 // Maps with keys that users choose.
 bool is_free_map(std::string_view name) {
@@ -199,25 +201,31 @@ class FilterParser {
   }
 
   Result<Filter> either() {
-    Result<Filter> left = both();
-    while (left && skip("or")) {
-      Result<Filter> right = both();
-      if (!right) return right;
-      left = Filter{[a = *left, b = *right](const json& one) { return a(one) || b(one); }};
-    }
-    return left;
+    std::vector<Filter> terms;
+    do {
+      Result<Filter> term = both();
+      if (!term) return term;
+      terms.push_back(std::move(*term));
+    } while (skip("or"));
+    if (terms.size() == 1) return std::move(terms.front());
+    return Filter{[terms = std::move(terms)](const json& one) {
+      return std::ranges::any_of(terms, [&](const Filter& term) { return term(one); });
+    }};
   }
   Result<Filter> both() {
-    Result<Filter> left = single();
-    while (left && skip("and")) {
-      Result<Filter> right = single();
-      if (!right) return right;
-      left = Filter{[a = *left, b = *right](const json& one) { return a(one) && b(one); }};
-    }
-    return left;
+    std::vector<Filter> terms;
+    do {
+      Result<Filter> term = single();
+      if (!term) return term;
+      terms.push_back(std::move(*term));
+    } while (skip("and"));
+    if (terms.size() == 1) return std::move(terms.front());
+    return Filter{[terms = std::move(terms)](const json& one) {
+      return std::ranges::all_of(terms, [&](const Filter& term) { return term(one); });
+    }};
   }
   Result<Filter> single() {
-    if (++depth_ > kDepthMax) return wrong("too many brackets");
+    if (++depth_ > kDepthMax) return wrong(fmt::format("too many brackets: the limit is {} levels", kDepthMax));
     Result<Filter> filter = bracketed();
     --depth_;
     return filter;
@@ -226,7 +234,7 @@ class FilterParser {
     if (skip("not")) {
       Result<Filter> inner = single();
       if (!inner) return inner;
-      return Filter{[a = *inner](const json& one) { return !a(one); }};
+      return Filter{[a = std::move(*inner)](const json& one) { return !a(one); }};
     }
     if (!skip("(")) return match();
     Result<Filter> inner = either();
@@ -276,11 +284,13 @@ class FilterParser {
   Result<Filter> match_pattern(const Field& field, bool negated) {
     const Result<std::string> pattern = value();
     if (!pattern) return pattern.refusal();
-    const auto compiled = std::make_shared<const RE2>(*pattern, RE2::Quiet);
-    if (!compiled->ok())
-      return wrong("Failed to compile regular expression \"" + *pattern + "\": " + compiled->error());
+    auto compiled = Pattern::compile(*pattern, patterns_);
+    if (!compiled)
+      return wrong("Failed to compile regular expression \"" + *pattern + "\": " + compiled.refusal().text);
+    if (patterns_.steps > kFilterStepsMax)
+      return wrong(fmt::format("its regular expressions may compile to at most {} instructions", kFilterStepsMax));
     return test(field, Operator::matches, negated,
-                [compiled](const json& one) { return RE2::PartialMatch(text_of(one), *compiled); });
+                [compiled = std::move(*compiled)](const json& one) { return compiled.found_in(text_of(one)); });
   }
   static Result<Filter> test(const Field& field, Operator how, bool negated, std::function<bool(const json&)> holds) {
     if (!allows(*field.like, field.path.back(), how))
@@ -314,12 +324,13 @@ class FilterParser {
   const json& specimen_;
   std::size_t at_ = 0;
   int depth_ = 0;
+  PatternBudget patterns_;
 };
 
 }  // namespace
 
 Result<Filter> parse_filter(const std::string& expression, const json& specimen) {
-  if (expression.size() > kLengthMax) return wrong("it is too long");
+  if (expression.size() > kLengthMax) return wrong(fmt::format("it is too long: the limit is {} bytes", kLengthMax));
   Result<std::vector<Token>> tokens = Lexer{expression}.run();
   if (!tokens) return tokens.refusal();
   return FilterParser{std::move(*tokens), specimen}.whole();

@@ -45,15 +45,10 @@ std::vector<HistoryStep> read_history(const json& from) {
   return steps;
 }
 
-}  // namespace
-
-std::int64_t unix_seconds(const std::string& rfc3339) {
-  const auto time = parse_rfc3339(rfc3339);
-  return time ? time->ns / 1'000'000'000 : 0;
-}
-
-Result<ImageDocument> parse_image_document(const std::string& config) {
-  const json from = parse_json(config);
+Result<ImageDocument> document_of(const std::string& config, const JsonLimits& limits) {
+  const auto read = read_json(config, limits);
+  if (!read) return Refusal{Errc::invalid, "invalid image configuration: " + read.refusal().text};
+  const json& from = *read;
   if (!from.is_object()) return Refusal{Errc::invalid, "invalid image configuration: not a JSON object"};
   ImageDocument document;
   Image& image = document.image;
@@ -80,8 +75,17 @@ Result<ImageDocument> parse_image_document(const std::string& config) {
   return document;
 }
 
+}  // namespace
+
+std::int64_t unix_seconds(const std::string& rfc3339) {
+  const auto time = parse_rfc3339(rfc3339);
+  return time ? time->ns / 1'000'000'000 : 0;
+}
+
+Result<ImageDocument> parse_image_document(const std::string& config) { return document_of(config, kStoredJson); }
+
 Result<ImageDocument> new_image_document(const std::string& config) {
-  auto document = parse_image_document(config);
+  auto document = document_of(config, {});
   const std::size_t layers = document ? document->chains.size() : 0;
   if (layers <= kLayersMax) return document;
   return Refusal{Errc::invalid, "too many layers: the image has " + std::to_string(layers) +

@@ -26,6 +26,7 @@ struct ImageDocument {
 
 inline constexpr std::size_t kLayersMax = 500;  // Linux: OVL_MAX_STACK, what one overlayfs mount takes
 
+// Of an image that is kept here already: with the wider limits of stored JSON.
 Result<ImageDocument> parse_image_document(const std::string& config);
 // Of an image that is to be kept here. Refuses, too, one with more layers than could be mounted.
 Result<ImageDocument> new_image_document(const std::string& config);

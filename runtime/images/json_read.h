@@ -6,9 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/input/json_text.h"
+
 namespace skein::images {
 
-inline nlohmann::json parse_json(const std::string& text) { return nlohmann::json::parse(text, nullptr, false); }
+// Null if the text is not JSON, or past the limits for foreign JSON.
+inline nlohmann::json parse_json(const std::string& text) { return json_or_null(text); }
 
 inline const nlohmann::json& member(const nlohmann::json& object, const char* key) {
   static const nlohmann::json kNothing;

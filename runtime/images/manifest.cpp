@@ -86,7 +86,9 @@ std::vector<Platform> runnable_on(const Platform& machine) {
 std::string Platform::text() const { return os + "/" + architecture + (variant.empty() ? "" : "/" + variant); }
 
 Result<Manifest> parse_manifest(const std::string& bytes, const std::string& media_type) {
-  const json document = parse_json(bytes);
+  const auto read = read_json(bytes);
+  if (!read) return Refusal{Errc::invalid, "invalid manifest: " + read.refusal().text};
+  const json& document = *read;
   if (!document.is_object()) return Refusal{Errc::invalid, "invalid manifest: not a JSON object"};
   const std::string type = media_type.substr(0, media_type.find(';'));
   Manifest manifest;

@@ -1,10 +1,11 @@
 #include "runtime/node/node_file.h"
 
-#include <fstream>
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "events/base/files.h"
 #include "events/store/disk_file.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -39,9 +40,9 @@ RestoreNote read_restore_note(const nlohmann::json& json) {
 }  // namespace
 
 Result<std::optional<NodeFile>> read_node_file(const std::string& path) {
-  std::ifstream file{path};
-  if (!file) return std::optional<NodeFile>{};
-  const nlohmann::json json = nlohmann::json::parse(file, nullptr, false);
+  const auto text = read_file(path);
+  if (!text) return std::optional<NodeFile>{};
+  const nlohmann::json json = json_or_null(*text, kStoredJson);
   if (!json.is_object() || !json.contains("node_id") || !json.contains("cluster_id"))
     return Refusal{Errc::fault, path +
                                     " is damaged: it must contain the ids of this node and its swarm. Restore it from "

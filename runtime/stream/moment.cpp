@@ -1,12 +1,13 @@
 #include "runtime/stream/moment.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
 #include <ctime>
 #include <optional>
-#include <regex>
 #include <string_view>
 #include <utility>
 
@@ -19,7 +20,7 @@ namespace {
 constexpr std::int64_t kMinuteNs = 60 * kSecondNs, kHour = 60 * kMinuteNs, kDay = 24 * kHour;
 constexpr std::uint64_t kIndexes = 1'000'000'000;    // larger numbers are seconds
 constexpr std::int64_t kSecondsMax = 9'000'000'000;  // the most that nanoseconds can represent
-constexpr std::size_t kSizeMax = 64;                 // the regex matcher is recursive
+constexpr std::size_t kSizeMax = 64;
 
 std::string_view take_while(std::string_view& text, const auto& holds) {
   const auto end = std::ranges::find_if_not(text, holds);
@@ -73,12 +74,14 @@ std::optional<std::int64_t> parse_age(std::string_view text) {
 class CalendarTime {
  public:
   static std::optional<CalendarTime> parse(const std::string& text) {
-    static const std::regex kForm{R"((?:(?:(\d{4})-)?(\d\d?)-(\d\d?)|(today|yesterday|tomorrow))?[ t]*)"
-                                  R"((?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? *(z|utc|[-+]\d\d:?\d\d)?)"};
+    static const RE2 kForm{R"((?:(?:(\d{4})-)?(\d\d?)-(\d\d?)|(today|yesterday|tomorrow))?[ t]*)"
+                           R"((?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? *(z|utc|[-+]\d\d:?\d\d)?)"};
     CalendarTime out;
-    if (!std::regex_match(text, out.parts_, kForm)) return {};
+    std::array<re2::StringPiece, kParts> found;
+    if (!kForm.Match(text, 0, text.size(), RE2::ANCHOR_BOTH, found.data(), kParts)) return {};
+    for (std::size_t n = 0; n < kParts; ++n) out.parts_[n] = std::string{found[n]};
     const bool possible = out.number(kHours) < 24 && out.number(kMinutes) < 60 && out.number(kSeconds) <= 60;
-    return possible && (out.has_day() || out.parts_[kHours].matched) ? std::optional{out} : std::nullopt;
+    return possible && (out.has_day() || out.has(kHours)) ? std::optional{out} : std::nullopt;
   }
 
   // Missing parts are taken from today, or from the most recent day or year for which the moment is in the past.
@@ -86,26 +89,28 @@ class CalendarTime {
     std::tm date = date_of(now);
     const std::tm wanted = date;
     std::int64_t seconds = seconds_of(date);
-    if (parts_[kMonth].matched && (date.tm_mon != wanted.tm_mon || date.tm_mday != wanted.tm_mday)) return {};
+    if (has(kMonth) && (date.tm_mon != wanted.tm_mon || date.tm_mday != wanted.tm_mday)) return {};
     if (future == Future::refused && seconds * kSecondNs > now.ns) {
       date = wanted;
       if (!has_day()) --date.tm_mday;
-      if (parts_[kMonth].matched && !parts_[kYear].matched) --date.tm_year;
+      if (has(kMonth) && !has(kYear)) --date.tm_year;
       seconds = seconds_of(date);
     }
     if (seconds < 0 || seconds > kSecondsMax) return {};
-    const std::string fraction = parts_[kFraction].str() + "000000000";
+    const std::string fraction = parts_[kFraction] + "000000000";
     return WallTime{seconds * kSecondNs + std::stoll(fraction.substr(0, 9))};
   }
 
  private:
   enum Part : std::size_t { kYear = 1, kMonth, kMonthDay, kWord, kHours, kMinutes, kSeconds, kFraction, kZone };
+  static constexpr std::size_t kParts = kZone + 1;
 
-  int number(Part part) const { return parts_[part].matched ? std::stoi(parts_[part]) : 0; }
-  bool has_day() const { return parts_[kMonth].matched || parts_[kWord].matched; }
+  bool has(Part part) const { return !parts_[part].empty(); }
+  int number(Part part) const { return has(part) ? std::stoi(parts_[part]) : 0; }
+  bool has_day() const { return has(kMonth) || has(kWord); }
 
   std::int64_t offset() const {  // of the given zone, in seconds
-    const std::string zone = parts_[kZone];
+    const std::string& zone = parts_[kZone];
     if (zone.front() != '+' && zone.front() != '-') return 0;
     const int hours = std::stoi(zone.substr(1, 2)), minutes = std::stoi(zone.substr(zone.size() - 2));
     return (zone.front() == '-' ? -1 : 1) * (hours * 60 + minutes) * 60;
@@ -114,13 +119,13 @@ class CalendarTime {
   std::tm date_of(WallTime now) const {
     std::time_t seconds = now.ns / kSecondNs;
     std::tm out{};
-    if (parts_[kZone].matched)
+    if (has(kZone))
       ::gmtime_r(&(seconds += offset()), &out);
     else
       ::localtime_r(&seconds, &out);
-    if (parts_[kYear].matched) out.tm_year = number(kYear) - 1900;
-    if (parts_[kMonth].matched) out.tm_mon = number(kMonth) - 1;
-    if (parts_[kMonth].matched) out.tm_mday = number(kMonthDay);
+    if (has(kYear)) out.tm_year = number(kYear) - 1900;
+    if (has(kMonth)) out.tm_mon = number(kMonth) - 1;
+    if (has(kMonth)) out.tm_mday = number(kMonthDay);
     if (parts_[kWord] == "yesterday") --out.tm_mday;
     if (parts_[kWord] == "tomorrow") ++out.tm_mday;
     out.tm_hour = number(kHours);
@@ -130,21 +135,19 @@ class CalendarTime {
     return out;
   }
 
-  std::int64_t seconds_of(std::tm& date) const {
-    return parts_[kZone].matched ? ::timegm(&date) - offset() : ::mktime(&date);
-  }
+  std::int64_t seconds_of(std::tm& date) const { return has(kZone) ? ::timegm(&date) - offset() : ::mktime(&date); }
 
-  std::smatch parts_;
+  std::array<std::string, kParts> parts_;  // the groups of the expression; empty: not given
 };
 
 // Parses "1700000000" and "1700000000.25".
 std::optional<WallTime> parse_seconds(const std::string& text) {
-  static const std::regex kForm{R"((\d{10})(?:\.(\d{1,9}))?)"};
-  std::smatch parts;
-  if (!std::regex_match(text, parts, kForm)) return {};
-  const std::string fraction = parts[2].str() + "000000000";
-  return WallTime{std::min<std::int64_t>(std::stoll(parts[1]), kSecondsMax) * kSecondNs +
-                  std::stoll(fraction.substr(0, 9))};
+  static const RE2 kForm{R"((\d{10})(?:\.(\d{1,9}))?)"};
+  std::int64_t seconds = 0;
+  std::string fraction;
+  if (!RE2::FullMatch(text, kForm, &seconds, &fraction)) return {};
+  fraction += "000000000";
+  return WallTime{std::min(seconds, kSecondsMax) * kSecondNs + std::stoll(fraction.substr(0, 9))};
 }
 
 std::optional<WallTime> parse_time(const std::string& text, WallTime now, Future future) {

@@ -1,4 +1,5 @@
 #include "runtime/api/json/container_spec_json.h"
+#include "runtime/input/json_text.h"
 
 #include <algorithm>
 
@@ -70,7 +71,7 @@ void read_process(const JsonReader& from, ContainerSpec& spec) {
 
 // Any text in an object that was stored as text.
 bool says_something(const std::string& object) {
-  const auto parsed = nlohmann::json::parse(object, nullptr, false);
+  const auto parsed = json_or_null(object);
   return parsed.is_object() && std::any_of(parsed.begin(), parsed.end(), [](const nlohmann::json& value) {
            return value.is_string() && !value.get_ref<const std::string&>().empty();
          });

@@ -1,16 +1,12 @@
 #include "runtime/api/json/container_spec_json.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
 
-// JSON that was stored as text; null if there was none.
-Json stored(const std::string& text) {
-  return text.empty() ? Json(nullptr) : Json::parse(text, nullptr, false);  // our own dump: always parses
-}
-
 Json privileges_to_json(const Privileges& privileges) {
-  Json out{{"CredentialSpec", stored(privileges.credential_spec_json())},
-           {"SELinuxContext", stored(privileges.selinux_json())}};
+  Json out{{"CredentialSpec", ordered_json_or_null(privileges.credential_spec_json())},
+           {"SELinuxContext", ordered_json_or_null(privileges.selinux_json())}};
   if (!privileges.seccomp_mode().empty() || !privileges.seccomp_profile().empty()) {
     Json seccomp = Json::object();
     put(seccomp, "Mode", privileges.seccomp_mode());

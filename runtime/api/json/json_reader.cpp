@@ -7,6 +7,7 @@
 
 #include "events/domain/spec/object_limits.h"
 #include "runtime/api/json/json_syntax.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -186,37 +187,15 @@ std::string JsonReader::raw(const char* key) const {
   return value ? value->dump() : std::string{};
 }
 
-bool too_deep(std::string_view json) {
-  constexpr int kDepthMax = 100;
-  int depth = 0;
-  bool quoted = false;
-  for (std::size_t i = 0; i < json.size(); ++i) {
-    const char c = json[i];
-    if (quoted && c == '\\')
-      ++i;
-    else if (c == '"')
-      quoted = !quoted;
-    else if (!quoted && (c == '{' || c == '[') && ++depth > kDepthMax)
-      return true;
-    else if (!quoted && (c == '}' || c == ']'))
-      --depth;
-  }
-  return false;
-}
-
 Result<nlohmann::json> parse_json(const std::string& body) {
   if (body.find_first_not_of(" \t\r\n") == std::string::npos)
     return Refusal{Errc::invalid, "invalid JSON: got EOF while reading request body"};
-  if (too_deep(body)) return Refusal{Errc::invalid, "invalid JSON: exceeded max depth"};
-  try {
-    nlohmann::json value = nlohmann::json::parse(body);
-    if (!value.is_object()) return Refusal{Errc::invalid, "invalid JSON: the request body must be an object"};
-    return value;
-  } catch (const nlohmann::json::parse_error& error) {  // its text quotes the body, which may hold a secret
-    return Refusal{Errc::invalid, json_syntax_error(body, error.byte)};
-  } catch (const nlohmann::json::exception&) {
-    return Refusal{Errc::invalid, "invalid JSON: a number is out of range"};
-  }
+  JsonFault fault;
+  auto value = read_json(body, {}, &fault);
+  if (fault.kind == JsonFault::Kind::syntax) return Refusal{Errc::invalid, json_syntax_error(body, fault.byte)};
+  if (!value) return Refusal{Errc::invalid, "invalid JSON: " + value.refusal().text};
+  if (!value->is_object()) return Refusal{Errc::invalid, "invalid JSON: the request body must be an object"};
+  return value;
 }
 
 }  // namespace skein

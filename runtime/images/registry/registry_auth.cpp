@@ -87,7 +87,12 @@ Result<RegistryCredentials> parse_registry_auth(const std::string& header) {
   const Refusal invalid{Errc::invalid, "invalid X-Registry-Auth header: not base64url-encoded JSON"};
   const auto text = from_base64url(header);
   if (!text) return invalid;
-  const auto from = images::parse_json(*text);
+  JsonFault fault;
+  const auto read = read_json(*text, {}, &fault);
+  if (fault.kind == JsonFault::Kind::limit)
+    return Refusal{Errc::invalid, "invalid X-Registry-Auth header: " + read.refusal().text};
+  if (!read) return invalid;
+  const nlohmann::json& from = *read;
   if (from.is_null()) return RegistryCredentials{};
   if (!from.is_object()) return invalid;
   RegistryCredentials credentials{images::text_at(from, "username"), images::text_at(from, "password"),

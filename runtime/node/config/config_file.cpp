@@ -2,11 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
+
+#include "events/base/text_file.h"
+#include "runtime/api/json/json_syntax.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -15,33 +20,20 @@ using ConfigJson = nlohmann::json;
 
 Refusal bad_config(std::string text) { return {Errc::invalid, std::move(text)}; }
 
-// Removes the library's prefix from "[json.exception.parse_error.101] parse error at line 3, column 5: ...".
-std::string shown_error(const std::string& text) {
-  const std::size_t end = text.find("] ");
-  return end == std::string::npos ? text : text.substr(end + 2);
+// `byte` is counted from 1.
+Refusal config_syntax_error(std::string_view text, std::size_t byte) {
+  const std::string_view before = text.substr(0, std::max<std::size_t>(byte, 1) - 1);
+  const std::size_t line_begin = before.rfind('\n') + 1;  // 0 in the first line
+  return bad_config(fmt::format("parse error at line {}, column {}: {}", std::ranges::count(before, '\n') + 1,
+                                before.size() - line_begin + 1, json_syntax_error(text, byte)));
 }
 
-// nullopt: not UTF-16 with a byte-order mark.
-std::optional<std::u16string> from_utf16(const std::string& bytes) {
-  const bool little = bytes.starts_with("\xFF\xFE"), big = bytes.starts_with("\xFE\xFF");
-  if (!little && !big) return std::nullopt;
-  std::u16string text;
-  for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
-    const auto first = static_cast<unsigned char>(bytes[at]), second = static_cast<unsigned char>(bytes[at + 1]);
-    text += static_cast<char16_t>(little ? first | second << 8 : first << 8 | second);
-  }
-  return text;
-}
-
-template <class Text>
-Result<ConfigJson> parse_text(const Text& text) {
-  const auto is_blank = [](auto c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
-  if (std::all_of(text.begin(), text.end(), is_blank)) return ConfigJson::object();
-  try {
-    return ConfigJson::parse(text);
-  } catch (const ConfigJson::parse_error& error) {
-    return bad_config(shown_error(error.what()));
-  }
+Result<ConfigJson> parse_text(const std::string& text) {
+  if (text.find_first_not_of(" \t\r\n") == std::string::npos) return ConfigJson::object();
+  JsonFault fault;
+  auto parsed = read_json(text, {}, &fault);
+  if (fault.kind == JsonFault::Kind::syntax) return config_syntax_error(text, fault.byte);
+  return parsed;
 }
 
 // Converts {"Name": ..., "Soft": ..., "Hard": ...} to "soft:hard".
@@ -95,8 +87,9 @@ void add_setting(const std::string& key, const ConfigJson& value, std::vector<Fi
 }  // namespace
 
 Result<std::vector<FileSetting>> parse_config(const std::string& bytes) {
-  const auto wide = from_utf16(bytes);
-  const Result<ConfigJson> parsed = wide ? parse_text(*wide) : parse_text(bytes);
+  const auto text = decoded_text(bytes);
+  if (!text) return text.refusal();
+  const Result<ConfigJson> parsed = parse_text(*text);
   if (!parsed) return parsed.refusal();
   if (!parsed->is_object()) return bad_config("the file must hold a JSON object: { \"key\": value, ... }");
   std::vector<FileSetting> settings;

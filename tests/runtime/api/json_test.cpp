@@ -119,5 +119,20 @@ TEST(JsonSyntax, ErrorsAreInTheWordsOfGo) {
   for (const auto& [text, wanted] : cases) EXPECT_EQ(error(text), wanted) << text;
 }
 
+TEST(Filters, PatternsAndNestingHaveLimitsThatTheRefusalNames) {
+  const auto parse = [](const std::string& json) { return Filters::parse(json, {"name", "id"}); };
+  EXPECT_EQ(parse(R"({"name":["\\pL{100}"]})").refusal().text,
+            "invalid filter: regular expression too large: its compiled form may take at most 131072 bytes");
+  EXPECT_EQ(parse(R"({"name":)" + std::string(1000, '[')).refusal().text,
+            "invalid filter: exceeded max depth: JSON may be nested at most 100 deep");
+  const auto filters = parse(R"({"name":["a(","^w.b$"],"id":["bc"]})");
+  ASSERT_TRUE(filters);
+  EXPECT_TRUE(filters->matches("name", "web"));
+  EXPECT_TRUE(filters->matches("name", "a("));
+  EXPECT_FALSE(filters->matches("name", "ba(")) << "what is no expression matches only itself";
+  EXPECT_TRUE(filters->matches("id", "abcd"));
+  EXPECT_FALSE(filters->matches("id", "web"));
+}
+
 }  // namespace
 }  // namespace skein

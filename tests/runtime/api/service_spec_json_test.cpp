@@ -167,8 +167,9 @@ TEST(JsonReader, Base64IsReadAsGoWritesIt) {
 
 TEST(JsonReader, DeepNestingIsRefusedBeforeItIsWalked) {
   const std::string deep(8'000'000, '[');
-  EXPECT_EQ(parse_json("{\"a\":" + deep).refusal().text, "invalid JSON: exceeded max depth");
-  EXPECT_FALSE(too_deep("{\"a\":\"" + deep + "\\\"" + deep + "\"}")) << "brackets inside a text do not nest";
+  EXPECT_EQ(parse_json("{\"a\":" + deep).refusal().text,
+            "invalid JSON: exceeded max depth: JSON may be nested at most 100 deep");
+  EXPECT_TRUE(parse_json("{\"a\":\"" + deep + "\\\"" + deep + "\"}")) << "brackets inside a text do not nest";
 }
 
 TEST(JsonReader, ErrorsNeverQuoteTheBody) {

@@ -70,5 +70,27 @@ TEST(Filter, WhatMakesNoSenseIsRefused) {
   EXPECT_FALSE(parse_filter(std::string(5'000, '('), kElement));
 }
 
+TEST(Filter, RefusalsNameTheLimit) {
+  const auto refusal = [](const std::string& text) { return parse_filter(text, kElement).refusal().text; };
+  EXPECT_TRUE(refusal(std::string(10'000, '(')).ends_with("the limit is 8192 bytes"));
+  EXPECT_TRUE(refusal(std::string(5'000, '(')).ends_with("the limit is 64 levels"));
+  EXPECT_TRUE(refusal(R"(ServiceName matches `\pL{400}`)").ends_with("at most 131072 bytes"));
+  std::string many = "ServiceName == web";
+  for (int i = 0; i < 100; ++i) many += R"( or Kind matches `\pL`)";
+  EXPECT_TRUE(refusal(many).ends_with("at most 2000 instructions"));
+}
+
+TEST(Filter, LongChainsKeepTheirMeaning) {
+  std::string any, all;
+  for (int i = 0; i < 500; ++i) {
+    any += "Kind == a or ";
+    all += "Kind != a and ";
+  }
+  EXPECT_TRUE(fits(any + "ServiceName == web"));
+  EXPECT_FALSE(fits(any + "ServiceName == db"));
+  EXPECT_TRUE(fits(all + "ServiceName == web"));
+  EXPECT_FALSE(fits(all + "ServiceName == db"));
+}
+
 }  // namespace
 }  // namespace skein::catalog

@@ -15,6 +15,7 @@
 #include "runtime/containers/files/archive_packer.h"
 #include "runtime/images/archive/tar_reader.h"
 #include "runtime/images/store/layer_writer.h"
+#include "runtime/input/json_text.h"
 #include "tools/skein/client/byte_queue.h"
 #include "tools/skein/client/copy_plan.h"
 
@@ -38,8 +39,12 @@ struct Found {
 Result<Found> look_at(Session& session, const ContainerPath& there) {
   const auto header = session.engine().header({.method = "HEAD", .path = archive_path(there)}, kStatHeader);
   if (!header && header.refusal().code == Errc::not_found) return Found{{there.path, false, false}, ""};
+  if (!header && header.refusal().code == Errc::forbidden) {  // the answer to HEAD has no message
+    const auto asked = session.engine().stream({.path = archive_path(there)}, [](std::string_view) { return false; });
+    if (!asked && asked.refusal().code == Errc::forbidden) return asked.refusal();
+  }
   if (!header) return header.refusal();
-  const Json stat = Json::parse(from_base64(*header).value_or(""), nullptr, false);
+  const Json stat = ordered_json_or_null(from_base64(*header).value_or(""));
   if (!stat.is_object()) return Refusal{Errc::fault, "the daemon sent no file information for " + there.path};
   const auto mode = stat.value("mode", std::uint32_t{0});
   return Found{{there.path, true, (mode & kGoFolder) != 0},

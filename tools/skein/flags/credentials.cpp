@@ -14,6 +14,7 @@
 #include "events/base/files.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/images/reference.h"
+#include "runtime/input/json_text.h"
 
 namespace skein::cli {
 namespace {
@@ -60,7 +61,7 @@ Login from_helper(const std::string& helper, const std::string& registry) {
   const std::unique_ptr<FILE, int (*)(FILE*)> pipe{::popen(line.c_str(), "r"), ::pclose};
   std::string text;
   for (int c = 0; pipe && (c = std::fgetc(pipe.get())) != EOF;) text += static_cast<char>(c);
-  const Json answer = Json::parse(text, nullptr, false);
+  const Json answer = ordered_json_or_null(text);
   if (!answer.is_object()) return {};
   Login login{answer.value("Username", std::string{}), answer.value("Secret", std::string{}), {}};
   if (login.user == "<token>") return {{}, {}, login.password};
