@@ -146,8 +146,9 @@ class DebianHostTest(unittest.TestCase):
 
     def hand_over(self) -> None:
         """Both computers can use and maintain the machine."""
+        self.hand_over_without_the_ca_key()
         file, there = os.path.join(self.lab.home, "machines.json"), os.path.join(self.lab.home, "there")
-        self.lab.machine("export", "--output", file, "host")
+        self.lab.machine("export", "--with-ca-key", "--output", file, "host")
         self.assertEqual(os.stat(file).st_mode & 0o777, 0o600)
         self.lab.machine("-s", there, "import", file)
         self.lab.machine("-s", there, "regenerate-certs", "-f", "host")
@@ -157,6 +158,25 @@ class DebianHostTest(unittest.TestCase):
         self.assertEqual(self.lab.docker("host", "info", "--format", "{{.Name}}"), "host")
         self.lab.machine("-s", there, "import", file, status=1)
         self.assertIn("already exists", self.lab.stderr)
+        self.assertNotIn("ca-key.pem", self.lab.machine("-s", there, "export", "host"))
+
+    def hand_over_without_the_ca_key(self) -> None:
+        """The other computer can use the machine, and leaves its certificates as they are."""
+        file, guest = os.path.join(self.lab.home, "guest.json"), os.path.join(self.lab.home, "guest")
+        self.lab.machine("export", "--output", file, "host")
+        with open(file, encoding="ascii") as exported:
+            self.assertNotIn("ca-key.pem", exported.read())
+        self.lab.machine("-s", guest, "import", file)
+        served = "curl -skv https://127.0.0.1:2376/ 2>&1 | grep -E 'start date|issuer'"
+        before = self.host.machine.run(served)
+        self.lab.machine("-s", guest, "regenerate-certs", "-f", "host", status=1)
+        self.assertIn("--with-ca-key", self.lab.stderr)
+        self.lab.machine("-s", guest, "provision", "host")
+        self.assertEqual(self.host.machine.run(served), before)
+        self.assertIn(guest, self.lab.machine("-s", guest, "env", "--shell", "bash", "host"))
+        self.assertEqual(self.lab.machine("-s", guest, "ssh", "host", "id -un"), USER)
+        self.assertEqual(self.lab.machine("-s", guest, "ls", "--format", "{{.State}}{{.Error}}"), "Running")
+        self.assertEqual(self.lab.docker("host", "info", "--format", "{{.Name}}"), "host")
 
 
 class WebServer:

@@ -65,6 +65,22 @@ CertPaths MachineCerts::paths_for(const std::string& folder) const {
   return {folder + "/ca.pem", folder + "/ca-key.pem", folder + "/cert.pem", folder + "/key.pem"};
 }
 
+// A machine may come back to the store of its authority.
+bool MachineCerts::lacks_authority_key(const std::string& folder) const {
+  return std::filesystem::exists(folder + "/" + kNoAuthorityKeyFile) &&
+         !std::filesystem::exists(folder + "/ca-key.pem") &&
+         read_text(folder + "/ca.pem") != read_text(paths_.authority);
+}
+
+Result<void> MachineCerts::check_may_certify(const MachineWork& work) const {
+  if (!lacks_authority_key(work.folder())) return {};
+  return Refusal{
+      Errc::failed_precondition,
+      "the machine was imported without the key of its certificate authority, so this computer cannot give it "
+      "a new certificate. On the computer that exported it, type: skein machine regenerate-certs " +
+          work.name() + "; then export it again. With export --with-ca-key, this computer can do it, too"};
+}
+
 std::string MachineCerts::authority_key_of(const MachineWork& work) const {
   const CertPaths paths = paths_for(work.folder());
   const bool is_its = read_text(paths.authority) == read_text(work.folder() + "/ca.pem");
@@ -72,10 +88,15 @@ std::string MachineCerts::authority_key_of(const MachineWork& work) const {
 }
 
 Result<void> MachineCerts::certify(MachineWork& work, const std::vector<std::string>& hosts) const {
-  const CertPaths paths = paths_for(work.folder());
-  const TlsPair authority{read_text(paths.authority), read_text(paths.authority_key)};
   const WallTime now = work.around().now();
   const std::string server = work.folder() + "/server.pem", held = read_text(server);
+  if (auto may = check_may_certify(work); !may) {
+    const bool is_good =
+        now < end_of_certificate(held) && is_certificate_for(held, read_text(work.folder() + "/ca.pem"), hosts);
+    return is_good ? Result<void>{} : may;
+  }
+  const CertPaths paths = paths_for(work.folder());
+  const TlsPair authority{read_text(paths.authority), read_text(paths.authority_key)};
   if (ends_soon(held, now) || !is_certificate_for(held, authority.cert_pem, hosts)) {
     auto made = write_pair(server, work.folder() + "/server-key.pem",
                            issue_tls_certificate(authority, {.name = work.name(), .hosts = hosts}, now));

@@ -1,6 +1,7 @@
 // MachineCerts: the certificates by which clients and machines of one store know each other.
 //
-// One authority and one client certificate serve all machines of a store; a machine that was imported brings its own.
+// One authority and one client certificate serve all machines of a store; a machine that was imported brings its own,
+// with or without the key of its authority. Without it, its certificates stay as they are.
 // They are made when first needed; a client certificate that ends soon is made anew without asking any machine.
 // Any thread.
 #pragma once
@@ -37,9 +38,16 @@ class MachineCerts {
   // The key of the authority that the machine knows, in PEM; "": it is not this store's, nor was it imported.
   std::string authority_key_of(const MachineWork& work) const;
 
+  // Refused: the machine was imported without the key of its authority, which a new certificate needs.
+  Result<void> check_may_certify(const MachineWork& work) const;
+
+  // In the folder of a machine that was imported without the key of its authority.
+  static constexpr const char* kNoAuthorityKeyFile = "imported-without-ca-key";
+
  private:
   // An imported machine has the key of its authority in its folder.
   CertPaths paths_for(const std::string& folder) const;
+  bool lacks_authority_key(const std::string& folder) const;
   Result<void> keep_client(const CertPaths& paths, WallTime now) const;
   Result<void> make_client(const CertPaths& paths, WallTime now) const;
   Result<void> copy_client_files(const std::string& folder) const;

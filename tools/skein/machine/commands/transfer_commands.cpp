@@ -15,16 +15,18 @@ namespace {
 constexpr const char* kMachinesKey = "Machines";  // {"Machines": {"node1": {"config.json": "...", "id_rsa": "..."}}}
 constexpr const char* kRecordFile = "config.json";
 constexpr const char* kKeyFile = "id_rsa";
-constexpr std::array kMovedFiles{"id_rsa.pub", "known_hosts",    "ca.pem", "cert.pem",  "key.pem",
-                                 "server.pem", "server-key.pem", kKeyFile, "ca-key.pem"};
+constexpr std::array kMovedFiles{"id_rsa.pub", "known_hosts", "ca.pem",         "cert.pem",
+                                 "key.pem",    "server.pem",  "server-key.pem", kKeyFile};
+constexpr const char* kAuthorityKeyFile = "ca-key.pem";
 
-Result<Json> exported_machine(const MachineRun& run, KnownMachine& machine) {
+Result<Json> exported_machine(const MachineRun& run, KnownMachine& machine, bool with_authority_key) {
   if (machine.driver.name() == std::string_view{"local"})
     return Refusal{Errc::unimplemented, "a local machine is part of this computer, so it cannot be exported"};
   Json out = Json::object();
   for (const char* name : kMovedFiles)
     if (const auto text = read_file(machine.work.folder() + "/" + name)) out[name] = *text;
-  if (const std::string key = run.certs().authority_key_of(machine.work); !key.empty()) out["ca-key.pem"] = key;
+  if (const std::string key = with_authority_key ? run.certs().authority_key_of(machine.work) : ""; !key.empty())
+    out[kAuthorityKeyFile] = key;
   MachineRecord record = machine.record;
   if (const std::string path = machine.work.path_of(record.field("SSHKeyPath")); !path.empty()) {
     out[kKeyFile] = read_text(path);
@@ -37,6 +39,7 @@ Result<Json> exported_machine(const MachineRun& run, KnownMachine& machine) {
 struct ExportFlags {
   std::vector<std::string> names;
   std::string path;
+  bool with_authority_key = false;
 };
 
 int export_machines(MachineRun& run, const ExportFlags& flags) {
@@ -46,7 +49,8 @@ int export_machines(MachineRun& run, const ExportFlags& flags) {
   Json all = Json::object();
   for (const std::string& name : flags.names) {
     const auto machine = run.open(name);
-    const auto files = machine ? exported_machine(run, **machine) : Result<Json>{machine.refusal()};
+    const auto files =
+        machine ? exported_machine(run, **machine, flags.with_authority_key) : Result<Json>{machine.refusal()};
     if (!files) return session.complain(printable("{}: {}", name, files.refusal().text));
     all[kMachinesKey][name] = *files;
   }
@@ -72,6 +76,11 @@ Result<void> import_machine(const MachineStore& store, const std::string& name, 
   for (const char* file : kMovedFiles)
     if (const Json content = text_of(file); content.is_string())
       if (auto kept = replace_file(store.folder_of(name) + "/" + file, content.get<std::string>()); !kept) return kept;
+  if (const Json key = text_of(kAuthorityKeyFile); key.is_string() || text_of("ca.pem").is_string()) {
+    const std::string path =
+        store.folder_of(name) + "/" + (key.is_string() ? kAuthorityKeyFile : MachineCerts::kNoAuthorityKeyFile);
+    if (auto kept = replace_file(path, key.is_string() ? key.get<std::string>() : ""); !kept) return kept;
+  }
   return replace_file(store.folder_of(name) + "/" + kRecordFile, text.get<std::string>());
 }
 
@@ -100,6 +109,8 @@ void add_machine_transfer(CLI::App& group, Session& session, const MachineFlags&
   CLI::App* out = group.add_subcommand("export", "Write machines with their keys to a file, for another computer");
   const auto order = std::make_shared<ExportFlags>();
   out->add_option("-o,--output", order->path, "Write to this file, which only you can read, instead of the output");
+  out->add_flag("--with-ca-key", order->with_authority_key,
+                "Include the key of the certificate authority, which makes certificates for all its machines");
   out->add_option("machines", order->names)->required();
   out->callback([=, &session, &flags] {
     session.action = [=, &session, &flags] {

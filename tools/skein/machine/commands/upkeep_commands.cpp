@@ -53,6 +53,10 @@ int renew(MachineRun& run, const RenewalFlags& flags) {
     if (!sure) return run.session().complain(sure.refusal().text);
     if (!*sure) return kDone;
   }
+  for (const std::string& name : flags.names)
+    if (const auto machine = run.open(name))
+      if (auto may = run.certs().check_may_certify((*machine)->work); !may)
+        return run.session().complain(printable("{}: {}", name, may.refusal().text));
   if (flags.clients) {
     const WallTime now = run.session().console.now();
     auto done = run.certs().prepare(now);

@@ -71,6 +71,7 @@ Result<void> Provisioner::repeat(bool install) {
 }
 
 Result<void> Provisioner::renew_certificates() {
+  if (auto may = certs_.check_may_certify(work_); !may) return may;
   for (const char* name : {"/server.pem", "/server-key.pem"}) fs::remove(work_.folder() + name);
   for (const char* id : {"configure", "start"}) work_.undo_step(id);
   if (auto done = configure_host(); !done) return done;
