@@ -24,6 +24,8 @@
 
 namespace skein {
 
+class Attempts;
+
 // An OCI image configuration, what a container needs of it.
 struct ImageConfig {
   std::vector<std::string> entrypoint;
@@ -53,6 +55,7 @@ struct Image {
   bool intermediate = false;               // without a name, and another one was built on it
   std::string config_json;                 // the whole "config" object
   std::string step_json;                   // "container_config": the build step that made it; empty: none
+  std::string last_tagged;                 // RFC 3339: when it was given a name on this node; empty: never
 };
 
 // Where one line of progress goes: Docker's jsonmessage objects (engine-api.md 4.4), one call a line.
@@ -108,6 +111,9 @@ struct ImageImport {
   std::string platform;  // "linux/arm64"; empty: this machine's
 };
 
+// A worker must prove that its image has the digest that a reference names.
+enum class ImageSender : unsigned char { manager, worker };
+
 class ImageStore {
  public:
   struct Options {
@@ -115,12 +121,14 @@ class ImageStore {
     RegistrySettings registries;
     std::string certificates_root = "/etc/docker/certs.d";  // <host:port>/*.crt, X.cert, X.key
     std::uint32_t registry_silence_s = 30;                  // a registry that sends nothing for so long has failed
+    std::shared_ptr<Attempts> attempts = {};                // null: ends of the daemon are not counted
   };
   virtual ~ImageStore() = default;
   static Result<std::unique_ptr<ImageStore>> open(Options options);
 
   virtual std::vector<Image> list() const = 0;
-  // By name, name:tag, name@digest, id or unique id prefix. not_found: "No such image: x".
+  // By name, name:tag, name@digest, id or unique id prefix. not_found: "No such image: x"; fault: it is set aside,
+  // because its configuration cannot be read. Such an image is listed and can be removed, or loaded or pulled again.
   virtual Result<Image> find(const std::string& reference) const = 0;
   virtual Result<nlohmann::json> history(const std::string& reference) const = 0;  // GET /images/x/history
 
@@ -156,9 +164,10 @@ class ImageStore {
   }
   // Chain ids of the layers that another node need not send.
   virtual std::vector<std::string> layers_here() const { return {}; }
-  // Loads an archive that another node's send() has written, and makes `reference` find its image `id`, also if it
-  // names a digest.
-  virtual Result<void> load_as(const std::string& /*reference*/, const std::string& /*id*/, const ByteSource&) {
+  // Loads an archive that another node's send() has written, and makes `reference` find its image `id`. Other images
+  // and names in it are ignored. failed_precondition: the digest of the reference is not proved.
+  virtual Result<void> load_as(const std::string& /*reference*/, const std::string& /*id*/, const ByteSource&,
+                               ImageSender) {
     return Refusal{Errc::unimplemented, "loading images of other nodes is not supported"};
   }
   virtual Result<std::string> derive(const DerivedImage&) {  // image id

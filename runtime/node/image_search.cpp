@@ -94,7 +94,8 @@ Result<void> take_from(wire::LogOrder order, Gateway& gateway, ImageStore& image
   if (!begun) return begun.refusal();
   if (!*begun) return Refusal{Errc::not_found, "the node sends no data"};
   const std::string id = sent.image_id();
-  return images.load_as(reference, id, [&](char* into, std::size_t size_max) { return sent.read(into, size_max); });
+  const ByteSource archive = [&](char* into, std::size_t size_max) { return sent.read(into, size_max); };
+  return images.load_as(reference, id, archive, ImageSender::worker);
 }
 
 Refusal no_such_image(const std::string& reference) { return {Errc::not_found, "No such image: " + reference}; }
@@ -119,6 +120,7 @@ Result<void> ImageSearch::look_for(const std::string& reference, const std::shar
 
 void ImageSearch::run(const std::string& reference, Gateway& gateway, const std::stop_token& stop) {
   Result<void> taken = no_such_image(reference);
+  Refusal reason = no_such_image(reference);  // for the node that waits for the image
   const std::vector<std::string> nodes = sharing_nodes(gateway);
   wire::LogOrder order = nodes.empty() ? wire::LogOrder{} : order_for(reference, images_);
   for (const std::string& node : nodes) {
@@ -129,13 +131,19 @@ void ImageSearch::run(const std::string& reference, Gateway& gateway, const std:
       spdlog::info("images: fetched from another node image={:?} node={}", reference, node);
       break;
     }
+    if (taken.refusal().code == Errc::failed_precondition) {
+      reason = taken.refusal();
+      spdlog::warn("images: image of another node refused image={:?} node={} reason={:?}", reference, node,
+                   reason.text);
+      continue;
+    }
     spdlog::debug("images: cannot fetch from another node image={:?} node={} reason={:?}", reference, node,
                   taken.refusal().text);
   }
   const std::lock_guard lock{mutex_};
   const auto search = searches_.find(reference);
   if (search == searches_.end()) return;  // stop() has removed it
-  search->second.outcome = taken ? taken : no_such_image(reference);
+  search->second.outcome = taken ? taken : reason;
   search->second.ended = std::chrono::steady_clock::now();
 }
 

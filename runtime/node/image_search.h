@@ -1,7 +1,8 @@
 // ImageSearch: lets a manager get images that neither a registry nor a manager has from nodes with the label
 // skein.images=share.
 //
-// The label means that the node is trusted: nothing proves that it sends the right image for a tag. Archives are sent
+// The label means that the node is trusted: nothing proves that it sends the right image for a tag. A digest must be
+// proved (runtime/images/archive/manifest_proof.h). Archives are sent
 // through the leader, like logs (actors/ports/remote_logs.h). A search without a result is not repeated within kPause.
 // Threads: any; one more for each search. The destructor ends all searches.
 #pragma once
@@ -29,7 +30,8 @@ class ImageSearch {
   ImageSearch(const ImageSearch&) = delete;
   ImageSearch& operator=(const ImageSearch&) = delete;
 
-  // Does not block. exhausted: the search is in progress; ask again. not_found: no node has the image. Success: the
+  // Does not block. exhausted: the search is in progress; ask again. not_found: no node has the image;
+  // failed_precondition: one has it, but it was refused. Success: the
   // image is on this node.
   Result<void> look_for(const std::string& reference, const std::shared_ptr<Gateway>& gateway);
   void stop();

@@ -55,7 +55,7 @@ Result<void> SharedImages::send(const std::string& reference, const std::set<std
 Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials& mine,
                                       const wire::ImageWanted& wanted) {
   const auto take = [&](const std::string& id, const ByteSource& archive) {
-    return images_.load_as(wanted.reference(), id, archive);
+    return images_.load_as(wanted.reference(), id, archive, ImageSender::manager);
   };
   return retry_while_busy([&] { return client_.fetch(addr, mine, wanted, take); }, stopped_);
 }

@@ -1,5 +1,7 @@
 #include "runtime/api/json/image_json.h"
 
+#include "runtime/input/json_text.h"
+
 namespace skein {
 namespace {
 
@@ -24,7 +26,7 @@ Json config_json(const ImageConfig& config) {
   if (!config.exposed_ports.empty()) out["ExposedPorts"] = set_json(config.exposed_ports);
   out["Env"] = texts_or_null(config.env);
   out["Cmd"] = texts_or_null(config.cmd);
-  if (!config.healthcheck_json.empty()) out["Healthcheck"] = Json::parse(config.healthcheck_json, nullptr, false);
+  if (!config.healthcheck_json.empty()) out["Healthcheck"] = ordered_json_or_null(config.healthcheck_json, kStoredJson);
   out["Volumes"] = config.volumes.empty() ? Json(nullptr) : set_json(config.volumes);
   out["WorkingDir"] = config.working_dir;
   out["Entrypoint"] = texts_or_null(config.entrypoint);
@@ -63,7 +65,7 @@ Json image_to_json(const Image& image) {
   out["VirtualSize"] = image.size_bytes;
   out["GraphDriver"] = Json{{"Data", nullptr}, {"Name", "overlay2"}};
   out["RootFS"] = Json{{"Type", "layers"}, {"Layers", image.diff_ids}};
-  out["Metadata"] = Json{{"LastTagTime", time_json(0)}};
+  out["Metadata"] = Json{{"LastTagTime", image.last_tagged.empty() ? Json(time_json(0)) : Json(image.last_tagged)}};
   return out;
 }
 

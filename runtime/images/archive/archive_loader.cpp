@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "runtime/images/archive/decompressed_stream.h"
+#include "runtime/images/archive/manifest_proof.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
 #include "runtime/images/progress.h"
@@ -36,6 +37,17 @@ Result<std::vector<std::string>> normal_names(const std::vector<std::string>& ty
   return names;
 }
 
+Result<json> listed_images(const StagedArchive& archive) {
+  auto text = archive.text("manifest.json");
+  if (!text) return text.refusal();
+  JsonFault fault;
+  auto items = read_json(*text, {}, &fault);
+  if (fault.kind == JsonFault::Kind::limit)
+    return Refusal{Errc::invalid, "invalid archive: manifest.json: " + items.refusal().text};
+  if (!items || !items->is_array()) return Refusal{Errc::invalid, "invalid archive: manifest.json is not a list"};
+  return items;
+}
+
 }  // namespace
 
 ArchiveLoader::ArchiveLoader(Content& content, const Progress& progress)
@@ -50,16 +62,54 @@ Result<void> ArchiveLoader::load(const ByteSource& upload) {
 }
 
 Result<void> ArchiveLoader::load_docker(const StagedArchive& archive) {
-  auto text = archive.text("manifest.json");
-  if (!text) return text.refusal();
-  const json items = parse_json(*text);
-  if (!items.is_array()) return Refusal{Errc::invalid, "invalid archive: manifest.json is not a list"};
-  for (const auto& item : items) {
+  const auto items = listed_images(archive);
+  if (!items) return items.refusal();
+  for (const auto& item : *items) {
     auto config = archive.text(text_at(item, "Config"));
     if (!config) return config.refusal();
     auto names = normal_names(texts_at(item, "RepoTags"));
     if (!names) return names.refusal();
     if (auto r = add(archive, {*config, "", *names, {}}, texts_at(item, "Layers")); !r) return r;
+  }
+  return {};
+}
+
+Result<void> ArchiveLoader::load_sent(const ByteSource& upload, const Reference& reference, const std::string& id,
+                                      ImageSender sender) {
+  auto archive = StagedArchive::stage(upload, content_.scratch());
+  if (!archive) return archive.refusal();
+  const auto items = listed_images(*archive);
+  if (!items) return items.refusal();
+  if (items->empty()) return Refusal{Errc::invalid, "invalid archive: manifest.json lists no image"};
+  auto config = archive->text(text_at(items->front(), "Config"));  // send() writes one image
+  if (!config) return config.refusal();
+  if (sha256_of(*config) != id)
+    return Refusal{Errc::fault, "the archive of image " + reference.familiar() + " contains another image"};
+  NewImage image{*std::move(config), "", {}, {}};
+  if (reference.digest.empty())
+    image.names.push_back(reference.text());
+  else if (auto named = name_by_digest(*archive, reference, sender, image); !named)
+    return named;
+  return add(*archive, std::move(image), texts_at(items->front(), "Layers"));
+}
+
+// The proof is kept, for the next node.
+Result<void> ArchiveLoader::name_by_digest(const StagedArchive& archive, const Reference& reference, ImageSender sender,
+                                           NewImage& image) {
+  const auto proof = manifest_proof(reference.digest, sha256_of(image.config), [&](const std::string& digest) {
+    return archive.text("blobs/sha256/" + hex_of(digest));
+  });
+  if (!proof && sender == ImageSender::worker)
+    return Refusal{Errc::failed_precondition,
+                   "a sharing node has image " + reference.familiar() +
+                       ", but no manifest that proves this digest; pull the image again on that node, with Skein 0.3 "
+                       "or later, or name it by a tag alone"};
+  image.digests.push_back(reference.name() + "@" + reference.digest);
+  if (!proof) return {};
+  image.manifest = proof->manifest;
+  for (const std::string& document : proof->documents) {
+    lease_.add(sha256_of(document));
+    if (auto kept = content_.blobs().put(document); !kept) return kept.refusal();
   }
   return {};
 }

@@ -12,6 +12,7 @@
 #include "runtime/images/archive/staged_archive.h"
 #include "runtime/images/image_store.h"
 #include "runtime/images/manifest.h"
+#include "runtime/images/reference.h"
 #include "runtime/images/store/content.h"
 
 namespace skein::images {
@@ -20,9 +21,14 @@ class ArchiveLoader {
  public:
   ArchiveLoader(Content& content, const Progress& progress);
   Result<void> load(const ByteSource& upload);
+  // An archive of another node: adds only the image `id`, under no name but `reference` (ImageStore::load_as).
+  Result<void> load_sent(const ByteSource& upload, const Reference& reference, const std::string& id,
+                         ImageSender sender);
 
  private:
   Result<void> load_docker(const StagedArchive& archive);
+  Result<void> name_by_digest(const StagedArchive& archive, const Reference& reference, ImageSender sender,
+                              NewImage& image);
   Result<void> load_oci(const StagedArchive& archive);
   Result<void> load_oci_image(const StagedArchive& archive, const Descriptor& described, int depth);
   Result<std::string> oci_blob(const StagedArchive& archive, const Descriptor& described) const;

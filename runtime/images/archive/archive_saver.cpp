@@ -172,6 +172,8 @@ Result<void> ArchiveSaver::save(const SavedImages& images) {
     if (document == catalog->documents.end()) return no_such_image(id);
     if (auto r = add_image(*document->second, names, tar, lists); !r) return r;
   }
+  for (const std::string& document : documents_)
+    if (auto r = tar.add(blob_path(sha256_of(document)), document); !r) return r;
   const json top = {{"schemaVersion", 2},
                     {"mediaType", "application/vnd.oci.image.index.v1+json"},
                     {"manifests", std::move(lists.index)}};

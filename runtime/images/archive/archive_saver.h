@@ -25,8 +25,10 @@ class ArchiveSaver {
  public:
   using Sink = std::function<bool(std::string_view)>;
   // `left_out`: chain ids of layers that the manifests list, but the archive does not contain.
-  ArchiveSaver(Content& content, const Sink& sink, const std::set<std::string>& left_out)
-      : content_{content}, sink_{sink}, left_out_{left_out} {}
+  // `documents`: further blobs (manifest_proof.h).
+  ArchiveSaver(Content& content, const Sink& sink, std::set<std::string> left_out = {},
+               std::vector<std::string> documents = {})
+      : content_{content}, sink_{sink}, left_out_{std::move(left_out)}, documents_{std::move(documents)} {}
   // REQUIRES: all layers have their archives (archive_recovery.h).
   Result<void> save(const SavedImages& images);
 
@@ -37,7 +39,8 @@ class ArchiveSaver {
   Result<void> add_image(const ImageDocument& document, const std::vector<std::string>& names, Tar& tar, Lists& lists);
   Content& content_;
   const Sink& sink_;
-  const std::set<std::string>& left_out_;
+  std::set<std::string> left_out_;
+  std::vector<std::string> documents_;
 };
 
 }  // namespace skein::images

@@ -26,7 +26,7 @@ Result<json> base_document(Content& content, const std::string& base) {
   if (base.empty()) return empty_document();
   auto text = content.blobs().read(base);
   if (!text) return text.refusal();
-  return parse_json(*text);
+  return read_json(*text, kStoredJson);
 }
 
 void add_step(const DerivedImage& wanted, const std::string& created, json& document) {
@@ -44,6 +44,7 @@ Result<std::string> derive_image(Content& content, const DerivedImage& wanted, c
                                  const std::string& created) {
   const auto catalog = content.catalog();
   if (!wanted.base.empty() && !catalog->documents.contains(wanted.base)) return no_such_image(wanted.base);
+  if (auto usable = catalog->check_usable(wanted.base); !usable) return usable.refusal();
   auto document = base_document(content, wanted.base);
   if (!document) return document.refusal();
   Lease lease{content.leases()};
@@ -63,7 +64,7 @@ Result<std::string> derive_image(Content& content, const DerivedImage& wanted, c
   if (!wanted.author.empty()) (*document)["author"] = wanted.author;
   document->erase("container_config");
   if (!wanted.step_json.empty()) (*document)["container_config"] = parse_json(wanted.step_json);
-  NewImage image{document->dump(-1, ' ', false, json::error_handler_t::replace), "", names, {}, wanted.base};
+  NewImage image{document->dump(-1, ' ', false, json::error_handler_t::replace), "", names, {}, wanted.base, created};
   lease.add(sha256_of(image.config));
   return content.add(image);
 }

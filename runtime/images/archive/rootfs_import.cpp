@@ -54,7 +54,7 @@ Result<Measured> measure(Content& content, const ByteSource& archive) {
 json configuration(const RootfsImport& wanted, const std::string& diff_id, json config) {
   const std::string comment = wanted.message.empty() ? "Imported from -" : wanted.message;
   json image = {{"architecture", wanted.platform.architecture},
-                {"comment", wanted.message},
+                {"comment", comment},
                 {"config", std::move(config)},
                 {"created", wanted.created},
                 {"history", json::array({{{"created", wanted.created}, {"comment", comment}}})},
@@ -92,6 +92,7 @@ Result<std::string> import_rootfs(Content& content, const ByteSource& archive, c
   NewImage image;
   image.config = configuration(wanted, measured->diff_id, std::move(config)).dump();
   if (!wanted.name.empty()) image.names.push_back(wanted.name);
+  image.tagged = wanted.created;
   lease.add(sha256_of(image.config));
   return content.add(image);
 }

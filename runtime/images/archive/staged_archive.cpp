@@ -94,6 +94,9 @@ Result<std::string> StagedArchive::path(const std::string& name) const {
 Result<std::string> StagedArchive::text(const std::string& name) const {
   auto file = path(name);
   if (!file) return file.refusal();
+  if (size_bytes(name) > kTextMax)
+    return Refusal{Errc::invalid, "invalid archive: \"" + name + "\" is larger than " + std::to_string(kTextMax >> 20) +
+                                      " MiB, the limit for a configuration or manifest"};
   return read_file(*file, kTextMax);
 }
 

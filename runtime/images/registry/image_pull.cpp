@@ -24,7 +24,10 @@ Result<std::string> ImagePull::run() {
   tell_status(progress_, "Pulling from " + reference.path, wanted);
   lease_.add(image->digest);
   lease_.add(image->manifest.config.digest);
-  if (!content_.catalog()->references.images.contains(image->manifest.config.digest)) {
+  lease_.add(top->digest);
+  const auto catalog = content_.catalog();
+  const std::string& id = image->manifest.config.digest;
+  if (!catalog->references.images.contains(id) || catalog->set_aside.contains(id)) {
     if (auto r = fetch(*image); !r) return r.refusal();
   }
   return record(*top, *image);
@@ -52,7 +55,7 @@ Result<void> ImagePull::fetch(const ServedManifest& image) {
 }
 
 Result<std::string> ImagePull::configuration(const Descriptor& described) {
-  if (content_.blobs().has(described.digest)) return content_.blobs().read(described.digest);
+  if (auto kept = content_.blobs().read(described.digest)) return kept;
   auto config = registry_.small_blob(described);
   if (!config) return config.refusal();
   if (auto kept = content_.blobs().put(*config); !kept) return kept.refusal();
@@ -85,6 +88,7 @@ Result<std::string> ImagePull::record(const ServedManifest& top, const ServedMan
   auto config = content_.blobs().read(image.manifest.config.digest);
   if (!config) return config.refusal();
   if (auto kept = content_.blobs().put(image.bytes); !kept) return kept.refusal();
+  if (auto kept = content_.blobs().put(top.bytes); !kept) return kept.refusal();
   const std::string by_digest = reference.name() + "@" + top.digest;
   NewImage added{*std::move(config), image.digest, {}, {by_digest}};
   if (reference.digest.empty()) added.names.push_back(reference.text());

@@ -29,7 +29,7 @@ bool BlobStore::has(const std::string& digest) const {
 
 Result<std::string> BlobStore::put(std::string_view bytes) {
   std::string digest = sha256_of(bytes);
-  if (has(digest)) return digest;
+  if (read(digest)) return digest;  // a damaged one is replaced
   const ScratchPath aside = scratch_.path("blob");
   if (auto r = replace_file(aside.str(), path(digest), bytes); !r) return r.refusal();
   return digest;

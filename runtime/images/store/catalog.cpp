@@ -47,6 +47,11 @@ Result<std::string> Catalog::resolve(const std::string& typed) const {
   return no_such_image(typed);
 }
 
+Result<void> Catalog::check_usable(const std::string& id) const {
+  const auto found = set_aside.find(id);
+  return found == set_aside.end() ? Result<void>{} : Refusal{Errc::fault, found->second};
+}
+
 bool Catalog::is_id_prefix(const std::string& typed, const std::string& id) const {
   return id.starts_with(as_id(typed)) && !by_name(references, typed);
 }

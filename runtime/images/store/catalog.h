@@ -15,9 +15,12 @@ namespace skein::images {
 struct Catalog {
   References references;
   std::map<std::string, std::shared_ptr<const ImageDocument>> documents;  // by image id; as references.images
+  // Id -> message, of images whose configuration was not read. Their documents have nothing but the id.
+  std::map<std::string, std::string> set_aside;
 
   // The id of what was typed; not_found "No such image: x".
   Result<std::string> resolve(const std::string& typed) const;
+  Result<void> check_usable(const std::string& id) const;  // fault: it is set aside
   // True if `typed` was (part of) an id and not a name.
   bool is_id_prefix(const std::string& typed, const std::string& id) const;
 };

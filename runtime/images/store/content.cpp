@@ -1,6 +1,7 @@
 #include "runtime/images/store/content.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -8,15 +9,25 @@
 
 #include <set>
 
+#include "runtime/attempts/caught.h"
 #include "runtime/images/digest.h"
 
 namespace skein::images {
+namespace {
 
-Content::Content(const std::string& root)
-    : root_{root}, scratch_{root + "/tmp"}, blobs_{root, scratch_}, layers_{root, scratch_} {}
+std::string image_subject(const std::string& id) { return "image " + id; }
 
-Result<std::unique_ptr<Content>> Content::open(const std::string& root) {
-  std::unique_ptr<Content> content{new Content{root}};
+}  // namespace
+
+Content::Content(const std::string& root, std::shared_ptr<Attempts> attempts)
+    : root_{root},
+      attempts_{std::move(attempts)},
+      scratch_{root + "/tmp"},
+      blobs_{root, scratch_},
+      layers_{root, scratch_} {}
+
+Result<std::unique_ptr<Content>> Content::open(const std::string& root, std::shared_ptr<Attempts> attempts) {
+  std::unique_ptr<Content> content{new Content{root, std::move(attempts)}};
   if (auto r = content->start(); !r) return r.refusal();
   return content;
 }
@@ -36,15 +47,45 @@ Result<void> Content::start() {
   if (!references) return references.refusal();
   auto catalog = std::make_shared<Catalog>();
   catalog->references = *std::move(references);
-  for (const auto& [id, manifest] : catalog->references.images) {
-    auto read = document(*catalog, id);
-    if (!read) return read.refusal();
-    catalog->documents[id] = *read;
-  }
+  for (const auto& [id, manifest] : catalog->references.images) read_stored(id, *catalog);
   catalog_ = std::move(catalog);
   collect();
   reserve_space();
   return {};
+}
+
+void Content::read_stored(const std::string& id, Catalog& into) const {
+  const std::string subject = image_subject(id);
+  const auto read = caught([&]() -> Result<std::shared_ptr<const ImageDocument>> {
+    if (const unsigned ends = attempts_->ends(subject); ends >= Attempts::kEndsMax)
+      return Refusal{Errc::fault, fmt::format("the daemon ended {} times while reading it", ends)};
+    const auto attempt = attempts_->begin(subject, "read");
+    return document(into, id);
+  });
+  if (read) {
+    into.documents[id] = *read;
+    return;
+  }
+  auto empty = std::make_shared<ImageDocument>();
+  empty->image.id = id;
+  into.documents[id] = std::move(empty);
+  const std::vector<std::string> names = into.references.names_of(id);
+  const std::string what = names.empty() ? short_id(id) : familiar_reference(names.front()) + " (" + short_id(id) + ")";
+  into.set_aside[id] =
+      attempts_->set_aside(subject, "image " + what, read.refusal().text + ". Load or pull it again, or remove it");
+}
+
+// An image that was set aside has been stored again.
+void Content::restore(ImageDocument document) {
+  const std::lock_guard one_at_a_time{change_mutex_};
+  const std::string id = document.image.id;
+  if (!catalog()->set_aside.contains(id)) return;
+  auto after = std::make_shared<Catalog>(*catalog());
+  after->set_aside.erase(id);
+  after->documents[id] = std::make_shared<ImageDocument>(std::move(document));
+  attempts_->forget(image_subject(id));
+  const std::lock_guard lock{catalog_mutex_};
+  catalog_ = std::move(after);
 }
 
 std::shared_ptr<const Catalog> Content::catalog() const {
@@ -55,7 +96,7 @@ std::shared_ptr<const Catalog> Content::catalog() const {
 Result<std::shared_ptr<const ImageDocument>> Content::document(const Catalog& before, const std::string& id) const {
   if (const auto known = before.documents.find(id); known != before.documents.end()) return known->second;
   auto config = blobs_.read(id);
-  if (!config) return Refusal{Errc::fault, "image " + id + ": " + config.refusal().text};
+  if (!config) return Refusal{Errc::fault, "its configuration cannot be read: " + config.refusal().text};
   auto parsed = parse_image_document(*config);
   if (!parsed) return parsed.refusal();
   return std::shared_ptr<const ImageDocument>{std::make_shared<ImageDocument>(*std::move(parsed))};
@@ -75,9 +116,11 @@ Result<std::string> Content::add(const NewImage& image) {
     for (const auto& name : image.names) references.names[name] = *id;
     for (const auto& digest : image.digests) references.digests[digest] = *id;
     if (!image.parent.empty() && image.parent != *id) references.parents[*id] = image.parent;
+    if (!image.tagged.empty() && !image.names.empty()) references.tagged[*id] = image.tagged;
     return {};
   });
   if (!changed) return changed.refusal();
+  restore(*std::move(parsed));
   return id;
 }
 
@@ -94,6 +137,12 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
     after->documents[id] = *read;
   }
   if (auto r = save(before->references, after->references); !r) return r;
+  for (const auto& [id, message] : before->set_aside) {
+    if (after->references.images.contains(id))
+      after->set_aside[id] = message;
+    else
+      attempts_->forget(image_subject(id));
+  }
   const std::lock_guard lock{catalog_mutex_};
   catalog_ = std::move(after);
   return {};
@@ -125,6 +174,8 @@ void Content::collect() {
     wanted.insert(id);
     wanted.insert(manifest);
   }
+  for (const auto& [name, id] : now->references.digests)  // indexes, too: they prove the digest to other nodes
+    wanted.insert(name.substr(name.find('@') + 1));
   for (const auto& [id, document] : now->documents) wanted.insert(document->chains.begin(), document->chains.end());
   const auto is_garbage = [&](const std::string& digest) { return !wanted.contains(digest) && !leases_.holds(digest); };
   for (const auto& digest : blobs_.all()) {
@@ -133,7 +184,7 @@ void Content::collect() {
       spdlog::warn("images: cannot remove unused data error={:?}", r.refusal().text);
   }
   for (const auto& chain : layers_.all()) {
-    if (!is_garbage(chain)) continue;
+    if (!now->set_aside.empty() || !is_garbage(chain)) continue;
     auto grave = layers_.retire(chain);
     if (grave) {
       graves.push_back(*std::move(grave));

@@ -2,8 +2,9 @@
 //
 // Is: what load, import and pull write into and what look-ups read. Is not: formats or networks.
 // Invariants: an image is recorded only when its configuration and all its layers are there; one process owns the
-// folder (flock). What nobody refers to and nobody leases is collected on open and after a removal. Threads: any.
-// Errors: fault for the disk, unavailable if another process has the folder.
+// folder (flock). What nobody refers to and nobody leases is collected on open and after a removal. While an image is
+// set aside, its layers are not known, so no layer is collected. Threads: any. Errors: fault for the disk, unavailable
+// if another process has the folder.
 #pragma once
 #include <functional>
 #include <memory>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "runtime/attempts/attempts.h"
 #include "runtime/images/store/blob_store.h"
 #include "runtime/images/store/catalog.h"
 #include "runtime/images/store/layer_store.h"
@@ -26,17 +28,19 @@ struct NewImage {
   std::vector<std::string> names;    // normal form with tag; moved here if another image had them
   std::vector<std::string> digests;  // normal form with digest
   std::string parent = {};           // image id; empty: none
+  std::string tagged = {};           // RFC 3339: a user gives it its names at this time; empty: they came with it
 };
 
 class Content {
  public:
-  static Result<std::unique_ptr<Content>> open(const std::string& root);
+  static Result<std::unique_ptr<Content>> open(const std::string& root, std::shared_ptr<Attempts> attempts);
 
   BlobStore& blobs() { return blobs_; }
   LayerStore& layers() { return layers_; }
   const LayerStore& layers() const { return layers_; }
   Scratch& scratch() { return scratch_; }
   Leases& leases() { return leases_; }
+  Attempts& attempts() { return *attempts_; }
 
   std::shared_ptr<const Catalog> catalog() const;
   // REQUIRES a lease on the id, the manifest and the chain ids, taken before they were looked for.
@@ -46,8 +50,10 @@ class Content {
   void collect();  // removes what is neither referred to nor leased
 
  private:
-  explicit Content(const std::string& root);
+  Content(const std::string& root, std::shared_ptr<Attempts> attempts);
   Result<void> start();
+  void read_stored(const std::string& id, Catalog& into) const;
+  void restore(ImageDocument document);
   Result<std::shared_ptr<const ImageDocument>> document(const Catalog& before, const std::string& id) const;
   Result<void> save(const References& before, const References& after);
   void reserve_space() const;
@@ -55,6 +61,7 @@ class Content {
   std::string references_path() const { return root_ + "/references.json"; }
 
   std::string root_;
+  std::shared_ptr<Attempts> attempts_;
   UniqueFd owner_;  // flock
   Scratch scratch_;
   BlobStore blobs_;

@@ -14,6 +14,7 @@
 #include "runtime/images/store/files.h"
 #include "runtime/images/store/layer_record.h"
 #include "runtime/images/store/layer_writer.h"
+#include "runtime/input/json_text.h"
 
 namespace skein::images {
 namespace {
@@ -70,7 +71,7 @@ bool LayerStore::has(const std::string& chain) const {
 Result<std::uint64_t> LayerStore::size_bytes(const std::string& chain) const {
   auto text = read_file(info_path(chain), kInfoMax);
   if (!text) return text.refusal();
-  const auto info = nlohmann::json::parse(*text, nullptr, false);
+  const auto info = json_or_null(*text, kStoredJson);
   if (!info.is_object() || !info.contains("size") || !info["size"].is_number_unsigned()) {
     return Refusal{Errc::fault, "layer " + chain + ": its size file is damaged"};
   }
@@ -170,7 +171,7 @@ Result<LayerStore::Archive> LayerStore::archive(const std::string& chain, const 
   if (!text) return text.refusal();
   auto bytes = recorded_archive(record_path(chain), directory(chain), diff_id);
   if (!bytes) return bytes.refusal();
-  const auto info = nlohmann::json::parse(*text, nullptr, false);
+  const auto info = json_or_null(*text, kStoredJson);
   return Archive{*std::move(bytes), info.is_object() ? info.value("archive", std::uint64_t{0}) : 0};
 }
 

@@ -8,9 +8,10 @@
 #include <set>
 
 #include "events/base/clock.h"
+#include "runtime/attempts/caught.h"
 #include "runtime/images/archive/archive_loader.h"
-#include "runtime/images/archive/archive_saver.h"
 #include "runtime/images/archive/image_derivation.h"
+#include "runtime/images/archive/manifest_proof.h"
 #include "runtime/images/archive/rootfs_import.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
@@ -111,6 +112,8 @@ Image LocalImageStore::view(const Catalog& catalog, const ImageDocument& documen
   image.tags = familiar(names.tags);
   image.digests = familiar(names.digests);
   image.parent = catalog.references.parent_of(image.id);
+  if (const auto tagged = catalog.references.tagged.find(image.id); tagged != catalog.references.tagged.end())
+    image.last_tagged = tagged->second;
   image.intermediate = names.is_base && names.tags.empty() && names.digests.empty();
   for (const auto& chain : document.chains) {
     const auto size = content_->layers().size_bytes(chain);
@@ -134,6 +137,7 @@ Result<Image> LocalImageStore::find(const std::string& reference) const {
   const auto catalog = content_->catalog();
   auto id = catalog->resolve(reference);
   if (!id) return id.refusal();
+  if (auto usable = catalog->check_usable(*id); !usable) return usable.refusal();
   const References& all = catalog->references;
   return view(*catalog, *catalog->documents.at(*id),
               {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)});
@@ -143,6 +147,7 @@ Result<nlohmann::json> LocalImageStore::history(const std::string& reference) co
   const auto catalog = content_->catalog();
   auto id = catalog->resolve(reference);
   if (!id) return id.refusal();
+  if (auto usable = catalog->check_usable(*id); !usable) return usable.refusal();
   const ImageDocument& document = *catalog->documents.at(*id);
   json lines = json::array();
   std::size_t layer = 0;
@@ -185,6 +190,7 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
     auto id = content_->catalog()->resolve(reference);
     if (!id) return id.refusal();
     (by_digest ? references.digests : references.names)[*name] = *id;
+    if (!by_digest) references.tagged[*id] = now_rfc3339();
     return {};
   });
 }
@@ -298,7 +304,7 @@ Result<std::string> LocalImageStore::pull(const PullRequest& request, const Prog
                           '\0' + own.identity_token + '\0' + own.registry_token;
   auto id = pulls_.run(key, progress, [&](const Progress& shared) {
     return ask_sources<std::string>(*to, [&](const RegistryAccess& source) {
-      return ImagePull{*content_, {source, *platform}, shared}.run();
+      return caught([&] { return ImagePull{*content_, {source, *platform}, shared}.run(); });
     });
   });
   if (!id) content_->collect();
@@ -321,8 +327,10 @@ Result<std::vector<std::string>> LocalImageStore::tags(const PullRequest& reques
 Result<void> LocalImageStore::have_archives(const std::vector<std::string>& ids,
                                             const RegistryCredentials& credentials) {
   const auto access = [&](const Reference& repository) { return access_to(repository, credentials); };
-  for (const std::string& id : ids)
+  for (const std::string& id : ids) {
+    if (auto usable = content_->catalog()->check_usable(id); !usable) return usable;
     if (auto there = ArchiveRecovery{*content_, access}.have_all(id); !there) return there;
+  }
   return {};
 }
 
@@ -340,12 +348,16 @@ Result<void> LocalImageStore::push(const PushRequest& request, const Progress& p
 
 Result<void> LocalImageStore::save(const std::vector<std::string>& references,
                                    const std::function<bool(std::string_view)>& sink) {
-  return write_archive(references, {}, sink);
+  return write_archive(references, {*content_, sink});
 }
 
 Result<void> LocalImageStore::send(const std::string& reference, const std::set<std::string>& layers_there,
                                    const std::function<bool(std::string_view)>& sink) {
-  return write_archive({reference}, layers_there, sink);
+  const auto named = parse_reference(reference);
+  const auto id = content_->catalog()->resolve(reference);
+  const auto read = [&](const std::string& digest) { return content_->blobs().read(digest); };
+  const auto proof = named && id ? manifest_proof(named->digest, *id, read) : std::nullopt;
+  return write_archive({reference}, {*content_, sink, layers_there, proof.value_or(ManifestProof{}).documents});
 }
 
 std::vector<std::string> LocalImageStore::layers_here() const {
@@ -354,30 +366,30 @@ std::vector<std::string> LocalImageStore::layers_here() const {
   return chains;
 }
 
-Result<void> LocalImageStore::write_archive(const std::vector<std::string>& references,
-                                            const std::set<std::string>& left_out,
-                                            const std::function<bool(std::string_view)>& sink) {
+Result<void> LocalImageStore::write_archive(const std::vector<std::string>& references, ArchiveSaver saver) {
   auto chosen = saved_images(*content_->catalog(), references);
   if (!chosen) return chosen.refusal();
   std::vector<std::string> ids;
   for (const auto& [id, names] : *chosen) ids.push_back(id);
   if (auto there = have_archives(ids, {}); !there) return there;
-  return ArchiveSaver{*content_, sink, left_out}.save(*chosen);
+  return saver.save(*chosen);
 }
 
-Result<void> LocalImageStore::load_as(const std::string& reference, const std::string& id, const ByteSource& archive) {
+Result<void> LocalImageStore::load_as(const std::string& reference, const std::string& id, const ByteSource& archive,
+                                      ImageSender sender) {
   const auto named = parse_tagged_reference(reference);
   if (!named) return named.refusal();
-  if (auto loaded = load(archive, [](const nlohmann::json&) {}); !loaded) return loaded;
-  return content_->change([&](References& all) -> Result<void> {
-    if (!all.images.contains(id))
-      return Refusal{Errc::fault, "the archive of image " + reference + " contains another image"};
-    if (named->digest.empty())
-      all.names[named->text()] = id;
-    else
-      all.digests[named->name() + "@" + named->digest] = id;
-    return {};
-  });
+  std::shared_ptr<void> attempt;  // a manager is asked during a pull, which its caller counts
+  if (sender == ImageSender::worker) {
+    const std::string subject = "search " + named->text();
+    if (auto may = content_->attempts().admit(subject, "image " + reference, "fetching it from a node"); !may)
+      return may;
+    attempt = content_->attempts().begin(subject, "load");
+  }
+  const Progress silent = [](const nlohmann::json&) {};
+  auto loaded = caught([&] { return ArchiveLoader{*content_, silent}.load_sent(archive, *named, id, sender); });
+  if (!loaded) content_->collect();
+  return loaded;
 }
 
 Result<std::string> LocalImageStore::derive(const DerivedImage& wanted) {
@@ -407,6 +419,7 @@ Result<std::vector<std::string>> LocalImageStore::layers(const std::string& imag
   const auto catalog = content_->catalog();
   const auto found = catalog->documents.find(image_id);
   if (found == catalog->documents.end()) return no_such_image(image_id);
+  if (auto usable = catalog->check_usable(image_id); !usable) return usable.refusal();
   std::vector<std::string> directories;
   for (const auto& chain : found->second->chains) {
     if (!content_->layers().has(chain)) {
@@ -420,7 +433,8 @@ Result<std::vector<std::string>> LocalImageStore::layers(const std::string& imag
 }  // namespace images
 
 Result<std::unique_ptr<ImageStore>> ImageStore::open(Options options) {
-  auto content = images::Content::open(options.root);
+  auto content =
+      images::Content::open(options.root, options.attempts ? options.attempts : std::make_shared<Attempts>());
   if (!content) return content.refusal();
   return std::unique_ptr<ImageStore>{
       std::make_unique<images::LocalImageStore>(std::move(options), *std::move(content))};

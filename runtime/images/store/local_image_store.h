@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/images/archive/archive_saver.h"
 #include "runtime/images/image_store.h"
 #include "runtime/images/registry/registry_client.h"
 #include "runtime/images/registry/shared_pulls.h"
@@ -34,7 +35,8 @@ class LocalImageStore final : public ImageStore {
   Result<void> send(const std::string& reference, const std::set<std::string>& layers_there,
                     const std::function<bool(std::string_view)>& sink) override;
   std::vector<std::string> layers_here() const override;
-  Result<void> load_as(const std::string& reference, const std::string& id, const ByteSource& archive) override;
+  Result<void> load_as(const std::string& reference, const std::string& id, const ByteSource& archive,
+                       ImageSender sender) override;
   Result<std::string> derive(const DerivedImage& wanted) override;
   void set_registries(RegistrySettings settings) override;
   Result<Distribution> distribution(const PullRequest& request) override;
@@ -55,8 +57,7 @@ class LocalImageStore final : public ImageStore {
   Result<Answer> ask_sources(const RegistryAccess& home,
                              const std::function<Result<Answer>(const RegistryAccess&)>& ask) const;
   RegistrySettings registries() const;
-  Result<void> write_archive(const std::vector<std::string>& references, const std::set<std::string>& left_out,
-                             const std::function<bool(std::string_view)>& sink);
+  Result<void> write_archive(const std::vector<std::string>& references, ArchiveSaver saver);
   Result<void> have_archives(const std::vector<std::string>& ids, const RegistryCredentials& credentials);
 
   const Options options_;

@@ -55,6 +55,7 @@ bool References::is_intermediate(const std::string& id) const {
 void References::remove(const std::string& id) {
   images.erase(id);
   parents.erase(id);
+  tagged.erase(id);
   std::erase_if(parents, [&](const auto& entry) { return entry.second == id; });
 }
 
@@ -62,7 +63,7 @@ Result<References> load_references(const std::string& path) {
   if (::access(path.c_str(), F_OK) != 0) return References{};
   auto text = read_file(path, kSizeMax);
   if (!text) return text.refusal();
-  const json from = parse_json(*text);
+  const json from = json_or_null(*text, kStoredJson);
   const Refusal damaged{
       Errc::fault,
       path + " is damaged or was written by another version of skein; restore it or remove the image folder"};
@@ -74,17 +75,16 @@ Result<References> load_references(const std::string& path) {
   for (const auto& item : member(from, "parents").items())
     if (references.images.contains(item.key()) && references.images.contains(text_of(item.value())))
       references.parents[item.key()] = text_of(item.value());
+  for (const auto& item : member(from, "tagged").items())
+    if (references.images.contains(item.key())) references.tagged[item.key()] = text_of(item.value());
   return references;
 }
 
 Result<void> save_references(const References& references, const std::string& aside, const std::string& path) {
   json images = json::object();
   for (const auto& [id, manifest] : references.images) images[id] = {{"manifest", manifest}};
-  const json file = {{"version", kVersion},
-                     {"images", std::move(images)},
-                     {"names", references.names},
-                     {"digests", references.digests},
-                     {"parents", references.parents}};
+  const json file = {{"version", kVersion},           {"images", std::move(images)},   {"names", references.names},
+                     {"digests", references.digests}, {"parents", references.parents}, {"tagged", references.tagged}};
   return replace_file(aside, path, file.dump(1));
 }
 

@@ -35,6 +35,28 @@ class SharedImagesTest(unittest.TestCase):
             self.assertEqual({node.docker(*ask) for node in (manager, other)}, {maker.docker(*ask)})
             self.assertIn("images: fetched from another node", manager.log())
 
+    def test_a_worker_that_shares_must_prove_a_digest(self):
+        with Lab() as lab:
+            manager, maker = lab.swarm(managers=1, workers=1)
+            shell_image.load(maker)
+            name = registry.start(self, maker) + "/shop"
+            maker.docker("tag", SHELL, name)
+            maker.docker("push", name)
+            true = maker.docker("image", "inspect", "-f", "{{index .RepoDigests 0}}", name)
+            maker.docker("pull", true)
+            claimed = "sha256:" + "1" * 64
+            self.assertEqual(maker.http("POST", "/images/%s/tag?repo=%s&tag=%s" % (SHELL, name, claimed))[0], 201)
+            manager.docker("node", "update", "--label-add", "skein.images=share",
+                           maker.docker("info", "-f", "{{.Swarm.NodeID}}"))
+            for service, image in (("false", name + "@" + claimed), ("true", true)):
+                manager.docker("service", "create", "-d", "--no-resolve-image", "--name", service, "--constraint",
+                               "node.role==manager", image, "sleep", "99")
+            manager.wait_running("true", 1, 60)
+            wait_until(lambda: "no manifest that proves this digest" in
+                       manager.docker("service", "ps", "--no-trunc", "false"), "the reason")
+            self.assertEqual(manager.docker("image", "inspect", "-f", "{{.RepoTags}} {{.RepoDigests}}", true),
+                             "[] [%s]" % true)
+
     def test_only_for_its_own_tasks(self):
         with Lab() as lab:
             manager, worker = lab.swarm(managers=1, workers=1)

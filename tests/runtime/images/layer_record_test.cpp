@@ -92,7 +92,7 @@ TEST_F(LayerRecordTest, AnotherNodeIsSentOnlyTheLayersThatItHasNot) {
   }));
   EXPECT_THAT(sent, Not(HasSubstr("content of the lower layer")));
   ASSERT_TRUE(store->remove(id, true, {}));
-  ASSERT_TRUE(store->load_as("other:1", id, bytes_source(sent)));
+  ASSERT_TRUE(store->load_as("other:1", id, bytes_source(sent), ImageSender::manager));
   EXPECT_EQ(store->find("other:1")->id, id);
   EXPECT_EQ(content_of(layers("other:1")[1] + "/b"), "content of the upper layer");
 }
