@@ -16,6 +16,7 @@
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -29,19 +30,21 @@ constexpr const char* kTaskFile = "/task.pb";
 json mount_json(const Mount& mount) {
   std::string text;
   CHECK(pbutil::MessageToJsonString(mount, &text).ok());
-  return json::parse(text);
+  return json_or_null(text, kStoredJson);
 }
 
 json health_json(const HealthConfig& health) {
   std::string text;
   CHECK(pbutil::MessageToJsonString(health, &text).ok());
-  return json::parse(text);
+  return json_or_null(text, kStoredJson);
 }
 
 json to_json(const Container& c) {
   const auto& r = c.record;
   json mounts = json::array();
   for (const auto& mount : r.mounts) mounts.push_back(mount_json(mount));
+  json ulimits = json::array();
+  for (const Ulimit& limit : r.default_ulimits) ulimits.push_back({limit.name(), limit.soft(), limit.hard()});
   return {{"format", kFormat},
           {"id", r.id},
           {"name", r.name},
@@ -63,6 +66,8 @@ json to_json(const Container& c) {
           {"working_dir", r.working_dir},
           {"user", r.user},
           {"hostname", r.hostname},
+          {"shm_bytes", r.shm_bytes},
+          {"default_ulimits", ulimits},
           {"restarts", r.restart.count},
           {"stopped_by_hand", r.restart.stopped_by_hand},
           {"phase", static_cast<int>(c.phase)},
@@ -93,6 +98,13 @@ void record_from(const json& j, ContainerRecord& r) {
   r.env = j.at("env").get<std::vector<std::string>>(), r.working_dir = j.at("working_dir");
   r.user = j.at("user"), r.hostname = j.at("hostname");
   r.restart = {j.value("restarts", std::uint64_t{0}), j.value("stopped_by_hand", false), false};
+  r.shm_bytes = j.value("shm_bytes", std::int64_t{0});
+  for (const json& each : j.value("default_ulimits", json::array())) {
+    Ulimit& limit = r.default_ulimits.emplace_back();
+    limit.set_name(each.at(0).get<std::string>());
+    limit.set_soft(each.at(1).get<std::int64_t>());
+    limit.set_hard(each.at(2).get<std::int64_t>());
+  }
   for (const auto& text : j.at("mounts")) {
     Mount mount;
     if (pbutil::JsonStringToMessage(text.dump(), &mount).ok()) r.mounts.push_back(std::move(mount));
@@ -138,10 +150,12 @@ void Container::set_phase(Phase now) {
 }
 
 Result<void> save_task(const Container& container) {
+  if (container.is_partial) return Refusal{Errc::conflict, container.record.set_aside};
   return replace_file(container.dir + kTaskFile, container.record.task->SerializeAsString(), flush_of(container));
 }
 
 Result<void> save_container(const Container& container) {
+  if (container.is_partial) return {};
   std::error_code ignored;
   if (!std::filesystem::exists(container.dir + kTaskFile, ignored)) {
     if (auto saved = save_task(container); !saved) return saved;
@@ -150,21 +164,27 @@ Result<void> save_container(const Container& container) {
   return replace_file(container.dir + "/record.json", text, flush_of(container));
 }
 
-std::optional<Container> load_container(const std::string& dir) {
+Result<Container> load_record(const std::string& dir) {
+  const std::string path = dir + "/record.json";
+  const Refusal damaged{Errc::fault, path + " is damaged or was written by a later version of skein"};
   try {
-    const auto parsed = json::parse(read_text(dir + "/record.json"));
-    if (parsed.at("format") != kFormat) return std::nullopt;
+    const json parsed = json_or_null(read_text(path), kStoredJson);
+    if (parsed.at("format") != kFormat) return damaged;
     auto container = from_json(parsed);
     container.dir = dir;
     if (std::string& log = container.record.log_path; !log.empty())  // the data root may have been moved
-      log = dir + log.substr(log.rfind('/'));
-    auto task = std::make_shared<AssignedTask>();
-    if (!task->ParseFromString(read_text(dir + kTaskFile)) || task->id().empty()) return std::nullopt;
-    container.record.task = std::move(task);
+      log = dir + "/" + log.substr(log.rfind('/') + 1);
     return container;
   } catch (const json::exception&) {
-    return std::nullopt;
+    return damaged;
   }
+}
+
+Result<AssignedTaskPtr> load_task(const std::string& dir) {
+  auto task = std::make_shared<AssignedTask>();
+  if (!task->ParseFromString(read_text(dir + kTaskFile)) || task->id().empty())
+    return Refusal{Errc::fault, dir + kTaskFile + " is damaged"};
+  return AssignedTaskPtr{std::move(task)};
 }
 
 }  // namespace skein

@@ -1,11 +1,10 @@
 // Container: all that the executor knows of one container, and its two files: record.json and task.pb.
 //
 // Is: plain data with a codec. Invariant: the record is written (rename) only once the container has been created, so
-// a directory without one is a half-made container that an earlier life left behind. A torn record counts as none. What
+// a directory without one is a half-made container that an earlier life left behind. What
 // belongs to a container of `docker run` is flushed to disk, because its files are wanted after a power cut; a task's
 // is not, because its service replaces it. Both files are 0600: environments hold passwords.
 #pragma once
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +29,7 @@ struct Container {
   LogSettings log;
   int stop_signal = 15;
   HealthConfig image_health;
+  bool is_partial = false;  // set aside, and one of its two files was not read; they are not written
 
   ContainerInfo info() const;
   bool has_processes() const { return phase != Phase::ended && start_error.empty(); }
@@ -39,6 +39,8 @@ struct Container {
 // The record, and the task if it has no file yet: it changes only where save_task() is called.
 Result<void> save_container(const Container& container);
 Result<void> save_task(const Container& container);
-std::optional<Container> load_container(const std::string& dir);
+// Refused: the text names the file.
+Result<Container> load_record(const std::string& dir);  // without its task
+Result<AssignedTaskPtr> load_task(const std::string& dir);
 
 }  // namespace skein

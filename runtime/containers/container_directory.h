@@ -63,6 +63,10 @@ struct ContainerRecord {
   std::optional<HealthRecord> health;  // as this life of the daemon has seen it; unset: no health check
   bool prepared = false;               // has processes, started or not, and its place on the network
   RestartState restart;
+  std::int64_t shm_bytes = 0;           // the daemon's default when it got its processes; 0: not recorded
+  std::vector<Ulimit> default_ulimits;  // likewise
+  // Why the daemon leaves it alone: no restarts, health checks or copying of logs. Not saved; empty: it does not.
+  std::string set_aside;
 };
 // Docker counts a container that begins again in a moment among those that run.
 inline bool is_up(const ContainerRecord& container) { return container.running || container.restart.waiting; }

@@ -33,7 +33,8 @@ std::vector<Container> ContainerTable::outgrown_logs() const {
   const std::shared_lock lock{mutex_};
   std::vector<Container> out;
   for (const auto& [task, container] : by_task_) {
-    if (container.phase == Phase::running && has_outgrown(container.log, container.record.log_path))
+    if (container.phase == Phase::running && container.record.set_aside.empty() &&
+        has_outgrown(container.log, container.record.log_path))
       out.push_back(container);
   }
   return out;

@@ -5,8 +5,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "runtime/containers/container.h"
-
 namespace skein {
 namespace {
 
@@ -21,17 +19,17 @@ std::filesystem::path bundle_of(const ProcessName& monitor) {
 
 }  // namespace
 
-Result<void> check_none_runs_elsewhere(const std::string& data_root) {
+Result<void> check_none_runs_elsewhere(const std::string& data_root, const std::vector<Container>& containers) {
   std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator{data_root + "/containers", ignored}) {
-    const std::optional<Container> container = load_container(entry.path());
-    if (!container || !container->has_processes()) continue;
-    const std::filesystem::path bundle = bundle_of(container->monitor);
-    if (!std::filesystem::exists(bundle, ignored) || std::filesystem::equivalent(bundle, entry, ignored)) continue;
+  for (const Container& container : containers) {
+    if (!container.has_processes()) continue;
+    const std::filesystem::path bundle = bundle_of(container.monitor);
+    if (!std::filesystem::exists(bundle, ignored) || std::filesystem::equivalent(bundle, container.dir, ignored))
+      continue;
     return Refusal{Errc::failed_precondition,
                    fmt::format("{0} is a copy of {1}, where container {2} still runs and writes its data. Stop the "
                                "containers with \"skeind cleanup --data-root {1}\", then copy the folder again",
-                               data_root, bundle.parent_path().parent_path().string(), container->record.name)};
+                               data_root, bundle.parent_path().parent_path().string(), container.record.name)};
   }
   return {};
 }

@@ -44,6 +44,8 @@ void CrunExecutor::health_is(const TaskId& task, Health health, std::uint64_t fa
 void CrunExecutor::set_image_fallback(ImageFallback fetch) { core_->set_image_fallback(std::move(fetch)); }
 void CrunExecutor::on_exit(std::function<void(ContainerExit)> told) { core_->on_exit(std::move(told)); }
 Result<std::vector<FoundContainer>> CrunExecutor::recover() { return core_->recover(); }
+std::vector<std::string> CrunExecutor::set_aside() const { return core_->attempts().messages(); }
+Attempts& CrunExecutor::attempts() const { return core_->attempts(); }
 const ContainerDirectory& CrunExecutor::directory() const { return core_->table(); }
 LiveContainers& CrunExecutor::live() const { return core_->live(); }
 Volumes& CrunExecutor::volumes() const { return core_->volumes(); }

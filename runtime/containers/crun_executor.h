@@ -5,7 +5,8 @@
 // Layout: <data_root>/containers/<id>/ (record, bundle, writable layer, log), <data_root>/volumes/<name>/_data,
 // <exec_root>/crun (crun's state; emptied by a reboot).
 // Invariants: operations on one task take turns, different tasks run at once; containers live on when this object or
-// the whole daemon goes; a half-made container of an earlier life is swept up by open().
+// the whole daemon goes; a half-made container of an earlier life is swept up by open(). One that is damaged,
+// or has ended the daemon twice, is set aside (stored_containers.h); so are, for a time, a service's spec and a pull.
 // Order in Docker's words: what is wrong with image, mounts or options refuses prepare(); what is wrong with the user
 // or the program is found there too but told by start(), as "starting container failed: ...", where Docker tells it.
 // recover() answers for exits that nobody watched; on_exit is told of those that come later. A container that has
@@ -25,6 +26,7 @@
 
 namespace skein {
 
+class Attempts;
 class ImageStore;
 
 // What becomes of a container's volumes without a name of their own when it is removed.
@@ -44,6 +46,7 @@ class CrunExecutor final : public Executor {
     std::string crun_path, conmon_path;  // empty: found on PATH
     std::string init_path;               // empty: docker-init, tini-static or catatonit, whichever there is
     int failure_lines = 10;              // of a failed task's output that are reported
+    std::shared_ptr<Attempts> attempts;  // null: ends of the daemon are not counted
   };
 
   static Result<std::unique_ptr<CrunExecutor>> open(Options options);
@@ -87,6 +90,10 @@ class CrunExecutor final : public Executor {
   void fail_start(const TaskId& task, const std::string& why);
   // `done` once, when it ends next or is removed.
   void on_next_exit(const TaskId& task, Done done);
+
+  // Why containers, services and images are set aside at the moment, a sentence for each.
+  std::vector<std::string> set_aside() const;
+  Attempts& attempts() const;
 
   // For the engine API; they live as long as the executor.
   const ContainerDirectory& directory() const;

@@ -27,6 +27,8 @@ class CrunLive final : public LiveContainers {
   void wait_exec(const std::string& exec) const override { execs_.wait(exec); }
   Result<void> resize_exec(const std::string& exec, TerminalSize size) override { return execs_.resize(exec, size); }
   Result<ExecState> exec(const std::string& exec) const override { return execs_.state(exec); }
+  std::vector<std::string> exec_ids(const std::string& container_id) const override { return execs_.ids(container_id); }
+  void forget_execs(const std::string& container_id) { execs_.forget_container(container_id); }
   void on_exec_end(OnExecEnd told) override { execs_.on_end(std::move(told)); }
 
   Result<ProcessStreams> attach(const std::string& container) override;

@@ -1,6 +1,7 @@
 #include "runtime/containers/exec_table.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -8,25 +9,28 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstring>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "events/base/files.h"
 #include "runtime/containers/oci/exec_process.h"
 #include "runtime/containers/random_hex.h"
-#include "runtime/containers/system_time.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 
 struct ExecTable::Exec {
   ExecState state;
-  bool claimed = false;  // somebody starts it, or has
-  UniqueFd terminal;     // to resize it by
-  TerminalSize wanted;   // asked for before there was a terminal
-  std::string path;      // path.json, path.pid and path.sock are its files in crun's folder, until it ends
-  WallTime ended_at;
+  bool claimed = false;           // somebody starts it, or has
+  UniqueFd terminal;              // to resize it by
+  TerminalSize wanted;            // asked for before there was a terminal
+  std::string path;               // path.json, path.pid and path.sock are its files in crun's folder, until it ends
+  Time deadline = Time::max();    // when it is forgotten
+  std::size_t waiting_bytes = 0;  // 0: it does not wait for its start
 };
 
 // What only the start needs: the process's ends of the streams, and where its terminal is to be sent.
@@ -38,7 +42,8 @@ struct ExecTable::Start {
 
 namespace {
 
-constexpr std::int64_t kKeptNs = 300'000'000'000;
+constexpr std::chrono::seconds kKeptAfterKill{10};
+constexpr int kKilled = 137;
 constexpr int kTerminalTimeoutMs = 10'000;
 constexpr std::chrono::seconds kEndTimeout{10};
 
@@ -61,8 +66,7 @@ Result<void> write_secretly(const std::string& path, const std::string& text) {
 }
 
 Result<nlohmann::json> process_of(const Container& container, const ExecRequest& request, TerminalSize size) {
-  std::ifstream file{container.dir + "/config.json"};
-  auto config = nlohmann::json::parse(file, nullptr, false);
+  auto config = json_or_null(read_text(container.dir + "/config.json"), kStoredJson);
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
   const auto& groups = container.record.task->spec().container().groups();
   return exec_process_of(std::move(config["process"]), request, size,
@@ -93,6 +97,14 @@ UniqueFd receive_descriptor(int socket) {
   return UniqueFd{fd};
 }
 
+// About the memory that an exec takes.
+std::size_t bytes_of(const ExecRequest& request) {
+  std::size_t bytes = 1024 + request.user.size() + request.working_dir.size() + request.detach_keys.size();
+  for (const auto* texts : {&request.argv, &request.env})
+    for (const std::string& text : *texts) bytes += sizeof(std::string) + text.size();
+  return bytes;
+}
+
 UniqueFd copy_of(const UniqueFd& fd) { return UniqueFd{::fcntl(fd.get(), F_DUPFD_CLOEXEC, 3)}; }
 
 }  // namespace
@@ -103,24 +115,77 @@ void resize_terminal(int fd, TerminalSize size) {
   ::ioctl(fd, TIOCSWINSZ, &wanted);
 }
 
-std::string ExecTable::make(const std::string& container_id, ExecRequest request) {
+Result<std::string> ExecTable::make(const std::string& container_id, ExecRequest request) {
   auto exec = std::make_shared<Exec>();
+  exec->waiting_bytes = bytes_of(request);
   exec->state = {.id = random_hex(64), .container_id = container_id, .request = std::move(request), .exit_code = {}};
   const std::lock_guard lock{mutex_};
   forget_old();
+  if (const auto found = by_container_.find(container_id);
+      found != by_container_.end() && found->second.waiting >= limits_.waiting)
+    return Refusal{Errc::exhausted,
+                   fmt::format("a container may have at most {} execs that have not been started", limits_.waiting)};
+  if (waiting_bytes_ + exec->waiting_bytes > limits_.waiting_bytes)
+    return Refusal{Errc::exhausted, fmt::format("execs that have not been started may take at most {} MiB on a node",
+                                                limits_.waiting_bytes >> 20)};
+  OfContainer& of_container = by_container_[container_id];
+  of_container.ids.insert(exec->state.id);
+  ++of_container.waiting;
+  waiting_bytes_ += exec->waiting_bytes;
+  set_deadline(*exec, std::chrono::steady_clock::now() + limits_.wait);
   return (execs_[exec->state.id] = exec)->state.id;
 }
 
+void ExecTable::stop_waiting(Exec& exec) {
+  if (exec.waiting_bytes == 0) return;
+  waiting_bytes_ -= std::exchange(exec.waiting_bytes, 0);
+  --by_container_.at(exec.state.container_id).waiting;
+}
+
+void ExecTable::set_deadline(Exec& exec, Time deadline) {
+  deadlines_.erase({exec.deadline, exec.state.id});
+  exec.deadline = deadline;
+  if (deadline != Time::max()) deadlines_.emplace(deadline, exec.state.id);
+}
+
 void ExecTable::forget_old() {
-  const auto now = system_time();
-  std::erase_if(execs_, [&](const auto& entry) {
-    return entry.second->ended_at.ns != 0 && now.ns - entry.second->ended_at.ns > kKeptNs;
-  });
+  const Time now = std::chrono::steady_clock::now();
+  while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
+    const ExecPtr exec = execs_.extract(deadlines_.begin()->second).mapped();
+    deadlines_.erase(deadlines_.begin());
+    stop_waiting(*exec);
+    const auto of_container = by_container_.find(exec->state.container_id);
+    of_container->second.ids.erase(exec->state.id);
+    if (of_container->second.ids.empty()) by_container_.erase(of_container);
+  }
+}
+
+void ExecTable::forget_container(const std::string& container_id) {
+  const std::lock_guard lock{mutex_};
+  const auto found = by_container_.find(container_id);
+  if (found == by_container_.end()) return;
+  const Time now = std::chrono::steady_clock::now();
+  for (const std::string& id : found->second.ids) {
+    Exec& exec = *execs_.at(id);
+    const bool was_killed = exec.claimed && exec.state.exit_code.value_or(kKilled) == kKilled;
+    set_deadline(exec, std::min<Time>(exec.deadline, was_killed ? now + kKeptAfterKill : now));
+  }
+  forget_old();
+}
+
+std::vector<std::string> ExecTable::ids(const std::string& container_id) const {
+  const std::lock_guard lock{mutex_};
+  std::vector<std::string> open;
+  if (const auto found = by_container_.find(container_id); found != by_container_.end())
+    for (const std::string& id : found->second.ids)
+      if (const auto exec = find(id); exec && !(*exec)->state.exit_code) open.push_back(id);
+  return open;
 }
 
 Result<ExecTable::ExecPtr> ExecTable::find(const std::string& id) const {
   const auto found = execs_.find(id);
-  if (found == execs_.end()) return Refusal{Errc::not_found, "No such exec instance: " + id};
+  if (found == execs_.end() || found->second->deadline <= std::chrono::steady_clock::now())
+    return Refusal{Errc::not_found, "No such exec instance: " + id};
   return found->second;
 }
 
@@ -128,6 +193,8 @@ Result<void> ExecTable::claim(Exec& exec) {
   if (exec.state.exit_code) return Refusal{Errc::conflict, "Error: Exec command " + exec.state.id + " has already run"};
   if (exec.claimed) return Refusal{Errc::conflict, "Error: Exec command " + exec.state.id + " is already running"};
   exec.claimed = true;
+  stop_waiting(exec);
+  set_deadline(exec, Time::max());
   return {};
 }
 
@@ -228,7 +295,7 @@ void ExecTable::ended(const ExecPtr& exec, int code) {
     exec->state.running = false;
     exec->state.exit_code = code;
     exec->terminal.reset();
-    exec->ended_at = system_time();
+    if (exec->deadline == Time::max()) set_deadline(*exec, std::chrono::steady_clock::now() + limits_.kept);
     std::ifstream{exec->path + ".pid"} >> exec->state.pid;
     for (const char* suffix : {".json", ".pid", ".sock"}) ::unlink((exec->path + suffix).c_str());
     changed_.notify_all();

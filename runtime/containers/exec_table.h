@@ -1,17 +1,22 @@
 // ExecTable: the processes started inside running containers by people (docker exec).
 //
 // Is: making the process's configuration, starting it by crun with pipes or a terminal, its exit code. Is not: copying
-// its streams (runtime/api/streams/stream_pump.h). An exec is kept for five minutes after its end, so that a
-// client can ask for the exit code; its files beside the container go with its end.
+// its streams (runtime/api/streams/stream_pump.h). An exec is kept for some time after its end, so that a
+// client can ask for the exit code; its files beside the container go with its end. Old ones are dropped when one is
+// made, in the order of their deadlines.
 // Facts: `crun exec` stays as the parent of the process it started and ends with its exit code. With a console socket
 // it sends the terminal's master end there and keeps none (crun 1.8).
 // Threads: any at once. Nothing may be called once the watcher has been closed.
 #pragma once
+#include <chrono>
 #include <condition_variable>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "runtime/containers/container.h"
 #include "runtime/containers/live_containers.h"
@@ -20,11 +25,23 @@
 
 namespace skein {
 
+struct ExecLimits {
+  std::size_t waiting = 10'000;                       // made and not started, in one container
+  std::size_t waiting_bytes = std::size_t{64} << 20;  // of their requests, in all containers
+  std::chrono::milliseconds wait = std::chrono::hours{1};
+  std::chrono::milliseconds kept = std::chrono::minutes{5};  // after the end
+};
+
 class ExecTable {
  public:
-  ExecTable(const Crun& crun, Watcher& watcher) : crun_{crun}, watcher_{watcher} {}
+  ExecTable(const Crun& crun, Watcher& watcher, ExecLimits limits = {})
+      : crun_{crun}, watcher_{watcher}, limits_{limits} {}
 
-  std::string make(const std::string& container_id, ExecRequest request);
+  Result<std::string> make(const std::string& container_id, ExecRequest request);  // exhausted: past a limit
+  std::vector<std::string> ids(const std::string& container_id) const;             // of those that have not ended
+  // An exec that was killed with the container stays for a moment, because its client is about to ask for the exit
+  // code.
+  void forget_container(const std::string& container_id);
   Result<ProcessStreams> start(const std::string& id, const Container& container, bool attached, TerminalSize size);
   // For somebody who has seen the process end: until its exit code is known.
   void wait(const std::string& id) const;
@@ -37,21 +54,35 @@ class ExecTable {
   using ExecPtr = std::shared_ptr<Exec>;
   struct Start;  // what one start needs until crun has taken it over
 
+  using Time = std::chrono::steady_clock::time_point;
+  struct OfContainer {
+    std::set<std::string> ids;
+    std::size_t waiting = 0;
+  };
+
+  // These REQUIRE mutex_.
   Result<ExecPtr> find(const std::string& id) const;
   Result<void> claim(Exec& exec);
+  void stop_waiting(Exec& exec);
+  void set_deadline(Exec& exec, Time deadline);
+  void forget_old();
+
   // Pipes, or a socket for the terminal. Sockets' names are short and directories deep, so the way there goes through
   // a descriptor.
   static Result<void> prepare(const Exec& exec, const std::string& dir, Start& start, ProcessStreams& streams);
   Result<ProcessStreams> begin(const ExecPtr& exec, const Container& container, bool attached, TerminalSize size);
   Result<void> take_terminal(Exec& exec, Start& start, ProcessStreams& streams);
   void ended(const ExecPtr& exec, int code);
-  void forget_old();
 
   const Crun& crun_;
   Watcher& watcher_;
+  const ExecLimits limits_;
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
   std::map<std::string, ExecPtr> execs_;
+  std::map<std::string, OfContainer> by_container_;
+  std::set<std::pair<Time, std::string>> deadlines_;  // with the exec's id; one that runs has none
+  std::size_t waiting_bytes_ = 0;
   std::mutex told_mutex_;
   LiveContainers::OnExecEnd told_;  // guarded by told_mutex_
 };

@@ -26,6 +26,7 @@
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/processes/watcher.h"
 #include "runtime/containers/processes/work_pool.h"
+#include "runtime/containers/stored_containers.h"
 
 namespace skein {
 
@@ -64,6 +65,7 @@ class CrunExecutor::Core {
   const ContainerTable& table() const { return table_; }
   LiveContainers& live() { return live_; }
   Volumes& volumes() { return volumes_; }
+  Attempts& attempts() const { return *options_.attempts; }
 
  private:
   using Turn = Lanes::Turn;
@@ -75,18 +77,22 @@ class CrunExecutor::Core {
   };
 
   std::string containers_dir() const { return options_.data_root + "/containers"; }
-  void load();  // records of an earlier life; strays are swept up
+  void load(StoredContainers stored);
   void adopt(Container container);
   void sweep_stray(const std::string& dir);
+  FoundContainer resume(Container container);
 
   void begin(Order order);
   void prepare_now(const Order& order, Turn turn);
   void pull_then_make(const Order& order);
   Result<void> pull(const PrepareRequest& request);
+  Result<void> admit(const AssignedTask& task) const;  // refused: its service's spec is set aside
   Result<ContainerInfo> make(const Order& order, const std::string& image_id);
   // Over a directory that is there; what was written into the root file system before stays, also on a refusal.
   Result<ContainerInfo> make_in_place(const PrepareRequest& request, const Image& image, Container& container,
                                       bool with_processes);
+  Result<ContainerInfo> build_in_place(const PrepareRequest& request, const Image& image, Container& container,
+                                       bool with_processes);
   Result<ContainerInfo> renew_now(PrepareRequest request);
   void update_links_to(const ContainerRecord& target);
   Result<ContainerInfo> rewire_now(const PrepareRequest& request);

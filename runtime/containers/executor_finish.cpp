@@ -1,12 +1,14 @@
-// The executor's second half: ends of containers, stopping, removing, health checks, recovery.
+// The executor's steps for ends of containers, stopping, removing and health checks.
 #include <poll.h>
 #include <signal.h>
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <future>
 
+#include "runtime/attempts/caught.h"
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
@@ -28,6 +30,18 @@ WallTime written_at(const std::string& path) {
   struct stat info = {};
   if (::stat(path.c_str(), &info) != 0) return system_time();
   return {info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec};
+}
+
+// Reads nothing of a container that is set aside but its exit code.
+Container ended_aside(Container container, const Crun& crun) {
+  ContainerRecord& record = container.record;
+  const std::string exit_file = container.dir + "/" + record.id;
+  std::error_code ignored;
+  const bool is_readable = std::filesystem::is_regular_file(exit_file, ignored);
+  record.exit_code = is_readable ? crun.exit_code(record.id, container.dir).value_or(kUnknownExit) : kUnknownExit;
+  record.finished = written_at(exit_file);
+  container.set_phase(Phase::ended);
+  return container;
 }
 
 }  // namespace
@@ -69,8 +83,10 @@ void CrunExecutor::Core::close_output(const Container& container) {
 }
 
 Container CrunExecutor::Core::ended(Container container) {
-  close_output(container);  // before anybody sees the end, and stops following the log
   auto& record = container.record;
+  if (!record.set_aside.empty()) return ended_aside(std::move(container), crun_);
+  const auto attempt = attempts().begin(container_subject(record.id), "end");
+  close_output(container);  // before anybody sees the end, and stops following the log
   const auto code = crun_.exit_code(record.id, container.dir);
   if (!code) {
     signal_process(container.init, SIGKILL);
@@ -88,7 +104,8 @@ Container CrunExecutor::Core::ended(Container container) {
 // REQUIRES that its end is in the table.
 std::shared_ptr<const TaskFailureDescribed> CrunExecutor::Core::failure_of(const std::string& task) const {
   const Result<ContainerRecord> container = table_.of_task(task);
-  return container ? describe_failure(*container, table_, options_.failure_lines) : nullptr;
+  if (!container || !container->set_aside.empty()) return nullptr;
+  return describe_failure(*container, table_, options_.failure_lines);
 }
 
 void CrunExecutor::Core::answer_stops(const std::string& task, const Result<ContainerInfo>& answer) {
@@ -171,7 +188,10 @@ void CrunExecutor::Core::remove(const std::string& task, AnonymousVolumes volume
   const auto container = table_.get(task);
   const bool ended = container && container->phase == Phase::ended;
   lanes_.post(
-      task, [this, task, volumes, done = std::move(done)](const Turn&) { done(remove_now(task, volumes)); },
+      task,
+      [this, task, volumes, done = std::move(done)](const Turn&) {
+        done(caught([&] { return remove_now(task, volumes); }));
+      },
       ended ? WorkPool::Urgency::can_wait : WorkPool::Urgency::now);
 }
 
@@ -188,6 +208,8 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   forwarders_.end(task);
   take_down(*container);
   table_.erase(task);
+  live_.forget_execs(container->record.id);
+  attempts().forget(container_subject(container->record.id));
   answer_stops(task, container->info());  // of one that could not be started nobody would tell
   return container->info();
 }
@@ -218,6 +240,8 @@ void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::s
         cgroups_of(container->record, cgroups_).is_frozen(container->record.id)) {
       return done(Refusal{Errc::conflict, "Container of task " + task + " is not running"});
     }
+    if (!container->record.set_aside.empty()) return done(Refusal{Errc::unavailable, container->record.set_aside});
+    const auto attempt = attempts().begin(container_subject(container->record.id), "health");
     checks_.run(*container, argv, timeout_ms,
                 [this, task, begun = system_time(), done](const Result<int>& code, const std::string& output) {
                   if (code || code.refusal().code == Errc::fault)
@@ -226,29 +250,6 @@ void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::s
                   done(code);
                 });
   });
-}
-
-Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
-  std::vector<FoundContainer> found;
-  for (auto& container : table_.all()) {
-    std::shared_ptr<const TaskFailureDescribed> failure;
-    if (container.has_processes()) {
-      if (container.monitor.alive()) {
-        watch(container);
-      } else {
-        container = ended(std::move(container));
-        if (auto saved = table_.put(container); !saved)  // on a full disk: the next start finds the end again
-          spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
-        failure = failure_of(container.record.task_id);
-      }
-    }
-    table_.paused_is(container.record.task_id, cgroups_of(container.record, cgroups_).is_frozen(container.record.id));
-    if (container.record.started.ns != 0) forwarders_.begin(container);
-    found.push_back({TaskId{container.record.task_id}, container.info(), container.phase == Phase::running,
-                     container.record.exit_code, container.record.oom_killed, container.netns_path,
-                     std::move(failure)});
-  }
-  return found;
 }
 
 }  // namespace skein

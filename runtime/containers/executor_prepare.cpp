@@ -1,4 +1,4 @@
-// The executor's first half: opening over what is there, preparing and starting.
+// The executor's steps that open it, and prepare and start containers.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
@@ -11,14 +11,14 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <thread>
+#include <utility>
 
 #include "events/base/files.h"
+#include "runtime/attempts/caught.h"
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/copied_root.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/root_fs.h"
-#include "runtime/containers/logs/log_rotation.h"
 #include "runtime/containers/oci/etc_files.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/processes/listening.h"
@@ -32,7 +32,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::int64_t kRotateEveryMs = 500;
 // For a program that begins to open its ports: 1 ms, 2 ms ... up to the longest pause, a second in all.
 constexpr int kListenPauseMsMax = 10;
 constexpr int kListenLooks = 105;
@@ -72,19 +71,8 @@ Result<UniqueFd> open_netns(const std::string& path) {
   return fd;
 }
 
-// conmon and crun carry the container's id in their arguments, and so does a container that has not been started. A
-// process has no arguments for a moment while it begins a program, hence several looks without finding one.
-void end_processes(const std::string& id) {
-  constexpr int kLooksMax = 1000;
-  constexpr int kQuietLooks = 3;
-  int quiet = 0;
-  for (int look = 0; look < kLooksMax && quiet < kQuietLooks; ++look) {
-    const auto found = processes_naming(id);
-    quiet = found.empty() ? quiet + 1 : 0;
-    for (const auto& process : found) signal_process(process, SIGKILL);
-    std::this_thread::yield();
-  }
-  if (quiet < kQuietLooks) spdlog::error("containers: processes do not exit container={}", id);
+std::string pull_subject(const AssignedTask& task) {
+  return fmt::format("pull {:?} {}", task.spec().container().image(), task.spec().force_update());
 }
 
 BundleSettings bundle_settings(const CrunExecutor::Options& options) {
@@ -106,14 +94,16 @@ Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options opt
   if (options.crun_path.empty()) return Refusal{Errc::fault, "crun is not on PATH: install package crun"};
   if (options.conmon_path.empty()) return Refusal{Errc::fault, "conmon is not on PATH: install package conmon"};
   if (auto made = make_dirs(options); !made) return made.refusal();
-  if (auto own = check_none_runs_elsewhere(options.data_root); !own) return own.refusal();
+  if (!options.attempts) options.attempts = std::make_shared<Attempts>();
+  StoredContainers stored = read_stored_containers(options.data_root, *options.attempts);
+  if (auto own = check_none_runs_elsewhere(options.data_root, stored.containers); !own) return own.refusal();
   const auto cgroups = Cgroups::detect(options.cgroup_parent);
   if (!cgroups) return cgroups.refusal();
   if (auto ready = cgroups->prepare_parent(); !ready) return ready.refusal();
   auto space = RuntimeNamespace::open(cgroups->mode(), options.data_root + "/containers");
   if (!space) return space.refusal();
   auto core = std::make_unique<Core>(std::move(options), *cgroups, std::move(*space));
-  core->load();
+  core->load(std::move(stored));
   core->rotate_logs();
   return core;
 }
@@ -130,7 +120,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
       lanes_{workers_},
       checks_{crun_, watcher_},
       live_{table_, cgroups_, crun_, watcher_, volumes_},
-      forwarders_{table_, options_.node_hostname} {}
+      forwarders_{table_, options_.node_hostname, *options_.attempts} {}
 
 CrunExecutor::Core::~Core() {
   lanes_.wait_until_idle();
@@ -141,51 +131,6 @@ CrunExecutor::Core::~Core() {
   workers_.close();
   for (auto& [task, done] : stops_)
     done(Refusal{Errc::unavailable, "the node is shutting down; the container keeps running"});
-}
-
-void CrunExecutor::Core::load() {
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator{containers_dir(), ignored}) {
-    auto container = load_container(entry.path().string());
-    if (container && !table_.get(container->record.task_id))
-      adopt(std::move(*container));
-    else
-      sweep_stray(entry.path().string());
-  }
-  std::set<std::string> known;
-  for (const auto& container : table_.all()) known.insert(container.record.id);
-  for (const auto& id : crun_.ids()) {
-    if (!known.contains(id)) sweep_stray(containers_dir() + "/" + id);
-  }
-  volumes_.finish_removals();
-}
-
-void CrunExecutor::Core::adopt(Container container) {
-  const auto layers = options_.images->layers(container.record.image_id);
-  if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
-    spdlog::warn("containers: layers not found container={} error={:?}", container.record.id, linked.refusal().text);
-  for (const Mount& mount : container.record.mounts)
-    if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), container.record.id);
-  if (container.log.spooled && container.has_processes()) copier_.follow(spooled_log_of(container));
-  table_.put_loaded(std::move(container));
-}
-
-void CrunExecutor::Core::sweep_stray(const std::string& dir) {
-  const auto id = fs::path{dir}.filename().string();
-  spdlog::warn("containers: removing a container whose creation or removal was interrupted container={}", id);
-  end_processes(id);
-  crun_.remove(id);
-  cgroups_.remove(id);
-  builder_.discard(dir, {});
-}
-
-void CrunExecutor::Core::rotate_logs() {
-  for (auto& container : table_.outgrown_logs()) {
-    lanes_.post(container.record.task_id, [container = std::move(container)](const Turn&) {
-      rotate_log(container.log, container.record.log_path, container.dir);
-    });
-  }
-  watcher_.after(kRotateEveryMs, [this] { rotate_logs(); });
 }
 
 void CrunExecutor::Core::begin(Order order) {
@@ -213,10 +158,18 @@ void CrunExecutor::Core::cancel_prepares() {
   const std::unique_lock those_under_way_have_ended{making_};
 }
 
+Result<void> CrunExecutor::Core::admit(const AssignedTask& task) const {
+  if (is_standalone(task)) return {};
+  return attempts().admit(start_subject(task, {}), "service " + task.service_name(), "starting its tasks");
+}
+
 void CrunExecutor::Core::prepare_now(const Order& order, Turn turn) {
   if (const auto there = table_.get(order.request.task->id())) return order.done(there->info());
   const auto image = options_.images->find(order.request.task->spec().container().image());
-  if (image) return order.done(make(order, image->id));
+  if (image) {
+    attempts().forget(pull_subject(*order.request.task));
+    return order.done(make(order, image->id));
+  }
   pullers_.post([this, order, turn = std::move(turn)] { pull_then_make(order); });
 }
 
@@ -225,6 +178,7 @@ Result<void> CrunExecutor::Core::pull(const PrepareRequest& request) {
   const auto& reference = request.task->spec().container().image();
   auto credentials = parse_registry_auth(request.registry_auth);
   if (!credentials) return credentials.refusal();
+  const auto attempt = attempts().begin(pull_subject(*request.task), "pull");
   const auto pulled = options_.images->pull({reference, {}, std::move(*credentials)}, [](const nlohmann::json&) {});
   if (pulled) return {};
   const std::shared_lock lock{fallback_mutex_};
@@ -232,23 +186,28 @@ Result<void> CrunExecutor::Core::pull(const PrepareRequest& request) {
   if (fetched) return {};
   spdlog::error("containers: cannot pull image image={:?} error={:?} other_nodes={:?}", reference,
                 pulled.refusal().text, fetched.refusal().text);
-  return pulled.refusal();
+  if (fetched.refusal().code != Errc::failed_precondition) return pulled.refusal();
+  return Refusal{pulled.refusal().code, pulled.refusal().text + "; " + fetched.refusal().text};
 }
 
 // An image that is here will do, whatever others say.
 void CrunExecutor::Core::pull_then_make(const Order& order) {
   const Done& done = order.done;
   const auto& reference = order.request.task->spec().container().image();
-  const Result<void> pulled = pull(order.request);
+  if (auto may = attempts().admit(pull_subject(*order.request.task), "image " + reference, "pulling it"); !may)
+    return done(may.refusal());
+  const Result<void> pulled = caught([&] { return pull(order.request); });
   const auto image = options_.images->find(reference);
   if (image) return done(make(order, image->id));
+  if (image.refusal().code == Errc::fault) return done(image.refusal());  // it is here, but set aside
   done(Refusal{Errc::not_found, "No such image: " + reference + (pulled ? "" : ": " + pulled.refusal().text)});
 }
 
 Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::string& image_id) {
   const PrepareRequest& request = order.request;
   if (is_standalone(*request.task))
-    if (auto there = check_processors(*request.task); !there) return there.refusal();
+    if (auto there = caught([&] { return check_processors(*request.task); }); !there) return there.refusal();
+  if (auto may = admit(*request.task); !may) return may.refusal();
   const std::shared_lock making{making_};
   if (order.era != era_ && !is_standalone(*request.task))
     return Refusal{Errc::unavailable, "this node has left the swarm of task " + request.task->id()};
@@ -269,10 +228,20 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
 
 Result<ContainerInfo> CrunExecutor::Core::make_in_place(const PrepareRequest& request, const Image& image,
                                                         Container& container, bool with_processes) {
+  const auto attempt = attempts().begin(start_subject(*request.task, container.record.id), "create");
+  return caught([&] { return build_in_place(request, image, container, with_processes); });
+}
+
+Result<ContainerInfo> CrunExecutor::Core::build_in_place(const PrepareRequest& request, const Image& image,
+                                                         Container& container, bool with_processes) {
   const auto netns = open_netns(request.netns_path);
   if (!netns) return netns.refusal();
   if (*netns) container.netns_for_crun = fmt::format("/proc/{}/fd/{}", ::getpid(), netns->get());
   if (auto made = builder_.make(request, image, container); !made) return made.refusal();
+  if (request.task->spec().container().dir().empty() && image.config.working_dir.empty())
+    container.record.working_dir.clear();  // as Docker shows it; the process runs in /
+  container.record.shm_bytes = options_.defaults.shm_bytes;
+  container.record.default_ulimits = options_.defaults.ulimits;
   if (with_processes && container.start_error.empty()) create(container);
   container.set_phase(with_processes ? Phase::created : Phase::ended);
   if (auto saved = table_.put(container); !saved) {
@@ -285,8 +254,9 @@ Result<ContainerInfo> CrunExecutor::Core::make_in_place(const PrepareRequest& re
 
 void CrunExecutor::Core::renew(PrepareRequest request, Done done) {
   const auto task = request.task->id();
-  lanes_.post(task,
-              [this, request = std::move(request), done = std::move(done)](const Turn&) { done(renew_now(request)); });
+  lanes_.post(task, [this, request = std::move(request), done = std::move(done)](const Turn&) {
+    done(caught([&] { return renew_now(request); }));
+  });
 }
 
 // Its volumes are by now named in the record, those without a name of their own, too.
@@ -294,6 +264,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   const auto old = table_.get(request.task->id());
   if (!old) return Refusal{Errc::not_found, "No such container: " + request.task->id()};
   if (old->phase != Phase::ended) return old->info();
+  if (old->is_partial) return Refusal{Errc::conflict, old->record.set_aside};
   const auto image = options_.images->find(old->record.image_id);
   if (!image) return image.refusal();
   auto task = std::make_shared<AssignedTask>(*request.task);
@@ -317,6 +288,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
     return made;
   }
   container.anonymous_volumes = old->anonymous_volumes;
+  if (!old->record.set_aside.empty()) attempts().forget(container_subject(old->record.id));
   if (auto saved = save_task(container); !saved) return saved.refusal();
   if (auto saved = table_.put(container); !saved) return saved.refusal();
   update_links_to(container.record);
@@ -325,8 +297,9 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
 
 void CrunExecutor::Core::rewire(PrepareRequest request, Done done) {
   const auto task = request.task->id();
-  lanes_.post(task,
-              [this, request = std::move(request), done = std::move(done)](const Turn&) { done(rewire_now(request)); });
+  lanes_.post(task, [this, request = std::move(request), done = std::move(done)](const Turn&) {
+    done(caught([&] { return rewire_now(request); }));
+  });
 }
 
 Result<ContainerInfo> CrunExecutor::Core::rewire_now(const PrepareRequest& request) {
@@ -349,7 +322,9 @@ Result<ContainerInfo> CrunExecutor::Core::rewire_now(const PrepareRequest& reque
 
 void CrunExecutor::Core::change(AssignedTask task, Done done) {
   const std::string id = task.id();
-  lanes_.post(id, [this, task = std::move(task), done = std::move(done)](const Turn&) { done(change_now(task)); });
+  lanes_.post(id, [this, task = std::move(task), done = std::move(done)](const Turn&) {
+    done(caught([&] { return change_now(task); }));
+  });
 }
 
 Result<ContainerInfo> CrunExecutor::Core::change_now(const AssignedTask& task) {
@@ -412,7 +387,7 @@ void CrunExecutor::Core::create(Container& container) {
 
 void CrunExecutor::Core::start(const std::string& task, Done done) {
   lanes_.post(task, [this, task, done = std::move(done)](const Turn&) {
-    Result<ContainerInfo> started = start_now(task);
+    Result<ContainerInfo> started = caught([&] { return start_now(task); });
     const auto container = started ? table_.get(task) : std::nullopt;
     if (!container || container->record.task->service_id().empty()) return done(std::move(started));
     const auto image = options_.images->find(container->record.image_id);
@@ -437,6 +412,14 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   if (!container) return Refusal{Errc::not_found, "No such container: task " + task + " has not been prepared"};
   if (!container->record.error.empty()) return Refusal{Errc::failed_precondition, container->record.error};
   if (container->phase != Phase::created) return container->info();
+  const bool is_by_user = is_standalone(container->record) && !container->is_partial;
+  if (!container->record.set_aside.empty() && !is_by_user) return Refusal{Errc::conflict, container->record.set_aside};
+  if (!std::exchange(container->record.set_aside, {}).empty()) {
+    attempts().forget(container_subject(container->record.id));
+    if (container->log.spooled) copier_.follow(spooled_log_of(*container));
+  }
+  if (auto may = admit(*container->record.task); !may) return may.refusal();
+  const auto attempt = attempts().begin(start_subject(*container->record.task, container->record.id), "start");
   const auto starting = live_.starting(task);
   auto why = container->start_error;
   if (why.empty()) {

@@ -105,7 +105,8 @@ class LiveContainers {
  public:
   virtual ~LiveContainers() = default;
 
-  // The new exec's id. It is forgotten some time after its end.
+  // The new exec's id. It is forgotten after some time, or with its container. exhausted: too many wait for their
+  // start.
   virtual Result<std::string> make_exec(const std::string& container, ExecRequest request) = 0;
   // With `attached` unset nobody reads or writes; the process may outlive the daemon. A program that is not there is
   // refused (failed_precondition) and leaves exit code 126 or 127.
@@ -114,6 +115,8 @@ class LiveContainers {
   virtual void wait_exec(const std::string& exec) const = 0;
   virtual Result<void> resize_exec(const std::string& exec, TerminalSize size) = 0;
   virtual Result<ExecState> exec(const std::string& exec) const = 0;
+  // Of the container with this whole id, those that have not ended.
+  virtual std::vector<std::string> exec_ids(const std::string& /*container_id*/) const { return {}; }
   // The one listener hears of every end of an exec from now on, on the thread that sees it, and must not block. With an
   // empty one: once this returns, nobody is told any more.
   using OnExecEnd = std::function<void(const ExecState& exec)>;

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "netmesh/kernel/kernel_plane.h"
+#include "runtime/attempts/attempts.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/processes/cgroups.h"
 #include "runtime/containers/processes/process.h"
@@ -52,7 +53,9 @@ bool end(Stopping& stopping, std::chrono::steady_clock::time_point deadline) {
 }
 
 Result<void> end_containers(const DaemonConfig& config) {
+  const auto attempts = std::make_shared<Attempts>(config.exec_root + "/attempts");
   ImageStore::Options own_images;
+  own_images.attempts = attempts;
   own_images.root = config.data_root + "/image";
   Result<std::unique_ptr<ImageStore>> images = ImageStore::open(std::move(own_images));
   if (!images) return images.refusal();
@@ -61,6 +64,7 @@ Result<void> end_containers(const DaemonConfig& config) {
   options.exec_root = config.exec_root;
   options.cgroup_parent = config.cgroup_parent;
   options.images = images->get();
+  options.attempts = attempts;
   Result<std::unique_ptr<CrunExecutor>> executor = CrunExecutor::open(std::move(options));
   if (!executor) return executor.refusal();
   const Result<std::vector<FoundContainer>> found = (*executor)->recover();

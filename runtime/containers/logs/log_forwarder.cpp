@@ -8,10 +8,12 @@
 #include <fstream>
 
 #include "events/base/files.h"
+#include "runtime/attempts/caught.h"
 #include "runtime/containers/logs/line_position.h"
 #include "runtime/containers/logs/log_message.h"
 #include "runtime/containers/logs/log_reader.h"
 #include "runtime/containers/logs/log_wire.h"
+#include "runtime/containers/stored_containers.h"
 
 namespace skein {
 namespace {
@@ -135,7 +137,8 @@ class Sending {
 
 }  // namespace
 
-LogForwarders::LogForwarders(const ContainerTable& table, std::string host) : table_{table}, host_{std::move(host)} {}
+LogForwarders::LogForwarders(const ContainerTable& table, std::string host, Attempts& attempts)
+    : table_{table}, host_{std::move(host)}, attempts_{attempts} {}
 LogForwarders::~LogForwarders() { close(); }
 
 void LogForwarders::begin(const Container& container) {
@@ -145,25 +148,45 @@ void LogForwarders::begin(const Container& container) {
   if (forwarder) return;
   forwarder = std::make_unique<Forwarder>();
   forwarder->thread = std::thread{[this, container, &mine = *forwarder] {
-    run(container, mine);
+    const Result<void> ran = caught([&]() -> Result<void> {
+      run(container, mine);
+      return {};
+    });
+    if (!ran)
+      spdlog::error("containers: log lines are not delivered container={} error={:?}", container.record.id,
+                    ran.refusal().text);
     mine.finish();
   }};
 }
 
+// The attempt covers the lines that a next daemon would send again. It ends at the end of the log, at a failed
+// delivery, or when the position has been noted, so that a forwarder that only waits is not blamed for an end of the
+// daemon.
 void LogForwarders::run(const Container& container, Forwarder& forwarder) const {
+  const std::string& id = container.record.id;
+  auto attempt = attempts_.begin(container_subject(id), kForwardStep, start_subject(*container.record.task, id));
+  const SteadyClock::time_point attempt_until = SteadyClock::now() + kNoteEvery;
+  int passes = 0;  // over the log's file
   const auto destination = log_destination(container.record.task->spec().log_driver());
   if (!destination) return;  // it was fine when the container was made
-  Sending sending{*destination, container, host_, [&](auto time) { return forwarder.pause(time); }};
+  Sending sending{*destination, container, host_, [&](auto time) {
+                    attempt.reset();
+                    return forwarder.pause(time);
+                  }};
   const auto& task = container.record.task_id;
   const LogSource source{container.record.log_path, [&] {
+                           if (attempt && ++passes > 1) attempt.reset();
                            const auto now = table_.get(task);
                            return now && now->phase != Phase::ended;
                          }};
   LogQuery query;
   query.follow = true;
   query.since.ns = sending.position().at;
-  (void)read_log(
-      source, query, [&](const LogLine& line) { return sending.take(line); }, [&] { return forwarder.stopped(); });
+  const auto take = [&](const LogLine& line) {
+    if (attempt && SteadyClock::now() > attempt_until) attempt.reset();
+    return sending.take(line);
+  };
+  (void)read_log(source, query, take, [&] { return forwarder.stopped(); });
   sending.note(!forwarder.stopped());
 }
 

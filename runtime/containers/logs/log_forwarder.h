@@ -11,13 +11,14 @@
 #include <string>
 #include <thread>
 
+#include "runtime/attempts/attempts.h"
 #include "runtime/containers/container_table.h"
 
 namespace skein {
 
 class LogForwarders {
  public:
-  LogForwarders(const ContainerTable& table, std::string host);
+  LogForwarders(const ContainerTable& table, std::string host, Attempts& attempts);
   ~LogForwarders();
 
   // Nothing if its driver sends nothing, or all has been sent.
@@ -32,6 +33,7 @@ class LogForwarders {
 
   const ContainerTable& table_;
   const std::string host_;
+  Attempts& attempts_;
   std::mutex mutex_;
   std::map<std::string, std::unique_ptr<Forwarder>> by_task_;
 };

@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "events/base/files.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -53,7 +54,7 @@ std::pair<dev_t, ino_t> program_of(pid_t pid) {
 }
 
 Result<pid_t> created_pid(const std::string& answer, const CreateCommand& command) {
-  const auto line = nlohmann::json::parse(answer, nullptr, false);
+  const auto line = json_or_null(answer);
   if (!line.is_object()) {
     return Refusal{Errc::fault,
                    "conmon exited without a result: " + without_line_end(read_text(command.bundle + "/conmon.log"))};

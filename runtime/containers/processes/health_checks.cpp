@@ -10,9 +10,12 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
+#include "runtime/attempts/caught.h"
 #include "runtime/containers/oci/oci_spec.h"
 #include "runtime/containers/random_hex.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 
@@ -58,8 +61,7 @@ std::string beginning_of(const UniqueFd& file) {
 }
 
 Result<void> write_process(const Container& container, const std::vector<std::string>& argv, const std::string& path) {
-  std::ifstream config_file{container.dir + "/config.json"};
-  const auto config = nlohmann::json::parse(config_file, nullptr, false);
+  const auto config = json_or_null(read_text(container.dir + "/config.json"), kStoredJson);
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
   std::ofstream out{path};
   ::chmod(path.c_str(), 0600);
@@ -96,7 +98,7 @@ void HealthChecks::run(const Container& container, const std::vector<std::string
     if (closed_) return done(kClosed, {});
     ++beginning_;
   }
-  const auto begun = begin(container, argv);
+  const auto begun = caught([&] { return begin(container, argv); });
   {
     const std::lock_guard lock{mutex_};
     --beginning_;
@@ -125,6 +127,7 @@ void HealthChecks::run_out(const CheckPtr& check, int looks_left) {
 
 void HealthChecks::ended(const CheckPtr& check, const Done& done) {
   const int code = wait_for(check->crun.pid);
+  const bool has_started = code == 0 || ::access(check->pid_file.c_str(), F_OK) == 0;
   ::unlink(check->process_file.c_str());
   ::unlink(check->pid_file.c_str());
   bool closed = false;
@@ -139,6 +142,8 @@ void HealthChecks::ended(const CheckPtr& check, const Done& done) {
          {});
   } else if (closed) {
     done(kClosed, {});
+  } else if (!has_started) {
+    done(Refusal{Errc::fault, "OCI runtime exec failed: " + beginning_of(check->output)}, {});
   } else {
     done(code, beginning_of(check->output));
   }

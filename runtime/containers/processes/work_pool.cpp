@@ -1,5 +1,9 @@
 #include "runtime/containers/processes/work_pool.h"
 
+#include <spdlog/spdlog.h>
+
+#include <exception>
+
 namespace skein {
 namespace {
 
@@ -45,7 +49,11 @@ void WorkPool::serve() {
     if (jobs_.empty() && can_wait_.empty()) return;
     auto job = take();
     lock.unlock();
-    job();
+    try {
+      job();
+    } catch (const std::exception& error) {
+      spdlog::error("containers: a job has failed error={:?}", error.what());
+    }
     job = nullptr;  // what it holds goes before the lock is taken again
     lock.lock();
   }

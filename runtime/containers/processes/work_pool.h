@@ -3,7 +3,8 @@
 // Jobs that can wait (cleaning up) let the others go first, but get every eighth turn, so that none waits for ever.
 // A lane's turn is a token: the next job of that key begins when the last copy of the token has gone. So a job may
 // hand its work on (to a pull, to another pool) and keep its turn. Invariant: what was posted before the destructor
-// runs to its end; nothing may be posted after.
+// runs to its end; nothing may be posted after. An exception ends only its job, and is logged; a job that owes an
+// answer catches its own (runtime/attempts/caught.h).
 // Threads: post from any, also from inside a job.
 #pragma once
 #include <condition_variable>

@@ -35,6 +35,7 @@ void StandaloneExits::look(const TaskId& container) {
     if (!now || now->prepared || held_.contains(container.str())) return;
     steps_.leave_sandbox(container);
   }
+  if (!now->set_aside.empty()) return;
   if (now->task->desired() == TASK_REMOVE && now->finished.ns != 0) steps_.remove(*now);
   if (now->restart.waiting) steps_.begin_again(*now);
 }

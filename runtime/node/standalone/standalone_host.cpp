@@ -8,6 +8,7 @@
 
 #include "runtime/containers/restart_rule.h"
 #include "runtime/containers/standalone_links.h"
+#include "runtime/containers/stored_containers.h"
 #include "runtime/node/standalone/shared_namespaces.h"
 #include "runtime/node/standalone/standalone_exits.h"
 #include "runtime/node/standalone/standing_sandboxes.h"
@@ -48,6 +49,8 @@ StandaloneHost::StandaloneHost(CrunExecutor& executor, SwarmNode& node, NodeNetw
   for (const ContainerRecord& container : executor_.directory().list()) {
     if (!is_standalone(container)) continue;
     if (container.prepared) endings_->follow(TaskId{container.task_id});
+    if (!container.set_aside.empty()) continue;
+    const auto attempt = executor_.attempts().begin(container_subject(container.id), "policies");
     if (!container.prepared && restarts_with_daemon(container))
       executor_.restart_is(TaskId{container.task_id}, {container.restart.count, false, true});
     (void)hold(container);  // one that has ended is looked at now
@@ -105,7 +108,7 @@ Result<void> StandaloneHost::make_ready(const ContainerRecord& container) {
   const auto now = lock(container);
   if (!now) return now.refusal();
   if (now->prepared) return {};
-  Result<void> ready = give_processes(*now->task);
+  Result<void> ready = give_processes(*now->task, now->id);
   if (!ready) executor_.fail_start(TaskId{container.task_id}, ready.refusal().text);
   return ready;
 }
@@ -113,15 +116,20 @@ Result<void> StandaloneHost::make_ready(const ContainerRecord& container) {
 // One at a time: outside a swarm only what is prepared keeps its sandbox while another one is made. What it is to
 // publish stands in the endpoint's spec, what it has got beside it: a port that nobody has chosen is chosen anew each
 // time.
-Result<void> StandaloneHost::give_processes(AssignedTask task) {
+Result<void> StandaloneHost::give_processes(AssignedTask task, const std::string& container_id) {
   const TaskId id{task.id()};
   const std::lock_guard changing{creating_};
   if (const auto& wanted = task.endpoint().spec().ports(); !wanted.empty())
     *task.mutable_endpoint()->mutable_ports() = wanted;
+  // A network of the swarm may mean a long wait for the leader, during which an end of the daemon says nothing.
+  auto attempt = attached_container(task).networks().empty()
+                     ? executor_.attempts().begin(container_subject(container_id), "networks")
+                     : nullptr;
   Result<PrepareRequest> request = networking_.attach(std::move(task));
   if (!request) return networking_failed(request.refusal());
   if (Result<void> linked = networking_.link(*request); !linked) return networking_failed(linked.refusal());
   if (Result<void> shared = share_namespaces(executor_.directory(), *request); !shared) return shared;
+  attempt.reset();
   endings_->follow(id);
   const Result<ContainerInfo> made =
       done_by([&](Executor::Done done) { executor_.renew(std::move(*request), std::move(done)); });

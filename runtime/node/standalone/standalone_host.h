@@ -48,7 +48,7 @@ class StandaloneHost final : public StandaloneContainers {
   void remove_ended(const ContainerRecord& container);
   // The container as `task` says it, with its networks and name told to the leader. REQUIRES creating_.
   Result<void> rewire(const ContainerRecord& container, AssignedTask task);
-  Result<void> give_processes(AssignedTask task);
+  Result<void> give_processes(AssignedTask task, const std::string& container_id);
   Result<void> remove(const ContainerRecord& container, AnonymousVolumes volumes);  // REQUIRES its lock
 
   CrunExecutor& executor_;

@@ -26,6 +26,16 @@ TEST(WorkPoolTest, JobsThatCanWaitLetOthersGoFirstButNotForEver) {
   EXPECT_EQ(order, (std::vector<int>{0, 1, 2, 3, 4, 5, 6, -1, 7, 8, 9}));
 }
 
+TEST(LanesTest, AJobThatThrowsEndsNeitherItsThreadNorItsLane) {
+  bool ran = false;
+  WorkPool pool{1};
+  Lanes lanes{pool};
+  lanes.post("one", [](const Lanes::Turn&) { (void)std::vector<int>{}.at(0); });
+  lanes.post("one", [&ran](const Lanes::Turn&) { ran = true; });
+  lanes.wait_until_idle();
+  EXPECT_TRUE(ran);
+}
+
 TEST(LanesTest, JobsOfOneKeyKeepTheirOrderWhateverTheirUrgency) {
   std::vector<int> order;
   WorkPool pool{4};

@@ -1,0 +1,130 @@
+// The executor's steps that take over the containers of an earlier daemon, and rotate logs.
+#include <signal.h>
+#include <spdlog/spdlog.h>
+
+#include <filesystem>
+#include <set>
+#include <thread>
+
+#include "runtime/containers/container_cgroups.h"
+#include "runtime/containers/executor_core.h"
+#include "runtime/containers/files/root_fs.h"
+#include "runtime/containers/logs/log_rotation.h"
+
+namespace skein {
+namespace {
+
+constexpr std::int64_t kRotateEveryMs = 500;
+constexpr std::int64_t kFirstCopyBytes = std::int64_t{256} << 10;
+
+// conmon and crun carry the container's id in their arguments, and so does a container that has not been started. A
+// process has no arguments for a moment while it begins a program, hence several looks without finding one.
+void end_processes(const std::string& id) {
+  constexpr int kLooksMax = 1000;
+  constexpr int kQuietLooks = 3;
+  int quiet = 0;
+  for (int look = 0; look < kLooksMax && quiet < kQuietLooks; ++look) {
+    const auto found = processes_naming(id);
+    quiet = found.empty() ? quiet + 1 : 0;
+    for (const auto& process : found) signal_process(process, SIGKILL);
+    std::this_thread::yield();
+  }
+  if (quiet < kQuietLooks) spdlog::error("containers: processes do not exit container={}", id);
+}
+
+}  // namespace
+
+void CrunExecutor::Core::load(StoredContainers stored) {
+  for (Container& container : stored.containers) {
+    if (!table_.get(container.record.task_id))
+      adopt(std::move(container));
+    else if (container.record.set_aside.empty())
+      stored.strays.push_back(container.dir);
+    else {  // another container has its task
+      auto task = std::make_shared<AssignedTask>(*container.record.task);
+      task->set_id(container.record.id);
+      container.record.task_id = container.record.id;
+      container.record.task = std::move(task);
+      container.is_partial = true;
+      adopt(std::move(container));
+    }
+  }
+  for (const std::string& dir : stored.strays) sweep_stray(dir);
+  std::set<std::string> known;
+  for (const auto& container : table_.all()) known.insert(container.record.id);
+  for (const auto& id : crun_.ids()) {
+    if (!known.contains(id)) sweep_stray(containers_dir() + "/" + id);
+  }
+  volumes_.finish_removals();
+}
+
+void CrunExecutor::Core::adopt(Container container) {
+  ContainerRecord& record = container.record;
+  for (const Mount& mount : record.mounts)
+    if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), record.id);
+  if (!record.set_aside.empty()) {
+    if (record.image_id.empty())
+      if (const auto image = options_.images->find(record.image)) record.image_id = image->id;
+    return table_.put_loaded(std::move(container));
+  }
+  const auto attempt = attempts().begin(container_subject(record.id), "adopt");
+  const auto layers = options_.images->layers(record.image_id);
+  if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
+    spdlog::warn("containers: layers not found container={} error={:?}", record.id, linked.refusal().text);
+  if (container.log.spooled && container.has_processes()) {
+    SpooledLog log = spooled_log_of(container);
+    (void)copy_spool(log, kFirstCopyBytes);  // here, because the copier's thread is shared; it reports what fails
+    copier_.follow(std::move(log));
+  }
+  table_.put_loaded(std::move(container));
+}
+
+void CrunExecutor::Core::sweep_stray(const std::string& dir) {
+  const auto id = std::filesystem::path{dir}.filename().string();
+  spdlog::warn("containers: removing a container whose creation or removal was interrupted container={}", id);
+  const auto attempt = attempts().begin(container_subject(id), "sweep");
+  end_processes(id);
+  crun_.remove(id);
+  cgroups_.remove(id);
+  builder_.discard(dir, {});
+}
+
+Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
+  std::vector<FoundContainer> found;
+  for (auto& container : table_.all()) found.push_back(resume(std::move(container)));
+  return found;
+}
+
+FoundContainer CrunExecutor::Core::resume(Container container) {
+  std::shared_ptr<const TaskFailureDescribed> failure;
+  if (container.has_processes() && container.monitor.alive()) {
+    watch(container);
+  } else if (container.has_processes()) {
+    container = ended(std::move(container));
+    if (auto saved = table_.put(container); !saved)  // on a full disk: the next start finds the end again
+      spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
+    failure = failure_of(container.record.task_id);
+  }
+  const ContainerRecord& record = container.record;
+  if (record.set_aside.empty()) {
+    const auto attempt = attempts().begin(container_subject(record.id), "resume");
+    table_.paused_is(record.task_id, cgroups_of(record, cgroups_).is_frozen(record.id));
+    if (record.started.ns != 0) forwarders_.begin(container);
+  }
+  return {TaskId{record.task_id}, container.info(),  container.phase == Phase::running,
+          record.exit_code,       record.oom_killed, container.netns_path,
+          std::move(failure)};
+}
+
+void CrunExecutor::Core::rotate_logs() {
+  for (auto& container : table_.outgrown_logs()) {
+    const std::string task = container.record.task_id;
+    lanes_.post(task, [this, container = std::move(container)](const Turn&) {
+      const auto attempt = attempts().begin(container_subject(container.record.id), "rotate");
+      rotate_log(container.log, container.record.log_path, container.dir);
+    });
+  }
+  watcher_.after(kRotateEveryMs, [this] { rotate_logs(); });
+}
+
+}  // namespace skein
