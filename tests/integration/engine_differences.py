@@ -26,14 +26,3 @@ INTENDED = {
     "exec takes a relative folder from the root, as earlier releases of Skein do": ["exec: relative folder*"],
     "The engine has a label that names its load balancer, for constraints": ["daemon.json: info.Labels"],
 }
-
-# Skein should do what dockerd does. The test fails if one of these patterns matches no difference.
-KNOWN_FAULTS = {
-    "The name of a link does not find its container": ["links: by the name of the link*"],
-    "A health check that cannot start has the exit code 255 instead of -1": ["health: missing program"],
-    "inspect does not show the daemon's defaults": ["daemon.json: inspect.ShmSize", "daemon.json: inspect.Ulimits"],
-    "inspect lacks the ids of execs": ["exec: listed"],
-    "Fields of inspect have other values": [
-        "inspect: created.Config.WorkingDir", "inspect: options.Mounts./anonymous.Mode",
-        "inspect: network.IPAM.Options", "inspect: image.Comment", "inspect: image.Metadata.LastTagTime"],
-}

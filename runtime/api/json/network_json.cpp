@@ -95,6 +95,9 @@ Json local_network_to_json(const LocalNetwork& network) {
   out["Created"] = time_json(network.created_at_ns);
   out["Scope"] = "local";
   out["Driver"] = network.driver;
+  const bool is_predefined =
+      network.name == "bridge" || network.name == "host" || network.name == "none" || network.name == "docker_gwbridge";
+  if (!is_predefined) out["IPAM"]["Options"] = labels_json(network.whole.spec().ipam_options());
   if (network.whole.ipam().empty() && !network.subnet.empty())
     out["IPAM"]["Config"].push_back(Json{{"Subnet", network.subnet}, {"Gateway", network.gateway}});
   if (network.whole.spec().driver() == "null") {

@@ -7,6 +7,7 @@
 #include "runtime/api/routes/container_rows.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/standalone_links.h"
 
 namespace skein {
 namespace {
@@ -71,12 +72,14 @@ void put_paths(Json& out, const std::string& dir) {
   out["GraphDriver"]["Data"] = root_json(dir);
 }
 
-Result<Response> inspect_container(const ApiContext& context, const Request& request) {
-  auto container = context.containers.find(request.capture("id"));
+Result<Response> container_response(const ApiContext& context, const Request& request, const std::string& typed) {
+  auto container = context.containers.find(typed);
   if (!container) return container.refusal();
   const HostFacts facts = context.node.facts();
   Json out = container_to_json(*container, network_names(context));
   out["HostConfig"]["CgroupnsMode"] = cgroup_namespace(*container, facts);
+  if (const std::vector<std::string> execs = context.live.exec_ids(container->id); !execs.empty())
+    out["ExecIDs"] = execs;
   put_short_ids(out, request);
   put_volume_paths(out, context);
   put_paths(out, facts.data_root + "/containers/" + container->id);
@@ -84,11 +87,28 @@ Result<Response> inspect_container(const ApiContext& context, const Request& req
   return json_response(out);
 }
 
+Result<Response> inspect_container(const ApiContext& context, const Request& request) {
+  return container_response(context, request, request.capture("id"));
+}
+
+// `docker inspect CONTAINER/ALIAS`: the container that the link leads to.
+Result<Response> inspect_link(const ApiContext& context, const Request& request) {
+  const std::string name = request.capture("id"), alias = request.capture("alias");
+  const auto container = context.containers.find(name);
+  if (container && is_standalone(*container) && is_on_bridge(*container->task))
+    for (const ContainerLink& link : links_of(*container->task))
+      if (link.alias == alias) return container_response(context, request, link.container);
+  return Refusal{Errc::not_found, "No such container: " + name + "/" + alias};
+}
+
 }  // namespace
 
-void add_container_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/containers/json", [&c](const Request& r) { return list_containers(c, r); });
-  router.add("GET", "/containers/{id}/json", [&c](const Request& r) { return inspect_container(c, r); });
+ApiRoutes container_routes() {
+  return {
+      {{"GET", "/containers/json", "container ls", Effect::read}, list_containers},
+      {{"GET", "/containers/{id}/json", "container inspect", Effect::read, kContainerId}, inspect_container},
+      {{"GET", "/containers/{id}/{alias}/json", "container inspect", Effect::read, kContainerId}, inspect_link},
+  };
 }
 
 }  // namespace skein

@@ -5,7 +5,7 @@ import os
 import unittest
 
 import shell_image
-from engine_differences import INTENDED, KNOWN_FAULTS
+from engine_differences import INTENDED
 from lab import Lab
 from old_engine import DockerDaemon
 from two_engines import differences
@@ -77,6 +77,7 @@ EXEC = {
     "exec: listed": "field box ExecIDs",
     "exec: ended": """post /exec/$(cat exec-id)/start '{"Detach": true}' >/dev/null
         wait_for 'api /exec/$(cat exec-id)/json | jq -e ".ExitCode == 3"'; api /exec/$(cat exec-id)/json""",
+    "exec: not listed after its end": "field box ExecIDs",
     "exec: started twice": """post /exec/$(cat exec-id)/start '{"Detach": true}'""",
     "exec: no command": "post /containers/box/exec '{}'",
     "exec: unknown id": "api /exec/nope/json -w '%{http_code}'",
@@ -84,6 +85,7 @@ EXEC = {
     "exec: ends with the container": """docker exec box sh -c 'touch /tmp/runs; sleep 1000' &
         wait_for 'docker exec box test -e /tmp/runs'; docker kill box >/dev/null; wait $!""",
     "exec: stopped": "docker exec box true",
+    "exec: removed": "docker rm box; api /exec/$(cat exec-id)/json -o /dev/null -w '%{http_code}'",
 }
 
 INSPECT = {
@@ -124,6 +126,7 @@ LINKS = {
     "links: inspect": "field app HostConfig.Links",
     "links: names": "docker ps --no-trunc --format '{{.Names}}' | tr , '\\n' | sort",
     "links: by the name of the link": "field app/store Name",
+    "links: by the name of no link": "docker inspect --type container app/nope",
     "links: renamed": "docker rename db db2; field app HostConfig.Links; docker rename db2 db",
     "links: new address":
         """docker kill db; docker wait db; docker run -d --name between sh:1 sleep 1000; docker start db
@@ -219,14 +222,10 @@ class Engines(unittest.TestCase):
             shell_image.load(engine.start(), name="sh:1")
 
     def compare(self, steps):
-        subject = next(iter(steps)).split(":")[0]
         found = differences(self.dockerd, self.skeind, {**steps, "clean": "docker rm -f $(docker ps -aq) >/dev/null"})
         new = ["%s\n    dockerd: %s\n    skeind:  %s" % (key, *pair) for key, pair in found.items()
-               if not listed(key, INTENDED) and not listed(key, KNOWN_FAULTS)]
+               if not listed(key, INTENDED)]
         self.assertFalse(bool(new), "\n" + "\n".join(new))
-        gone = [pattern for patterns in KNOWN_FAULTS.values() for pattern in patterns
-                if pattern.startswith(subject) and not fnmatch.filter(found, pattern)]
-        self.assertEqual(gone, [], "these results are the same: remove them from engine_differences.py")
 
 
 class DefaultSettingsTest(Engines):

@@ -52,6 +52,11 @@ bool is_short_tmpfs(const Mount& mount, const nlohmann::json& options) {
   return typed.contains(mount.target()) || (mount.target() == "/dev/shm" && !mount.has_tmpfs_options());
 }
 
+// By `-v /there`, or by the image's VOLUME. Its name has 64 random digits.
+bool is_short_anonymous(const Mount& mount, const nlohmann::json& options) {
+  return mount.source().size() == 64 && options.contains("Volumes") && options["Volumes"].contains(mount.target());
+}
+
 Json mounts_json(const ContainerRecord& container) {
   Json out = Json::array();
   const nlohmann::json options = container.task ? run_options(*container.task) : nlohmann::json::object();
@@ -62,7 +67,9 @@ Json mounts_json(const ContainerRecord& container) {
     each["Source"] = mount.source();
     each["Destination"] = mount.target();
     if (mount.type() == Mount::VOLUME) each["Driver"] = mount.volume_driver().empty() ? "local" : mount.volume_driver();
-    each["Mode"] = mount.read_only() ? "ro" : mount.type() == Mount::VOLUME ? "z" : "";
+    each["Mode"] = mount.read_only()                                                      ? "ro"
+                   : mount.type() == Mount::VOLUME && !is_short_anonymous(mount, options) ? "z"
+                                                                                          : "";
     each["RW"] = !mount.read_only();
     const bool is_private = mount.type() == Mount::BIND && mount.propagation().empty();
     each["Propagation"] = is_private ? "rprivate" : mount.propagation();
@@ -80,7 +87,7 @@ Json state_json(const ContainerRecord& container) {
            {"Dead", false},
            {"Pid", container.pid},
            {"ExitCode", container.exit_code},
-           {"Error", container.error},
+           {"Error", container.set_aside.empty() ? container.error : container.set_aside},
            {"StartedAt", time_json(container.started.ns)},
            {"FinishedAt", time_json(container.finished.ns)}};
   if (container.health) out["Health"] = health_json(*container.health);
@@ -201,7 +208,7 @@ Json container_summary(const ContainerRecord& container, WallTime now, const Net
               {"Ports", container_ports(container)},
               {"Labels", container_labels(container)},
               {"State", state_word(container)},
-              {"Status", status_text(container, now)},
+              {"Status", status_text(container, now) + (container.set_aside.empty() ? "" : " (set aside)")},
               {"HostConfig", std::move(host)},
               {"NetworkSettings", {{"Networks", container_networks(container, names)}}},
               {"Mounts", mounts_json(container)}};

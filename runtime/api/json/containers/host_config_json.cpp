@@ -14,6 +14,7 @@
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/runtime_names.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -73,13 +74,22 @@ void put_process(const ContainerSpec& spec, Json& into) {
     const std::size_t blank = std::min(host.find(' '), host.size() - 1);
     into["ExtraHosts"].push_back(host.substr(blank + 1) + ":" + host.substr(0, blank));
   }
-  for (const Ulimit& limit : spec.ulimits())
-    into["Ulimits"].push_back(Json{{"Name", limit.name()}, {"Hard", limit.hard()}, {"Soft", limit.soft()}});
   if (spec.privileges().no_new_privileges()) into["SecurityOpt"].push_back("no-new-privileges");
   into["OomScoreAdj"] = spec.oom_score_adj();
   into["ReadonlyRootfs"] = spec.read_only();
   put(into, "Sysctls", spec.sysctls());
   if (spec.has_init()) into["Init"] = spec.init();
+}
+
+// Its own, then those of the daemon's defaults that it does not set.
+void put_ulimits(const ContainerRecord& container, Json& into) {
+  const auto& own = container.task->spec().container().ulimits();
+  std::vector<Ulimit> limits{own.begin(), own.end()};
+  for (const Ulimit& limit : container.default_ulimits)
+    if (std::ranges::none_of(own, [&](const Ulimit& each) { return each.name() == limit.name(); }))
+      limits.push_back(limit);
+  for (const Ulimit& limit : limits)
+    into["Ulimits"].push_back(Json{{"Name", limit.name()}, {"Hard", limit.hard()}, {"Soft", limit.soft()}});
 }
 
 void put_task(const AssignedTask& task, Json& into) {
@@ -128,11 +138,13 @@ Json host_links(const ContainerRecord& container, const nlohmann::json& options,
 }  // namespace
 
 Json host_config_json(const ContainerRecord& container, const std::string& network_mode) {
-  Json out = Json::parse(kDefaults);
+  Json out = ordered_json_or_null(kDefaults);
   out["NetworkMode"] = network_mode;
   out["Runtime"] = kDefaultRuntime;
   if (!container.task) return out;
   put_task(*container.task, out);
+  put_ulimits(container, out);
+  if (container.shm_bytes != 0) out["ShmSize"] = container.shm_bytes;
   put_process(container.task->spec().container(), out);
   const nlohmann::json options = run_options(*container.task);
   put_mounts(container.task->spec().container(), options, out);

@@ -29,10 +29,14 @@ constexpr std::array kModes{Mode{"PidMode", {"host"}, "PID"},
                             Mode{"UTSMode", {"host"}, "UTS"}, Mode{"UsernsMode", {"host"}, "user namespace"},
                             Mode{"CgroupnsMode", {"private", "host"}, "cgroup namespace"}};
 
-bool is_cpu_list(const std::string& text) { return RE2::FullMatch(text, R"(\d+(-\d+)?(,\d+(-\d+)?)*)"); }
+bool is_cpu_list(const std::string& text) {
+  static const RE2 kCpuList{R"(\d+(-\d+)?(,\d+(-\d+)?)*)"};
+  return RE2::FullMatch(text, kCpuList);
+}
 
 bool is_cgroup_path(const std::string& text) {
-  return text.size() <= kCgroupPathBytesMax && !RE2::PartialMatch(text, R"([[:cntrl:]]|(^|/)\.\.(/|$))");
+  static const RE2 kUnsafeInPath{R"([[:cntrl:]]|(^|/)\.\.(/|$))"};
+  return text.size() <= kCgroupPathBytesMax && !RE2::PartialMatch(text, kUnsafeInPath);
 }
 
 class RunOptionsReading {

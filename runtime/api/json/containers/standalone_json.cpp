@@ -18,6 +18,7 @@
 #include "runtime/containers/restart_rule.h"
 #include "runtime/containers/runtime_names.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -128,7 +129,7 @@ class Reading {
     read_port_bindings(host_, *out_.task.mutable_endpoint());
     out_.publish_all = host_.flag("PublishAllPorts");
     if (out_.publish_all) {  // inspect shows these, without the ports that -P adds
-      const nlohmann::json typed = nlohmann::json::parse(host_.raw("PortBindings"), nullptr, false);
+      const nlohmann::json typed = json_or_null(host_.raw("PortBindings"));
       out_.options["PortBindings"] = typed.is_object() ? typed : nlohmann::json::object();
     }
     expose_ports(config_.keys("ExposedPorts"), out_);
