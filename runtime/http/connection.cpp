@@ -8,7 +8,10 @@
 #include <boost/beast/http/buffer_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/read.hpp>
+#include <iterator>
 #include <limits>
+
+#include "runtime/http/head_limits.h"
 
 namespace skein {
 namespace {
@@ -18,7 +21,8 @@ using Parser = http::request_parser<http::buffer_body>;
 using Buffer = boost::beast::flat_buffer;
 using boost::system::error_code;
 
-constexpr std::uint32_t kHeaderBytesMax = 64 * 1024;
+constexpr std::size_t kBufferBytesMax = std::size_t{4} * kHeadBytesMax;
+constexpr std::chrono::seconds kLingerTime{2};
 constexpr std::size_t kDrainBytesMax = 256 * 1024;
 constexpr std::size_t kUploadPiece = 64 * 1024;
 
@@ -40,6 +44,8 @@ class ParsedBody final : public BodySource {
     while (!error && body.size == size_max && !parser_.is_done()) http::read_some(stream_, buffer_, parser_, error);
     if (error && error != http::error::need_buffer) {
       broken_ = true;
+      if (error == http::error::buffer_overflow)
+        return invalid(fmt::format("chunk header or trailer too large: the limit is {} bytes", kBufferBytesMax));
       return Refusal{Errc::invalid, "request body: " + error.message()};
     }
     return size_max - body.size;
@@ -49,6 +55,8 @@ class ParsedBody final : public BodySource {
   bool drain() {
     if (parser_.is_done()) return true;
     if (broken_ || expects_continue_) return false;
+    if (parser_.content_length_remaining().value_or(0) > kDrainBytesMax)
+      return false;  // the answer must not wait for it
     std::array<char, 16384> piece;
     for (std::size_t total = 0; total <= kDrainBytesMax;) {
       auto count = read(piece.data(), piece.size());
@@ -83,7 +91,9 @@ std::string_view unread_of(const Buffer& buffer) {
 
 struct Connection::State {
   State(int fd, Peer its_peer, const ConnectionRules& its_rules, const std::atomic<bool>& is_stopping)
-      : stream{fd}, rules{its_rules}, stopping{is_stopping}, peer{std::move(its_peer)} {}
+      : stream{fd}, rules{its_rules}, stopping{is_stopping}, peer{std::move(its_peer)} {
+    stream.write_timeout(rules.read_timeout);
+  }
   bool refuse(int status, std::string_view text) {
     return ResponseWriter{stream, rules.headers, stopping, {.keep_alive = false}}.send(error_response(status, text),
                                                                                        {});
@@ -94,11 +104,17 @@ struct Connection::State {
     stream.read_timeout(std::chrono::milliseconds{500});
     std::array<char, 16384> piece;
     error_code error;
-    for (std::size_t total = 0; !stopping && !error && total < kDrainBytesMax;)
-      total += stream.read(piece.data(), piece.size(), error);
+    const auto until = std::chrono::steady_clock::now() + kLingerTime;
+    while (!stopping && !error && std::chrono::steady_clock::now() < until)
+      stream.read(piece.data(), piece.size(), error);
   }
   bool read_head(Parser& parser);  // false: there is no request; what is to be said to that has been said
-  bool answer_one(Parser& parser, FollowerSeat& seat);  // false: the connection ends
+  bool answer_one(Parser& parser, ConnectionSeat& seat);  // false: the connection ends
+  // People stop reading a stream for a long time, in a pager or a suspended client. Negative: no limit.
+  std::chrono::milliseconds write_timeout_of(const Response& response) const {
+    if (response.upgrade || (response.stream && peer.local)) return std::chrono::milliseconds{-1};
+    return response.stream || peer.local ? rules.idle_timeout : rules.read_timeout;
+  }
   Response answer(Request& request) {
     auto target = parse_target(raw_target);
     if (!target) return error_response(target.refusal());
@@ -110,26 +126,31 @@ struct Connection::State {
   const ConnectionRules& rules;
   const std::atomic<bool>& stopping;
   const Peer peer;
-  Buffer buffer{kHeaderBytesMax * 4};
+  Buffer buffer{kBufferBytesMax};
   std::string raw_target;
 };
 
 bool Connection::State::read_head(Parser& parser) {
-  parser.header_limit(kHeaderBytesMax);
+  parser.header_limit(kHeadBytesMax);
   parser.body_limit(std::numeric_limits<std::uint64_t>::max());  // actions bound what they hold
   stream.read_timeout(rules.idle_timeout);
   error_code error;
   http::read_header(stream, buffer, parser, error);
   stream.read_timeout(rules.read_timeout);
+  stream.write_timeout(rules.read_timeout);
+  if (!error && std::distance(parser.get().begin(), parser.get().end()) > kHeadFieldsMax)
+    return refuse(431, too_many_head_fields()) && false;
   if (!error) return true;
   if (error == http::error::header_limit || error == http::error::buffer_overflow)
-    return refuse(431, fmt::format("request header too large: the limit is {} bytes", kHeaderBytesMax)) && false;
+    return refuse(431, head_too_large()) && false;
   const bool malformed = error.category() == http::make_error_code(http::error::bad_method).category() &&
                          error != http::error::end_of_stream && error != http::error::partial_message;
   return malformed && refuse(400, "malformed HTTP request: " + error.message()) && false;
 }
 
-bool Connection::State::answer_one(Parser& parser, FollowerSeat& seat) {
+bool Connection::State::answer_one(Parser& parser, ConnectionSeat& seat) {
+  if (const Result<void> admitted = rules.has_login ? Result<void>{} : seat.admit(); !admitted)
+    return refuse(503, admitted.refusal().text) && false;
   ParsedBody body{stream, buffer, parser};
   const auto& head = parser.get();
   raw_target = std::string{head.target()};
@@ -139,20 +160,22 @@ bool Connection::State::answer_one(Parser& parser, FollowerSeat& seat) {
                   .peer = peer,
                   .body = &body,
                   .version = {},
-                  .captured = {}};
+                  .captured = {},
+                  .on_login = [&seat] { return seat.admit(); }};
   const bool http10 = head.version() < 11;
   const bool keep = head.keep_alive() && !http10;
   Response response = answer(request);
   const bool lasts = response.stream && rules.lasts && rules.lasts(request);
-  const auto seated = lasts ? seat.take() : Result<void>{};
+  const auto seated = lasts ? seat.follow() : Result<void>{};
   if (!seated) response = error_response(seated.refusal());
   const bool drained = response.stream || body.drain();  // a stream may still read it
   ResponseWriter writer{stream,
                         rules.headers,
                         stopping,
                         {.head = request.method == "HEAD", .http10 = http10, .keep_alive = keep && drained}};
+  stream.write_timeout(write_timeout_of(response));
   const bool goes_on = writer.send(response, unread_of(buffer)) && body.drain();
-  if (lasts && seated) seat.leave();
+  if (lasts && seated) seat.end_following();
   return goes_on;
 }
 
@@ -160,7 +183,7 @@ Connection::Connection(int fd, Peer peer, const ConnectionRules& rules, const st
     : state_{std::make_unique<State>(fd, std::move(peer), rules, stopping)} {}
 Connection::~Connection() = default;
 
-void Connection::run(FollowerSeat& seat) {
+void Connection::run(ConnectionSeat& seat) {
   try {
     while (!state_->stopping && serve_one(seat)) {
     }
@@ -175,7 +198,7 @@ void Connection::refuse(int status, const std::string& why) {
   state_->linger();
 }
 
-bool Connection::serve_one(FollowerSeat& seat) {
+bool Connection::serve_one(ConnectionSeat& seat) {
   Parser parser;
   return state_->read_head(parser) && state_->answer_one(parser, seat);
 }

@@ -1,9 +1,8 @@
 // Connection: serves one client's requests, one after the other, until it goes, errs or the server stops.
 //
-// Parsing is Beast's. Bounds: header 64 KiB (431), idle and slow-read timeouts. What is not HTTP gets 400 in Docker's
-// JSON form, then the connection ends. A body the action left unread is drained if it is small, else the connection
-// ends after the response. A stream that lasts needs a follower's seat. Threads: run() on the
-// connection's own.
+// Parsing is Beast's. Bounds: those of head_limits.h (431), and the timeouts of ConnectionRules. What is not HTTP gets
+// 400 in Docker's JSON form, then the connection ends. A body the action left unread is drained if it is small, else
+// the connection ends after the response. Threads: run() on the connection's own.
 #pragma once
 #include <atomic>
 #include <memory>
@@ -14,20 +13,22 @@
 
 namespace skein {
 
-// Where a server counts those connections whose response lasts.
-class FollowerSeat {
+// Where a server counts a connection.
+class ConnectionSeat {
  public:
-  virtual ~FollowerSeat() = default;
-  virtual Result<void> take() = 0;  // unavailable: there are too many
-  virtual void leave() = 0;
+  virtual ~ConnectionSeat() = default;
+  virtual Result<void> admit() = 0;   // the client is no stranger; may be repeated. unavailable: there are too many
+  virtual Result<void> follow() = 0;  // its response lasts. unavailable: there are too many
+  virtual void end_following() = 0;
 };
 
 struct ConnectionRules {
   Answer answer;
   HeaderList headers;                              // on every response
-  std::chrono::milliseconds idle_timeout{600000};  // between requests
-  std::chrono::milliseconds read_timeout{60000};   // within one
+  std::chrono::milliseconds idle_timeout{600000};  // between requests; for a TCP client to read on in a stream
+  std::chrono::milliseconds read_timeout{60000};   // within one; for a TCP client to read on in a whole response
   std::function<bool(const Request&)> lasts{};     // whether the stream that answers it has no end of its own
+  bool has_login = false;  // a client without a certificate is a stranger until Request::on_login is called
 };
 
 // Takes over `fd`, closes it at the end.
@@ -35,13 +36,13 @@ class Connection {
  public:
   Connection(int fd, Peer peer, const ConnectionRules& rules, const std::atomic<bool>& stopping);
   ~Connection();
-  void run(FollowerSeat& seat);
+  void run(ConnectionSeat& seat);
   // Answers so, whatever is asked, and ends.
   void refuse(int status, const std::string& why);
 
  private:
   struct State;
-  bool serve_one(FollowerSeat& seat);
+  bool serve_one(ConnectionSeat& seat);
   std::unique_ptr<State> state_;
 };
 

@@ -58,12 +58,13 @@ bool FdStream::write_all(std::string_view first, std::string_view second, std::s
   message.msg_iov = parts.data();
   message.msg_iovlen = parts.size();
   for (std::size_t left = first.size() + second.size() + third.size(); left > 0;) {
-    const ssize_t count = ::sendmsg(fd_, &message, MSG_NOSIGNAL);
+    const ssize_t count = ::sendmsg(fd_, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
     if (count > 0) {
       skip(parts, static_cast<std::size_t>(count));
       left -= static_cast<std::size_t>(count);
     } else if (errno == EAGAIN) {
-      if ((wait_for(fd_, POLLOUT, -1) & (POLLERR | POLLHUP)) != 0) return false;
+      const short events = wait_for(fd_, POLLOUT, static_cast<int>(write_timeout_.count()));
+      if (events == 0 || (events & (POLLERR | POLLHUP)) != 0) return false;
     } else if (errno != EINTR) {
       return false;
     }

@@ -1,7 +1,7 @@
 // FdStream: a connected stream socket with deadlines, in the shape Beast's blocking algorithms want.
 //
-// Owns the descriptor. Blocking: reads wait for at most the read timeout, writes until the peer takes the bytes or has
-// gone; shutdown() from another thread wakes both. No SIGPIPE. Errors are error codes; nothing throws.
+// Owns the descriptor. Blocking: reads wait for at most the read timeout, writes for at most the write timeout without
+// progress; shutdown() from another thread wakes both. No SIGPIPE. Errors are error codes; nothing throws.
 #pragma once
 #include <sys/socket.h>
 
@@ -24,6 +24,7 @@ class FdStream {
   int fd() const { return fd_; }
   // Negative: none.
   void read_timeout(std::chrono::milliseconds timeout) { read_timeout_ = timeout; }
+  void write_timeout(std::chrono::milliseconds timeout) { write_timeout_ = timeout; }
 
   std::size_t read(void* into, std::size_t size_max, boost::system::error_code& error);  // 0 and eof at the end
   // Writes the parts one after the other, without joining them first.
@@ -53,6 +54,7 @@ class FdStream {
  private:
   const int fd_;
   std::chrono::milliseconds read_timeout_{60000};
+  std::chrono::milliseconds write_timeout_{-1};
 };
 
 }  // namespace skein

@@ -69,7 +69,10 @@ std::string address_of_peer(int fd) {
   if (::getpeername(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0 || address.ss_family == AF_UNIX) return {};
   const int error = ::getnameinfo(reinterpret_cast<const sockaddr*>(&address), size, text.data(), text.size(), nullptr,
                                   0, NI_NUMERICHOST);
-  return error == 0 ? text.data() : std::string{};
+  if (error != 0) return {};
+  constexpr std::string_view kMapped = "::ffff:";  // an IPv4 client of an IPv6 socket
+  const std::string_view name = text.data();
+  return std::string{name.starts_with(kMapped) && name.find('.') != name.npos ? name.substr(kMapped.size()) : name};
 }
 
 }  // namespace skein

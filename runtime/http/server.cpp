@@ -2,11 +2,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <spdlog/spdlog.h>
 #include <sys/eventfd.h>
 #include <sys/poll.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -19,13 +20,18 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/http/listener.h"
 #include "runtime/http/peer.h"
+#include "runtime/http/places.h"
 #include "runtime/http/tls_tunnel.h"
 
 namespace skein {
 namespace {
 
 constexpr std::size_t kRefusalsMax = 64;  // at once; whoever comes then is told, but not waited for
+constexpr std::size_t kClosedMax = 64;    // closed strangers whose threads still run; then accepting waits for them
+constexpr std::chrono::milliseconds kAcceptPause{100};
+constexpr std::chrono::minutes kLogAgainAfter{1};
 
 extern "C" void* run_body(void* argument) {
   const std::unique_ptr<std::function<void()>> body{static_cast<std::function<void()>*>(argument)};
@@ -47,147 +53,183 @@ std::optional<pthread_t> start_thread(std::size_t stack_bytes, std::function<voi
   return thread;
 }
 
-struct Live {
-  int fd = -1;          // -1 once its connection is closing it
-  std::string refusal;  // why it is not served; empty: it is
-  HttpServer::Tls tls;  // null: it speaks without
-  pthread_t thread{};
-  bool follows = false;  // its response lasts
-  bool done = false;
+// Each connection has two descriptors, and four with TLS.
+Places::Limits limits_of(const HttpServer::Options& options) {
+  return {options.connections_max, within_open_files(options.followers_max, 8),
+          within_open_files(options.strangers_max, 16), options.strangers_of_address_max, options.stranger_time};
+}
+
+// Ends the connection about two minutes after the client's machine has vanished.
+void probe_when_silent(int fd) {
+  const int on = 1, first_s = 60, every_s = 15, probes = 4;
+  ::setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  ::setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &first_s, sizeof first_s);
+  ::setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &every_s, sizeof every_s);
+  ::setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+}
+
+// Lets one of many equal messages into the daemon's log.
+class LogPause {
+ public:
+  // The number of cases since the last message, with this one; 0: write no message.
+  std::size_t count_case() {
+    ++cases_;
+    if (Places::Clock::now() < next_) return 0;
+    next_ = Places::Clock::now() + kLogAgainAfter;
+    return std::exchange(cases_, 0);
+  }
+
+ private:
+  Places::Clock::time_point next_ = Places::Clock::time_point::min();
+  std::size_t cases_ = 0;
 };
 
-// Each connection has two descriptors, and more with TLS.
-std::size_t followers_allowed(std::size_t wanted) {
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur == RLIM_INFINITY) return wanted;
-  return std::min<std::size_t>(wanted, files.rlim_cur / 8);
-}
+struct Listener {
+  Places places;
+  HttpServer::Tls tls{};  // null: it speaks without
+  bool is_tcp = false;
+  LogPause failed_handshakes{};
+};
+
+struct Accepted {
+  Listener* listener;
+  Places::Id id;
+  int fd;               // its thread closes it
+  std::string address;  // empty on a unix socket
+  std::string refusal;  // why it is not served; empty: it is
+};
 
 }  // namespace
 
 struct HttpServer::State {
-  explicit State(Options its_options) : options{std::move(its_options)}, wake_fd{::eventfd(0, EFD_CLOEXEC)} {}
+  explicit State(Options its_options) : options{std::move(its_options)}, wake_fd{::eventfd(0, EFD_CLOEXEC)} {
+    listeners.push_back({Places{limits_of(options)}});
+  }
 
-  void admit(int fd, const Tls& tls, std::string refusal = {});
-  bool start(int fd, const Tls& tls, const std::string& refusal);
-  void serve_client(int fd, Live& own);
-  void note_stranger(const std::string& address, const Refusal& why) const;
-  std::size_t count(const std::function<bool(const Live&)>& holds) const;  // REQUIRES the lock
-  void run_connection(std::list<Live>::iterator own);
+  void admit(Listener& listener, int fd, std::string refusal = {});
+  bool start(Accepted client);  // REQUIRES the lock
+  void serve_client(const Accepted& client);
+  void note_failed_handshake(const Accepted& client, const Refusal& why);
   void reap(std::unique_lock<std::mutex>& lock);
-  void accept_loop(int fd, const Tls& tls);
+  int close_late_strangers(Listener& listener);
+  void accept_loop(int fd, Listener& listener);
   void shut(int how);
 
   const Options options;
   const int wake_fd;
   std::atomic<bool> stopping{false};
-  mutable std::mutex mutex;
+  mutable std::mutex mutex;  // guards what follows
   std::condition_variable changed;
-  std::list<Live> live;              // guarded by mutex
-  std::vector<pthread_t> acceptors;  // guarded by mutex
+  std::list<Listener> listeners;  // the first is that of serve()
+  std::size_t running = 0;        // threads of connections
+  std::vector<pthread_t> ended;   // those that are not joined yet
+  std::vector<pthread_t> acceptors;
 };
 
-std::size_t HttpServer::State::count(const std::function<bool(const Live&)>& holds) const {
-  return static_cast<std::size_t>(std::ranges::count_if(live, holds));
-}
-
-class HttpServer::Seat final : public FollowerSeat {
+class HttpServer::Seat final : public ConnectionSeat {
  public:
-  Seat(State& state, Live& own) : state_{state}, own_{own} {}
-  Result<void> take() override {
-    const std::size_t allowed = followers_allowed(state_.options.followers_max);
+  Seat(State& state, const Accepted& client) : state_{state}, places_{client.listener->places}, id_{client.id} {}
+  Result<void> admit() override {
+    if (admitted_) return {};
     const std::lock_guard lock{state_.mutex};
-    if (state_.count([](const Live& each) { return each.follows && !each.done; }) >= allowed)
-      return Refusal{Errc::unavailable, fmt::format("too many followers: at most {} at once", allowed)};
-    own_.follows = true;
-    return {};
+    Result<void> made = places_.make_user(id_);
+    admitted_ = static_cast<bool>(made);
+    return made;
   }
-  void leave() override {
+  Result<void> follow() override {
     const std::lock_guard lock{state_.mutex};
-    own_.follows = false;
+    return places_.make_follower(id_);
+  }
+  void end_following() override {
+    const std::lock_guard lock{state_.mutex};
+    places_.end_following(id_);
   }
 
  private:
   State& state_;
-  Live& own_;
+  Places& places_;
+  const Places::Id id_;
+  bool admitted_ = false;
 };
 
-void HttpServer::State::note_stranger(const std::string& address, const Refusal& why) const {
-  spdlog::info("http: TLS handshake failed client={} error={:?}", address, why.text);
-  if (why.code == Errc::unauthenticated && options.on_stranger) options.on_stranger(address, why.text);
-}
-
-void HttpServer::State::serve_client(int fd, Live& own) {
-  std::unique_ptr<TlsTunnel> tunnel;  // outlives the connection
-  if (own.tls) {
-    const std::string address = address_of_peer(fd);
-    auto opened = TlsTunnel::open(*own.tls, fd);
-    if (!opened) return note_stranger(address, opened.refusal());
-    tunnel = std::move(*opened);
-    fd = tunnel->plain_end();
-  }
-  Connection connection{fd, tunnel ? tunnel->peer() : peer_of(fd), options.rules, stopping};
-  Seat seat{*this, own};
-  own.refusal.empty() ? connection.run(seat) : connection.refuse(503, own.refusal);
-}
-
-void HttpServer::State::run_connection(std::list<Live>::iterator own) {
-  int fd = -1;
-  {
-    const std::lock_guard lock{mutex};
-    fd = ::fcntl(own->fd, F_DUPFD_CLOEXEC, 0);  // ours to shut down while the connection owns the other
-    std::swap(fd, own->fd);
-  }
-  serve_client(fd, *own);
-  const std::lock_guard lock{mutex};
-  if (own->fd >= 0) ::close(own->fd);
-  own->fd = -1;
-  own->done = true;
-  changed.notify_all();
-}
-
-// Joins the threads that are done.
-void HttpServer::State::reap(std::unique_lock<std::mutex>& lock) {
-  std::list<Live> done;
-  for (auto it = live.begin(); it != live.end();) {
-    const auto here = it++;
-    if (here->done) done.splice(done.end(), live, here);
-  }
+void HttpServer::State::note_failed_handshake(const Accepted& client, const Refusal& why) {
+  std::unique_lock lock{mutex};
+  const bool was_closed = client.listener->places.kind_of(client.id) == Places::Kind::closed;
+  const std::size_t cases = client.listener->failed_handshakes.count_case();
   lock.unlock();
-  for (const Live& each : done) pthread_join(each.thread, nullptr);
+  if (cases > 0)
+    spdlog::info("http: TLS handshake failed client={} error={:?} failures_since_last_message={}", client.address,
+                 was_closed ? std::string{"it took too long, or too many clients wait"} : why.text, cases);
+  if (!was_closed && why.code == Errc::unauthenticated && options.on_stranger)
+    options.on_stranger(client.address, why.text);
+}
+
+void HttpServer::State::serve_client(const Accepted& client) {
+  std::unique_ptr<TlsTunnel> tunnel;  // outlives the connection
+  if (client.listener->tls) {
+    auto opened = TlsTunnel::open(*client.listener->tls, client.fd, options.rules.read_timeout);
+    if (!opened) return note_failed_handshake(client, opened.refusal());
+    tunnel = std::move(*opened);
+  }
+  Peer peer = tunnel ? tunnel->peer() : peer_of(client.fd);
+  peer.address = client.address;
+  Seat seat{*this, client};
+  std::string refusal = client.refusal;
+  if (const Result<void> admitted = peer.certified ? seat.admit() : Result<void>{}; !admitted)
+    refusal = admitted.refusal().text;
+  Connection connection{tunnel ? tunnel->plain_end() : client.fd, std::move(peer), options.rules, stopping};
+  refusal.empty() ? connection.run(seat) : connection.refuse(503, refusal);
+}
+
+// Joins the threads that have ended.
+void HttpServer::State::reap(std::unique_lock<std::mutex>& lock) {
+  const std::vector<pthread_t> threads = std::exchange(ended, {});
+  lock.unlock();
+  for (const pthread_t thread : threads) pthread_join(thread, nullptr);
   lock.lock();
 }
 
 void HttpServer::State::shut(int how) {
   const std::lock_guard lock{mutex};
-  for (const Live& each : live)
-    if (each.fd >= 0) ::shutdown(each.fd, how);
+  for (const Listener& each : listeners) each.places.shut_all(how);
 }
 
-// REQUIRES the lock.
-bool HttpServer::State::start(int fd, const Tls& tls, const std::string& refusal) {
-  const auto own = live.insert(live.end(), Live{.fd = fd, .refusal = refusal, .tls = tls});
-  const auto thread = start_thread(options.stack_bytes, [this, own] { run_connection(own); });
+bool HttpServer::State::start(Accepted client) {
+  Places& places = client.listener->places;
+  UniqueFd duplicate{::fcntl(client.fd, F_DUPFD_CLOEXEC, 0)};
+  if (!duplicate) return false;
+  const Places::Kind kind = client.refusal.empty() ? Places::Kind::user : Places::Kind::refused;
+  client.id = client.listener->is_tcp ? places.enter_stranger(std::move(duplicate), client.address)
+                                      : places.enter(std::move(duplicate), kind);
+  const auto thread = start_thread(options.stack_bytes, [this, client] {
+    serve_client(client);
+    const std::lock_guard lock{mutex};
+    client.listener->places.leave(client.id);
+    ended.push_back(pthread_self());
+    --running;
+    changed.notify_all();
+  });
   if (thread)
-    own->thread = *thread;
+    ++running;
   else
-    live.erase(own);
+    places.leave(client.id);
   return thread.has_value();
 }
 
-void HttpServer::State::admit(int fd, const Tls& tls, std::string refusal) {
+void HttpServer::State::admit(Listener& listener, int fd, std::string refusal) {
+  const std::string address = listener.is_tcp ? address_of_peer(fd) : std::string{};
+  if (listener.is_tcp) probe_when_silent(fd);
   std::unique_lock lock{mutex};
+  changed.wait_for(lock, kAcceptPause, [&] { return listener.places.count(Places::Kind::closed) < kClosedMax; });
   reap(lock);
-  const std::size_t refused = count([](const Live& each) { return !each.refusal.empty(); });
-  const std::size_t ordinary = count([](const Live& each) { return each.refusal.empty() && !each.follows; });
-  if (refusal.empty() && ordinary >= options.connections_max)
-    refusal = fmt::format("too many connections: at most {} at once", options.connections_max);
-  const bool has_room = refusal.empty() || refused < kRefusalsMax;
-  if (!stopping && has_room && start(fd, tls, refusal)) return;
+  if (const Result<void> room = listener.places.has_room_for_user(); !room && !listener.is_tcp && refusal.empty())
+    refusal = room.refusal().text;
+  const bool has_room = refusal.empty() || listener.places.count(Places::Kind::refused) < kRefusalsMax;
+  if (!stopping && has_room && start({&listener, 0, fd, address, refusal})) return;
   lock.unlock();
-  if (refusal.empty()) refusal = stopping ? "the daemon is stopping" : "cannot create a thread for a new connection";
+  if (refusal.empty()) refusal = stopping ? "the daemon is stopping" : "no thread or file is left for a new connection";
   FdStream stream{fd};
-  if (tls) return;  // it would not understand
+  if (listener.tls) return;  // it would not understand
   ResponseWriter{stream, options.rules.headers, stopping, {.keep_alive = false}}.send(error_response(503, refusal), {});
 }
 
@@ -198,30 +240,45 @@ HttpServer::~HttpServer() {
   ::close(state_->wake_fd);
 }
 
-void HttpServer::State::accept_loop(int fd, const Tls& tls) {
+// Returns the milliseconds until it must be called again; -1: not before another client has come.
+int HttpServer::State::close_late_strangers(Listener& listener) {
+  const std::lock_guard lock{mutex};
+  const std::optional<Places::Clock::time_point> next = listener.places.close_late_strangers();
+  if (!next) return -1;
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(*next - Places::Clock::now());
+  return static_cast<int>(std::max<std::int64_t>(left.count(), 0));
+}
+
+void HttpServer::State::accept_loop(int fd, Listener& listener) {
   pollfd entries[2] = {{fd, POLLIN, 0}, {wake_fd, POLLIN, 0}};
+  LogPause without_files;
   while (!stopping) {
-    if (::poll(entries, 2, -1) < 0 || (entries[0].revents & POLLIN) == 0) continue;
+    if (::poll(entries, 2, close_late_strangers(listener)) <= 0 || (entries[0].revents & POLLIN) == 0) continue;
     const int client = ::accept4(fd, nullptr, nullptr, SOCK_CLOEXEC);
     if (client < 0 && (errno == EMFILE || errno == ENFILE)) {
-      spdlog::error("http: out of file descriptors, connection not accepted; raise the limit of open files");
-      ::poll(&entries[1], 1, 100);  // it stays in the queue; look again soon
+      if (without_files.count_case() > 0)
+        spdlog::error("http: out of file descriptors, connection not accepted; raise the limit of open files");
+      ::poll(&entries[1], 1, static_cast<int>(kAcceptPause.count()));  // it stays in the queue; look again soon
     }
-    if (client >= 0) admit(client, tls);
+    if (client >= 0) admit(listener, client);
   }
   ::close(fd);
 }
 
 void HttpServer::accept_on(int listening_fd, Tls tls) {
   const std::lock_guard lock{state_->mutex};
-  auto thread = start_thread(state_->options.stack_bytes,
-                             [this, listening_fd, tls = std::move(tls)] { state_->accept_loop(listening_fd, tls); });
+  state_->listeners.push_back({Places{limits_of(state_->options)}, std::move(tls), !is_unix_socket(listening_fd)});
+  auto thread = start_thread(state_->options.stack_bytes, [this, listening_fd, listener = &state_->listeners.back()] {
+    state_->accept_loop(listening_fd, *listener);
+  });
   CHECK(thread, "cannot create a thread that accepts connections");
   state_->acceptors.push_back(*thread);
 }
 
-void HttpServer::serve(int connected_fd) { state_->admit(connected_fd, nullptr); }
-void HttpServer::refuse(int connected_fd, const std::string& why) { state_->admit(connected_fd, nullptr, why); }
+void HttpServer::serve(int connected_fd) { state_->admit(state_->listeners.front(), connected_fd); }
+void HttpServer::refuse(int connected_fd, const std::string& why) {
+  state_->admit(state_->listeners.front(), connected_fd, why);
+}
 
 void HttpServer::stop() {
   State& s = *state_;
@@ -234,9 +291,7 @@ void HttpServer::stop() {
   for (const pthread_t thread : acceptors) pthread_join(thread, nullptr);
   s.shut(SHUT_RD);  // whoever waits for a request sees its end; answers under way still go out
   lock.lock();
-  const auto idle = [&s] {
-    return std::all_of(s.live.begin(), s.live.end(), [](const Live& each) { return each.done; });
-  };
+  const auto idle = [&s] { return s.running == 0; };
   if (!s.changed.wait_for(lock, s.options.stop_grace, idle)) {
     lock.unlock();
     s.shut(SHUT_RDWR);
@@ -248,8 +303,7 @@ void HttpServer::stop() {
 
 std::size_t HttpServer::connections() const {
   const std::lock_guard lock{state_->mutex};
-  return static_cast<std::size_t>(
-      std::count_if(state_->live.begin(), state_->live.end(), [](const Live& each) { return !each.done; }));
+  return state_->running;
 }
 
 }  // namespace skein

@@ -8,6 +8,13 @@
 namespace skein {
 namespace {
 
+constexpr std::size_t kSegmentsMax = 256;  // the name of an image has at most 128
+constexpr std::size_t kParametersMax = 1000;
+
+Refusal too_many(const std::string& what, std::size_t limit) {
+  return {Errc::invalid, "too many " + what + ": the limit is " + std::to_string(limit)};
+}
+
 int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;
@@ -100,14 +107,20 @@ Result<Target> parse_target(std::string_view text) {
   target.text = text;
   const std::size_t mark = std::min(text.find('?'), text.size());
   auto path = split(text.substr(0, mark), '/', [&](std::string_view piece) -> Result<void> {
+    if (target.segments.size() == kSegmentsMax) return too_many("path segments", kSegmentsMax);
     auto segment = decode(piece, false);
     if (!segment) return segment.refusal();
     target.segments.push_back(std::move(*segment));
     return {};
   });
   if (!path) return path.refusal();
-  auto query = split(text.substr(std::min(mark + 1, text.size())), '&',
-                     [&](std::string_view piece) { return add_pair(target.query, piece); });
+  std::size_t parameters = 0;
+  auto query = split(text.substr(std::min(mark + 1, text.size())), '&', [&](std::string_view piece) -> Result<void> {
+    // `docker save` sends one for each image; only the size of the head limits them.
+    if (!piece.starts_with("names=") && ++parameters > kParametersMax)
+      return too_many("query parameters", kParametersMax);
+    return add_pair(target.query, piece);
+  });
   if (!query) return query.refusal();
   return target;
 }

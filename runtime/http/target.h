@@ -34,7 +34,7 @@ struct Target {
   std::string text{};  // all of it, as it was sent
 };
 
-// Refused: no leading '/', a bad percent escape, or a NUL byte.
+// Refused: no leading '/', a bad percent escape, a NUL byte, more than 256 segments or 1,000 parameters.
 Result<Target> parse_target(std::string_view text);
 
 }  // namespace skein

@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 #include <poll.h>
+#include <strings.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -25,7 +26,7 @@ namespace {
 
 using SslPtr = std::unique_ptr<SSL, decltype(&SSL_free)>;
 
-constexpr std::chrono::seconds kHandshakeMax{10}, kLingerMax{1};
+constexpr std::chrono::seconds kLingerMax{1};
 constexpr std::size_t kPieceBytes = 32 * 1024;
 // The text of Go's server, which the docker client recognises.
 constexpr std::string_view kNotTls =
@@ -69,28 +70,28 @@ Refusal handshake_refusal(int fd) {
 }
 
 Result<void> shake_hands(SSL* ssl, int fd) {
-  const auto deadline = std::chrono::steady_clock::now() + kHandshakeMax;
   for (;;) {
     ERR_clear_error();
     const int result = SSL_accept(ssl);
     if (result == 1) return {};
     const short events = awaited(ssl, result);
     if (events == 0) return handshake_refusal(fd);
-    const auto left =
-        std::chrono::duration_cast<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
     pollfd entry{fd, events, 0};
-    if (left.count() <= 0 || ::poll(&entry, 1, static_cast<int>(left.count())) == 0)
-      return Refusal{Errc::unavailable, "the TLS handshake timed out"};
+    ::poll(&entry, 1, -1);
   }
 }
 
-// Whether one of the organisational units in its subject is `unit`.
+// Whether one of the organisational units in its subject is `unit`, in any case and string type.
 bool is_in_unit(const X509* certificate, std::string_view unit) {
   const X509_NAME* subject = X509_get_subject_name(certificate);
   for (int at = -1; (at = X509_NAME_get_index_by_NID(subject, NID_organizationalUnitName, at)) >= 0;) {
     const ASN1_STRING* text = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at));
-    const auto* bytes = reinterpret_cast<const char*>(ASN1_STRING_get0_data(text));
-    if (std::string_view{bytes, static_cast<std::size_t>(ASN1_STRING_length(text))} == unit) return true;
+    unsigned char* utf8 = nullptr;
+    const int size = ASN1_STRING_to_UTF8(&utf8, text);
+    const bool is_it = size == static_cast<int>(unit.size()) &&
+                       ::strncasecmp(reinterpret_cast<const char*>(utf8), unit.data(), unit.size()) == 0;
+    OPENSSL_free(utf8);
+    if (is_it) return true;
   }
   return false;
 }
@@ -101,12 +102,12 @@ Peer peer_by(const SSL* ssl) {
   if (certificate == nullptr) return {"tls client", false, true};
   std::array<char, 256> name{};
   X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name.data(), name.size());
-  return {fmt::format("{} (TLS certificate)", name[0] != 0 ? name.data() : "unnamed"),
-          false,
-          true,
-          {},
-          true,
-          is_in_unit(certificate, "auditor")};
+  const bool auditor = is_in_unit(certificate, "auditor");
+  return {.principal = fmt::format("{} (TLS certificate)", name[0] != 0 ? name.data() : "unnamed"),
+          .tls = true,
+          .certified = true,
+          .auditor = auditor,
+          .reads_only = auditor};
 }
 
 bool set_nonblocking(int fd) { return ::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK) == 0; }
@@ -128,14 +129,15 @@ class Flow {
 }  // namespace
 
 struct TlsTunnel::Pump {
-  Pump(UniqueFd its_client, UniqueFd its_plain, SslPtr its_ssl)
-      : client{std::move(its_client)}, plain{std::move(its_plain)}, ssl{std::move(its_ssl)} {}
+  Pump(UniqueFd its_client, UniqueFd its_plain, SslPtr its_ssl, std::chrono::milliseconds its_patience)
+      : client{std::move(its_client)}, plain{std::move(its_plain)}, ssl{std::move(its_ssl)}, patience{its_patience} {}
 
   void run();
   void pass_in();   // from the client, until it would block
   void pass_out();  // to the client, until it would block
   void end_out();
   void wait();
+  bool is_abandoned() const;
   // Stores the event that a call on `ssl` needs. False: the call has failed.
   bool waits(int result) {
     const short events = awaited(ssl.get(), result);
@@ -145,6 +147,8 @@ struct TlsTunnel::Pump {
 
   const UniqueFd client, plain;
   const SslPtr ssl;
+  const std::chrono::milliseconds patience;
+  std::chrono::steady_clock::time_point last_sent = std::chrono::steady_clock::now();
   Flow in, out;
   bool in_open = true, out_open = true;
   bool out_ended = false;                     // the server has sent everything; the client is to be told
@@ -184,6 +188,7 @@ void TlsTunnel::Pump::pass_out() {
     if (!out.is_empty()) {
       ERR_clear_error();
       const int count = SSL_write(ssl.get(), out.bytes().data(), static_cast<int>(out.bytes().size()));
+      if (count > 0) last_sent = std::chrono::steady_clock::now();
       if (count > 0)
         out.taken(static_cast<std::size_t>(count));
       else if (waits(count))
@@ -212,18 +217,27 @@ void TlsTunnel::Pump::end_out() {
   out_open = false;
 }
 
+// The server has closed its end, and the client does not read the rest.
+bool TlsTunnel::Pump::is_abandoned() const {
+  if (std::chrono::steady_clock::now() - last_sent < patience) return false;
+  pollfd entry{plain.get(), 0, 0};
+  return ::poll(&entry, 1, 0) > 0 && (entry.revents & POLLHUP) != 0;
+}
+
 // poll() always reports a closed socket, even without requested events. So the plain socket is left out while data from
 // it is still being sent to the client.
 void TlsTunnel::Pump::wait() {
   const bool asks_plain = plain_events != 0 || !out_open;
   pollfd entries[2] = {{client.get(), client_events, 0}, {asks_plain ? plain.get() : -1, plain_events, 0}};
-  while (::poll(entries, 2, -1) < 0 && errno == EINTR) {
+  const bool is_blocked = (client_events & POLLOUT) != 0;
+  while (::poll(entries, 2, is_blocked ? static_cast<int>(patience.count()) : -1) < 0 && errno == EINTR) {
   }
   const bool reads_client = in_open && in.is_empty();  // reading detects that the client has closed
   const bool client_gone =
       (entries[0].revents & POLLERR) != 0 || ((entries[0].revents & POLLHUP) != 0 && !reads_client);
   const bool plain_gone = !out_open && (entries[1].revents & (POLLERR | POLLHUP)) != 0;
-  if (client_gone || plain_gone) in_open = out_open = false;
+  if (client_gone || plain_gone || (is_blocked && (entries[0].revents & POLLOUT) == 0 && is_abandoned()))
+    in_open = out_open = false;
 }
 
 void TlsTunnel::Pump::run() {
@@ -244,7 +258,8 @@ TlsTunnel::~TlsTunnel() {
   if (pump_->thread.joinable()) pump_->thread.join();
 }
 
-Result<std::unique_ptr<TlsTunnel>> TlsTunnel::open(const TlsContext& context, int fd) {
+Result<std::unique_ptr<TlsTunnel>> TlsTunnel::open(const TlsContext& context, int fd,
+                                                   std::chrono::milliseconds patience) {
   UniqueFd client{fd};
   SslPtr ssl{SSL_new(context.get().get()), SSL_free};
   if (!ssl || SSL_set_fd(ssl.get(), fd) != 1 || !set_nonblocking(fd)) return Refusal{Errc::exhausted, "out of memory"};
@@ -254,7 +269,7 @@ Result<std::unique_ptr<TlsTunnel>> TlsTunnel::open(const TlsContext& context, in
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair.data()) != 0)
     return Refusal{Errc::exhausted, fmt::format("cannot create a socket for a TLS client: {}", std::strerror(errno))};
   set_nonblocking(pair[0]);
-  auto pump = std::make_unique<Pump>(std::move(client), UniqueFd{pair[0]}, std::move(ssl));
+  auto pump = std::make_unique<Pump>(std::move(client), UniqueFd{pair[0]}, std::move(ssl), patience);
   std::unique_ptr<TlsTunnel> tunnel{new TlsTunnel{std::move(pump), pair[1], std::move(peer)}};
   try {
     tunnel->pump_->thread = std::thread{[pump = tunnel->pump_.get()] { pump->run(); }};

@@ -4,6 +4,7 @@
 // socket without TLS: it can be polled, and either side can close its direction first, which attached containers need.
 // The thread ends when either socket is closed. Threads: any, one at a time.
 #pragma once
+#include <chrono>
 #include <memory>
 
 #include "events/base/result.h"
@@ -15,9 +16,10 @@ class TlsContext;
 
 class TlsTunnel {
  public:
-  // Performs the TLS handshake, for which a client has a few seconds. Takes ownership of `fd`. Refused: the client does
-  // not use TLS, has no valid certificate, or is too slow; it gets an error, and the socket is closed.
-  static Result<std::unique_ptr<TlsTunnel>> open(const TlsContext& context, int fd);
+  // Performs the TLS handshake, which shutdown(2) of the socket ends. Takes ownership of `fd`. Refused: the client does
+  // not use TLS or has no valid certificate; it gets an error, and the socket is closed. Once the plain end is closed,
+  // a client that reads nothing for `patience` loses the rest.
+  static Result<std::unique_ptr<TlsTunnel>> open(const TlsContext& context, int fd, std::chrono::milliseconds patience);
   ~TlsTunnel();  // waits until the client has received everything. REQUIRES: the plain end is closed
 
   int plain_end() const { return plain_end_; }  // the caller closes it

@@ -1,4 +1,4 @@
-// RawClient: a client that says exactly the bytes a test gives it, over a real unix socket in a directory of its own.
+// RawClient: a client that says exactly the bytes a test gives it, over a unix socket or the loopback.
 #pragma once
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "events/base/check.h"
+#include "tests/runtime/http/tcp_client.h"
 
 namespace skein {
 
@@ -44,6 +45,8 @@ class RawClient {
     CHECK(::connect(fd_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
   }
   explicit RawClient(int connected_fd) : fd_{connected_fd} {}
+  explicit RawClient(std::uint16_t port, const char* from = "127.0.0.1")
+      : fd_{::dup(connect_by_tcp(port, from).get())} {}
   ~RawClient() { close(); }
   RawClient(const RawClient&) = delete;
   RawClient& operator=(const RawClient&) = delete;

@@ -68,7 +68,7 @@ class ServerTest : public ::testing::Test {
     router.add("GET", "/hello", [](const Request& r) -> Result<Response> {
       return plain_response(200, r.peer.principal + " via " + r.via(), "text/plain");
     });
-    router.add("POST", "/count", count_body);
+    router.add({"POST", "/count", "count", Effect::read, {}, Body::archive}, count_body);
     router.add("POST", "/ignore", [](const Request&) -> Result<Response> { return plain_response(200, "ignored"); });
     router.add("GET", "/stream", two_chunks);
     router.add("GET", "/quiet", [](const Request&) -> Result<Response> {

@@ -40,5 +40,16 @@ TEST(Target, NumbersAreWholeOrRefused) {
   for (const char* bad : {"b", "c", "e"}) EXPECT_FALSE(query.natural(bad)) << bad;
 }
 
+TEST(Target, SegmentsAndParametersAreLimitedButNamesOfImagesAreNot) {
+  const auto repeated = [](const std::string& piece, int count) {
+    std::string text;
+    for (int i = 0; i < count; ++i) text += piece;
+    return text;
+  };
+  EXPECT_TRUE(parse_target(repeated("/a", 256) + "?" + repeated("a=1&", 1000) + repeated("names=a&", 3000)));
+  EXPECT_EQ(parse_target(repeated("/a", 257)).refusal().text, "too many path segments: the limit is 256");
+  EXPECT_EQ(parse_target("/?" + repeated("a&", 1001)).refusal().text, "too many query parameters: the limit is 1000");
+}
+
 }  // namespace
 }  // namespace skein

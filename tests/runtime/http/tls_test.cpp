@@ -65,6 +65,7 @@ class TlsTest : public ::testing::Test {
     tls_ = *tls;
     HttpServer::Options options;
     options.rules.answer = [this](Request& request) { return router_.answer(request); };
+    options.rules.read_timeout = options.rules.idle_timeout = timeout_;
     server_ = std::make_unique<HttpServer>(std::move(options));
     const auto listening = listen_loopback("127.0.0.1", 0);
     ASSERT_TRUE(listening) << listening.refusal().text;
@@ -106,6 +107,7 @@ class TlsTest : public ::testing::Test {
   std::shared_ptr<TlsContext> tls_;
   std::unique_ptr<HttpServer> server_;
   std::uint16_t port_ = 0;
+  std::chrono::milliseconds timeout_{60000};
 };
 
 TEST_F(TlsTest, AClientIsKnownByItsCertificate) {
@@ -177,6 +179,21 @@ TEST_F(TlsTest, RenewedCertificatesAreUsedForNewConnections) {
   EXPECT_FALSE(tls_->reload());
   write_identity(folder_);  // of a client that the former settings do not know
   EXPECT_EQ(X509_cmp(shown(later).get(), shown(connect(false)).get()), 0);
+}
+
+class ImpatientTlsTest : public TlsTest {
+ protected:
+  ImpatientTlsTest() { timeout_ = std::chrono::milliseconds{500}; }
+};
+
+TEST_F(ImpatientTlsTest, AClientThatDoesNotReadKeepsNoThread) {
+  router_.add("GET", "/large",
+              [](const Request&) -> Result<Response> { return plain_response(200, std::string(1 << 26, 'x')); });
+  const Client client = connect();
+  ASSERT_NE(client, nullptr);
+  BIO_puts(client.get(), "GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
+  for (int look = 0; look < 3000 && server_->connections() > 0; ++look) ::usleep(10'000);
+  EXPECT_EQ(server_->connections(), 0U);
 }
 
 TEST(TlsFiles, ThatCannotBeUsedAreNamed) {
