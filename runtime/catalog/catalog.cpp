@@ -1,14 +1,18 @@
 #include "runtime/catalog/catalog.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <future>
 #include <utility>
 
 #include "runtime/catalog/dns_reply.h"
+#include "runtime/catalog/request_reader.h"
 
 namespace skein::catalog {
 
 static constexpr std::chrono::milliseconds kLookEvery{200};  // whether the daemon is stopping
+static constexpr int kLooksForToken = 5;  // the token is checked at every fifth look, and at the end of a wait
+static constexpr const char* kTokenLapsed = "the token was removed or has expired";
 
 Catalog::Catalog(CatalogHttp::Guard guard)
     : http_{loop_, state_, [this] { return own(); }, std::move(guard)},
@@ -17,14 +21,21 @@ Catalog::Catalog(CatalogHttp::Guard guard)
 
 Answer Catalog::answer() {
   return [this](Request& request) {
+    if (std::strtoull(request.header("Content-Length").c_str(), nullptr, 10) > RequestReader::kBodyBytesMax)
+      return error_response(413, RequestReader::body_too_large());
     Request asked = request;
-    asked.body = nullptr;  // what would be written is refused unread
+    asked.body = nullptr;      // what would be written is refused unread
+    asked.on_login = nullptr;  // these belong to the connection, which may end before the wait
+    asked.lapsed = nullptr;
     const auto promise = std::make_shared<std::promise<Response>>();
     std::future<Response> response = promise->get_future();
     http_.ask(std::move(asked), [promise](Response told) { promise->set_value(std::move(told)); });
-    while (response.wait_for(kLookEvery) != std::future_status::ready)
+    const auto has_lapsed = [&request] { return request.lapsed && request.lapsed(); };
+    for (int look = 1; response.wait_for(kLookEvery) != std::future_status::ready; ++look) {
       if (ending_) return error_response(503, "the daemon is stopping");
-    return response.get();
+      if (look % kLooksForToken == 0 && has_lapsed()) return error_response(403, kTokenLapsed);
+    }
+    return has_lapsed() ? error_response(403, kTokenLapsed) : response.get();
   };
 }
 

@@ -33,7 +33,7 @@ class Catalog {
 
   void serve_http(int listening) { http_.accept_on(listening); }
   // For a server with a thread for each client, which waits in it. Valid as long as this object. After end_answers(),
-  // waits end at once.
+  // waits end at once; a wait whose token has lapsed ends with 403.
   Answer answer();
   void end_answers() { ending_ = true; }
   void serve_dns(int datagrams, int listening) { dns_.serve(datagrams, listening); }

@@ -1,14 +1,17 @@
 #include "runtime/catalog/dns_sockets.h"
 
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+
+#include "runtime/catalog/loop_acceptor.h"
+#include "runtime/input/stranger_list.h"
 
 namespace skein::catalog {
 namespace {
@@ -31,10 +34,9 @@ Result<int> DnsSockets::datagrams_beside(int listening) {
 }
 
 void DnsSockets::serve(int datagrams, int listening) {
-  ::fcntl(listening, F_SETFL, O_NONBLOCK);  // accept() must not block if the client has disconnected
   loop_.post([this, datagrams, listening] {
     loop_.watch(datagrams, EPOLLIN, [this, datagrams](std::uint32_t) { on_datagram(datagrams); });
-    loop_.watch(listening, EPOLLIN, [this, listening](std::uint32_t) { on_connection(listening); });
+    accept_in_loop(loop_, listening, [this](int socket) { on_connection(socket); });
   });
 }
 
@@ -49,23 +51,24 @@ void DnsSockets::on_datagram(int socket) {
   if (!reply.empty()) ::sendto(socket, reply.data(), reply.size(), MSG_NOSIGNAL | MSG_DONTWAIT, address, length);
 }
 
-void DnsSockets::on_connection(int listening) {
-  const int socket = ::accept4(listening, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
-  if (socket < 0) return;
+void DnsSockets::on_connection(int socket) {
+  const auto last_use = [](const auto& entry) { return entry.second->last_use; };
+  if (connections_.size() >= within_open_files(kConnectionsMax, 16))
+    drop(std::ranges::min_element(connections_, {}, last_use)->first);
   const auto connection = std::make_shared<Connection>();
+  connection->last_use = ++uses_;
   connections_[socket] = connection;
   loop_.watch(socket, EPOLLIN, [this, socket](std::uint32_t) { on_stream(socket); });
-  if (connections_.size() > kConnectionsMax) return drop(socket);
   end_when_idle(socket, connection);
 }
 
 // `known` detects whether the socket number belongs to a later connection.
 void DnsSockets::end_when_idle(int socket, const std::shared_ptr<Connection>& connection) {
   const std::weak_ptr<Connection> known = connection;
-  loop_.after(kIdle, [this, socket, known, before = connection->questions] {
+  loop_.after(kIdle, [this, socket, known, before = connection->last_use] {
     const std::shared_ptr<Connection> there = known.lock();
     if (!there) return;
-    there->questions == before ? drop(socket) : end_when_idle(socket, there);
+    there->last_use == before ? drop(socket) : end_when_idle(socket, there);
   });
 }
 
@@ -82,17 +85,18 @@ void DnsSockets::on_stream(int socket) {
   if (size < 0 && errno == EAGAIN) return;
   if (size <= 0 || connection->in.size() > 2 * kQueryMax) return drop(socket);
   connection->in.append(buffer.data(), static_cast<std::size_t>(size));
-  ++connection->questions;
-  if (!answer(socket, connection->in)) drop(socket);
+  if (!answer(socket, *connection)) drop(socket);
 }
 
 // Over TCP, each message is preceded by its length.
-bool DnsSockets::answer(int socket, std::string& in) {
+bool DnsSockets::answer(int socket, Connection& connection) {
+  std::string& in = connection.in;
   while (in.size() >= 2) {
     std::uint16_t length = 0;
     std::memcpy(&length, in.data(), sizeof length);
     length = ntohs(length);
     if (in.size() < 2U + length) return true;
+    connection.last_use = ++uses_;
     const std::string reply = reply_(in.substr(2, length), true);
     in.erase(0, 2U + length);
     if (reply.empty() || reply.size() > UINT16_MAX) return false;

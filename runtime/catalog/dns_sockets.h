@@ -1,5 +1,6 @@
 // DnsSockets: receives DNS queries by UDP and TCP on an event loop. Limits: kConnectionsMax connections, which are
-// closed after kIdle without a query. Threads: the loop's own, after serve().
+// closed after kIdle without a complete query; for one more, the one with the oldest last query is closed.
+// Threads: the loop's own, after serve().
 #pragma once
 #include <cstddef>
 #include <functional>
@@ -28,17 +29,18 @@ class DnsSockets {
  private:
   struct Connection {
     std::string in;
-    std::uint64_t questions = 0;
+    std::uint64_t last_use = 0;  // the value of `uses_` at its last query, or when it was accepted
   };
   void on_datagram(int socket);
-  void on_connection(int listening);
+  void on_connection(int socket);
   void on_stream(int socket);
-  bool answer(int socket, std::string& in);  // false: the client does not accept the reply
+  bool answer(int socket, Connection& connection);  // false: the client does not accept the reply
   void end_when_idle(int socket, const std::shared_ptr<Connection>& connection);
   void drop(int socket);
 
   mesh::EventLoop& loop_;
   const Reply reply_;
+  std::uint64_t uses_ = 0;
   std::map<int, std::shared_ptr<Connection>> connections_;
 };
 

@@ -1,36 +1,24 @@
 #include "runtime/catalog/http_loop.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
-#include <boost/asio/buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 #include <cerrno>
 #include <ctime>
-#include <optional>
+#include <vector>
 
+#include "runtime/catalog/loop_acceptor.h"
+#include "runtime/catalog/request_reader.h"
 #include "runtime/http/status.h"
+#include "runtime/input/stranger_list.h"
 
 namespace skein::catalog {
 namespace {
 
-namespace http = boost::beast::http;
-using RequestParser = http::request_parser<http::string_body>;
-
-constexpr std::uint32_t kHeaderBytesMax = 64 * 1024;
-
-Request request_of(const RequestParser& parser, Target target) {
-  Request request;
-  request.method = std::string{parser.get().method_string()};
-  request.target = std::move(target);
-  for (const auto& field : parser.get()) request.headers.emplace(field.name_string(), field.value());
-  return request;
-}
+constexpr int kSweepsInRequestTime = 6;
 
 std::string http_date() {
   const std::time_t now = std::time(nullptr);
@@ -48,124 +36,202 @@ std::string bytes_of(const Response& response, bool head_only, bool keep) {
   return head_only ? bytes : bytes + response.body;
 }
 
+Response refusal_of(int status, const std::string& why) {
+  return plain_response(status, why, "text/plain; charset=utf-8");
+}
+
 }  // namespace
 
 struct HttpLoop::Client {
+  bool is_idle() const { return answered && keep && out.empty() && reader.is_between_requests(); }
+
+  ClientId id = 0;
   int socket = -1;
-  std::string in, out;
-  bool asked = false;      // a request is being answered
-  bool head_only = false;  // it is a HEAD request
-  bool keep = true;        // keep the connection open after the answer
-  bool invited = false;    // "100 Continue" was sent
+  std::uint32_t watched = ~0U;  // the events of epoll
+  RequestReader reader;
+  std::string out;
+  std::size_t sent = 0;           // bytes of `out`
+  std::size_t request_bytes = 0;  // the memory of the request that is being answered
+  bool asked = false;             // a request is being answered
+  bool head_only = false;         // it is a HEAD request
+  bool keep = true;               // keep the connection open after the answer
+  bool answered = false;          // at least once
+  bool may_have_request = false;  // among the bytes that were read already
+  bool has_turn = false;          // take_turn() is posted
+  Clock::time_point since;        // the begin of its request, or the last progress of its answer
+
+  // What account() has entered for it.
+  Clock::time_point listed_since;
+  std::size_t held_bytes = 0;
 };
 
 void HttpLoop::accept_on(int listening_fd) {
-  ::fcntl(listening_fd, F_SETFL, O_NONBLOCK);  // accept() must not block if the client has disconnected
-  loop_.post([this, listening_fd] {
-    loop_.watch(listening_fd, EPOLLIN, [this, listening_fd](std::uint32_t) { on_connection(listening_fd); });
-  });
+  loop_.post(
+      [this, listening_fd] { accept_in_loop(loop_, listening_fd, [this](int socket) { on_connection(socket); }); });
 }
 
-void HttpLoop::on_connection(int listening_fd) {
-  const int socket = ::accept4(listening_fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
-  if (socket < 0) return;
+void HttpLoop::on_connection(int socket) {
+  const std::size_t allowed = within_open_files(limits_.connections, 4);
+  while (clients_.size() >= allowed && !not_waiting_.empty()) drop(not_waiting_.begin()->second);
   const auto client = std::make_shared<Client>();
+  client->id = ++last_;
   client->socket = socket;
-  const ClientId id = ++last_;
-  clients_[id] = client;
-  watch(id, *client);
-  if (clients_.size() <= kConnectionsMax) return;
-  client->asked = true;
-  client->keep = false;
-  Response refusal;
-  refusal.status = 429;
-  refusal.body = fmt::format("too many connections: at most {} at once", kConnectionsMax);
-  answer(id, refusal);
-}
-
-// Also reads while a request is being answered, to notice when the client disconnects.
-void HttpLoop::watch(ClientId id, const Client& client) {
-  const std::uint32_t events = client.out.empty() ? EPOLLIN : EPOLLIN | EPOLLOUT;
-  loop_.watch(client.socket, events, [this, id](std::uint32_t ready) { on_ready(id, ready); });
+  client->since = Clock::now();
+  clients_[client->id] = client;
+  if (clients_.size() > allowed) refuse(*client, 429, fmt::format("too many connections: at most {} at once", allowed));
+  settle(*client);
 }
 
 void HttpLoop::drop(ClientId id) {
-  const auto client = clients_.extract(id);
-  if (client.empty()) return;
-  loop_.forget(client.mapped()->socket);
-  if (client.mapped()->asked) on_gone_(id);
+  const auto entry = clients_.extract(id);
+  if (entry.empty()) return;
+  const Client& client = *entry.mapped();
+  not_waiting_.erase({client.listed_since, id});
+  large_.erase({client.listed_since, id});
+  held_bytes_ -= client.held_bytes;
+  loop_.forget(client.socket);
+  if (client.asked) on_gone_(id);
 }
 
 void HttpLoop::on_ready(ClientId id, std::uint32_t events) {
   const auto found = clients_.find(id);
   if (found == clients_.end()) return;
   const std::shared_ptr<Client> client = found->second;
-  if ((events & EPOLLOUT) != 0) send_rest(id, *client);
-  if (!clients_.contains(id)) return;
-  if ((events & ~static_cast<std::uint32_t>(EPOLLOUT)) != 0) receive(id, *client);
+  if ((events & (EPOLLERR | EPOLLHUP | EPOLLRDHUP)) != 0 && (events & EPOLLIN) == 0) return drop(id);
+  if (!client->out.empty())
+    send_rest(*client);
+  else if (!client->asked && !client->may_have_request)
+    receive(*client);
+  settle(*client);
+  free_memory(id);
 }
 
-void HttpLoop::receive(ClientId id, Client& client) {
+void HttpLoop::receive(Client& client) {
   std::array<char, 16384> piece{};
   const ssize_t size = ::recv(client.socket, piece.data(), piece.size(), 0);
   if (size < 0 && (errno == EAGAIN || errno == EINTR)) return;
-  if (size <= 0 || client.in.size() > kRequestBytesMax + kHeaderBytesMax) return drop(id);
-  client.in.append(piece.data(), static_cast<std::size_t>(size));
-  take_request(id, client);
+  if (size <= 0) return drop(client.id);
+  if (!client.keep) return;  // closing with unread input would reset the connection before the answer is read
+  if (client.is_idle()) client.since = Clock::now();
+  client.reader.add({piece.data(), static_cast<std::size_t>(size)});
+  take_request(client);
 }
 
-void HttpLoop::take_request(ClientId id, Client& client) {
-  if (client.asked || client.in.empty()) return;
-  RequestParser parser;
-  parser.eager(true);
-  parser.header_limit(kHeaderBytesMax);
-  parser.body_limit(kRequestBytesMax);
-  boost::system::error_code error;
-  const std::size_t used = parser.put(boost::asio::buffer(client.in), error);
-  if (error == http::error::need_more || (!error && !parser.is_done())) {
-    const bool waits = parser.is_header_done() && parser.get()[http::field::expect] == "100-continue";
-    if (waits && !std::exchange(client.invited, true)) {
-      client.out += "HTTP/1.1 100 Continue\r\n\r\n";
-      send_rest(id, client);
-    }
-    return;
+void HttpLoop::take_request(Client& client) {
+  client.may_have_request = false;
+  RequestReader::Next next = client.reader.next();
+  if (next.found == RequestReader::Found::refusal) return refuse(client, next.status, next.why);
+  if (next.found == RequestReader::Found::wish_to_continue) {
+    client.out = "HTTP/1.1 100 Continue\r\n\r\n";
+    return send_rest(client);
   }
+  if (next.found != RequestReader::Found::request) return;
   client.asked = true;
-  client.invited = false;
-  client.in.erase(0, error ? client.in.size() : used);
-  client.head_only = !error && parser.get().method() == http::verb::head;
-  client.keep = !error && parser.get().keep_alive();
-  Result<Target> target = error ? Result<Target>{invalid("malformed HTTP request: " + error.message())}
-                                : parse_target(std::string{parser.get().target()});
-  if (target) return on_request_(id, request_of(parser, std::move(*target)));
-  Response refusal;
-  refusal.status = 400;
-  refusal.content_type = "text/plain; charset=utf-8";
-  refusal.body = target.refusal().text;
-  answer(id, refusal);
+  client.request_bytes = next.request_bytes;
+  client.head_only = next.request.method == "HEAD";
+  client.keep = next.keep_alive;
+  on_request_(client.id, std::move(next.request));
+}
+
+void HttpLoop::refuse(Client& client, int status, const std::string& why) {
+  client.keep = false;
+  client.out = bytes_of(refusal_of(status, why), false, false);
+  send_rest(client);
 }
 
 void HttpLoop::answer(ClientId id, const Response& response) {
   const auto found = clients_.find(id);
   if (found == clients_.end()) return;
-  const std::shared_ptr<Client> client = found->second;
-  client->out += bytes_of(response, client->head_only, client->keep);
-  client->asked = false;
-  send_rest(id, *client);
+  Client& client = *found->second;
+  client.out = bytes_of(response, client.head_only, client.keep);
+  client.asked = false;
+  client.answered = true;
+  client.request_bytes = 0;
+  client.may_have_request = client.keep && !client.reader.is_between_requests();
+  client.since = Clock::now();
+  send_rest(client);
+  settle(client);
+  free_memory(id);
 }
 
-void HttpLoop::send_rest(ClientId id, Client& client) {
-  while (!client.out.empty()) {
-    const ssize_t size = ::send(client.socket, client.out.data(), client.out.size(), MSG_NOSIGNAL);
+void HttpLoop::send_rest(Client& client) {
+  while (client.sent < client.out.size()) {
+    const std::string_view rest = std::string_view{client.out}.substr(client.sent);
+    const ssize_t size = ::send(client.socket, rest.data(), rest.size(), MSG_NOSIGNAL);
     if (size < 0 && errno == EINTR) continue;
-    if (size < 0 && errno == EAGAIN) return watch(id, client);
-    if (size < 0) return drop(id);
-    client.out.erase(0, static_cast<std::size_t>(size));
+    if (size < 0 && errno == EAGAIN) return;
+    if (size < 0) {  // epoll reports it, and on_ready() drops the client
+      client.keep = client.may_have_request = false;
+      break;
+    }
+    client.sent += static_cast<std::size_t>(size);
+    client.since = Clock::now();
   }
-  watch(id, client);
-  if (client.asked) return;
-  if (!client.keep) return drop(id);
-  take_request(id, client);
+  client.out.clear();
+  client.out.shrink_to_fit();
+  client.sent = 0;
+  if (!client.keep) ::shutdown(client.socket, SHUT_WR);
+}
+
+// Arranges the next step of a client after each change.
+void HttpLoop::settle(Client& client) {
+  const ClientId id = client.id;
+  if (!clients_.contains(id)) return;
+  account(client);
+  std::uint32_t events = client.asked ? EPOLLRDHUP : EPOLLIN;
+  if (!client.out.empty()) events = EPOLLOUT;
+  if (std::exchange(client.watched, events) != events)
+    loop_.watch(client.socket, events, [this, id](std::uint32_t ready) { on_ready(id, ready); });
+  if (client.may_have_request && client.out.empty() && !std::exchange(client.has_turn, true))
+    loop_.post([this, id] { take_turn(id); });
+  if (!client.asked) sweep_later();
+}
+
+void HttpLoop::take_turn(ClientId id) {
+  const auto found = clients_.find(id);
+  if (found == clients_.end()) return;
+  const std::shared_ptr<Client> client = found->second;
+  client->has_turn = false;
+  take_request(*client);
+  settle(*client);
+  free_memory(id);
+}
+
+void HttpLoop::account(Client& client) {
+  not_waiting_.erase({client.listed_since, client.id});
+  large_.erase({client.listed_since, client.id});
+  held_bytes_ -= client.held_bytes;
+  client.listed_since = client.since;
+  client.held_bytes = client.reader.held_bytes() + client.request_bytes + client.out.capacity();
+  held_bytes_ += client.held_bytes;
+  if (!client.asked) not_waiting_.emplace(client.since, client.id);
+  if (client.held_bytes > limits_.bytes / limits_.connections) large_.emplace(client.since, client.id);
+}
+
+// One client is spared, so that an answer that is larger than the limit can be sent.
+void HttpLoop::free_memory(ClientId spared) {
+  for (auto next = large_.begin(); held_bytes_ > limits_.bytes && next != large_.end();) {
+    const ClientId id = (next++)->second;
+    if (id == spared) continue;
+    if (Client& client = *clients_.at(id); client.out.empty())
+      refuse(client, 429, fmt::format("all requests together are too large: the limit is {} bytes", limits_.bytes));
+    drop(id);
+  }
+}
+
+void HttpLoop::sweep_later() {
+  if (std::exchange(sweep_armed_, true)) return;
+  loop_.after(limits_.request_time / kSweepsInRequestTime, [this] { close_late_clients(); });
+}
+
+void HttpLoop::close_late_clients() {
+  const Clock::time_point now = Clock::now();
+  for (auto next = not_waiting_.begin(); next != not_waiting_.end();) {
+    const auto [since, id] = *next++;
+    if (now - since >= (clients_.at(id)->is_idle() ? limits_.idle_time : limits_.request_time)) drop(id);
+  }
+  sweep_armed_ = false;
+  if (!not_waiting_.empty()) sweep_later();
 }
 
 }  // namespace skein::catalog

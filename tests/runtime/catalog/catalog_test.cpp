@@ -1,30 +1,24 @@
 // The catalog over its sockets: blocking queries wake for what they read, and DNS by UDP and TCP.
 #include "runtime/catalog/catalog.h"
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
+#include <atomic>
+#include <future>
+#include <thread>
+#include <vector>
 
 #include "events/base/unique_fd.h"
 #include "runtime/http/listener.h"
 #include "tests/runtime/catalog/made_up_catalog.h"
+#include "tests/runtime/http/raw_client.h"
 
 namespace skein::catalog {
 namespace {
-
-UniqueFd connect_to(std::uint16_t port) {
-  UniqueFd socket{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  address.sin_port = htons(port);
-  EXPECT_EQ(::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
-  return socket;
-}
 
 // One whole answer; empty: none within `wait_ms`.
 std::string read_answer(const UniqueFd& socket, int wait_ms = 10'000) {
@@ -72,7 +66,7 @@ class CatalogTest : public testing::Test {
 };
 
 TEST_F(CatalogTest, EveryAnswerHasTheHeadersThatClientsLeanOn) {
-  const UniqueFd socket = connect_to(port);
+  const UniqueFd socket = connect_by_tcp(port);
   for (const char* const target : {"/v1/catalog/services", "/v1/kv/none", "/v1/none", "/v1/catalog/nodes?index=x"}) {
     ask(socket, target);
     const std::string text = read_answer(socket);
@@ -83,8 +77,8 @@ TEST_F(CatalogTest, EveryAnswerHasTheHeadersThatClientsLeanOn) {
 }
 
 TEST_F(CatalogTest, AWaitingReaderIsWokenByItsServiceOnly) {
-  const UniqueFd web = connect_to(port);
-  const UniqueFd db = connect_to(port);
+  const UniqueFd web = connect_by_tcp(port);
+  const UniqueFd db = connect_by_tcp(port);
   ask(web, "/v1/health/service/web?index=100&wait=60s");
   ask(db, "/v1/health/service/db?index=100&wait=60s");
   tell(200, "web9", "web");
@@ -97,7 +91,7 @@ TEST_F(CatalogTest, AWaitingReaderIsWokenByItsServiceOnly) {
 }
 
 TEST_F(CatalogTest, AnOldIndexIsAnsweredAtOnceAndATimeThatPassesWithTheSame) {
-  const UniqueFd socket = connect_to(port);
+  const UniqueFd socket = connect_by_tcp(port);
   ask(socket, "/v1/catalog/service/web?index=1&wait=60s");
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 100\r\n"));
   ask(socket, "/v1/catalog/service/web?index=100&wait=10ms");
@@ -112,7 +106,7 @@ TEST_F(CatalogTest, AnOldIndexIsAnsweredAtOnceAndATimeThatPassesWithTheSame) {
 }
 
 TEST_F(CatalogTest, TheContentHashOfAnAgentWaitsLikewise) {
-  const UniqueFd socket = connect_to(port);
+  const UniqueFd socket = connect_by_tcp(port);
   ask(socket, "/v1/agent/services");
   const std::string first = read_answer(socket);
   const std::size_t at = first.find("X-Consul-ContentHash: ") + 22;
@@ -124,7 +118,7 @@ TEST_F(CatalogTest, TheContentHashOfAnAgentWaitsLikewise) {
 }
 
 TEST_F(CatalogTest, InAnotherClusterIndexesBeginAgainAndWhoWaitsHearsOfIt) {
-  const UniqueFd socket = connect_to(port);
+  const UniqueFd socket = connect_by_tcp(port);
   ask(socket, "/v1/health/service/db?index=100&wait=60s");
   CatalogChanges other = made_up_catalog();
   other.set_index(7);
@@ -134,7 +128,7 @@ TEST_F(CatalogTest, InAnotherClusterIndexesBeginAgainAndWhoWaitsHearsOfIt) {
 }
 
 TEST_F(CatalogTest, WhoMayNotReadIsToldSo) {
-  const UniqueFd socket = connect_to(port);
+  const UniqueFd socket = connect_by_tcp(port);
   const std::string request = "GET /v1/catalog/services HTTP/1.1\r\nHost: x\r\nOrigin: http://evil.example\r\n\r\n";
   ASSERT_GT(::send(socket.get(), request.data(), request.size(), 0), 0);
   const std::string text = read_answer(socket);
@@ -143,8 +137,8 @@ TEST_F(CatalogTest, WhoMayNotReadIsToldSo) {
 }
 
 TEST_F(CatalogTest, ClientsThatLeaveAndRequestsInPiecesAreNoTrouble) {
-  for (int i = 0; i < 20; ++i) ask(connect_to(port), "/v1/health/service/web?index=100&wait=60s");
-  const UniqueFd socket = connect_to(port);
+  for (int i = 0; i < 20; ++i) ask(connect_by_tcp(port), "/v1/health/service/web?index=100&wait=60s");
+  const UniqueFd socket = connect_by_tcp(port);
   for (const char* const piece :
        {"PUT /v1/agent/service/register HT", "TP/1.1\r\nContent-Length: 4\r\n\r\n", "bo", "dy"}) {
     ASSERT_GT(::send(socket.get(), piece, std::strlen(piece), 0), 0);
@@ -154,10 +148,45 @@ TEST_F(CatalogTest, ClientsThatLeaveAndRequestsInPiecesAreNoTrouble) {
   tell(200, "web9", "web");
   ask(socket, "/v1/health/service/web?index=100&wait=60s");
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 200\r\n"));
-  const UniqueFd odd = connect_to(port);
+  const UniqueFd odd = connect_by_tcp(port);
   const std::string nonsense{"\x16\x03\x01 nonsense\r\n\r\n"};
   ASSERT_GT(::send(odd.get(), nonsense.data(), nonsense.size(), 0), 0);
   EXPECT_TRUE(has(read_answer(odd), "HTTP/1.1 400 "));
+}
+
+TEST_F(CatalogTest, PipelinedRequestsBehindAWaitAreAllAnswered) {
+  constexpr int kBehind = 20'000;
+  RawClient client{port};
+  std::string requests = "GET /v1/catalog/services?index=100&wait=50ms HTTP/1.1\r\nHost: x\r\n\r\n";
+  for (int i = 0; i < kBehind; ++i) requests += "GET /v1/status/leader HTTP/1.1\r\nHost: x\r\n\r\n";
+  const std::jthread sender{[&] { client.say(requests); }};
+  int answers = 0;
+  while (answers <= kBehind && has(client.hear_until("\r\n\r\n"), "HTTP/1.1 200 OK")) ++answers;
+  EXPECT_EQ(answers, kBehind + 1);
+}
+
+TEST_F(CatalogTest, AWaitEndsWhenItsTokenHasLapsed) {
+  std::atomic<bool> lapsed{false};
+  Request request;
+  request.method = "GET";
+  request.target = *parse_target("/v1/health/service/web?index=100&wait=600s");
+  request.lapsed = [&lapsed] { return lapsed.load(); };
+  auto response = std::async(std::launch::async, [&] { return catalog.answer()(request); });
+  EXPECT_EQ(response.wait_for(std::chrono::milliseconds{50}), std::future_status::timeout);
+  lapsed = true;
+  EXPECT_EQ(response.get().status, 403);
+}
+
+TEST_F(CatalogTest, SilentDnsConnectionsGiveWay) {
+  const int listening = *listen_loopback("127.0.0.1", 0);
+  const std::uint16_t dns_port = *port_of(listening);
+  catalog.serve_dns(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), listening);
+  std::vector<UniqueFd> silent(DnsSockets::kConnectionsMax + 10);
+  for (UniqueFd& each : silent) each = connect_by_tcp(dns_port);
+  using namespace std::string_view_literals;
+  RawClient client{dns_port};
+  client.say("\0\44ID\1\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\1\0\1"sv);
+  EXPECT_TRUE(client.hear_until("ID").ends_with("ID"));
 }
 
 }  // namespace
