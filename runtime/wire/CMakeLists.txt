@@ -12,5 +12,5 @@ endforeach()
 add_library(skein_wire_stubs STATIC ${stubs})
 target_link_libraries(skein_wire_stubs PUBLIC skein_proto skein::grpc)
 
-skein_library(skein_wire DEPS skein_wire_stubs skein_grpc skein_identity skein_raft skein_views skein_store
+skein_library(skein_wire DEPS skein_wire_stubs skein_grpc skein_identity skein_input skein_raft skein_views skein_store
               spdlog::spdlog fmt::fmt)

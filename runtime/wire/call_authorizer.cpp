@@ -46,6 +46,7 @@ Result<PeerIdentity> CallAuthorizer::admit(grpc::CallbackServerContext& context,
     caller = *std::move(read);
   }
   if (auto may = check(caller, call, Certificates::newest); !may) return may.refusal();
+  if (options_.on_node && !caller.node_id.empty()) options_.on_node(context.peer());
   context.AddInitialMetadata(kVersionsKey, std::to_string(*version));
   context.AddInitialMetadata(kClockKey, std::to_string(options_.clock.now().ns));
   if (call == WireCall::trust) context.AddInitialMetadata(kProcessKey, process_token());

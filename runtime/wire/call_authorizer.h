@@ -29,6 +29,7 @@ class CallAuthorizer {
     const Clock& clock;
     WireVersions versions = kWireVersions;
     CallerFilter filter = {};
+    std::function<void(const std::string& peer)> on_node = {};  // a node's call was admitted; may be empty
   };
   explicit CallAuthorizer(Options options) : options_{std::move(options)} {}
 

@@ -13,8 +13,10 @@
 #include "runtime/wire/acceptor.h"
 #include "runtime/wire/channel.h"
 #include "runtime/wire/enroll/enroll_service.h"
+#include "runtime/wire/grpc_log.h"
 #include "runtime/wire/heads/head_service.h"
 #include "runtime/wire/images/image_service.h"
+#include "runtime/wire/stranger_connections.h"
 
 namespace skein {
 namespace {
@@ -94,7 +96,8 @@ class Face {
 struct WireServer::State {
   explicit State(const Options& options)
       : credentials{options.credentials},
-        authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter}},
+        authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter,
+                    [this](const std::string& peer) { strangers.is_of_node(peer); }}},
         for_nodes{options, authorizer, slots, kForNodes},
         for_strangers{options, authorizer, slots, kForStrangers} {}
 
@@ -102,10 +105,12 @@ struct WireServer::State {
     const int on = 1;
     ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     const bool certified = server_name == kManagerForNodes || server_name == credentials()->self.node_id;
+    strangers.add(fd);
     (certified ? for_nodes : for_strangers).take(fd);
   }
 
   const CredentialsSource credentials;
+  StrangerConnections strangers;
   const CallAuthorizer authorizer;
   const std::shared_ptr<CallSlots> slots = std::make_shared<CallSlots>();
   Face for_nodes;
@@ -116,6 +121,7 @@ struct WireServer::State {
 WireServer::WireServer(std::unique_ptr<State> state) : state_{std::move(state)} {}
 
 Result<std::unique_ptr<WireServer>> WireServer::start(Options options) {
+  limit_grpc_log();
   auto state = std::make_unique<State>(options);
   if (!state->for_nodes.started() || !state->for_strangers.started())
     return Refusal{Errc::fault, "the server for other nodes could not be started"};

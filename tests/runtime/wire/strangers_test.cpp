@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include "runtime/wire/enroll/enroll_client.h"
 #include "runtime/wire/grpc_peer_wire.h"
 #include "runtime/wire/grpc_session_wire.h"
+#include "runtime/wire/stranger_connections.h"
 #include "tests/runtime/wire/loopback.h"
 
 namespace skein {
@@ -139,6 +141,30 @@ TEST_F(StrangersTest, ConnectionsThatSayNothingOrHalfAreOfNoConsequence) {
   EnrollClient node;
   EXPECT_TRUE(node.renew(host_.addr(), *node_, "csr"));
   for (const int fd : silent) ::close(fd);
+}
+
+// A connection that gRPC serves, on which the handshake stalls: the record has no server name, and its message no end.
+int stalled_handshake(const std::string& addr) {
+  constexpr std::string_view kBegin{"\x16\x03\x01\x00\x04\x01\x00\x01\x00", 9};
+  const int fd = connect_to(addr);
+  EXPECT_EQ(::send(fd, kBegin.data(), kBegin.size(), MSG_NOSIGNAL), static_cast<ssize_t>(kBegin.size()));
+  return fd;
+}
+
+TEST_F(StrangersTest, StalledHandshakesAreBoundedAndCloseNoConnectionOfANode) {
+  const auto channel = open_channel(host_.addr(), kManagerForNodes, client_tls(*node_), 10'000);
+  grpc::ClientContext context;
+  say_versions(context);
+  wire::Certificate renewed;
+  ASSERT_TRUE(wire::Enroll::NewStub(channel)->Renew(&context, {}, &renewed).ok());
+  std::vector<pollfd> stalled(StrangerConnections::kOfAddressMax + 20);
+  for (pollfd& each : stalled) each = {stalled_handshake(host_.addr()), POLLRDHUP, 0};
+  EXPECT_TRUE(EnrollClient{}.renew(host_.addr(), *node_, "csr"));
+  const int closed = ::poll(stalled.data(), stalled.size(), 0);
+  EXPECT_GE(closed, 20);
+  EXPECT_EQ(stalled.back().revents, 0);
+  EXPECT_EQ(channel->GetState(false), GRPC_CHANNEL_READY);
+  for (const pollfd& each : stalled) ::close(each.fd);
 }
 
 TEST(CallSlots, OneAddressLeavesRoomForOthers) {

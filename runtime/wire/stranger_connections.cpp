@@ -1,0 +1,88 @@
+#include "runtime/wire/stranger_connections.h"
+
+#include <fcntl.h>
+#include <netdb.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "events/base/unique_fd.h"
+
+namespace skein {
+namespace {
+
+// "10.0.0.7:41234"; empty: the connection has ended.
+std::string peer_name_of(int fd) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  std::array<char, NI_MAXHOST> host{};
+  std::array<char, NI_MAXSERV> port{};
+  if (::getpeername(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0 ||
+      ::getnameinfo(reinterpret_cast<const sockaddr*>(&address), size, host.data(), host.size(), port.data(),
+                    port.size(), NI_NUMERICHOST | NI_NUMERICSERV) != 0)
+    return {};
+  constexpr std::string_view kMapped = "::ffff:";  // an IPv4 client of an IPv6 socket
+  std::string_view name = host.data();
+  if (name.starts_with(kMapped) && name.find('.') != std::string_view::npos) name.remove_prefix(kMapped.size());
+  return std::string{name.substr(0, name.find('%'))} + ":" + port.data();
+}
+
+// "ipv6:%5B2001:db8::7%5D:41234" gives "2001:db8::7:41234".
+std::string peer_name_in(std::string_view uri) {
+  uri.remove_prefix(uri.find(':') + 1);
+  const std::size_t colon = uri.rfind(':');
+  if (colon == std::string_view::npos) return {};
+  std::string_view host = uri.substr(0, colon);
+  for (const std::string_view bracket : {"%5B", "["})
+    if (host.starts_with(bracket)) host.remove_prefix(bracket.size());
+  return std::string{host.substr(0, host.find_first_of("%]"))} + std::string{uri.substr(colon)};
+}
+
+}  // namespace
+
+bool StrangerConnections::Socket::is_at(int descriptor) const {
+  struct stat now {};
+  return ::fstat(descriptor, &now) == 0 && now.st_dev == device && now.st_ino == inode;
+}
+
+// gRPC may close `fd` at any moment, and another file may get its number. A duplicate stays what it is.
+void StrangerConnections::Socket::shut_down() const {
+  if (!is_at(fd)) return;
+  const UniqueFd duplicate{::fcntl(fd, F_DUPFD_CLOEXEC, 0)};
+  if (is_at(duplicate.get())) ::shutdown(duplicate.get(), SHUT_RDWR);
+}
+
+void StrangerConnections::forget(StrangerList::Id id) {
+  list_.remove(id);
+  if (const auto entry = sockets_.extract(id); !entry.empty()) by_peer_.erase(entry.mapped().peer);
+}
+
+void StrangerConnections::add(int fd) {
+  struct stat file {};
+  const std::string peer = peer_name_of(fd);
+  if (peer.empty() || ::fstat(fd, &file) != 0) return;
+  const std::lock_guard lock{mutex_};
+  if (const auto earlier = by_peer_.find(peer); earlier != by_peer_.end()) forget(earlier->second);
+  if (sockets_.size() >= std::min(total_max_, kOfAddressMax))
+    for (auto next = sockets_.begin(); next != sockets_.end();)
+      if (const auto& [id, socket] = *next++; !socket.is_at(socket.fd)) forget(id);
+  by_peer_[peer] = ++last_;
+  sockets_.emplace(last_, Socket{fd, file.st_dev, file.st_ino, peer});
+  if (const std::optional<StrangerList::Id> surplus = list_.add(last_, peer.substr(0, peer.rfind(':')))) {
+    sockets_.at(*surplus).shut_down();
+    forget(*surplus);
+  }
+}
+
+void StrangerConnections::is_of_node(const std::string& peer) {
+  const std::string name = peer_name_in(peer);
+  const std::lock_guard lock{mutex_};
+  if (const auto found = by_peer_.find(name); found != by_peer_.end()) forget(found->second);
+}
+
+}  // namespace skein

@@ -1,0 +1,46 @@
+// StrangerConnections: bounds the connections that gRPC serves and on which no node has made a call yet.
+//
+// gRPC limits their time, but not their number. Beyond the limit, one is shut down (stranger_list.h). gRPC owns the
+// sockets and does not tell when it closes one, so a socket is known by its descriptor together with its inode.
+// Threads: any.
+#pragma once
+#include <sys/types.h>
+
+#include <cstddef>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "runtime/input/stranger_list.h"
+
+namespace skein {
+
+class StrangerConnections {
+ public:
+  static constexpr std::size_t kTotalMax = 1024;  // and a quarter of the files that the process may open
+  static constexpr std::size_t kOfAddressMax = 256;
+
+  void add(int fd);                          // before gRPC gets it
+  void is_of_node(const std::string& peer);  // as gRPC names it: "ipv4:10.0.0.7:41234"
+
+ private:
+  struct Socket {
+    int fd;
+    dev_t device;
+    ino_t inode;
+    std::string peer;  // "10.0.0.7:41234", also for IPv6 without brackets
+
+    bool is_at(int descriptor) const;
+    void shut_down() const;
+  };
+  void forget(StrangerList::Id id);  // REQUIRES the lock
+
+  const std::size_t total_max_ = within_open_files(kTotalMax, 4);
+  std::mutex mutex_;  // the acceptor adds, and gRPC's threads remove
+  StrangerList list_{total_max_, kOfAddressMax};
+  StrangerList::Id last_ = 0;
+  std::map<StrangerList::Id, Socket> sockets_;
+  std::map<std::string, StrangerList::Id> by_peer_;
+};
+
+}  // namespace skein
