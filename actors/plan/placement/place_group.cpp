@@ -4,6 +4,7 @@
 
 #include "actors/plan/placement/constraint.h"
 #include "actors/plan/placement/place.h"
+#include "events/domain/spec/service_spec.h"
 
 namespace skein::plan {
 
@@ -12,6 +13,7 @@ GroupPlacement::GroupPlacement(PlacementTable& table, const ServiceLoad& load, c
     : table_{table}, load_{load}, filters_{filters}, spec_{spec}, now_{now} {
   // Swarm skips descriptors that name no label, as if they were not there.
   for (const std::string& descriptor : spec.spec().task().placement().spread()) {
+    if (levels_.size() == std::size_t{service::kSpreadLevelsMax}) break;  // earlier releases have logged any number
     if (label_named(Node::default_instance(), descriptor) != nullptr) levels_.push_back(&table.labels(descriptor));
   }
 }

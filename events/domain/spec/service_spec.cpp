@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::uint32_t kPortMax = 65535;
 constexpr std::uint32_t kConstraintsMax = 1000;  // bounds what a spec can make the scheduler do
+constexpr int kArgumentsMax = 100'000;           // about as many as Linux passes to a program
 
 // 0.0005 as Go's %g prints it.
 std::string as_cpus(std::int64_t nano) {
@@ -52,12 +53,23 @@ Result<void> validate_placement(const Placement& placement) {
                    "; a service has at most " + std::to_string(kConstraintsMax));
   for (const std::string& text : placement.constraints())
     if (auto expression = constraint::parse(text); !expression) return expression.refusal();
+  if (placement.spread_size() > kSpreadLevelsMax)
+    return invalid("too many placement preferences: " + std::to_string(placement.spread_size()) +
+                   "; a service has at most " + std::to_string(kSpreadLevelsMax));
   for (const std::string& descriptor : placement.spread())
     if (descriptor.empty()) return invalid("invalid placement preference: spread needs a descriptor");
   return {};
 }
 
+Result<void> validate_argument_count(const ContainerSpec& container) {
+  const int count = container.command_size() + container.args_size() + container.healthcheck().test_size();
+  if (count <= kArgumentsMax) return {};
+  return invalid("too many arguments: " + std::to_string(count) + "; a service has at most " +
+                 std::to_string(kArgumentsMax));
+}
+
 Result<void> validate_task(const TaskSpec& task) {
+  if (auto valid = validate_argument_count(task.container()); !valid) return valid;
   if (auto valid = validate_resources(task.resources().limits()); !valid) return valid;
   if (auto valid = validate_resources(task.resources().reservations()); !valid) return valid;
   if (auto valid = validate_restart(task.restart()); !valid) return valid;

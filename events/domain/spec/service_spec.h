@@ -16,6 +16,7 @@ namespace skein::service {
 inline constexpr std::size_t kNameBytesMax = 63;
 inline constexpr std::int64_t kNanoCpusMin = 1'000'000;           // 0.001 CPU
 inline constexpr std::int64_t kMemoryBytesMin = 4 * 1024 * 1024;  // 4 MiB
+inline constexpr int kSpreadLevelsMax = 100;  // placement preferences; the scheduler recurses once for each
 
 Result<void> validate(const ServiceSpec& spec);
 

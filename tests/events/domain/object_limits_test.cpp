@@ -73,6 +73,23 @@ TEST(ObjectLimits, HoldForEveryPartOfAService) {
             "service spec too large: 4194330 bytes; the limit is 4194304 bytes");
 }
 
+TEST(ObjectLimits, AServiceHasBoundedArgumentsAndPreferences) {
+  const auto with_arguments = [](int count) {
+    return refusal_of([count](ServiceSpec& spec) {
+      for (int i = 0; i < count; ++i) spec.mutable_task()->mutable_container()->add_args("");
+    });
+  };
+  EXPECT_EQ(with_arguments(100'000), "");
+  EXPECT_EQ(with_arguments(100'001), "too many arguments: 100001; a service has at most 100000");
+  const auto with_preferences = [](int count) {
+    return refusal_of([count](ServiceSpec& spec) {
+      for (int i = 0; i < count; ++i) spec.mutable_task()->mutable_placement()->add_spread("node.labels.zone");
+    });
+  };
+  EXPECT_EQ(with_preferences(100), "");
+  EXPECT_EQ(with_preferences(101), "too many placement preferences: 101; a service has at most 100");
+}
+
 TEST(ObjectLimits, AServiceHasBoundedReplicas) {
   EXPECT_EQ(refusal_of([](ServiceSpec& spec) { spec.mutable_replicated()->set_replicas(kReplicasMax); }), "");
   EXPECT_EQ(refusal_of([](ServiceSpec& spec) { spec.mutable_replicated()->set_replicas(500'000); }),
