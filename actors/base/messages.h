@@ -16,6 +16,7 @@
 #include "actors/base/caf_compat.h"
 #include "actors/base/node_table.h"
 #include "actors/base/session_messages.h"
+#include "actors/base/world.h"
 #include "actors/ports/gateway.h"
 #include "events/base/clock.h"
 #include "events/base/ids.h"
@@ -28,14 +29,6 @@ namespace skein {
 namespace plan {
 struct FreedAddress;
 }
-
-// What actors may know of the world besides their mailbox.
-struct World {
-  const Clock* clock = nullptr;                                       // outlives the actor system
-  std::function<std::unique_ptr<Rng>()> make_rng;                     // one generator an actor
-  std::function<Result<Payload>(const std::string& digest)> payload;  // detached data; short reads only
-};
-using WorldPtr = std::shared_ptr<const World>;
 
 // ---- the write path ----
 
@@ -73,7 +66,12 @@ struct ChangePeers {
   raft::MembershipChange change;
 };
 struct HandOver {};  // of the lead, to the manager that is best prepared; nothing if there is none
-using ProposalTaker = serves<void(Propose), void(ChangePeers), void(HandOver)>;
+// Tells the log whether to hide values, and with which key. Sent before the first proposal of the term.
+struct ValuePolicy {
+  ClusterPtr cluster;
+  Term term;
+};
+using ProposalTaker = serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy)>;
 struct LeadLog {  // as the actors of one lead know it
   ProposalTaker actor;
   Term term;
@@ -221,6 +219,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ProposalResult)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Propose)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ChangePeers)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::HandOver)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ValuePolicy)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LeadLost)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Lead)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Folded)

@@ -46,6 +46,7 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       network_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors},
       file_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors} {
   read_ = args_.seed->read;
+  if (admission_.cluster()) caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), term_});
   root_change_.follow(admission_.cluster(), args_.seed->nodes);
   networks_actor_ = spawn_networks(
       parent_, {args_.seed, args_.world, TaskRouter{args_.self}, AggregateRouter{args_.self}, args_.node_id});
@@ -331,6 +332,7 @@ void LeaderActors::follow_cluster() {
   root_change_.follow(cluster, nodes);
   finish_root_change(cluster->revision());
   tell_nodes();
+  caf::anon_send(args_.log.actor, ValuePolicy{cluster, term_});
   caf::anon_send(reaper_, HistoryLimit{cluster->spec().task_history_limit()});
   caf::anon_send(scheduler_, ClusterChanged{cluster});
 }

@@ -12,12 +12,9 @@
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
-#include "actors/manager/catch_up.h"
 #include "actors/manager/cluster_clock.h"
-#include "actors/manager/payload_attacher.h"
-#include "actors/manager/peer_health.h"
+#include "actors/manager/log_state.h"
 #include "actors/manager/raft_peers.h"
-#include "actors/manager/waiting_proposals.h"
 #include "events/raft/raft.h"
 #include "events/store/log_level.h"
 
@@ -29,37 +26,6 @@ constexpr std::chrono::seconds kDiskPatience{10};  // of a leader, who holds up 
 // To replace a leader whose process ended, the remaining voters campaign in turn, in the order of their ids.
 constexpr unsigned kHastyTries = 12;
 constexpr std::uint64_t kTurn_ms = 30;
-
-struct LogState {
-  static inline const char* name = "log";
-  LogArgs args;
-  std::unique_ptr<Rng> rng;
-  std::optional<raft::Raft> raft;
-  WaitingProposals waiting;
-  std::shared_ptr<const AppendGroup> group;  // at the disk
-  raft::Persisted group_mark;
-  unsigned group_ticks = 0;             // how long it has been there
-  std::shared_ptr<View> group_view;     // what the log goes on from once this group is durable
-  std::function<void()> group_durable;  // then whoever sent that is told; may be empty
-  std::vector<raft::Message> promises;  // to be sent once the group is durable
-  Term leading;                         // 0: not leading
-  LogIndex epoch_began;                 // while leading (PeersNow)
-  bool replaced = false;                // by a new cluster, and the operator's log says so
-  std::string disk_full;                // why; empty: it is not
-  std::string trouble;                  // as the view was last told
-  std::optional<PayloadAttacher> mail;
-  PeerHealth heard;
-  ReadQueue reads;
-  std::string membership;  // as the wire was last told, in Raft's bytes
-  std::unique_ptr<CatchUpHost> host;
-  std::optional<CatchUp> catch_up;
-  Restored restored;                  // not yet in a group: the log's new beginning
-  std::uint32_t log_level = 0;        // in force
-  std::uint32_t log_level_asked = 0;  // proposed, in this term
-  bool pump_queued = false;
-  unsigned hasty_tries = 0;
-  std::uint64_t hasty = 0;  // generation of StandNow
-};
 
 using LogSelf = LogActor::stateful_pointer<LogState>;
 
@@ -97,6 +63,7 @@ void follow_role(LogSelf self, const raft::SoftState& soft) {
   state.leading = soft.role == raft::Role::leader ? soft.term : Term{};
   if (before == state.leading) return;
   state.log_level_asked = 0;
+  state.values = {};
   spdlog::info("raft: role changed role={} term={}", raft::name_of(soft.role), soft.term.value());
   if (state.leading != Term{}) {
     state.heard.begin_leading(state.raft->membership());
@@ -248,6 +215,22 @@ bool reach_log_level(LogSelf self, std::uint32_t level) {
   return true;
 }
 
+// With a manager of an earlier release there is no key, and values stay in the clear.
+void create_value_key(LogSelf self) {
+  LogState& state = self->state;
+  if (state.values.lacks_key() && disk_trouble(state).empty() && reach_log_level(self, kHiddenValuesLevel))
+    state.values.create_key(*state.raft, *state.mail, {state.args.world->clock->now(), *state.rng});
+}
+
+// Raises no level, so that managers of earlier releases can join until a value has to be hidden.
+void on_value_policy(LogSelf self, const ValuePolicy& policy) {
+  if (policy.term != self->state.leading) return;
+  self->state.values.follow(*policy.cluster, *self->state.args.world);
+  if (!self->state.values.lacks_key() || self->state.log_level < kHiddenValuesLevel) return;
+  create_value_key(self);
+  pump_soon(self);
+}
+
 template <class Append>
 void propose(LogSelf self, const Propose& propose, Append append) {
   LogState& state = self->state;
@@ -263,6 +246,10 @@ void propose(LogSelf self, const Propose& propose, Append append) {
   draft.set_at_ns(state.args.world->clock->now().ns);
   *draft.mutable_origin() = propose.origin;
   for (Event& event : propose.decision->events) draft.add_events()->Swap(&event);
+  if (has_values(draft)) {
+    create_value_key(self);
+    state.values.hide(draft, *state.rng);
+  }
   const Result<raft::Proposed> proposed = append(std::move(draft));
   if (!proposed) return refuse(self, propose, proposed.refusal().code, proposed.refusal().text);
   state.waiting.add(proposed->first, proposed->term, propose);
@@ -466,6 +453,7 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
                 [&](Record draft) { return self->state.raft->propose_change(message.change, std::move(draft)); });
       },
       [self](HandOver) { hand_over(self); },
+      [self](const ValuePolicy& policy) { on_value_policy(self, policy); },
       [self](const GroupPersisted& told) { on_persisted(self, told); },
       [self](RaftTick) { tick(self); },
       [self](PumpNow) {

@@ -4,6 +4,7 @@
 // receives     Propose           from aggregates' actors: one decision, to become one record
 //              ChangePeers       from the membership actor: the same, and one manager more, less or raised
 //              HandOver          the lead is to go to another manager, for this one stops or is demoted
+//              ValuePolicy       whether records hide the values that may be passwords (value_hider.h)
 //              AskBarrier        who is answered once all that was acknowledged before is folded here
 //              GroupPersisted    from the disk: the group handed to it is durable (or could not be written)
 //              FromPeers         from the wire: what other managers' Rafts say

@@ -36,8 +36,8 @@ struct AskBarrier {
 };
 
 using LogActor =
-    serves<void(Propose), void(ChangePeers), void(HandOver), void(GroupPersisted), void(RaftTick), void(PumpNow),
-           void(FromPeers), void(PeerHungUp), void(StandNow), void(DoneBeside), void(AskBarrier)>;
+    serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy), void(GroupPersisted), void(RaftTick),
+           void(PumpNow), void(FromPeers), void(PeerHungUp), void(StandNow), void(DoneBeside), void(AskBarrier)>;
 
 }  // namespace skein
 

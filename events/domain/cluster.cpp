@@ -183,7 +183,8 @@ void fold(Cluster& state, const JoinTokenRotated& rotated) {
 // Not what an UpdateCluster cannot overwrite: keys of encrypted networks, the end of a root's replacement, volumes.
 bool is_by_user(const Event& event) {
   const bool finished = event.has_root_rotation_ended() && !event.root_rotation_ended().given_up();
-  return !finished && !event.has_network_keys_rotated() && !volume_homes::is_about_volume(event);
+  const bool is_own_key = event.has_network_keys_rotated() || event.has_value_key_created();
+  return !finished && !is_own_key && !volume_homes::is_about_volume(event);
 }
 
 }  // namespace
@@ -314,6 +315,9 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     case Event::kNetworkKeysRotated:
       *state.mutable_network_keys() = event.network_keys_rotated().keys();
       state.set_network_keys_at_ns(head.at_ns);
+      break;
+    case Event::kValueKeyCreated:
+      state.set_value_key_payload(event.value_key_created().key_payload());
       break;
     case Event::kSettingChanged:
       settings::evolve(*state.mutable_spec(), event.setting_changed());

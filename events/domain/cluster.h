@@ -4,6 +4,7 @@
 //   UpdateCluster -> ClusterSpecChanged | JoinTokenRotated | UnlockKeyChanged | RootRotationStarted | (nothing)
 //   (rotated)     RootRotationEnded      once every node shows a certificate of the new root
 //   (leader)      NetworkKeysRotated     the keys of encrypted overlays, when there is one and from time to time
+//   (log)         ValueKeyCreated        once, before the first value is hidden (events/store/hidden_values.h)
 //   its settings and the nodes of volumes: settings.h, volume_homes.h
 //
 // The edge makes the certificate authority, tokens and keys, because making them needs real chance; here they are only

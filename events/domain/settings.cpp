@@ -9,6 +9,8 @@ namespace skein::settings {
 namespace {
 
 constexpr std::array kSettings{
+    Setting{kValuesHide, "readers see digests instead of variables and arguments",
+            "Auditors, tokens, the console, claims and shipped events show the passwords in variables and arguments."},
     Setting{kVolumesWait, "a task waits for the node that has its volume",
             "If that node is down, drained or full, a database starts on another one with an empty or stale volume."},
 };

@@ -20,6 +20,7 @@ struct Setting {
   std::string_view risk;    // when it is off
 };
 
+inline constexpr std::string_view kValuesHide = "values.hide";
 inline constexpr std::string_view kVolumesWait = "volumes.wait";
 
 std::span<const Setting> all();  // sorted by name

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "events/base/check.h"
+#include "events/store/hidden_values.h"
 
 namespace skein {
 namespace {
@@ -151,11 +152,19 @@ Result<Claim> claim_from_json(const std::string& text) {
   return invalid("this is not a claim written by skein log prove");
 }
 
+std::vector<std::uint64_t> disclosing_records(const Claim& claim) {
+  std::vector<std::uint64_t> indexes;
+  for (const ProvenRecord& proven : claim.records())
+    if (Record record; record.ParseFromString(proven.record()) && !record.has_hidden() && has_values(record))
+      indexes.push_back(proven.index());
+  return indexes;
+}
+
 ProvenRecord proven_record(const Record& record, const std::string& previous_digest, const Digests& path) {
   ProvenRecord proven;
   proven.set_index(record.index());
   proven.set_previous_digest(previous_digest);
-  append_canonical(record, *proven.mutable_record());
+  proven.set_record(hashed_bytes(record));
   for (const Digest& hash : path) proven.add_path(hash.data(), hash.size());
   return proven;
 }

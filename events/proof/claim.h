@@ -35,6 +35,9 @@ Result<CheckedClaim> check_claim(const Claim& claim, const std::vector<SignedNot
 std::string claim_to_json(const Claim& claim);
 Result<Claim> claim_from_json(const std::string& text);
 
+// The indexes of the claim's records that show values which may be passwords (events/store/hidden_values.h).
+std::vector<std::uint64_t> disclosing_records(const Claim& claim);
+
 // For programs that make claims: the record and the data from which its leaf is computed.
 ProvenRecord proven_record(const Record& record, const std::string& previous_digest, const Digests& path);
 

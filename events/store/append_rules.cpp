@@ -39,7 +39,7 @@ void check_follows(const LogPosition& last, const Record& record, std::string_vi
   CHECK(record.index() == last.index.value() + 1, "gap in the log");
   CHECK(record.term() >= last.term.value(), "term falls along the log");
   CHECK(follows_in_time(last.at_ns, record), "time falls along the log");
-  CHECK(record.digest() == view(sha256(last.digest, canonical)), "record breaks the hash chain");
+  CHECK(record.digest() == view(record_digest(last.digest, canonical)), "record breaks the hash chain");
 }
 
 }  // namespace skein

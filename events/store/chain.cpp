@@ -3,12 +3,14 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/unknown_field_set.h>
+#include <google/protobuf/wire_format_lite.h>
 #include <openssl/evp.h>
 
 #include <climits>
 #include <memory>
 
 #include "events/base/check.h"
+#include "events/store/hidden_values.h"
 
 namespace skein {
 namespace {
@@ -42,10 +44,34 @@ void serialise(const Record& record, std::string& out) {
   CHECK(!coded.HadError());
 }
 
-// `digest` has the highest number of Record's fields, so its bytes come last and can be cut off.
+// In most records `digest` is the last field, so its bytes can be cut off.
 std::size_t digest_field_bytes(const Record& record) {
   const auto size = static_cast<std::uint32_t>(record.digest().size());
   return size == 0 ? 0 : 1 + google::protobuf::io::CodedOutputStream::VarintSize32(size) + size;
+}
+
+// Looks only at the tags of the record's own fields: verifying the log must not parse every record.
+bool has_hidden_field(std::string_view canonical) {
+  using Wire = google::protobuf::internal::WireFormatLite;
+  if (canonical.size() > INT_MAX) return false;
+  google::protobuf::io::CodedInputStream input{reinterpret_cast<const std::uint8_t*>(canonical.data()),
+                                               static_cast<int>(canonical.size())};
+  for (std::uint32_t tag = input.ReadTag(); tag != 0; tag = input.ReadTag()) {
+    if (tag == Wire::MakeTag(Record::kHiddenFieldNumber, Wire::WIRETYPE_LENGTH_DELIMITED)) return true;
+    if (!Wire::SkipField(&input, tag)) return false;
+  }
+  return false;
+}
+
+// The commitment covers every stored byte, so a changed value breaks the chain.
+std::string public_bytes(Record record, std::string_view canonical) {
+  replace_by_logged_digests(record);
+  record.mutable_hidden()->Clear();
+  record.mutable_hidden()->set_commitment(std::string{view(sha256(canonical))});
+  record.clear_digest();
+  std::string bytes;
+  serialise(record, bytes);
+  return bytes;
 }
 
 }  // namespace
@@ -62,12 +88,12 @@ Digest sha256(std::string_view first, std::string_view second) {
 
 void append_canonical(const Record& record, std::string& out) {
   static_assert(Record::kDigestFieldNumber == 6 && Record::kEventsFieldNumber == 5);
-  if (record.GetReflection()->GetUnknownFields(record).empty()) {
+  if (!record.has_hidden() && record.GetReflection()->GetUnknownFields(record).empty()) {
     serialise(record, out);
     out.resize(out.size() - digest_field_bytes(record));
     return;
   }
-  Record bare = record;  // unknown fields are written after the digest: too rare to be clever about
+  Record bare = record;  // later fields are written after the digest
   bare.clear_digest();
   serialise(bare, out);
 }
@@ -77,7 +103,20 @@ std::string chain_digest(const std::string& previous, const Record& record) {
   thread_local std::string bytes;
   bytes.clear();
   append_canonical(record, bytes);
-  return std::string{view(sha256(previous, bytes))};
+  return std::string{view(record_digest(previous, bytes))};
+}
+
+std::string hashed_bytes(const Record& record) {
+  std::string bytes;
+  append_canonical(record, bytes);
+  return record.has_hidden() ? public_bytes(record, bytes) : bytes;
+}
+
+Digest record_digest(std::string_view previous, std::string_view canonical) {
+  if (has_hidden_field(canonical))
+    if (Record record; record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size())))
+      return sha256(previous, public_bytes(std::move(record), canonical));
+  return sha256(previous, canonical);
 }
 
 const std::string& chain_start() {

@@ -4,6 +4,7 @@
 //
 // Canonical bytes: the record serialised by protobuf with `digest` empty. They are one and the same for every manager
 // because no stored message has a map field and field numbers only grow (docs/dev/design/event-log.md).
+// For a record with hidden values, the bytes of its public form are hashed instead (hidden_values.h).
 // Pure; any thread (each thread reuses a hashing context of its own).
 #pragma once
 #include <array>
@@ -25,6 +26,10 @@ Digest sha256(std::string_view first, std::string_view second = {});  // of firs
 
 // Appends the canonical bytes of `record` to `out`.
 void append_canonical(const Record& record, std::string& out);
+// The bytes that the digest of `record` covers. They hold no hidden value.
+std::string hashed_bytes(const Record& record);
+// The digest of the record with these canonical bytes, which may be damaged.
+Digest record_digest(std::string_view previous, std::string_view canonical);
 
 // Events refer to a detached payload by SHA-256(salt || data).
 std::string payload_digest(std::string_view salt, std::string_view data);

@@ -23,7 +23,7 @@ bool verifies_flipped(const std::string& previous, const Record& record) {
   append_canonical(record, bytes);
   char& middle = bytes[bytes.size() / 2];
   middle = static_cast<char>(middle ^ 1);
-  return view(sha256(previous, bytes)) == record.digest();
+  return view(record_digest(previous, bytes)) == record.digest();
 }
 
 }  // namespace

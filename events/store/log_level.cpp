@@ -9,6 +9,7 @@ std::uint32_t level_of(const Event& event) {
     case Event::kVolumePlaced:
     case Event::kVolumeLeftBehind:
     case Event::kVolumeForgotten:
+    case Event::kValueKeyCreated:
       return 2;
     case Event::kServiceUpdated:
       return event.service_updated().keeps_run() ? 2 : kFirstLogLevel;

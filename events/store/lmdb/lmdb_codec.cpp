@@ -84,7 +84,7 @@ std::optional<LogPosition> decode_head(LogIndex index, std::string_view plain) {
 
 bool is_chained_to(std::string_view previous, std::string_view plain) {
   if (plain.size() < kRecordHeadBytes || plain.size() - kRecordHeadBytes > INT_MAX) return false;
-  return view(sha256(previous, plain.substr(kRecordHeadBytes))) == plain.substr(0, kDigestBytes);
+  return view(record_digest(previous, plain.substr(kRecordHeadBytes))) == plain.substr(0, kDigestBytes);
 }
 
 bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record) {

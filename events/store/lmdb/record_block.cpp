@@ -73,7 +73,7 @@ bool RecordBlock::find_records() {
   for (std::string_view rest = records_; !rest.empty();) {
     if (rest.size() < kSizeBytes || rest.size() - kSizeBytes < decode_u32(rest)) return false;
     const std::string_view record = rest.substr(kSizeBytes, decode_u32(rest));
-    digests_.push_back(sha256(view(digests_.back()), record));
+    digests_.push_back(record_digest(view(digests_.back()), record));
     rest.remove_prefix(kSizeBytes + record.size());
     ends_.push_back(records_.size() - rest.size());
   }

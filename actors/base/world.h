@@ -1,0 +1,21 @@
+// World: what actors may know besides their mailbox: the time, random numbers and payloads. Immutable; any thread.
+#pragma once
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "events/base/clock.h"
+#include "events/base/result.h"
+#include "events/base/rng.h"
+#include "events/proto/record.pb.h"
+
+namespace skein {
+
+struct World {
+  const Clock* clock = nullptr;                                       // outlives the actor system
+  std::function<std::unique_ptr<Rng>()> make_rng;                     // one generator an actor
+  std::function<Result<Payload>(const std::string& digest)> payload;  // detached data; short reads only
+};
+using WorldPtr = std::shared_ptr<const World>;
+
+}  // namespace skein

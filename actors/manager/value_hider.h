@@ -1,0 +1,31 @@
+// ValueHider: gives the records that the leader writes the digests of their values (events/store/hidden_values.h), if
+// the cluster's setting values.hide is on, and creates the cluster's key for them.
+//
+// Owned by the log actor, which starts each term with a new one.
+#pragma once
+#include <string>
+
+#include "actors/base/world.h"
+#include "actors/manager/payload_attacher.h"
+#include "events/domain/decision.h"
+#include "events/raft/raft.h"
+#include "events/store/hidden_values.h"
+
+namespace skein {
+
+class ValueHider {
+ public:
+  // `cluster` may be older than a key that create_key() has proposed.
+  void follow(const Cluster& cluster, const World& world);
+  bool lacks_key() const { return is_on_ && key_.empty(); }
+  // Proposes ValueKeyCreated; if Raft refuses, the key is still missing. REQUIRES kHiddenValuesLevel.
+  void create_key(raft::Raft& raft, PayloadAttacher& payloads, const DecideContext& context);
+  void hide(Record& draft, Rng& rng) const;  // does nothing without a key
+
+ private:
+  bool is_on_ = false;
+  std::string cluster_id_;
+  std::string key_;
+};
+
+}  // namespace skein
