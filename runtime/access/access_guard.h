@@ -1,67 +1,46 @@
-// AccessGuard: stands before the daemon's APIs: lets through what the rules and the caller's role allow, and takes note
-// of who did what (access_log.h).
+// AccessGuard: checks each operation against the rules and the caller's role, and logs it as an access (access_log.h).
 //
-// `changes` notes what changes this node, what shows or copies secrets and files, and all that is refused; commands for
-// the cluster are in the log themselves. `all` also notes what is only read. Threads: any at once.
+// It knows an operation only by its row (runtime/http/operation.h), whether it came by the Engine API, the console or
+// the control socket. Threads: any at once.
 #pragma once
-#include <atomic>
-#include <chrono>
-#include <map>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 
 #include "runtime/access/access_log.h"
 #include "runtime/access/access_rules.h"
-#include "runtime/access/action_words.h"
 #include "runtime/api/access_checks.h"
-#include "runtime/containers/container_directory.h"
-#include "runtime/containers/live_containers.h"
 #include "runtime/http/router.h"
 
 namespace skein {
 
-enum class AccessLevel : unsigned char { off, changes, all };
-AccessLevel access_level(const std::string& word);  // "off", "changes" or "all"
+struct ApiContext;
 
 class AccessGuard {
  public:
-  // References outlive this.
-  AccessGuard(AccessLog& log, const ContainerDirectory& containers, LiveContainers& live)
-      : log_{log}, containers_{containers}, live_{live} {}
+  explicit AccessGuard(AccessLog& log) : log_{log} {}  // `log` outlives this
 
-  void level_is(AccessLevel level) { level_ = level; }
-  void rules_are(AccessRules rules);
+  void set_rules(AccessRules rules);
 
-  // Valid as long as this object.
-  Answer around(Answer inner);
+  // Valid as long as this object and `context`, in which the subjects of requests are found.
+  Router::Guard for_routes(const ApiContext& context);
   AccessChecks checks();
 
-  // By the control socket. An accepted one is in the log itself.
+  // Of a command by the control socket. An accepted one is in the log itself.
   void answered(const Caller& caller, const Command& command, const Outcome& outcome);
-  void stranger(const std::string& address, const std::string& why);  // whose certificate was not accepted
-  // Who is known by address only, and was refused. Noted once a minute for each address and action.
-  void stranger(const std::string& address, NodeAccess access);
-  void denied(const Request& request, const Refusal& why);  // by somebody who was asked before this
+  // An authorization plugin has denied the request before it reached the router.
+  void denied(const ApiContext& context, const Operation& operation, const Request& request, const Refusal& why);
 
  private:
-  struct Subject {
-    NodeAccess access;
-    LabelMap labels;
-    bool is_task = false;  // the container of a task, whose end the log is to explain
-  };
-  Response answer(const Answer& inner, Request& request);
-  bool is_noted(const AskedAct& act, const Response& response) const;
-  Subject subject_of(const AskedAct& act) const;
-  Result<void> check(const Caller& caller, const std::string& action, const std::function<LabelMap()>& labels) const;
-  std::shared_ptr<const AccessRules> rules() const;
+  class RequestPermit;
+  Response answer(const ApiContext& context, const Operation& operation, Request& request, const Answer& inner);
+  Result<void> check_call(const Caller& caller, const Operation& operation, const AccessObject& object);
+  Result<void> check(const Caller& caller, std::string_view action, const std::function<LabelMap()>& labels) const;
 
   AccessLog& log_;
-  const ContainerDirectory& containers_;
-  LiveContainers& live_;
-  std::atomic<AccessLevel> level_{AccessLevel::changes};
-  mutable std::mutex mutex_;
-  std::map<std::string, std::chrono::steady_clock::time_point> strangers_;  // when they were noted last
+  mutable std::mutex mutex_;  // guards rules_, which SIGHUP replaces
   std::shared_ptr<const AccessRules> rules_ = std::make_shared<const AccessRules>();
 };
 

@@ -14,6 +14,8 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kAnswerTime{10};
+constexpr std::chrono::seconds kDroppedEvery{1};  // between reports that have nothing but a count
+constexpr std::int64_t kStrangerAgainAfter_ns = 60'000'000'000;
 
 bool is_same(const Caller& a, const Caller& b) {
   return a.principal == b.principal && a.via == b.via && a.reason == b.reason && a.acting_as == b.acting_as;
@@ -24,6 +26,11 @@ std::int64_t steady_now_ns() {
 }
 
 }  // namespace
+
+AccessLevel access_level(const std::string& word) {
+  if (word == "off") return AccessLevel::off;
+  return word == "all" ? AccessLevel::all : AccessLevel::changes;
+}
 
 std::string access_text(const Caller& caller, const NodeAccess& access) {
   const AccessLogged& what = access.access();
@@ -72,15 +79,44 @@ std::int64_t AccessLog::next_time_ns() {
   return last_ns_ = is_taken ? last_ns_ + 1 : now_ns;
 }
 
-void AccessLog::note(const Caller& caller, NodeAccess access) {
+// While no leader takes them, the other kinds leave half of the queue to changes.
+bool AccessLog::enqueue(const Caller& caller, NodeAccess access, plan::TokenBucket& budget) {
+  const std::size_t room = &budget == &changes_ ? kWaitingMax : kWaitingMax / 2;
+  if (waiting_.size() >= room || !budget.take(1, steady_now_ns())) return false;
   *access.mutable_access() = access::bounded(std::move(*access.mutable_access()));
+  access.set_id(bounded_text(access.id(), access::kTextMax));
+  access.mutable_access()->set_at_ns(next_time_ns());
+  waiting_.push_back({caller, std::move(access)});
+  return true;
+}
+
+void AccessLog::note(const Caller& caller, NodeAccess access, AccessKind kind) {
+  if (level_ == AccessLevel::off) return;
   {
     const std::lock_guard lock{mutex_};
-    access.mutable_access()->set_at_ns(next_time_ns());
-    if (waiting_.size() >= kWaitingMax || !rate_.take(1, steady_now_ns()))
-      count_dropped();
-    else
-      waiting_.push_back({caller, std::move(access)});
+    const bool is_refused = !access.access().refusal().empty();
+    plan::TokenBucket& budget = is_refused ? refusals_ : kind == AccessKind::read ? reads_ : changes_;
+    if (!enqueue(caller, std::move(access), budget)) count_dropped();
+  }
+  wake_.notify_all();
+}
+
+// Those beyond the budget are counted in the next access of a stranger: a count of its own would be a record, too.
+void AccessLog::note_stranger(const std::string& address, NodeAccess access) {
+  if (level_ == AccessLevel::off) return;
+  {
+    const std::int64_t now_ns = steady_now_ns();
+    const std::string key = access.access().action() + " " + address;
+    const std::lock_guard lock{mutex_};
+    std::erase_if(strangers_noted_,
+                  [now_ns](const auto& each) { return now_ns - each.second >= kStrangerAgainAfter_ns; });
+    if (strangers_noted_.contains(key)) return;
+    if (strangers_dropped_ > 0)
+      access.mutable_access()->add_options(fmt::format("refusals of other addresses={}", strangers_dropped_));
+    ++strangers_dropped_;
+    if (!enqueue({"client at " + address, "TLS"}, std::move(access), strangers_)) return;
+    strangers_dropped_ = 0;
+    strangers_noted_.emplace(key, now_ns);
   }
   wake_.notify_all();
 }
@@ -98,6 +134,8 @@ void AccessLog::run() {
     } else {
       send_some(lock);
     }
+    if (waiting_.empty() && dropped_.count() > 0)
+      wake_.wait_for(lock, kDroppedEvery, [this] { return stopping_ || !waiting_.empty(); });
   }
 }
 

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "events/base/text_file.h"
-#include "runtime/access/action_words.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -37,15 +37,15 @@ std::optional<std::vector<std::string>> texts_in(const RuleJson& value) {
   return value.get<std::vector<std::string>>();
 }
 
-std::string known_words() {
+std::string known_words(AccessRules::Words words) {
   std::string all;
-  for (const std::string_view action : known_actions()) all += (all.empty() ? "" : ", ") + std::string{action};
+  for (const std::string_view action : words) all += (all.empty() ? "" : ", ") + std::string{action};
   return all;
 }
 
 }  // namespace
 
-Result<AccessRules::Rule> AccessRules::parse_rule(const RuleJson& from, std::size_t number) {
+Result<AccessRules::Rule> AccessRules::parse_rule(const RuleJson& from, std::size_t number, Words words) {
   const auto wrong = [number](const std::string& what) {
     return Refusal{Errc::invalid, fmt::format("rule {}: {}", number, what)};
   };
@@ -68,29 +68,30 @@ Result<AccessRules::Rule> AccessRules::parse_rule(const RuleJson& from, std::siz
   if (rule.deny.empty()) return wrong("\"deny\" must name at least one command, such as \"service rm\"");
   if (rule.users.empty()) rule.users = {"*"};
   for (const std::string& pattern : rule.deny)
-    if (std::ranges::none_of(known_actions(), [&](std::string_view action) { return is_meant(pattern, action); }))
-      return wrong("unknown command \"" + pattern + "\"; known are " + known_words());
+    if (std::ranges::none_of(words, [&](std::string_view action) { return is_meant(pattern, action); }))
+      return wrong("unknown command \"" + pattern + "\"; known are " + known_words(words));
   return rule;
 }
 
-Result<AccessRules> AccessRules::parse(std::string_view json) {
-  const RuleJson document = RuleJson::parse(json, nullptr, false, true);
-  if (document.is_discarded()) return Refusal{Errc::invalid, "this is not valid JSON"};
+Result<AccessRules> AccessRules::parse(std::string_view json, Words words) {
+  const Result<RuleJson> parsed = read_json(json, {.comments = true});
+  if (!parsed) return parsed.refusal();
+  const RuleJson& document = *parsed;
   if (!document.is_object() || document.size() != 1 || !document.contains("rules") || !document["rules"].is_array())
     return Refusal{Errc::invalid, "the file must hold {\"rules\": [...]}"};
   AccessRules all;
   for (const RuleJson& each : document["rules"]) {
-    Result<Rule> rule = parse_rule(each, all.rules_.size() + 1);
+    Result<Rule> rule = parse_rule(each, all.rules_.size() + 1, words);
     if (!rule) return rule.refusal();
     all.rules_.push_back(*std::move(rule));
   }
   return all;
 }
 
-Result<AccessRules> AccessRules::read(const std::string& path) {
+Result<AccessRules> AccessRules::read(const std::string& path, Words words) {
   const Result<std::string> text = read_text_file(path);
   if (!text) return invalid("--access-rules: " + text.refusal().text);
-  Result<AccessRules> rules = parse(*text);
+  Result<AccessRules> rules = parse(*text, words);
   if (!rules) return Refusal{Errc::invalid, fmt::format("--access-rules {}: {}", path, rules.refusal().text)};
   return rules;
 }

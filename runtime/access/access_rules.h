@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <nlohmann/json_fwd.hpp>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,8 +25,9 @@ class AccessRules {
   // Whether a user of this machine is in a group.
   using InGroup = std::function<bool(const std::string& user, const std::string& group)>;
 
-  static Result<AccessRules> parse(std::string_view json);
-  static Result<AccessRules> read(const std::string& path);
+  using Words = std::span<const std::string_view>;  // the actions that a rule may name
+  static Result<AccessRules> parse(std::string_view json, Words words);
+  static Result<AccessRules> read(const std::string& path, Words words);
 
   // `who`: a principal, as "alice (uid 1000)". `labels` is only called if a rule depends on them. Refused: forbidden.
   Result<void> check(const std::string& who, const std::string& action, const std::function<LabelMap()>& labels,
@@ -37,7 +39,7 @@ class AccessRules {
     std::vector<std::string> users, except, deny, labels;
     std::string message;
   };
-  static Result<Rule> parse_rule(const nlohmann::json& from, std::size_t number);
+  static Result<Rule> parse_rule(const nlohmann::json& from, std::size_t number, Words words);
   static bool concerns(const Rule& rule, const std::string& user, const std::string& action, const InGroup& in_group);
 
   std::vector<Rule> rules_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/api/json/json_out.h"
+#include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
 
@@ -29,6 +30,27 @@ void add_labels_of(const Ptr& object, LabelMap& into) {
   if (object) add_labels(object->spec().labels(), into);
 }
 
+bool is_released(const VolumeHome& home, const ReleaseVolume& command) {
+  return home.volume() == command.volume() && (command.service().empty() || home.service() == command.service());
+}
+
+void describe_container(const ApiContext& context, const std::string& typed, AccessSubject& subject) {
+  const auto container = context.containers.find(typed);
+  if (!container) return;
+  subject.access = access_to(*container);
+  subject.labels = object_of(*container).labels;
+  subject.is_task = subject.access.id() == container->task_id;
+}
+
+void describe_exec(const ApiContext& context, const std::string& id, AccessSubject& subject) {
+  const auto exec = context.live.exec(id);
+  if (!exec) return;
+  describe_container(context, exec->container_id, subject);
+  AccessLogged& access = *subject.access.mutable_access();
+  if (exec->request.privileged) access.add_options("exec=privileged");
+  if (!exec->request.argv.empty()) access.set_program(exec->request.argv.front());
+}
+
 }  // namespace
 
 NodeAccess access_to(const ContainerRecord& container) {
@@ -44,12 +66,54 @@ NodeAccess access_to(const ContainerRecord& container) {
   return out;
 }
 
-LabelMap labels_for_rules(const ContainerRecord& container) {
-  LabelMap labels;
-  if (!container.task) return labels;
-  if (!is_standalone(container)) add_labels(container.task->service_labels(), labels);
-  add_labels(container.task->spec().container().labels(), labels);
-  return labels;
+AccessSubject typed_subject(const RequestSubject& declared, const Request& request) {
+  const std::string key{declared.named_by};
+  std::string typed;
+  if (key.starts_with('?'))
+    typed = request.target.query.get(key.substr(1));
+  else if (!key.empty())
+    typed = request.capture(key);
+  AccessSubject subject;
+  subject.access.set_id(typed);
+  subject.access.mutable_access()->set_name(typed);
+  return subject;
+}
+
+AccessSubject find_subject(const ApiContext& context, const RequestSubject& declared, const Request& request) {
+  using Kind = RequestSubject::Kind;
+  AccessSubject subject = typed_subject(declared, request);
+  const std::string typed = subject.access.id();
+  if (typed.empty()) return subject;
+  if (declared.kind == Kind::container) describe_container(context, typed, subject);
+  if (declared.kind == Kind::exec) describe_exec(context, typed, subject);
+  if (declared.kind == Kind::image)
+    if (const auto image = context.images.find(typed)) subject.labels = object_of(*image).labels;
+  if (declared.kind == Kind::volume)
+    if (const auto volume = context.volumes.find(typed)) subject.labels = volume->labels;
+  if (declared.kind == Kind::network)
+    if (auto network = find_network_object(context, typed)) {
+      subject.labels = std::move(network->labels);
+      subject.access.mutable_access()->set_name(network->name);
+    }
+  if (declared.kind == Kind::service || declared.kind == Kind::task)
+    if (const auto gateway = context.gateway())
+      subject.labels =
+          (declared.kind == Kind::task ? task_object(*gateway, typed) : service_object(*gateway, typed)).labels;
+  return subject;
+}
+
+// By reflection, so that a new command needs no line here: the name in its spec, or else its first text.
+std::string subject_name(const Command& command) {
+  const auto* kind = Command::descriptor()->FindFieldByNumber(command.body_case());
+  if (kind == nullptr) return {};
+  const google::protobuf::Message* message = &command.GetReflection()->GetMessage(command, kind);
+  const auto* field = message->GetDescriptor()->field(0);
+  if (field->message_type() != nullptr) {
+    message = &message->GetReflection()->GetMessage(*message, field);
+    field = message->GetDescriptor()->FindFieldByName("name");
+  }
+  const bool is_text = field != nullptr && field->type() == google::protobuf::FieldDescriptor::TYPE_STRING;
+  return is_text && !field->is_repeated() ? message->GetReflection()->GetString(*message, field) : std::string{};
 }
 
 LabelMap labels_for_rules(const Command& command, const View& view) {
@@ -68,6 +132,13 @@ LabelMap labels_for_rules(const Command& command, const View& view) {
     case Command::kUpdateNode:
       add_labels(command.update_node().spec().labels(), labels);
       add_labels_of(view.node(command.update_node().node_id()), labels);
+      break;
+    case Command::kReadmitNode:
+      add_labels_of(view.node(command.readmit_node().node_id()), labels);
+      break;
+    case Command::kReleaseVolume:
+      for (const VolumeHome& home : view.cluster() ? view.cluster()->volumes() : Cluster::default_instance().volumes())
+        if (is_released(home, command.release_volume())) add_labels_of(view.service_named(home.service()), labels);
       break;
     case Command::kRemoveNode:
       add_labels_of(view.node(command.remove_node().node_id()), labels);

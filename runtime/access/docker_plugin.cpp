@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -34,7 +35,7 @@ std::unique_ptr<curl_slist, FreePluginCall> plugin_headers() {
 
 // The plugin's own word if it answered with {"Err": ...}.
 std::string error_of_plugin(const std::string& answer) {
-  const std::string said = plugin_text(nlohmann::json::parse(answer, nullptr, false), "Err");
+  const std::string said = plugin_text(json_or_null(answer), "Err");
   return (said.empty() ? answer : said).substr(0, kErrorMax);
 }
 
@@ -140,7 +141,7 @@ Result<std::string> DockerPlugin::ask(const std::string& method, const std::stri
 Result<nlohmann::json> DockerPlugin::call(const std::string& method, const std::string& body) {
   const Result<std::string> answer = ask(method, body);
   if (!answer) return answer.refusal();
-  nlohmann::json json = nlohmann::json::parse(*answer, nullptr, false);
+  nlohmann::json json = json_or_null(*answer);
   if (!json.is_object()) return Refusal{Errc::fault, method + ": the answer is not a JSON object"};
   return json;
 }

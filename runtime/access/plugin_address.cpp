@@ -8,6 +8,7 @@
 
 #include "events/base/text_file.h"
 #include "runtime/access/docker_plugin.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -44,7 +45,7 @@ Result<PluginAddress> read_spec(const std::string& path) {
 Result<PluginAddress> read_json_spec(const std::string& path) {
   const Result<std::string> text = read_bytes(path);
   if (!text) return text.refusal();
-  const auto json = nlohmann::json::parse(*text, nullptr, false);
+  const nlohmann::json json = json_or_null(*text);
   std::optional<PluginAddress> address = plugin_at(plugin_text(json, "Addr"));
   if (!address) return invalid(path + R"(: it must be JSON with a URL in "Addr")");
   const nlohmann::json tls = plugin_member(json, "TLSConfig");

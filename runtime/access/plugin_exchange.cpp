@@ -9,7 +9,6 @@
 
 #include "events/base/ascii.h"
 #include "events/base/text_encoding.h"
-#include "runtime/access/action_words.h"
 
 namespace skein {
 namespace {
@@ -55,7 +54,10 @@ std::string told_uri(const Target& target) {
 
 }  // namespace
 
-bool has_credentials(const Request& request) { return asked_act(request).action == "login"; }
+bool has_credentials(const Request& request) {
+  const std::vector<std::string>& segments = request.target.segments;
+  return !segments.empty() && segments.size() <= 2 && segments.back() == "auth";  // with or without a version
+}
 
 bool says_json(const std::string& content_type) {
   const std::string essence = lower_case(std::string_view{content_type}.substr(0, content_type.find(';')));

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <atomic>
 #include <utility>
 
 #include "runtime/api/api_context.h"
@@ -41,8 +42,32 @@ std::string token_in(const Request& request) {
   return cookie.empty() ? request.target.query.get("token") : cookie;
 }
 
-bool is_for_logs(const Request& request) {
-  return !request.target.segments.empty() && request.target.segments.back() == "logs";
+// Ends, as if the client had gone, once `lapsed` is true.
+class LapsingStream final : public OutStream {
+ public:
+  LapsingStream(OutStream& out, const std::function<bool()>& lapsed) : out_{out}, lapsed_{lapsed} {}
+  bool open() override { return !has_lapsed() && out_.open(); }
+  bool write(std::string_view bytes) override { return !has_lapsed() && out_.write(bytes); }
+  bool gone() override { return has_lapsed() || out_.gone(); }
+  bool was_cut() const { return was_cut_; }
+
+ private:
+  bool has_lapsed() {
+    if (!was_cut_ && lapsed_()) was_cut_ = true;
+    return was_cut_;
+  }
+  OutStream& out_;
+  const std::function<bool()>& lapsed_;
+  std::atomic<bool> was_cut_{false};  // the threads that follow the output of tasks ask, too
+};
+
+void end_with_token(Response& response, std::function<bool()> lapsed) {
+  if (!response.stream) return;
+  response.stream = [stream = std::move(response.stream), lapsed = std::move(lapsed)](OutStream& out) -> Result<void> {
+    LapsingStream watched{out, lapsed};
+    Result<void> done = stream(watched);
+    return watched.was_cut() ? Refusal{Errc::unauthenticated, "the token was removed or has expired"} : done;
+  };
 }
 
 // The page's own files show nothing of the cluster; the login page needs its style.
@@ -52,9 +77,9 @@ bool is_style(const Request& request) {
 
 }  // namespace
 
-void ReaderLogin::note(const Request& request, const std::string& refusal) {
+void ReaderLogin::note_reader(const Request& request) {
   const Caller caller = caller_of(request);
-  if (refusal.empty()) {
+  {
     const auto now = std::chrono::steady_clock::now();
     const std::lock_guard lock{mutex_};
     if (noted_.size() > kReadersMax) noted_.clear();
@@ -63,10 +88,17 @@ void ReaderLogin::note(const Request& request, const std::string& refusal) {
     at->second = now;
   }
   NodeAccess access;
-  access.mutable_access()->set_action(refusal.empty() ? what_ : "login");
-  access.mutable_access()->set_name(refusal.empty() ? "" : what_);
-  access.mutable_access()->set_refusal(refusal);
-  log_.note(caller, std::move(access));
+  access.mutable_access()->set_action(what_);
+  log_.note(caller, std::move(access), AccessKind::read);
+}
+
+Response ReaderLogin::refuse_token(const Request& request, const Refusal& why) {
+  NodeAccess access;
+  access.mutable_access()->set_action("login");
+  access.mutable_access()->set_name(what_);
+  access.mutable_access()->set_refusal(why.text);
+  log_.note_stranger(request.peer.address, std::move(access));
+  return turn_away(request, why.text);
 }
 
 Response ReaderLogin::turn_away(const Request& request, const std::string& why) {
@@ -84,10 +116,7 @@ Response ReaderLogin::log_in(const Request& request) {
   const Result<Target> form = parse_target("/?" + *body);
   const std::string token = form ? form->query.get("token") : "";
   const Result<std::string> reader = log_.reader_of(token);
-  if (!reader) {
-    note(request, reader.refusal().text);
-    return turn_away(request, reader.refusal().text);
-  }
+  if (!reader) return refuse_token(request, reader.refusal());
   Response response = plain_response(303, {}, "text/plain");
   response.headers = {{"Location", "/"},
                       {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; Secure; SameSite=Strict", kCookie, token)}};
@@ -95,11 +124,6 @@ Response ReaderLogin::log_in(const Request& request) {
 }
 
 Response ReaderLogin::answer(const Answer& inner, Request& request) {
-  if (request.peer.auditor && is_for_logs(request)) {
-    const std::string why = "the certificate of an auditor does not allow reading the output of services";
-    note(request, why);
-    return error_response(403, why);
-  }
   if (!request.peer.certified) {
     if (page_ == Page::login && is_style(request)) return inner(request);
     const bool logs_in = request.method == "POST" && request.target.segments == std::vector<std::string>{"login"};
@@ -107,14 +131,17 @@ Response ReaderLogin::answer(const Answer& inner, Request& request) {
     const std::string token = token_in(request);
     if (token.empty()) return turn_away(request, "This needs a token, or a client certificate.");
     const Result<std::string> reader = log_.reader_of(token);
-    if (!reader) {
-      note(request, reader.refusal().text);
-      return turn_away(request, reader.refusal().text);
-    }
+    if (!reader) return refuse_token(request, reader.refusal());
+    if (const Result<void> seated = request.on_login ? request.on_login() : Result<void>{}; !seated)
+      return error_response(seated.refusal());
     request.peer.principal = *reader + " (token)";
+    request.peer.reads_only = true;
+    request.lapsed = [this, token] { return !log_.reader_of(token); };
   }
-  note(request, "");
-  return inner(request);
+  note_reader(request);
+  Response response = inner(request);
+  if (request.lapsed) end_with_token(response, request.lapsed);
+  return response;
 }
 
 Answer ReaderLogin::around(Answer inner) {

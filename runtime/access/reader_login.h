@@ -2,8 +2,9 @@
 // token (`skein access create`).
 //
 // A token comes as `X-Consul-Token`, as `Authorization: Bearer`, or in a cookie that the login page of the console
-// sets. The reader becomes the request's peer, and the log of accesses names it, once an hour. REQUIRES that the server
-// speaks TLS. Threads: any at once.
+// sets. The reader becomes the request's peer, and the log of accesses names it, once an hour. A wrong token is logged
+// as a stranger. When a token is removed or expires, its streams end. REQUIRES that the server speaks TLS.
+// Threads: any at once.
 #pragma once
 #include <chrono>
 #include <map>
@@ -27,7 +28,8 @@ class ReaderLogin {
   Response answer(const Answer& inner, Request& request);
   Response log_in(const Request& request);
   Response turn_away(const Request& request, const std::string& why);
-  void note(const Request& request, const std::string& refusal);
+  Response refuse_token(const Request& request, const Refusal& why);
+  void note_reader(const Request& request);
 
   AccessLog& log_;
   const std::string what_;

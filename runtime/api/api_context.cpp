@@ -3,6 +3,7 @@
 #include "events/base/ids.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
+#include "runtime/api/command_checks.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/streams/container_notices.h"
 #include "runtime/api/web_guard.h"
@@ -107,8 +108,8 @@ Refusal as_rpc_error(Errc code, const std::string& text) {
 Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
   command.set_id(context.random_id());
   const Caller caller = caller_of(request);
-  if (context.checks.command)
-    if (Result<void> may = context.checks.command(caller, command, gateway); !may) return may.refusal();
+  if (Result<void> may = admit_command(context.checks, context.node, caller, command, gateway); !may)
+    return may.refusal();
   Outcome outcome = gateway.submit(std::move(command), caller);
   const auto code = static_cast<Errc>(outcome.code());
   if (code != Errc::ok) return as_rpc_error(code, outcome.text());

@@ -3,12 +3,31 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+#include <iterator>
+
 #include "runtime/api/api_version.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/container_notices.h"
 #include "runtime/api/web_guard.h"
 
 namespace skein {
+namespace {
+
+// In the order in which they are tried.
+ApiRoutes api_routes() {
+  ApiRoutes all;
+  for (const auto group :
+       {system_routes,         swarm_routes,      backup_routes,  access_routes, node_routes,         log_routes,
+        service_routes,        task_routes,       network_routes, file_routes,   image_upload_routes, image_routes,
+        container_routes,      standalone_routes, live_routes,    exec_routes,   attach_routes,       copy_routes,
+        volume_routes,         plugin_routes,     event_routes,   record_routes, change_routes,       build_routes,
+        image_download_routes, refusal_routes})
+    std::ranges::copy(group(), std::back_inserter(all));
+  return all;
+}
+
+}  // namespace
 
 struct EngineApi::State {
   explicit State(Options options)
@@ -69,17 +88,14 @@ EngineApi::EngineApi(Options options) : state_{std::make_unique<State>(std::move
     auto from_page = refuse_web_pages(request);
     return from_page ? check_version(request) : from_page;
   });
-  for (auto* add : {add_system_routes,         add_swarm_routes,      add_backup_routes,       add_access_routes,
-                    add_node_routes,           add_log_routes,        add_service_routes,      add_task_routes,
-                    add_network_routes,        add_file_routes,       add_image_upload_routes, add_image_routes,
-                    add_container_routes,      add_standalone_routes, add_live_routes,         add_exec_routes,
-                    add_attach_routes,         add_copy_routes,       add_volume_routes,       add_plugin_routes,
-                    add_event_routes,          add_record_routes,     add_change_routes,       add_build_routes,
-                    add_image_download_routes, add_refusal_routes})
-    add(router, state_->context);
+  router.add(api_routes(), state_->context);
 }
 
 EngineApi::~EngineApi() = default;
+
+std::vector<Operation> EngineApi::operations() { return operations_of(api_routes()); }
+Router& EngineApi::router() { return state_->router; }
+const ApiContext& EngineApi::context() const { return state_->context; }
 
 Answer EngineApi::answer() const {
   return [state = state_.get()](Request& request) { return state->answer(request); };

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "runtime/api/access_checks.h"
 #include "runtime/http/response_writer.h"
@@ -16,6 +17,7 @@
 
 namespace skein {
 
+struct ApiContext;
 class Clock;
 class ContainerDirectory;
 struct ContainerRecord;
@@ -45,6 +47,10 @@ class EngineApi {
   };
   explicit EngineApi(Options options);
   ~EngineApi();
+
+  static std::vector<Operation> operations();
+  Router& router();  // for a guard and further routes; before the first request
+  const ApiContext& context() const;
 
   Answer answer() const;  // valid as long as this object
   HeaderList headers() const;

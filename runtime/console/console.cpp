@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "events/store/hidden_values.h"
 #include "runtime/api/api_context.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/network_json.h"
@@ -14,6 +15,7 @@
 #include "runtime/api/json/record_json.h"
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/query_time.h"
+#include "runtime/api/reader_gateway.h"
 #include "runtime/api/web_guard.h"
 #include "runtime/console/cluster_overview.h"
 #include "runtime/console/event_page.h"
@@ -128,15 +130,34 @@ Result<Json> tasks(Gateway& gateway, const Request& request) {
   return out;
 }
 
+// `key`: as value_key() gives it for this reader.
+using ValueKey = std::optional<std::string>;
+
+Json service_json_for(Service service, const ValueKey& key) {
+  if (key) hide_values(*service.mutable_spec(), *key);
+  if (key && service.has_previous_spec()) hide_values(*service.mutable_previous_spec(), *key);
+  return service_to_json(service, {});
+}
+
+Json task_json_for(const View& view, const TaskPtr& task, const ValueKey& key) {
+  auto joined = join_task(view, task);
+  if (key && joined.spec) {
+    auto spec = std::make_shared<SpecVersion>(*joined.spec);
+    hide_values(*spec->mutable_spec(), *key);
+    joined.spec = std::move(spec);
+  }
+  return task_to_json(joined);
+}
+
 // The object in the format of `docker inspect`.
-Result<Json> object(Gateway& gateway, const Request& request) {
+Result<Json> object(Gateway& gateway, const Request& request, const ValueKey& key) {
   const std::string kind = request.capture("kind"), id = request.capture("id");
   const std::string leader = gateway.leader_id();
   return look_at(gateway, request, [&](const View& view) -> Result<Json> {
-    if (const auto found = kind == "service" ? view.service(id) : nullptr) return service_to_json(*found, {});
+    if (const auto found = kind == "service" ? view.service(id) : nullptr) return service_json_for(*found, key);
     if (const auto found = kind == "node" ? view.node(id) : nullptr) return node_to_json(*found, leader);
     if (const auto found = kind == "network" ? view.network(id) : nullptr) return network_to_json(*found);
-    if (const auto found = kind == "task" ? view.task(id) : nullptr) return task_to_json(join_task(view, found));
+    if (const auto found = kind == "task" ? view.task(id) : nullptr) return task_json_for(view, found, key);
     return Refusal{Errc::not_found, kind + " " + id + " did not exist at that moment"};
   });
 }
@@ -257,7 +278,8 @@ Result<Response> head(const Audited& on, const Request& /*request*/) {
 Result<Response> claim(const Audited& on, const Request& request) {
   const auto records = records_to_prove(on.gateway, request);
   if (!records) return records.refusal();
-  Result<std::string> file = claim_file(on.audit, *records, request.capture("id"));
+  Result<std::string> file =
+      claim_file(on.audit, *records, request.capture("id"), is_reader(request) && hides_values(&on.gateway));
   if (!file) return file.refusal();
   Response response = plain_response(200, *std::move(file));
   response.headers = {{"Content-Disposition", "attachment"}};  // the page's link names the file
@@ -287,6 +309,79 @@ Result<Response> page_file(const std::string& name) {
   return Refusal{Errc::not_found, "page not found"};
 }
 
+// ---- routes --------------------------------------------------------------------------------------------------------
+
+using ConsolePorts = Console::Options;
+
+Result<GatewayPtr> console_gateway(const ConsolePorts& ports) {
+  if (GatewayPtr here = ports.gateway()) return here;
+  return Refusal{Errc::unavailable, "This node is not a swarm manager. Open the console of a manager."};
+}
+
+template <Result<Json> (*find)(Gateway&, const Request&)>
+Result<Response> data_route(const ConsolePorts& ports, const Request& request) {
+  const Result<GatewayPtr> here = console_gateway(ports);
+  if (!here) return here.refusal();
+  const Result<Json> found = find(*gateway_for_reader(request, *here), request);
+  if (!found) return found.refusal();
+  return json_response(*found);
+}
+
+template <Result<Response> (*find)(const Audited&, const Request&)>
+Result<Response> proof_route(const ConsolePorts& ports, const Request& request) {
+  const Result<GatewayPtr> here = console_gateway(ports);
+  if (!here) return here.refusal();
+  const std::shared_ptr<LogAudit> audit = ports.audit();
+  if (!audit) return Refusal{Errc::unavailable, "this manager is starting"};
+  return find({**here, *audit}, request);
+}
+
+Result<Response> changes_route(const ConsolePorts& ports, const Request& request) {
+  const Result<GatewayPtr> here = console_gateway(ports);
+  return here ? changes(*here, request) : here.refusal();
+}
+
+Result<Response> object_route(const ConsolePorts& ports, const Request& request) {
+  const Result<GatewayPtr> here = console_gateway(ports);
+  if (!here) return here.refusal();
+  const Result<Json> found = object(**here, request, is_reader(request) ? value_key(**here) : std::nullopt);
+  if (!found) return found.refusal();
+  return json_response(*found);
+}
+
+Result<Response> logs_route(const ConsolePorts& ports, const Request& request) {
+  Request same = request;
+  return ports.engine(same);
+}
+
+Result<Response> page_route(const ConsolePorts& /*ports*/, const Request& request) {
+  return page_file(request.captured.empty() ? "index.html" : request.capture("file"));
+}
+
+// An open page asks again after each record, so an access for each request would never end.
+constexpr Operation page_read(std::string_view path) {
+  return {"GET", path, "console", Effect::quiet, {}, Body::none, Readers::auditors};
+}
+
+std::vector<Route<ConsolePorts>> console_routes() {
+  return {
+      {page_read("/data/cluster"), data_route<overview>},
+      {page_read("/data/tasks"), data_route<tasks>},
+      {page_read("/data/events"), data_route<events>},
+      {page_read("/data/timeline"), data_route<spans>},
+      {page_read("/data/record"), data_route<record>},
+      {page_read("/data/why/{kind}/{id}"), data_route<reasons>},
+      {page_read("/data/object/{kind}/{id}"), object_route},
+      {page_read("/data/head"), proof_route<head>},
+      {page_read("/data/claim/{kind}/{id}"), proof_route<claim>},
+      {page_read("/data/changes"), changes_route},
+      {{"GET", "/services/{id}/logs", "service logs", Effect::disclose, kServiceId}, logs_route},
+      {{"GET", "/tasks/{id}/logs", "service logs", Effect::disclose, kTaskId}, logs_route},
+      {page_read("/"), page_route},
+      {page_read("/{file}"), page_route},
+  };
+}
+
 }  // namespace
 
 // Text from users cannot run as a script, and no other page can embed or read this one.
@@ -301,48 +396,16 @@ HeaderList Console::headers() {
 
 Console::Console(Options options) : options_{std::move(options)} {
   router_.check_with(refuse_web_pages);
-  const auto gateway = [this]() -> Result<GatewayPtr> {
-    if (GatewayPtr here = options_.gateway()) return here;
-    return Refusal{Errc::unavailable, "This node is not a swarm manager. Open the console of a manager."};
+  router_.add(console_routes(), options_);
+}
+
+std::vector<Operation> Console::operations() { return operations_of(console_routes()); }
+
+Answer Console::answer_for_everybody() const {
+  return [this](Request& request) {
+    if (!request.peer.certified) request.peer.reads_only = true;
+    return router_.answer(request);
   };
-  const auto add = [&](std::string_view pattern, Result<Json> (*find)(Gateway&, const Request&)) {
-    router_.add("GET", pattern, [gateway, find](const Request& request) -> Result<Response> {
-      const Result<GatewayPtr> here = gateway();
-      if (!here) return here.refusal();
-      const Result<Json> found = find(**here, request);
-      if (!found) return found.refusal();
-      return json_response(*found);
-    });
-  };
-  add("/data/cluster", overview);
-  add("/data/tasks", tasks);
-  add("/data/events", events);
-  add("/data/timeline", spans);
-  add("/data/record", record);
-  add("/data/object/{kind}/{id}", object);
-  add("/data/why/{kind}/{id}", reasons);
-  const auto add_audited = [&](std::string_view pattern, Result<Response> (*find)(const Audited&, const Request&)) {
-    router_.add("GET", pattern, [this, gateway, find](const Request& request) -> Result<Response> {
-      const Result<GatewayPtr> here = gateway();
-      if (!here) return here.refusal();
-      const std::shared_ptr<LogAudit> audit = options_.audit();
-      if (!audit) return Refusal{Errc::unavailable, "this manager is starting"};
-      return find({**here, *audit}, request);
-    });
-  };
-  add_audited("/data/head", head);
-  add_audited("/data/claim/{kind}/{id}", claim);
-  router_.add("GET", "/data/changes", [gateway](const Request& request) -> Result<Response> {
-    const Result<GatewayPtr> here = gateway();
-    return here ? changes(*here, request) : here.refusal();
-  });
-  for (const char* logs : {"/services/{id}/logs", "/tasks/{id}/logs"})
-    router_.add("GET", logs, [this](const Request& request) -> Result<Response> {
-      Request same = request;
-      return options_.engine(same);
-    });
-  router_.add("GET", "/", [](const Request&) { return page_file("index.html"); });
-  router_.add("GET", "/{file}", [](const Request& request) { return page_file(request.capture("file")); });
 }
 
 }  // namespace skein

@@ -6,6 +6,8 @@
 #pragma once
 #include <functional>
 #include <memory>
+#include <utility>
+#include <vector>
 
 #include "actors/ports/gateway.h"
 #include "actors/ports/log_audit.h"
@@ -25,9 +27,14 @@ class Console {
   Console(const Console&) = delete;
   Console& operator=(const Console&) = delete;
 
+  static std::vector<Operation> operations();
+  void guard_with(Router::Guard guard) { router_.guard_with(std::move(guard)); }  // before the first request
+
   Answer answer() const {  // valid as long as this object
     return [this](Request& request) { return router_.answer(request); };
   }
+  // For a port that every user of the machine can reach: clients without a certificate are readers.
+  Answer answer_for_everybody() const;
   static HeaderList headers();
 
  private:

@@ -41,26 +41,29 @@ Answer with_key(Answer answer, const std::string& key, const std::string& cookie
   };
 }
 
-Answer LocalConsole::added_to(Answer engine) const {
-  return [this, engine = std::move(engine)](Request& request) {
-    // The path may begin with a version of the API.
-    const bool asked =
-        request.method == "POST" && request.peer.local && request.target.text.ends_with(kLocalConsolePath);
-    if (!asked) return engine(request);
+void LocalConsole::add_to(Router& router) const {
+  router.add(kOperation, [this](const Request& request) -> Result<Response> {
+    if (!request.peer.local) return Refusal{Errc::not_found, "page not found"};
     Response response;
-    response.stream = [this](OutStream& asker) { return serve(asker); };
+    response.stream = [this, user = request.peer](OutStream& asker) { return serve(asker, user); };
     return response;
-  };
+  });
 }
 
-Result<void> LocalConsole::serve(OutStream& asker) const {
+// Whoever has the key acts as the user who asked for it.
+Result<void> LocalConsole::serve(OutStream& asker, const Peer& user) const {
   const Result<int> listening = listen_loopback("127.0.0.1", 0);
   if (!listening) return listening.refusal();
   const Result<std::uint16_t> port = port_of(*listening);
   if (!port) return port.refusal();
   const std::string key = random_id(rng_);
   HttpServer::Options options;
-  options.rules.answer = with_key(console_.answer(), key, fmt::format("skein_console_{}", *port));
+  const Answer as_user = [console = console_.answer(), &user](Request& request) {
+    request.peer.principal = user.principal;
+    request.peer.acting_as = user.acting_as;
+    return console(request);
+  };
+  options.rules.answer = with_key(as_user, key, fmt::format("skein_console_{}", *port));
   options.rules.headers = Console::headers();
   HttpServer server{std::move(options)};
   server.accept_on(*listening);

@@ -16,11 +16,13 @@ class LocalConsole {
  public:
   // `rng`: must be unpredictable; used by several threads.
   LocalConsole(const Console& console, Rng& rng) : console_{console}, rng_{rng} {}
-  // Answers like `engine`, and POST kLocalConsolePath over a unix socket with {"url":"..."}, which stays open after it.
-  Answer added_to(Answer engine) const;
+
+  // Over a unix socket, the answer is {"url":"..."}, and stays open after it.
+  static constexpr Operation kOperation{"POST", kLocalConsolePath, "console", Effect::act};
+  void add_to(Router& router) const;
 
  private:
-  Result<void> serve(OutStream& asker) const;
+  Result<void> serve(OutStream& asker, const Peer& user) const;
 
   const Console& console_;
   Rng& rng_;

@@ -33,9 +33,14 @@ Result<Json> signed_head(LogAudit& audit, Gateway& gateway) {
   return out;
 }
 
-Result<std::string> claim_file(LogAudit& audit, const std::vector<LogIndex>& records, const std::string& about) {
+Result<std::string> claim_file(LogAudit& audit, const std::vector<LogIndex>& records, const std::string& about,
+                               bool hides_values) {
   Result<Claim> claim = audit.prove_by_last_head(records);
   if (!claim) return claim.refusal();
+  if (const std::vector<std::uint64_t> older = disclosing_records(*claim); hides_values && !older.empty())
+    return Refusal{Errc::forbidden, "record " + std::to_string(older.front()) +
+                                        " was written before values were hidden, so a claim would show its variables "
+                                        "or arguments; an operator can make one: skein log prove"};
   claim->set_about(about);
   return claim_to_json(*claim);
 }

@@ -17,6 +17,8 @@ namespace skein {
 Result<Json> signed_head(LogAudit& audit, Gateway& gateway);
 
 // The file that `skein log check` reads. `about`: what the user asked for.
-Result<std::string> claim_file(LogAudit& audit, const std::vector<LogIndex>& records, const std::string& about);
+// `hides_values`: refused (forbidden) if the claim would show values that may be passwords.
+Result<std::string> claim_file(LogAudit& audit, const std::vector<LogIndex>& records, const std::string& about,
+                               bool hides_values);
 
 }  // namespace skein

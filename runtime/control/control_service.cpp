@@ -10,9 +10,12 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
 #include "events/store/log_level.h"
+#include "runtime/api/access_objects.h"
+#include "runtime/api/command_checks.h"
 #include "runtime/api/live_nodes.h"
 #include "runtime/api/random_name.h"
 #include "runtime/control/answer_pages.h"
+#include "runtime/control/control_operations.h"
 #include "runtime/control/follower_count.h"
 #include "runtime/control/log_reports.h"
 #include "runtime/control/node_state.h"
@@ -130,15 +133,26 @@ grpc::Status end_with(Result<Report> report, grpc::ServerWriter<Message>& out) {
 
 }  // namespace
 
-Result<Caller> ControlService::caller_of(const grpc::ServerContextBase& context) const {
+Result<Caller> ControlService::admit(const grpc::ServerContextBase& context, std::string_view call,
+                                     const AccessObject& object) const {
   const auto principal = ports_.principals.of(context.peer());
   if (!principal) return Refusal{Errc::unauthenticated, "cannot identify the caller of this connection"};
-  return Caller{principal->name, via_of(context),
+  Caller caller{principal->name, via_of(context),
                 bounded_text(said_in(context, "skein-reason-bin"), access::kReasonMax), principal->acting_as};
+  const Operation& operation = control_operation(call);
+  if (ports_.checks.call)
+    if (Result<void> may = ports_.checks.call(caller, operation, object); !may) return may.refusal();
+  return caller;
 }
 
-Result<std::shared_ptr<Gateway>> ControlService::gateway_for(const grpc::ServerContextBase& context) const {
-  if (auto caller = caller_of(context); !caller) return caller.refusal();
+void ControlService::note_end(const Caller& caller, std::string_view call, const Result<void>& outcome) const {
+  const Operation& operation = control_operation(call);
+  if (ports_.checks.call_ended && operation.effect == Effect::act) ports_.checks.call_ended(caller, operation, outcome);
+}
+
+Result<std::shared_ptr<Gateway>> ControlService::gateway_for(const grpc::ServerContextBase& context,
+                                                             std::string_view call) const {
+  if (auto caller = admit(context, call); !caller) return caller.refusal();
   if (auto gateway = ports_.gateway()) return gateway;
   return no_manager(ports_.node.state());
 }
@@ -172,7 +186,7 @@ Command ControlService::complete(Gateway& gateway, Command command) {
 
 void ControlService::submit(Gateway& gateway, const Caller& caller, Command command,
                             std::function<void(const Outcome&)> reply) {
-  if (command.body_case() == Command::BODY_NOT_SET || command.has_found_cluster() || command.has_log_access())
+  if (action_of(command).empty())
     return reply(refused(command, {Errc::invalid, "this command cannot be given from here"}));
   if (ports_.on_answer) {
     auto kept = std::make_shared<const Command>(command);
@@ -181,15 +195,15 @@ void ControlService::submit(Gateway& gateway, const Caller& caller, Command comm
       answer(outcome);
     };
   }
-  if (ports_.checks.command)
-    if (Result<void> may = ports_.checks.command(caller, command, gateway); !may)
-      return reply(refused(command, may.refusal()));
+  if (Result<void> may = admit_command(ports_.checks, ports_.node, caller, command, gateway); !may)
+    return reply(refused(command, may.refusal()));
   gateway.submit_then(complete(gateway, std::move(command)), caller, std::move(reply));
 }
 
 Result<ControlService::Submit> ControlService::submitter(const grpc::ServerContext& context) {
-  const auto caller = caller_of(context);
-  if (const auto gateway = gateway_for(context); !gateway) return gateway.refusal();
+  const auto caller = admit(context, "Submit");
+  if (!caller) return caller.refusal();
+  if (!ports_.gateway()) return no_manager(ports_.node.state());
   return Submit{[this, caller = *caller](Command command, const std::function<void(const Outcome&)>& reply) {
     if (const auto gateway = ports_.gateway()) return submit(*gateway, caller, std::move(command), reply);
     reply(refused(command, no_manager(ports_.node.state())));
@@ -221,14 +235,14 @@ Result<void> ControlService::answer(Gateway& gateway, const control::Question& q
 
 grpc::Status ControlService::Query(grpc::ServerContext* context, const control::Question* request,
                                    grpc::ServerWriter<control::Answer>* out) {
-  const auto gateway = gateway_for(*context);
+  const auto gateway = gateway_for(*context, __func__);
   if (!gateway) return to_status(gateway.refusal());
   return status_of(answer(**gateway, *request, *out));
 }
 
 grpc::Status ControlService::CopyState(grpc::ServerContext* context, const control::Moment* request,
                                        grpc::ServerWriter<control::StatePart>* out) {
-  const auto gateway = gateway_for(*context);
+  const auto gateway = gateway_for(*context, __func__);
   if (!gateway) return to_status(gateway.refusal());
   std::optional<Moment> moment = moment_of(*request);
   if (!moment) (*gateway)->read([&](const View& view) { moment = view.index(); });
@@ -249,7 +263,7 @@ grpc::Status ControlService::CopyState(grpc::ServerContext* context, const contr
 
 grpc::Status ControlService::Subscribe(grpc::ServerContext* context, const control::SubscribeRequest* request,
                                        grpc::ServerWriter<control::RecordBatch>* out) {
-  const auto gateway = gateway_for(*context);
+  const auto gateway = gateway_for(*context, __func__);
   if (!gateway) return to_status(gateway.refusal());
   const FollowerCount counted{followers_, request->follow()};
   if (const auto admitted = counted.admitted(); !admitted) return to_status(admitted.refusal());
@@ -257,50 +271,50 @@ grpc::Status ControlService::Subscribe(grpc::ServerContext* context, const contr
   return end_of_stream(stream_batches(**gateway, *request, sink), *gateway);
 }
 
-Result<control::VerifyReport> ControlService::verify(const grpc::ServerContext& context,
+Result<control::VerifyReport> ControlService::verify(const grpc::ServerContext& context, std::string call,
                                                      const control::VerifyRequest& request,
                                                      const ShowProgress& progress) const {
-  const auto gateway = gateway_for(context);
-  if (!gateway) return gateway.refusal();
-  std::shared_ptr<LogAudit> audit;
-  if (ports_.audit || request.repair()) {
-    auto found = audit_for(context);
-    if (!found) return found.refusal();
-    audit = *std::move(found);
-  }
-  return verify_log(**gateway, audit.get(), request, {progress, gone(context, *gateway)});
+  if (request.repair()) call += "?repair";
+  const auto caller = admit(context, call);
+  if (!caller) return caller.refusal();
+  const std::shared_ptr<Gateway> gateway = ports_.gateway();
+  const std::shared_ptr<LogAudit> audit = ports_.audit ? ports_.audit() : nullptr;
+  if (!gateway || (!audit && (ports_.audit || request.repair()))) return no_manager(ports_.node.state());
+  Result<control::VerifyReport> report = verify_log(*gateway, audit.get(), request, {progress, gone(context, gateway)});
+  note_end(*caller, call, report ? Result<void>{} : report.refusal());
+  return report;
 }
 
-Result<control::ReplayReport> ControlService::replay(const grpc::ServerContext& context,
+Result<control::ReplayReport> ControlService::replay(const grpc::ServerContext& context, std::string_view call,
                                                      const ShowProgress& progress) const {
-  const auto gateway = gateway_for(context);
+  const auto gateway = gateway_for(context, call);
   if (!gateway) return gateway.refusal();
   return replay_log(**gateway, {progress, gone(context, *gateway)});
 }
 
 grpc::Status ControlService::Verify(grpc::ServerContext* context, const control::VerifyRequest* request,
                                     control::VerifyReport* reply) {
-  return answer_with(verify(*context, *request, {}), *reply);
+  return answer_with(verify(*context, __func__, *request, {}), *reply);
 }
 
 grpc::Status ControlService::Replay(grpc::ServerContext* context, const control::ReplayRequest* /*request*/,
                                     control::ReplayReport* reply) {
-  return answer_with(replay(*context, {}), *reply);
+  return answer_with(replay(*context, __func__, {}), *reply);
 }
 
 grpc::Status ControlService::VerifyWithProgress(grpc::ServerContext* context, const control::VerifyRequest* request,
                                                 grpc::ServerWriter<control::VerifyProgress>* out) {
-  return end_with(verify(*context, *request, progress_on(*out)), *out);
+  return end_with(verify(*context, __func__, *request, progress_on(*out)), *out);
 }
 
 grpc::Status ControlService::ReplayWithProgress(grpc::ServerContext* context, const control::ReplayRequest* /*request*/,
                                                 grpc::ServerWriter<control::ReplayProgress>* out) {
-  return end_with(replay(*context, progress_on(*out)), *out);
+  return end_with(replay(*context, __func__, progress_on(*out)), *out);
 }
 
 grpc::Status ControlService::Why(grpc::ServerContext* context, const control::WhyRequest* request,
                                  grpc::ServerWriter<control::WhySteps>* out) {
-  const auto gateway = gateway_for(*context);
+  const auto gateway = gateway_for(*context, __func__);
   if (!gateway) return to_status(gateway.refusal());
   const auto reasons =
       why(**gateway, request->kind(), request->typed(), moment_of(request->at()), gone(*context, *gateway));
@@ -324,9 +338,10 @@ grpc::Status ControlService::Why(grpc::ServerContext* context, const control::Wh
 
 grpc::Status ControlService::SwarmInit(grpc::ServerContext* context, const control::SwarmInitRequest* request,
                                        control::SwarmInitReply* reply) {
-  const auto caller = caller_of(*context);
+  const auto caller = admit(*context, __func__);
   if (!caller) return to_status(caller.refusal());
   const auto node_id = ports_.node.init(init_of(*request), *caller);
+  note_end(*caller, __func__, node_id ? Result<void>{} : node_id.refusal());
   if (!node_id) return to_status(node_id.refusal());
   reply->set_node_id(*node_id);
   return grpc::Status::OK;
@@ -334,28 +349,31 @@ grpc::Status ControlService::SwarmInit(grpc::ServerContext* context, const contr
 
 grpc::Status ControlService::SwarmLeave(grpc::ServerContext* context, const control::SwarmLeaveRequest* request,
                                         control::SwarmLeaveReply* /*reply*/) {
-  const auto caller = caller_of(*context);
+  const auto caller = admit(*context, __func__);
   if (!caller) return to_status(caller.refusal());
-  return status_of(ports_.node.leave(request->force(), *caller));
+  const Result<void> left = ports_.node.leave(request->force(), *caller);
+  note_end(*caller, __func__, left);
+  return status_of(left);
 }
 
 grpc::Status ControlService::NodeState(grpc::ServerContext* context, const control::NodeStateRequest* /*request*/,
                                        control::NodeStateReply* reply) {
-  const auto caller = caller_of(*context);
+  const auto caller = admit(*context, __func__);
   if (!caller) return to_status(caller.refusal());
   *reply = node_state(ports_.node, ports_.containers, ports_.gateway().get());
   return grpc::Status::OK;
 }
 
-Result<std::shared_ptr<LogAudit>> ControlService::audit_for(const grpc::ServerContextBase& context) const {
-  if (const auto gateway = gateway_for(context); !gateway) return gateway.refusal();
+Result<std::shared_ptr<LogAudit>> ControlService::audit_for(const grpc::ServerContextBase& context,
+                                                            std::string_view call) const {
+  if (const auto gateway = gateway_for(context, call); !gateway) return gateway.refusal();
   if (auto audit = ports_.audit ? ports_.audit() : nullptr) return audit;
   return no_manager(ports_.node.state());
 }
 
 grpc::Status ControlService::SignHead(grpc::ServerContext* context, const control::SignHeadRequest* /*request*/,
                                       control::SignedHead* reply) {
-  const auto audit = audit_for(*context);
+  const auto audit = audit_for(*context, __func__);
   if (!audit) return to_status(audit.refusal());
   const Result<SignedLogHead> head = (*audit)->sign_head();
   if (!head) return to_status(head.refusal());
@@ -366,7 +384,7 @@ grpc::Status ControlService::SignHead(grpc::ServerContext* context, const contro
 }
 
 grpc::Status ControlService::Prove(grpc::ServerContext* context, const control::ProveRequest* request, Claim* reply) {
-  const auto audit = audit_for(*context);
+  const auto audit = audit_for(*context, __func__);
   if (!audit) return to_status(audit.refusal());
   std::vector<LogIndex> records;
   for (const std::uint64_t index : request->index()) records.emplace_back(index);
@@ -379,12 +397,17 @@ grpc::Status ControlService::Prove(grpc::ServerContext* context, const control::
 
 grpc::Status ControlService::TaskLogs(grpc::ServerContext* context, const control::LogsRequest* request,
                                       grpc::ServerWriter<control::LogBatch>* out) {
-  const auto gateway = gateway_for(*context);
-  if (!gateway) return to_status(gateway.refusal());
+  const std::shared_ptr<Gateway> gateway = ports_.gateway();
+  AccessObject object;
+  if (gateway && ports_.checks.call)
+    object =
+        request->task().empty() ? service_object(*gateway, request->service()) : task_object(*gateway, request->task());
+  if (const auto caller = admit(*context, __func__, object); !caller) return to_status(caller.refusal());
+  if (!gateway) return to_status(no_manager(ports_.node.state()));
   const FollowerCount counted{followers_, request->follow()};
   if (const auto admitted = counted.admitted(); !admitted) return to_status(admitted.refusal());
-  const LogSink sink{[&](const control::LogBatch& batch) { return out->Write(batch); }, gone(*context, *gateway)};
-  return end_of_stream(stream_task_logs(**gateway, ports_.containers, *request, sink), *gateway);
+  const LogSink sink{[&](const control::LogBatch& batch) { return out->Write(batch); }, gone(*context, gateway)};
+  return end_of_stream(stream_task_logs(*gateway, ports_.containers, *request, sink), gateway);
 }
 
 }  // namespace skein

@@ -1,8 +1,9 @@
 // ControlService: the calls of events/proto/control.proto, answered from a Gateway and the node's own ports.
 //
 // Each call finds out who asks from the connection it came over (Principals); a connection that was never admitted is
-// refused. gRPC runs every other call on a thread of its pool, so those may block; streams end when the caller goes or
-// after end_streams(). Refusals become statuses (status.h). Threads: any at once.
+// refused. The guard is asked by the call's row in control_operations.h. gRPC runs every other call on a thread of its
+// pool, so those may block; streams end when the caller goes or after end_streams(). Refusals become statuses
+// (status.h). Threads: any at once.
 #pragma once
 #include <atomic>
 #include <functional>
@@ -74,14 +75,18 @@ class ControlService final : public ControlCalls {
   grpc::Status Prove(grpc::ServerContext* context, const control::ProveRequest* request, Claim* reply) override;
 
  private:
-  Result<std::shared_ptr<LogAudit>> audit_for(const grpc::ServerContextBase& context) const;
+  // `call`: the name of the call's row. These are the only ways to the caller, the cluster and the audit.
+  Result<Caller> admit(const grpc::ServerContextBase& context, std::string_view call,
+                       const AccessObject& object = {}) const;
+  Result<std::shared_ptr<Gateway>> gateway_for(const grpc::ServerContextBase& context, std::string_view call) const;
+  Result<std::shared_ptr<LogAudit>> audit_for(const grpc::ServerContextBase& context, std::string_view call) const;
+  void note_end(const Caller& caller, std::string_view call, const Result<void>& outcome) const;
   // Both end early if the caller goes. `progress` may be empty.
   using ShowProgress = std::function<void(const LogProgress&)>;
-  Result<control::VerifyReport> verify(const grpc::ServerContext& context, const control::VerifyRequest& request,
+  Result<control::VerifyReport> verify(const grpc::ServerContext& context, std::string call,
+                                       const control::VerifyRequest& request, const ShowProgress& progress) const;
+  Result<control::ReplayReport> replay(const grpc::ServerContext& context, std::string_view call,
                                        const ShowProgress& progress) const;
-  Result<control::ReplayReport> replay(const grpc::ServerContext& context, const ShowProgress& progress) const;
-  Result<Caller> caller_of(const grpc::ServerContextBase& context) const;
-  Result<std::shared_ptr<Gateway>> gateway_for(const grpc::ServerContextBase& context) const;
   // The caller has gone, the daemon is stopping, or this node is no longer the manager it was.
   std::function<bool()> gone(const grpc::ServerContext& context, const std::shared_ptr<Gateway>& gateway) const;
   grpc::Status end_of_stream(const Result<void>& done, const std::shared_ptr<Gateway>& gateway) const;

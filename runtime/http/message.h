@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,7 +35,11 @@ struct Peer {
   std::string acting_as = {};  // the user that the process runs as, if `principal` has logged in as another one
   bool certified = false;      // by a client certificate
   bool auditor = false;        // that certificate allows it to read the log and the past, and nothing else
+  bool reads_only = false;     // it may not run containers, so values that may be passwords are hidden from it
+  std::string address = {};    // of a TCP client: "10.0.0.7"
 };
+
+class Permit;
 
 struct LessNoCase {
   using is_transparent = void;
@@ -50,6 +55,11 @@ struct Request {
   BodySource* body = nullptr;                   // never nullptr when a server calls
   std::string version;                          // "1.41" from a /v1.41 prefix; empty without one. Set by the router
   std::map<std::string, std::string> captured;  // by the route's pattern. Set by the router
+  // Set by a server that counts strangers apart; called when the client has logged in. Refused: too many have.
+  std::function<Result<void>()> on_login = {};
+  // True once the token with which the client has logged in is removed or has expired. May be empty.
+  std::function<bool()> lapsed = {};
+  std::shared_ptr<Permit> permit = {};  // set by the guard of the router; null: everything is allowed
 
   std::string header(std::string_view name) const;
   const std::string& capture(const std::string& name) const;  // CHECKs that the pattern has it

@@ -1,6 +1,7 @@
 #include "runtime/http/router.h"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 namespace skein {
@@ -43,37 +44,75 @@ bool is_version(const std::string& segment) {
          segment.find_first_not_of("0123456789.", 1) == std::string::npos;
 }
 
+const Operation& unknown_operation(const Request& request) {
+  static constexpr Operation kRead{"GET", "", "read", Effect::read}, kChange{"", "", "unknown", Effect::refused};
+  return request.method == "GET" || request.method == "HEAD" ? kRead : kChange;
+}
+
+// Before anything is read. A body of unknown length is counted while it is read.
+Result<void> check_body_size(const Operation& operation, const Request& request) {
+  const std::string length = request.header("Content-Length");
+  std::uint64_t bytes = 0;
+  std::from_chars(length.data(), length.data() + length.size(), bytes);
+  if (operation.body == Body::archive || bytes <= Request::kBodyBytesMax) return {};
+  return invalid("request body too large: the limit is " + std::to_string(Request::kBodyBytesMax) + " bytes");
+}
+
 }  // namespace
 
-void Router::add(std::string method, std::string_view pattern, Action action) {
-  auto parts = parse_target(pattern);
+void Router::add(const Operation& operation, Action action) {
+  auto parts = parse_target(operation.path);
   CHECK(parts, "a route's pattern is not a path");
-  routes_.push_back({std::move(method), std::move(parts->segments), std::move(action)});
+  const std::size_t mark = operation.path.find('?');
+  const std::string_view condition = mark == std::string_view::npos ? "" : operation.path.substr(mark + 1);
+  const std::string key{condition.substr(0, condition.find('='))};
+  entries_.push_back({operation, std::move(parts->segments), key, parts->query.get(key), std::move(action)});
 }
 
-const Router::Route* Router::find(Request& request, const Segments& segments) const {
-  for (const Route& route : routes_) {
-    const bool method = route.method == request.method || (route.method == "GET" && request.method == "HEAD");
-    Captures captured;
-    if (!method || !matches(route.pattern, segments, captured)) continue;
-    request.captured = std::move(captured);
-    return &route;
-  }
-  return nullptr;
+void Router::add(std::string_view method, std::string_view pattern, Action action) {
+  add({method, pattern, "read", Effect::read}, std::move(action));
 }
 
-Response Router::answer(Request& request) const {
+const Router::Entry* Router::find(Request& request) const {
   Segments segments = request.target.segments;
   if (!segments.empty() && is_version(segments.front())) {
     request.version = segments.front().substr(1);
     segments.erase(segments.begin());
   }
-  const Route* route = find(request, segments);
-  if (!route) return error_response(404, "page not found");
+  for (const Entry& entry : entries_) {
+    const std::string_view method = entry.operation.method;
+    Captures captured;
+    if (method != request.method && !(method == "GET" && request.method == "HEAD")) continue;
+    if (!matches(entry.pattern, segments, captured)) continue;
+    if (!entry.key.empty()) {
+      const std::string given = request.target.query.get(entry.key);
+      if (given.empty() || (!entry.value.empty() && given != entry.value)) continue;
+    }
+    request.captured = std::move(captured);
+    return &entry;
+  }
+  return nullptr;
+}
+
+const Operation& Router::operation_of(Request& request) const {
+  const Entry* entry = find(request);
+  return entry ? entry->operation : unknown_operation(request);
+}
+
+Response Router::run(const Entry* entry, const Request& request) const {
+  if (!entry) return error_response(404, "page not found");
   if (check_)
     if (auto allowed = check_(request); !allowed) return error_response(allowed.refusal());
-  auto response = route->action(request);
+  if (auto fits = check_body_size(entry->operation, request); !fits) return error_response(fits.refusal());
+  auto response = entry->action(request);
   return response ? std::move(*response) : error_response(response.refusal());
+}
+
+Response Router::answer(Request& request) const {
+  const Entry* entry = find(request);
+  if (!guard_) return run(entry, request);
+  return guard_(entry ? entry->operation : unknown_operation(request), request,
+                [&](Request& allowed) { return run(entry, allowed); });
 }
 
 }  // namespace skein

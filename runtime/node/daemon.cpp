@@ -15,6 +15,7 @@
 #include "runtime/access/authorization_plugins.h"
 #include "runtime/access/reader_login.h"
 #include "runtime/api/engine_api.h"
+#include "runtime/attempts/attempts.h"
 #include "runtime/console/local_console.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/control/control_server.h"
@@ -34,6 +35,7 @@
 #include "runtime/node/networks/host_programs.h"
 #include "runtime/node/networks/node_plane.h"
 #include "runtime/node/node_catalog.h"
+#include "runtime/node/operations.h"
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
 #include "runtime/node/root_lock.h"
@@ -122,6 +124,7 @@ class Daemon {
   Result<void> open_catalog(const HostFacts& facts);
   Result<void> take_access_settings(const DaemonConfig& config);
   Result<void> open_plugins();
+  HttpServer::Options server_options(Answer answer);
   Result<void> open_sockets();
   Result<void> open_control();
   Result<void> open_metrics();
@@ -135,6 +138,7 @@ class Daemon {
   SystemClock clock_;
   SystemRng rng_;
   RootLock data_lock_, exec_lock_;
+  std::shared_ptr<Attempts> attempts_;
   std::unique_ptr<ImageStore> images_;
   std::unique_ptr<CrunExecutor> executor_;
   std::unique_ptr<KernelPlane> plane_;
@@ -187,6 +191,7 @@ Result<void> Daemon::open_executor(const HostFacts& facts) {
   containers.exec_root = config_.exec_root;
   containers.cgroup_parent = config_.cgroup_parent;
   containers.images = images_.get();
+  containers.attempts = attempts_;
   containers.node_hostname = facts.hostname;
   containers.defaults = std::move(*defaults);
   containers.defaults.limit_logs = ::access((config_.data_root + kLimitLogsFile).c_str(), F_OK) == 0;
@@ -245,12 +250,12 @@ Result<void> Daemon::open_catalog(const HostFacts& facts) {
 // What is refused leaves rules and plugins as they are.
 Result<void> Daemon::take_access_settings(const DaemonConfig& config) {
   Result<AccessRules> rules = AccessRules{};
-  if (!config.access_rules.empty()) rules = AccessRules::read(config.access_rules);
+  if (!config.access_rules.empty()) rules = AccessRules::read(config.access_rules, rule_words());
   if (!rules) return rules.refusal();
   if (plugins_)
     if (Result<void> loaded = plugins_->load(config.authorization_plugins, {}); !loaded) return loaded;
-  guard_->rules_are(*std::move(rules));
-  guard_->level_is(access_level(config.log_access));
+  guard_->set_rules(*std::move(rules));
+  access_log_->set_level(access_level(config.log_access));
   return {};
 }
 
@@ -261,9 +266,11 @@ Result<void> Daemon::open_rooms() {
   std::filesystem::remove_all(config_.data_root + "/build", ignored);  // of builds that an earlier life did not finish
   HostFacts facts = read_host_facts(config_, *id);
   images::set_proxies({config_.http_proxy, config_.https_proxy, config_.no_proxy});
+  attempts_ = std::make_shared<Attempts>(config_.exec_root + "/attempts");
   Result<std::unique_ptr<ImageStore>> images = ImageStore::open({.root = config_.data_root + "/image",
                                                                  .registries = registry_settings(config_),
-                                                                 .certificates_root = config_.registry_certs});
+                                                                 .certificates_root = config_.registry_certs,
+                                                                 .attempts = attempts_});
   if (!images) return images.refusal();
   images_ = std::move(*images);
   if (Result<void> opened = open_executor(facts); !opened) return opened;
@@ -281,13 +288,15 @@ Result<void> Daemon::open_rooms() {
   facts.labels.push_back(std::string{"skein.balancer="} + plane_->balancer());  // for `info`, and for constraints
   if (Result<void> opened = open_catalog(facts); !opened) return opened;
   access_log_ = std::make_unique<AccessLog>(clock_);
-  guard_ = std::make_unique<AccessGuard>(*access_log_, executor_->directory(), executor_->live());
+  guard_ = std::make_unique<AccessGuard>(*access_log_);
   if (Result<void> taken = take_access_settings(config_); !taken) return taken;
-  Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(
-      {config_, std::move(facts), *executor_, *images_, *node_plane_, *networks_, clock_,
-       [] { return std::make_unique<SystemRng>(); }, std::move(*found), &Daemon::give_up, catalog_.get(),
-       access_log_.get(),
-       [this](const std::string& address, NodeAccess access) { guard_->stranger(address, std::move(access)); }});
+  Result<std::unique_ptr<SwarmNode>> node =
+      SwarmNode::open({config_, std::move(facts), *executor_, *images_, *node_plane_, *networks_, clock_,
+                       [] { return std::make_unique<SystemRng>(); }, std::move(*found), &Daemon::give_up,
+                       catalog_.get(), access_log_.get(),
+                       [this](const std::string& address, NodeAccess access) {
+                         access_log_->note_stranger(address, std::move(access));
+                       }});
   if (!node) return node.refusal();
   node_ = std::move(*node);
   plain_ = std::make_unique<StandaloneHost>(*executor_, *node_, *networks_);
@@ -296,9 +305,24 @@ Result<void> Daemon::open_rooms() {
 
 // REQUIRES that containers run: a plugin may be in one of them.
 Result<void> Daemon::open_plugins() {
-  plugins_ = std::make_unique<AuthorizationPlugins>(AuthorizationPlugins::Options{
-      [this](const Request& request, const Refusal& why) { guard_->denied(request, why); }});
+  plugins_ = std::make_unique<AuthorizationPlugins>(
+      AuthorizationPlugins::Options{[this](const Request& request, const Refusal& why) {
+        Request routed = request;
+        guard_->denied(api_->context(), api_->router().operation_of(routed), routed, why);
+      }});
   return plugins_->load(config_.authorization_plugins, kPluginStart);
+}
+
+HttpServer::Options Daemon::server_options(Answer answer) {
+  HttpServer::Options options;
+  options.rules.answer = std::move(answer);
+  options.on_stranger = [this](const std::string& address, const std::string& why) {
+    NodeAccess access;
+    access.mutable_access()->set_action("login");
+    access.mutable_access()->set_refusal("TLS: " + why);
+    access_log_->note_stranger(address, std::move(access));
+  };
+  return options;
 }
 
 Result<void> Daemon::open_sockets() {
@@ -308,14 +332,15 @@ Result<void> Daemon::open_sockets() {
       [this](const ContainerRecord* before, const ContainerRecord* after) { catalog_->changed(before, after); },
       guard_->checks()});
   catalog_->read_containers();
-  stream_api_ =
-      std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_, api_->answer()});
-  HttpServer::Options options;
+  stream_api_ = std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_});
   console_ = std::make_unique<Console>(
       Console::Options{[this] { return node_->gateway(); }, [this] { return node_->audit(); }, api_->answer()});
   local_console_ = std::make_unique<LocalConsole>(*console_, rng_);
-  options.rules.answer = plugins_->around(guard_->around(local_console_->added_to(stream_api_->answer())));
-  options.on_stranger = [this](const std::string& address, const std::string& why) { guard_->stranger(address, why); };
+  stream_api_->add_to(api_->router());
+  local_console_->add_to(api_->router());
+  api_->router().guard_with(guard_->for_routes(api_->context()));
+  console_->guard_with(guard_->for_routes(api_->context()));
+  HttpServer::Options options = server_options(plugins_->around(api_->answer()));
   options.rules.lasts = asks_to_follow;
   options.rules.headers = api_->headers();
   server_ = std::make_unique<HttpServer>(std::move(options));
@@ -368,10 +393,10 @@ Result<void> Daemon::open_console() {
   console_tls_ = port->tls;
   const std::shared_ptr<const TlsContext> tls = port->is_remote ? port->tls : tls_;
   console_login_ = std::make_unique<ReaderLogin>(*access_log_, "console", ReaderLogin::Page::login);
-  HttpServer::Options options;
-  options.rules.answer = port->is_remote ? console_login_->around(console_->answer()) : console_->answer();
+  HttpServer::Options options =
+      server_options(port->is_remote ? console_login_->around(console_->answer()) : console_->answer_for_everybody());
+  options.rules.has_login = port->is_remote;
   options.rules.headers = Console::headers();
-  options.on_stranger = [this](const std::string& address, const std::string& why) { guard_->stranger(address, why); };
   console_server_ = std::make_unique<HttpServer>(std::move(options));
   console_server_->accept_on(port->fd, tls);
   spdlog::info("console: listening url={}://{}", tls ? "https" : "http", config_.console_addr);
@@ -381,10 +406,9 @@ Result<void> Daemon::open_console() {
 void Daemon::serve_remote_catalog() {
   if (!catalog_port_.is_remote) return;
   catalog_login_ = std::make_unique<ReaderLogin>(*access_log_, "catalog", ReaderLogin::Page::none);
-  HttpServer::Options options;
-  options.rules.answer = catalog_login_->around(served_catalog_->answer());
+  HttpServer::Options options = server_options(catalog_login_->around(served_catalog_->answer()));
+  options.rules.has_login = true;
   options.connections_max = 2048;  // most of them wait
-  options.on_stranger = [this](const std::string& address, const std::string& why) { guard_->stranger(address, why); };
   catalog_server_ = std::make_unique<HttpServer>(std::move(options));
   catalog_server_->accept_on(catalog_port_.fd, catalog_port_.tls);
   spdlog::info("catalog: listening url=https://{}/v1/catalog/services", config_.catalog_addr);
@@ -433,6 +457,7 @@ void Daemon::follow_host() {
 }
 
 void Daemon::stop() {
+  if (attempts_) attempts_->stop();
   manager_.stopping();
   if (node_) node_->stop();  // first: calls that wait for the cluster are answered
   if (control_) control_->stop();

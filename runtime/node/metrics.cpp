@@ -65,10 +65,12 @@ std::string metrics_text(Gateway* gateway) {
   return out;
 }
 
-Response answer_metrics(const Request& request, Gateway* gateway) {
-  if (request.method != "GET" || request.target.segments != std::vector<std::string>{"metrics"})
-    return error_response(404, "page not found");
-  return plain_response(200, metrics_text(gateway), "text/plain; version=0.0.4");
+Response answer_metrics(Request& request, Gateway* gateway) {
+  Router router;
+  router.add(kMetricsOperation, [gateway](const Request&) {
+    return plain_response(200, metrics_text(gateway), "text/plain; version=0.0.4");
+  });
+  return router.answer(request);
 }
 
 }  // namespace skein

@@ -6,12 +6,14 @@
 #include <string>
 
 #include "actors/ports/gateway.h"
-#include "runtime/http/message.h"
+#include "runtime/http/router.h"
 
 namespace skein {
 
+inline constexpr Operation kMetricsOperation{"GET", "/metrics", "metrics", Effect::quiet};
+
 std::string metrics_text(Gateway* gateway);  // nullptr: not in a swarm
 // GET /metrics; 404 for anything else.
-Response answer_metrics(const Request& request, Gateway* gateway);
+Response answer_metrics(Request& request, Gateway* gateway);
 
 }  // namespace skein

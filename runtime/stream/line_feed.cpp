@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "runtime/api/api_context.h"
+#include "runtime/api/reader_gateway.h"
 
 namespace skein {
 namespace {
@@ -93,7 +94,9 @@ Result<LineBatchPtr> LineFeed::next(LogIndex at, std::chrono::milliseconds wait)
 std::shared_ptr<LineFeed> LineFeeds::of(const std::shared_ptr<Gateway>& gateway, const std::string& source) {
   const std::lock_guard lock{mutex_};
   std::shared_ptr<LineFeed> feed = newest_.lock();
-  if (!feed || feed->gateway() != gateway) newest_ = feed = std::make_shared<LineFeed>(gateway, source);
+  if (feed && origin_ == gateway.get()) return feed;
+  newest_ = feed = std::make_shared<LineFeed>(for_readers_ ? reader_gateway(gateway) : gateway, source);
+  origin_ = gateway.get();
   return feed;
 }
 

@@ -31,7 +31,6 @@ class LineFeed : public std::enable_shared_from_this<LineFeed> {
   LineFeed(const LineFeed&) = delete;
   LineFeed& operator=(const LineFeed&) = delete;
 
-  const std::shared_ptr<Gateway>& gateway() const { return gateway_; }
   bool has_left(LogIndex at) const;  // the record is older than the kept ones
   // The batch with record `at`; null if there is none within `wait`, or if has_left(at). Refused: as LogTail::next().
   Result<LineBatchPtr> next(LogIndex at, std::chrono::milliseconds wait);
@@ -59,11 +58,14 @@ class LineFeed : public std::enable_shared_from_this<LineFeed> {
 // The feed of this node's current gateway, while it has followers. Threads: any at once.
 class LineFeeds {
  public:
+  explicit LineFeeds(bool for_readers) : for_readers_{for_readers} {}  // runtime/api/reader_gateway.h
   std::shared_ptr<LineFeed> of(const std::shared_ptr<Gateway>& gateway, const std::string& source);
 
  private:
+  const bool for_readers_;
   std::mutex mutex_;
   std::weak_ptr<LineFeed> newest_;
+  const Gateway* origin_ = nullptr;  // of newest_, which keeps it alive
 };
 
 }  // namespace skein

@@ -1,22 +1,12 @@
 #include "runtime/stream/stream_api.h"
 
-#include <algorithm>
-#include <array>
-#include <string_view>
-
 #include "runtime/api/api_context.h"
-#include "runtime/api/web_guard.h"
+#include "runtime/api/reader_gateway.h"
 #include "runtime/stream/event_stream.h"
 #include "runtime/stream/log_schema.h"
 
 namespace skein {
 namespace {
-
-bool is_for_stream(const Target& target) {
-  constexpr std::array<std::string_view, 3> kPath{"skein", "v2", "log"};
-  const auto& segments = target.segments;
-  return std::search(segments.begin(), segments.end(), kPath.begin(), kPath.end()) != segments.end();
-}
 
 std::string cluster_uri(Gateway& gateway) {
   const ClusterPtr cluster = read(gateway, [](const View& view) { return view.cluster(); });
@@ -30,35 +20,39 @@ Response head_of_stream(const StreamQuestion& question) {
   return response;
 }
 
-}  // namespace
-
-StreamApi::StreamApi(Options options) : options_{std::move(options)} {
-  router_.check_with(refuse_web_pages);
-  router_.add("GET", "/skein/v2/log", [this](const Request& request) { return stream(request); });
-  router_.add("GET", "/skein/v2/log/schema", [](const Request&) -> Result<Response> {
-    return plain_response(200, log_line_schema().dump(2) + "\n", "application/schema+json");
-  });
+Result<Response> stream_schema(const StreamApi& /*api*/, const Request& /*request*/) {
+  return plain_response(200, log_line_schema().dump(2) + "\n", "application/schema+json");
 }
 
-Answer StreamApi::answer() {
-  return [this](Request& request) {
-    return is_for_stream(request.target) ? router_.answer(request) : options_.otherwise(request);
+}  // namespace
+
+StreamApi::StreamApi(Options options) : options_{std::move(options)} {}
+
+std::vector<Route<StreamApi>> StreamApi::routes() {
+  return {
+      {{"GET", "/skein/v2/log", "log tail", Effect::read, {}, Body::none, Readers::auditors}, stream},
+      {{"GET", "/skein/v2/log/schema", "log tail", Effect::read, {}, Body::none, Readers::auditors}, stream_schema},
   };
 }
 
-Result<Response> StreamApi::stream(const Request& request) {
-  const std::shared_ptr<Gateway> gateway = options_.gateway();
+std::vector<Operation> StreamApi::operations() { return operations_of(routes()); }
+void StreamApi::add_to(Router& router) const { router.add(routes(), *this); }
+
+Result<Response> StreamApi::stream(const StreamApi& api, const Request& request) {
+  const std::shared_ptr<Gateway> gateway = api.options_.gateway();
   if (!gateway) return Refusal{Errc::unavailable, "This node is not a swarm manager, and only managers have the log."};
-  auto question = read_stream_question(request, options_.clock.now());
+  auto question = read_stream_question(request, api.options_.clock.now());
   if (!question) return question.refusal();
   // The answer must include every change that was confirmed before this request. A follower gets them in any case.
   if (!question->follow)
     if (auto fresh = gateway->barrier(); !fresh) return fresh.refusal();
   Response response = head_of_stream(*question);
-  response.stream = [this, gateway, question = *question](OutStream& out) {
+  response.stream = [&api, gateway, question = *question, hides = is_reader(request)](OutStream& out) {
     const std::string source = cluster_uri(*gateway);
-    EventStream::Ports ports{gateway, question.follow ? feeds_.of(gateway, source) : nullptr, options_.clock, out,
-                             [&] { return out.gone() || options_.gateway() != gateway; }};
+    LineFeeds& feeds = hides ? api.readers_feeds_ : api.feeds_;
+    EventStream::Ports ports{hides ? reader_gateway(gateway) : gateway,
+                             question.follow ? feeds.of(gateway, source) : nullptr, api.options_.clock, out,
+                             [&] { return out.gone() || api.options_.gateway() != gateway; }};
     return EventStream{question, std::move(ports), source}.run();
   };
   return response;

@@ -1,10 +1,11 @@
 // StreamApi: GET /skein/v2/log, the event log as a stream (docs/user/stream.md), and /skein/v2/log/schema, the schema
-// of its lines. It passes all other requests on to the engine API.
+// of its lines.
 //
 // Threads: any at once. Outlives the server that uses it.
 #pragma once
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "actors/ports/gateway.h"
 #include "runtime/http/router.h"
@@ -17,20 +18,20 @@ class StreamApi {
   struct Options {
     std::function<std::shared_ptr<Gateway>()> gateway;  // nullptr while this node is not a manager
     const Clock& clock;
-    Answer otherwise;  // answers all other requests
   };
   explicit StreamApi(Options options);
   StreamApi(const StreamApi&) = delete;
   StreamApi& operator=(const StreamApi&) = delete;
 
-  Answer answer();  // valid as long as this object
+  static std::vector<Operation> operations();
+  void add_to(Router& router) const;  // which this object outlives
 
  private:
-  Result<Response> stream(const Request& request);
+  static std::vector<Route<StreamApi>> routes();
+  static Result<Response> stream(const StreamApi& api, const Request& request);
 
   const Options options_;
-  LineFeeds feeds_;
-  Router router_;
+  mutable LineFeeds feeds_{false}, readers_feeds_{true};
 };
 
 // Whether a request is for a stream without an end: the log or Docker's events. For ConnectionRules::lasts.

@@ -1,8 +1,9 @@
-"""Compares the two references in docs/user with what the programs print: skeind.md with `skeind --help`, skein.md with
-the `--help` of every skein command. Starts no daemon.
+"""Compares the references in docs/user with what the programs print: skeind.md with `skeind --help`, skein.md with
+the `--help` of every skein command; and the table of calls in engine.md with `skeind operations`. Starts no daemon.
 
 SKEIN_REWRITE=1 brings the tables up to date instead: what is new gets the program's own words, which you may improve.
 """
+import json
 import os
 import re
 import subprocess
@@ -105,6 +106,18 @@ def rewrite_commands(page, wanted):
     page.write()
 
 
+def table_of_calls():
+    """A row for each action and effect of the Engine API."""
+    program = os.path.join(os.environ.get("SKEIN_BUILD_DIR", ""), "bin", "skeind")
+    text = subprocess.run([program, "operations"], capture_output=True, text=True, timeout=30, check=True).stdout
+    calls = {}
+    for row in map(json.loads, text.splitlines()):
+        if row["listener"] == "api":
+            call = "`%s %s`" % (row["method"], row["path"].replace("...}", "}"))
+            calls.setdefault((row["action"], row["effect"]), []).append(call)
+    return ["| %s | %s | %s |" % (*key, ", ".join(calls[key])) for key in sorted(calls)]
+
+
 class ReferenceTest(unittest.TestCase):
     maxDiff = None
 
@@ -123,6 +136,17 @@ class ReferenceTest(unittest.TestCase):
             with open(path, encoding="utf-8") as file:
                 missing = [flag for flag in file.read().split() if "`--%s`" % flag not in page]
             self.assertEqual(missing, [], release)
+
+    def test_the_table_of_calls_is_the_daemons(self):
+        page, wanted = Page("engine.md"), table_of_calls()
+        self.assertGreater(len(wanted), 50)
+        first = page.lines.index("| action | effect | calls |") + 2
+        end = (page.lines + [""]).index("", first)
+        if REWRITE:
+            page.lines[first:end] = wanted
+            page.write()
+        else:
+            self.assertEqual(page.lines[first:end], wanted)
 
     def test_every_command_of_skein_is_documented(self):
         wanted = commands()

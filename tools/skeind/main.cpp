@@ -1,6 +1,6 @@
 // skeind: the Skein daemon. `skeind cleanup` ends what a stopped one has left running; it takes the same flags, because
-// they say where that is. The daemon starts `skeind check-log` (runtime/audit/log_check.h) and
-// `skeind network-proxy` (netmesh/proxy/proxy_process.h) itself.
+// they say where that is. `skeind operations` lists what clients can ask for. The daemon starts `skeind check-log`
+// (runtime/audit/log_check.h) and `skeind network-proxy` (netmesh/proxy/proxy_process.h) itself.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -12,6 +12,7 @@
 #include "runtime/node/config/flag_reading.h"
 #include "runtime/node/daemon.h"
 #include "runtime/node/networks/host_programs.h"
+#include "runtime/node/operations.h"
 
 namespace {
 
@@ -34,6 +35,10 @@ int main(int argc, char** argv) {
     return skein::run_log_check({argv + 2, argv + argc});
   if (argc > 1 && std::string_view{argv[1]} == skein::kNetworkProxyWord)
     return skein::run_network_proxy({argv + 2, argv + argc});
+  if (argc == 2 && argv[1] == skein::kOperationsWord) {
+    fmt::print("{}", skein::operations_text());
+    return 0;
+  }
   const bool cleans_up = argc > 1 && std::string_view{argv[1]} == "cleanup";
   if (cleans_up) --argc, ++argv;
   const skein::ParsedFlags flags = skein::parse_flags(argc, argv);

@@ -40,7 +40,7 @@ Result<Response> create_token(const ApiContext& context, const Request& request)
   return json_response(Json{{"Name", name}, {"Token", secret}}, 201);
 }
 
-Result<Response> list_tokens(const ApiContext& context) {
+Result<Response> list_tokens(const ApiContext& context, const Request& /*request*/) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   Json out = Json::array();
@@ -60,10 +60,12 @@ Result<Response> remove_token(const ApiContext& context, const Request& request)
 
 }  // namespace
 
-void add_access_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/skein/v1/access", [&c](const Request& r) { return create_token(c, r); });
-  router.add("GET", "/skein/v1/access", [&c](const Request&) { return list_tokens(c); });
-  router.add("DELETE", "/skein/v1/access/{name}", [&c](const Request& r) { return remove_token(c, r); });
+ApiRoutes access_routes() {
+  return {
+      {{"POST", "/skein/v1/access", "access create", Effect::command, {}, Body::json}, create_token},
+      {{"GET", "/skein/v1/access", "access ls", Effect::read}, list_tokens},
+      {{"DELETE", "/skein/v1/access/{name}", "access rm", Effect::command, kByName}, remove_token},
+  };
 }
 
 }  // namespace skein

@@ -77,6 +77,8 @@ void wait_until_end_is_known(const ApiContext& context, const ContainerRecord& a
 
 // `raw`: both streams as one, without frames, as for a terminal.
 Result<Response> attach(const ApiContext& context, const Request& request, bool raw) {
+  if (request.target.query.flag("logs"))
+    if (auto may = permit_of(request).ask_also("container logs"); !may) return may.refusal();
   auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
   const Query& query = request.target.query;
@@ -116,11 +118,17 @@ Result<Response> attach_web_socket(const ApiContext& context, const Request& req
   return opened;
 }
 
+Result<Response> attach_plainly(const ApiContext& context, const Request& request) {
+  return attach(context, request, false);
+}
+
 }  // namespace
 
-void add_attach_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/containers/{id}/attach", [&c](const Request& r) { return attach(c, r, false); });
-  router.add("GET", "/containers/{id}/attach/ws", [&c](const Request& r) { return attach_web_socket(c, r); });
+ApiRoutes attach_routes() {
+  return {
+      {{"POST", "/containers/{id}/attach", "container attach", Effect::act, kContainerId}, attach_plainly},
+      {{"GET", "/containers/{id}/attach/ws", "container attach", Effect::act, kContainerId}, attach_web_socket},
+  };
 }
 
 }  // namespace skein

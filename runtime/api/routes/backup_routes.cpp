@@ -23,7 +23,8 @@ const char* restore_kind_name(RestoreKind kind) {
   return kind == RestoreKind::replace ? "replace" : "unconfirmed";
 }
 
-Result<Response> restore(const ApiContext& context, const Request& request, RestoreKind kind) {
+template <RestoreKind kind>
+Result<Response> restore(const ApiContext& context, const Request& request) {
   const auto file = file_of(request);
   if (!file) return file.refusal();
   const auto outcome = context.node.restore(*file, request.target.query.get("advertise-addr"), kind);
@@ -37,16 +38,19 @@ Result<Response> reconnect(const ApiContext& context, const Request& request) {
   return plain_response(200);
 }
 
+constexpr RequestSubject kByFile{RequestSubject::Kind::name, "?file"};
+
 }  // namespace
 
-void add_backup_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/skein/v1/backup", [&c](const Request& r) { return backup(c, r); });
-  router.add("POST", "/skein/v1/restore", [&c](const Request& r) { return restore(c, r, RestoreKind::unconfirmed); });
-  // Paths and no parameter: a daemon of an earlier release would ignore a parameter, and replace the swarm in a drill.
-  router.add("POST", "/skein/v1/restore/drill", [&c](const Request& r) { return restore(c, r, RestoreKind::drill); });
-  router.add("POST", "/skein/v1/restore/replace",
-             [&c](const Request& r) { return restore(c, r, RestoreKind::replace); });
-  router.add("POST", "/skein/v1/reconnect", [&c](const Request& r) { return reconnect(c, r); });
+ApiRoutes backup_routes() {
+  return {
+      {{"POST", "/skein/v1/backup", "backup", Effect::act, kByFile}, backup},
+      {{"POST", "/skein/v1/restore", "restore", Effect::act, kByFile}, restore<RestoreKind::unconfirmed>},
+      // Paths and no parameter: an earlier release would ignore a parameter, and replace the swarm in a drill.
+      {{"POST", "/skein/v1/restore/drill", "restore", Effect::act, kByFile}, restore<RestoreKind::drill>},
+      {{"POST", "/skein/v1/restore/replace", "restore", Effect::act, kByFile}, restore<RestoreKind::replace>},
+      {{"POST", "/skein/v1/reconnect", "swarm join", Effect::act, {RequestSubject::Kind::name, "?addr"}}, reconnect},
+  };
 }
 
 }  // namespace skein

@@ -8,7 +8,9 @@
 #include "runtime/build/image_builder.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/images/digest.h"
+#include "runtime/images/json_read.h"
 #include "runtime/images/manifest.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -23,8 +25,8 @@ constexpr const char* kHubKey = "https://index.docker.io/v1/";
 Result<nlohmann::json> json_in(const Query& query, const char* key) {
   const std::string text = query.get(key);
   if (text.empty()) return nlohmann::json();
-  auto value = nlohmann::json::parse(text, nullptr, false);
-  if (value.is_discarded()) return Refusal{Errc::invalid, std::string{"invalid "} + key + ": not JSON"};
+  auto value = read_json(text);
+  if (!value) return Refusal{Errc::invalid, std::string{"invalid "} + key + ": " + value.refusal().text};
   return value;
 }
 
@@ -36,7 +38,7 @@ Result<AssignedTask> step_in(const ApiContext& context, const Query& query) {
         std::pair{"cpuperiod", "CpuPeriod"}, std::pair{"cpuquota", "CpuQuota"}, std::pair{"shmsize", "ShmSize"}}) {
     const std::string text = query.get(key);
     if (text.empty() || text == "0") continue;
-    const auto value = nlohmann::json::parse(text, nullptr, false);
+    const auto value = json_or_null(text);
     if (!value.is_number_integer()) return Refusal{Errc::invalid, std::string{"invalid "} + key + " '" + text + "'"};
     host[field] = value;
   }
@@ -55,16 +57,19 @@ Result<AssignedTask> step_in(const ApiContext& context, const Query& query) {
   return std::move(wanted.task);
 }
 
-// X-Registry-Config: {"host": {"username": ..., "password": ...}}; ignored if it cannot be read, as Docker does.
-std::function<RegistryCredentials(const std::string&)> credentials_in(const Request& request) {
+using CredentialsOf = std::function<RegistryCredentials(const std::string& registry)>;
+
+// X-Registry-Config: {"host": {"username": ..., "password": ...}}; ignored if it is not JSON, as Docker does.
+Result<CredentialsOf> credentials_in(const Request& request) {
   const auto decoded = from_base64url(request.header("X-Registry-Config"));
-  const auto all = nlohmann::json::parse(decoded.value_or("{}"), nullptr, false);
-  return [all](const std::string& registry) {
-    const auto found = all.is_object() ? all.find(registry.empty() ? kHubKey : registry) : all.end();
-    if (!all.is_object() || found == all.end() || !found->is_object()) return RegistryCredentials{};
-    return RegistryCredentials{found->value("username", ""), found->value("password", ""),
-                               found->value("identitytoken", ""), found->value("registrytoken", "")};
-  };
+  JsonFault fault;
+  auto read = read_json(decoded.value_or("{}"), {}, &fault);
+  if (fault.kind == JsonFault::Kind::limit) return invalid("invalid X-Registry-Config header: " + read.refusal().text);
+  return CredentialsOf{[all = read ? *std::move(read) : nlohmann::json()](const std::string& registry) {
+    const nlohmann::json& found = images::member(all, registry.empty() ? kHubKey : registry.c_str());
+    return RegistryCredentials{images::text_at(found, "username"), images::text_at(found, "password"),
+                               images::text_at(found, "identitytoken"), images::text_at(found, "registrytoken")};
+  }};
 }
 
 Result<build::BuildOptions> options_in(const ApiContext& context, const Request& request) {
@@ -99,7 +104,9 @@ Result<build::BuildOptions> options_in(const ApiContext& context, const Request&
   auto step = step_in(context, query);
   if (!step) return step.refusal();
   options.step = std::move(*step);
-  options.credentials = credentials_in(request);
+  auto credentials = credentials_in(request);
+  if (!credentials) return credentials.refusal();
+  options.credentials = *std::move(credentials);
   return options;
 }
 
@@ -185,14 +192,18 @@ Result<Response> build_image(const ApiContext& context, const Request& request) 
   return response;
 }
 
+// `docker system prune` calls it with the others. The builder's cache consists of images, which image prune removes.
+Result<Response> prune_builds(const ApiContext& /*context*/, const Request& /*request*/) {
+  return json_response(Json{{"CachesDeleted", Json::array()}, {"SpaceReclaimed", 0}});
+}
+
 }  // namespace
 
-void add_build_routes(Router& router, const ApiContext& c) {
-  // `docker system prune` calls it with the others. The builder's cache consists of images, which image prune removes.
-  router.add("POST", "/build/prune", [](const Request&) -> Result<Response> {
-    return json_response(Json{{"CachesDeleted", Json::array()}, {"SpaceReclaimed", 0}});
-  });
-  router.add("POST", "/build", [&c](const Request& r) { return build_image(c, r); });
+ApiRoutes build_routes() {
+  return {
+      {{"POST", "/build/prune", "builder prune", Effect::act}, prune_builds},
+      {{"POST", "/build", "image build", Effect::act, {RequestSubject::Kind::name, "?t"}, Body::archive}, build_image},
+  };
 }
 
 }  // namespace skein

@@ -12,6 +12,7 @@
 #include "runtime/containers/files/archive_packer.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/config_changes.h"
+#include "runtime/images/json_read.h"
 
 namespace skein {
 namespace {
@@ -82,9 +83,7 @@ Result<DerivedImage> derived(const ApiContext& context, const ContainerRecord& c
                              const nlohmann::json& sent) {
   const auto base = context.images.find(container.image_id);
   nlohmann::json config = image_config_of(container, base ? base->config.env : std::vector<std::string>{}, sent);
-  const auto env =
-      config["Env"].is_array() ? config["Env"].get<std::vector<std::string>>() : std::vector<std::string>{};
-  const auto changes = build::expand_changes(query.all("changes"), env);
+  const auto changes = build::expand_changes(query.all("changes"), images::texts_at(config, "Env"));
   if (!changes) return changes.refusal();
   if (auto fine = images::apply_changes(*changes, config); !fine) return fine.refusal();
   DerivedImage out;
@@ -120,10 +119,18 @@ Result<Response> commit(const ApiContext& context, const Request& request) {
 
 }  // namespace
 
-void add_change_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/containers/{id}/changes", [&c](const Request& r) { return diff(c, r); });
-  router.add("GET", "/containers/{id}/export", [&c](const Request& r) { return export_files(c, r); });
-  router.add("POST", "/commit", [&c](const Request& r) { return commit(c, r); });
+ApiRoutes change_routes() {
+  return {
+      {{"GET", "/containers/{id}/changes", "container changes", Effect::read, kContainerId}, diff},
+      {{"GET", "/containers/{id}/export", "container export", Effect::act, kContainerId}, export_files},
+      {{"POST",
+        "/commit",
+        "container commit",
+        Effect::act,
+        {RequestSubject::Kind::container, "?container"},
+        Body::json},
+       commit},
+  };
 }
 
 }  // namespace skein

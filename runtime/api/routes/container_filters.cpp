@@ -63,7 +63,7 @@ Result<void> ContainerFilters::check_words() const {
   if (auto fine = check(filters_, "status", kStates); !fine) return fine;
   if (auto fine = check(filters_, "health", kHealths); !fine) return fine;
   for (const std::string& code : filters_.values("exited"))
-    if (!RE2::FullMatch(code, "-?\\d+")) return invalid("exited", code);
+    if (static const RE2 kNumber{"-?\\d+"}; !RE2::FullMatch(code, kNumber)) return invalid("exited", code);
   return {};
 }
 
@@ -91,8 +91,8 @@ Result<void> ContainerFilters::read_ports(const char* key, std::vector<PortRange
   for (const std::string& typed : filters_.values(key)) {
     PortRange range;
     std::string last, protocol;
-    if (!RE2::FullMatch(typed, R"((\d{1,5})(?:-(\d{1,5}))?(?:/(tcp|udp|sctp))?)", &range.first, &last, &protocol))
-      return invalid(key, typed);
+    static const RE2 kRange{R"((\d{1,5})(?:-(\d{1,5}))?(?:/(tcp|udp|sctp))?)"};
+    if (!RE2::FullMatch(typed, kRange, &range.first, &last, &protocol)) return invalid(key, typed);
     range.last = last.empty() ? range.first : static_cast<std::uint32_t>(std::stoul(last));
     range.protocol = protocol.empty() ? "tcp" : protocol;
     into.push_back(std::move(range));
@@ -159,7 +159,8 @@ bool ContainerFilters::has_port(const ContainerRecord& container) const {
   for (const auto& [port, unused] : exposed.items()) {
     std::uint32_t number = 0;
     std::string protocol;
-    if (RE2::FullMatch(port, R"((\d+)(?:/(\w+))?)", &number, &protocol) &&
+    static const RE2 kPort{R"((\d+)(?:/(\w+))?)"};
+    if (RE2::FullMatch(port, kPort, &number, &protocol) &&
         covers(exposed_, number, protocol.empty() ? "tcp" : protocol))
       return true;
   }

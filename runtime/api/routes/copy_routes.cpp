@@ -46,7 +46,7 @@ void tell_copy(const ApiContext& context, const Request& request, const char* ac
   if (const auto container = context.containers.find(request.capture("id"))) context.tell(*container, action);
 }
 
-Result<Response> read(const ApiContext& context, const Request& request) {
+Result<Response> read_archive(const ApiContext& context, const Request& request) {
   auto wanted = asked(context, request);
   if (!wanted) return wanted.refusal();
   const auto found = stat_path(wanted->files.path(), wanted->path);
@@ -80,7 +80,7 @@ Result<images::OverRules> rules_of(const ApiContext& context, const Request& req
   return rules;
 }
 
-Result<Response> write(const ApiContext& context, const Request& request) {
+Result<Response> write_archive(const ApiContext& context, const Request& request) {
   const auto wanted = asked(context, request);
   if (!wanted) return wanted.refusal();
   auto rules = rules_of(context, request, wanted->files.path());
@@ -94,10 +94,12 @@ Result<Response> write(const ApiContext& context, const Request& request) {
 
 }  // namespace
 
-void add_copy_routes(Router& router, const ApiContext& c) {
-  router.add("HEAD", "/containers/{id}/archive", [&c](const Request& r) { return read(c, r); });
-  router.add("GET", "/containers/{id}/archive", [&c](const Request& r) { return read(c, r); });
-  router.add("PUT", "/containers/{id}/archive", [&c](const Request& r) { return write(c, r); });
+ApiRoutes copy_routes() {
+  return {
+      {{"HEAD", "/containers/{id}/archive", "container cp", Effect::step, kContainerId}, read_archive},
+      {{"GET", "/containers/{id}/archive", "container cp", Effect::act, kContainerId}, read_archive},
+      {{"PUT", "/containers/{id}/archive", "container cp", Effect::act, kContainerId, Body::archive}, write_archive},
+  };
 }
 
 }  // namespace skein

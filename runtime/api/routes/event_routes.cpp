@@ -194,8 +194,10 @@ Result<Response> events(const ApiContext& context, const Request& request) {
 
 }  // namespace
 
-void add_event_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/events", [&c](const Request& r) { return events(c, r); });
+ApiRoutes event_routes() {
+  return {
+      {{"GET", "/events", "system events", Effect::read}, events},
+  };
 }
 
 }  // namespace skein

@@ -3,12 +3,13 @@
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/log_frames.h"
 #include "runtime/api/streams/stream_pump.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
 
 TerminalSize size_of(const JsonReader& from) {
-  const nlohmann::json size = nlohmann::json::parse(from.raw("ConsoleSize"), nullptr, false);
+  const nlohmann::json size = json_or_null(from.raw("ConsoleSize"));
   const bool given = size.is_array() && size.size() == 2 && size[0].is_number() && size[1].is_number();
   return given ? TerminalSize{size[0].get<std::uint16_t>(), size[1].get<std::uint16_t>()} : TerminalSize{};
 }
@@ -122,18 +123,24 @@ Result<Response> inspect_exec(const ApiContext& context, const Request& request)
                             {"Pid", exec->pid}});
 }
 
+Result<Response> resize_exec(const ApiContext& context, const Request& request) {
+  return resize(request, [&](const std::string& id, TerminalSize size) { return context.live.resize_exec(id, size); });
+}
+
+Result<Response> resize_container(const ApiContext& context, const Request& request) {
+  return resize(request, [&](const std::string& id, TerminalSize size) { return context.live.resize(id, size); });
+}
+
 }  // namespace
 
-void add_exec_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/containers/{id}/exec", [&c](const Request& r) { return create_exec(c, r); });
-  router.add("POST", "/exec/{id}/start", [&c](const Request& r) { return start_exec(c, r); });
-  router.add("GET", "/exec/{id}/json", [&c](const Request& r) { return inspect_exec(c, r); });
-  router.add("POST", "/exec/{id}/resize", [&c](const Request& r) {
-    return resize(r, [&c](const std::string& id, TerminalSize size) { return c.live.resize_exec(id, size); });
-  });
-  router.add("POST", "/containers/{id}/resize", [&c](const Request& r) {
-    return resize(r, [&c](const std::string& id, TerminalSize size) { return c.live.resize(id, size); });
-  });
+ApiRoutes exec_routes() {
+  return {
+      {{"POST", "/containers/{id}/exec", "container exec", Effect::step, kContainerId, Body::json}, create_exec},
+      {{"POST", "/exec/{id}/start", "container exec", Effect::act, kExecId, Body::json}, start_exec},
+      {{"GET", "/exec/{id}/json", "exec inspect", Effect::read, kExecId}, inspect_exec},
+      {{"POST", "/exec/{id}/resize", "container exec", Effect::step, kExecId}, resize_exec},
+      {{"POST", "/containers/{id}/resize", "container attach", Effect::step, kContainerId}, resize_container},
+  };
 }
 
 }  // namespace skein

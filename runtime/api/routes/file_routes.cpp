@@ -8,14 +8,13 @@ namespace {
 
 // Secrets and configs differ in their words, their commands and in whether data is shown.
 struct Kind {
-  const char* path;  // "/secrets"
   bool secret;
   std::vector<FilePtr> (View::*all)() const;
   Result<FilePtr> (View::*find)(std::string_view) const;
 };
 
-constexpr Kind kSecrets{"/secrets", true, &View::secrets, &View::find_secret};
-constexpr Kind kConfigs{"/configs", false, &View::configs, &View::find_config};
+constexpr Kind kSecrets{true, &View::secrets, &View::find_secret};
+constexpr Kind kConfigs{false, &View::configs, &View::find_config};
 
 Json named_driver(const std::string& name, const Labels& options) {
   Json out{{"Name", name}};
@@ -67,13 +66,12 @@ Result<SentFile> sent_file(const Request& request, const Kind& kind) {
   const JsonReader from{*body, kind.secret ? "SecretSpec" : "ConfigSpec", fault};
   SentFile sent{spec_from_json(from), from.bytes("Data"), from.has("Data")};
   refuse_unsupported(from, kFileUnsupported);
-  if (const std::string& driver = sent.spec.templating(); !driver.empty() && driver != "golang")
-    from.complain("Templating.Name \"" + driver + "\" is not supported: the only template driver is golang");
   if (auto fine = fault.result(); !fine) return fine.refusal();
   return sent;
 }
 
-Result<Response> list(const Kind& kind, const ApiContext& context, const Request& request) {
+template <const Kind& kind>
+Result<Response> list_files(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto filters = Filters::parse(request.target.query.get("filters"), {"id", "label", "name", "names"});
@@ -95,7 +93,8 @@ Result<FilePtr> find(const Kind& kind, Gateway& gateway, const Request& request)
   return read(gateway, [&](const View& view) { return (view.*kind.find)(request.capture("id")); });
 }
 
-Result<Response> inspect(const Kind& kind, const ApiContext& context, const Request& request) {
+template <const Kind& kind>
+Result<Response> inspect_file(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto file = find(kind, **gateway, request);
@@ -111,7 +110,8 @@ void fill_create(Create* into, SentFile& sent) {
   into->set_data(std::move(sent.data));
 }
 
-Result<Response> create(const Kind& kind, const ApiContext& context, const Request& request) {
+template <const Kind& kind>
+Result<Response> create_file(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto sent = sent_file(request, kind);
@@ -134,7 +134,8 @@ void fill_relabel(Relabel* into, SentFile& sent, std::uint64_t revision) {
   into->set_data(std::move(sent.data));
 }
 
-Result<Response> update(const Kind& kind, const ApiContext& context, const Request& request) {
+template <const Kind& kind>
+Result<Response> update_file(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto revision = revision_of(request);
@@ -155,7 +156,8 @@ Result<Response> update(const Kind& kind, const ApiContext& context, const Reque
   return plain_response(200);
 }
 
-Result<Response> remove(const Kind& kind, const ApiContext& context, const Request& request) {
+template <const Kind& kind>
+Result<Response> remove_file(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto file = find(kind, **gateway, request);
@@ -171,15 +173,19 @@ Result<Response> remove(const Kind& kind, const ApiContext& context, const Reque
 
 }  // namespace
 
-void add_file_routes(Router& router, const ApiContext& c) {
-  for (const Kind* kind : {&kSecrets, &kConfigs}) {
-    const std::string path = kind->path;
-    router.add("GET", path, [&c, kind](const Request& r) { return list(*kind, c, r); });
-    router.add("POST", path + "/create", [&c, kind](const Request& r) { return create(*kind, c, r); });
-    router.add("GET", path + "/{id}", [&c, kind](const Request& r) { return inspect(*kind, c, r); });
-    router.add("POST", path + "/{id}/update", [&c, kind](const Request& r) { return update(*kind, c, r); });
-    router.add("DELETE", path + "/{id}", [&c, kind](const Request& r) { return remove(*kind, c, r); });
-  }
+ApiRoutes file_routes() {
+  return {
+      {{"GET", "/secrets", "secret ls", Effect::read}, list_files<kSecrets>},
+      {{"POST", "/secrets/create", "secret create", Effect::command, {}, Body::json}, create_file<kSecrets>},
+      {{"GET", "/secrets/{id}", "secret inspect", Effect::read, kById}, inspect_file<kSecrets>},
+      {{"POST", "/secrets/{id}/update", "secret update", Effect::command, kById, Body::json}, update_file<kSecrets>},
+      {{"DELETE", "/secrets/{id}", "secret rm", Effect::command, kById}, remove_file<kSecrets>},
+      {{"GET", "/configs", "config ls", Effect::read}, list_files<kConfigs>},
+      {{"POST", "/configs/create", "config create", Effect::command, {}, Body::json}, create_file<kConfigs>},
+      {{"GET", "/configs/{id}", "config inspect", Effect::read, kById}, inspect_file<kConfigs>},
+      {{"POST", "/configs/{id}/update", "config update", Effect::command, kById, Body::json}, update_file<kConfigs>},
+      {{"DELETE", "/configs/{id}", "config rm", Effect::command, kById}, remove_file<kConfigs>},
+  };
 }
 
 }  // namespace skein

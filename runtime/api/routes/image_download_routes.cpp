@@ -1,4 +1,6 @@
 // docker save and docker push.
+#include <set>
+
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/progress_stream.h"
@@ -18,13 +20,34 @@ Response archive_of(const ApiContext& context, std::vector<std::string> names) {
   return response;
 }
 
+// A name without a tag stands for all tags of the repository.
+Result<void> ask_about_images(const ApiContext& context, const Request& request,
+                              const std::vector<std::string>& names) {
+  std::set<std::string> repositories;
+  for (const std::string& name : names) {
+    if (const auto image = context.images.find(name))
+      if (auto may = permit_of(request).ask_about(object_of(*image, name)); !may) return may;
+    const std::string shown = shown_reference(name);
+    if (name.find_first_of(":@", name.rfind('/') + 1) == std::string::npos)
+      repositories.insert(shown.substr(0, shown.rfind(':')));
+  }
+  if (repositories.empty()) return {};
+  for (const Image& image : context.images.list())
+    for (const std::string& tag : image.tags)
+      if (repositories.contains(tag.substr(0, tag.rfind(':'))))
+        if (auto may = permit_of(request).ask_about(object_of(image, tag)); !may) return may;
+  return {};
+}
+
 Result<Response> save(const ApiContext& context, const Request& request) {
+  if (auto may = ask_about_images(context, request, {request.capture("name")}); !may) return may.refusal();
   return archive_of(context, {request.capture("name")});
 }
 
 Result<Response> save_several(const ApiContext& context, const Request& request) {
   const std::vector<std::string> names = request.target.query.all("names");
   if (names.empty()) return Refusal{Errc::invalid, "no images to save"};
+  if (auto may = ask_about_images(context, request, names); !may) return may.refusal();
   return archive_of(context, names);
 }
 
@@ -38,6 +61,7 @@ Result<Response> push(const ApiContext& context, const Request& request) {
   const PushRequest wanted{tag.empty() ? name : name + ":" + tag,
                            tag.empty() && name.find(':', name.rfind('/') + 1) == std::string::npos,
                            std::move(*credentials)};
+  if (auto may = ask_about_images(context, request, {wanted.reference}); !may) return may.refusal();
   return progress_stream([&context, wanted, name](const Progress& progress) -> Result<void> {
     if (auto pushed = context.images.push(wanted, progress); !pushed) return pushed;
     context.tell_image(shown_reference(wanted.reference), name, "push");
@@ -47,10 +71,12 @@ Result<Response> push(const ApiContext& context, const Request& request) {
 
 }  // namespace
 
-void add_image_download_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/images/get", [&c](const Request& r) { return save_several(c, r); });
-  router.add("GET", "/images/{name...}/get", [&c](const Request& r) { return save(c, r); });
-  router.add("POST", "/images/{name...}/push", [&c](const Request& r) { return push(c, r); });
+ApiRoutes image_download_routes() {
+  return {
+      {{"GET", "/images/get", "image save", Effect::disclose}, save_several},
+      {{"GET", "/images/{name...}/get", "image save", Effect::disclose, kImageName}, save},
+      {{"POST", "/images/{name...}/push", "image push", Effect::act, kByName}, push},
+  };
 }
 
 }  // namespace skein

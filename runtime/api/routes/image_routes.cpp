@@ -167,11 +167,13 @@ std::vector<std::string> spare_names(const ApiContext& context, const Image& ima
   return spare;
 }
 
-void prune_names(const ApiContext& context, const Image& image, Json& deleted) {
+void prune_names(const ApiContext& context, const Request& request, const Image& image, Json& deleted) {
   const auto user = [&](const std::string& id) { return user_of(context, id); };
   for (const std::string& name : spare_names(context, image))
-    if (const auto removed = context.images.remove(name, false, user))
+    if (const auto removed = context.images.remove(name, false, user)) {
       put_removed(deleted, context, image.id, *removed);
+      permit_of(request).note_pruned({"image", image.id, name, {}});
+    }
 }
 
 // Images without a name, or with dangling=false all that no container has, and further names of the others.
@@ -187,8 +189,11 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   for (const Image& image : context.images.list()) {
     const bool kept = image.intermediate || (*dangling && !image.tags.empty()) || created_ns(image) >= until->ns;
     if (kept || !filters->labels("label", labels_of(image))) continue;
-    if (!user_of(context, image.id).empty()) {
-      prune_names(context, image, deleted);
+    const bool is_used = !user_of(context, image.id).empty();
+    if (is_used && spare_names(context, image).empty()) continue;
+    if (!permit_of(request).ask_to_prune("image rm", object_of(image))) continue;
+    if (is_used) {
+      prune_names(context, request, image, deleted);
       continue;
     }
     const auto removed = context.images.remove(image.id, true, [&](const std::string& id) {
@@ -198,6 +203,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
     });
     if (!removed) continue;
     put_removed(deleted, context, image.id, *removed);
+    permit_of(request).note_pruned(object_of(image));
     if (!removed->deleted.empty()) freed += image.size_bytes;
   }
   return json_response(Json{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}});
@@ -218,14 +224,16 @@ Result<Response> distribution(const ApiContext& context, const Request& request)
 
 }  // namespace
 
-void add_image_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/images/json", [&c](const Request& r) { return list_images(c, r); });
-  router.add("GET", "/images/{name...}/json", [&c](const Request& r) { return inspect_image(c, r); });
-  router.add("GET", "/images/{name...}/history", [&c](const Request& r) { return history(c, r); });
-  router.add("POST", "/images/{name...}/tag", [&c](const Request& r) { return tag(c, r); });
-  router.add("POST", "/images/prune", [&c](const Request& r) { return prune_images(c, r); });
-  router.add("DELETE", "/images/{name...}", [&c](const Request& r) { return remove_image(c, r); });
-  router.add("GET", "/distribution/{name...}/json", [&c](const Request& r) { return distribution(c, r); });
+ApiRoutes image_routes() {
+  return {
+      {{"GET", "/images/json", "image ls", Effect::read}, list_images},
+      {{"GET", "/images/{name...}/json", "image inspect", Effect::read, kImageName}, inspect_image},
+      {{"GET", "/images/{name...}/history", "image history", Effect::read, kImageName}, history},
+      {{"POST", "/images/{name...}/tag", "image tag", Effect::act, kImageName}, tag},
+      {{"POST", "/images/prune", "image prune", Effect::act}, prune_images},
+      {{"DELETE", "/images/{name...}", "image rm", Effect::act, kImageName}, remove_image},
+      {{"GET", "/distribution/{name...}/json", "image inspect", Effect::read, kByName}, distribution},
+  };
 }
 
 }  // namespace skein

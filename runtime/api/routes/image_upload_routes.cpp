@@ -56,6 +56,7 @@ Result<Response> pull(const ApiContext& context, const Request& request) {
 
 Result<Response> import(const ApiContext& context, const Request& request) {
   const Query& query = request.target.query;
+  if (query.get("fromSrc").empty()) return Refusal{Errc::invalid, "either fromImage or fromSrc must be given"};
   if (query.get("fromSrc") != "-")
     return Refusal{Errc::unimplemented, "importing from a URL is not supported: send the archive as the body"};
   auto changes = build::expand_changes(query.all("changes"), {});
@@ -70,13 +71,6 @@ Result<Response> import(const ApiContext& context, const Request& request) {
     progress({{"status", *id}});
     return {};
   });
-}
-
-Result<Response> create_upload(const ApiContext& context, const Request& request) {
-  const Query& query = request.target.query;
-  if (!query.get("fromImage").empty()) return pull(context, request);
-  if (!query.get("fromSrc").empty()) return import(context, request);
-  return Refusal{Errc::invalid, "either fromImage or fromSrc must be given"};
 }
 
 // "Loaded image: bb:1", "Loaded image ID: sha256:..."
@@ -116,9 +110,14 @@ Result<Response> load(const ApiContext& context, const Request& request) {
 
 }  // namespace
 
-void add_image_upload_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/images/create", [&c](const Request& r) { return create_upload(c, r); });
-  router.add("POST", "/images/load", [&c](const Request& r) { return load(c, r); });
+ApiRoutes image_upload_routes() {
+  return {
+      {{"POST", "/images/create?fromImage", "image pull", Effect::act, {RequestSubject::Kind::name, "?fromImage"}},
+       pull},
+      {{"POST", "/images/create", "image import", Effect::act, {RequestSubject::Kind::name, "?repo"}, Body::archive},
+       import},
+      {{"POST", "/images/load", "image load", Effect::act, {}, Body::archive}, load},
+  };
 }
 
 }  // namespace skein

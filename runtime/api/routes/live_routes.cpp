@@ -246,7 +246,8 @@ Result<Response> stats(const ApiContext& context, const Request& request) {
   return response;
 }
 
-Result<Response> pause_container(const ApiContext& context, const Request& request, bool paused) {
+template <bool paused>
+Result<Response> pause_container(const ApiContext& context, const Request& request) {
   const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
   if (auto done = context.live.pause(container->id, paused); !done) return done.refusal();
@@ -256,17 +257,19 @@ Result<Response> pause_container(const ApiContext& context, const Request& reque
 
 }  // namespace
 
-void add_live_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/containers/{id}/kill", [&c](const Request& r) { return kill(c, r); });
-  router.add("POST", "/containers/{id}/stop", [&c](const Request& r) { return stop(c, r); });
-  router.add("POST", "/containers/{id}/restart", [&c](const Request& r) { return restart(c, r); });
-  router.add("POST", "/containers/{id}/pause", [&c](const Request& r) { return pause_container(c, r, true); });
-  router.add("POST", "/containers/{id}/unpause", [&c](const Request& r) { return pause_container(c, r, false); });
-  router.add("POST", "/containers/{id}/wait", [&c](const Request& r) { return wait(c, r); });
-  router.add("DELETE", "/containers/{id}", [&c](const Request& r) { return remove_live(c, r); });
-  router.add("DELETE", "/containers/{id}/{alias}", [&c](const Request& r) { return remove_link(c, r); });
-  router.add("GET", "/containers/{id}/top", [&c](const Request& r) { return top(c, r); });
-  router.add("GET", "/containers/{id}/stats", [&c](const Request& r) { return stats(c, r); });
+ApiRoutes live_routes() {
+  return {
+      {{"POST", "/containers/{id}/kill", "container kill", Effect::act, kContainerId}, kill},
+      {{"POST", "/containers/{id}/stop", "container stop", Effect::act, kContainerId}, stop},
+      {{"POST", "/containers/{id}/restart", "container restart", Effect::act, kContainerId}, restart},
+      {{"POST", "/containers/{id}/pause", "container pause", Effect::act, kContainerId}, pause_container<true>},
+      {{"POST", "/containers/{id}/unpause", "container unpause", Effect::act, kContainerId}, pause_container<false>},
+      {{"POST", "/containers/{id}/wait", "container wait", Effect::read, kContainerId}, wait},
+      {{"DELETE", "/containers/{id}", "container rm", Effect::act, kContainerId}, remove_live},
+      {{"DELETE", "/containers/{id}/{alias}", "container rm", Effect::act, kContainerId}, remove_link},
+      {{"GET", "/containers/{id}/top", "container top", Effect::read, kContainerId}, top},
+      {{"GET", "/containers/{id}/stats", "container stats", Effect::read, kContainerId}, stats},
+  };
 }
 
 }  // namespace skein

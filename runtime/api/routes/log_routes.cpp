@@ -1,3 +1,4 @@
+#include "runtime/api/reader_gateway.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/log_frames.h"
 #include "runtime/api/streams/service_logs.h"
@@ -27,7 +28,8 @@ Result<Response> container_logs(const ApiContext& context, const Request& reques
 }
 
 Response scope_logs(const ApiContext& context, const Request& request, const LogScope& scope, bool tty,
-                    const LogQuestion& question) {
+                    LogQuestion question) {
+  if (request.peer.reads_only && hides_values(context.gateway().get())) question.details = false;  // --log-opt env=
   Response response;
   response.content_type = log_content_type(request, tty);
   response.stream = [&context, scope, tty, question](OutStream& out) {
@@ -63,10 +65,12 @@ Result<Response> task_logs(const ApiContext& context, const Request& request) {
 
 }  // namespace
 
-void add_log_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/containers/{id}/logs", [&c](const Request& r) { return container_logs(c, r); });
-  router.add("GET", "/services/{id}/logs", [&c](const Request& r) { return service_logs(c, r); });
-  router.add("GET", "/tasks/{id}/logs", [&c](const Request& r) { return task_logs(c, r); });
+ApiRoutes log_routes() {
+  return {
+      {{"GET", "/containers/{id}/logs", "container logs", Effect::disclose, kContainerId}, container_logs},
+      {{"GET", "/services/{id}/logs", "service logs", Effect::disclose, kServiceId}, service_logs},
+      {{"GET", "/tasks/{id}/logs", "service logs", Effect::disclose, kTaskId}, task_logs},
+  };
 }
 
 }  // namespace skein

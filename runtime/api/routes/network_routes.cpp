@@ -2,6 +2,7 @@
 #include <limits>
 #include <optional>
 
+#include "runtime/api/command_checks.h"
 #include "runtime/api/filters.h"
 #include "runtime/api/json/containers/standalone_json.h"
 #include "runtime/api/json/network_json.h"
@@ -77,6 +78,10 @@ bool is_dangling(const ApiContext& context, Gateway* gateway, const ShownNetwork
   if (!gateway) return false;
   const NetworkUsers users = read(*gateway, [&](const View& view) { return users_of(view, *network.swarm); });
   return users.users.empty() && users.services.empty() && users.attaching.empty();
+}
+
+AccessObject object_of(const ShownNetwork& network) {
+  return {"network", network.id, network.name, label_map(network.labels)};
 }
 
 Json to_json(const ShownNetwork& network) {
@@ -180,18 +185,6 @@ Result<void> check_name_is_free(const ApiContext& context, const std::string& na
   return {};
 }
 
-Result<void> check_name_and_driver(const NetworkSpec& spec) {
-  const std::string &name = spec.name(), &driver = spec.driver();
-  if (name == "bridge" || name == "host" || name == "none" || name == "default")
-    return Refusal{Errc::forbidden, "operation is not permitted on predefined " + name + " network"};
-  if (name.empty()) return Refusal{Errc::invalid, "invalid name: name is empty"};
-  if (driver == "host" || driver == "null")
-    return Refusal{Errc::forbidden, "only one instance of \"" + driver + "\" network is allowed"};
-  if (is_local(spec) || driver == "overlay") return {};
-  return Refusal{Errc::not_found, "could not find plugin " + driver + " in v1 plugin registry: plugin not found: the " +
-                                      "available drivers are bridge, ipvlan, macvlan and overlay"};
-}
-
 // --config-only and --config-from each give a part of a network's settings.
 Result<void> check_config_options(const JsonReader& from, const NetworkSpec& spec) {
   const auto forbidden = [](const char* text) { return Refusal{Errc::forbidden, text}; };
@@ -236,7 +229,9 @@ Result<Response> create_network(const ApiContext& context, const Request& reques
   NetworkSpec spec = network_spec_from_json(from);
   const bool config_only = from.flag("ConfigOnly");
   if (auto fine = fault.result(); !fine) return fine.refusal();
-  if (auto known = check_name_and_driver(spec); !known) return known.refusal();
+  if (auto may = permit_of(request).ask_about({"network", {}, spec.name(), label_map(spec.labels())}); !may)
+    return may.refusal();
+  if (auto known = check_network_name_and_driver(spec); !known) return known.refusal();
   if (auto fine = check_config_options(from, spec); !fine) return fine.refusal();
   if (auto free = check_name_is_free(context, spec.name()); !free) return free.refusal();
   if (config_only) spec.set_driver("null");
@@ -328,6 +323,7 @@ Result<Rewiring> read_rewiring(const ApiContext& context, const Request& request
   if (!id) return id.refusal();
   const auto container = locked_container(context, typed);
   if (!container) return container.refusal();
+  if (auto may = permit_of(request).ask_about(object_of(*container)); !may) return may.refusal();
   if (auto may = may_rewire(*container); !may) return may.refusal();
   Rewiring out{*container, wanted, {}, false};
   out.network.set_network_id(*id);
@@ -420,27 +416,35 @@ Result<Response> prune_networks(const ApiContext& context, const Request& reques
     const std::int64_t created_at_ns = network.swarm ? network.swarm->created_at_ns() : network.local->created_at_ns;
     if (!named || (network.swarm && network.swarm->spec().ingress()) || created_at_ns >= born_before_ns) continue;
     if (!is_dangling(context, gateway.get(), network)) continue;
-    if (!network.swarm) {
-      if (remove_local(context, network)) deleted.push_back(network.name);
-      continue;
-    }
+    if (!permit_of(request).ask_to_prune("network rm", object_of(network))) continue;
     Command command;
     command.mutable_remove_network()->set_network_id(network.id);
-    if (submit(context, *gateway, std::move(command), request)) deleted.push_back(network.name);
+    if (network.swarm ? !submit(context, *gateway, std::move(command), request) : !remove_local(context, network))
+      continue;
+    permit_of(request).note_pruned(object_of(network));
+    deleted.push_back(network.name);
   }
   return json_response(Json{{"NetworksDeleted", std::move(deleted)}});
 }
 
 }  // namespace
 
-void add_network_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/networks", [&c](const Request& r) { return list_networks(c, r); });
-  router.add("POST", "/networks/create", [&c](const Request& r) { return create_network(c, r); });
-  router.add("POST", "/networks/prune", [&c](const Request& r) { return prune_networks(c, r); });
-  router.add("POST", "/networks/{id}/connect", [&c](const Request& r) { return connect(c, r); });
-  router.add("POST", "/networks/{id}/disconnect", [&c](const Request& r) { return disconnect(c, r); });
-  router.add("GET", "/networks/{id}", [&c](const Request& r) { return inspect_network(c, r); });
-  router.add("DELETE", "/networks/{id}", [&c](const Request& r) { return remove_network(c, r); });
+Result<AccessObject> find_network_object(const ApiContext& context, const std::string& typed) {
+  const auto network = find_network(all_networks(context, context.gateway().get()), typed);
+  if (!network) return network.refusal();
+  return object_of(*network);
+}
+
+ApiRoutes network_routes() {
+  return {
+      {{"GET", "/networks", "network ls", Effect::read}, list_networks},
+      {{"POST", "/networks/create", "network create", Effect::act, {}, Body::json}, create_network},
+      {{"POST", "/networks/prune", "network prune", Effect::act}, prune_networks},
+      {{"POST", "/networks/{id}/connect", "network connect", Effect::act, kNetworkId, Body::json}, connect},
+      {{"POST", "/networks/{id}/disconnect", "network disconnect", Effect::act, kNetworkId, Body::json}, disconnect},
+      {{"GET", "/networks/{id}", "network inspect", Effect::read, kNetworkId}, inspect_network},
+      {{"DELETE", "/networks/{id}", "network rm", Effect::act, kNetworkId}, remove_network},
+  };
 }
 
 }  // namespace skein

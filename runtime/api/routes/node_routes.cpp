@@ -84,11 +84,13 @@ Result<Response> remove_node(const ApiContext& context, const Request& request) 
 
 }  // namespace
 
-void add_node_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/nodes", [&c](const Request& r) { return list_nodes(c, r); });
-  router.add("GET", "/nodes/{id}", [&c](const Request& r) { return inspect_node(c, r); });
-  router.add("POST", "/nodes/{id}/update", [&c](const Request& r) { return update_node(c, r); });
-  router.add("DELETE", "/nodes/{id}", [&c](const Request& r) { return remove_node(c, r); });
+ApiRoutes node_routes() {
+  return {
+      {{"GET", "/nodes", "node ls", Effect::read}, list_nodes},
+      {{"GET", "/nodes/{id}", "node inspect", Effect::read, kById}, inspect_node},
+      {{"POST", "/nodes/{id}/update", "node update", Effect::command, kById, Body::json}, update_node},
+      {{"DELETE", "/nodes/{id}", "node rm", Effect::command, kById}, remove_node},
+  };
 }
 
 }  // namespace skein

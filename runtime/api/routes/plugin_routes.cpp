@@ -2,17 +2,26 @@
 #include "runtime/api/routes/routes.h"
 
 namespace skein {
+namespace {
+
+Result<Response> list_plugins(const ApiContext& /*context*/, const Request& request) {
+  const auto filters = Filters::parse(request.target.query.get("filters"), {"capability", "enable"});
+  if (!filters) return filters.refusal();
+  return json_response(Json::array());
+}
+
+Result<Response> inspect_plugin(const ApiContext& /*context*/, const Request& request) {
+  return Refusal{Errc::not_found, "plugin \"" + request.capture("name") + "\" not found"};
+}
+
+}  // namespace
 
 // There are no plugins; `docker inspect` and shell completion ask all the same.
-void add_plugin_routes(Router& router, const ApiContext&) {
-  router.add("GET", "/plugins", [](const Request& request) -> Result<Response> {
-    const auto filters = Filters::parse(request.target.query.get("filters"), {"capability", "enable"});
-    if (!filters) return filters.refusal();
-    return json_response(Json::array());
-  });
-  router.add("GET", "/plugins/{name...}/json", [](const Request& request) -> Result<Response> {
-    return Refusal{Errc::not_found, "plugin \"" + request.capture("name") + "\" not found"};
-  });
+ApiRoutes plugin_routes() {
+  return {
+      {{"GET", "/plugins", "plugin ls", Effect::read}, list_plugins},
+      {{"GET", "/plugins/{name...}/json", "plugin inspect", Effect::read, kByName}, inspect_plugin},
+  };
 }
 
 }  // namespace skein

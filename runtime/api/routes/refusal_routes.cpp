@@ -5,40 +5,38 @@
 namespace skein {
 namespace {
 
-struct Refused {
-  const char* method;
-  const char* pattern;
-  const char* why;
-};
-
 constexpr const char* kBuildKit =
     "this daemon has no BuildKit: DOCKER_BUILDKIT=0 docker build uses the built-in builder, and \"docker buildx create "
     "--driver docker-container --use\" runs BuildKit in a container";
 constexpr const char* kCheckpoint = "checkpoints of containers are not supported";
 constexpr const char* kPlugins = "plugins are not available";
 
-constexpr Refused kRefused[] = {
-    {"POST", "/session", kBuildKit},
-    {"POST", "/grpc", kBuildKit},
-    {"GET", "/images/search", "searching Docker Hub is not supported"},
-    {"GET", "/plugins/privileges", kPlugins},
-    {"POST", "/plugins/pull", kPlugins},
-    {"POST", "/plugins/create", kPlugins},
-    {"POST", "/plugins/{name...}/{action}", kPlugins},
-    {"DELETE", "/plugins/{name...}", kPlugins},
-    {"PUT", "/volumes/{name}", "cluster volumes need CSI plugins, which are not available"},
-    {"GET", "/containers/{id}/checkpoints", kCheckpoint},
-    {"POST", "/containers/{id}/checkpoints", kCheckpoint},
-    {"DELETE", "/containers/{id}/checkpoints/{checkpoint}", kCheckpoint},
-};
+constexpr const char* kSearch = "searching Docker Hub is not supported";
+constexpr const char* kClusterVolumes = "cluster volumes need CSI plugins, which are not available";
+
+template <const char* const& why>
+Result<Response> refuse_call(const ApiContext& /*context*/, const Request& /*request*/) {
+  return Refusal{Errc::unimplemented, why};
+}
 
 }  // namespace
 
-void add_refusal_routes(Router& router, const ApiContext&) {
-  for (const Refused& each : kRefused)
-    router.add(each.method, each.pattern, [why = each.why](const Request&) -> Result<Response> {
-      return Refusal{Errc::unimplemented, why};
-    });
+ApiRoutes refusal_routes() {
+  return {
+      {{"POST", "/session", "image build", Effect::refused}, refuse_call<kBuildKit>},
+      {{"POST", "/grpc", "image build", Effect::refused}, refuse_call<kBuildKit>},
+      {{"GET", "/images/search", "image search", Effect::refused}, refuse_call<kSearch>},
+      {{"GET", "/plugins/privileges", "plugin install", Effect::refused}, refuse_call<kPlugins>},
+      {{"POST", "/plugins/pull", "plugin install", Effect::refused}, refuse_call<kPlugins>},
+      {{"POST", "/plugins/create", "plugin create", Effect::refused}, refuse_call<kPlugins>},
+      {{"POST", "/plugins/{name...}/{action}", "plugin set", Effect::refused}, refuse_call<kPlugins>},
+      {{"DELETE", "/plugins/{name...}", "plugin rm", Effect::refused}, refuse_call<kPlugins>},
+      {{"PUT", "/volumes/{name}", "volume update", Effect::refused}, refuse_call<kClusterVolumes>},
+      {{"GET", "/containers/{id}/checkpoints", "checkpoint ls", Effect::refused}, refuse_call<kCheckpoint>},
+      {{"POST", "/containers/{id}/checkpoints", "checkpoint create", Effect::refused}, refuse_call<kCheckpoint>},
+      {{"DELETE", "/containers/{id}/checkpoints/{checkpoint}", "checkpoint rm", Effect::refused},
+       refuse_call<kCheckpoint>},
+  };
 }
 
 }  // namespace skein

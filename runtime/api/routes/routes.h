@@ -1,37 +1,47 @@
-// The engine API's routes, one function a resource group; docs/dev/design/engine-api.md lists what each covers.
+// The engine API's routes, one table a resource group; docs/dev/design/engine-api.md lists what each covers.
 //
-// Every action captures `context` by reference: it outlives the router. Threads: actions run on any, at once.
+// A row is all that is declared about an operation (runtime/http/operation.h). The context outlives the responses.
+// Threads: handlers run on any, at once.
 #pragma once
+#include <vector>
+
+#include "runtime/api/access_objects.h"
 #include "runtime/api/api_context.h"
-#include "runtime/http/router.h"
+#include "runtime/http/operation.h"
+#include "runtime/http/permit.h"
 
 namespace skein {
 
-void add_system_routes(Router& router, const ApiContext& context);
-void add_swarm_routes(Router& router, const ApiContext& context);
-void add_backup_routes(Router& router, const ApiContext& context);  // /skein/v1/backup, /skein/v1/restore
-void add_access_routes(Router& router, const ApiContext& context);  // /skein/v1/access
-void add_node_routes(Router& router, const ApiContext& context);
-void add_service_routes(Router& router, const ApiContext& context);
-void add_task_routes(Router& router, const ApiContext& context);
-void add_network_routes(Router& router, const ApiContext& context);
-void add_file_routes(Router& router, const ApiContext& context);  // secrets and configs
-void add_image_routes(Router& router, const ApiContext& context);
-void add_image_upload_routes(Router& router, const ApiContext& context);
-void add_image_download_routes(Router& router, const ApiContext& context);  // docker save, push
-void add_container_routes(Router& router, const ApiContext& context);
-void add_standalone_routes(Router& router, const ApiContext& context);  // docker create, start, rm, container prune
-void add_live_routes(Router& router, const ApiContext& context);        // kill, stop, wait, top, stats
-void add_exec_routes(Router& router, const ApiContext& context);        // exec, and terminals' sizes
-void add_attach_routes(Router& router, const ApiContext& context);
-void add_copy_routes(Router& router, const ApiContext& context);    // files into and out of containers
-void add_build_routes(Router& router, const ApiContext& context);   // docker build
-void add_change_routes(Router& router, const ApiContext& context);  // docker diff, export, commit
-void add_volume_routes(Router& router, const ApiContext& context);
-void add_plugin_routes(Router& router, const ApiContext& context);
-void add_log_routes(Router& router, const ApiContext& context);  // container, task and service logs
-void add_event_routes(Router& router, const ApiContext& context);
-void add_record_routes(Router& router, const ApiContext& context);   // /skein/v1/log
-void add_refusal_routes(Router& router, const ApiContext& context);  // what Docker has and this does not; last
+using ApiRoutes = std::vector<Route<ApiContext>>;
+
+ApiRoutes system_routes();
+ApiRoutes swarm_routes();
+ApiRoutes backup_routes();  // /skein/v1/backup, /skein/v1/restore
+ApiRoutes access_routes();  // /skein/v1/access
+ApiRoutes node_routes();
+ApiRoutes service_routes();
+ApiRoutes task_routes();
+ApiRoutes network_routes();
+ApiRoutes file_routes();  // secrets and configs
+ApiRoutes image_routes();
+ApiRoutes image_upload_routes();
+ApiRoutes image_download_routes();  // docker save, push
+ApiRoutes container_routes();
+ApiRoutes standalone_routes();  // docker create, start, rm, container prune
+ApiRoutes live_routes();        // kill, stop, wait, top, stats
+ApiRoutes exec_routes();        // exec, and terminals' sizes
+ApiRoutes attach_routes();
+ApiRoutes copy_routes();    // files into and out of containers
+ApiRoutes build_routes();   // docker build
+ApiRoutes change_routes();  // docker diff, export, commit
+ApiRoutes volume_routes();
+ApiRoutes plugin_routes();
+ApiRoutes log_routes();  // container, task and service logs
+ApiRoutes event_routes();
+ApiRoutes record_routes();   // /skein/v1/log
+ApiRoutes refusal_routes();  // what Docker has and this does not; last
+
+// Local or of the swarm; by id, name or prefix of an id.
+Result<AccessObject> find_network_object(const ApiContext& context, const std::string& typed);
 
 }  // namespace skein

@@ -7,7 +7,6 @@
 #include "runtime/api/json/service_support.h"
 #include "runtime/api/random_name.h"
 #include "runtime/api/routes/routes.h"
-#include "runtime/containers/oci/templates.h"
 
 namespace skein {
 namespace {
@@ -91,7 +90,6 @@ Result<ServiceSpec> spec_of(const Request& request, const ServiceSpec* set) {
   ServiceSpec spec = set ? changed_service_from_json(from, *set) : new_service_from_json(from);
   if (auto fine = fault.result(); !fine) return fine.refusal();
   drop_newer_fields(spec, version_of(request));
-  if (auto fine = check_templates(spec.task().container()); !fine) return fine.refusal();
   return spec;
 }
 
@@ -168,12 +166,16 @@ Result<Response> remove_service(const ApiContext& context, const Request& reques
 
 }  // namespace
 
-void add_service_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/services", [&c](const Request& r) { return list_services(c, r); });
-  router.add("POST", "/services/create", [&c](const Request& r) { return create_service(c, r); });
-  router.add("GET", "/services/{id}", [&c](const Request& r) { return inspect_service(c, r); });
-  router.add("POST", "/services/{id}/update", [&c](const Request& r) { return update_service(c, r); });
-  router.add("DELETE", "/services/{id}", [&c](const Request& r) { return remove_service(c, r); });
+ApiRoutes service_routes() {
+  return {
+      {{"GET", "/services", "service ls", Effect::read}, list_services},
+      {{"POST", "/services/create", "service create", Effect::command, {}, Body::json}, create_service},
+      {{"GET", "/services/{id}", "service inspect", Effect::read, kServiceId}, inspect_service},
+      {{"POST", "/services/{id}/update?rollback=previous", "service rollback", Effect::command, kServiceId, Body::json},
+       update_service},
+      {{"POST", "/services/{id}/update", "service update", Effect::command, kServiceId, Body::json}, update_service},
+      {{"DELETE", "/services/{id}", "service rm", Effect::command, kServiceId}, remove_service},
+  };
 }
 
 }  // namespace skein

@@ -107,11 +107,8 @@ Result<Response> create_standalone(const ApiContext& context, const Request& req
   const auto name = name_for(context, request.target.query.get("name"));
   if (!name) return name.refusal();
   if (auto whole = complete(context, *found, *wanted); !whole) return whole.refusal();
-  if (context.checks.act) {
-    std::map<std::string, std::string> labels;
-    for (const Label& label : wanted->task.spec().container().labels()) labels[label.key()] = label.value();
-    if (auto may = context.checks.act(caller_of(request), "container create", labels); !may) return may.refusal();
-  }
+  const AccessObject made_one{"container", {}, *name, label_map(wanted->task.spec().container().labels())};
+  if (auto may = permit_of(request).ask_about(made_one); !may) return may.refusal();
   wanted->task.set_id(context.random_id());
   wanted->task.set_service_name(*name);
   const auto made = context.plain.create(std::move(wanted->task));
@@ -171,13 +168,16 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
   Json deleted = Json::array();
   std::uint64_t freed = 0;
   for (const ContainerRecord& container : context.containers.list()) {
-    if (!is_standalone(container) || is_up(container) || container.created.ns >= until->ns ||
-        !filters->labels("label", container.task->spec().container().labels()))
+    if (!is_standalone(container) || is_up(container) || !container.set_aside.empty() ||
+        container.created.ns >= until->ns || !filters->labels("label", container.task->spec().container().labels()))
       continue;
+    const AccessObject object = object_of(container);
+    if (!permit_of(request).ask_to_prune("container rm", object)) continue;
     const std::uint64_t written = context.live.written_bytes(container.id) + log_disk_bytes(container.log_path);
     const auto now = context.plain.lock(container);
     if (!now || is_up(*now) || now->prepared) continue;  // prepared: `docker run` has attached, and starts it next
     if (!context.plain.remove(*now)) continue;
+    permit_of(request).note_pruned(object);
     deleted.push_back(container.id);
     freed += written;
   }
@@ -186,12 +186,21 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
 
 }  // namespace
 
-void add_standalone_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/containers/create", [&c](const Request& r) { return create_standalone(c, r); });
-  router.add("POST", "/containers/prune", [&c](const Request& r) { return prune_standalones(c, r); });
-  router.add("POST", "/containers/{id}/update", [&c](const Request& r) { return update_standalone(c, r); });
-  router.add("POST", "/containers/{id}/rename", [&c](const Request& r) { return rename_standalone(c, r); });
-  router.add("POST", "/containers/{id}/start", [&c](const Request& r) { return start_standalone(c, r); });
+ApiRoutes standalone_routes() {
+  return {
+      {{"POST",
+        "/containers/create",
+        "container create",
+        Effect::act,
+        {RequestSubject::Kind::name, "?name"},
+        Body::json},
+       create_standalone},
+      {{"POST", "/containers/prune", "container prune", Effect::act}, prune_standalones},
+      {{"POST", "/containers/{id}/update", "container update", Effect::act, kContainerId, Body::json},
+       update_standalone},
+      {{"POST", "/containers/{id}/rename", "container rename", Effect::act, kContainerId}, rename_standalone},
+      {{"POST", "/containers/{id}/start", "container start", Effect::act, kContainerId}, start_standalone},
+  };
 }
 
 }  // namespace skein

@@ -108,7 +108,7 @@ Result<ClusterPtr> cluster_of(Gateway& gateway) {
   return cluster;
 }
 
-Result<Response> inspect_swarm(const ApiContext& context) {
+Result<Response> inspect_swarm(const ApiContext& context, const Request& /*request*/) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto cluster = cluster_of(**gateway);
@@ -122,7 +122,7 @@ Result<Response> inspect_swarm(const ApiContext& context) {
   return json_response(out);
 }
 
-Result<Response> unlock_key(const ApiContext& context) {
+Result<Response> unlock_key(const ApiContext& context, const Request& /*request*/) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto cluster = cluster_of(**gateway);
@@ -206,14 +206,16 @@ Result<Response> update_swarm(const ApiContext& context, const Request& request)
 
 }  // namespace
 
-void add_swarm_routes(Router& router, const ApiContext& c) {
-  router.add("POST", "/swarm/init", [&c](const Request& r) { return init(c, r); });
-  router.add("POST", "/swarm/join", [&c](const Request& r) { return join(c, r); });
-  router.add("POST", "/swarm/leave", [&c](const Request& r) { return leave(c, r); });
-  router.add("POST", "/swarm/unlock", [&c](const Request& r) { return unlock(c, r); });
-  router.add("POST", "/swarm/update", [&c](const Request& r) { return update_swarm(c, r); });
-  router.add("GET", "/swarm/unlockkey", [&c](const Request&) { return unlock_key(c); });
-  router.add("GET", "/swarm", [&c](const Request&) { return inspect_swarm(c); });
+ApiRoutes swarm_routes() {
+  return {
+      {{"POST", "/swarm/init", "swarm init", Effect::act, {}, Body::json}, init},
+      {{"POST", "/swarm/join", "swarm join", Effect::act, {}, Body::json}, join},
+      {{"POST", "/swarm/leave", "swarm leave", Effect::act}, leave},
+      {{"POST", "/swarm/unlock", "swarm unlock", Effect::act, {}, Body::json}, unlock},
+      {{"POST", "/swarm/update", "swarm update", Effect::command, {}, Body::json}, update_swarm},
+      {{"GET", "/swarm/unlockkey", "swarm unlock-key", Effect::act}, unlock_key},
+      {{"GET", "/swarm", "swarm join-token", Effect::act}, inspect_swarm},
+  };
 }
 
 }  // namespace skein

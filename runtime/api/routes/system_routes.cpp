@@ -115,14 +115,26 @@ Json engine_info(const ApiContext& context) {
   return out;
 }
 
+Result<Response> answer_ping(const ApiContext& context, const Request& /*request*/) { return ping(context); }
+
+Result<Response> answer_version(const ApiContext& context, const Request& /*request*/) {
+  return json_response(version_json(context));
+}
+
+Result<Response> answer_info(const ApiContext& context, const Request& /*request*/) {
+  return json_response(engine_info(context));
+}
+
 }  // namespace
 
-void add_system_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/_ping", [&c](const Request&) -> Result<Response> { return ping(c); });
-  router.add("GET", "/version", [&c](const Request&) -> Result<Response> { return json_response(version_json(c)); });
-  router.add("GET", "/info", [&c](const Request&) -> Result<Response> { return json_response(engine_info(c)); });
-  router.add("POST", "/auth", [&c](const Request& r) { return log_in(c, r); });
-  router.add("GET", "/system/df", [&c](const Request& r) { return disk_usage(c, r); });
+ApiRoutes system_routes() {
+  return {
+      {{"GET", "/_ping", "ping", Effect::quiet, {}, Body::none, Readers::auditors}, answer_ping},
+      {{"GET", "/version", "version", Effect::read, {}, Body::none, Readers::auditors}, answer_version},
+      {{"GET", "/info", "system info", Effect::read}, answer_info},
+      {{"POST", "/auth", "login", Effect::act, {}, Body::json}, log_in},
+      {{"GET", "/system/df", "system df", Effect::read}, disk_usage},
+  };
 }
 
 }  // namespace skein

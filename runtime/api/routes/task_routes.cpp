@@ -109,9 +109,11 @@ Result<Response> inspect_task(const ApiContext& context, const Request& request)
 
 }  // namespace
 
-void add_task_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/tasks", [&c](const Request& r) { return list_tasks(c, r); });
-  router.add("GET", "/tasks/{id}", [&c](const Request& r) { return inspect_task(c, r); });
+ApiRoutes task_routes() {
+  return {
+      {{"GET", "/tasks", "task ls", Effect::read}, list_tasks},
+      {{"GET", "/tasks/{id}", "task inspect", Effect::read, kTaskId}, inspect_task},
+  };
 }
 
 }  // namespace skein

@@ -72,6 +72,7 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
   if (!driver.empty() && driver != "local")
     return Refusal{Errc::not_found, "create " + wanted.name + ": error looking up volume plugin " + driver +
                                         ": plugin \"" + driver + "\" not found"};
+  if (auto may = permit_of(request).ask_about(object_of(wanted)); !may) return may.refusal();
   const auto volume = context.volumes.create(std::move(wanted));
   if (!volume) return volume.refusal();
   return json_response(volume_to_json(*volume), 201);
@@ -99,8 +100,10 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
     if (users.contains(volume.name) || !(*all || volume.anonymous) ||
         !filters->labels("label", as_labels(volume.labels)))
       continue;
+    if (!permit_of(request).ask_to_prune("volume rm", object_of(volume))) continue;
     const std::uint64_t bytes = context.volumes.size_bytes(volume.name);
     if (!context.volumes.remove(volume.name)) continue;  // a container has taken it meanwhile
+    permit_of(request).note_pruned(object_of(volume));
     freed += bytes;
     deleted.push_back(volume.name);
   }
@@ -109,12 +112,14 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
 
 }  // namespace
 
-void add_volume_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/volumes", [&c](const Request& r) { return list_volumes(c, r); });
-  router.add("POST", "/volumes/create", [&c](const Request& r) { return create_volume(c, r); });
-  router.add("POST", "/volumes/prune", [&c](const Request& r) { return prune_volumes(c, r); });
-  router.add("GET", "/volumes/{name}", [&c](const Request& r) { return inspect_volume(c, r); });
-  router.add("DELETE", "/volumes/{name}", [&c](const Request& r) { return remove_volume(c, r); });
+ApiRoutes volume_routes() {
+  return {
+      {{"GET", "/volumes", "volume ls", Effect::read}, list_volumes},
+      {{"POST", "/volumes/create", "volume create", Effect::act, {}, Body::json}, create_volume},
+      {{"POST", "/volumes/prune", "volume prune", Effect::act}, prune_volumes},
+      {{"GET", "/volumes/{name}", "volume inspect", Effect::read, kVolumeName}, inspect_volume},
+      {{"DELETE", "/volumes/{name}", "volume rm", Effect::act, kVolumeName}, remove_volume},
+  };
 }
 
 }  // namespace skein

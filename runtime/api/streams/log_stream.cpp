@@ -4,6 +4,7 @@
 
 #include "runtime/api/api_context.h"
 #include "runtime/api/json/record_json.h"
+#include "runtime/api/reader_gateway.h"
 #include "runtime/api/routes/routes.h"
 
 namespace skein {
@@ -57,10 +58,11 @@ Result<Response> stream(const ApiContext& context, const Request& request) {
   if (!question) return question.refusal();
   Response response;
   response.content_type = "application/x-ndjson";
-  response.stream = [&context, gateway = *gateway, question = *question](OutStream& out) -> Result<void> {
+  response.stream = [&context, gateway = *gateway, shown = gateway_for_reader(request, *gateway),
+                     question = *question](OutStream& out) -> Result<void> {
     if (question.follow) out.open();
     auto done = stream_records(
-        *gateway, question, [&](const Json& line) { return out.write(dump(line) + "\n"); },
+        *shown, question, [&](const Json& line) { return out.write(dump(line) + "\n"); },
         [&] { return out.gone() || context.gateway() != gateway; });
     if (done) out.open();
     return done;
@@ -105,8 +107,10 @@ Result<void> stream_records(Gateway& gateway, const LogStreamQuestion& question,
   return {};
 }
 
-void add_record_routes(Router& router, const ApiContext& c) {
-  router.add("GET", "/skein/v1/log", [&c](const Request& r) { return stream(c, r); });
+ApiRoutes record_routes() {
+  return {
+      {{"GET", "/skein/v1/log", "log tail", Effect::read, {}, Body::none, Readers::auditors}, stream},
+  };
 }
 
 }  // namespace skein

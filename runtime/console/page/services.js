@@ -40,8 +40,8 @@ function Definition({ id, at }) {
 
 export function Service({ cluster, at, id }) {
   const [part, show] = useState("tasks");
-  const tasks = useData(`data/tasks?service=${encodeURIComponent(id)}${atQuery(at, "&")}`, cluster.index);
   const service = cluster.services.find((each) => each.id === id || each.name === id);
+  const tasks = useData(`data/tasks?service=${encodeURIComponent(service?.id ?? id)}${atQuery(at, "&")}`, cluster.index);
   if (!service) return h("p", { className: "quiet" }, "There is no such service at this moment.");
   const parts = { tasks: "Tasks", definition: "Definition", output: "Output" };
   return h(Fragment, null,

@@ -12,6 +12,7 @@
 #include "runtime/node/config/container_settings.h"
 #include "runtime/node/config/network_settings.h"
 #include "runtime/node/daemon_config.h"
+#include "runtime/node/operations.h"
 #include "runtime/node/generic_resources.h"
 
 namespace skein {
@@ -21,6 +22,7 @@ namespace {
 std::string check_log(const DaemonConfig& config) {
   for (const std::string& option : config.log_opts)
     if (option.find('=') == std::string::npos) return "invalid log opt '" + option + "': use key=value";
+  if (const auto fine = check_log_patterns(default_log(config)); !fine) return fine.refusal().text;
   const auto settings = log_settings(default_log(config));
   return settings ? "" : settings.refusal().text;
 }
@@ -93,7 +95,7 @@ std::string check(const DaemonConfig& config) {
     if (!std::filesystem::path{root}.is_absolute()) return "'" + root + "' must be an absolute path";
   if (!config.cgroup_parent.starts_with('/')) return "--cgroup-parent must start with '/'";
   if (!config.access_rules.empty())
-    if (auto rules = AccessRules::read(config.access_rules); !rules) return rules.refusal().text;
+    if (auto rules = AccessRules::read(config.access_rules, rule_words()); !rules) return rules.refusal().text;
   const std::string wrong = check_addresses(config);
   return wrong.empty() ? check_log(config) : wrong;
 }

@@ -25,6 +25,7 @@ class ReaderTest(unittest.TestCase):
         cls.addClassCleanup(cls.lab.clean)
         cls.manager, cls.worker = cls.lab.host(), cls.lab.host()
         cls.outside = cls.lab.outside()
+        cls.outside_address = "10.77.0.%d" % (255 - len(cls.lab.namespaces))
         for host in (cls.manager, cls.worker):
             certificates.make(host.home, host.address, alice="/CN=alice", eve="/OU=auditor/CN=eve")
             host.flags += ["--catalog-addr", "0.0.0.0:%d" % CATALOG, "--console", "0.0.0.0:%d" % CONSOLE]
@@ -79,6 +80,40 @@ class ReaderTest(unittest.TestCase):
             wait_until(lambda one=host: self.ask(one, CATALOG, "/v1/catalog/services", "-H",
                                                  "X-Consul-Token: " + token)[0] == "403", "the token is void")
 
+    def test_the_streams_of_a_token_end_when_it_is_removed_or_expires(self) -> None:
+        manager = self.manager
+        manager.create("quiet", "--replicas", "0")
+        self.addCleanup(manager.docker, "service", "rm", "quiet")
+        for name, flags in (("removed", ()), ("expiring", ("--expires", "5s"))):
+            command = ["nsenter", "--net=/run/netns/" + self.outside, "curl", "-sS", "-N", "--max-time", "40",
+                       "-D", "-", "-H", "Authorization: Bearer " + self.token(name, *flags),
+                       *certificates.curl_flags(manager.home),
+                       "https://%s:%d/services/quiet/logs?follow=1&stdout=1" % (manager.address, CONSOLE)]
+            with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as follower:
+                assert follower.stdout
+                self.assertIn(b" 200 ", follower.stdout.readline())
+                if not flags:
+                    manager.skein("access", "rm", name)
+                self.assertNotEqual(follower.wait(), 28, "curl's own time has run out")
+
+    def test_wrong_tokens_give_one_event_and_displace_no_other(self) -> None:
+        worker = self.worker
+        url = "https://%s:%d/v1/catalog/services?n=[1-2500]" % (worker.address, CATALOG)
+        for name in ("one", "two"):
+            self.run_outside("curl", "-sS", "-H", "X-Consul-Token: wrong", "-H", "Skein-Reason: of a stranger",
+                             *certificates.curl_flags(worker.home), url)
+            worker.docker("volume", "create", name)
+
+        def of_worker() -> list[dict[str, Any]]:
+            lines = map(json.loads, self.manager.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines())
+            return [line for line in lines if line["type"] == "AccessLogged" and line["node"] == node]
+        node = worker.get("/info")["Swarm"]["NodeID"]
+        wait_until(lambda: {"one", "two"} <= {line["event"].get("name") for line in of_worker()}, of_worker)
+        logins = [line for line in of_worker() if line["event"]["action"] == "login"]
+        self.assertEqual({line["principal"] for line in logins}, {"client at " + self.outside_address})
+        self.assertLessEqual(len(logins), 3, "one a minute")
+        self.assertNotIn("of a stranger", json.dumps(logins))
+
     def test_a_token_expires_at_a_date(self) -> None:
         self.token("auditor", "--expires", "2099-01-31T18:00:30Z")
         self.assertRegex(self.manager.skein("access", "ls"), r"auditor .* 2099-01-31T18:00:[23]\d")
@@ -101,7 +136,7 @@ class ReaderTest(unittest.TestCase):
         self.assertEqual(self.ask(manager, CONSOLE, "/data/cluster")[0], "401")
         token, jar = self.token("bob"), manager.home + "/cookies"
         self.assertEqual(self.ask(manager, CONSOLE, "/login", *html, "-d", "token=wrong")[0], "401")
-        self.noted("login", "tls client")
+        self.noted("login", "client at " + self.outside_address)
         status, head = self.ask(manager, CONSOLE, "/login", "-D", "-", "-c", jar, "--data-urlencode", "token=" + token)
         self.assertEqual(status, "303")
         self.assertRegex(head, "Set-Cookie: skein_token=.*HttpOnly; Secure; SameSite=Strict")

@@ -3,6 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
+#include <functional>
+
+#include "events/proto/control.pb.h"
+#include "runtime/control/control_operations.h"
+#include "runtime/stream/stream_api.h"
 #include "tests/runtime/access/leader_end.h"
 #include "tests/runtime/api/world.h"
 
@@ -15,6 +21,17 @@ class AccessGuardTest : public ::testing::Test {
     world.found_swarm();
     world.containers.containers.push_back(container_of("t9", 9, 1));
     container = world.containers.containers.back().id;
+    for (const std::vector<Operation>& table : {EngineApi::operations(), StreamApi::operations()})
+      for (const Operation& operation : table)
+        router.add(operation, [this](const Request&) -> Result<Response> {
+          if (while_handled) while_handled();
+          return status < 400 ? plain_response(status) : error_response(status, "no such thing");
+        });
+    router.guard_with(guard.for_routes(world.api.context()));
+  }
+  void set_rules(const char* json) {
+    constexpr std::array<std::string_view, 3> kWords{"container exec", "container logs", "service rm"};
+    guard.set_rules(*AccessRules::parse(json, kWords));
   }
   // The status of the answer.
   int ask(const std::string& method, const std::string& path, Peer peer = {"alice (uid 1000)", true}) {
@@ -23,22 +40,17 @@ class AccessGuardTest : public ::testing::Test {
     request.target = *parse_target(path);
     request.peer = std::move(peer);
     request.headers = {{"User-Agent", "docker/28 (linux)"}, {"Skein-Reason", "T-7"}};
-    return guard
-        .around([this](Request&) {
-          seen_before = log_size();
-          return status < 400 ? plain_response(status, body) : error_response(status, "no such thing");
-        })(request)
-        .status;
+    return router.answer(request).status;
   }
-  std::size_t log_size() { return leader.reports(0).size(); }
 
   ApiWorld world;
   AccessLog log{world.clock};
   LeaderEnd leader{log};
-  AccessGuard guard{log, world.containers, world.live};
-  std::string container, body;
+  AccessGuard guard{log};
+  Router router;  // the real operations, with a handler that answers `status`
+  std::string container;
   int status = 200;
-  std::size_t seen_before = 0;
+  std::function<void()> while_handled;
 };
 
 TEST_F(AccessGuardTest, ExecIsNotedWithItsProgramAndWithoutItsArguments) {
@@ -63,15 +75,10 @@ TEST_F(AccessGuardTest, ExecIsNotedWithItsProgramAndWithoutItsArguments) {
 }
 
 TEST_F(AccessGuardTest, WhoEndsATasksContainerIsNotedBeforeItEnds) {
-  guard.around([&](Request&) {
-    EXPECT_EQ(leader.accesses(1).size(), 1U);
-    return plain_response(204);
-  })(*std::make_unique<Request>([&] {
-    Request request;
-    request.method = "POST";
-    request.target = *parse_target("/containers/" + container + "/kill");
-    return request;
-  }()));
+  std::size_t logged_before = 0;
+  while_handled = [&] { logged_before = leader.accesses(1).size(); };
+  ask("POST", "/containers/" + container + "/kill");
+  EXPECT_EQ(logged_before, 1U);
   EXPECT_EQ(leader.accesses(1).size(), 1U) << "and only once";
 }
 
@@ -95,11 +102,11 @@ TEST_F(AccessGuardTest, RefusalsAreNotedWithTheirReason) {
 }
 
 TEST_F(AccessGuardTest, TheLevelSaysHowMuch) {
-  guard.level_is(AccessLevel::off);
+  log.set_level(AccessLevel::off);
   ask("POST", "/containers/" + container + "/pause");
-  guard.level_is(AccessLevel::all);
+  log.set_level(AccessLevel::all);
   ask("GET", "/containers/" + container + "/json");
-  guard.level_is(AccessLevel::changes);
+  log.set_level(AccessLevel::changes);
   ask("GET", "/swarm/unlockkey");
   const auto accesses = leader.accesses(2);
   ASSERT_EQ(accesses.size(), 2U);
@@ -125,8 +132,7 @@ TEST_F(AccessGuardTest, RulesAreAskedBeforeAnythingIsDone) {
     label.set_value("prod");
     return task;
   }();
-  guard.rules_are(
-      *AccessRules::parse(R"({"rules": [{"deny": ["container exec", "service rm"], "labels": ["tier"]}]})"));
+  set_rules(R"({"rules": [{"deny": ["container exec", "service rm"], "labels": ["tier"]}]})");
   EXPECT_EQ(ask("POST", "/containers/" + container + "/exec"), 403);
   EXPECT_EQ(ask("POST", "/containers/" + container + "/pause"), 200);
   Command command;
@@ -139,6 +145,29 @@ TEST_F(AccessGuardTest, RulesAreAskedBeforeAnythingIsDone) {
   world.gateway->append(event);
   ASSERT_FALSE(may());
   EXPECT_EQ(may().refusal().code, Errc::forbidden);
+}
+
+TEST_F(AccessGuardTest, TheRuleAppliesHoweverThePathIsWritten) {
+  set_rules(R"({"rules": [{"deny": ["container logs"]}]})");
+  for (const char* method : {"GET", "HEAD"})
+    for (const char* path : {"/containers/x/logs", "/v1.24/containers/x/%6cogs", "/containers/x/logs?x=/_ping"})
+      EXPECT_EQ(ask(method, path), 403) << method << " " << path;
+}
+
+TEST(ControlOperationsTest, EveryCallAndEveryCommandOfClientsHasARow) {
+  const auto* file = google::protobuf::DescriptorPool::generated_pool()->FindFileByName("events/proto/control.proto");
+  ASSERT_NE(file, nullptr);
+  const auto* service = file->service(0);
+  ASSERT_GT(service->method_count(), 10);
+  for (int i = 0; i < service->method_count(); ++i)
+    EXPECT_FALSE(control_operation(service->method(i)->name()).action.empty());
+  const auto* bodies = Command::descriptor()->FindOneofByName("body");
+  for (int i = 0; i < bodies->field_count(); ++i) {
+    Command command;
+    command.GetReflection()->MutableMessage(&command, bodies->field(i));
+    const bool is_internal = command.has_found_cluster() || command.has_log_access();
+    EXPECT_EQ(action_of(command).empty(), is_internal) << bodies->field(i)->name();
+  }
 }
 
 }  // namespace

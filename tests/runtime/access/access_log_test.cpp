@@ -70,6 +70,25 @@ TEST(AccessLogTest, WhatIsTooMuchIsCounted) {
   EXPECT_GE(dropped, 400U);
 }
 
+TEST(AccessLogTest, ReadsRefusalsAndStrangersLeaveTheBudgetOfChanges) {
+  const FixedClock clock;
+  AccessLog log{clock};
+  LeaderEnd leader{log};
+  NodeAccess refused = access_called("service rm");
+  refused.mutable_access()->set_refusal("denied");
+  for (int i = 0; i < 2 * AccessLog::kBurst; ++i) {
+    log.note(kBob, access_called("read"), AccessKind::read);
+    log.note(kBob, refused);
+    log.note_stranger("2001:db8::" + std::to_string(i), refused);
+  }
+  log.note(kAlice, access_called("container exec"));
+  for (std::size_t count = 1;; ++count) {
+    const auto reports = leader.reports(count);
+    ASSERT_GE(reports.size(), count) << "the change was dropped";
+    if (reports[count - 1].principal() == kAlice.principal) break;
+  }
+}
+
 TEST(AccessLogTest, TextsThatAreNoTextAreMadeOne) {
   const FixedClock clock;
   AccessLog log{clock};

@@ -3,14 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <regex>
-
-#include "runtime/access/action_words.h"
-#include "tests/runtime/api/parameter_table.h"
+#include <array>
 
 namespace skein {
 namespace {
+
+constexpr std::array<std::string_view, 4> kWords{"container exec", "node rm", "service rm", "volume rm"};
 
 constexpr const char* kRules = R"({"rules": [
   {"except": ["alice", "%ops"], "deny": ["service *", "container exec"], "labels": ["tier=prod"],
@@ -19,7 +17,7 @@ constexpr const char* kRules = R"({"rules": [
 
 // -> the refusal; "": it is allowed
 std::string asked(const std::string& who, const std::string& action, const LabelMap& labels = {}) {
-  const auto rules = AccessRules::parse(kRules);
+  const auto rules = AccessRules::parse(kRules, kWords);
   if (!rules) return rules.refusal().text;
   const auto in_group = [](const std::string& user, const std::string& group) {
     return user == "olga" && group == "ops";
@@ -30,7 +28,7 @@ std::string asked(const std::string& who, const std::string& action, const Label
 }
 
 std::string wrong(const char* json) {
-  const auto rules = AccessRules::parse(json);
+  const auto rules = AccessRules::parse(json, kWords);
   return rules ? "" : rules.refusal().text;
 }
 
@@ -49,7 +47,7 @@ TEST(AccessRulesTest, DenyWhomWhatAndWhere) {
 }
 
 TEST(AccessRulesTest, LabelsAreOnlyLookedForIfARuleNeedsThem) {
-  const auto rules = AccessRules::parse(kRules);
+  const auto rules = AccessRules::parse(kRules, kWords);
   ASSERT_TRUE(rules);
   int looks = 0;
   const auto labels = [&] { return ++looks, LabelMap{}; };
@@ -60,7 +58,7 @@ TEST(AccessRulesTest, LabelsAreOnlyLookedForIfARuleNeedsThem) {
 }
 
 TEST(AccessRulesTest, AFileThatMeansNothingIsRefusedByWhatIsWrong) {
-  EXPECT_EQ(wrong("{"), "this is not valid JSON");
+  EXPECT_EQ(wrong("{"), "not JSON: syntax error at byte 2");
   EXPECT_EQ(wrong("[]"), "the file must hold {\"rules\": [...]}");
   EXPECT_EQ(wrong(R"({"rules": [1]})"), "rule 1: it must be an object: {\"deny\": [...], ...}");
   EXPECT_EQ(wrong(R"({"rules": [{"deny": ["node rm"]}, {"users": ["bob"]}]})"),
@@ -70,23 +68,6 @@ TEST(AccessRulesTest, AFileThatMeansNothingIsRefusedByWhatIsWrong) {
   EXPECT_NE(wrong(R"({"rules": [{"deny": ["*"], "allow": []}]})").find("unknown key \"allow\""), std::string::npos);
   EXPECT_EQ(wrong(R"({"rules": [{"deny": ["*"], "users": [7]}]})"), "rule 1: \"users\" must be a list of texts");
   EXPECT_EQ(wrong("{\"rules\": [ /* none */ ]}"), "");
-}
-
-// The words are not in the router's table, so each call that the engine API serves is looked up here.
-TEST(ActionWordsTest, RulesCanBeAboutEveryCallThatChangesSomething) {
-  int calls = 0;
-  for (const DocumentedRoute& route : read_parameter_table(SKEIN_TEST_DATA "/api/parameters.json")) {
-    if (route.refused || route.method == "GET" || route.method == "HEAD") continue;
-    Request request;
-    request.method = route.method;
-    request.target = *parse_target("/v1.44" + std::regex_replace(route.pattern, std::regex{"\\{[^}]*\\}"}, "x"));
-    const AskedAct act = asked_act(request);
-    if (act.weight == Weight::step) continue;
-    EXPECT_TRUE(std::ranges::binary_search(known_actions(), std::string_view{act.action}))
-        << route.method << " " << route.pattern << " is \"" << act.action << "\"";
-    ++calls;
-  }
-  EXPECT_GT(calls, 40);
 }
 
 }  // namespace

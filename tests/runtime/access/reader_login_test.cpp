@@ -60,11 +60,24 @@ TEST_F(ReaderLoginTest, OthersAreTurnedAway) {
   EXPECT_EQ(leader.accesses(1).at(0).refusal(), "this token is not known, or was removed");
 }
 
-TEST_F(ReaderLoginTest, ACertificateIsEnoughButAnAuditorReadsNoOutputOfServices) {
-  const Peer alice{"alice (TLS certificate)", false, true, {}, true}, eve{"eve", false, true, {}, true, true};
-  EXPECT_EQ(ask(console, {}, "/services/web/logs", alice).status, 200);
-  EXPECT_EQ(ask(console, {}, "/data/cluster?at=3", eve).status, 200);
-  EXPECT_EQ(ask(console, {}, "/services/web/logs?follow=1", eve).status, 403);
+TEST_F(ReaderLoginTest, ACertificateIsEnough) {
+  const Peer alice{"alice (TLS certificate)", false, true, {}, true};
+  EXPECT_EQ(ask(console, {}, "/services/web/logs", alice).body, alice.principal);
+}
+
+TEST_F(ReaderLoginTest, WrongTokensAreLoggedOnceForEachAddressAndDisplaceNothing) {
+  for (const char* address : {"192.0.2.1", "192.0.2.2"}) {
+    Peer peer{"tls client", false, true};
+    peer.address = address;
+    for (int i = 0; i < 5000; ++i) ask(catalog, {{"X-Consul-Token", "bad"}}, "/v1/catalog/services", peer);
+  }
+  log.note({"alice (uid 1000)", "docker/28"}, access_called("container exec"));
+  const auto accesses = leader.accesses(3);
+  ASSERT_EQ(accesses.size(), 3U);
+  EXPECT_EQ(accesses[2].action(), "container exec");
+  const auto reports = leader.reports(3);
+  EXPECT_EQ(reports.at(0).principal(), "client at 192.0.2.1");
+  EXPECT_EQ(reports.at(1).principal(), "client at 192.0.2.2");
 }
 
 }  // namespace

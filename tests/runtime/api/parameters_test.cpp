@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <regex>
 #include <sstream>
@@ -219,28 +218,17 @@ TEST(Parameters, AreHonouredOrRefusedByName) {
   for (const DocumentedRoute& route : documented_routes()) expect_all_honoured_or_refused(route);
 }
 
-// {"GET /images/search": "refused: ..."}, from the tables of docs/user/engine.md.
-std::map<std::string, std::string> told_to_users() {
-  static const std::regex kCall{"`((?:GET|HEAD|POST|PUT|DELETE) /[^`]*)`"};
-  std::ifstream page{SKEIN_TEST_DATA "/../../docs/user/engine.md"};
-  std::map<std::string, std::string> out;
-  for (std::string line; std::getline(page, line);) {
-    std::smatch last_cell;
-    std::regex_search(line, last_cell, std::regex{R"(\| ([^|]*) \|$)"});
-    const std::string told = last_cell[1];
-    for (std::sregex_iterator call{line.begin(), line.end(), kCall}, end; call != end; ++call) out[(*call)[1]] = told;
-  }
-  return out;
-}
-
-TEST(Parameters, ThePageForUsersSaysWhichCallsWork) {
-  auto told = told_to_users();
+// The table of calls in the manual is made from the operations.
+TEST(Parameters, EachDocumentedCallIsDeclaredAsWorkingOrRefused) {
+  ApiWorld world;
   for (const DocumentedRoute& route : documented_routes()) {
-    const std::string call = route.method + " " + route.pattern, word = told[call];
-    EXPECT_TRUE(word.starts_with(route.refused ? "refused: " : "works")) << call << ": " << word;
-    told.erase(call);
+    Request request;
+    request.method = route.method;
+    request.target = *parse_target(route.pattern);
+    const Operation& operation = world.api.router().operation_of(request);
+    EXPECT_FALSE(operation.path.empty()) << route.method << " " << route.pattern;
+    EXPECT_EQ(operation.effect == Effect::refused, route.refused) << route.method << " " << route.pattern;
   }
-  EXPECT_TRUE(told.empty()) << "there is no call " << told.begin()->first;
 }
 
 nlohmann::json empty_like(const nlohmann::json& value) {

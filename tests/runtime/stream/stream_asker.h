@@ -47,7 +47,9 @@ struct CollectingStream final : OutStream {
 
 class StreamAsker {
  public:
-  explicit StreamAsker(ApiWorld& world) : api_{{[&world] { return world.gateway; }, world.clock, world.api.answer()}} {}
+  explicit StreamAsker(ApiWorld& world) : api_{{[&world] { return world.gateway; }, world.clock}} {
+    api_.add_to(router_);
+  }
 
   Response ask(const std::string& target, const Headers& headers = {}) {
     Request request;
@@ -55,7 +57,7 @@ class StreamAsker {
     request.target = *parse_target(target);
     request.headers = headers;
     request.peer.local = true;
-    return api_.answer()(request);
+    return router_.answer(request);
   }
   // The whole body of what is no follower.
   std::string text(const std::string& target, const Headers& headers = {}) {
@@ -67,10 +69,13 @@ class StreamAsker {
     return out.text;
   }
   Lines lines(const std::string& query = "") { return parsed(text("/skein/v2/log" + query)); }
-  Answer answer() { return api_.answer(); }
+  Answer answer() {
+    return [this](Request& request) { return router_.answer(request); };
+  }
 
  private:
   StreamApi api_;
+  Router router_;
 };
 
 }  // namespace skein

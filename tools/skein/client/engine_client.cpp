@@ -12,6 +12,7 @@
 #include <istream>
 #include <memory>
 
+#include "runtime/input/json_text.h"
 #include "tools/skein/client/no_answer.h"
 
 namespace skein::cli {
@@ -57,6 +58,7 @@ using HeaderLines = std::unique_ptr<curl_slist, Cleanup>;
 HeaderLines headers_of(const EngineClient::Call& call, const std::string& reason) {
   curl_slist* list = ::curl_slist_append(nullptr, ("Content-Type: " + call.content_type).c_str());
   if (!call.registry_auth.empty()) list = ::curl_slist_append(list, ("X-Registry-Auth: " + call.registry_auth).c_str());
+  if (call.as_reader) list = ::curl_slist_append(list, "Skein-Values: hidden");
   if (!reason.empty()) list = ::curl_slist_append(list, ("Skein-Reason: " + reason).c_str());
   return HeaderLines{list};
 }
@@ -106,7 +108,7 @@ Errc errc_of(long status) {
 
 // The daemon's {"message": ...} as a refusal.
 Refusal refusal_of(long status, const std::string& body) {
-  const auto json = Json::parse(body, nullptr, false);
+  const Json json = ordered_json_or_null(body);
   const bool told = json.is_object() && json.contains("message") && json["message"].is_string();
   return {errc_of(status), told ? json["message"].get<std::string>() : "status " + std::to_string(status)};
 }
@@ -175,8 +177,8 @@ Result<void> EngineClient::lines(const Call& call, const std::function<bool(cons
     std::size_t begin = 0;
     bool more = true;
     for (std::size_t end = 0; more && (end = buffer.find('\n', begin)) != std::string::npos; begin = end + 1) {
-      const auto line = Json::parse(buffer.substr(begin, end - begin), nullptr, false);
-      if (!line.is_discarded()) more = take(line);
+      const Json line = ordered_json_or_null(std::string_view{buffer}.substr(begin, end - begin), kStoredJson);
+      if (!line.is_null()) more = take(line);
     }
     buffer.erase(0, begin);
     return more;
@@ -190,8 +192,7 @@ Result<Json> EngineClient::ask(const Call& call) {
     return true;
   });
   if (!done) return done.refusal();
-  auto json = Json::parse(body, nullptr, false);
-  return json.is_discarded() ? Json(nullptr) : std::move(json);
+  return ordered_json_or_null(body, kStoredJson);
 }
 
 Result<std::string> EngineClient::header(const Call& call, const std::string& name) {

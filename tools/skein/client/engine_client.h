@@ -32,6 +32,7 @@ class EngineClient {
     std::istream* upload = nullptr;  // instead of a body
     std::string content_type = "application/json";
     std::string registry_auth{};  // X-Registry-Auth; secret
+    bool as_reader = false;       // without the values that may be passwords, if the cluster hides them
   };
   using Take = std::function<bool(std::string_view bytes)>;
 

@@ -85,6 +85,11 @@ int prove(Session& session, const std::string& typed, const Files& files) {
   if (Result<void> found = put_records(session, typed, request); !found) return session.fail(found.refusal());
   const Result<Claim> claim = session.client->prove(request);
   if (!claim) return session.fail(claim.refusal());
+  for (const std::uint64_t index : disclosing_records(*claim))
+    session.console.err << printable(
+        "warning: the claim shows the variables, arguments or output in record {}, which was written without the "
+        "setting values.hide\n",
+        index);
   session.console.out << Printable::json(claim_to_json(*claim));
   return kDone;
 }

@@ -9,6 +9,7 @@
 #include "events/base/ascii.h"
 #include "events/base/clock.h"
 #include "events/base/text_encoding.h"
+#include "runtime/input/json_text.h"
 #include "tools/skein/ship/shipped_event.h"
 
 namespace skein::cli {
@@ -101,7 +102,7 @@ Errc refusal_code_of(Receiver receiver, long status, const std::string& text) {
 
 Result<void> check_answer(Receiver receiver, const std::string& body) {
   if (receiver != Receiver::elasticsearch) return {};
-  const Json answer = Json::parse(body, nullptr, false);
+  const Json answer = ordered_json_or_null(body, kStoredJson);
   if (!answer.is_object() || !answer.value("errors", false)) return {};
   for (const Json& item : answer.value("items", Json::array())) {
     const Json made = item.value("create", Json::object());

@@ -19,9 +19,9 @@ std::vector<EventLine> lines_in(std::string& bytes) {
   return lines;
 }
 
-Result<void> read_lines(Session& session, const std::string& path, const LogFollower::Take& take) {
+Result<void> read_lines(Session& session, const EngineClient::Call& call, const LogFollower::Take& take) {
   std::string bytes;
-  return session.engine().stream({.path = path}, [&](std::string_view more) {
+  return session.engine().stream(call, [&](std::string_view more) {
     bytes += more;
     const std::vector<EventLine> lines = lines_in(bytes);
     return lines.empty() || take(lines);
@@ -52,7 +52,7 @@ Result<void> check_same_log(Session& session, const LogMark& mark) {
   if (mark.index == 0) return {};
   bool found = false, complete = false;
   const std::string path = fmt::format("/skein/v2/log?from={0}&to={0}&heartbeat=1", mark.index);
-  auto done = read_lines(session, path, [&](const std::vector<EventLine>& lines) {
+  auto done = read_lines(session, {.path = path}, [&](const std::vector<EventLine>& lines) {
     for (const EventLine& line : lines) found = found || line.mark.digest == mark.digest;
     complete = lines.back().is_bookmark;
     return true;
@@ -72,7 +72,8 @@ bool is_served(Session& session) {
 
 Result<void> LogFollower::read_once(const Take& take) {
   if (auto same = check_same_log(session_, options_.mark); !same) return same;
-  return read_lines(session_, stream_path(options_), [&](const std::vector<EventLine>& lines) {
+  const EngineClient::Call call{.path = stream_path(options_), .as_reader = options_.as_reader};
+  return read_lines(session_, call, [&](const std::vector<EventLine>& lines) {
     if (!take(lines)) return false;
     options_.after = lines.back().position;
     if (lines.back().mark.index != 0) options_.mark = lines.back().mark;

@@ -42,7 +42,8 @@ class LogFollower {
     std::vector<std::pair<std::string, std::string>> query{};  // parameters of the stream, without `follow` and `after`
     std::string after{};                                       // a position; empty: the query defines the start
     bool follow = false;
-    LogMark mark{};  // the last record that was read; checked before each connection
+    LogMark mark{};          // the last record that was read; checked before each connection
+    bool as_reader = false;  // as in EngineClient::Call
   };
   LogFollower(Session& session, Options options) : session_{session}, options_{std::move(options)} {}
   // Called with all lines that have arrived, including bookmarks: the first one has the start position. `take` returns

@@ -89,7 +89,8 @@ void continue_after_sink(const EventSink& sink, LogFollower::Options& options) {
 // The first run begins at --from. Later ones continue after the cursor or the last event that the destination has.
 Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& flags, const ShipCursor& cursor,
                                             const EventSink& sink) {
-  LogFollower::Options options{.query = {{"heartbeat", kHeartbeatSeconds}}, .after = cursor.position()};
+  LogFollower::Options options{
+      .query = {{"heartbeat", kHeartbeatSeconds}}, .after = cursor.position(), .as_reader = true};
   options.follow = !flags.once;
   options.mark = cursor.mark();
   if (flags.format == "cloudevents") options.query.emplace_back("format", "cloudevents");

@@ -1,0 +1,86 @@
+#include "runtime/control/control_operations.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "events/base/check.h"
+
+namespace skein {
+namespace {
+
+constexpr Operation grpc_call(std::string_view name, std::string_view action, Effect effect) {
+  return {"gRPC", name, action, effect};
+}
+constexpr Operation submitted(std::string_view name, std::string_view action) {
+  return {"gRPC", name, action, Effect::command, kById};
+}
+
+constexpr std::array kControlOperations{
+    grpc_call("Submit", "submit", Effect::quiet),  // each command has a row of its own
+    grpc_call("SubmitMany", "submit", Effect::quiet),
+    grpc_call("Query", "read", Effect::read),
+    grpc_call("CopyState", "rehearse", Effect::read),
+    grpc_call("Subscribe", "log tail", Effect::read),
+    grpc_call("Why", "why", Effect::read),
+    grpc_call("NodeState", "ping", Effect::quiet),
+    grpc_call("Verify", "log verify", Effect::read),
+    grpc_call("VerifyWithProgress", "log verify", Effect::read),
+    grpc_call("Verify?repair", "log repair", Effect::act),
+    grpc_call("VerifyWithProgress?repair", "log repair", Effect::act),
+    grpc_call("Replay", "log replay", Effect::read),
+    grpc_call("ReplayWithProgress", "log replay", Effect::read),
+    grpc_call("SignHead", "log head", Effect::read),
+    grpc_call("Prove", "log prove", Effect::read),
+    grpc_call("SwarmInit", "swarm init", Effect::act),
+    grpc_call("SwarmLeave", "swarm leave", Effect::act),
+    Operation{"gRPC", "TaskLogs", "service logs", Effect::disclose, kServiceId},
+    submitted("Submit/UpdateCluster", "swarm update"),
+    submitted("Submit/ChangeSetting", "setting set"),
+    submitted("Submit/ReleaseVolume", "volume release"),
+    submitted("Submit/UpdateNode", "node update"),
+    submitted("Submit/DescribeNode", "node update"),
+    submitted("Submit/SetNodeStatus", "node update"),
+    submitted("Submit/JoinNode", "swarm join"),
+    submitted("Submit/RemoveNode", "node rm"),
+    submitted("Submit/ReadmitNode", "node readmit"),
+    submitted("Submit/CreateService", "service create"),
+    submitted("Submit/UpdateService", "service update"),
+    submitted("Submit/UpdateService?rollback", "service rollback"),
+    submitted("Submit/RemoveService", "service rm"),
+    submitted("Submit/CreateNetwork", "network create"),
+    submitted("Submit/RemoveNetwork", "network rm"),
+    submitted("Submit/CreateSecret", "secret create"),
+    submitted("Submit/RelabelSecret", "secret update"),
+    submitted("Submit/RemoveSecret", "secret rm"),
+    submitted("Submit/CreateConfig", "config create"),
+    submitted("Submit/RelabelConfig", "config update"),
+    submitted("Submit/RemoveConfig", "config rm"),
+    submitted("Submit/CreateAccessToken", "access create"),
+    submitted("Submit/RemoveAccessToken", "access rm"),
+};
+
+const Operation* find_control_operation(std::string_view call) {
+  const auto* found = std::ranges::find(kControlOperations, call, &Operation::path);
+  return found == kControlOperations.end() ? nullptr : found;
+}
+
+}  // namespace
+
+std::span<const Operation> control_operations() { return kControlOperations; }
+
+const Operation& control_operation(std::string_view call) {
+  const Operation* found = find_control_operation(call);
+  CHECK(found != nullptr, "a call of the control socket has no row in control_operations.cpp");
+  return *found;
+}
+
+std::string_view action_of(const Command& command) {
+  const auto* body = Command::descriptor()->FindFieldByNumber(command.body_case());
+  if (body == nullptr) return {};
+  const char* variant = command.update_service().rollback() ? "?rollback" : "";
+  const Operation* found = find_control_operation("Submit/" + body->message_type()->name() + variant);
+  return found != nullptr ? found->action : std::string_view{};
+}
+
+}  // namespace skein

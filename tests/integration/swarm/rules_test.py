@@ -1,0 +1,148 @@
+"""A rule holds for every way of asking: the Engine API, the control socket and the console."""
+import collections
+import json
+import os
+import shlex
+import signal
+import unittest
+import urllib.parse
+
+import operations
+import shell_image
+from lab import Lab, wait_until
+
+CONSOLE = "127.0.0.1:8800"
+PROD = ("--label", "tier=prod")
+# What users type, and the word that must stop it. This list is not made from the daemon's table.
+BOTH_CLIENTS = {
+    "swarm leave --force": "swarm leave", "swarm init --force-new-cluster": "swarm init",
+    "swarm update --task-history-limit 3": "swarm update", "service logs web": "service logs",
+    "service scale --detach web=2": "service update", "service rollback --detach web": "service rollback",
+    "service rm web": "service rm", "logs box": "container logs", "exec box true": "container exec",
+    "kill box": "container kill", "cp box:/data/seed -": "container cp", "volume create more": "volume create",
+    "network create --driver overlay more": "network create", "tag skein/shell:1 more": "image tag",
+}
+
+
+class RulesTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.lab = Lab()
+        cls.addClassCleanup(cls.lab.clean)
+        cls.node = cls.lab.daemon()
+        cls.rules = os.path.join(cls.node.home, "rules.json")
+        with open(cls.rules, "w", encoding="utf-8") as file:
+            file.write('{"rules": []}')
+        cls.node.flags += ["--access-rules", cls.rules, "--console", CONSOLE]
+        cls.node.start().docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        shell_image.load(cls.node)
+        cls.node.docker("run", "-d", "--name", "box", shell_image.NAME, "sleep", "1000")
+        cls.node.create("web", "--replicas", "0", image=shell_image.NAME)
+
+    def set_rules(self, *rules):
+        before = self.node.log().count("Reloaded configuration")
+        with open(self.rules, "w", encoding="utf-8") as file:
+            json.dump({"rules": rules}, file)
+        self.node.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: self.node.log().count("Reloaded configuration") > before, self.node.log)
+
+    def setUp(self):
+        self.addCleanup(self.set_rules)
+
+    def accesses(self):
+        lines = map(json.loads, self.node.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines())
+        return [line["event"] for line in lines if line["type"] == "AccessLogged"]
+
+    def answers(self, operation):
+        """Asks in each way. -> the text of each refusal"""
+        node, target = self.node, operations.target_of(operation, "box")
+        if operation["listener"] == "control":
+            call = operations.grpc_message(operation)
+            return [urllib.parse.unquote(operations.grpc_call(node.exec_root + "/control.sock", *call))]
+        if operation["listener"] == "console":
+            answer = node.curl("-w", "%{http_code}", "http://" + CONSOLE + target)[1]
+            self.assertTrue(answer.endswith("403"), answer)
+            return [json.loads(answer[:-3])["message"]]
+        texts = []
+        for method in ("GET", "HEAD") if operation["method"] == "GET" else (operation["method"],):
+            for version in ("", "/v1.24"):
+                status, answer = node.http(method, version + target)
+                self.assertEqual(status, 403, (method, answer))
+                texts.append(None if method == "HEAD" else answer["message"])
+        return texts
+
+    def test_each_word_stops_each_of_its_operations_and_the_log_says_so(self):
+        by_word = collections.defaultdict(list)
+        for operation in filter(operations.has_rules, operations.all_operations()):
+            by_word[operation["action"]].append(operation)
+        self.assertGreater(len(by_word), 50)
+        asked = collections.Counter()
+        for word, its_operations in by_word.items():
+            self.set_rules({"deny": [word], "message": "generated"})
+            for operation in its_operations:
+                with self.subTest(operation):
+                    texts = self.answers(operation)
+                    asked[word] += len(texts)
+                    for text in filter(None, texts):
+                        self.assertIn('do "%s": generated' % word, text)
+
+        def logged():
+            return collections.Counter(each["action"] for each in self.accesses()
+                                       if each.get("refusal", "").endswith(": generated") or
+                                       each.get("refusal") == "status 403")
+        wait_until(lambda: logged() == asked, lambda: (asked - logged(), logged() - asked))
+
+    def test_every_call_that_is_no_get_has_a_rule(self):
+        without = {operation["action"] for operation in operations.all_operations()
+                   if operation["method"] not in ("GET", "HEAD", "gRPC") and operation["effect"] in ("read", "quiet")}
+        self.assertEqual(without, {"container wait"})
+
+    def test_the_commands_of_both_clients_are_stopped_by_their_words(self):
+        for typed, word in BOTH_CLIENTS.items():
+            self.set_rules({"deny": [word]})
+            for client in (self.node.docker, self.node.skein):
+                with self.subTest(typed=typed, client=client.__name__):
+                    client(*shlex.split(typed), status=None)
+                    self.assertIn('does not let root do "%s"' % word, self.node.stderr)
+
+    def test_a_request_cannot_pass_as_another_one(self):
+        self.set_rules({"deny": ["console", "container logs"]})
+        status, text = self.node.http("POST", "/containers/none/wait?x=/skein/v1/console", raw=True)
+        self.assertEqual(status, 404, text)
+        self.assertEqual(self.node.http("POST", "/containers/box/attach?logs=1&stdout=1")[0], 403)
+
+    def test_what_has_a_protected_label_survives_rm_and_prune(self):
+        node = self.node
+        for name, labels in (("kept", PROD), ("gone", ())):
+            node.docker("create", "--name", name, *labels, shell_image.NAME, "true")
+            node.docker("volume", "create", *labels, name)
+            node.docker("network", "create", *labels, name)
+            node.docker("network", "create", "--driver", "overlay", "--attachable", *labels, name + "-overlay")
+            node.docker("commit", *(("--change", "LABEL tier=prod") if labels else ()), name, name + ":1")
+        self.set_rules({"deny": ["container rm", "volume rm", "network rm", "image rm", "network connect",
+                                 "network create", "volume create"], "labels": ["tier=prod"]})
+        for typed in ("rm kept", "volume rm kept", "network rm kept", "network rm kept-overlay", "rmi kept:1",
+                      "network connect kept box", "network connect kept-overlay box",
+                      "network create --label tier=prod more", "volume create --label tier=prod more"):
+            node.docker(*typed.split(), status=1)
+            self.assertIn("on what has the label tier=prod", node.stderr, typed)
+        for target in ("/containers/prune", "/v1.41/volumes/prune", "/networks/prune",
+                       '/images/prune?filters={"dangling":["false"]}'):
+            self.assertEqual(node.http("POST", target)[0], 200, target)
+        left = " ".join(node.docker(*typed.split()) for typed in (
+            "ps -a --format {{.Names}}", "volume ls -q", "network ls --format {{.Name}}",
+            "images --format {{.Repository}}")).split()
+        self.assertEqual(sorted(name for name in left if name[:4] in ("kept", "gone")), ["kept"] * 4 + ["kept-overlay"])
+        wanted = {("container prune", "gone"), ("volume prune", "gone"), ("network prune", "gone"),
+                  ("network prune", "gone-overlay"), ("image prune", "gone:1"), ("network create", "gone")}
+        wait_until(lambda: wanted <= {(each["action"], each.get("name")) for each in self.accesses()}, self.accesses)
+
+    def test_the_control_socket_validates_as_the_engine_api_does(self):
+        for client in (self.node.docker, self.node.skein):
+            client("service", "create", "--detach", "--no-resolve-image", "--name", "bad", "--hostname", "{{.Nothing",
+                   shell_image.NAME, status=1)
+            self.assertIn("template", self.node.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
