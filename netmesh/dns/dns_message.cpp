@@ -1,6 +1,7 @@
 #include "netmesh/dns/dns_message.h"
 
 #include <arpa/inet.h>
+#define HAVE_STDBOOL_H  // otherwise ldns defines `bool` as a macro
 #include <ldns/ldns.h>
 
 #include <algorithm>

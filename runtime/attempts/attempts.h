@@ -75,8 +75,8 @@ class Attempts {
   Markers::iterator store(Markers::iterator marker);  // erases it if it is idle; returns the next one
   void list(const std::string& subject, Message message);
 
-  const std::string folder_;
-  const AttemptTimes times_;
+  const std::string folder_{};
+  const AttemptTimes times_{};
   const Time opened_ = std::chrono::steady_clock::now();
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable turn_ended_;

@@ -155,7 +155,8 @@ StoredContainers read_stored_containers(const std::string& data_root, Attempts& 
     else
       stored.strays.push_back(entry.path());
   }
-  std::ranges::stable_partition(stored.containers, [](const Container& each) { return each.record.set_aside.empty(); });
+  std::stable_partition(stored.containers.begin(), stored.containers.end(),
+                        [](const Container& each) { return each.record.set_aside.empty(); });
   return stored;
 }
 
