@@ -45,6 +45,13 @@ class Reach:
     def _socket(self, netns, kind):
         return self._maker.submit(self._make, netns, kind).result()
 
+    def connect(self, netns, address, port):
+        """-> a connected TCP socket, which the caller closes"""
+        client = self._socket(netns, socket.SOCK_STREAM)
+        client.settimeout(60)
+        client.connect((address, port))
+        return client
+
     def host_name(self, netns, address, port):
         """The host name of the demo server that answers; else the error's text, which no host has as its name."""
         try:
