@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "runtime/build/dockerfile.h"
 #include "runtime/containers/files/container_files.h"
 #include "runtime/containers/files/root_fs.h"
 
@@ -19,7 +20,8 @@ Result<void> make_directories(const std::string& path) {
   return error ? Result<void>{Refusal{Errc::fault, "cannot create " + path + ": " + error.message()}} : Result<void>{};
 }
 
-// The last matching pattern decides.
+}  // namespace
+
 bool is_ignored(const std::string& patterns, const std::string& name) {
   bool ignored = false;
   std::istringstream lines{patterns};
@@ -34,8 +36,6 @@ bool is_ignored(const std::string& patterns, const std::string& name) {
   }
   return ignored;
 }
-
-}  // namespace
 
 Result<BuildContext> BuildContext::unpack(const ByteSource& archive, std::string directory) {
   BuildContext context{std::move(directory)};
@@ -57,15 +57,19 @@ Result<std::string> BuildContext::scratch(const std::string& name) const {
 
 Result<std::string> BuildContext::take_dockerfile(const std::string& name) {
   const std::string path = name.empty() ? "Dockerfile" : name;
-  auto text = read_in_root(files(), path);
-  if (!text && path == "Dockerfile") text = read_in_root(files(), "dockerfile");
-  if (!text) return Refusal{Errc::invalid, "Cannot locate specified Dockerfile: " + path};
-  const std::string patterns = read_in_root(files(), ".dockerignore").value_or("");
-  for (const std::string& own : {path, std::string{".dockerignore"}}) {
-    std::error_code ignored;
-    if (is_ignored(patterns, own)) fs::remove(files() + "/" + own, ignored);
-  }
-  return *text;
+  const auto is_missing = [](const Result<std::string>& read) {
+    return !read && read.refusal().code == Errc::not_found;
+  };
+  auto text = read_in_root(files(), path, kDockerfileBytesMax);
+  if (is_missing(text) && path == "Dockerfile") text = read_in_root(files(), "dockerfile", kDockerfileBytesMax);
+  if (is_missing(text)) return Refusal{Errc::invalid, "Cannot locate specified Dockerfile: " + path};
+  if (!text) return text;
+  const auto patterns = read_in_root(files(), ".dockerignore", kDockerfileBytesMax);
+  if (is_missing(patterns)) return text;
+  if (!patterns) return patterns.refusal();
+  for (const std::string& own : {path, std::string{".dockerignore"}})
+    if (is_ignored(*patterns, own)) remove_in_root(files(), own);
+  return text;
 }
 
 }  // namespace skein::build

@@ -10,6 +10,9 @@
 
 namespace skein::build {
 
+// Whether the lines of a .dockerignore exclude the file. The last matching pattern decides.
+bool is_ignored(const std::string& patterns, const std::string& name);
+
 class BuildContext {
  public:
   // `directory` must not exist.

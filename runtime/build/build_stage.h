@@ -1,6 +1,5 @@
 // A stage of a Dockerfile during the build: the image so far, and the configuration of the next one.
 #pragma once
-#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
@@ -18,6 +17,7 @@ struct ImageBuilder::Stage {
   nlohmann::json config = nlohmann::json::object();
   Variables arguments;  // ARGs of this stage that have a value
   bool has_command = false;
+  std::size_t history_bytes = 0;  // of the steps of this stage
 
   std::vector<std::string> shell() const {
     return config.contains("Shell") && config["Shell"].is_array() ? config["Shell"].get<std::vector<std::string>>()
@@ -26,14 +26,6 @@ struct ImageBuilder::Stage {
   std::vector<std::string> env() const {
     return config.contains("Env") && config["Env"].is_array() ? config["Env"].get<std::vector<std::string>>()
                                                               : std::vector<std::string>{};
-  }
-  void set_env(const std::string& key, const std::string& value) {
-    std::vector<std::string> all = env();
-    const auto same =
-        std::find_if(all.begin(), all.end(), [&](const auto& each) { return each.starts_with(key + "="); });
-    if (same != all.end()) *same = key + "=" + value;
-    if (same == all.end()) all.push_back(key + "=" + value);
-    config["Env"] = all;
   }
 };
 

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <cctype>
 #include <nlohmann/json.hpp>
+#include <string_view>
 #include <utility>
+
+#include "runtime/input/json_text.h"
 
 namespace skein::build {
 namespace {
@@ -15,13 +18,17 @@ bool is_name(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 |
 
 class Expansion {
  public:
-  Expansion(const std::string& text, const Variables& variables, char escape, int depth)
-      : text_{text}, variables_{variables}, escape_{escape}, depth_{depth} {}
+  Expansion(std::string_view text, const Variables& variables, WordExpander& expander, int depth)
+      : text_{text}, variables_{variables}, expander_{expander}, escape_{expander.escape()}, depth_{depth} {}
 
   Result<std::string> run() {
-    if (depth_ > kDepthMax) return invalid("variables are nested too deep");
-    while (at_ < text_.size())
+    if (depth_ > kDepthMax) return invalid("variables are nested too deep: the limit is " + std::to_string(kDepthMax));
+    while (at_ < text_.size()) {
       if (auto done = take(); !done) return done.refusal();
+      if (out_.size() > std::max(kWordBytesMax, text_.size()))
+        return invalid("a word is too long with its variables: the limit is " + std::to_string(kWordBytesMax) +
+                       " bytes");
+    }
     return std::move(out_);
   }
 
@@ -64,12 +71,13 @@ class Expansion {
       out_ += '$';
       return {};
     }
-    out_ += value_of(text_.substr(from, at_ - from));
-    return {};
+    return put_value(std::string{text_.substr(from, at_ - from)});
   }
-  std::string value_of(const std::string& name) const {
+  Result<void> put_value(const std::string& name) {
     const auto found = variables_.find(name);
-    return found == variables_.end() ? std::string{} : found->second;
+    if (found == variables_.end()) return {};
+    out_ += found->second;
+    return expander_.count_inserted(found->second);
   }
 
   // "{name:-word}"; the word may contain braces.
@@ -78,40 +86,33 @@ class Expansion {
     for (int depth = 1; at_ < text_.size() && depth > 0; ++at_)
       depth += text_[at_] == '{' ? 1 : text_[at_] == '}' ? -1 : 0;
     if (text_[at_ - 1] != '}') return invalid("syntax error: missing '}'");
-    const std::string inside = text_.substr(from, at_ - 1 - from);
+    const std::string_view inside = text_.substr(from, at_ - 1 - from);
     std::size_t name_end = 0;
     while (name_end < inside.size() && is_name(inside[name_end])) ++name_end;
     if (name_end == 0) return invalid("syntax error: bad substitution");
-    return put(inside.substr(0, name_end), inside.substr(name_end));
+    return put(std::string{inside.substr(0, name_end)}, inside.substr(name_end));
   }
-  Result<void> put(const std::string& name, std::string modifier) {
+  Result<void> put(const std::string& name, std::string_view modifier) {
     const auto found = variables_.find(name);
     const bool colon = modifier.starts_with(':');
-    if (colon) modifier.erase(0, 1);
+    if (colon) modifier.remove_prefix(1);
     const bool is_set = found != variables_.end() && !(colon && found->second.empty());
-    if (modifier.empty() && !colon) {
-      out_ += value_of(name);
-      return {};
-    }
+    if (modifier.empty() && !colon) return put_value(name);
     const char kind = modifier.empty() ? '\0' : modifier.front();
     const auto word =
-        Expansion{modifier.substr(std::min<std::size_t>(1, modifier.size())), variables_, escape_, depth_ + 1}.run();
+        Expansion{modifier.substr(std::min<std::size_t>(1, modifier.size())), variables_, expander_, depth_ + 1}.run();
     if (!word) return word.refusal();
-    if (kind == '-')
-      out_ += is_set ? value_of(name) : *word;
-    else if (kind == '+')
-      out_ += is_set ? *word : "";
-    else if (kind == '?' && !is_set)
-      return invalid(name + ": " + (word->empty() ? "is not allowed to be unset" : *word));
-    else if (kind == '?')
-      out_ += value_of(name);
-    else
-      return invalid("unsupported modifier (" + modifier.substr(0, 1) + ") in substitution");
+    if (kind != '-' && kind != '+' && kind != '?')
+      return invalid("unsupported modifier (" + std::string{modifier.substr(0, 1)} + ") in substitution");
+    if (is_set && kind != '+') return put_value(name);
+    if (kind == '?') return invalid(name + ": " + (word->empty() ? "is not allowed to be unset" : *word));
+    if (is_set || kind == '-') out_ += *word;
     return {};
   }
 
-  const std::string& text_;
+  const std::string_view text_;
   const Variables& variables_;
+  WordExpander& expander_;
   const char escape_;
   const int depth_;
   std::size_t at_ = 0;
@@ -121,8 +122,23 @@ class Expansion {
 
 }  // namespace
 
-Result<std::string> expand(const std::string& text, const Variables& variables, char escape) {
-  return Expansion{text, variables, escape, 0}.run();
+Variables variables_of(const std::vector<std::string>& env) {
+  Variables out;
+  for (const std::string& entry : env) {
+    const std::size_t equals = std::min(entry.find('='), entry.size());
+    out[entry.substr(0, equals)] = entry.substr(std::min(equals + 1, entry.size()));
+  }
+  return out;
+}
+
+Result<std::string> WordExpander::expand(const std::string& text, const Variables& variables) {
+  return Expansion{text, variables, *this, 0}.run();
+}
+
+Result<void> WordExpander::count_inserted(const std::string& value) {
+  inserted_ += value.size();
+  if (inserted_ <= kInsertedBytesMax) return {};
+  return invalid("variables insert too much text: the limit is " + std::to_string(kInsertedBytesMax) + " bytes in all");
 }
 
 std::vector<std::string> split_words(const std::string& text, char escape) {
@@ -168,7 +184,7 @@ Result<std::vector<std::pair<std::string, std::string>>> name_values(const std::
 }
 
 bool read_list(const std::string& text, std::vector<std::string>& into) {
-  const auto list = nlohmann::json::parse(text, nullptr, false);
+  const auto list = json_or_null(text);
   if (!list.is_array()) return false;
   for (const auto& each : list)
     if (!each.is_string()) return false;

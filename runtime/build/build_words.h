@@ -2,6 +2,7 @@
 //
 // Source: buildkit frontend/dockerfile/shell/lex.go. Errors: Errc::invalid.
 #pragma once
+#include <cstddef>
 #include <map>
 #include <string>
 #include <utility>
@@ -13,8 +14,27 @@ namespace skein::build {
 
 using Variables = std::map<std::string, std::string>;
 
-// Removes quotes and escapes, and replaces $x, ${x}, ${x:-y}, ${x:+y}, ${x:?y} and the forms without a colon.
-Result<std::string> expand(const std::string& text, const Variables& variables, char escape);
+Variables variables_of(const std::vector<std::string>& env);  // "name=value" each
+
+inline constexpr std::size_t kWordBytesMax = 131'071;  // Linux: the longest variable of a process
+inline constexpr std::size_t kInsertedBytesMax = std::size_t{8} << 20;
+
+// Expands the words of one build, or of the changes of one request. A word may grow to kWordBytesMax; the values that
+// replace variables in all words together may have kInsertedBytesMax.
+class WordExpander {
+ public:
+  explicit WordExpander(char escape = '\\') : escape_{escape} {}
+  // Removes quotes and escapes, and replaces $x, ${x}, ${x:-y}, ${x:+y}, ${x:?y} and the forms without a colon.
+  Result<std::string> expand(const std::string& text, const Variables& variables);
+  // Counts a value that is copied from a variable.
+  Result<void> count_inserted(const std::string& value);
+  char escape() const { return escape_; }
+
+ private:
+  char escape_;
+  std::size_t inserted_ = 0;
+};
+
 // Splits at blanks that are neither quoted nor escaped; quotes and escapes are kept.
 std::vector<std::string> split_words(const std::string& text, char escape);
 // Parses "a=b c='d e'", or the old form "a b c"; quotes are kept. `keyword` is used in the error text.

@@ -20,31 +20,32 @@ std::string quoted(const std::string& text) {
 }
 
 // All values of a line refer to the variables before it.
-Result<std::string> expand_pairs(const std::string& keyword, const std::string& arguments, Variables& variables) {
+Result<std::string> expand_pairs(const std::string& keyword, const std::string& arguments, Variables& variables,
+                                 WordExpander& words) {
   const auto pairs = name_values(keyword, arguments, kEscape);
   if (!pairs) return pairs.refusal();
   std::string line = keyword;
-  Variables after = variables;
+  Variables set;
   for (const auto& [key, typed] : *pairs) {
-    const auto value = expand(typed, variables, kEscape);
+    const auto value = words.expand(typed, variables);
     if (!value) return value.refusal();
     line += " " + key + "=" + quoted(*value);
-    if (keyword == "ENV") after[key] = *value;
+    if (keyword == "ENV") set[key] = *value;
   }
-  variables = std::move(after);
+  for (auto& [key, value] : set) variables[key] = std::move(value);
   return line;
 }
 
-Result<std::string> expand_change(const std::string& change, Variables& variables) {
+Result<std::string> expand_change(const std::string& change, Variables& variables, WordExpander& words) {
   const std::size_t from = std::min(change.find_first_not_of(" \t"), change.size());
   const std::size_t blank = std::min(change.find_first_of(" \t", from), change.size());
   const std::size_t rest = std::min(change.find_first_not_of(" \t", blank), change.size());
   const std::string keyword = upper_case(change.substr(from, blank - from)), arguments = change.substr(rest);
   if (arguments.empty()) return change;
-  if (keyword == "ENV" || keyword == "LABEL") return expand_pairs(keyword, arguments, variables);
+  if (keyword == "ENV" || keyword == "LABEL") return expand_pairs(keyword, arguments, variables, words);
   for (const char* plain : {"EXPOSE", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR"}) {
     if (keyword != plain || arguments.starts_with('[')) continue;
-    const auto expanded = expand(arguments, variables, kEscape);
+    const auto expanded = words.expand(arguments, variables);
     if (!expanded) return expanded.refusal();
     return keyword + " " + *expanded;
   }
@@ -54,13 +55,10 @@ Result<std::string> expand_change(const std::string& change, Variables& variable
 }  // namespace
 
 Result<std::vector<std::string>> expand_changes(std::vector<std::string> changes, const std::vector<std::string>& env) {
-  Variables variables;
-  for (const std::string& entry : env) {
-    const std::size_t equals = std::min(entry.find('='), entry.size());
-    variables[entry.substr(0, equals)] = entry.substr(std::min(equals + 1, entry.size()));
-  }
+  Variables variables = variables_of(env);
+  WordExpander words{kEscape};
   for (std::string& change : changes) {
-    auto expanded = expand_change(change, variables);
+    auto expanded = expand_change(change, variables, words);
     if (!expanded) return expanded.refusal();
     change = std::move(*expanded);
   }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <utility>
 
 #include "runtime/containers/files/archive_packer.h"
 #include "runtime/containers/files/container_files.h"
@@ -41,13 +42,24 @@ std::vector<std::string> names_in(const std::string& root, const std::string& pa
   return names;
 }
 
-std::vector<std::string> matches(const std::string& root, const std::string& pattern) {
+Result<void> count_searched(const std::string& path, std::size_t& searched) {
+  searched += path.size() + kPathOverheadBytes;
+  if (searched <= kSearchedBytesMax) return {};
+  return invalid("too many paths to search: the limit is " + std::to_string(kSearchedBytesMax) + " bytes of paths");
+}
+
+Result<std::vector<std::string>> expand_pattern(const std::string& root, const std::string& pattern,
+                                                std::size_t& searched) {
   std::vector<std::string> found{"/"};
   for (const fs::path& part : fs::path{clean(pattern)}.relative_path()) {
     std::vector<std::string> next;
-    for (const std::string& folder : found)
-      for (const std::string& name : names_in(root, folder))
-        if (::fnmatch(part.c_str(), name.c_str(), 0) == 0) next.push_back(fs::path{folder} / name);
+    for (const std::string& folder : found) {
+      for (const std::string& name : names_in(root, folder)) {
+        std::string path = (folder == "/" ? folder : folder + '/') + name;
+        if (auto counted = count_searched(path, searched); !counted) return counted.refusal();
+        if (::fnmatch(part.c_str(), name.c_str(), 0) == 0) next.push_back(std::move(path));
+      }
+    }
     found = std::move(next);
   }
   return found;
@@ -56,7 +68,20 @@ std::vector<std::string> matches(const std::string& root, const std::string& pat
 // A hash of everything about a file system entry except its times.
 class TreeHash {
  public:
+  // Each folder comes before its content, which is sorted by name.
   Result<void> add(const std::string& root, const std::string& path, const std::string& shown) {
+    ahead_ = {{path, shown}};
+    while (!ahead_.empty()) {
+      const auto next = std::move(ahead_.back());
+      ahead_.pop_back();
+      if (auto done = add_entry(root, next.first, next.second); !done) return done;
+    }
+    return {};
+  }
+  std::string digest() { return images::hex_of(hash_.digest()); }
+
+ private:
+  Result<void> add_entry(const std::string& root, const std::string& path, const std::string& shown) {
     struct stat info = {};
     const UniqueFd entry = open_in_root(root, path, O_PATH | O_NOFOLLOW);
     if (!entry || ::fstat(entry.get(), &info) != 0) return Refusal{Errc::fault, "cannot read " + path};
@@ -65,13 +90,11 @@ class TreeHash {
     hash_.update({reinterpret_cast<const char*>(facts.data()), sizeof facts});
     if (S_ISREG(info.st_mode)) return add_content(root, path);
     if (!S_ISDIR(info.st_mode)) return {};
-    for (const std::string& name : names_in(root, path))
-      if (auto done = add(root, fs::path{path} / name, shown + "/" + name); !done) return done;
+    const std::vector<std::string> names = names_in(root, path);
+    for (auto name = names.rbegin(); name != names.rend(); ++name)
+      ahead_.emplace_back(fs::path{path} / *name, shown + "/" + *name);
     return {};
   }
-  std::string digest() { return images::hex_of(hash_.digest()); }
-
- private:
   Result<void> add_content(const std::string& root, const std::string& path) {
     const UniqueFd file = open_in_root(root, path, O_RDONLY | O_NOFOLLOW);
     if (!file) return Refusal{Errc::fault, "cannot read " + path};
@@ -86,6 +109,7 @@ class TreeHash {
     }
   }
   images::Sha256 hash_;
+  std::vector<std::pair<std::string, std::string>> ahead_;  // path and shown name; the next one last
 };
 
 // Detected by its content, as Docker does: a tar file, which may be compressed.
@@ -134,12 +158,14 @@ Result<void> copy_one(const CopySource& source, const CopyTarget& target, bool i
 
 }  // namespace
 
-Result<std::vector<CopySource>> find_sources(const std::string& root, const std::string& pattern) {
+Result<std::vector<CopySource>> find_sources(const std::string& root, const std::string& pattern,
+                                             std::size_t& searched) {
+  if (auto counted = count_searched(pattern, searched); !counted) return counted.refusal();
   std::vector<CopySource> out;
   const bool is_pattern = pattern.find_first_of("*?[") != std::string::npos;
-  std::vector<std::string> paths{clean(pattern)};
-  if (is_pattern) paths = matches(root, pattern);
-  for (std::string& path : paths) {
+  auto paths = is_pattern ? expand_pattern(root, pattern, searched) : std::vector<std::string>{clean(pattern)};
+  if (!paths) return paths.refusal();
+  for (std::string& path : *paths) {
     while (path.size() > 1 && path.ends_with('/')) path.pop_back();
     if (open_in_root(root, path, O_PATH | O_NOFOLLOW)) out.push_back({root, path, is_folder(root, path)});
   }

@@ -4,6 +4,7 @@
 // Paths are resolved inside the given root; symbolic links cannot lead out. Patterns are those of Go's filepath.Match.
 // Threads: any. Errors: Docker's texts.
 #pragma once
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,7 +19,13 @@ struct CopySource {
   bool is_folder = false;
 };
 
-Result<std::vector<CopySource>> find_sources(const std::string& root, const std::string& pattern);
+// Through links to folders above, a short pattern can match more paths than memory holds. So each path that one
+// instruction looks at counts as its length and kPathOverheadBytes.
+inline constexpr std::size_t kSearchedBytesMax = std::size_t{32} << 20, kPathOverheadBytes = 64;
+
+// `searched`: what the instruction's earlier patterns have used; it grows.
+Result<std::vector<CopySource>> find_sources(const std::string& root, const std::string& pattern,
+                                             std::size_t& searched);
 // Covers names, modes, owners and contents, but not times: "file:<hex>", "dir:<hex>", "multi:<hex>".
 Result<std::string> hash_of(const std::vector<CopySource>& sources);
 

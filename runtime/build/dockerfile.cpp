@@ -17,7 +17,6 @@ constexpr std::array<std::string_view, 18> kKeywords{
     "ADD",   "ARG",        "CMD",     "COPY", "ENTRYPOINT", "ENV",        "EXPOSE", "FROM",   "HEALTHCHECK",
     "LABEL", "MAINTAINER", "ONBUILD", "RUN",  "SHELL",      "STOPSIGNAL", "USER",   "VOLUME", "WORKDIR"};
 constexpr std::array<std::string_view, 4> kWithFlags{"ADD", "COPY", "FROM", "RUN"};
-constexpr std::size_t kBytesMax = std::size_t{4} << 20;
 
 Refusal parse_error(int line, const std::string& what) {
   return {Errc::invalid, "dockerfile parse error line " + std::to_string(line) + ": " + what};
@@ -66,12 +65,14 @@ bool goes_on(std::string& line, char escape) {
 }
 
 void take_flags(Instruction& into) {
-  while (into.arguments.starts_with("--")) {
-    const std::size_t blank = std::min(into.arguments.find_first_of(" \t"), into.arguments.size());
-    into.flags.push_back(into.arguments.substr(0, blank));
-    into.arguments = trimmed_text(into.arguments.substr(blank));
-    if (into.flags.back() == "--") return;
+  std::string_view rest = into.arguments;
+  while (rest.starts_with("--")) {
+    const std::size_t blank = std::min(rest.find_first_of(" \t"), rest.size());
+    into.flags.emplace_back(rest.substr(0, blank));
+    rest.remove_prefix(std::min(rest.find_first_not_of(" \t\r\n", blank), rest.size()));
+    if (into.flags.back() == "--") break;
   }
+  into.arguments = std::string{rest};
 }
 
 bool has_heredoc(const Instruction& one) {
@@ -108,7 +109,7 @@ Result<Instruction> parse_instruction(const std::string& text, int line) {
 }
 
 Result<Dockerfile> parse_dockerfile(const std::string& text) {
-  if (text.size() > kBytesMax) return Refusal{Errc::invalid, "the Dockerfile is larger than 4 MiB"};
+  if (text.size() > kDockerfileBytesMax) return Refusal{Errc::invalid, "the Dockerfile is larger than 4 MiB"};
   Dockerfile out;
   Directives directives;
   const bool is_utf16 = text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF");
@@ -124,6 +125,8 @@ Result<Dockerfile> parse_dockerfile(const std::string& text) {
     if (!directive) return directive.refusal();
     if (*directive || bare.empty() || bare.starts_with('#')) continue;  // also within a continued line
     if (!is_utf8(line)) return parse_error(number, "it is not UTF-8: save the Dockerfile in that encoding");
+    if (out.instructions.size() == kInstructionsMax)
+      return parse_error(number, "too many instructions: the limit is " + std::to_string(kInstructionsMax));
     if (joined.empty()) begun = number;
     const bool more = goes_on(line, out.escape);
     joined += joined.empty() ? line.substr(std::min(line.find_first_not_of(" \t"), line.size())) : line;

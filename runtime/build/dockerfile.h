@@ -5,12 +5,16 @@
 // frontend/dockerfile/parser; Docker's Dockerfile reference.
 // Errors: Errc::invalid "dockerfile parse error line 3: ...".
 #pragma once
+#include <cstddef>
 #include <string>
 #include <vector>
 
 #include "events/base/result.h"
 
 namespace skein::build {
+
+inline constexpr std::size_t kDockerfileBytesMax = std::size_t{4} << 20;
+inline constexpr std::size_t kInstructionsMax = 10'000;
 
 struct Instruction {
   std::string keyword;             // "RUN", in capitals

@@ -42,15 +42,12 @@ AssignedTask ImageBuilder::step_task(const std::string& image) const {
 // Build arguments as "a=1", sorted, without those that the environment also has.
 std::vector<std::string> ImageBuilder::run_arguments() const {
   std::vector<std::string> out;
-  const std::vector<std::string> env = stage_->env();
+  const Variables env = variables_of(stage_->env());
   Variables all = stage_->arguments;
   for (const auto& [name, value] : options_.arguments)
     if (is_proxy(name)) all.emplace(name, value);
-  for (const auto& [name, value] : all) {
-    const std::string start = name + "=";
-    if (std::none_of(env.begin(), env.end(), [&](const auto& each) { return each.starts_with(start); }))
-      out.push_back(start + value);
-  }
+  for (const auto& [name, value] : all)
+    if (!env.contains(name)) out.push_back(name + "=" + value);
   return out;
 }
 
@@ -142,6 +139,7 @@ Result<std::vector<CopySource>> ImageBuilder::sources(const Instruction& one, co
   const auto root = source_root(one.flag("from"));
   if (!root) return root.refusal();
   std::vector<CopySource> out;
+  std::size_t searched = 0;
   for (auto word = words.begin(); word + 1 < words.end(); ++word) {
     if (one.keyword == "ADD" && (word->starts_with("http://") || word->starts_with("https://"))) {
       const auto folder = context_.scratch("remote-" + std::to_string(used_scratch_++));
@@ -151,20 +149,19 @@ Result<std::vector<CopySource>> ImageBuilder::sources(const Instruction& one, co
       out.push_back(*std::move(fetched));
       continue;
     }
-    auto found = find_sources(*root, *word);
+    auto found = find_sources(*root, *word, searched);
     if (!found) return found.refusal();
     out.insert(out.end(), found->begin(), found->end());
   }
   return out;
 }
 
-Result<CopyTarget> ImageBuilder::target_in(const std::string& root, const Instruction& one,
-                                           const std::string& target) const {
+Result<CopyTarget> ImageBuilder::target_in(const std::string& root, const Instruction& one, const std::string& target) {
   CopyTarget out{root, target, std::nullopt, one.keyword == "ADD"};
   const std::string typed = one.flag("chown");
   if (typed.empty() && one.flag("from").empty()) out.owner = images::Owner{};
   if (typed.empty()) return out;
-  const auto expanded = expand(typed, variables(), escape_);
+  const auto expanded = words_.expand(typed, variables());
   if (!expanded) return expanded.refusal();
   const auto user = resolve_user(*expanded, {}, read_accounts(root));
   if (!user)
@@ -179,9 +176,10 @@ Result<void> ImageBuilder::copy(const Instruction& one) {
     if (!flag.starts_with("--from=") && !flag.starts_with("--chown="))
       return invalid("the " + flag.substr(0, flag.find('=')) + " option requires BuildKit, which this daemon lacks");
   std::vector<std::string> words;
-  if (!read_list(one.arguments, words)) words = split_words(one.arguments, escape_);
+  if (!read_list(one.arguments, words)) words = split_words(one.arguments, words_.escape());
+  const Variables visible = variables();
   for (std::string& word : words) {
-    auto expanded = expand(word, variables(), escape_);
+    auto expanded = words_.expand(word, visible);
     if (!expanded) return expanded.refusal();
     word = *std::move(expanded);
   }

@@ -11,6 +11,7 @@
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/config_changes.h"
 #include "runtime/images/digest.h"
+#include "runtime/input/json_text.h"
 
 namespace skein::build {
 namespace {
@@ -18,6 +19,8 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* kPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+constexpr std::size_t kHistoryStepBytes = 80;  // of an entry of the history, without its text
+
 // The build cache identifies a step by its text and the image on which it ran.
 std::string step_json(const std::string& text, const std::string& base) {
   const bool runs = !text.starts_with(kNoRun);
@@ -78,7 +81,7 @@ Result<std::vector<Instruction>> ImageBuilder::added_labels(int line) const {
 Result<void> ImageBuilder::step(const Instruction& one, std::size_t number, std::size_t total) {
   if (output_.gone()) return Refusal{Errc::unavailable, "build cancelled"};
   tell("Step " + std::to_string(number) + "/" + std::to_string(total) + " : " + one.text + "\n");
-  if (auto done = carry_out(one); !done) return done;
+  if (auto done = one.keyword == "FROM" ? begin_stage(one) : carry_out(one); !done) return done;
   if (stage_ && one.keyword != "FROM" && !stage_->image.empty())
     tell(" ---> " + images::short_id(stage_->image) + "\n");
   return {};
@@ -86,7 +89,7 @@ Result<void> ImageBuilder::step(const Instruction& one, std::size_t number, std:
 
 Result<std::string> ImageBuilder::build(const Dockerfile& file) {
   if (auto fine = check(file); !fine) return fine.refusal();
-  escape_ = file.escape;
+  words_ = WordExpander{file.escape};
   const auto labels = added_labels(file.instructions.back().line);
   if (!labels) return labels.refusal();
   const std::size_t total = file.instructions.size() + labels->size();
@@ -107,7 +110,6 @@ Result<std::string> ImageBuilder::build(const Dockerfile& file) {
 
 Result<void> ImageBuilder::carry_out(const Instruction& one) {
   const std::string& kind = one.keyword;
-  if (kind == "FROM") return begin_stage(one);
   if (kind == "ARG") return argument(one);
   if (kind == "ENV") return environment(one);
   if (kind == "LABEL") return label(one);
@@ -131,10 +133,10 @@ Result<Image> ImageBuilder::base_image(const std::string& name) {
 
 // FROM [--platform=p] image [AS name]
 Result<void> ImageBuilder::begin_stage(const Instruction& one) {
-  const std::vector<std::string> words = split_words(one.arguments, escape_);
+  const std::vector<std::string> words = split_words(one.arguments, words_.escape());
   if (words.size() != 1 && (words.size() != 3 || lower_case(words[1]) != "as"))
     return invalid("FROM requires either one or three arguments");
-  const auto name = expand(words[0], global_, escape_);
+  const auto name = words_.expand(words[0], global_);
   if (!name) return name.refusal();
   if (name->empty()) return invalid("base name (" + words[0] + ") should not be blank");
   stage_ = std::make_unique<Stage>();
@@ -149,7 +151,9 @@ Result<void> ImageBuilder::begin_stage(const Instruction& one) {
   const auto image = before == stages_.end() ? base_image(*name) : ports_.images.find(before->second);
   if (!image) return image.refusal();
   stage_->image = image->id;
-  stage_->config = image->config_json.empty() ? json::object() : json::parse(image->config_json);
+  if (json config = json_or_null(image->config_json, kStoredJson); config.is_object())
+    stage_->config = std::move(config);
+  if (auto fine = images::prepare_for_changes(stage_->config); !fine) return fine;
   const std::vector<std::string> env = stage_->env();
   if (std::none_of(env.begin(), env.end(), [](const auto& each) { return each.starts_with("PATH="); }))
     stage_->config["Env"].push_back(kPath);
@@ -164,6 +168,7 @@ Result<void> ImageBuilder::run_triggers() {
   if (!triggers.is_array() || triggers.empty()) return {};
   tell("# Executing " + std::to_string(triggers.size()) + " build trigger" + (triggers.size() == 1 ? "" : "s") + "\n");
   for (const std::string text : triggers) {
+    if (auto fine = images::check_trigger(text); !fine) return fine;
     const auto one = parse_instruction(text, 0);
     if (!one) return one.refusal();
     if (auto done = carry_out(*one); !done) return done;
@@ -182,57 +187,61 @@ Result<void> ImageBuilder::end_stage() {
 // ---- variables -----------------------------------------------------------------------------------------------------
 
 Variables ImageBuilder::variables() const {
-  Variables out = stage_->arguments;
-  for (const std::string& entry : stage_->env()) {
-    const std::size_t equals = std::min(entry.find('='), entry.size());
-    out[entry.substr(0, equals)] = entry.substr(std::min(equals + 1, entry.size()));
-  }
+  Variables out = variables_of(stage_->env());
+  out.insert(stage_->arguments.begin(), stage_->arguments.end());  // the environment comes first
   return out;
 }
 
 // ARG name[=default]: uses the given value, the default, or the value of an ARG before the first FROM.
 Result<void> ImageBuilder::argument(const Instruction& one) {
-  for (const std::string& word : split_words(one.arguments, escape_)) {
+  const Variables env = stage_ ? variables_of(stage_->env()) : Variables{};
+  Variables of_stage = stage_ ? variables() : Variables{};
+  Variables& visible = stage_ ? of_stage : global_;
+  for (const std::string& word : split_words(one.arguments, words_.escape())) {
     const std::size_t equals = std::min(word.find('='), word.size());
     const std::string name = word.substr(0, equals);
-    const auto standard =
-        expand(word.substr(std::min(equals + 1, word.size())), stage_ ? variables() : global_, escape_);
+    const auto standard = words_.expand(word.substr(std::min(equals + 1, word.size())), visible);
     if (!standard) return standard.refusal();
-    Variables& into = stage_ ? stage_->arguments : global_;
-    const auto given = options_.arguments.find(name);
-    const auto outer = global_.find(name);
     used_arguments_.insert(name);
-    if (given != options_.arguments.end())
-      into[name] = given->second;
+    const std::string* value = nullptr;
+    if (const auto given = options_.arguments.find(name); given != options_.arguments.end())
+      value = &given->second;
     else if (equals < word.size())
-      into[name] = *standard;
-    else if (stage_ && outer != global_.end())
-      into[name] = outer->second;
+      value = &*standard;
+    else if (const auto outer = global_.find(name); stage_ && outer != global_.end())
+      value = &outer->second;
+    if (value == nullptr) continue;
+    if (auto counted = value == &*standard ? Result<void>{} : words_.count_inserted(*value); !counted) return counted;
+    if (stage_) stage_->arguments[name] = *value;
+    if (!env.contains(name)) visible[name] = *value;
   }
   return stage_ ? commit(kNoRun + one.text) : Result<void>{};
 }
 
 Result<void> ImageBuilder::environment(const Instruction& one) {
-  const auto pairs = name_values(one.keyword, one.arguments, escape_);
+  const auto pairs = name_values(one.keyword, one.arguments, words_.escape());
   if (!pairs) return pairs.refusal();
   const Variables before = variables();  // all values of a line refer to the variables before it
+  std::vector<std::pair<std::string, std::string>> set;
   std::vector<std::string> shown;
   for (const auto& [key, typed] : *pairs) {
-    const auto name = expand(key, before, escape_), value = expand(typed, before, escape_);
+    const auto name = words_.expand(key, before), value = words_.expand(typed, before);
     if (!name) return name.refusal();
     if (!value) return value.refusal();
-    stage_->set_env(*name, *value);
+    set.emplace_back(*name, *value);
     shown.push_back(*name + "=" + *value);
   }
+  images::set_variables(set, stage_->config);
   return commit(kNoRun + ("ENV " + joined(shown)));
 }
 
 Result<void> ImageBuilder::label(const Instruction& one) {
-  const auto pairs = name_values(one.keyword, one.arguments, escape_);
+  const auto pairs = name_values(one.keyword, one.arguments, words_.escape());
   if (!pairs) return pairs.refusal();
+  const Variables visible = variables();
   std::vector<std::string> shown;
   for (const auto& [key, typed] : *pairs) {
-    const auto name = expand(key, variables(), escape_), value = expand(typed, variables(), escape_);
+    const auto name = words_.expand(key, visible), value = words_.expand(typed, visible);
     if (!name) return name.refusal();
     if (!value) return value.refusal();
     stage_->config["Labels"][*name] = *value;
@@ -247,14 +256,11 @@ Result<void> ImageBuilder::setting(const Instruction& one) {
   std::string arguments = one.arguments;
   const bool expands = one.keyword != "HEALTHCHECK" && one.keyword != "ONBUILD";
   if (expands) {
-    const auto expanded = expand(arguments, variables(), escape_);
+    const auto expanded = words_.expand(arguments, variables());
     if (!expanded) return expanded.refusal();
     if (!arguments.starts_with('[')) arguments = *expanded;
   }
   if (one.keyword == "MAINTAINER") return commit(kNoRun + one.text);
-  const std::string trigger = lower_case(arguments.substr(0, arguments.find(' ')));
-  if (one.keyword == "ONBUILD" && (trigger == "onbuild" || trigger == "from" || trigger == "maintainer"))
-    return invalid(trigger + " isn't allowed as an ONBUILD trigger");
   if (auto done = images::apply_changes({one.keyword + " " + arguments}, stage_->config); !done) return done;
   return commit(kNoRun + (one.keyword + " " + arguments));
 }
@@ -274,7 +280,7 @@ Result<void> ImageBuilder::command(const Instruction& one) {
 }
 
 Result<void> ImageBuilder::work_dir(const Instruction& one) {
-  const auto typed = expand(one.arguments, variables(), escape_);
+  const auto typed = words_.expand(one.arguments, variables());
   if (!typed) return typed.refusal();
   const std::filesystem::path before{stage_->config.value("WorkingDir", "/")};
   const std::string path = (std::filesystem::path{"/"} / before / *typed).lexically_normal();
@@ -308,12 +314,17 @@ bool ImageBuilder::is_cached(const std::string& step) {
 }
 
 Result<void> ImageBuilder::commit(const std::string& step, StepLayer layer) {
-  if (!layer.archive && is_cached(step)) return {};
   DerivedImage image;
+  image.config_json = stage_->config.dump();
+  stage_->history_bytes += kHistoryStepBytes + step.size();
+  config_bytes_ += image.config_json.size() + stage_->history_bytes;
+  if (config_bytes_ > kBuildConfigBytesMax)
+    return invalid("too many or too large steps: their configurations and histories may have " +
+                   std::to_string(kBuildConfigBytesMax) + " bytes in all");
+  if (!layer.archive && is_cached(step)) return {};
   image.base = stage_->image;
   image.layer = std::move(layer.archive);
   image.layer_files = std::move(layer.files);
-  image.config_json = stage_->config.dump();
   image.step_json = step_json(step, stage_->image);
   image.created_by = step.starts_with(kNoRun) ? "/bin/sh -c " + step : step;
   const auto id = ports_.images.derive(image);

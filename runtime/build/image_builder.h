@@ -23,6 +23,9 @@
 
 namespace skein::build {
 
+// Each step stores an image with the whole configuration and the history so far. This limits their sum for one build.
+inline constexpr std::size_t kBuildConfigBytesMax = std::size_t{64} << 20;
+
 struct BuildOptions {
   std::vector<std::string> tags;
   std::string target;    // name or number of a stage; empty: the last one
@@ -59,7 +62,7 @@ class ImageBuilder {
   bool is_target() const;
   Result<std::vector<Instruction>> added_labels(int line) const;
   Result<void> step(const Instruction& one, std::size_t number, std::size_t total);
-  Result<void> carry_out(const Instruction& one);
+  Result<void> carry_out(const Instruction& one);  // any but FROM
   Result<void> begin_stage(const Instruction& one);
   Result<void> end_stage();
   Result<Image> base_image(const std::string& name);
@@ -78,7 +81,7 @@ class ImageBuilder {
   Result<std::string> source_root(const std::string& from);
   Result<void> copy_into_image(const std::vector<CopySource>& sources, const Instruction& one,
                                const std::string& target, const std::string& step);
-  Result<CopyTarget> target_in(const std::string& root, const Instruction& one, const std::string& target) const;
+  Result<CopyTarget> target_in(const std::string& root, const Instruction& one, const std::string& target);
 
   // Completes a step: with an image from the cache, or with a new one. `step`: its text.
   bool is_cached(const std::string& step);
@@ -95,7 +98,7 @@ class ImageBuilder {
   const BuildOptions options_;
   const BuildContext& context_;
   const BuildOutput output_;
-  char escape_ = '\\';
+  WordExpander words_;
   Variables global_;                                         // ARGs before the first FROM
   std::unique_ptr<Stage> stage_;                             // null: before the first FROM
   std::vector<std::pair<std::string, std::string>> stages_;  // finished stages: name, image
@@ -105,6 +108,7 @@ class ImageBuilder {
   std::set<std::string> used_arguments_;
   int failed_code_ = 0;
   int used_scratch_ = 0;
+  std::size_t config_bytes_ = 0;
 };
 
 }  // namespace skein::build

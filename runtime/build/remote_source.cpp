@@ -3,8 +3,10 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <cerrno>
 #include <ctime>
 
+#include "runtime/containers/files/root_fs.h"
 #include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/store/files.h"
 
@@ -34,22 +36,23 @@ void set_time(int file, const std::string& http_date) {
 
 Result<CopySource> fetch_source(const std::string& url, const std::string& folder) {
   const std::string name = name_in(url);
-  if (name.empty()) return Refusal{Errc::invalid, "cannot determine filename from url: " + images::shown_url(url)};
-  const std::string path = folder + "/" + name;
-  auto file = images::open_file(path, O_WRONLY | O_CREAT | O_TRUNC);
-  if (!file) return file.refusal();
+  if (name.empty() || name == "." || name == "..")
+    return Refusal{Errc::invalid, "cannot determine filename from url: " + images::shown_url(url)};
+  const UniqueFd above = open_in_root(folder, "/", O_PATH | O_DIRECTORY);
+  const UniqueFd file{::openat(above.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+  if (!file) return images::disk_fault("open " + name, errno);
   images::HttpRequest request;
   request.url = url;
   request.allow_http = url.starts_with("http://");
   request.sink = [&](const images::HttpReply&, std::string_view bytes) {
-    return images::write_all(file->get(), bytes, path);
+    return images::write_all(file.get(), bytes, name);
   };
   const auto reply = images::HttpFetch{kSilenceSeconds}.run(request);
   if (!reply) return reply.refusal();
   if (reply->status != 200)
     return Refusal{Errc::invalid,
                    "failed to GET " + images::shown_url(url) + " with status " + std::to_string(reply->status)};
-  set_time(file->get(), reply->header("last-modified"));
+  set_time(file.get(), reply->header("last-modified"));
   return CopySource{folder, "/" + name, false};
 }
 

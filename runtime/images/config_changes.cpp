@@ -10,6 +10,8 @@
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "events/base/text_file.h"
+#include "runtime/input/json_text.h"
 
 namespace skein::images {
 namespace {
@@ -45,12 +47,14 @@ std::vector<std::string> words_of(const std::string& text) {
   return words;
 }
 
+bool is_list_of_texts(const json& list) {
+  return list.is_array() && std::all_of(list.begin(), list.end(), [](const json& item) { return item.is_string(); });
+}
+
 // ["a","b"], or nothing if it is not that form.
 std::optional<json> exec_form(const std::string& text) {
-  json list = json::parse(text, nullptr, false);
-  if (!list.is_array()) return std::nullopt;
-  const bool only_texts = std::all_of(list.begin(), list.end(), [](const json& item) { return item.is_string(); });
-  return only_texts ? std::optional{std::move(list)} : std::nullopt;
+  json list = json_or_null(text);
+  return is_list_of_texts(list) ? std::optional{std::move(list)} : std::nullopt;
 }
 
 json command_line(const std::string& text) {
@@ -79,17 +83,12 @@ Result<Pairs> pairs_of(const std::string& instruction, const std::string& text) 
   return pairs;
 }
 
-void set_env(json& config, const std::string& key, const std::string& value) {
-  json& env = config["Env"];
-  if (!env.is_array()) env = json::array();
-  for (auto& line : env) {
-    if (line.get<std::string>().starts_with(key + "=")) {
-      line = key + "=" + value;
-      return;
-    }
-  }
-  env.push_back(key + "=" + value);
-}
+// A configuration while the changes of one call are applied to it.
+struct ChangedConfig {
+  json& config;
+  Pairs variables{};      // set at the end, in one pass over Env
+  std::size_t ports = 0;  // named so far
+};
 
 std::optional<unsigned> number(const std::string& text) {
   unsigned value = 0;
@@ -99,7 +98,7 @@ std::optional<unsigned> number(const std::string& text) {
 }
 
 // "80", "80/udp", "8000-8010/tcp".
-Result<void> expose(json& config, const std::string& word) {
+Result<void> expose(ChangedConfig& changed, const std::string& word) {
   const std::size_t slash = word.find('/');
   const std::string protocol = slash == std::string::npos ? "tcp" : word.substr(slash + 1);
   const std::string range = word.substr(0, slash);
@@ -108,8 +107,11 @@ Result<void> expose(json& config, const std::string& word) {
   const auto last = dash == std::string::npos ? first : number(range.substr(dash + 1));
   if (!first || !last || *first > *last || *last > 65535) return invalid("Invalid containerPort: " + range);
   if (protocol != "tcp" && protocol != "udp" && protocol != "sctp") return invalid("Invalid proto: " + protocol);
+  changed.ports += *last - *first + 1;
+  if (changed.ports > kExposedPortsMax)
+    return invalid("EXPOSE names too many ports: the limit is " + std::to_string(kExposedPortsMax));
   for (unsigned port = *first; port <= *last; ++port) {
-    config["ExposedPorts"][std::to_string(port) + "/" + protocol] = json::object();
+    changed.config["ExposedPorts"][std::to_string(port) + "/" + protocol] = json::object();
   }
   return {};
 }
@@ -158,22 +160,20 @@ Result<void> health_flag(json& check, const std::string& flag) {
   return {};
 }
 
-Result<void> healthcheck(json& config, const std::string& text) {
+Result<void> healthcheck(ChangedConfig& changed, const std::string& text) {
   json check = json::object();
-  std::string rest = text;
+  std::string_view rest = text;
   while (rest.starts_with("--")) {
     const std::size_t blank = std::min(rest.find_first_of(" \t"), rest.size());
-    if (auto r = health_flag(check, rest.substr(0, blank)); !r) return r;
-    rest = trimmed(rest.substr(blank));
+    if (auto r = health_flag(check, std::string{rest.substr(0, blank)}); !r) return r;
+    rest.remove_prefix(std::min(rest.find_first_not_of(kAsciiSpaces, blank), rest.size()));
   }
   const std::size_t blank = std::min(rest.find_first_of(" \t"), rest.size());
-  std::string kind = rest.substr(0, blank);
-  std::transform(kind.begin(), kind.end(), kind.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+  const std::string kind = upper_case(rest.substr(0, blank));
   const std::string command = trimmed(rest.substr(blank));
   if (kind == "NONE") {
     if (!command.empty()) return invalid("HEALTHCHECK NONE takes no arguments");
-    config["Healthcheck"] = {{"Test", json::array({"NONE"})}};
+    changed.config["Healthcheck"] = {{"Test", json::array({"NONE"})}};
     return {};
   }
   if (kind != "CMD") return invalid("Unknown type \"" + kind + "\" in HEALTHCHECK (try CMD)");
@@ -184,77 +184,72 @@ Result<void> healthcheck(json& config, const std::string& text) {
   } else {
     check["Test"] = json::array({"CMD-SHELL", command});
   }
-  config["Healthcheck"] = std::move(check);
+  changed.config["Healthcheck"] = std::move(check);
   return {};
 }
 
-Result<void> env(json& config, const std::string& text) {
+Result<void> env(ChangedConfig& changed, const std::string& text) {
   auto pairs = pairs_of("ENV", text);
   if (!pairs) return pairs.refusal();
-  for (const auto& [key, value] : *pairs) set_env(config, key, value);
+  changed.variables.insert(changed.variables.end(), pairs->begin(), pairs->end());
   return {};
 }
 
-Result<void> label(json& config, const std::string& text) {
+Result<void> label(ChangedConfig& changed, const std::string& text) {
   auto pairs = pairs_of("LABEL", text);
   if (!pairs) return pairs.refusal();
-  for (const auto& [key, value] : *pairs) config["Labels"][key] = value;
+  for (const auto& [key, value] : *pairs) changed.config["Labels"][key] = value;
   return {};
 }
 
-Result<void> exposes(json& config, const std::string& text) {
+Result<void> exposes(ChangedConfig& changed, const std::string& text) {
   for (const auto& word : words_of(text)) {
-    if (auto r = expose(config, word); !r) return r;
+    if (auto r = expose(changed, word); !r) return r;
   }
   return {};
 }
 
-Result<void> volumes(json& config, const std::string& text) {
+Result<void> volumes(ChangedConfig& changed, const std::string& text) {
   const auto list = exec_form(text);
   const auto names = list ? list->get<std::vector<std::string>>() : words_of(text);
   for (const auto& name : names) {
     if (trimmed(name).empty()) return invalid("VOLUME specified can not be an empty string");
-    config["Volumes"][trimmed(name)] = json::object();
+    changed.config["Volumes"][trimmed(name)] = json::object();
   }
   return {};
 }
 
-Result<void> working_dir(json& config, const std::string& text) {
-  const std::string before = config.value("WorkingDir", "/");
-  config["WorkingDir"] = text.starts_with('/') ? text : before + (before.ends_with('/') ? "" : "/") + text;
+Result<void> working_dir(ChangedConfig& changed, const std::string& text) {
+  const std::string before = changed.config.value("WorkingDir", "/");
+  changed.config["WorkingDir"] = text.starts_with('/') ? text : before + (before.ends_with('/') ? "" : "/") + text;
   return {};
 }
 
-Result<void> set_text(json& config, const char* field, const std::string& text) {
-  config[field] = text;
+Result<void> on_build(ChangedConfig& changed, const std::string& text) {
+  if (auto fine = check_trigger(text); !fine) return fine;
+  changed.config["OnBuild"].push_back(text);
   return {};
 }
 
-using Apply = std::function<Result<void>(json&, const std::string&)>;
+Result<void> set_field(ChangedConfig& changed, const char* field, json value) {
+  changed.config[field] = std::move(value);
+  return {};
+}
+
+using Apply = std::function<Result<void>(ChangedConfig&, const std::string&)>;
 
 const std::map<std::string, Apply>& instructions() {
   static const std::map<std::string, Apply> kAll{
-      {"cmd",
-       [](json& c, const std::string& t) {
-         c["Cmd"] = command_line(t);
-         return Result<void>{};
-       }},
+      {"cmd", [](ChangedConfig& c, const std::string& t) { return set_field(c, "Cmd", command_line(t)); }},
       {"entrypoint",
-       [](json& c, const std::string& t) {
-         c["Entrypoint"] = command_line(t);
-         return Result<void>{};
-       }},
+       [](ChangedConfig& c, const std::string& t) { return set_field(c, "Entrypoint", command_line(t)); }},
       {"env", env},
       {"expose", exposes},
       {"healthcheck", healthcheck},
       {"label", label},
-      {"onbuild",
-       [](json& c, const std::string& t) {
-         c["OnBuild"].push_back(t);
-         return Result<void>{};
-       }},
-      {"stopsignal", [](json& c, const std::string& t) { return set_text(c, "StopSignal", t); }},
-      {"user", [](json& c, const std::string& t) { return set_text(c, "User", t); }},
+      {"onbuild", on_build},
+      {"stopsignal", [](ChangedConfig& c, const std::string& t) { return set_field(c, "StopSignal", t); }},
+      {"user", [](ChangedConfig& c, const std::string& t) { return set_field(c, "User", t); }},
       {"volume", volumes},
       {"workdir", working_dir},
   };
@@ -263,8 +258,52 @@ const std::map<std::string, Apply>& instructions() {
 
 }  // namespace
 
+Result<void> prepare_for_changes(nlohmann::json& config) {
+  const auto is_set = [&](const char* field) { return config.contains(field) && !config[field].is_null(); };
+  const auto wrong = [](const char* field, const char* wanted) {
+    return invalid(std::string{"invalid image configuration: "} + field + " must be " + wanted);
+  };
+  for (const char* field : {"Env", "OnBuild", "Shell"})
+    if (is_set(field) && !is_list_of_texts(config[field])) return wrong(field, "a list of strings");
+  for (const char* field : {"ExposedPorts", "Labels", "Volumes"})
+    if (is_set(field) && !config[field].is_object()) return wrong(field, "an object");
+  for (const char* field : {"User", "WorkingDir"}) {
+    if (!is_set(field))
+      config.erase(field);
+    else if (!config[field].is_string())
+      return wrong(field, "a string");
+  }
+  return {};
+}
+
+void set_variables(const Pairs& variables, nlohmann::json& config) {
+  if (variables.empty()) return;
+  json& lines = config["Env"];
+  std::map<std::string, std::size_t> places;
+  for (std::size_t n = 0; n < lines.size(); ++n) {
+    const auto& line = lines[n].get_ref<const std::string&>();
+    if (const std::size_t equals = line.find('='); equals != std::string::npos)
+      places.emplace(line.substr(0, equals), n);
+  }
+  for (const auto& [name, value] : variables) {
+    const std::size_t place = places.try_emplace(name, lines.size()).first->second;
+    lines[place] = std::string{name}.append("=").append(value);
+  }
+}
+
+Result<void> check_trigger(std::string_view instruction) {
+  const std::string text = trimmed(instruction);
+  const std::string keyword = upper_case(text.substr(0, text.find_first_of(kAsciiSpaces)));
+  if (keyword == "ONBUILD") return invalid("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed");
+  if (keyword == "FROM" || keyword == "MAINTAINER") return invalid(keyword + " isn't allowed as an ONBUILD trigger");
+  return {};
+}
+
 Result<void> apply_changes(const std::vector<std::string>& changes, nlohmann::json& config) {
+  if (auto fine = prepare_for_changes(config); !fine) return fine;
+  ChangedConfig changed{config};
   for (const auto& change : changes) {
+    if (!is_utf8(change)) return invalid("a change is not UTF-8");
     const std::string line = trimmed(change);
     if (line.empty()) continue;
     const std::size_t blank = std::min(line.find_first_of(" \t"), line.size());
@@ -279,8 +318,9 @@ Result<void> apply_changes(const std::vector<std::string>& changes, nlohmann::js
                      [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
       return invalid(name + " requires at least one argument");
     }
-    if (auto r = instruction->second(config, arguments); !r) return r;
+    if (auto r = instruction->second(changed, arguments); !r) return r;
   }
+  set_variables(changed.variables, config);
   return {};
 }
 

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <filesystem>
 
 #include "events/base/unique_fd.h"
 #include "runtime/containers/files/root_fs.h"
@@ -34,9 +33,11 @@ Result<void> add_docker_files(const std::string& root) {
 }
 
 bool is_docker_file(const std::string& changed, const std::string& path) {
-  std::error_code error;
-  if (path == "/.dockerenv") return std::filesystem::file_size(changed + path, error) == 0 && !error;
-  return path == "/etc/mtab" && std::filesystem::read_symlink(changed + path, error) == kMountsFile;
+  if (path != "/.dockerenv" && path != "/etc/mtab") return false;
+  const UniqueFd file = open_in_root(changed, path, O_PATH | O_NOFOLLOW);
+  struct stat info = {};
+  if (!file || ::fstat(file.get(), &info) != 0) return false;
+  return path == "/etc/mtab" ? link_at(file.get(), "") == kMountsFile : S_ISREG(info.st_mode) && info.st_size == 0;
 }
 
 }  // namespace skein

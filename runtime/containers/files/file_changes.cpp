@@ -17,6 +17,7 @@
 #include "runtime/containers/files/file_view.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/archive/byte_pipe.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -27,7 +28,7 @@ namespace fs = std::filesystem;
 class MountPoints {
  public:
   explicit MountPoints(const std::string& dir) : upper_{dir + "/upper"} {
-    const auto config = nlohmann::json::parse(read_text(dir + "/config.json"), nullptr, false);
+    const auto config = json_or_null(read_text(dir + "/config.json"), kStoredJson);
     if (!config.is_object()) return;  // it was never started
     for (const auto& mount : config.value("mounts", nlohmann::json::array()))
       points_.insert(fs::path{mount.value("destination", "")}.lexically_normal().string());
@@ -35,8 +36,9 @@ class MountPoints {
   bool has(const std::string& path) const {
     if (is_docker_file(upper_, path)) return true;
     if (!points_.contains(path)) return false;
+    const UniqueFd point = open_in_root(upper_, path, O_PATH | O_NOFOLLOW);
     std::error_code error;
-    return fs::is_empty(upper_ + path, error) && !error;
+    return point && fs::is_empty("/proc/self/fd/" + std::to_string(point.get()), error) && !error;
   }
 
  private:
@@ -102,7 +104,8 @@ Result<std::vector<FileChange>> changes_of(const std::string& dir) {
   for (fs::recursive_directory_iterator at{upper, error}, end; !error && at != end; at.increment(error)) {
     const std::string path = at->path().string().substr(upper.size());
     struct stat now = {};
-    if (::lstat(at->path().c_str(), &now) != 0) continue;  // removed in the meantime
+    const UniqueFd entry = open_in_root(upper, path, O_PATH | O_NOFOLLOW);
+    if (!entry || ::fstat(entry.get(), &now) != 0) continue;  // removed in the meantime
     if (mount_points.has(path)) continue;
     seen.push_back(look(lower->path(), path, now));
   }

@@ -119,23 +119,35 @@ UniqueFd open_in_root(const std::string& root, const std::string& path, int flag
   return UniqueFd{static_cast<int>(::syscall(SYS_openat2, top.get(), path.c_str(), &how, sizeof how))};
 }
 
-// Looked at before it is opened for reading: to open a device can have effects of its own.
 std::optional<std::string> read_in_root(const std::string& root, const std::string& path) {
+  auto text = read_in_root(root, path, kFileBytesMax);
+  return text ? std::optional{std::move(*text)} : std::nullopt;
+}
+
+// Looked at before it is opened for reading: to open a device can have effects of its own.
+Result<std::string> read_in_root(const std::string& root, const std::string& path, std::size_t bytes_max) {
+  const Refusal missing{Errc::not_found, path + ": no such file"};
+  const Refusal too_large{Errc::invalid, path + " is too large: the limit is " + std::to_string(bytes_max) + " bytes"};
   const auto found = open_in_root(root, path, O_PATH);
   struct stat info = {};
-  if (!found || ::fstat(found.get(), &info) != 0 || !S_ISREG(info.st_mode) ||
-      static_cast<std::size_t>(info.st_size) > kFileBytesMax)
-    return std::nullopt;
-  const auto again = "/proc/self/fd/" + std::to_string(found.get());
-  const UniqueFd file{::open(again.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC)};
-  if (!file) return std::nullopt;
+  if (!found || ::fstat(found.get(), &info) != 0 || !S_ISREG(info.st_mode)) return missing;
+  if (static_cast<std::size_t>(info.st_size) > bytes_max) return too_large;
+  const UniqueFd file{
+      ::open(("/proc/self/fd/" + std::to_string(found.get())).c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC)};
+  if (!file) return missing;
   std::string text;
   std::array<char, 4096> block;
   for (ssize_t n = 0; (n = ::read(file.get(), block.data(), block.size())) > 0;) {
     text.append(block.data(), static_cast<std::size_t>(n));
-    if (text.size() > kFileBytesMax) return std::nullopt;  // it grows
+    if (text.size() > bytes_max) return too_large;  // it grows
   }
   return text;
+}
+
+void remove_in_root(const std::string& root, const std::string& path) {
+  const fs::path whole = fs::path{"/"} / path;
+  if (const UniqueFd folder = open_in_root(root, whole.parent_path(), O_PATH | O_DIRECTORY))
+    ::unlinkat(folder.get(), whole.filename().c_str(), 0);
 }
 
 std::string link_at(int folder, const std::string& name) {

@@ -10,6 +10,7 @@
 #pragma once
 #include <sys/types.h>
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <vector>
@@ -37,6 +38,10 @@ UniqueFd open_in_root(const std::string& root, const std::string& path, int flag
 // A regular file of at most 1 MiB; whatever else has that name counts as not there: an image may put a device, a FIFO
 // or an endless file in its place.
 std::optional<std::string> read_in_root(const std::string& root, const std::string& path);
+// The same with another limit. Refused: not_found; invalid if the file is larger.
+Result<std::string> read_in_root(const std::string& root, const std::string& path, std::size_t bytes_max);
+// Removes a file, or a link itself, if it is there.
+void remove_in_root(const std::string& root, const std::string& path);
 // The absolute path inside without a link in it, as far as it is there.
 std::string resolve_in_root(const std::string& root, const std::string& path);
 std::string link_at(int folder,

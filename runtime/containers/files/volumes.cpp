@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "events/base/files.h"
@@ -20,6 +19,7 @@
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/containers/system_time.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -124,8 +124,7 @@ Result<Volume> Volumes::find(const std::string& name) const {
   if (!is_name(name) || ::stat(data.c_str(), &info) != 0)
     return Refusal{Errc::not_found, "get " + name + ": no such volume"};
   Volume volume{.name = name, .mountpoint = data, .options = {}, .labels = {}};
-  std::ifstream file{dir(name) + "/volume.json"};
-  const auto about = json::parse(file, nullptr, false);
+  const auto about = json_or_null(read_text(dir(name) + "/volume.json"), kStoredJson);
   if (!about.is_object()) {  // made before there was such a file
     volume.created = {info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec};
     return volume;

@@ -62,7 +62,7 @@ TEST(DockerfileTest, TakesFlagsApart) {
 }
 
 std::string expanded(const std::string& text) {
-  const auto out = expand(text, {{"a", "x"}, {"empty", ""}}, '\\');
+  const auto out = WordExpander{}.expand(text, {{"a", "x"}, {"empty", ""}});
   return out ? *out : "refused: " + out.refusal().text;
 }
 
@@ -81,6 +81,27 @@ TEST(BuildWordsTest, RefusesVariablesWithoutEnd) {
   std::string text = "x";
   for (int i = 0; i < 200; ++i) text = "${none:-" + text + "}";
   EXPECT_THAT(expanded(text), HasSubstr("nested too deep"));
+}
+
+TEST(BuildWordsTest, AWordGrowsToALimitUnlessItWasTypedLonger) {
+  const Variables variables{{"a", std::string(kWordBytesMax - 1, 'x')}};
+  EXPECT_TRUE(WordExpander{}.expand("${a}1", variables));
+  EXPECT_THAT(WordExpander{}.expand("${a}12", variables).refusal().text, HasSubstr("the limit is 131071 bytes"));
+  EXPECT_TRUE(WordExpander{}.expand(std::string(2 * kWordBytesMax, 'x'), variables));
+}
+
+TEST(BuildWordsTest, ValuesThatAreNotUsedCountToo) {
+  const Variables variables{{"a", std::string(100'000, 'x')}};
+  WordExpander words;
+  for (std::size_t i = 0; i < kInsertedBytesMax / 100'000; ++i) ASSERT_EQ(*words.expand("${none:+$a}", variables), "");
+  EXPECT_THAT(words.expand("$a", variables).refusal().text, HasSubstr("the limit is 8388608 bytes"));
+}
+
+TEST(DockerfileTest, HasALimitOfInstructions) {
+  std::string text;
+  for (std::size_t i = 0; i < kInstructionsMax; ++i) text += "ARG a\n";
+  EXPECT_TRUE(parse_dockerfile(text + "# the end\n"));
+  EXPECT_THAT(parse_dockerfile(text + "ARG a").refusal().text, HasSubstr("too many instructions: the limit is 10000"));
 }
 
 TEST(BuildWordsTest, ReadsPairsOfBothForms) {
