@@ -32,8 +32,6 @@ struct Dialect {
   Functions functions;  // also in place of predefined ones
   // The value of a field that `of` does not have; nullopt, or no function: it is refused.
   std::function<std::optional<Value>(const Value& of, const std::string& name, const Arguments&)> missing = {};
-  // One run may produce and copy about so many bytes; each step counts as some.
-  std::size_t work_max = SIZE_MAX;
 };
 
 struct Tree;
@@ -41,6 +39,9 @@ struct Tree;
 Result<std::shared_ptr<const Tree>> parse(const std::string& text, const Dialect& dialect);
 // REQUIRES a dialect with the functions that `tree` was parsed with.
 Result<std::string> run(const Tree& tree, const Value& data, const Dialect& dialect);
+// The same, but the run may produce and copy only about `work_left` bytes, and subtracts what it has used. Each step
+// counts as some bytes. Refused with Errc::exhausted if that is too little.
+Result<std::string> run(const Tree& tree, const Value& data, const Dialect& dialect, std::size_t& work_left);
 
 const Functions& predefined_functions();
 std::string text_of(const Value& value);  // as Go prints it: text bare, [a b], map[k:v]

@@ -16,19 +16,23 @@ Refusal failed_at(const std::string& where, const std::string& why) {
 
 std::size_t work_of(const Value& value) {
   std::size_t work = kStepWork + (value.is_string() ? value.get_ref<const std::string&>().size() : 0);
-  if (value.is_structured())
-    for (const Value& each : value) work += work_of(each);
+  if (!value.is_structured()) return work;
+  for (auto each = value.begin(); each != value.end(); ++each)
+    work += work_of(*each) + (value.is_object() ? each.key().size() : 0);
   return work;
 }
 
 class Run {
  public:
-  Run(const Tree& tree, const Dialect& dialect) : tree_{tree}, dialect_{dialect}, work_left_{dialect.work_max} {}
+  Run(const Tree& tree, const Dialect& dialect, std::size_t& work_left)
+      : tree_{tree}, dialect_{dialect}, work_left_{work_left} {}
 
   // With variables of its own.
   Result<void> whole(const std::vector<Node>& body, const Value& dot) {
-    auto outer = std::exchange(variables_, {{"$", dot}});
+    auto outer = std::exchange(variables_, {{"$", Value(Value::value_t::discarded)}});
+    const Value* outer_top = std::exchange(top_, &dot);
     Result<void> done = nodes(body, dot);
+    top_ = outer_top;
     variables_ = std::move(outer);
     return done;
   }
@@ -36,13 +40,15 @@ class Run {
 
  private:
   Result<void> spend(std::size_t work) {
-    if (work > work_left_) return Refusal{Errc::invalid, "template: too much output, or too many steps"};
+    if (work > work_left_) return Refusal{Errc::exhausted, "template: too much output, or too many steps"};
     work_left_ -= work;
     return {};
   }
 
   Result<void> nodes(const std::vector<Node>& body, const Value& dot) {
-    if (++depth_ > 2 * kNestingMax) return Refusal{Errc::invalid, "template: exceeded maximum template depth"};
+    if (++depth_ > 2 * kNestingMax)
+      return Refusal{Errc::invalid,
+                     "template: exceeded maximum template depth (" + std::to_string(2 * kNestingMax) + ")"};
     const std::size_t known = variables_.size();
     for (auto each = body.begin(); each != body.end() && jump_ == Node::Kind::text; ++each)
       if (auto done = node(*each, dot); !done) return done;
@@ -162,7 +168,8 @@ class Run {
     const std::string& name = std::get<Variable>(operand.what).name;
     if (name.empty()) return member(dot, operand.fields, arguments);
     const auto value = variable(name);
-    return value ? member(**value, operand.fields, arguments) : value.refusal();
+    if (!value) return value.refusal();
+    return member((*value)->is_discarded() ? *top_ : **value, operand.fields, arguments);
   }
 
   Result<Value> apply(const std::string& name, const Arguments& arguments) const {
@@ -176,10 +183,11 @@ class Run {
     }
   }
 
-  Result<Value> member(const Value& of, const std::vector<std::string>& fields, const Arguments& arguments) const {
+  Result<Value> member(const Value& of, const std::vector<std::string>& fields, const Arguments& arguments) {
     const Value* at = &of;
     for (const std::string& name : fields) {
       if (at->is_null()) return Value(nullptr);
+      if (auto spent = spend(at->size()); !spent) return spent.refusal();  // an object is searched from its start
       if (at->is_object() && at->contains(name)) {
         at = &(*at)[name];
         continue;
@@ -195,7 +203,8 @@ class Run {
 
   const Tree& tree_;
   const Dialect& dialect_;
-  std::size_t work_left_;
+  std::size_t& work_left_;
+  const Value* top_ = nullptr;  // the value of "$" while variables_ has none for it: it is too large to copy
   int depth_ = 0;
   Node::Kind jump_ = Node::Kind::text;                    // leave_loop or next_turn, until its loop has seen it
   std::vector<std::pair<std::string, Value>> variables_;  // the innermost last
@@ -205,7 +214,12 @@ class Run {
 }  // namespace
 
 Result<std::string> run(const Tree& tree, const Value& data, const Dialect& dialect) {
-  Run running{tree, dialect};
+  std::size_t unlimited = SIZE_MAX;
+  return run(tree, data, dialect, unlimited);
+}
+
+Result<std::string> run(const Tree& tree, const Value& data, const Dialect& dialect, std::size_t& work_left) {
+  Run running{tree, dialect, work_left};
   if (auto done = running.whole(tree.nodes, data); !done) return done.refusal();
   return running.take();
 }

@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <optional>
-#include <regex>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -69,13 +68,6 @@ Result<bool> apply_common(LogDestination& into, const std::string& key, const st
     into.env_regex = value;
   else
     return key == "mode" || key == "max-buffer-size" || key.starts_with("cache-");
-  if (key.ends_with("-regex")) {
-    try {
-      const std::regex tried{value};
-    } catch (const std::regex_error&) {
-      return invalid("invalid regular expression for " + key + ": '" + value + "'");
-    }
-  }
   return true;
 }
 

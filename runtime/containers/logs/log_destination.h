@@ -27,7 +27,7 @@ struct LogDestination {
   int facility = 3;                      // daemon
   std::string tag = "{{.ID}}";           // {{.Name}}, {{.FullID}}, {{.ImageName}}, {{.ImageID}}, {{.DaemonName}} ...
   std::vector<std::string> labels, env;  // keys that go along
-  std::string labels_regex, env_regex;
+  std::string labels_regex, env_regex;   // one that cannot be compiled chooses nothing
   std::string ca_file, cert_file, key_file;
   bool skip_verify = false;
 };

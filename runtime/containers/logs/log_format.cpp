@@ -4,11 +4,13 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "runtime/input/json_text.h"
+
 namespace skein {
 namespace {
 
 std::optional<LogPiece> parse_json_line(std::string_view line) {
-  nlohmann::json entry = nlohmann::json::parse(line, nullptr, false);
+  nlohmann::json entry = json_or_null(line, kStoredJson);
   if (!entry.is_object() || !entry["log"].is_string() || !entry["time"].is_string()) return std::nullopt;
   const auto at = parse_rfc3339(entry["time"].get_ref<const std::string&>());
   if (!at) return std::nullopt;

@@ -1,17 +1,21 @@
 #include "runtime/containers/logs/log_message.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <unistd.h>
 #include <zlib.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <ctime>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <regex>
+#include <set>
 
+#include "events/base/text_encoding.h"
 #include "runtime/containers/random_hex.h"
+#include "runtime/input/pattern.h"
 
 namespace skein {
 namespace {
@@ -40,20 +44,21 @@ std::string command_line(const ContainerRecord& container) {
 
 // Keys that were named, or match the expression.
 Fields chosen(const Fields& all, const std::vector<std::string>& names, const std::string& expression) {
-  const std::regex pattern{expression.empty() ? "$^" : expression};
+  const auto pattern = Pattern::compile(expression);
+  const bool searches = pattern && !expression.empty();
+  const std::set<std::string_view> named{names.begin(), names.end()};
   Fields out;
-  for (const auto& field : all) {
-    const bool named = std::find(names.begin(), names.end(), field.first) != names.end();
-    if (named || (!expression.empty() && std::regex_search(field.first, pattern))) out.push_back(field);
-  }
+  for (const auto& field : all)
+    if (named.contains(field.first) || (searches && pattern->found_in(field.first))) out.push_back(field);
   return out;
 }
 
 Fields extra_of(const LogDestination& destination, const ContainerRecord& container) {
   Fields labels;
-  if (container.task) {
+  if (container.task)
     for (const auto& label : container.task->spec().container().labels())
       labels.emplace_back(label.key(), label.value());
+  if (container.task && !container.task->service_id().empty()) {
     labels.emplace_back("com.docker.swarm.node.id", container.task->node_id());
     labels.emplace_back("com.docker.swarm.service.id", container.task->service_id());
     labels.emplace_back("com.docker.swarm.service.name", container.task->service_name());
@@ -192,15 +197,18 @@ std::string expand_tag(const std::string& tag, const ContainerRecord& container)
                                                  {"ImageName", container.image},
                                                  {"Command", command_line(container)},
                                                  {"DaemonName", "docker"}};
-  static const std::regex kWord{R"(\{\{\s*\.(\w+)\s*\}\})"};
+  static const RE2 kWord{R"(\{\{\s*\.(\w+)\s*\}\})"};
   std::string out;
-  auto rest = tag.begin();
-  for (std::sregex_iterator found{tag.begin(), tag.end(), kWord}, end; found != end; ++found) {
-    const auto word = words.find(found->str(1));
-    out.append(rest, (*found)[0].first) += word == words.end() ? found->str() : word->second;
-    rest = (*found)[0].second;
+  std::size_t done = 0;
+  std::array<re2::StringPiece, 2> found;
+  while (out.size() < kTagBytesMax && kWord.Match(tag, done, tag.size(), RE2::UNANCHORED, found.data(), 2)) {
+    const auto begin = static_cast<std::size_t>(found[0].data() - tag.data());
+    const auto word = words.find(std::string{found[1]});
+    out.append(tag, done, begin - done) += word == words.end() ? std::string{found[0]} : word->second;
+    done = begin + found[0].size();
   }
-  return out.append(rest, tag.end());
+  out.append(tag, done, kTagBytesMax);
+  return out.size() <= kTagBytesMax ? out : bounded_text(out, kTagBytesMax);
 }
 
 std::vector<std::string> gelf_datagrams(const std::string& message, std::string_view message_id) {

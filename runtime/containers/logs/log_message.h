@@ -37,7 +37,8 @@ class LogMessages {
 
 // What `logs --details` shows with each line: the labels and variables that the driver's options name, and a tag.
 std::vector<std::pair<std::string, std::string>> log_details(const ContainerRecord& container);
-// "{{.Name}}/{{.ID}}" for that container. Unknown words are left as they are.
+inline constexpr std::size_t kTagBytesMax = std::size_t{16} << 10;
+// "{{.Name}}/{{.ID}}" for that container, cut at kTagBytesMax. Unknown words are left as they are.
 std::string expand_tag(const std::string& tag, const ContainerRecord& container);
 // One datagram, or up to 128 with a GELF chunk header each; none if it is too long for that.
 std::vector<std::string> gelf_datagrams(const std::string& message, std::string_view message_id);

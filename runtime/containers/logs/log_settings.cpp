@@ -5,7 +5,9 @@
 #include <charconv>
 #include <string_view>
 
+#include "events/base/text_encoding.h"
 #include "runtime/containers/logs/log_destination.h"
+#include "runtime/input/pattern.h"
 
 namespace skein {
 namespace {
@@ -95,6 +97,18 @@ Result<LogSettings> log_settings(const LogDriver& driver) {
   const auto rest = settings.forwarded() ? log_destination(driver) : log_fields(driver);
   if (!rest) return rest.refusal();
   return settings;
+}
+
+Result<void> check_log_patterns(const LogDriver& driver) {
+  if (driver.name() == "none") return {};
+  PatternBudget budget;
+  for (const Label& option : driver.options()) {
+    if (option.key() != "labels-regex" && option.key() != "env-regex") continue;
+    if (const auto pattern = Pattern::compile(option.value(), budget); !pattern)
+      return invalid("invalid regular expression for " + option.key() + ": '" + bounded_text(option.value(), 100) +
+                     "': " + pattern.refusal().text);
+  }
+  return {};
 }
 
 LogDriver with_defaults(LogDriver wanted, const LogDriver& of_node) {

@@ -1,5 +1,6 @@
 #include "runtime/containers/oci/devices.h"
 
+#include <re2/re2.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -9,7 +10,6 @@
 #include <cerrno>
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <regex>
 #include <string_view>
 
 namespace skein {
@@ -21,22 +21,17 @@ constexpr const char* kDevices = "/dev";
 constexpr std::array<std::string_view, 6> kOwn{"/dev/pts",    "/dev/shm",     "/dev/fd",
                                                "/dev/mqueue", "/dev/console", "/dev/ptmx"};
 
-const std::regex& rule_form() {
-  static const std::regex kRule{R"(([abc]) (\d{1,9}|\*):(\d{1,9}|\*) ([rwm]{1,3}))"};
-  return kRule;
-}
-
 Refusal no_device(const std::string& path, const std::string& why) {
   return {Errc::invalid, "error gathering device information while adding custom device \"" + path + "\": " + why};
 }
 
 void add_below(const std::string& path, std::vector<Device>& into) {
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator{path, ignored}) {
-    const std::string name = entry.path();
-    if (std::find(kOwn.begin(), kOwn.end(), name) != kOwn.end() || entry.is_symlink(ignored)) continue;
-    if (entry.is_directory(ignored))
-      add_below(name, into);
+  std::error_code error, ignored;
+  const auto options = fs::directory_options::skip_permission_denied;
+  for (fs::recursive_directory_iterator at{path, options, error}, end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path();
+    if (std::find(kOwn.begin(), kOwn.end(), name) != kOwn.end() || at->is_symlink(ignored))
+      at.disable_recursion_pending();
     else if (auto device = device_at(name))
       into.push_back(std::move(*device));
   }
@@ -78,14 +73,15 @@ std::vector<Device> node_devices() {
   return devices;
 }
 
-bool is_device_rule(const std::string& typed) { return std::regex_match(typed, rule_form()); }
+bool is_device_rule(const std::string& typed) { return !device_rule(typed).is_null(); }
 
 nlohmann::json device_rule(const std::string& typed) {
-  std::smatch parts;
-  if (!std::regex_match(typed, parts, rule_form())) return {};
-  nlohmann::json rule{{"allow", true}, {"type", parts.str(1)}, {"access", parts.str(4)}};
-  if (parts.str(2) != "*") rule["major"] = std::stoll(parts.str(2));
-  if (parts.str(3) != "*") rule["minor"] = std::stoll(parts.str(3));
+  static const RE2 kRule{R"(([abc]) (\d{1,9}|\*):(\d{1,9}|\*) ([rwm]{1,3}))"};
+  std::string type, major_number, minor_number, access;
+  if (!RE2::FullMatch(typed, kRule, &type, &major_number, &minor_number, &access)) return {};
+  nlohmann::json rule{{"allow", true}, {"type", type}, {"access", access}};
+  if (major_number != "*") rule["major"] = std::stoll(major_number);
+  if (minor_number != "*") rule["minor"] = std::stoll(minor_number);
   return rule;
 }
 

@@ -2,11 +2,13 @@
 
 #include <nlohmann/json.hpp>
 
+#include "runtime/input/json_text.h"
+
 namespace skein {
 
 HealthConfig parse_image_health(const std::string& json_text) {
   HealthConfig out;
-  const auto parsed = nlohmann::json::parse(json_text, nullptr, false);
+  const auto parsed = json_or_null(json_text);
   if (!parsed.is_object()) return out;
   try {
     for (const auto& word : parsed.value("Test", std::vector<std::string>{})) out.add_test(word);

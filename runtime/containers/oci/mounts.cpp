@@ -119,7 +119,8 @@ Refusal no_part(const std::string& subpath) {
 
 class Planner {
  public:
-  Planner(const MountInput& input, Volumes& volumes) : input_{input}, volumes_{volumes} {}
+  Planner(const MountInput& input, Volumes& volumes)
+      : input_{input}, volumes_{volumes}, templates_{*input.request.task, input.node} {}
 
   Result<MountPlan> run() {
     plan_.oci = standard_mounts(input_.defaults.shm_bytes);
@@ -142,7 +143,7 @@ class Planner {
  private:
   Result<Mount> expanded(Mount mount) {
     for (std::string* text : templates_of(mount)) {
-      auto value = expand_template(*text, *input_.request.task, input_.node);
+      auto value = templates_.expand(*text);
       if (!value) return value.refusal();
       *text = std::move(*value);
     }
@@ -275,10 +276,11 @@ class Planner {
 
   Result<void> add_task_files() {
     auto files = input_.request.files;
+    TaskTemplates templates{*input_.request.task, input_.node, kFileTemplatesWorkMax};
     for (TaskFile& file : files) {
       if (!file.templated) continue;
-      auto data = expand_template(file.data, *input_.request.task, input_.node,
-                                  [this](const auto& name, const auto& argument) { return look_up(name, argument); });
+      auto data = templates.expand(file.data,
+                                   [this](const auto& name, const auto& argument) { return look_up(name, argument); });
       if (!data) return data.refusal();
       file.data = std::move(*data);
     }
@@ -293,6 +295,7 @@ class Planner {
 
   const MountInput& input_;
   Volumes& volumes_;
+  TaskTemplates templates_;  // of the mounts
   MountPlan plan_;
   int parts_ = 0;
 };

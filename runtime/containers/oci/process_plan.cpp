@@ -18,21 +18,30 @@ namespace {
 
 constexpr const char* kDefaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-void set_variable(std::vector<std::string>& env, const std::string& entry) {
-  const auto key = entry.substr(0, entry.find('='));
-  const auto same = [&](const std::string& each) { return each.substr(0, each.find('=')) == key; };
-  const auto at = std::find_if(env.begin(), env.end(), same);
-  if (entry.size() == key.size()) {
-    if (at != env.end()) env.erase(at);
-  } else if (at != env.end()) {
-    *at = entry;
-  } else {
-    env.push_back(entry);
+// Variables in the order in which they were first set.
+class ProcessVariables {
+ public:
+  // "NAME=value"; "NAME" alone removes it.
+  void set(const std::string& entry) {
+    const auto name = entry.substr(0, entry.find('='));
+    const auto [place, is_new] = places_.try_emplace(name, entries_.size());
+    if (is_new) entries_.emplace_back();
+    const bool removes = entry.size() == name.size();
+    entries_[place->second] = removes ? std::string{} : entry;
+    if (removes) places_.erase(place);
   }
-}
+  std::vector<std::string> take() {
+    std::erase(entries_, "");
+    return std::move(entries_);
+  }
+
+ private:
+  std::vector<std::string> entries_;  // empty: removed
+  std::map<std::string, std::size_t> places_;
+};
 
 // DOCKER_RESOURCE_GPU=UUID1,UUID2: which generic resources the task was given (swarmkit api/genericresource).
-void add_generic(const AssignedTask& task, std::vector<std::string>& env) {
+void add_generic(const AssignedTask& task, ProcessVariables& env) {
   std::map<std::string, std::string> values;
   for (const GenericResource& item : task.generic()) {
     std::string key = "DOCKER_RESOURCE_" + item.kind();
@@ -41,7 +50,7 @@ void add_generic(const AssignedTask& task, std::vector<std::string>& env) {
     std::string& value = values[key];
     value += (value.empty() ? "" : ",") + (item.name().empty() ? std::to_string(item.count()) : item.name());
   }
-  for (const auto& [key, value] : values) set_variable(env, key + "=" + value);
+  for (const auto& [key, value] : values) env.set(key + "=" + value);
 }
 
 std::vector<std::string> plan_argv(const ContainerSpec& spec, const ImageConfig& image) {
@@ -69,19 +78,23 @@ Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& im
   ProcessPlan plan;
   plan.argv = plan_argv(spec, image);
   if (plan.argv.empty()) return Refusal{Errc::invalid, "no command specified"};
-  const auto hostname = expand_template(spec.hostname(), task, node);
+  TaskTemplates templates{task, node};
+  const auto hostname = templates.expand(spec.hostname());
   if (!hostname) return hostname.refusal();
   const bool nodes_own = is_on(task, kHostNetwork) || has_node_name(run_options(task));
   plan.hostname = !hostname->empty() ? *hostname : nodes_own ? node.hostname : container_id.substr(0, 12);
-  plan.env = {kDefaultPath, "HOSTNAME=" + plan.hostname};
-  if (spec.tty()) plan.env.emplace_back("TERM=xterm");
-  for (const auto& entry : image.env) set_variable(plan.env, entry);
+  ProcessVariables env;
+  env.set(kDefaultPath);
+  env.set("HOSTNAME=" + plan.hostname);
+  if (spec.tty()) env.set("TERM=xterm");
+  for (const auto& entry : image.env) env.set(entry);
   for (const auto& entry : spec.env()) {
-    const auto expanded = expand_template(entry, task, node);
+    const auto expanded = templates.expand(entry);
     if (!expanded) return expanded.refusal();
-    set_variable(plan.env, *expanded);
+    env.set(*expanded);
   }
-  add_generic(task, plan.env);
+  add_generic(task, env);
+  plan.env = env.take();
   plan.working_dir = plan_working_dir(spec.dir(), image.working_dir);
   plan.user = spec.user().empty() ? image.user : spec.user();
   plan.stop_signal = spec.stop_signal().empty() ? image.stop_signal : spec.stop_signal();

@@ -10,6 +10,7 @@
 #include "runtime/containers/oci/devices.h"
 #include "runtime/containers/oci/exec_process.h"
 #include "runtime/containers/oci/oci_spec.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -180,9 +181,10 @@ void put_rest(const json& options, json& config) {
 // Who shows a container asks for its options several times in a row. So each thread keeps those that it parsed last.
 const json& parsed(const std::string& text) {
   thread_local std::string last;
-  thread_local json options;
+  thread_local json options = json::object();
   if (text != last) {
-    options = json::parse(text);
+    options = json_or_null(text, kStoredJson);
+    if (!options.is_object()) options = json::object();
     last = text;
   }
   return options;

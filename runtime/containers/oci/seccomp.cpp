@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "runtime/containers/oci/seccomp_default.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -137,13 +138,18 @@ const SeccompMachine& this_machine() {
 Result<json> seccomp_profile(const Privileges& privileges, const std::vector<std::string>& capabilities,
                              const SeccompMachine& machine) {
   if (privileges.seccomp_mode() == "unconfined") return json(nullptr);
+  static const std::string kFailed = "decoding seccomp profile failed: ";
+  const Refusal malformed = invalid(kFailed + "not a profile in Docker's JSON format");
   try {
     if (privileges.seccomp_mode() != "custom") return converted(default_seccomp_profile(), capabilities, machine);
-    const json profile = json::parse(privileges.seccomp_profile());
-    if (auto fine = check(profile); !fine) return fine.refusal();
-    return converted(profile, capabilities, machine);
+    JsonFault fault;
+    const auto profile = read_json(privileges.seccomp_profile(), {}, &fault);
+    if (fault.kind == JsonFault::Kind::limit) return invalid(kFailed + profile.refusal().text);
+    if (!profile) return malformed;
+    if (auto fine = check(*profile); !fine) return fine.refusal();
+    return converted(*profile, capabilities, machine);
   } catch (const json::exception&) {
-    return Refusal{Errc::invalid, "decoding seccomp profile failed: not a profile in Docker's JSON format"};
+    return malformed;
   }
 }
 

@@ -11,8 +11,6 @@ namespace {
 
 using TemplateValue = go_template::Value;
 
-constexpr std::size_t kTemplateWorkMax = std::size_t{16} << 20;
-
 std::string slot_text(const AssignedTask& task) {
   return task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
 }
@@ -20,10 +18,12 @@ std::string slot_text(const AssignedTask& task) {
 TemplateValue template_data(const AssignedTask& task, const NodeFacts& node) {
   TemplateValue data;
   data["Service"] = {{"ID", task.service_id()}, {"Name", task.service_name()}, {"Labels", TemplateValue::object()}};
-  for (const Label& label : task.service_labels()) data["Service"]["Labels"][label.key()] = label.value();
   data["Node"] = {{"ID", node.id}, {"Hostname", node.hostname}};
   data["Node"]["Platform"] = {{"Architecture", node.architecture}, {"OS", node.os}};
   data["Task"] = {{"ID", task.id()}, {"Name", task_name(task)}, {"Slot", slot_text(task)}};
+  auto& labels = data["Service"]["Labels"].get_ref<TemplateValue::object_t&>();
+  labels.reserve(static_cast<std::size_t>(task.service_labels_size()));
+  for (const Label& label : task.service_labels()) labels.emplace_back(label.key(), label.value());  // without a search
   return data;
 }
 
@@ -40,7 +40,6 @@ Result<TemplateValue> join_texts(const go_template::Arguments& arguments) {
 
 go_template::Dialect service_dialect(const TemplateValue& labels, const TemplateFunction& function) {
   go_template::Dialect dialect;
-  dialect.work_max = kTemplateWorkMax;
   dialect.functions["join"] = join_texts;
   // As in Go. The slot is text, so {{if eq .Task.Slot 1}} would be false for every task.
   for (const char* name : {"eq", "ne", "lt", "le", "gt", "ge"})
@@ -68,15 +67,23 @@ std::string task_name(const AssignedTask& task) {
   return task.service_name() + "." + slot_text(task) + "." + task.id();
 }
 
-Result<std::string> expand_template(const std::string& text, const AssignedTask& task, const NodeFacts& node,
-                                    const TemplateFunction& function) {
-  if (task.service_id().empty()) return text;  // of a standalone container, as typed
+Result<std::string> TaskTemplates::expand(const std::string& text, const TemplateFunction& function) {
+  if (task_.service_id().empty()) return text;  // of a standalone container, as typed
   if (text.find("{{") == std::string::npos) return text;
-  const TemplateValue data = template_data(task, node);
-  const go_template::Dialect dialect = service_dialect(data["Service"]["Labels"], function);
+  if (!data_) data_ = std::make_shared<const TemplateValue>(template_data(task_, node_));
+  const go_template::Dialect dialect = service_dialect((*data_)["Service"]["Labels"], function);
   const auto tree = go_template::parse(text, dialect);
-  Result<std::string> expanded = tree ? go_template::run(**tree, data, dialect) : tree.refusal();
-  return expanded ? expanded : invalid("expanding template failed: " + expanded.refusal().text);
+  const std::size_t allowed = std::min(kTemplateWorkMax, work_max_ - work_done_);
+  std::size_t left = allowed;
+  Result<std::string> expanded = tree ? go_template::run(**tree, *data_, dialect, left) : tree.refusal();
+  work_done_ += allowed - left;
+  if (expanded) return expanded;
+  std::string why = "expanding template failed: " + expanded.refusal().text;
+  if (expanded.refusal().code == Errc::exhausted)
+    why += allowed == kTemplateWorkMax
+               ? ": the limit is " + std::to_string(kTemplateWorkMax) + " bytes"
+               : ": the limit is " + std::to_string(work_max_) + " bytes for all templates together";
+  return invalid(std::move(why));
 }
 
 std::vector<std::string*> templates_of(Mount& mount) {
@@ -98,8 +105,9 @@ Result<void> check_templates(const ContainerSpec& spec) {
   texts.push_back(spec.hostname());
   for (Mount mount : spec.mounts())
     for (const std::string* text : templates_of(mount)) texts.push_back(*text);
+  TaskTemplates templates{task, node};
   for (const std::string& text : texts)
-    if (const auto expanded = expand_template(text, task, node); !expanded) return expanded.refusal();
+    if (const auto expanded = templates.expand(text); !expanded) return expanded.refusal();
   return {};
 }
 

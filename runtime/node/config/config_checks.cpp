@@ -12,8 +12,8 @@
 #include "runtime/node/config/container_settings.h"
 #include "runtime/node/config/network_settings.h"
 #include "runtime/node/daemon_config.h"
-#include "runtime/node/operations.h"
 #include "runtime/node/generic_resources.h"
+#include "runtime/node/operations.h"
 
 namespace skein {
 namespace {

@@ -1,5 +1,6 @@
 // What a log driver says on the wire, byte by byte.
 #include "runtime/containers/logs/log_message.h"
+#include "runtime/containers/logs/log_settings.h"
 
 #include <gtest/gtest.h>
 
@@ -40,6 +41,35 @@ TEST_F(LogMessageTest, SyslogWithoutAZoneIsInLocalTime) {
 
 TEST_F(LogMessageTest, SyslogWithAZoneIsInUtc) {
   EXPECT_TRUE(syslog("rfc5424").starts_with("<30>1 2026-11-20T12:00:00Z node1 shop ")) << syslog("rfc5424");
+}
+
+TEST(LogTagTest, IsCutAtItsLimit) {
+  ContainerRecord container;
+  container.name = "one";
+  container.argv = {std::string(100'000, 'x')};
+  EXPECT_EQ(expand_tag("a{{ .Name }}{{.None}}{{.Name}}b", container), "aone{{.None}}oneb");
+  std::string tag;
+  for (int i = 0; i < 100'000; ++i) tag += "{{.Command}}";
+  EXPECT_TRUE(expand_tag(tag, container) == std::string(kTagBytesMax, 'x'));
+}
+
+// Releases 0.1 and 0.2 took expressions of ECMAScript.
+TEST(LogDetailsTest, AStoredExpressionThatCannotBeCompiledChoosesNothing) {
+  AssignedTask task;
+  LogDriver& driver = *task.mutable_spec()->mutable_log_driver();
+  driver.set_name("syslog");
+  for (const auto& [key, value] : {std::pair{"env-regex", "(?!B)"}, {"env", "B"}}) {
+    auto& option = *driver.add_options();
+    option.set_key(key);
+    option.set_value(value);
+  }
+  ContainerRecord container;
+  container.task = std::make_shared<const AssignedTask>(task);
+  container.env = {"A=1", "B=2"};
+  EXPECT_TRUE(log_settings(driver));
+  EXPECT_EQ(check_log_patterns(driver).refusal().text,
+            "invalid regular expression for env-regex: '(?!B)': error parsing regexp: invalid perl operator: (?!");
+  EXPECT_EQ(log_details(container), (std::vector<std::pair<std::string, std::string>>{{"B", "2"}}));
 }
 
 TEST(LogDetailsTest, AreWhatTheOptionsName) {

@@ -86,6 +86,10 @@ AssignedTask task_of(std::uint64_t slot) {
 }
 const NodeFacts kNode{"n1", "host1", "x86_64", "linux"};
 
+Result<std::string> expand_template(const std::string& text, const AssignedTask& task, const NodeFacts& node) {
+  return TaskTemplates{task, node}.expand(text);
+}
+
 TEST(Templates, FieldsAreExpanded) {
   const auto expand = [](const std::string& text) { return *expand_template(text, task_of(2), kNode); };
   EXPECT_EQ(expand("plain"), "plain");
@@ -104,6 +108,23 @@ TEST(Templates, WorkAndNestingAreLimited) {
   EXPECT_THAT(refusal("{{$a := \"x\"}}{{range 99}}{{$a = print $a $a}}{{end}}"), testing::HasSubstr("too much output"));
   EXPECT_THAT(refusal(R"({{define "a"}}{{template "a"}}{{end}}{{template "a"}})"), testing::HasSubstr("depth"));
   EXPECT_THAT(refusal("{{" + std::string(100'000, '(') + "}}"), testing::HasSubstr("nested more than 100 deep"));
+}
+
+TEST(Templates, ThoseOfOneSpecShareALimit) {
+  ContainerSpec spec;
+  const std::string doubles = R"(A={{$a := "x"}}{{range 20}}{{$a = print $a $a}}{{end}})";
+  spec.add_env(doubles);
+  EXPECT_TRUE(check_templates(spec));
+  for (int i = 0; i < 9'999; ++i) spec.add_env(doubles);
+  EXPECT_THAT(check_templates(spec).refusal().text, testing::EndsWith("16777216 bytes for all templates together"));
+}
+
+TEST(Templates, ManyLabelsDoNotCountForTemplatesThatDoNotReadThem) {
+  AssignedTask task = task_of(1);
+  for (int i = 0; i < 10'000; ++i) task.add_service_labels()->set_key("label" + std::to_string(i));
+  TaskTemplates templates{task, kNode};
+  for (int i = 0; i < 10'000; ++i) ASSERT_EQ(*templates.expand("{{$.Task.Slot}}"), "1");
+  EXPECT_EQ(*templates.expand(R"({{$ = "a"}}{{$}})"), "a");
 }
 
 TEST(Templates, SlotOfAGlobalTaskIsItsNode) {

@@ -100,9 +100,6 @@ TEST_F(RotationTest, BadOptionsAreRefused) {
   auto other = script_task("true");
   add_option(other, "colour", "red");
   EXPECT_EQ(prepare(other).refusal().text, "unknown log opt 'colour' for json-file log driver");
-  auto third = script_task("true");
-  add_option(third, "labels-regex", "(");
-  EXPECT_EQ(prepare(third).refusal().text, "invalid regular expression for labels-regex: '('");
 }
 
 }  // namespace
