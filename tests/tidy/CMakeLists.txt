@@ -10,7 +10,7 @@ if(SKEIN_CLANG_FORMAT)
     ${PROJECT_SOURCE_DIR}/tools/*.cpp ${PROJECT_SOURCE_DIR}/tests/*.h ${PROJECT_SOURCE_DIR}/tests/*.cpp)
   add_test(NAME format COMMAND ${SKEIN_CLANG_FORMAT} --dry-run -Werror ${formatted})
 endif()
-foreach(rules docs batches)
+foreach(rules docs batches input)
   skein_python_test(rules_${rules}_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
     ${CMAKE_CURRENT_SOURCE_DIR}/rules_${rules}_test.py)
 endforeach()

@@ -13,12 +13,14 @@ sys.dont_write_bytecode = True
 
 import rules_batches
 import rules_docs
+import rules_input
 import rules_layout
 import rules_proto
 import rules_text
 from tree import Tree
 
-RULES = rules_layout.RULES + rules_text.RULES + rules_proto.RULES + rules_docs.RULES + rules_batches.RULES
+RULES = (rules_layout.RULES + rules_text.RULES + rules_proto.RULES + rules_docs.RULES + rules_batches.RULES
+         + rules_input.RULES)
 
 
 def violations(root, outcomes=None):

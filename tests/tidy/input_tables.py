@@ -1,0 +1,81 @@
+"""What the rules of rules_input.py allow, and why. The keys within a file are names of functions, with blanks."""
+from typing import Dict
+
+NETMESH_JSON = "netmesh parses only what it wrote itself, and the listing of nft"
+OWN_JSON: Dict[str, str] = {
+    "events/proof/claim.cpp": "only the client reads claims; protobuf's parser stops at 100 levels",
+    "netmesh/kernel/nft.cpp": NETMESH_JSON,
+    "netmesh/plan/memory.cpp": NETMESH_JSON,
+    "netmesh/plan/rules/expressions.cpp": NETMESH_JSON,
+}
+
+SCHEMA = "the nesting of the protobuf schema"
+JSON_DEPTH = "JsonLimits::depth"
+# What bounds the depth.
+RECURSION: Dict[str, Dict[str, str]] = {
+    "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
+    "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
+    "events/domain/payload_refs.cpp": {"learn collect": SCHEMA},
+    "events/raft/candidate.cpp": {"stand count_vote": "one pre-vote, then one vote"},
+    "events/store/lmdb/record_tree.cpp": {"range": "each call halves a range of 64-bit numbers"},
+    "runtime/api/json/record_json.cpp": {"single_to_json element_to_json message_to_json": SCHEMA},
+    "runtime/api/json/unsupported.cpp": {"asks asks_for_nothing": JSON_DEPTH},
+    "runtime/audit/log_check.cpp": {"check_log": "calls itself once, with one record at a time"},
+    "runtime/build/build_words.cpp": {"run take take_variable take_braced put": "kDepthMax"},
+    "runtime/catalog/filter.cpp": {"either both single bracketed": "kDepthMax",
+                                   "any_at": "the nesting of the catalog's own answers"},
+    "runtime/control/submit_call.cpp": {"serve": "the call is in a callback that runs after serve() has returned"},
+    "runtime/control/submit_stream.cpp": {"serve": "the call is in a callback that runs after serve() has returned"},
+    "runtime/images/archive/archive_loader.cpp": {"load_oci_image": "kDepthMax"},
+    "runtime/node/config/config_file.cpp": {"add_setting": JSON_DEPTH},
+    "runtime/stream/log_schema.cpp": {"message field single": SCHEMA},
+    "runtime/template/template_functions.cpp": {"text_of": "the nesting of the data; templates cannot nest values"},
+    "runtime/template/template_parser.cpp": {"list action branches named pipeline operand": "kNestingMax"},
+    "runtime/template/template_run.cpp": {"whole nodes node loop turn": "twice kNestingMax, checked in nodes()",
+                                          "pipeline call operand evaluate": "kNestingMax of the parser",
+                                          "work_of": "the nesting of the data; templates cannot nest values"},
+}
+
+# The constant that limits the result.
+EXPANSIONS: Dict[str, Dict[str, str]] = {
+    "runtime/build/build_words.cpp": {"Expansion": "kWordBytesMax", "expand": "kInsertedBytesMax"},
+    "runtime/build/build_words.h": {"WordExpander": "kInsertedBytesMax"},
+    "runtime/build/change_variables.cpp": {"expand_pairs expand_change expand_changes": "kInsertedBytesMax"},
+    "runtime/build/copy_sources.cpp": {"expand_pattern": "kSearchedBytesMax"},
+    "runtime/containers/logs/log_message.cpp": {"expand_tag": "kTagBytesMax"},
+    "runtime/containers/oci/mounts.cpp": {"expanded": "kTemplateWorkMax"},
+    "runtime/containers/oci/templates.cpp": {"expand": "kTemplateWorkMax"},
+}
+
+BUILD_FOLDER = "a folder of the build, named by the daemon"
+CONTAINER_FOLDER = "the container's folder, and names that the daemon chooses in it"
+VOLUME_FOLDER = "the folder of the volumes, and names that is_name() has checked"
+STAGED_FILE = "the entries of an archive are kept under numbers, not under their names"
+DESCRIPTOR = "the path of a descriptor in /proc"
+WALK = "a walk that follows no links"
+# Why the path cannot lead out of its root.
+OWN_PATHS: Dict[str, Dict[str, str]] = {
+    "runtime/build/build_context.cpp": {"make_directories BuildContext": BUILD_FOLDER},
+    "runtime/build/file_steps.cpp": {"copy_into_image": BUILD_FOLDER},
+    "runtime/containers/files/disk_use.cpp": {"file_bytes_below": WALK + "; it only adds up sizes"},
+    "runtime/containers/files/file_changes.cpp": {"pack": CONTAINER_FOLDER, "changes_of": WALK},
+    "runtime/containers/files/file_view.cpp": {"mount_all of_layers of_root": CONTAINER_FOLDER,
+                                               "of_process": "entries of a process in /proc"},
+    "runtime/containers/files/root_fs.cpp": {
+        "make_dir count_links mount_links link_layers mount_layers": CONTAINER_FOLDER,
+        "open_in_root": "the root itself"},
+    "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
+    "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
+    "runtime/containers/files/volumes.cpp": {
+        "write_volume make find list copy_up remove finish_removals": VOLUME_FOLDER},
+    "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},
+    "runtime/images/archive/decompressed_stream.cpp": {"file_source": "this rule checks its callers"},
+    "runtime/images/archive/rootfs_import.cpp": {"measure import_rootfs": "a temporary file of the store"},
+    "runtime/images/archive/staged_archive.cpp": {"keep_file text size_bytes": STAGED_FILE},
+    "runtime/images/archive/unpack_limit.cpp": {"of_disk": "a folder of the store"},
+    "runtime/images/store/layer_tree.cpp": {"make over": "the root itself", "set_node": DESCRIPTOR,
+                                            "clear holds_mounts": WALK + ", from one name in a descriptor's folder"},
+    "runtime/images/store/layer_writer.cpp": {"sync_tree": WALK + ", in a layer that nothing else writes",
+                                              "link_files": "the folder above two folders of the daemon",
+                                              "link_from_files": DESCRIPTOR},
+}
