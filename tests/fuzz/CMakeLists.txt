@@ -1,11 +1,15 @@
 # One program of all targets: *_fuzz.cpp of every owner. With clang and -DSKEIN_LIBFUZZER=ON also one for libFuzzer.
 set(skein_fuzzed skein_api skein_build skein_containers skein_images skein_http skein_domain skein_store skein_raft
-    skein_netmesh skein_wire skein_catalog skein_proof)
+    skein_netmesh skein_wire skein_catalog skein_proof skein_plan skein_stream)
+# The readers of daemon.json and of access rules, without their libraries, which need all actors.
+set(skein_fuzzed_sources ${PROJECT_SOURCE_DIR}/runtime/node/config/config_file.cpp
+    ${PROJECT_SOURCE_DIR}/runtime/node/config/flag_table.cpp ${PROJECT_SOURCE_DIR}/runtime/access/access_rules.cpp)
 skein_test(fuzz_test DEPS ${skein_fuzzed} TIMEOUT 300)
+target_sources(fuzz_test PRIVATE ${skein_fuzzed_sources})
 
 if(SKEIN_LIBFUZZER)
   file(GLOB targets CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_fuzz.cpp)
-  add_executable(skein_fuzz libfuzzer/entry.cpp fuzz.cpp ${targets})
+  add_executable(skein_fuzz libfuzzer/entry.cpp fuzz.cpp ${targets} ${skein_fuzzed_sources})
   target_include_directories(skein_fuzz PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_link_libraries(skein_fuzz PRIVATE ${skein_fuzzed})
   target_link_options(skein_fuzz PRIVATE -fsanitize=fuzzer)

@@ -29,6 +29,8 @@ SKEIN_FUZZ(filters, R"({"name":["^web$"],"label":{"a=b":true,"c":false}})", R"({
   (void)filters->flag("name", true);
   (void)pruned_until(*filters, WallTime{1});
 }
+SKEIN_FUZZ_LARGE(filters, R"({"name":[")" + fuzz::nested("(", "a", ")", 2000) + R"("]})",
+                 R"({"name":[)" + fuzz::repeated(R"("\\pL{400}",)") + R"("a"]})")
 
 SKEIN_FUZZ(query_time, "1700000000.000000123", "2024-01-31T10:30:00.5+01:00", "2024-01-31", "1h30m2.5s", "10ms") {
   (void)query_time(std::string{input});
@@ -50,6 +52,10 @@ SKEIN_FUZZ(service_spec,
   const ServiceSpec again = service_spec_from_json(JsonReader{written, "ServiceSpec", fault});
   CHECK(fault.result() && nlohmann::json::parse(dump(service_spec_to_json(again))) == written);
 }
+SKEIN_FUZZ_LARGE(service_spec, R"({"Labels":)" + fuzz::nested("[", "", "]") + "}",
+                 R"({"TaskTemplate":{"ContainerSpec":{"Privileges":{"CredentialSpec":)" +
+                     fuzz::nested("[", "", "]", 96) + "}}}}",
+                 R"({"TaskTemplate":{"ContainerSpec":{"Args":[)" + fuzz::repeated(R"("a",)", 50'000) + R"("a"]}}})")
 
 SKEIN_FUZZ(base64, "aGVsbG8=", "aGVsbG8", "/+8=\r\n") { (void)from_base64(input); }
 
@@ -72,12 +78,20 @@ SKEIN_FUZZ(templates, "{{.Service.Name}}-{{- .Task.Slot -}}", R"({{index .Servic
            "{{}}") {
   AssignedTask task;
   task.set_service_name("web");
-  (void)expand_template(std::string{input}, task, {"id", "host", "x86_64", "linux"},
-                        [](const std::string& name, const std::string&) -> std::optional<Result<std::string>> {
-                          if (name != "env") return std::nullopt;
-                          return Result<std::string>{std::string{"value"}};
-                        });
+  const NodeFacts node{"id", "host", "x86_64", "linux"};
+  constexpr std::size_t kWorkMax = 100'000;  // keeps runs short
+  task.set_service_id("s");
+  (void)TaskTemplates{task, node, kWorkMax}.expand(
+      std::string{input}, [](const std::string& name, const std::string&) -> std::optional<Result<std::string>> {
+        if (name != "env") return std::nullopt;
+        return Result<std::string>{std::string{"value"}};
+      });
 }
+SKEIN_FUZZ_LARGE(templates, fuzz::nested("{{if 1}}", "", "{{end}}"), "{{" + fuzz::nested("(", "1", ")") + "}}",
+                 "{{1" + fuzz::repeated("|and 1") + "}}", "{{if 0}}" + fuzz::repeated("{{else if 0}}") + "{{end}}",
+                 R"({{define "a"}}{{range 1}}{{)" + fuzz::nested("(", "1", ")", 97) +
+                     R"(}}{{template "a"}}{{end}}{{end}}{{template "a"}})",
+                 R"({{define "a"}}{{range 1}}{{template "a"}}{{end}}{{end}}{{template "a"}})")
 
 }  // namespace
 }  // namespace skein

@@ -11,17 +11,21 @@ SKEIN_FUZZ(dockerfile,
            "FROM scratch\nENV a=b \"c=d e\" f\nONBUILD RUN x\nHEALTHCHECK NONE\n") {
   const auto file = build::parse_dockerfile(std::string{input});
   if (!file) return;
+  build::WordExpander words{file->escape};
   for (const build::Instruction& one : file->instructions) {
     (void)build::name_values(one.keyword, one.arguments, file->escape);
     for (const std::string& word : build::split_words(one.arguments, file->escape))
-      (void)build::expand(word, {{"X", "1"}, {"empty", ""}}, file->escape);
+      (void)words.expand(word, {{"X", "1"}, {"empty", ""}});
   }
 }
+SKEIN_FUZZ_LARGE(dockerfile, "COPY" + fuzz::repeated(" --a") + " a b", "ENV" + fuzz::repeated(" a=$X"),
+                 "RUN " + fuzz::repeated("a\\\n"), fuzz::repeated("ARG a\n"), fuzz::repeated("ONBUILD ") + "RUN a")
 
 SKEIN_FUZZ(build_variables, "${a:-${b:+x}}$c'$d'\"$e\"\\$f", "${a?why}") {
-  const auto once = build::expand(std::string{input}, {{"a", "1"}}, '\\');
+  const auto once = build::WordExpander{}.expand(std::string{input}, {{"a", "1"}});
   CHECK(once || once.refusal().code == Errc::invalid);
 }
+SKEIN_FUZZ_LARGE(build_variables, fuzz::nested("${b:-", "$a", "}"), fuzz::repeated("$a"))
 
 }  // namespace
 }  // namespace skein

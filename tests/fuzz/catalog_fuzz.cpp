@@ -9,6 +9,8 @@
 #include "tests/fuzz/fuzz.h"
 
 using skein::fuzz::bytes;
+using skein::fuzz::nested;
+using skein::fuzz::repeated;
 
 namespace skein::catalog {
 namespace {
@@ -42,6 +44,8 @@ SKEIN_FUZZ(catalog_filter, R"(Service.Tags contains "v1" and not Node.Meta["os"]
                                                  "Service": {"Tags": []}, "Checks": [{"Status": "passing"}]})");
   if (const auto filter = parse_filter(std::string{input}, element)) (void)(*filter)(element);
 }
+SKEIN_FUZZ_LARGE(catalog_filter, nested("(", "Name==a", ")", 4000), repeated("not ", 2000) + "Name==a",
+                 repeated("Name==a or ", 700) + "Name==a", repeated(R"(Name matches `\pL{400}` or )", 200) + "Name==a")
 
 SKEIN_FUZZ(catalog_request, "/v1/health/service/web?passing=1&tag=v1&index=7&wait=1m30s",
            "/v1/catalog/services?filter=ServiceName==web&node-meta=a:b&pretty", "/v1/agent/service/x:y:80?hash=1") {
@@ -55,6 +59,9 @@ SKEIN_FUZZ(catalog_request, "/v1/health/service/web?passing=1&tag=v1&index=7&wai
     CHECK(query->wait.count() >= 0 && query->wait.count() <= 600'000, "a wait has a bound");
   CHECK(catalog::answer(catalog::small_catalog(), request, {"n1", 0}).status >= 200);
 }
+SKEIN_FUZZ_LARGE(catalog_request, "/v1/catalog/nodes?wait=" + repeated("-") + "1s",
+                 "/v1/catalog/nodes?" + repeated("node-meta=a:b&", 4000),
+                 "/v1/health/service/web?" + repeated("tag=v1&"))
 
 SKEIN_FUZZ(catalog_dns, bytes("\x12\x34\x01\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\x21\0\1"),
            bytes("\x12\x34\x01\0\0\1\0\0\0\0\0\0\4_web\4_tcp\6consul\0\0\x21\0\1"),

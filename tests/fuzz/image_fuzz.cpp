@@ -78,6 +78,9 @@ SKEIN_FUZZ(manifest, R"({"schemaVersion":2,"config":{"digest":"sha256:0","size":
   (void)images::parse_image_document(text);
   (void)parse_image_health(text);
 }
+SKEIN_FUZZ_LARGE(manifest, R"({"rootfs":{"type":"layers"},"config":{"x":)" + fuzz::nested("[", "", "]") + "}}",
+                 R"({"rootfs":{"type":"layers"},"config":{"x":)" + fuzz::nested("[", "", "]", 198) + "}}",
+                 R"({"manifests":[)" + fuzz::repeated("{},") + "{}]}")
 
 SKEIN_FUZZ(registry_words, "localhost:5000/a/b:1@sha256:00", R"(Bearer realm="https://x/token",service="y")") {
   if (const auto reference = images::parse_reference(std::string{input}))

@@ -20,12 +20,13 @@ const skein::fuzz::Target& chosen() {
 
 }  // namespace
 
-// Writes the target's own corpus into the folder SKEIN_FUZZ_CORPUS.
+// Writes the target's own corpus into the folder SKEIN_FUZZ_CORPUS, and runs its large inputs once.
 extern "C" int LLVMFuzzerInitialize(int*, char***) {
   const char* folder = std::getenv("SKEIN_FUZZ_CORPUS");
   int number = 0;
   for (const std::string& input : chosen().corpus)
     if (folder != nullptr) std::ofstream{std::string{folder} + "/own-" + std::to_string(number++)} << input;
+  for (const std::string& input : skein::fuzz::large_inputs(chosen())) chosen().run(input);
   return 0;
 }
 
