@@ -288,6 +288,11 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
     return made;
   }
   container.anonymous_volumes = old->anonymous_volumes;
+  container.record.working_dir = old->record.working_dir;
+  if (old->record.shm_bytes == 0) {  // a container of an earlier release is shown as it was
+    container.record.shm_bytes = 0;
+    container.record.default_ulimits.clear();
+  }
   if (!old->record.set_aside.empty()) attempts().forget(container_subject(old->record.id));
   if (auto saved = save_task(container); !saved) return saved.refusal();
   if (auto saved = table_.put(container); !saved) return saved.refusal();
