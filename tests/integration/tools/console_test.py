@@ -63,6 +63,19 @@ class ConsoleTest(unittest.TestCase):
         self.node.docker("service", "rm", "unsigned")
         self.assertEqual(self.browser.complaints(), [])
 
+    def test_waiting_tasks_name_their_volume_and_node(self):
+        self.node.create("db", "--mount", "type=volume,src=pgdata,dst=/data")
+        self.addCleanup(self.node.docker, "service", "rm", "db")
+        self.node.wait_running("db", 1)
+        name, = self.node.nodes()
+        replicas = self.node.get("/services/web")["Spec"]["Mode"]["Replicated"]["Replicas"]
+        self.addCleanup(self.node.wait_running, "web", replicas)
+        self.addCleanup(self.node.docker, "node", "update", "--availability", "active", name)
+        self.node.docker("node", "update", "--availability", "drain", name)
+        self.browser.open(f"http://{ADDRESS}/#/service/db")
+        self.shows("db.1", f"volume pgdata is on {name}, which is drained")
+        self.assertEqual(self.browser.complaints(), [])
+
     def test_the_slider_shows_the_past(self):
         self.browser.open(f"http://{ADDRESS}/#/services")
         self.shows("Now", "web")
