@@ -418,6 +418,7 @@ HostFacts SwarmNode::facts() const {
   HostFacts now = parts_.facts;
   lock.unlock();
   look_at_host_again(parts_.config, now);
+  for (const std::string& message : parts_.executor.set_aside()) now.warnings.push_back("WARNING: " + message);
   return now;
 }
 

@@ -15,6 +15,7 @@ namespace {
 constexpr std::string_view kInfoWarning = "WARNING: ";
 constexpr std::string_view kRestoredManager = "this manager ";  // how the warnings about a restore begin
 constexpr std::string_view kOriginalMachine = "the machine that made the backup ";
+constexpr std::string_view kSetAside = " is set aside";
 
 // `warnings`: as the leader words them (actors/plan/node/node_warnings.h).
 void judge_node_warnings(const std::string& node, std::string_view warnings, std::vector<Finding>& out) {
@@ -48,12 +49,21 @@ void judge_ready_nodes(const control::Answer& answer, std::vector<Finding>& out)
          "the managers' clocks decide when jobs run, and which times the log shows", "check these first: timedatectl"});
 }
 
+void judge_set_aside(const Json& info, std::vector<Finding>& out) {
+  for (const Json& each : info.value("Warnings", Json::array()))
+    if (const std::string text = each.is_string() ? each.get<std::string>() : "";
+        text.starts_with(kInfoWarning) && text.find(kSetAside) != std::string::npos)
+      out.push_back({true, text.substr(kInfoWarning.size()), "the node serves everything else",
+                     "see \"Set aside\" in docs/user/troubleshooting.md"});
+}
+
 }  // namespace
 
 std::vector<Finding> node_findings(Session& session) {
   std::vector<Finding> out;
   const Result<Json> info = session.engine().get("/info");
   if (!info || !info->is_object()) return out;
+  judge_set_aside(*info, out);
   const Json swarm = info->value("Swarm", Json::object());
   const bool manages = swarm.value("ControlAvailable", false);
   const std::string error = swarm.value("Error", std::string{});
