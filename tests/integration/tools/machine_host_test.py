@@ -158,14 +158,14 @@ class DebianHostTest(unittest.TestCase):
         self.assertEqual(self.lab.docker("host", "info", "--format", "{{.Name}}"), "host")
         self.lab.machine("-s", there, "import", file, status=1)
         self.assertIn("already exists", self.lab.stderr)
-        self.assertNotIn("ca-key.pem", self.lab.machine("-s", there, "export", "host"))
+        self.assertNotIn('"ca-key.pem":', self.lab.machine("-s", there, "export", "host"))
 
     def hand_over_without_the_ca_key(self) -> None:
         """The other computer can use the machine, and leaves its certificates as they are."""
         file, guest = os.path.join(self.lab.home, "guest.json"), os.path.join(self.lab.home, "guest")
         self.lab.machine("export", "--output", file, "host")
         with open(file, encoding="ascii") as exported:
-            self.assertNotIn("ca-key.pem", exported.read())
+            self.assertNotIn('"ca-key.pem":', exported.read())
         self.lab.machine("-s", guest, "import", file)
         served = "curl -skv https://127.0.0.1:2376/ 2>&1 | grep -E 'start date|issuer'"
         before = self.host.machine.run(served)

@@ -11,7 +11,8 @@ namespace {
 
 class ExecLimitsTest : public ExecutorTest {
  protected:
-  std::unique_ptr<RuntimeNamespace> space_ = *RuntimeNamespace::open(Cgroups::detect(cgroup_parent_)->mode(), root_);
+  std::unique_ptr<RuntimeNamespace> space_ =
+      *RuntimeNamespace::open(Cgroups::detect(cgroup_parent_)->mode(), root_ / "data/containers");
   Crun crun_{"", "", root_, *space_};
   Watcher watcher_;
   const ExecRequest request_{.argv = {"true"}};

@@ -203,7 +203,7 @@ TEST_F(ExecutorTest, HealthCheckRunsInsideAndGivesItsCode) {
   ASSERT_TRUE(start(task));
   EXPECT_EQ(*check_health(task, {"sh", "-c", "test $FROM_IMAGE = yes && exit 3"}, 20'000), 3);
   EXPECT_EQ(*check_health(task, {"true"}, 20'000), 0);
-  EXPECT_NE(*check_health(task, {"nosuch"}, 20'000), 0);
+  EXPECT_EQ(check_health(task, {"nosuch"}, 20'000).refusal().code, Errc::fault);
   for (int limit_ms = 0; limit_ms < 12; ++limit_ms) {  // it may run out while crun is still getting going
     EXPECT_FALSE(check_health(task, {"sleep", "4242"}, limit_ms));
   }
