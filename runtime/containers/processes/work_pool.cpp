@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <exception>
+#include <string_view>
 
 namespace skein {
 namespace {
@@ -52,7 +53,7 @@ void WorkPool::serve() {
     try {
       job();
     } catch (const std::exception& error) {
-      spdlog::error("containers: a job has failed error={:?}", error.what());
+      spdlog::error("containers: a job has failed error={:?}", std::string_view{error.what()});
     }
     job = nullptr;  // what it holds goes before the lock is taken again
     lock.lock();
