@@ -5,7 +5,7 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/takeover_times.py WHAT ...
   kill N | stop N | cut N   the leader is killed (-9), stopped (SIGTERM) or loses its cable, N times: until another
                             manager has accepted a write; median, 95th percentile, worst
   worker N                  a worker's daemon is killed, or it loses its cable, N times each: until the six tasks it had
-                            run elsewhere; the cable once more with a heartbeat of a second
+                            run elsewhere; the cable once more with a heartbeat of a second; then the same with dockerd
   silent N                  a worker's machine, then the leader's, loses its cable, N times each, with default settings:
                             until no new connection goes there, until it is down, and until its tasks run elsewhere
   idle SECONDS              CPU of each manager with nothing to do, as a part of one core; of etcd's members meanwhile
@@ -25,6 +25,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
 import lab  # noqa: E402
+import old_engine  # noqa: E402
 
 CLIENTS = (1, 16, 128, 1000)
 # Opens a connection every 10 ms and asks for a page; prints when those began that had no answer within 0.3 s.
@@ -114,7 +115,21 @@ def lose_leader(here, hosts, how, rounds):
 
 
 def lose_worker(here, rounds):
-    one, *others = here.swarm(managers=1, workers=3)
+    print("skeind", flush=True)
+    replace_tasks(here, here.swarm(managers=1, workers=3), rounds)
+    if old_engine.engine_kind() is lab.Daemon:
+        return
+    for host in here.daemons:
+        host.clean()
+    print("dockerd", flush=True)
+    hosts = old_engine.old_swarm(here, 4)
+    for host in hosts:
+        host.docker("load", "-i", lab.binary("whoami.tar"))
+    replace_tasks(here, hosts, rounds)
+
+
+def replace_tasks(here, hosts, rounds):
+    one, *others = hosts
     one.create("web", "--replicas", "18", "--constraint", "node.role==worker", "--restart-delay", "0s")
     for how in ("killed", "cut off", "cut off, heartbeat 1 s"):
         if how.endswith("1 s"):
