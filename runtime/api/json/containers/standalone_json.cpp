@@ -15,6 +15,7 @@
 #include "runtime/api/json/containers/standalone_ports.h"
 #include "runtime/api/json/unsupported.h"
 #include "runtime/containers/endpoint_options.h"
+#include "runtime/containers/logs/log_settings.h"
 #include "runtime/containers/restart_rule.h"
 #include "runtime/containers/runtime_names.h"
 #include "runtime/containers/standalone_containers.h"
@@ -196,6 +197,7 @@ class Reading {
     LogDriver& driver = *out_.task.mutable_spec()->mutable_log_driver();
     driver.set_name(log.text("Type"));
     log.labels("Config", driver.mutable_options());
+    if (auto fine = check_log_patterns(driver); !fine) host_.complain(fine.refusal().text);
   }
 
   void read_security(const std::string& option) {
