@@ -90,7 +90,7 @@ class CalendarTime {
     const std::tm wanted = date;
     std::int64_t seconds = seconds_of(date);
     if (has(kMonth) && (date.tm_mon != wanted.tm_mon || date.tm_mday != wanted.tm_mday)) return {};
-    if (future == Future::refused && seconds * kSecondNs > now.ns) {
+    if (future == Future::refused && seconds > now.ns / kSecondNs) {
       date = wanted;
       if (!has_day()) --date.tm_mday;
       if (has(kMonth) && !has(kYear)) --date.tm_year;

@@ -74,7 +74,7 @@ TEST_F(MomentTime, NumbersAreIndexesUntilTheyAreSecondsAsDockerTakesThem) {
 
 TEST_F(MomentTime, WhatIsNoneIsRefused) {
   for (const char* typed : {"", "soon", "-1", "2026-02-31 10:00", "2026-13-01", "25:00", "5 apples", "1..5h", "ago",
-                            "99999999999999999999999", "a", "999999999999999 weeks", "0001-01-01"})
+                            "99999999999999999999999", "a", "999999999999999 weeks", "0001-01-01", "2826-12-22"})
     EXPECT_THAT(at(typed), HasSubstr("is not a time: use 10m (ago)")) << typed;
   EXPECT_THAT(at(std::string(100'000, '1')), HasSubstr("1…\" is not a time"));
   EXPECT_EQ(at("2027-01-01"), "\"2027-01-01\" is in the future: the time is 2026-12-22T00:30:00Z");
