@@ -150,12 +150,12 @@ void Container::set_phase(Phase now) {
 }
 
 Result<void> save_task(const Container& container) {
-  if (container.is_partial) return Refusal{Errc::conflict, container.record.set_aside};
+  if (container.record.is_partial) return Refusal{Errc::conflict, container.record.set_aside};
   return replace_file(container.dir + kTaskFile, container.record.task->SerializeAsString(), flush_of(container));
 }
 
 Result<void> save_container(const Container& container) {
-  if (container.is_partial) return {};
+  if (container.record.is_partial) return {};
   std::error_code ignored;
   if (!std::filesystem::exists(container.dir + kTaskFile, ignored)) {
     if (auto saved = save_task(container); !saved) return saved;
@@ -166,7 +166,7 @@ Result<void> save_container(const Container& container) {
 
 Result<Container> load_record(const std::string& dir) {
   const std::string path = dir + "/record.json";
-  const Refusal damaged{Errc::fault, path + " is damaged or was written by a later version of skein"};
+  const Refusal damaged{Errc::fault, path + " is damaged or missing, or was written by a later version of skein"};
   try {
     const json parsed = json_or_null(read_text(path), kStoredJson);
     if (parsed.at("format") != kFormat) return damaged;
@@ -183,7 +183,7 @@ Result<Container> load_record(const std::string& dir) {
 Result<AssignedTaskPtr> load_task(const std::string& dir) {
   auto task = std::make_shared<AssignedTask>();
   if (!task->ParseFromString(read_text(dir + kTaskFile)) || task->id().empty())
-    return Refusal{Errc::fault, dir + kTaskFile + " is damaged"};
+    return Refusal{Errc::fault, dir + kTaskFile + " is damaged or missing"};
   return AssignedTaskPtr{std::move(task)};
 }
 

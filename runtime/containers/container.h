@@ -1,9 +1,10 @@
 // Container: all that the executor knows of one container, and its two files: record.json and task.pb.
 //
 // Is: plain data with a codec. Invariant: the record is written (rename) only once the container has been created, so
-// a directory without one is a half-made container that an earlier life left behind. What
-// belongs to a container of `docker run` is flushed to disk, because its files are wanted after a power cut; a task's
-// is not, because its service replaces it. Both files are 0600: environments hold passwords.
+// a directory without one is a half-made container that an earlier life left behind, unless a container of `docker run`
+// has run in it. Removal begins by renaming the record to kRemovedRecord. What belongs to a container of `docker run`
+// is flushed to disk, because its files are wanted after a power cut; a task's is not, because its service replaces it.
+// Both files are 0600: environments hold passwords.
 #pragma once
 #include <string>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "runtime/containers/processes/process.h"
 
 namespace skein {
+
+inline constexpr const char* kRemovedRecord = "/removed.json";
 
 enum class Phase : unsigned char { created, running, ended };
 
@@ -29,7 +32,6 @@ struct Container {
   LogSettings log;
   int stop_signal = 15;
   HealthConfig image_health;
-  bool is_partial = false;  // set aside, and one of its two files was not read; they are not written
 
   ContainerInfo info() const;
   bool has_processes() const { return phase != Phase::ended && start_error.empty(); }

@@ -67,6 +67,7 @@ struct ContainerRecord {
   std::vector<Ulimit> default_ulimits;  // likewise
   // Why the daemon leaves it alone: no restarts, health checks or copying of logs. Not saved; empty: it does not.
   std::string set_aside;
+  bool is_partial = false;  // set aside, and one of its two files was not read; they are not written
 };
 // Docker counts a container that begins again in a moment among those that run.
 inline bool is_up(const ContainerRecord& container) { return container.running || container.restart.waiting; }

@@ -178,6 +178,7 @@ Result<void> ContainerTable::logs(const std::string& id, const LogQuery& query,
                                   const std::function<bool()>& cancelled) const {
   const auto found = find_container(id);
   if (!found) return found.refusal();
+  if (found->record.is_partial && !found->log.readable) return Refusal{Errc::conflict, found->record.set_aside};
   if (!found->log.kept() || !found->log.readable) {
     return Refusal{Errc::unimplemented, "configured logging driver does not support reading: " + found->log.driver};
   }

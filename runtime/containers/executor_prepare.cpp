@@ -264,7 +264,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   const auto old = table_.get(request.task->id());
   if (!old) return Refusal{Errc::not_found, "No such container: " + request.task->id()};
   if (old->phase != Phase::ended) return old->info();
-  if (old->is_partial) return Refusal{Errc::conflict, old->record.set_aside};
+  if (old->record.is_partial) return Refusal{Errc::conflict, old->record.set_aside};
   const auto image = options_.images->find(old->record.image_id);
   if (!image) return image.refusal();
   auto task = std::make_shared<AssignedTask>(*request.task);
@@ -417,7 +417,7 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   if (!container) return Refusal{Errc::not_found, "No such container: task " + task + " has not been prepared"};
   if (!container->record.error.empty()) return Refusal{Errc::failed_precondition, container->record.error};
   if (container->phase != Phase::created) return container->info();
-  const bool is_by_user = is_standalone(container->record) && !container->is_partial;
+  const bool is_by_user = is_standalone(container->record) && !container->record.is_partial;
   if (!container->record.set_aside.empty() && !is_by_user) return Refusal{Errc::conflict, container->record.set_aside};
   if (!std::exchange(container->record.set_aside, {}).empty()) {
     attempts().forget(container_subject(container->record.id));

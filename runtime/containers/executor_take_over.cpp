@@ -45,7 +45,7 @@ void CrunExecutor::Core::load(StoredContainers stored) {
       task->set_id(container.record.id);
       container.record.task_id = container.record.id;
       container.record.task = std::move(task);
-      container.is_partial = true;
+      container.record.is_partial = true;
       adopt(std::move(container));
     }
   }

@@ -28,14 +28,15 @@ class ContainerFolder {
   std::optional<Container> read(const std::string& volumes_root) {
     const unsigned ends = attempts_.ends(subject_);
     is_avoided_ = ends >= Attempts::kEndsMax;
-    if (!is_avoided_ && (lacks("/record.json") || lacks("/task.pb"))) return std::nullopt;
+    if (!is_avoided_ && is_half_made_or_removed()) return std::nullopt;
     Result<Container> record = step("record", [&] { return load_record(dir_); });
     const Result<AssignedTaskPtr> task = step("task", [&] { return load_task(dir_); });
+    if (!is_avoided_ && lacks("/record.json") && !(task && is_standalone(**task))) return std::nullopt;
     std::string why = record ? (task ? "" : task.refusal().text) : record.refusal().text;
     if (is_avoided_) why = fmt::format("the daemon ended {} times while taking it over or starting it", ends);
     Container container = record ? *std::move(record) : without_record(task ? task->get() : nullptr, volumes_root);
     container.record.task = task ? *task : task_for(container.record);
-    container.is_partial = !record || !task;
+    container.record.is_partial = !record || !task;
     if (why.empty() && shares_fault_of_service(**task)) {
       is_avoided_ = true;
       why = "the daemon ended repeatedly while sending the logs of its service";
@@ -66,6 +67,11 @@ class ContainerFolder {
   bool lacks(const char* name) const {
     std::error_code error;
     return !std::filesystem::exists(dir_ + name, error) && !error;
+  }
+
+  // A standalone container gets its record before its first monitor.
+  bool is_half_made_or_removed() const {
+    return lacks("/record.json") && (lacks("/task.pb") || lacks("/conmon.pid") || !lacks(kRemovedRecord));
   }
 
   // What a power failure leaves of a task's files. Those of a standalone container are flushed.

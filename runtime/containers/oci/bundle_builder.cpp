@@ -167,7 +167,8 @@ void BundleBuilder::discard(const std::string& dir, const std::vector<std::strin
   std::error_code ignored;
   // The record is removed after the volumes that it lists and before the other files, so that a crash cannot leave a
   // container with only some of its files.
-  std::filesystem::remove(dir + "/record.json", ignored);
+  std::filesystem::rename(dir + "/record.json", dir + kRemovedRecord, ignored);
+  for (const char* name : {"/record.json", "/task.pb"}) std::filesystem::remove(dir + name, ignored);
   std::filesystem::remove_all(dir, ignored);
 }
 
