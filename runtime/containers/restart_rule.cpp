@@ -43,7 +43,14 @@ bool restarts_after_end(const ContainerRecord& container) {
   return rule.name == "on-failure" && container.exit_code != 0 && may_try;
 }
 
+bool has_unfinished_restart(const ContainerRecord& container) {
+  if (!is_standalone(container) || container.started.ns != 0) return false;
+  const std::string name = restart_rule(*container.task).name;
+  return container.restart.count > 0 && !container.restart.stopped_by_hand && !name.empty() && name != "no";
+}
+
 bool restarts_with_daemon(const ContainerRecord& container) {
+  if (has_unfinished_restart(container)) return true;
   if (!is_standalone(container) || container.started.ns == 0) return false;
   return restart_rule(*container.task).name == "always" || restarts_after_end(container);
 }

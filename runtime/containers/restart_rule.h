@@ -23,6 +23,8 @@ nlohmann::json to_json(const RestartRule& rule);  // in the format of the run op
 bool restarts_after_end(const ContainerRecord& container);
 // Whether a starting daemon restarts a container that has ended. With "always", also one that a user has stopped.
 bool restarts_with_daemon(const ContainerRecord& container);
+// Its policy has begun to start it again, which cleared its time of start, and it has not run since.
+bool has_unfinished_restart(const ContainerRecord& container);
 
 inline constexpr std::int64_t kRestartDelayMinMs = 100;
 // The delay before the next restart. `before_ms`: the previous delay; 0: there was none.

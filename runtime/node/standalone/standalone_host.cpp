@@ -51,8 +51,10 @@ StandaloneHost::StandaloneHost(CrunExecutor& executor, SwarmNode& node, NodeNetw
     if (container.prepared) endings_->follow(TaskId{container.task_id});
     if (!container.set_aside.empty()) continue;
     const auto attempt = executor_.attempts().begin(container_subject(container.id), "policies");
-    if (!container.prepared && restarts_with_daemon(container))
+    const bool awaits_start = container.prepared && has_unfinished_restart(container);
+    if (awaits_start || (!container.prepared && restarts_with_daemon(container)))
       executor_.restart_is(TaskId{container.task_id}, {container.restart.count, false, true});
+    if (awaits_start) restarts_.begin_again(container);
     (void)hold(container);  // one that has ended is looked at now
     if (container.started.ns != 0) health_.watch(container);
   }

@@ -4,6 +4,7 @@ A named pipe in place of a file makes the daemon wait at that file, where the te
 """
 import contextlib
 import glob
+import json
 import os
 import shutil
 import subprocess
@@ -127,6 +128,38 @@ class SetAsideTest(unittest.TestCase):
         os.rename(record + ".whole", record)
         self.node.start()
         self.node.docker("start", "bad")
+
+    def test_a_container_that_lacks_one_of_its_files_keeps_running_and_keeps_its_data(self):
+        paths = [self.run_container(name) + "/" + name for name in ("record.json", "task.pb")]
+        removed = self.run_container("removed")
+        self.node.stop()
+        for path in paths:
+            os.rename(path, path + ".whole")
+        os.rename(removed + "/record.json", removed + "/removed.json")
+        self.node.start()
+        self.assertFalse(os.path.exists(removed), "an interrupted removal is finished")
+        self.assertEqual(len(self.warnings()), 2, self.warnings())
+        for name in ("record.json", "task.pb"):
+            self.node.docker("restart", name, status=1)
+            self.assertIn("is set aside", self.node.stderr)
+            self.assertEqual(self.field(name, ".State.Status"), "running")
+        self.node.power_off()
+        self.node.start().stop()
+        for path in paths:
+            os.rename(path + ".whole", path)
+        self.node.start().docker("start", "record.json", "task.pb")
+
+    def test_a_restart_that_the_daemon_did_not_finish_is_repeated(self):
+        for number, end in enumerate((self.node.kill, self.node.power_off)):
+            name = "c%d" % number
+            path = self.run_container(name, "--restart", "unless-stopped") + "/record.json"
+            end()
+            with open(path, encoding="utf-8") as file:
+                record = json.load(file)
+            with open(path, "w", encoding="utf-8") as file:
+                json.dump(dict(record, phase=0, started=0, restarts=1), file)  # as it is just before the start
+            self.node.start()
+            wait_until(lambda one=name: self.field(one, ".State.Status") == "running", self.node.log)
 
     def test_a_stored_image_that_ends_the_daemon_twice_can_be_removed(self):
         self.node.docker("load", "-i", binary("whoami.tar"))
