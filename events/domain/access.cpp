@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/base/text_encoding.h"
+#include "events/domain/logged_text.h"
 
 namespace skein::access {
 namespace {
@@ -49,6 +50,8 @@ bool has(const Tokens& tokens, const std::string& name) {
 }  // namespace
 
 AccessLogged bounded(AccessLogged access) {
+  access.set_refusal(without_passwords(access.refusal()));
+  access.set_program(access.program().substr(0, access.program().find(' ')));  // a whole command in quotes
   for (std::string* text : {access.mutable_action(), access.mutable_name(), access.mutable_image(),
                             access.mutable_program(), access.mutable_refusal()})
     bound(*text, kTextMax);

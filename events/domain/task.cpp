@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/domain/logged_text.h"
 #include "events/domain/stamp.h"
 #include "events/domain/task_state.h"
 
@@ -30,6 +31,7 @@ Refusal wrong_state(const Task& state, const std::string& why) {
 
 Event observed(const Task& state, TaskStatus status) {
   Event event = event_for(state.id());
+  if (!status.error().empty()) status.set_error(without_passwords(status.error()));
   *event.mutable_task_observed()->mutable_status() = std::move(status);
   return event;
 }

@@ -30,12 +30,19 @@ void visit_options(google::protobuf::RepeatedPtrField<Label>& options, std::stri
   for (Label& option : options) visit({owner, option.key(), *option.mutable_value()});
 }
 
+// A mistyped one, such as "PASSWORD: secret", is a value as a whole.
+void visit_variable(std::string& entry, std::string_view owner, const ValueVisitor& visit) {
+  const std::string_view name = std::string_view{entry}.substr(0, entry.find('='));
+  if (name.find_first_of(" \t:@/") != std::string_view::npos)
+    visit({owner, {}, entry});
+  else if (name.size() < entry.size())
+    visit({owner, name, entry, name.size() + 1});
+}
+
 void visit_container(ContainerSpec& spec, std::string_view owner, const ValueVisitor& visit) {
   for (std::string& word : *spec.mutable_command()) visit({owner, {}, word});
   for (std::string& word : *spec.mutable_args()) visit({owner, {}, word});
-  for (std::string& entry : *spec.mutable_env())
-    if (const std::size_t equals = entry.find('='); equals != std::string::npos)
-      visit({owner, std::string_view{entry}.substr(0, equals), entry, equals + 1});
+  for (std::string& entry : *spec.mutable_env()) visit_variable(entry, owner, visit);
   for (Mount& mount : *spec.mutable_mounts()) visit_options(*mount.mutable_volume_options(), owner, visit);
   for (int word = 1; word < spec.healthcheck().test_size(); ++word)  // the first is CMD, CMD-SHELL or NONE
     visit({owner, {}, *spec.mutable_healthcheck()->mutable_test(word)});

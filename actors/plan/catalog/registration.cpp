@@ -1,6 +1,7 @@
 #include "actors/plan/catalog/registration.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <tuple>
@@ -11,6 +12,8 @@ namespace skein::plan {
 namespace {
 
 constexpr std::string_view kPrefix = "SERVICE_";
+constexpr std::array<std::string_view, 8> kPasswordWords{"passw", "_pass_",     "_pwd_", "secret",
+                                                         "token", "credential", "_key_", "apikey"};
 
 struct Setting {
   std::string value;
@@ -83,11 +86,19 @@ std::vector<PortConfig> published(const RegistrationFacts& facts) {
   return ports;
 }
 
+// Applications have variables such as SERVICE_PASSWORD_DB that are not meant for the catalog.
+bool names_a_password(std::string_view name) {
+  const std::string words = lower_case(name) + "_";
+  return std::ranges::any_of(kPasswordWords,
+                             [&](std::string_view word) { return words.find(word) != std::string::npos; });
+}
+
 }  // namespace
 
 void add_variable(std::string_view variable, RegistrationFacts& into) {
   const std::size_t equals = variable.find('=');
-  if (equals == std::string_view::npos) return;
+  if (equals == std::string_view::npos || !variable.starts_with(kPrefix)) return;
+  if (names_a_password(variable.substr(0, equals))) return;
   into.settings.emplace_back(variable.substr(0, equals), variable.substr(equals + 1));
 }
 

@@ -36,6 +36,15 @@ TEST(Registration, AServiceIsCalledAsItsImageWithoutPathTagAndDigest) {
   EXPECT_EQ(name_of_image("redis:7@sha256:0123"), "redis");
 }
 
+TEST(Registration, VariablesThatNamePasswordsAreNoMetadata) {
+  const auto services = registered(
+      {"SERVICE_PASSWORD_DB=s3cret", "SERVICE_80_TOKEN=s3cret", "SERVICE_API_KEY=s3cret", "SERVICE_COMPASS=north"},
+      {made_port(80, 8080)});
+  ASSERT_EQ(services.size(), 1U);
+  EXPECT_EQ(services[0].DebugString().find("s3cret"), std::string::npos);
+  EXPECT_NE(services[0].DebugString().find("north"), std::string::npos);
+}
+
 TEST(Registration, OnlyPublishedPortsCountAndNotThoseOfTheLoopback) {
   PortConfig local = made_port(81, 8081);
   local.set_host_ip("127.0.0.1");

@@ -21,7 +21,8 @@ Record record_with_values() {
   Record record;
   CHECK(google::protobuf::TextFormat::ParseFromString(R"(
     events { id: "s1" service_created { spec { name: "db" task {
-      container { image: "pg:16" env: ["PASSWORD=s3cret-env", "INHERITED"] command: "s3cret-command" args: "s3cret-arg"
+      container { image: "pg:16" env: ["PASSWORD=s3cret-env", "INHERITED", "PW: s3cret", "URL db://u:s3cret@h?a=1"]
+                  command: "s3cret-command" args: "s3cret-arg"
                   mounts { volume_options { key: "o" value: "s3cret-mount" } }
                   healthcheck { test: ["CMD", "s3cret-test"] } }
       log_driver { name: "gelf" options { key: "token" value: "s3cret-log" } } } } } }
@@ -48,7 +49,8 @@ TEST(HiddenValuesTest, ReadersGetNamesAndKeyedDigests) {
   EXPECT_THAT(record.SerializeAsString(), Not(HasSubstr("s3cret")));
   EXPECT_FALSE(record.has_hidden()) << "with the salt, guesses could be tested against the commitment";
   // printf '2 8 dbPASSWORDs3cret-env' | openssl dgst -sha256 -hmac 0123456789abcdef0123456789abcdef
-  EXPECT_THAT(container_in(record).env(), testing::ElementsAre("PASSWORD=hidden:f41cd54dab9e5b07", "INHERITED"));
+  EXPECT_THAT(container_in(record).env(), testing::ElementsAre("PASSWORD=hidden:f41cd54dab9e5b07", "INHERITED",
+                                                               HasSubstr("hidden:"), HasSubstr("hidden:")));
   EXPECT_EQ(container_in(record).healthcheck().test(0), "CMD");
   EXPECT_EQ(container_in(record).image(), "pg:16");
 }
