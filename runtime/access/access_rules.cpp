@@ -96,13 +96,18 @@ Result<AccessRules> AccessRules::read(const std::string& path, Words words) {
   return rules;
 }
 
-bool AccessRules::concerns(const Rule& rule, const std::string& user, const std::string& action,
+// An operator chooses the name of a token freely, so it gets no exception that is meant for a person.
+bool AccessRules::concerns(const Rule& rule, const std::string& who, const std::string& action,
                            const InGroup& in_group) {
+  const std::string user = who.substr(0, who.find(" ("));
   const auto is_user = [&](const std::string& typed) {
     return typed == "*" || typed == user || (typed.starts_with('%') && in_group(user, typed.substr(1)));
   };
+  const auto is_excepted = [&](const std::string& typed) {
+    return who.ends_with(" (token)") ? typed == "*" || typed == who : is_user(typed);
+  };
   return std::ranges::any_of(rule.deny, [&](const std::string& pattern) { return is_meant(pattern, action); }) &&
-         std::ranges::any_of(rule.users, is_user) && std::ranges::none_of(rule.except, is_user);
+         std::ranges::any_of(rule.users, is_user) && std::ranges::none_of(rule.except, is_excepted);
 }
 
 Result<void> AccessRules::check(const std::string& who, const std::string& action,
@@ -110,7 +115,7 @@ Result<void> AccessRules::check(const std::string& who, const std::string& actio
   const std::string user = who.substr(0, who.find(" ("));
   std::optional<LabelMap> known;
   for (const Rule& rule : rules_) {
-    if (!concerns(rule, user, action, in_group)) continue;
+    if (!concerns(rule, who, action, in_group)) continue;
     if (!rule.labels.empty() && !known) known = labels();
     if (!std::ranges::all_of(rule.labels, [&](const std::string& label) { return has_label(*known, label); })) continue;
     const std::string on =

@@ -40,7 +40,7 @@ class AccessRules {
     std::string message;
   };
   static Result<Rule> parse_rule(const nlohmann::json& from, std::size_t number, Words words);
-  static bool concerns(const Rule& rule, const std::string& user, const std::string& action, const InGroup& in_group);
+  static bool concerns(const Rule& rule, const std::string& who, const std::string& action, const InGroup& in_group);
 
   std::vector<Rule> rules_;
 };

@@ -225,7 +225,7 @@ class FilterParser {
     }};
   }
   Result<Filter> single() {
-    if (++depth_ > kDepthMax) return wrong(fmt::format("too many brackets: the limit is {} levels", kDepthMax));
+    if (depth_++ > kDepthMax) return wrong(fmt::format("too many brackets: the limit is {} levels", kDepthMax));
     Result<Filter> filter = bracketed();
     --depth_;
     return filter;

@@ -124,7 +124,8 @@ Result<Response> restart(const ApiContext& context, const Request& request) {
   if (!container) return container.refusal();
   const auto order = stop_order(request.target.query);
   if (!order) return order.refusal();
-  const auto held = context.plain.hold(*container);  // with --rm, too, it begins again
+  if (container->is_partial) return Refusal{Errc::conflict, container->set_aside};  // it could not be started again
+  const auto held = context.plain.hold(*container);                                 // with --rm, too, it begins again
   if (is_standalone(*container)) (void)context.plain.stopping(*container);
   if (container->running) {
     StopNotices notices{context, *container, *order};
@@ -140,6 +141,16 @@ Result<Response> restart(const ApiContext& context, const Request& request) {
   return plain_response(204);
 }
 
+Result<void> ask_about_anonymous_volumes(const ApiContext& context, const Request& request,
+                                         const ContainerRecord& container) {
+  for (const Mount& mount : container.mounts) {
+    if (mount.type() != Mount::VOLUME) continue;
+    if (const auto volume = context.volumes.find(mount.source()); volume && volume->anonymous)
+      if (auto may = permit_of(request).ask_to_prune("volume rm", object_of(*volume)); !may) return may;
+  }
+  return {};
+}
+
 // A task's container belongs to its service: what runs is ended, what has ended is removed with its task.
 Result<Response> remove_live(const ApiContext& context, const Request& request) {
   const auto container = locked_container(context, request.capture("id"));
@@ -149,8 +160,10 @@ Result<Response> remove_live(const ApiContext& context, const Request& request) 
   if (is_up(*container) && !request.target.query.flag("force"))
     return Refusal{Errc::conflict, "cannot remove container \"/" + container->name + "\": container is " +
                                        state_word(*container) + ": stop the container before removing or force remove"};
-  if (container->running) tell_signal(context, *container, SIGKILL);
   const bool with_volumes = request.target.query.flag("v");
+  if (with_volumes)
+    if (auto may = ask_about_anonymous_volumes(context, request, *container); !may) return may.refusal();
+  if (container->running) tell_signal(context, *container, SIGKILL);
   if (is_standalone(*container)) {
     const auto removed =
         with_volumes ? context.plain.remove_with_volumes(*container) : context.plain.remove(*container);

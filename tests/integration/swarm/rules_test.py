@@ -137,6 +137,15 @@ class RulesTest(unittest.TestCase):
                   ("network prune", "gone-overlay"), ("image prune", "gone:1"), ("network create", "gone")}
         wait_until(lambda: wanted <= {(each["action"], each.get("name")) for each in self.accesses()}, self.accesses)
 
+    def test_a_protected_volume_is_not_removed_with_its_container(self):
+        node = self.node
+        node.docker("create", "--name", "owner", "--mount", "type=volume,dst=/v,volume-label=tier=prod",
+                    shell_image.NAME, "true")
+        self.set_rules({"deny": ["volume rm"], "labels": ["tier=prod"]})
+        node.docker("rm", "-v", "owner", status=1)
+        self.assertIn('do "volume rm" on what has the label tier=prod', node.stderr)
+        node.docker("rm", "owner")
+
     def test_the_control_socket_validates_as_the_engine_api_does(self):
         for client in (self.node.docker, self.node.skein):
             client("service", "create", "--detach", "--no-resolve-image", "--name", "bad", "--hostname", "{{.Nothing",

@@ -41,6 +41,8 @@ TEST(AccessRulesTest, DenyWhomWhatAndWhere) {
   EXPECT_EQ(asked("bob (uid 1001)", "service rm"), "");
   EXPECT_EQ(asked("bob (uid 1001)", "volume rm", prod), "");
   EXPECT_EQ(asked("alice (uid 1000)", "service rm", prod), "");
+  EXPECT_NE(asked("alice (token)", "service rm", prod), "");
+  EXPECT_NE(asked("olga (token)", "service rm", prod), "");
   EXPECT_EQ(asked("olga (uid 1002)", "container exec", prod), "");
   EXPECT_EQ(asked("carol (TLS certificate)", "node rm"), "");
   EXPECT_EQ(asked("bob (TLS certificate)", "node rm"), "a rule of this node does not let bob do \"node rm\"");
