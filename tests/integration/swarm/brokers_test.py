@@ -112,7 +112,7 @@ class BrokersTest(unittest.TestCase):
             cls.node.docker("service", "update", "-d", "--label-add", "x=y", "shipped%d" % number)
         cls.other = cls.lab.daemon("other").start()
         cls.other.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
-        container = {"Image": "skein/whoami:1", "Env": ["V%d=%s" % (number, "x" * 4000) for number in range(200)]}
+        container = {"Image": "skein/whoami:1", "Labels": {"v%d" % number: "x" * 4000 for number in range(200)}}
         status, answer = cls.other.http("POST", "/v1.44/services/create", {
             "Name": "large", "Labels": {"l%d" % number: "x" * 4000 for number in range(100)},
             "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {"ContainerSpec": container}})
