@@ -31,7 +31,6 @@ class ContainerFolder {
     if (!is_avoided_ && is_half_made_or_removed()) return std::nullopt;
     Result<Container> record = step("record", [&] { return load_record(dir_); });
     const Result<AssignedTaskPtr> task = step("task", [&] { return load_task(dir_); });
-    if (!is_avoided_ && lacks("/record.json") && !(task && is_standalone(**task))) return std::nullopt;
     std::string why = record ? (task ? "" : task.refusal().text) : record.refusal().text;
     if (is_avoided_) why = fmt::format("the daemon ended {} times while taking it over or starting it", ends);
     Container container = record ? *std::move(record) : without_record(task ? task->get() : nullptr, volumes_root);
@@ -42,6 +41,8 @@ class ContainerFolder {
       why = "the daemon ended repeatedly while sending the logs of its service";
     }
     if (why.empty()) return container;
+    const bool is_unfinished = lacks("/record.json") || (lacks("/task.pb") && container.phase != Phase::running);
+    if (!is_avoided_ && is_unfinished && !is_standalone(container.record)) return std::nullopt;
     if (!is_avoided_ && !container.monitor.alive() && (!is_standalone(container.record) || is_unwritten()))
       return std::nullopt;
     container.record.set_aside =
