@@ -13,11 +13,12 @@ namespace {
 
 // Returns after the watcher has handled all that was ready at the time of the call.
 void let_it_look(Watcher& watcher) {
-  for (int turn = 0; turn < 2; ++turn) {
-    std::promise<void> looked;
-    watcher.after(0, [&looked] { looked.set_value(); });
-    looked.get_future().wait();
-  }
+  constexpr int kAboveThoseOfTheTest = 500;
+  const UniqueFd ready{::eventfd(1, EFD_CLOEXEC)};
+  std::promise<void> looked;  // timers run after all descriptors that were ready together
+  watcher.watch(UniqueFd{::fcntl(ready.get(), F_DUPFD_CLOEXEC, kAboveThoseOfTheTest)},
+                [&] { watcher.after(0, [&looked] { looked.set_value(); }); });
+  looked.get_future().wait();
 }
 
 // A child process has copies of all descriptors until it executes its program.
