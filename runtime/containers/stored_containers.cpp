@@ -33,9 +33,10 @@ class ContainerFolder {
     const Result<AssignedTaskPtr> task = step("task", [&] { return load_task(dir_); });
     std::string why = record ? (task ? "" : task.refusal().text) : record.refusal().text;
     if (is_avoided_) why = fmt::format("the daemon ended {} times while taking it over or starting it", ends);
+    const bool is_partial = !record || !task;
     Container container = record ? *std::move(record) : without_record(task ? task->get() : nullptr, volumes_root);
     container.record.task = task ? *task : task_for(container.record);
-    container.record.is_partial = !record || !task;
+    container.record.is_partial = is_partial;
     if (why.empty() && shares_fault_of_service(**task)) {
       is_avoided_ = true;
       why = "the daemon ended repeatedly while sending the logs of its service";

@@ -48,6 +48,7 @@ void create_from(const nlohmann::json& body) {
   write_a_log_line(container);
 }
 
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long inputs take several lines
 SKEIN_FUZZ(container_options,
            R"({"Image":"a","Cmd":["a"],"Env":["A=1"],"Labels":{"a":"b"},"HostConfig":{"LogConfig":{"Type":"syslog",)"
            R"("Config":{"tag":"{{.Command}}/{{ .ID }}","labels-regex":"^a.*","env":"A","syslog-format":"rfc5424"}}}})",
@@ -70,6 +71,7 @@ SKEIN_FUZZ(container_options,
   create_from(*body);
   (void)updated_task(plain, *body, {});
 }
+// NOLINTEND(bugprone-suspicious-missing-comma)
 SKEIN_FUZZ_LARGE(container_options, fuzz::repeated("{{.Command}}"), "{{" + fuzz::repeated(" "),
                  R"({"Image":"a","Labels":{")" + fuzz::repeated("a") +
                      R"(":"1"},"HostConfig":{"LogConfig":{"Type":"syslog","Config":{"labels-regex":".*"}}}})",

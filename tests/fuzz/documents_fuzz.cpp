@@ -74,6 +74,7 @@ void read_as_requests(std::string_view text) {
   }
 }
 
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long inputs take several lines
 SKEIN_FUZZ(
     documents, R"({"b":[1,-2,3.5e3,true,null,"\u00e9"],"a":{"a":1,"a":{}}})", R"(^(a|b)*\d{2,3}[[:alpha:]]$)",
     R"({"rootfs":{"type":"layers","diff_ids":[]},"history":[{"empty_layer":true}],"config":{"Env":["a=1"],)"
@@ -94,6 +95,7 @@ SKEIN_FUZZ(
   read_as_question(text);
   read_as_requests(text);
 }
+// NOLINTEND(bugprone-suspicious-missing-comma)
 SKEIN_FUZZ_LARGE(documents, "[" + fuzz::repeated("{},", 600'000) + "{}]", fuzz::nested("[", "", "]", 100),
                  fuzz::nested("(", "a", ")", 2000), fuzz::nested("(", "a", ")*", 1300), fuzz::repeated("\\pL", 1300),
                  "ENV" + fuzz::repeated(" a=$a$a", 50'000), "EXPOSE" + fuzz::repeated(" 1-65535", 1000),
