@@ -130,7 +130,8 @@ def lose_worker(here, rounds):
 
 def replace_tasks(here, hosts, rounds):
     one, *others = hosts
-    one.create("web", "--replicas", "18", "--constraint", "node.role==worker", "--restart-delay", "0s")
+    one.create("web", "--replicas", "18", "--constraint", "node.role==worker", "--restart-delay", "0s",
+               "--update-parallelism", "0")
     for how in ("killed", "cut off", "cut off, heartbeat 1 s"):
         if how.endswith("1 s"):
             one.docker("swarm", "update", "--dispatcher-heartbeat", "1s")
