@@ -1,1 +1,1 @@
-skein_library(skein_attempts DEPS skein_base spdlog::spdlog fmt::fmt)
+skein_library(skein_attempts DEPS skein_system spdlog::spdlog fmt::fmt)

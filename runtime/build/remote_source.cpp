@@ -7,8 +7,8 @@
 #include <ctime>
 
 #include "runtime/containers/files/root_fs.h"
-#include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/store/files.h"
+#include "runtime/system/http/http_fetch.h"
 
 namespace skein::build {
 namespace {

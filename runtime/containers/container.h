@@ -12,7 +12,7 @@
 #include "actors/ports/executor.h"
 #include "runtime/containers/container_directory.h"
 #include "runtime/containers/logs/log_settings.h"
-#include "runtime/containers/processes/process.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 

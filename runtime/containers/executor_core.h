@@ -24,9 +24,9 @@
 #include "runtime/containers/processes/crun.h"
 #include "runtime/containers/processes/health_checks.h"
 #include "runtime/containers/processes/mount_namespace.h"
-#include "runtime/containers/processes/watcher.h"
-#include "runtime/containers/processes/work_pool.h"
 #include "runtime/containers/stored_containers.h"
+#include "runtime/system/watcher.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 

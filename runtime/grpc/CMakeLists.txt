@@ -1,1 +1,1 @@
-skein_library(skein_grpc DEPS skein_base skein::grpc)
+skein_library(skein_grpc DEPS skein_system skein::grpc)

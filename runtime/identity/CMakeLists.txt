@@ -1,1 +1,1 @@
-skein_library(skein_identity DEPS skein_base skein_proto skein_store OpenSSL::SSL OpenSSL::Crypto)
+skein_library(skein_identity DEPS skein_system skein_proto skein_store OpenSSL::SSL OpenSSL::Crypto)

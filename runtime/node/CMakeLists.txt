@@ -1,2 +1,2 @@
-skein_library(skein_node DEPS skein_access skein_api skein_control skein_stream skein_catalog skein_console skein_actors
-  skein_netmesh skein_system skein_containers skein_images skein_identity skein_wire skein_audit skein::archive)
+skein_library(skein_node DEPS skein_access skein_api skein_control skein_event_stream skein_catalog skein_console
+  skein_swarm skein_standalone)

@@ -6,7 +6,7 @@
 #include "runtime/http/passed_sockets.h"
 #include "runtime/http/tls_context.h"
 #include "runtime/node/daemon_config.h"
-#include "runtime/node/host_address.h"
+#include "runtime/system/host_address.h"
 
 namespace skein {
 namespace {

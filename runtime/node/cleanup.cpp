@@ -17,12 +17,12 @@
 #include "netmesh/kernel/kernel_plane.h"
 #include "runtime/attempts/attempts.h"
 #include "runtime/containers/crun_executor.h"
+#include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/processes/cgroups.h"
-#include "runtime/containers/processes/process.h"
 #include "runtime/images/image_store.h"
 #include "runtime/node/daemon_config.h"
-#include "runtime/node/networks/host_programs.h"
 #include "runtime/node/root_lock.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "runtime/node/host_address.h"
+#include "runtime/system/host_address.h"
 
 namespace skein {
 namespace {

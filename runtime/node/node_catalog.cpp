@@ -12,8 +12,8 @@
 #include "runtime/api/web_guard.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/http/listener.h"
-#include "runtime/node/host_address.h"
-#include "runtime/node/node_addresses.h"
+#include "runtime/swarm/node_addresses.h"
+#include "runtime/system/host_address.h"
 
 namespace skein {
 namespace {

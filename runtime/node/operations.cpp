@@ -8,8 +8,8 @@
 #include "runtime/api/json/json_out.h"
 #include "runtime/console/local_console.h"
 #include "runtime/control/control_operations.h"
+#include "runtime/event_stream/stream_api.h"
 #include "runtime/node/metrics.h"
-#include "runtime/stream/stream_api.h"
 
 namespace skein {
 namespace {

@@ -13,7 +13,7 @@
 namespace skein::test {
 namespace {
 
-// It knows the term of the cluster that it begins in, as the certificate says it (runtime/node/swarm/swarm_log.h).
+// It knows the term of the cluster that it begins in, as the certificate says it (runtime/swarm/swarm_log.h).
 std::shared_ptr<FaultyLog> empty_log(Term term = {}) {
   auto log = std::make_shared<FaultyLog>(std::make_unique<MemoryLog>());
   AppendGroup known;

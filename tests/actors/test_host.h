@@ -2,7 +2,7 @@
 // as data. A process that can be killed, stopped and started again; log, containers and kernel outlive it, and so do
 // its certificate, as far as that says its role, and the managers it has heard of.
 //
-// As in the daemon (runtime/node/swarm/swarm_membership.cpp), the manager half comes and goes while the rest goes on;
+// As in the daemon (runtime/swarm/swarm_membership.cpp), the manager half comes and goes while the rest goes on;
 // RoleFollower says when.
 #pragma once
 #include <chrono>

@@ -6,14 +6,14 @@
 #include "runtime/build/build_context.h"
 #include "runtime/build/change_variables.h"
 #include "runtime/catalog/request_reader.h"
+#include "runtime/event_stream/event_question.h"
+#include "runtime/event_stream/moment.h"
 #include "runtime/images/config_changes.h"
 #include "runtime/images/image_document.h"
 #include "runtime/images/registry/registry_auth.h"
 #include "runtime/images/registry/registry_errors.h"
 #include "runtime/input/json_text.h"
 #include "runtime/input/pattern.h"
-#include "runtime/stream/event_question.h"
-#include "runtime/stream/moment.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace skein {

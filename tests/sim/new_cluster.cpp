@@ -62,7 +62,7 @@ void Cluster::look_at_replacement(const std::string& id) {
   carry_out_at(timeline_.now() + rng_.below(200) * kMilli, id, [this, id](Machine&) { put_log_aside(id); });
 }
 
-// As the daemon does once it has the new cluster's word (runtime/node/swarm/swarm_log.h).
+// As the daemon does once it has the new cluster's word (runtime/swarm/swarm_log.h).
 void Cluster::put_log_aside(const std::string& id) {
   Machine& machine = machines_.at(id);
   const Term term = machine.host->raft().replaced_in();

@@ -42,7 +42,8 @@ MAY_INCLUDE = {
     "netmesh/relay": WIRE + ["netmesh/base"] + NET_PLAN,
     "netmesh/proxy": WIRE + ["netmesh/dns", "netmesh/relay"] + NET_PLAN,
     "netmesh/kernel": WIRE + ["actors/ports", "netmesh/dns", "netmesh/proxy", "netmesh/relay"] + NET_PLAN,
-    "runtime/system": BASE,
+    "runtime/system": BASE + ["netmesh/base"],
+    "runtime/system/http": BASE,
     "runtime/http": BASE,
     "runtime/identity": WIRE + STORE,
     "runtime/grpc": BASE,
@@ -52,7 +53,7 @@ MAY_INCLUDE = {
     "runtime/console": EVENTS + ["actors/ports", "runtime/http", "runtime/control"] + IMAGES + CONTAINERS + API,
 }
 MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/node"]
-MAY_INCLUDE["runtime/stream"] = MAY_INCLUDE["runtime/control"] + ["runtime/control"]
+MAY_INCLUDE["runtime/event_stream"] = MAY_INCLUDE["runtime/control"] + ["runtime/control"]
 MAY_INCLUDE.update({folder: DOMAIN + PLAN + ["events/views", "actors/ports"] for folder in PLAN})
 MAY_INCLUDE.update({folder: DOMAIN for folder in DOMAIN if folder.startswith("events/domain")})
 MAY_INCLUDE.update({folder: WIRE + STORE for folder in STORE})
@@ -61,8 +62,7 @@ MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/i
                     for folder in NODE_WIRE})
 MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
 MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES + CONTAINERS for folder in CONTAINERS})
-MAY_INCLUDE["runtime/audit"] = (EVENTS + ["actors/ports", "runtime/identity", "runtime/images/registry"] + CONTAINERS
-                                + NODE_WIRE)
+MAY_INCLUDE["runtime/proof"] = EVENTS + ["actors/ports", "runtime/identity"] + NODE_WIRE
 MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports"] + IMAGES + CONTAINERS
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/http", "runtime/identity", "runtime/build"] + IMAGES +
                     CONTAINERS + API for folder in API})
@@ -71,6 +71,8 @@ MAY_INCLUDE.update({folder: seen + ["runtime/input"] for folder, seen in MAY_INC
 MAY_INCLUDE["runtime/input"] = BASE
 MAY_INCLUDE["runtime/attempts"] = BASE
 MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS})
+MAY_INCLUDE.update({folder: seen + ["runtime/system", "runtime/system/http"] for folder, seen in MAY_INCLUDE.items()
+                    if folder.startswith("runtime/")})
 SEE_ALL_BELOW = ("runtime/node", "tools", "tests")
 
 # path prefix -> outside headers that may not be included there, and why

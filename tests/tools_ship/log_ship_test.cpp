@@ -9,7 +9,7 @@
 #include "events/base/files.h"
 #include "runtime/http/listener.h"
 #include "tests/runtime/control/control_fixture.h"
-#include "tests/runtime/stream/stream_asker.h"
+#include "tests/runtime/event_stream/stream_asker.h"
 #include "tools/skein/ship/http_body.h"
 
 namespace skein {

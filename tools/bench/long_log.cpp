@@ -19,7 +19,7 @@
 #include "events/store/journaled_log.h"
 #include "events/views/view.h"
 #include "runtime/identity/key_lock.h"
-#include "runtime/node/node_file.h"
+#include "runtime/swarm/node_file.h"
 #include "runtime/system/system_ports.h"
 
 namespace skein {

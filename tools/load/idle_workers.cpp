@@ -17,8 +17,8 @@
 
 #include "actors/agent/session_actor.h"
 #include "runtime/identity/node_identity.h"
-#include "runtime/node/node_file.h"
-#include "runtime/node/swarm/swarm_bootstrap.h"
+#include "runtime/swarm/node_file.h"
+#include "runtime/swarm/swarm_bootstrap.h"
 #include "runtime/system/system_ports.h"
 #include "runtime/wire/grpc_session_wire.h"
 

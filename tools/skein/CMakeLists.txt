@@ -19,7 +19,7 @@ skein_batches(batches skein_cli ${sources})
 add_library(skein_cli STATIC ${batches} ${compose_batches} ${CMAKE_CURRENT_BINARY_DIR}/compose_schemas.cpp)
 target_include_directories(skein_cli PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_compile_options(skein_cli PRIVATE ${skein_options})
-target_link_libraries(skein_cli PUBLIC skein_control_wire skein_control skein_stream skein_proof skein_api
+target_link_libraries(skein_cli PUBLIC skein_control_wire skein_control skein_event_stream skein_proof skein_api
   skein_actors skein_system skein_domain CLI11::CLI11 fmt::fmt skein::curl skein::yaml)
 add_subdirectory(lazy_curl)
 add_subdirectory(machine)

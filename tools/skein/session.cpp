@@ -7,7 +7,7 @@
 #include <ostream>
 #include <regex>
 
-#include "runtime/stream/moment.h"
+#include "runtime/event_stream/moment.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {

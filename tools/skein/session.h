@@ -60,7 +60,7 @@ struct ReadFlags {
   Result<void> put_moment(control::Question& question, const Console& console) const;
 };
 
-// --since and --until, as typed (runtime/stream/moment.h).
+// --since and --until, as typed (runtime/event_stream/moment.h).
 struct TimeRange {
   std::optional<std::string> since, until;
   void add(CLI::App& command, const char* what);  // "logs"

@@ -1,18 +1,18 @@
 // skeind: the Skein daemon. `skeind cleanup` ends what a stopped one has left running; it takes the same flags, because
 // they say where that is. `skeind operations` lists what clients can ask for. The daemon starts `skeind check-log`
-// (runtime/audit/log_check.h) and `skeind network-proxy` (netmesh/proxy/proxy_process.h) itself.
+// (runtime/proof/log_check.h) and `skeind network-proxy` (netmesh/proxy/proxy_process.h) itself.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <cstdio>
 #include <string_view>
 
-#include "runtime/audit/log_check.h"
+#include "runtime/containers/networks/host_programs.h"
 #include "runtime/node/cleanup.h"
 #include "runtime/node/config/flag_reading.h"
 #include "runtime/node/daemon.h"
-#include "runtime/node/networks/host_programs.h"
 #include "runtime/node/operations.h"
+#include "runtime/proof/log_check.h"
 
 namespace {
 

@@ -10,7 +10,7 @@
 
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
-#include "runtime/containers/processes/process.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 

@@ -18,7 +18,7 @@
 #include <string_view>
 
 #include "events/base/unique_fd.h"
-#include "runtime/containers/processes/process.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 namespace {

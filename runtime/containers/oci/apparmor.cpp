@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "events/base/unique_fd.h"
-#include "runtime/containers/processes/process.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 namespace {

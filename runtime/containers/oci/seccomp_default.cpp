@@ -52,11 +52,11 @@ constexpr const char* kAllowed =
     "truncate64 ugetrlimit umask uname unlink unlinkat uretprobe utime utimensat utimensat_time64 utimes vfork "
     "vmsplice wait4 waitid waitpid write writev";
 
-struct Gate {
+struct CapabilityCalls {
   const char* capability;
   const char* calls;
 };
-constexpr Gate kWithCapability[] = {
+constexpr CapabilityCalls kWithCapability[] = {
     {"CAP_SYS_ADMIN",
      "bpf clone clone3 fanotify_init fsconfig fsmount fsopen fspick lookup_dcookie lsm_get_self_attr lsm_list_modules "
      "lsm_set_self_attr mount mount_setattr move_mount open_tree perf_event_open quotactl quotactl_fd setdomainname "
@@ -155,7 +155,7 @@ json rules() {
     out.push_back(allow(each.calls));
     out.back()["includes"] = {{"arches", words(each.architectures)}};
   }
-  for (const Gate& each : kWithCapability) {
+  for (const CapabilityCalls& each : kWithCapability) {
     out.push_back(allow(each.calls));
     out.back()["includes"] = {{"caps", {each.capability}}};
   }

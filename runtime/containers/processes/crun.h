@@ -13,7 +13,7 @@
 
 #include "events/base/result.h"
 #include "runtime/containers/processes/mount_namespace.h"
-#include "runtime/containers/processes/process.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 

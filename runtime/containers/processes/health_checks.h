@@ -16,7 +16,7 @@
 
 #include "runtime/containers/container.h"
 #include "runtime/containers/processes/crun.h"
-#include "runtime/containers/processes/watcher.h"
+#include "runtime/system/watcher.h"
 
 namespace skein {
 

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "runtime/containers/processes/process.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 namespace {

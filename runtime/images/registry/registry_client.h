@@ -19,9 +19,9 @@
 #include "runtime/images/image_store.h"
 #include "runtime/images/manifest.h"
 #include "runtime/images/reference.h"
-#include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/registry/registry_auth.h"
 #include "runtime/images/registry/registry_retry.h"
+#include "runtime/system/http/http_fetch.h"
 
 namespace skein::images {
 

@@ -3,7 +3,7 @@
 #pragma once
 #include "events/base/result.h"
 #include "runtime/images/reference.h"
-#include "runtime/images/registry/http_fetch.h"
+#include "runtime/system/http/http_fetch.h"
 
 namespace skein::images {
 

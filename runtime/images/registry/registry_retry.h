@@ -5,7 +5,7 @@
 #include <chrono>
 #include <optional>
 
-#include "runtime/images/registry/http_fetch.h"
+#include "runtime/system/http/http_fetch.h"
 
 namespace skein::images {
 

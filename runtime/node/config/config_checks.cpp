@@ -7,13 +7,13 @@
 #include "events/proof/witness_signatures.h"
 #include "runtime/access/access_rules.h"
 #include "runtime/containers/logs/log_settings.h"
-#include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/registry/registry_trust.h"
 #include "runtime/node/config/container_settings.h"
 #include "runtime/node/config/network_settings.h"
 #include "runtime/node/daemon_config.h"
 #include "runtime/node/generic_resources.h"
 #include "runtime/node/operations.h"
+#include "runtime/system/http/http_fetch.h"
 
 namespace skein {
 namespace {

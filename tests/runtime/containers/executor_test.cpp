@@ -13,8 +13,8 @@
 #include <thread>
 
 #include "events/base/rng.h"
-#include "runtime/containers/processes/process.h"
 #include "runtime/containers/random_hex.h"
+#include "runtime/system/process.h"
 #include "tests/runtime/containers/fixture.h"
 
 namespace skein {

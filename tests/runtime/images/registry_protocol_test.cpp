@@ -3,10 +3,10 @@
 #include <atomic>
 
 #include "runtime/images/digest.h"
-#include "runtime/images/registry/http_fetch.h"
 #include "runtime/images/registry/registry_auth.h"
 #include "runtime/images/registry/registry_retry.h"
 #include "runtime/images/registry/registry_trust.h"
+#include "runtime/system/http/http_fetch.h"
 #include "tests/runtime/images/scripted_server.h"
 #include "tests/runtime/images/store_fixture.h"
 

@@ -1,11 +1,11 @@
-#include "runtime/node/backup.h"
+#include "runtime/swarm/backup.h"
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>
 
 #include "events/domain/decision.h"
 #include "runtime/identity/key_lock.h"
-#include "runtime/node/node_file.h"
+#include "runtime/swarm/node_file.h"
 #include "tests/runtime/identity/swarm_fixture.h"
 
 namespace skein {

@@ -1,4 +1,4 @@
-#include "runtime/node/manager_keys.h"
+#include "runtime/swarm/manager_keys.h"
 
 #include "events/domain/decision.h"
 #include "events/store/memory_log.h"

@@ -1,5 +1,5 @@
 // Subnets of the node's own networks, and addresses on them.
-#include "runtime/node/networks/network_choice.h"
+#include "runtime/containers/networks/network_choice.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
-#include "runtime/node/node_addresses.h"
+#include "runtime/swarm/node_addresses.h"
 
-#include "runtime/node/host_address.h"
+#include "runtime/system/host_address.h"
 #include "tests/runtime/node/machine_fixture.h"
 
 namespace skein {

@@ -1,7 +1,7 @@
-#include "runtime/node/swarm/swarm_bootstrap.h"
+#include "runtime/swarm/swarm_bootstrap.h"
 
 #include "runtime/identity/join_token.h"
-#include "runtime/node/host_address.h"
+#include "runtime/system/host_address.h"
 #include "tests/runtime/identity/swarm_fixture.h"
 #include "tests/runtime/wire/loopback.h"
 

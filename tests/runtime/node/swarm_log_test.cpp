@@ -1,5 +1,5 @@
 // What becomes of a manager's log when the swarm is begun anew.
-#include "runtime/node/swarm/swarm_log.h"
+#include "runtime/swarm/swarm_log.h"
 
 #include <gtest/gtest.h>
 

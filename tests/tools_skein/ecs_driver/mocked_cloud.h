@@ -6,7 +6,7 @@
 #pragma once
 #include <memory>
 
-#include "runtime/images/registry/http_fetch.h"
+#include "runtime/system/http/http_fetch.h"
 #include "tests/support/scratch_directory.h"
 #include "tools/skein/machine/ecs/ecs_driver.h"
 #include "tools/skein/machine/subprocess.h"

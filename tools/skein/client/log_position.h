@@ -3,7 +3,7 @@
 #pragma once
 #include <string>
 
-#include "runtime/stream/moment.h"
+#include "runtime/event_stream/moment.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {

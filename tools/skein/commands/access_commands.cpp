@@ -5,7 +5,7 @@
 #include <memory>
 #include <ostream>
 
-#include "runtime/stream/moment.h"
+#include "runtime/event_stream/moment.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 

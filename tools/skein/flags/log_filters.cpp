@@ -1,6 +1,6 @@
 #include "tools/skein/flags/log_filters.h"
 
-#include "runtime/stream/event_filters.h"
+#include "runtime/event_stream/event_filters.h"
 #include "tools/skein/format/suggestion.h"
 
 namespace skein::cli {

@@ -1,4 +1,4 @@
-// Parses the filters of `log tail` (runtime/stream/event_filters.h), and adds a suggestion to errors.
+// Parses the filters of `log tail` (runtime/event_stream/event_filters.h), and adds a suggestion to errors.
 #pragma once
 #include <string>
 #include <vector>

@@ -1,5 +1,5 @@
 // Sends events by HTTP to a webhook, Loki, Elasticsearch or Splunk. Redirects and certificates are handled by
-// runtime/images/registry/http_fetch.h, which sends the Authorization header only to the destination's own host.
+// runtime/system/http/http_fetch.h, which sends the Authorization header only to the destination's own host.
 #include <fmt/format.h>
 
 #include <array>
@@ -8,7 +8,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/text_file.h"
-#include "runtime/images/registry/http_fetch.h"
+#include "runtime/system/http/http_fetch.h"
 #include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/http_body.h"
 #include "tools/skein/ship/shipped_event.h"

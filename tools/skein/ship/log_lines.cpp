@@ -4,7 +4,7 @@
 
 #include <tuple>
 
-#include "runtime/stream/moment.h"
+#include "runtime/event_stream/moment.h"
 #include "tools/skein/flags/log_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/ship/log_follower.h"

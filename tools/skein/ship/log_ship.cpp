@@ -5,7 +5,7 @@
 #include <memory>
 #include <ostream>
 
-#include "runtime/stream/log_line.h"
+#include "runtime/event_stream/log_line.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/flags/log_filters.h"
 #include "tools/skein/format/text_format.h"

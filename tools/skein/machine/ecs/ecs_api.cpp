@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-#include "runtime/images/registry/http_fetch.h"
+#include "runtime/system/http/http_fetch.h"
 #include "runtime/system/system_ports.h"
 #include "tools/skein/machine/ecs/ecs_error.h"
 #include "tools/skein/migrate/json_part.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "events/base/ascii.h"
-#include "runtime/images/registry/http_fetch.h"
+#include "runtime/system/http/http_fetch.h"
 
 namespace skein::cli {
 namespace {

@@ -1,0 +1,178 @@
+#include "runtime/containers/networks/network_choice.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "events/domain/ip_prefix.h"
+#include "netmesh/plan/subnet_choice.h"
+
+namespace skein {
+namespace {
+
+constexpr unsigned kIpv6Length = 64;
+
+Refusal refused(const std::string& text) { return {Errc::forbidden, text}; }
+
+bool meets_any(const IpPrefix& subnet, const std::vector<std::string>& used) {
+  return std::any_of(used.begin(), used.end(), [&](const std::string& text) {
+    const auto other = IpPrefix::parse(text);
+    return other && other->overlaps(subnet);
+  });
+}
+
+// A route to a larger subnet is not in the way: the kernel prefers the bridge's.
+bool is_taken(const IpPrefix& subnet, const SubnetFacts& facts) {
+  return meets_any(subnet, facts.used) || std::ranges::any_of(facts.routed, [&](const std::string& text) {
+           const auto route = IpPrefix::parse(text);
+           return route && route->overlaps(subnet) && route->length() >= subnet.length();
+         });
+}
+
+// The default bridge gets the first subnet of Docker's pool.
+Result<IpPrefix> free_subnet(const SubnetFacts& facts, bool is_default) {
+  std::vector<std::string> pool = facts.pool.empty() ? mesh::default_bridge_pool() : facts.pool;
+  if (is_default && facts.pool.empty()) pool.insert(pool.begin(), "172.17.0.0/16");
+  for (const bool within_routes : {false, true}) {
+    for (const std::string& text : pool) {
+      const auto subnet = IpPrefix::parse(text);
+      if (subnet && !is_taken(*subnet, facts) && (within_routes || !meets_any(*subnet, facts.routed))) return *subnet;
+    }
+  }
+  return refused(
+      "could not find an available, non-overlapping IPv4 address pool among the defaults to assign to the network");
+}
+
+// The first /64 that no other network uses.
+Result<IpPrefix> free_ipv6_subnet(const std::vector<std::string>& used, const std::string& unique_local) {
+  const auto own = IpPrefix::parse(unique_local);
+  for (std::uint64_t n = 0; own && n < 65536; ++n)
+    if (const auto subnet = own->subnet(kIpv6Length, n); subnet && !meets_any(*subnet, used)) return *subnet;
+  return refused(
+      "could not find an available, non-overlapping IPv6 address pool among the defaults to assign to the network");
+}
+
+// Checks the subnet that the user has given, and that its gateway, range and reserved addresses are in it.
+Result<void> check_config(const SubnetFacts& facts, IpamConfig& config) {
+  const auto subnet = IpPrefix::parse(config.subnet());
+  if (!subnet) return Refusal{Errc::invalid, "invalid subnet " + config.subnet() + ": invalid CIDR block notation"};
+  config.set_subnet(subnet->network().text());  // "10.1.0.1/24" stands for the subnet that contains the address
+  if (subnet->length() > (subnet->is_v4() ? 30U : 126U) || subnet->length() < 8)
+    return Refusal{Errc::invalid, "invalid subnet " + config.subnet() + ": it is too small for containers"};
+  if (is_taken(*subnet, facts)) return refused("Pool overlaps with other one on this address space");
+  if (config.gateway().empty()) config.set_gateway(subnet->address(1).address_text());
+  const auto gateway = IpPrefix::parse_address(config.gateway());
+  if (!gateway || !subnet->contains(*gateway)) return refused("no matching subnet for gateway " + config.gateway());
+  if (config.ip_range().empty()) return {};
+  const auto range = IpPrefix::parse(config.ip_range());
+  if (!range || !subnet->contains(*range))
+    return Refusal{Errc::invalid, "invalid ip-range " + config.ip_range() + ": it is not in subnet " + config.subnet()};
+  return {};
+}
+
+const IpamConfig* config_of(const Network& network, bool v4) {
+  for (const IpamConfig& config : network.ipam())
+    if (const auto subnet = IpPrefix::parse(config.subnet()); subnet && subnet->is_v4() == v4) return &config;
+  return nullptr;
+}
+
+std::set<std::string> reserved(const IpamConfig& config) {
+  std::set<std::string> out{config.gateway()};
+  for (const Label& each : config.aux_addresses()) out.insert(each.value());
+  return out;
+}
+
+// Chooses addresses of one family on one network.
+class Choosing {
+ public:
+  Choosing(const IpamConfig& config, const std::set<std::string>& taken)
+      : subnet_{*IpPrefix::parse(config.subnet())}, taken_{taken}, reserved_{reserved(config)} {
+    const auto range = IpPrefix::parse(config.ip_range());
+    range_ = range ? *range : subnet_;
+  }
+  bool is_v4() const { return subnet_.is_v4(); }
+
+  Result<std::string> chosen(const std::string& typed) const {
+    const auto address = IpPrefix::parse_address(typed);
+    if (!address || !subnet_.contains(*address))
+      return Refusal{Errc::invalid,
+                     "invalid address " + typed + ": It does not belong to any of this network's subnets"};
+    if (!is_free(*address)) return refused("Address already in use");
+    return with_length(*address);
+  }
+  Result<std::string> kept_or_next(const std::string& before) const {
+    const auto old = IpPrefix::parse_address(before);
+    if (old && subnet_.contains(*old) && is_free(*old)) return with_length(*old);
+    const unsigned width = range_.is_v4() ? 32 : 128;
+    const std::uint64_t size =
+        width - range_.length() >= 32 ? UINT32_MAX : std::uint64_t{1} << (width - range_.length());
+    for (std::uint64_t n = 0; n < size; ++n)
+      if (const IpPrefix next = range_.network().address(n); is_host(next) && is_free(next)) return with_length(next);
+    return refused("no available addresses on this network's address pools");
+  }
+
+ private:
+  bool is_free(const IpPrefix& address) const {
+    return !taken_.contains(address.address_text()) && !reserved_.contains(address.address_text());
+  }
+  // Excludes the first address, which stands for the subnet, and IPv4's last one, which is the broadcast address.
+  bool is_host(const IpPrefix& address) const {
+    const std::uint64_t offset = subnet_.offset_of(address).value_or(0);
+    return offset != 0 && (!is_v4() || offset != (std::uint64_t{1} << (32 - subnet_.length())) - 1);
+  }
+  std::string with_length(const IpPrefix& address) const {
+    return address.address_text() + "/" + std::to_string(subnet_.length());
+  }
+
+  const IpPrefix subnet_;
+  IpPrefix range_ = subnet_;
+  const std::set<std::string>& taken_;
+  const std::set<std::string> reserved_;
+};
+
+// The first of `addresses` that belongs to the family; empty: none.
+std::string of_family(const google::protobuf::RepeatedPtrField<std::string>& addresses, bool v4) {
+  for (const std::string& each : addresses)
+    if (const auto address = IpPrefix::parse_address(without_length(each)); address && address->is_v4() == v4)
+      return without_length(each);
+  return {};
+}
+
+}  // namespace
+
+std::string without_length(const std::string& cidr) { return cidr.substr(0, cidr.find('/')); }
+
+Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
+  *network.mutable_ipam() = network.spec().ipam();
+  for (IpamConfig& config : *network.mutable_ipam())
+    if (!config.subnet().empty())
+      if (auto fine = check_config(facts, config); !fine) return fine;
+  for (const bool v4 : {true, false}) {
+    if (config_of(network, v4) != nullptr || (!v4 && !network.spec().ipv6())) continue;
+    const auto subnet =
+        v4 ? free_subnet(facts, network.spec().name() == "bridge") : free_ipv6_subnet(facts.used, facts.unique_local);
+    if (!subnet) return subnet.refusal();
+    IpamConfig& config = *network.add_ipam();
+    config.set_subnet(subnet->text());
+    config.set_gateway(subnet->address(1).address_text());
+  }
+  return {};
+}
+
+Result<void> choose_addresses(const Network& network, const std::set<std::string>& taken, TaskNetwork& attachment) {
+  const auto before = attachment.addresses();
+  attachment.clear_addresses();
+  for (const bool v4 : {true, false}) {
+    const IpamConfig* config = config_of(network, v4);
+    const std::string typed = of_family(attachment.chosen(), v4);
+    if (config == nullptr && !typed.empty())
+      return Refusal{Errc::invalid, "network " + network.spec().name() + " has no subnet for " + typed};
+    if (config == nullptr) continue;
+    const Choosing choosing{*config, taken};
+    const auto address = typed.empty() ? choosing.kept_or_next(of_family(before, v4)) : choosing.chosen(typed);
+    if (!address) return address.refusal();
+    attachment.add_addresses(*address);
+  }
+  return {};
+}
+
+}  // namespace skein

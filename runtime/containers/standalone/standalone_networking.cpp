@@ -1,0 +1,199 @@
+#include "runtime/containers/standalone/standalone_networking.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "actors/plan/network/task_sandbox.h"
+#include "netmesh/plan/bridge_networks.h"
+#include "runtime/containers/endpoint_options.h"
+#include "runtime/containers/files/root_fs.h"
+#include "runtime/containers/networks/network_choice.h"
+#include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/standalone/container_links.h"
+#include "runtime/containers/standalone/standing_sandboxes.h"
+#include "runtime/containers/standalone_containers.h"
+#include "runtime/swarm/swarm_node.h"
+
+namespace skein {
+namespace {
+
+// Applies the network's default address to published ports without an address.
+void bind_ports(const Network& network, AssignedTask& task) {
+  for (const Label& option : network.spec().driver_options()) {
+    if (option.key() != "com.docker.network.bridge.host_binding_ipv4" || option.value() == "0.0.0.0") continue;
+    for (PortConfig& port : *task.mutable_endpoint()->mutable_ports())
+      if (port.host_ip().empty()) port.set_host_ip(option.value());
+  }
+}
+
+// From the network's name to its id.
+void move_endpoint_options(const std::string& typed, const std::string& id, AssignedTask& task) {
+  const nlohmann::json options = endpoint_options(task, typed);
+  if (typed == id || options.empty()) return;
+  set_endpoint_options(task, typed, {});
+  set_endpoint_options(task, id, options);
+}
+
+// A worker does not know the ids of all networks, so a container can be connected to one twice, by name and by id.
+void drop_repeated_networks(AssignedTask& task) {
+  std::set<std::string> seen;
+  auto& networks = *task.mutable_networks();
+  const auto is_repeated = [&](const TaskNetwork& each) { return !seen.insert(each.network_id()).second; };
+  networks.erase(std::remove_if(networks.begin(), networks.end(), is_repeated), networks.end());
+}
+
+}  // namespace
+
+Result<void> StandaloneNetworking::resolve(AssignedTask& task) const {
+  for (TaskNetwork& each : *task.mutable_networks()) {
+    const std::string typed = each.network_id();
+    if (typed == kHostNetwork || typed == kNoNetwork) continue;
+    if (typed.starts_with(kContainerNetwork)) {
+      const auto owner = executor_.directory().find(typed.substr(kContainerNetwork.size()));
+      if (!owner) return Refusal{Errc::invalid, owner.refusal().text};  // after a 404 the client would pull the image
+      each.set_network_id(std::string{kContainerNetwork} + owner->id);
+      continue;
+    }
+    const auto network = networks_.find(typed);
+    if (!network && network.refusal().code != Errc::not_found) return network.refusal();
+    if (network && is_config_only(*network))
+      return Refusal{Errc::forbidden, "cannot create endpoint on configuration-only network"};
+    if (!network || network->id() == typed) continue;
+    each.set_network_id(network->id());
+    move_endpoint_options(typed, network->id(), task);
+  }
+  return check_endpoint_options(task);
+}
+
+// A container that is started again still has its addresses.
+Result<void> StandaloneNetworking::join_swarm(AssignedTask& task) {
+  const AttachedContainer wanted = attached_container(task);
+  const auto& networks = wanted.networks();
+  if (std::none_of(networks.begin(), networks.end(), [](const auto& one) { return one.addresses().empty(); }))
+    return {};
+  const Result<std::vector<TaskNetwork>> joined = node_.join_networks(wanted);
+  if (!joined) return joined.refusal();
+  auto next = joined->begin();
+  for (TaskNetwork& each : *task.mutable_networks()) {
+    if (!is_network_of_swarm(each.network_id()) || next == joined->end()) continue;
+    const std::string typed = each.network_id();
+    TaskNetwork given = *next++;
+    if (given.addresses().empty()) {  // this node chooses them
+      *given.mutable_chosen() = each.chosen();
+      given.set_mac(each.mac());
+    }
+    each = std::move(given);
+    move_endpoint_options(typed, each.network_id(), task);
+  }
+  drop_repeated_networks(task);
+  const std::vector<Network> of_nodes = node_.node_networks_of(TaskId{task.id()});
+  task.mutable_node_networks()->Assign(of_nodes.begin(), of_nodes.end());
+  return {};
+}
+
+// Stopped containers have no addresses.
+std::set<std::string> StandaloneNetworking::taken_on(const std::string& network_id, const std::string& but_by) const {
+  std::set<std::string> taken;
+  for (const ContainerRecord& container : executor_.directory().list()) {
+    if (!container.prepared || container.task_id == but_by) continue;
+    for (const TaskNetwork& network : container.task->networks())
+      if (network.network_id() == network_id)
+        for (const std::string& address : network.addresses()) taken.insert(without_length(address));
+  }
+  return taken;
+}
+
+Result<void> StandaloneNetworking::join_node(AssignedTask& task) {
+  if (is_on_bridge(task) && task.networks().empty()) task.add_networks()->set_network_id(std::string{kBridgeNetwork});
+  for (TaskNetwork& each : *task.mutable_networks()) {
+    if (!is_network_of_node(each.network_id())) continue;
+    const auto network = networks_.find(each.network_id());
+    if (!network) return network.refusal();
+    if (auto chosen = choose_addresses(*network, taken_on(network->id(), task.id()), each); !chosen) return chosen;
+    bind_ports(*network, task);
+  }
+  if (task.endpoint().ports().empty() || has_bridge(task)) return {};
+  spdlog::warn("containers: published ports are ignored, use the container's own address container={:?}",
+               task.service_name());
+  task.mutable_endpoint()->clear_ports();
+  return {};
+}
+
+// A container that is only on macvlan and ipvlan networks, or on none, has no bridge, as with Docker.
+bool StandaloneNetworking::has_bridge(const AssignedTask& task) const {
+  return std::any_of(task.networks().begin(), task.networks().end(), [&](const TaskNetwork& each) {
+    const auto network = networks_.find(each.network_id());
+    return each.network_id() != kNoNetwork && (!network || mesh::is_bridge(*network));
+  });
+}
+
+Result<PrepareRequest> StandaloneNetworking::join(AssignedTask task) {
+  if (Result<void> joined = join_swarm(task); !joined) return joined.refusal();
+  PrepareRequest request;
+  request.task = std::make_shared<const AssignedTask>(std::move(task));
+  return request;
+}
+
+// Also shares the owner's /etc/hosts, resolver settings and host name.
+Result<PrepareRequest> StandaloneNetworking::share(AssignedTask task, const std::string& owner) const {
+  const auto other = executor_.directory().find(owner);
+  if (!other || !other->running)
+    return Refusal{Errc::conflict, "cannot join network of a non running container: " + owner};
+  PrepareRequest request;
+  if (!is_on(*other->task, kHostNetwork)) request.netns_path = "/proc/" + std::to_string(other->pid) + "/ns/net";
+  if (const auto files = executor_.live().files(other->id)) {
+    request.hosts = read_in_root(files->path(), "/etc/hosts").value_or("");
+    request.resolv_conf = read_in_root(files->path(), "/etc/resolv.conf").value_or("");
+  }
+  task.mutable_spec()->mutable_container()->set_hostname(other->hostname);
+  request.task = std::make_shared<const AssignedTask>(std::move(task));
+  return request;
+}
+
+Result<void> StandaloneNetworking::link(PrepareRequest& request) const {
+  if (!is_on_bridge(*request.task)) return {};
+  for (const std::string link : run_options(*request.task).value("Links", nlohmann::json::array())) {
+    const auto linked = link_on_bridge(executor_.directory(), link, request.task->service_name());
+    if (!linked) return linked.refusal();
+    request.linked_hosts.push_back(linked->hosts_line);
+    request.linked_env.insert(request.linked_env.end(), linked->env.begin(), linked->env.end());
+  }
+  return {};
+}
+
+Result<PrepareRequest> StandaloneNetworking::attach(AssignedTask task) {
+  if (const std::string owner = network_owner(task); !owner.empty()) return share(std::move(task), owner);
+  PrepareRequest request;
+  if (has_sandbox(task)) {
+    if (Result<void> joined = join_swarm(task); !joined) return joined.refusal();
+    if (Result<void> joined = join_node(task); !joined) return joined.refusal();
+    const auto container = executor_.directory().of_task(task.id());
+    const Result<SandboxSeen> sandbox = node_.attach(standalone_sandbox(task, container ? container->id : ""));
+    if (!sandbox) return sandbox.refusal();
+    if (!sandbox->refused.empty()) return Refusal{Errc::fault, sandbox->refused};
+    if (static_cast<int>(sandbox->host_ports.size()) != task.endpoint().ports_size()) {
+      return Refusal{Errc::fault, "driver failed programming external connectivity on endpoint " + task.service_name() +
+                                      ": the ports could not be published"};
+    }
+    task.mutable_endpoint()->mutable_ports()->Assign(sandbox->host_ports.begin(), sandbox->host_ports.end());
+    plan::set_chosen_addresses(sandbox->chosen, task);
+    request.netns_path = sandbox->netns_path;
+    request.address = sandbox->address;
+  }
+  request.task = std::make_shared<const AssignedTask>(std::move(task));
+  return request;
+}
+
+void StandaloneNetworking::leave(const AssignedTask& task) {
+  AttachedContainer left = attached_container(task);
+  if (left.networks().empty()) return;
+  left.clear_networks();
+  if (const auto gone = node_.join_networks(left); !gone)
+    spdlog::warn("containers: cannot disconnect container from its networks container={:?} error={:?}",
+                 task.service_name(), gone.refusal().text);
+  node_.leave_networks(TaskId{task.id()});
+}
+
+}  // namespace skein

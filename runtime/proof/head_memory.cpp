@@ -1,0 +1,70 @@
+#include "runtime/proof/head_memory.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "events/base/files.h"
+#include "events/base/unique_fd.h"
+#include "events/proof/signed_note.h"
+
+namespace skein {
+namespace {
+
+constexpr std::uintmax_t kMemoryBytes = std::uintmax_t{1} << 20;
+constexpr std::size_t kNewestForClaims = 8;
+constexpr mode_t kReadableByAll = 0644;
+
+std::string path_in(const std::string& directory, std::uint64_t epoch) {
+  return directory + "/heads" + (epoch == 0 ? "" : "." + std::to_string(epoch));
+}
+
+std::vector<SignedNote> notes_in(const std::string& path) {
+  Result<std::vector<SignedNote>> notes = SignedNote::parse_all(read_text(path));
+  return notes ? *std::move(notes) : std::vector<SignedNote>{};
+}
+
+}  // namespace
+
+HeadMemory::HeadMemory(const std::string& directory, std::uint64_t epoch)
+    : path_{path_in(directory, epoch)}, epoch_{epoch} {
+  for (const SignedNote& note : notes_in(path_))
+    if (const auto checkpoint = Checkpoint::parse(note.text)) heads_.push_back(checkpoint->head);
+}
+
+Result<void> HeadMemory::add(const TreeHead& head, const std::string& note) {
+  if (!heads_.empty() && head.size <= heads_.back().size) return {};
+  heads_.push_back(head);
+  if (Result<void> added = append_note(path_, note); !added) return added;
+  std::error_code none;
+  return std::filesystem::file_size(path_, none) > kMemoryBytes && !none ? drop_older_half() : Result<void>{};
+}
+
+Result<void> HeadMemory::drop_older_half() {
+  const std::string all = read_text(path_);
+  const std::size_t next = all.find("\nskein/", all.size() / 2);  // the start of a note
+  if (next == all.npos) return {};
+  heads_.erase(heads_.begin(), heads_.begin() + static_cast<std::ptrdiff_t>(heads_.size() / 2));
+  return replace_file(path_, std::string_view{all}.substr(next + 1));
+}
+
+std::vector<std::uint64_t> HeadMemory::sizes_for_claims() const {
+  std::vector<std::uint64_t> sizes;
+  for (std::size_t back = 1; back <= heads_.size(); back += back < kNewestForClaims ? 1 : back)
+    sizes.push_back(heads_[heads_.size() - back].size);
+  return sizes;
+}
+
+Result<void> append_note(const std::string& path, const std::string& note) {
+  const UniqueFd file{::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, kReadableByAll)};
+  if (file.get() >= 0 && ::write(file.get(), note.data(), note.size()) == static_cast<ssize_t>(note.size())) return {};
+  return Refusal{Errc::fault, "cannot write " + path + ": " + std::strerror(errno)};
+}
+
+}  // namespace skein

@@ -1,0 +1,495 @@
+#include "runtime/proof/log_heads.h"
+
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <future>
+#include <utility>
+
+#include "events/base/epoch.h"
+#include "events/base/files.h"
+#include "events/proof/claim.h"
+#include "events/proof/witness_signatures.h"
+#include "runtime/proof/chain_check.h"
+#include "runtime/proof/log_check.h"
+#include "runtime/proof/log_repair.h"
+#include "runtime/wire/heads/head_client.h"
+
+namespace skein {
+namespace {
+
+constexpr std::chrono::seconds kLook{30};           // how often a manager checks whether a head is due
+constexpr std::chrono::seconds kCatchUp{3};         // time to receive records that the other manager has committed
+constexpr std::chrono::seconds kTreeWait{60};       // for callers on this manager
+constexpr std::chrono::seconds kTreeWaitOfPeer{2};  // for other managers, which wait only a few seconds in total
+constexpr std::chrono::seconds kWitnessWait{5};     // of a caller, for the signatures of witnesses
+constexpr const char* kWitnessedFile = "/witnessed";
+constexpr std::size_t kRecordsMax = 1000;  // in one claim
+constexpr std::size_t kOlderMax = 100;     // with which one claim can be compared
+constexpr int kLowestPriority = 19;
+constexpr ReadBounds kCopyBounds{1000, 4 * 1024 * 1024};  // that another manager gets at once
+
+const Refusal kNoManager{Errc::unavailable, "this node is not a manager"};
+
+LogIndex committed(Gateway& gateway) {
+  LogIndex index;
+  gateway.read([&index](const View& view) { index = view.index(); });
+  return index;
+}
+
+Refusal other_history(const std::string& manager) {
+  return {Errc::conflict, "the event log of manager " + manager +
+                              " is not the one that was signed: it was changed, here or there; compare them with "
+                              "\"skein log verify\" on each manager"};
+}
+
+Refusal too_much() {
+  return {Errc::invalid, "a claim holds " + std::to_string(kRecordsMax) + " records and compares " +
+                             std::to_string(kOlderMax) + " heads at most"};
+}
+
+Result<NoteKey> good_key(const std::string& name, const std::string& text, const wire::Cosignature& signature) {
+  Result<NoteKey> key = NoteKey::parse(signature.key());
+  const Result<SignedNote> note = SignedNote::parse(text + "\n" + signature.line());
+  if (!key || !note || key->name != name || key->kind != SignatureKind::cosignature || note->signatures.size() != 1 ||
+      vouches(*key, *note) != Vouching::good)
+    return Refusal{Errc::fault, "its signature is not valid"};
+  return key;
+}
+
+// The daemon has checked them with its other settings.
+std::vector<NoteKey> witness_keys_in(const HeadSettings& settings) {
+  const Result<std::vector<NoteKey>> keys = parse_witness_keys(settings.witness_keys);
+  return keys ? *keys : std::vector<NoteKey>{};
+}
+
+}  // namespace
+
+LogHeads::LogHeads(Parts parts)
+    : parts_{std::move(parts)},
+      origin_{origin_of_log(parts_.cluster_id)},
+      signer_{parts_.key.bytes()},
+      tree_{parts_.log, parts_.segments},
+      witnessed_{read_text(parts_.directory + kWitnessedFile)},
+      sender_{parts_.settings.urls, witness_keys_in(parts_.settings),
+              [this](std::uint64_t old, std::uint64_t size) { return tree_.consistency(old, size); }} {}
+
+void LogHeads::begin() {
+  thread_ = std::thread{[this] { run(); }};
+}
+
+void LogHeads::stop() {
+  {
+    const std::lock_guard lock{mutex_};
+    stopped_ = true;
+  }
+  wake_.notify_all();
+  if (thread_.joinable()) thread_.join();
+  const std::unique_lock no_more{calls_};
+}
+
+// ---- periodic heads ------------------------------------------------------------------------------------------------
+
+void LogHeads::run() {
+  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kLowestPriority);
+  auto due = std::chrono::steady_clock::now() + kLook;
+  for (std::unique_lock lock{mutex_}; !stopped_;) {
+    lock.unlock();
+    const std::shared_ptr<Gateway> gateway = parts_.gateway();
+    const Result<void> made = gateway ? make_tree(*gateway) : kNoManager;
+    if (!made && made.refusal().code != Errc::unavailable)
+      spdlog::error("heads: cannot build the hash tree of the log error={:?}", made.refusal().text);
+    if (made && parts_.settings.interval.count() > 0 && std::chrono::steady_clock::now() >= due) {
+      look();
+      due = std::chrono::steady_clock::now() + parts_.settings.interval;
+    }
+    send_out();
+    lock.lock();
+    has_tree_ = has_tree_ || made;
+    wake_.notify_all();
+    wake_.wait_for(lock, kLook, [this] { return stopped_ || has_new_head_; });
+  }
+}
+
+void LogHeads::send_out() {
+  std::optional<Made> newest;
+  {
+    const std::lock_guard lock{mutex_};
+    has_new_head_ = false;
+    newest = to_send_;
+  }
+  if (!newest) return;
+  const bool all_witnesses = sender_.send(HeadSender::To::witnesses, newest->head, newest->signed_head.checkpoint);
+  const std::string lines = sender_.cosignatures(newest->head);
+  keep_witnessed(*newest, lines);
+  const bool all_webhooks =
+      sender_.send(HeadSender::To::webhooks, newest->head, newest->signed_head.checkpoint + lines);
+  const std::lock_guard lock{mutex_};
+  if (all_witnesses && all_webhooks && to_send_ && to_send_->head == newest->head) to_send_.reset();
+}
+
+// Only thread_ writes witnessed_, so it reads it without the lock.
+void LogHeads::keep_witnessed(const Made& made, const std::string& lines) {
+  const std::string note = Checkpoint{origin_, made.head}.text() + "\n" + lines;
+  const bool is_new = !lines.empty() && note != witnessed_;
+  Result<void> kept = is_new ? replace_file(parts_.directory + kWitnessedFile, note) : Result<void>{};
+  if (is_new && kept && !parts_.settings.file.empty())
+    kept = append_note(parts_.settings.file, made.signed_head.checkpoint + lines);
+  if (!kept) spdlog::error("heads: cannot store the signatures of witnesses error={:?}", kept.refusal().text);
+  const std::lock_guard lock{mutex_};
+  if (is_new) witnessed_ = note;
+  witnesses_asked_ = made.head.size;
+  wake_.notify_all();
+}
+
+void LogHeads::add_witnessed(Made& made, std::chrono::seconds wait_at_most) {
+  if (parts_.settings.witness_keys.empty() || parts_.settings.urls.empty()) return;
+  const std::string text = Checkpoint{origin_, made.head}.text() + "\n";
+  std::unique_lock lock{mutex_};
+  wake_.wait_for(lock, wait_at_most, [&] { return stopped_ || witnesses_asked_ >= made.head.size; });
+  if (witnessed_.starts_with(text)) made.signed_head.checkpoint += witnessed_.substr(text.size());
+}
+
+Result<void> LogHeads::make_tree(Gateway& gateway) {
+  const std::uint64_t size = committed(gateway).value();
+  const Result<std::uint64_t> covered = tree_.covered();
+  if (!covered) return covered.refusal();
+  if (*covered + kSegmentRecords > size) return {};
+  if (parts_.log->first() > LogIndex{*covered + 1}) return Refusal{Errc::unavailable, "older records are not here yet"};
+  if (Result<void> sound = check_unread(LogIndex{size}); !sound) return sound;
+  return tree_.fill(size, [this] { return stopped_.load(); });
+}
+
+LogCheckOrder LogHeads::check_of(LogIndex first, LogIndex last) const {
+  return {.directory = parts_.directory + "/log", .first = first, .last = last, .node_id = parts_.node_id};
+}
+
+// `watch`, which must outlive the result, and the end of this object.
+LogWatch LogHeads::until_stopped(const LogWatch& watch) const {
+  return {watch.progress, [this, &watch] { return stopped_ || (watch.stopped && watch.stopped()); }};
+}
+
+// Checks once the records that no stored root covers, in a separate process, which may crash (log_check.h).
+Result<void> LogHeads::check_unread(LogIndex last) {
+  const std::lock_guard lock{checking_};
+  if (checked_) return {};
+  const Result<std::uint64_t> covered = tree_.covered();
+  if (!covered) return covered.refusal();
+  const auto report = check_log(check_of(LogIndex{*covered + 1}, last), parts_.key, until_stopped({}));
+  parts_.log->forget_ended_readers();
+  checked_ = bool{report};
+  return report ? Result<void>{} : report.refusal();
+}
+
+Result<void> LogHeads::wait_for_tree(std::chrono::seconds at_most) {
+  std::unique_lock lock{mutex_};
+  wake_.wait_for(lock, at_most, [this] { return has_tree_ || stopped_; });
+  if (stopped_) return kNoManager;
+  if (has_tree_) return {};
+  return Refusal{Errc::unavailable,
+                 "manager " + parts_.node_id +
+                     " has no hash tree of its log yet; if it cannot build one, its daemon's log says why"};
+}
+
+// Only the leader makes heads periodically, and only if the log has grown.
+void LogHeads::look() {
+  const auto gateway = parts_.gateway();
+  if (!gateway || !gateway->is_leader()) return;
+  {
+    const std::lock_guard lock{memory_mutex_};
+    if (memory_ && !memory_->heads().empty() && memory_->heads().back().size >= committed(*gateway).value()) return;
+  }
+  if (const Result<Made> made = make(); !made)
+    spdlog::log(made.refusal().code == Errc::unavailable ? spdlog::level::warn : spdlog::level::err,
+                "heads: cannot sign the head of the log error={:?}", made.refusal().text);
+}
+
+// ---- signing -------------------------------------------------------------------------------------------------------
+
+std::string LogHeads::cosignature(const std::string& text) const {
+  return signer_.cosign(cosigner_name(origin_, parts_.node_id), text, parts_.clock.now().ns / kSecondNs);
+}
+
+// The log must always begin with the records that this manager has signed, even if somebody has the log's data key.
+Result<void> LogHeads::check_memory(LogIndex committed) {
+  const Result<Term> term = parts_.log->term_at(committed);
+  if (!term) return term.refusal();
+  if (!memory_ || memory_->epoch() != epoch_of(*term)) memory_.emplace(parts_.directory, epoch_of(*term));
+  if (memory_->heads().empty()) return {};
+  const TreeHead last = memory_->heads().back();
+  if (last.size > committed.value())
+    return Refusal{Errc::unavailable, "manager " + parts_.node_id + " has signed a head of " +
+                                          std::to_string(last.size) + " records and has " +
+                                          std::to_string(committed.value()) + " of them"};
+  const Result<TreeHead> now = tree_.head(last.size);
+  if (!now) return now.refusal();
+  if (*now == last) return {};
+  spdlog::error("heads: the event log was changed: its first {} records are not those that this manager signed",
+                last.size);
+  return Refusal{Errc::conflict, "the event log of manager " + parts_.node_id + " was changed: its first " +
+                                     std::to_string(last.size) + " records are not those that it signed"};
+}
+
+Result<LogHeads::Made> LogHeads::make() {
+  const std::lock_guard making{making_};
+  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  if (!gateway) return kNoManager;
+  if (Result<void> ready = wait_for_tree(kTreeWait); !ready) return ready.refusal();
+  if (Result<void> fresh = gateway->barrier(); !fresh) return fresh.refusal();
+  const LogIndex last = committed(*gateway);
+  if (Result<void> sound = check_unread(last); !sound) return sound.refusal();
+  const Result<TreeHead> head = tree_.head(last.value());
+  if (!head) return head.refusal();
+  const std::string text = Checkpoint{origin_, *head}.text();
+  Made made{*head, {text + "\n" + signer_.sign(origin_, text), {}, 0}};
+  {
+    const std::lock_guard lock{memory_mutex_};
+    if (Result<void> same = check_memory(last); !same) return same.refusal();
+  }
+  if (Result<void> gathered = gather(text, *gateway, made); !gathered) return gathered.refusal();
+  const std::lock_guard lock{memory_mutex_};
+  Result<void> kept = memory_->add(*head, made.signed_head.checkpoint);
+  if (kept && !parts_.settings.file.empty()) kept = append_note(parts_.settings.file, made.signed_head.checkpoint);
+  if (!kept) spdlog::error("heads: cannot store a signed head error={:?}", kept.refusal().text);
+  last_ = made;
+  if (!parts_.settings.urls.empty()) {
+    const std::lock_guard sending{mutex_};
+    to_send_ = made;
+    has_new_head_ = true;
+    wake_.notify_all();
+  }
+  return made;
+}
+
+// A head that this manager has only confirmed has no signatures of others here: they are asked to repeat theirs, which
+// they do not store again.
+Result<LogHeads::Made> LogHeads::last_made() {
+  const std::lock_guard making{making_};
+  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  if (!gateway) return kNoManager;
+  if (Result<void> ready = wait_for_tree(kTreeWait); !ready) return ready.refusal();
+  const LogIndex committed_now = committed(*gateway);
+  if (Result<void> sound = check_unread(committed_now); !sound) return sound.refusal();
+  TreeHead newest;
+  {
+    const std::lock_guard lock{memory_mutex_};
+    if (Result<void> same = check_memory(committed_now); !same) return same.refusal();
+    if (memory_->heads().empty()) return Refusal{Errc::not_found, "the managers have not signed the log yet"};
+    newest = memory_->heads().back();
+  }
+  if (last_ && last_->head == newest) return *last_;
+  const std::string text = Checkpoint{origin_, newest}.text();
+  Made made{newest, {text + "\n" + signer_.sign(origin_, text), {}, 0}};
+  if (Result<void> gathered = gather(text, *gateway, made); !gathered) return gathered.refusal();
+  last_ = made;
+  return made;
+}
+
+Result<wire::Cosignature> LogHeads::ask(const ManagerSeen& manager, const std::string& text) const {
+  if (manager.node_id != parts_.node_id)
+    return ask_cosignature(manager.addr, manager.node_id, *parts_.credentials(), text);
+  wire::Cosignature own;
+  own.set_line(cosignature(text));
+  own.set_key(signer_.key(cosigner_name(origin_, parts_.node_id), SignatureKind::cosignature).text());
+  return own;
+}
+
+Result<void> LogHeads::gather(const std::string& text, const Gateway& gateway, Made& made) const {
+  const std::vector<ManagerSeen> managers = gateway.managers();
+  std::vector<std::future<Result<wire::Cosignature>>> asked;
+  asked.reserve(managers.size());
+  for (const ManagerSeen& manager : managers)
+    asked.push_back(std::async(std::launch::async, [this, &manager, &text] { return ask(manager, text); }));
+  SignedLogHead& head = made.signed_head;
+  head.voters = static_cast<std::uint32_t>(managers.size());
+  std::string missing;
+  std::optional<Refusal> changed;
+  for (std::size_t i = 0; i < managers.size(); ++i) {
+    const Result<wire::Cosignature> signature = asked[i].get();
+    const Result<NoteKey> key =
+        signature ? good_key(cosigner_name(origin_, managers[i].node_id), text, *signature) : signature.refusal();
+    if (key) {
+      head.checkpoint += signature->line();
+      head.managers.push_back(key->text());
+      continue;
+    }
+    if (key.refusal().code == Errc::conflict) changed = key.refusal();
+    missing += "; " + managers[i].node_id + ": " + key.refusal().text;
+  }
+  if (changed) spdlog::error("heads: a manager refuses to sign error={:?}", changed->text);
+  if (head.managers.size() > managers.size() / 2) return {};
+  return Refusal{changed ? Errc::conflict : Errc::unavailable,
+                 "only " + std::to_string(head.managers.size()) + " of " + std::to_string(managers.size()) +
+                     " managers have signed the head of the log" + missing};
+}
+
+Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
+  const Result<Checkpoint> checkpoint = Checkpoint::parse(text);
+  if (!checkpoint) return checkpoint.refusal();
+  if (checkpoint->origin != origin_ || checkpoint->text() != text || checkpoint->head.size == 0)
+    return invalid("this is not a head of this swarm's log");
+  const std::shared_lock call{calls_};
+  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  if (!gateway) return kNoManager;
+  if (Result<void> ready = wait_for_tree(kTreeWaitOfPeer); !ready) return ready.refusal();
+  const LogIndex last{checkpoint->head.size};
+  const auto here = gateway->tail(last)->next(kCatchUp);
+  if (!here) return here.refusal();
+  if (here->empty()) return Refusal{Errc::unavailable, "the log of manager " + parts_.node_id + " lags behind"};
+  if (Result<void> sound = check_unread(last); !sound) return sound.refusal();
+  const Result<TreeHead> own = tree_.head(last.value());
+  if (!own) return own.refusal();
+  const std::lock_guard lock{memory_mutex_};
+  if (Result<void> same = check_memory(committed(*gateway)); !same) return same.refusal();
+  if (*own != checkpoint->head) return other_history(parts_.node_id);
+  wire::Cosignature signature = *ask({parts_.node_id, {}}, text);
+  if (Result<void> kept = memory_->add(checkpoint->head, text + "\n" + signature.line()); !kept) return kept.refusal();
+  return signature;
+}
+
+Result<SignedLogHead> LogHeads::sign_head() {
+  const std::shared_lock call{calls_};
+  Result<Made> made = make();
+  if (!made) return made.refusal();
+  add_witnessed(*made, kWitnessWait);
+  return std::move(made->signed_head);
+}
+
+Result<SignedLogHead> LogHeads::last_head() {
+  const std::shared_lock call{calls_};
+  Result<Made> made = last_made();
+  if (!made) return made.refusal();
+  add_witnessed(*made, std::chrono::seconds{0});
+  return std::move(made->signed_head);
+}
+
+// ---- verifying -----------------------------------------------------------------------------------------------------
+
+Result<VerifiedLog> LogHeads::verify(bool deep, const LogWatch& watch) {
+  const std::shared_lock call{calls_};
+  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  if (!gateway) return kNoManager;
+  if (Result<void> there = parts_.log->check_in_place(); !there) return there.refusal();
+  const LogIndex first = parts_.log->first(), last = committed(*gateway);
+  LogCheckOrder all = check_of(first, last);
+  all.deep = deep;
+  const Result<LogCheckReport> report = check_log(all, parts_.key, until_stopped(watch));
+  parts_.log->forget_ended_readers();
+  if (!report) return report.refusal();
+  if (report->last < last)  // the remaining records were only in the journal
+    if (const auto rest = verify_range(*parts_.log, {next(report->last), last}, {}); !rest) return rest.refusal();
+  if (wait_for_tree(kTreeWait)) {
+    const std::lock_guard checked{checking_};
+    checked_ = true;
+    const std::lock_guard lock{memory_mutex_};
+    if (Result<void> same = check_memory(last); !same) return same.refusal();
+  }
+  return VerifiedLog{last.value() - prev(first).value(), report->payloads, report->snapshots};
+}
+
+// ---- repairing -----------------------------------------------------------------------------------------------------
+
+Result<HistoryPiece> LogHeads::copy(LogIndex upto) {
+  const std::shared_lock call{calls_};
+  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  if (!gateway) return kNoManager;
+  if (upto > committed(*gateway)) return Refusal{Errc::not_found, "that record is not committed here"};
+  return records_upto(*parts_.log, upto, kCopyBounds);
+}
+
+Result<HistoryPiece> LogHeads::copy_from_others(const Gateway& gateway, LogIndex upto) const {
+  std::string reasons;
+  for (const ManagerSeen& manager : gateway.managers()) {
+    if (manager.node_id == parts_.node_id) continue;
+    Result<HistoryPiece> piece = ask_copies(manager.addr, manager.node_id, *parts_.credentials(), upto);
+    if (piece) return piece;
+    reasons += "; " + manager.node_id + ": " + piece.refusal().text;
+  }
+  return Refusal{Errc::unavailable,
+                 "no other manager has a copy of the damaged record " + std::to_string(upto.value()) + reasons};
+}
+
+Result<std::uint64_t> LogHeads::repair(const LogWatch& watch) {
+  const std::shared_lock call{calls_};
+  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  if (!gateway) return kNoManager;
+  const LogWatch both = until_stopped(watch);
+  const auto damaged = find_damage(check_of(parts_.log->first(), committed(*gateway)), parts_.key, both);
+  parts_.log->forget_ended_readers();
+  if (!damaged) return damaged.refusal();
+  return repair_log(
+      *parts_.log, *damaged, [&](LogIndex upto) { return copy_from_others(*gateway, upto); }, both);
+}
+
+// ---- claims --------------------------------------------------------------------------------------------------------
+
+Result<std::string> LogHeads::digest_before(LogIndex index) const {
+  const LogPosition base = parts_.log->base();
+  if (base.index == prev(index)) return base.digest;
+  const auto before = parts_.log->read(prev(index), {1, 1});
+  if (!before) return before.refusal();
+  return before->front()->digest();
+}
+
+Result<ProvenRecord> LogHeads::prove_record(LogIndex index, std::uint64_t size) {
+  if (index == LogIndex{} || index.value() > size)
+    return Refusal{Errc::not_found, "there is no record " + std::to_string(index.value()) + " in the log"};
+  const auto record = parts_.log->read(index, {1, 1});
+  if (!record) return record.refusal();
+  const Result<std::string> previous = digest_before(index);
+  if (!previous) return previous.refusal();
+  const Result<Digests> path = tree_.inclusion(index, size);
+  if (!path) return path.refusal();
+  return proven_record(*record->front(), *previous, *path);
+}
+
+Result<Claim> LogHeads::claim_by(const Made& made, const std::vector<LogIndex>& records,
+                                 const std::vector<std::uint64_t>& older) {
+  Claim claim;
+  claim.set_version(kClaimVersion);
+  claim.set_checkpoint(made.signed_head.checkpoint);
+  claim.set_voters(made.signed_head.voters);
+  for (const std::string& manager : made.signed_head.managers) claim.add_managers(manager);
+  for (const LogIndex index : records) {
+    Result<ProvenRecord> proven = prove_record(index, made.head.size);
+    if (!proven) return proven.refusal();
+    *claim.add_records() = *std::move(proven);
+  }
+  std::vector<std::uint64_t> sizes = older;
+  {
+    const std::lock_guard lock{memory_mutex_};
+    const std::vector<std::uint64_t> own = memory_->sizes_for_claims();
+    sizes.insert(sizes.end(), own.begin(), own.end());
+  }
+  std::sort(sizes.begin(), sizes.end());
+  sizes.erase(std::unique(sizes.begin(), sizes.end()), sizes.end());
+  for (const std::uint64_t size : sizes) {
+    if (size == 0 || size >= made.head.size) continue;
+    const Result<Digests> path = tree_.consistency(size, made.head.size);
+    if (!path) return path.refusal();
+    OlderHead& head = *claim.add_older_heads();
+    head.set_size(size);
+    for (const Digest& hash : *path) head.add_path(hash.data(), hash.size());
+  }
+  return claim;
+}
+
+Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::vector<std::uint64_t>& older) {
+  if (records.size() > kRecordsMax || older.size() > kOlderMax) return too_much();
+  const std::shared_lock call{calls_};
+  Result<Made> made = make();
+  if (made) add_witnessed(*made, kWitnessWait);
+  return made ? claim_by(*made, records, older) : made.refusal();
+}
+
+Result<Claim> LogHeads::prove_by_last_head(const std::vector<LogIndex>& records) {
+  if (records.size() > kRecordsMax) return too_much();
+  const std::shared_lock call{calls_};
+  Result<Made> made = last_made();
+  if (made) add_witnessed(*made, std::chrono::seconds{0});
+  return made ? claim_by(*made, records, {}) : made.refusal();
+}
+
+}  // namespace skein

@@ -1,1 +1,0 @@
-skein_library(skein_stream DEPS skein_control skein_api skein_http skein_views)

@@ -1,0 +1,48 @@
+// SharedImages: images that nodes of a swarm fetch from each other. A manager sends its images to nodes that are to run
+// a task with them. If it lacks an image, it searches for it on other nodes (image_search.h). A node asks the managers
+// for an image that it could not pull.
+//
+// References outlive this object. Threads: any at once; calls block while an image is transferred.
+#pragma once
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/ports/gateway.h"
+#include "events/proto/wire.pb.h"
+#include "runtime/images/image_store.h"
+#include "runtime/swarm/image_search.h"
+#include "runtime/wire/images/image_client.h"
+#include "runtime/wire/images/image_provider.h"
+
+namespace skein {
+
+class SharedImages final : public ImageProvider {
+ public:
+  using GatewaySource = std::function<std::shared_ptr<Gateway>()>;
+  SharedImages(ImageStore& images, GatewaySource gateway) : images_{images}, gateway_{std::move(gateway)} {}
+
+  Result<std::string> find_for(const std::string& node_id, const std::string& reference) override;
+  Result<void> send(const std::string& reference, const std::set<std::string>& layers_there,
+                    const std::function<bool(std::string_view)>& sink) override;
+
+  // Fetches the image from the first of these managers that has it or can get it; a busy one is asked again. If this
+  // node is a manager, it then searches itself. Refused: with the last error.
+  Result<void> fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
+                     const std::string& reference);
+  void stop();
+
+ private:
+  Result<void> fetch_from(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted);
+
+  ImageStore& images_;
+  const GatewaySource gateway_;
+  ImageClient client_;
+  ImageSearch search_{images_};
+  std::atomic<bool> stopped_{false};
+};
+
+}  // namespace skein

@@ -1,0 +1,1 @@
+skein_library(skein_http_client DEPS skein_system skein::curl)

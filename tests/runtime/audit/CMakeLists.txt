@@ -1,1 +1,0 @@
-skein_test(audit_test DEPS skein_audit skein_test_support)

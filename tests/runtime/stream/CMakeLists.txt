@@ -1,1 +1,0 @@
-skein_test(runtime_stream_test DEPS skein_stream skein_api_fakes skein_test_support TIMEOUT 300)

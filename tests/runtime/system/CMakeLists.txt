@@ -1,0 +1,1 @@
+skein_test(runtime_system_test DEPS skein_system)
