@@ -4,6 +4,7 @@
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/takeover_times.py WHAT ...
   kill N | stop N | cut N   the leader is killed (-9), stopped (SIGTERM) or loses its cable, N times: until another
                             manager has accepted a write; median, 95th percentile, worst
+  kill N dockerd            the same with dockerd; also: cut N dockerd
   worker N                  a worker's daemon is killed, or it loses its cable, N times each: until the six tasks it had
                             run elsewhere; the cable once more with a heartbeat of a second; then the same with dockerd
   silent N                  a worker's machine, then the leader's, loses its cable, N times each, with default settings:
@@ -16,6 +17,8 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/takeover_times.py WHAT ...
                             until it has every record
 `load` and `join` need the target skein_load, `workers` needs skein_idle_workers.
 """
+import http.client
+import itertools
 import json
 import os
 import subprocess
@@ -23,11 +26,12 @@ import sys
 import threading
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
-import lab  # noqa: E402
-import old_engine  # noqa: E402
+from daemons import chosen, start_managers
+import lab
+import old_engine
 
 CLIENTS = (1, 16, 128, 1000)
+CONFIGS = itertools.count()
 # Opens a connection every 10 ms and asks for a page; prints when those began that had no answer within 0.3 s.
 CONNECT = """
 import concurrent.futures, socket, sys, time
@@ -76,25 +80,37 @@ def well(hosts):
     return True
 
 
-def write(host, number):
-    """A config, by the API; -> when it was accepted."""
-    body = {"Name": "w%d" % number, "Data": "eA=="}
-    while True:
-        status, answer = host.http("POST", "/configs/create", body, timeout=60)
-        if status in (200, 201):
-            return time.monotonic()
-        if status != 503:
-            raise RuntimeError("%d %s" % (status, answer))
+def write(host):
+    """Creates a config by the API; -> when it was accepted.
+
+    A request to a lost leader may hang, so attempts overlap: one begins every 10 ms, later after 5 % of the time.
+    """
+    accepted, begin = [], time.monotonic()
+
+    def attempt(name):
+        try:
+            if host.http("POST", "/configs/create", {"Name": name, "Data": "eA=="}, timeout=15)[0] in (200, 201):
+                accepted.append(time.monotonic())
+        except (OSError, http.client.HTTPException):
+            pass  # a later attempt follows
+
+    while not accepted:
+        waited = time.monotonic() - begin
+        if waited > 90:
+            raise TimeoutError("no write was accepted within 90 s")
+        threading.Thread(target=attempt, args=("w%d" % next(CONFIGS),), daemon=True).start()
+        time.sleep(max(0.01, 0.05 * waited))
+    return min(accepted)
 
 
 def lose_leader(here, hosts, how, rounds):
     waits = []
-    for number in range(rounds):
+    for _ in range(rounds):
         lab.wait_until(lambda: well(hosts), "all managers are well", 120)
         time.sleep(0.5)
         leader = leader_of(hosts)
         other = next(host for host in hosts if host is not leader)
-        write(other, 2 * number)
+        write(other)
         stopping = None
         begin = time.monotonic()
         if how == "kill":
@@ -104,7 +120,7 @@ def lose_leader(here, hosts, how, rounds):
             stopping.start()
         else:
             here.cut(leader)
-        waits.append(write(other, 2 * number + 1) - begin)
+        waits.append(write(other) - begin)
         if stopping:
             stopping.join()
         if how == "cut":
@@ -331,10 +347,13 @@ KINDS = ("kill", "stop", "cut", "worker", "silent", "idle", "workers", "load", "
 
 
 def main():
-    if len(sys.argv) != 3 or sys.argv[1] not in KINDS:
+    with_dockerd = sys.argv[3:] == ["dockerd"] and sys.argv[1] in ("kill", "cut")
+    if not with_dockerd and (len(sys.argv) != 3 or sys.argv[1] not in KINDS):
         sys.exit(__doc__)
     what, amount = sys.argv[1], int(sys.argv[2])
     with lab.Lab() as here:
+        if with_dockerd:
+            return lose_leader(here, start_managers(here, chosen(["dockerd"])[0], 3), what, amount)
         if what == "join":
             return join(here, amount)
         if what == "workers":

@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""How long users wait: tasks created, scaled, updated, replaced and removed by one real daemon with real containers.
+"""Times to create, scale, update, replace and remove tasks on one manager, through the Engine API.
 
-usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/task_times.py [ROUNDS]
-Prints one line a measure: median (min - max) seconds. The same steps as the table in docs/dev/benchmarks.md.
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/task_times.py ROUNDS [skeind] [dockerd]     (default: both)
+
+Prints median (min - max). Containers stop by SIGKILL, and restart without a delay.
 """
-import os
-import statistics
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
-import lab  # noqa: E402
+from daemons import KINDS, chosen, report, wait_for
+import lab
+
+MANY = 100
 
 
 def spec(name, replicas, force=0):
@@ -33,76 +34,61 @@ class Bench:
     def tasks(self, name):
         return self.ask("GET", '/tasks?filters={"service":{"%s":true}}' % name)
 
-    def wait(self, condition):
-        deadline = time.monotonic() + 120
-        while not condition():
-            if time.monotonic() > deadline:
-                raise RuntimeError("waited two minutes in vain")
-            time.sleep(0.005)
-
     def running(self, name):
         return [t for t in self.tasks(name) if t["Status"]["State"] == "running" and t["DesiredState"] == "running"]
 
     def create(self, name, replicas):
         began = time.monotonic()
         self.ask("POST", "/services/create", spec(name, replicas))
-        self.wait(lambda: len(self.running(name)) == replicas)
+        wait_for(lambda: len(self.running(name)) == replicas, "tasks run")
         return time.monotonic() - began
 
     def change(self, name, replicas, force=0):
         service = self.ask("GET", "/services/" + name)
+        old = {t["ID"] for t in self.running(name)}
         began = time.monotonic()
         self.ask("POST", "/services/%s/update?version=%d" % (name, service["Version"]["Index"]),
                  spec(name, replicas, force))
         if force:
-            old = {t["ID"] for t in self.running(name)}
-            self.wait(lambda: len([t for t in self.running(name) if t["ID"] not in old]) == replicas)
+            wait_for(lambda: len([t for t in self.running(name) if t["ID"] not in old]) == replicas, "tasks are new")
         else:
-            self.wait(lambda: len([t for t in self.tasks(name) if t["Status"]["State"] == "running"]) == replicas)
+            wait_for(lambda: len(self.ask("GET", "/containers/json")) == replicas, "the service is scaled")
         return time.monotonic() - began
 
     def remove(self, name):
-        began = time.monotonic()
         self.ask("DELETE", "/services/" + name)
-        self.wait(lambda: not self.ask("GET", "/containers/json"))
-        return time.monotonic() - began
+        wait_for(lambda: not self.ask("GET", "/containers/json?all=1"), "no container is left")
 
     def crash(self, name):
         victim = self.running(name)[0]
         began = time.monotonic()
-        os.kill(victim["Status"]["ContainerStatus"]["PID"], 9)
-        self.wait(lambda: len([t for t in self.running(name) if t["ID"] != victim["ID"]]) == 1)
+        self.ask("POST", "/containers/%s/kill" % victim["Status"]["ContainerStatus"]["ContainerID"])
+        wait_for(lambda: len([t for t in self.running(name) if t["ID"] != victim["ID"]]) == 1, "the task is replaced")
         return time.monotonic() - began
 
 
 def one_round(bench, note):
-    for replicas in (1, 10, 50, 100):
-        name = "create%d" % replicas
-        note("create %d tasks until all run" % replicas, bench.create(name, replicas))
-        if replicas == 1:
-            note("task killed -> replacement running (delay 0)", bench.crash(name))
-        if replicas == 10:
-            note("update 10 tasks by 2, stop-first", bench.change(name, 10, force=1))
-            note("scale 10 -> 100", bench.change(name, 100))
-            note("scale 100 -> 10", bench.change(name, 10))
-        note("remove %d tasks until gone" % replicas, bench.remove(name))
+    note("create 1 task, until it runs", bench.create("one", 1))
+    note("kill it, until its replacement runs", bench.crash("one"))
+    bench.remove("one")
+    note("create %d tasks, until they run" % MANY, bench.create("many", MANY))
+    note("scale %d to 10" % MANY, bench.change("many", 10))
+    note("update 10 tasks, 2 at a time", bench.change("many", 10, force=1))
+    bench.remove("many")
 
 
-def main():
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 5
+def measure(name, rounds):
     times = {}
     with lab.Lab() as place:
-        daemon = place.daemon()
-        daemon.start().swarm()
+        daemon = place.daemon(kind=KINDS[name]).start().swarm()
         for _ in range(rounds):
             one_round(Bench(daemon), lambda what, seconds: times.setdefault(what, []).append(seconds))
-        with open("/proc/%d/status" % daemon.process.pid, encoding="ascii") as status:
-            memory = [line for line in status if line.startswith("VmRSS")][0].split()[1]
-        print("daemon's memory afterwards: %.1f MiB" % (int(memory) / 1024))
-        daemon.docker("swarm", "leave", "--force")
     for what, seconds in times.items():
-        print("%-48s %.3f (%.3f - %.3f)" % (what, statistics.median(seconds), min(seconds), max(seconds)))
+        report(name, what, seconds)
 
 
 if __name__ == "__main__":
-    main()
+    if len(sys.argv) < 2 or not sys.argv[1].isdigit():
+        sys.exit(__doc__)
+    for each in chosen(sys.argv[2:]):
+        measure(each, int(sys.argv[1]))
