@@ -4,6 +4,9 @@ A line that begins with "$ " is a command, lines that begin with "> " go on with
 are what it prints. "..." stands for any text, and alone on a line for any lines. Runs of blanks are one blank. Commands
 of one page share a shell. Only paths are replaced, because a test keeps its own roots; blocks marked `text` are not
 typed.
+
+Output with the full time of a record is a sample of one real run. Its lines must appear in that order, with any ids,
+indexes, times and version of the client.
 """
 import os
 import re
@@ -13,6 +16,10 @@ import subprocess
 import unittest
 
 from lab import BUILD, REPOSITORY, Lab
+
+RECORD = r"^ +\d+  \d{4}-\d\d-\d\d [\d:.]+Z"
+ID = r"\.?\b[0-9a-z]{25}\b|\b[0-9a-z]{12}(?=[:,])"
+OF_ONE_RUN = re.compile("|".join([RECORD, ID, r"(?<=because of )\d+", r"(?<=Docker-Client/)[\d.]+"]))
 
 
 def text_of(path):
@@ -30,7 +37,13 @@ def console_commands(path):
             commands[-1][0] += "\n" + line[2:]
         else:
             commands[-1][1].append(line)
-    return commands
+    return [(command, for_any_run(lines)) for command, lines in commands]
+
+
+def for_any_run(lines):
+    if not any(re.match(RECORD, line) for line in lines):
+        return lines
+    return [each for line in lines if line != "..." for each in (OF_ONE_RUN.sub("...", line), "...")]
 
 
 def user_pages():
@@ -146,3 +159,9 @@ class DocumentTest(unittest.TestCase):
             os.kill(int(file.read()), signal.SIGKILL)
         self.quickstart("--stop")  # also what a killed daemon left
         self.assertEqual(self.node.mounts(), [])
+
+    def test_the_page_of_metrics_lists_those_of_a_manager(self):
+        node = self.lab.daemon("metrics", ["--metrics-addr", "127.0.0.1:9323"]).start()
+        node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        served = re.findall(r"^# TYPE (\w+) gauge$", node.curl("http://127.0.0.1:9323/metrics")[1], re.MULTILINE)
+        self.assertCountEqual(re.findall(r"^\| `(\w+)", text_of("docs/user/metrics.md"), re.MULTILINE), served)

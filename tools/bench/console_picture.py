@@ -1,0 +1,50 @@
+#!/usr/bin/env python3
+"""Writes docs/console.png, the picture in the README: the console of a real cluster of three nodes, in Chromium.
+
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/console_picture.py
+"""
+import base64
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
+import browser  # noqa: E402
+import lab  # noqa: E402
+
+ADDRESS = "127.0.0.1:8000"
+WIDTH, HEIGHT = 880, 430
+
+
+def start_cluster(place: lab.Lab) -> lab.Daemon:
+    hosts = [place.host(flags=["--console", ADDRESS]).start() for _ in range(3)]
+    manager = hosts[0]
+    manager.docker("swarm", "init", "--advertise-addr", manager.address)
+    for host in hosts:
+        host.docker("load", "-i", lab.binary("whoami.tar"))
+        if host is not manager:
+            host.join(manager, "manager")
+    manager.create("web", "--replicas", "3", "--publish", "8080:80")
+    manager.create("db", "--mount", "type=volume,src=data,dst=/data")
+    manager.create("agent", "--mode", "global")
+    manager.docker("service", "scale", "web=6")
+    manager.docker("service", "update", "--quiet", "--no-resolve-image", "--image", "skein/whoami:2",
+                   "--update-parallelism", "3", "web")
+    return manager
+
+
+def main() -> None:
+    with lab.Lab() as place:
+        window = browser.Browser(start_cluster(place))
+        try:
+            window.devtools("Emulation.setDeviceMetricsOverride", width=WIDTH, height=HEIGHT, deviceScaleFactor=1,
+                            mobile=False)
+            window.open("http://%s/" % ADDRESS)
+            lab.wait_until(lambda: "10 / 10" in window.text(), window.text)
+            with open(os.path.join(lab.REPOSITORY, "docs", "console.png"), "wb") as file:
+                file.write(base64.b64decode(window.screenshot()))
+        finally:
+            window.close()
+
+
+if __name__ == "__main__":
+    main()
