@@ -38,13 +38,24 @@ void take(StreamSelf<State> self, const Ask<State>& ask) {
   rest<State>(self);
 }
 
+template <class State>
+StatePtr<State> state_after(const Change& change) {
+  const auto* state = std::get_if<StatePtr<State>>(&change.state);
+  return state != nullptr ? *state : nullptr;
+}
+
+template <>
+StatePtr<Object> state_after<Object>(const Change& change) {
+  return row_of(change.kind).is_named() ? std::make_shared<const Object>(change.kind, change.state) : nullptr;
+}
+
 // The state after the record, if the record touched this aggregate.
 template <class State>
 void follow(AggregateWriter<State>& writer, const ProposalResult& result) {
   if (!result.record) return;
   for (const FoldedChange& folded : result.record->changes)
     if (folded.change.id == writer.state()->id())
-      if (const auto* state = std::get_if<std::shared_ptr<const State>>(&folded.change.state)) writer.changed(*state);
+      if (auto state = state_after<State>(folded.change)) writer.changed(std::move(state));
 }
 
 template <class State>
@@ -75,7 +86,6 @@ AggregateActor<State> spawn_aggregate(caf::local_actor& parent, AggregateArgs ar
 
 template AggregateActor<Task> spawn_aggregate<Task>(caf::local_actor&, AggregateArgs);
 template AggregateActor<Cluster> spawn_aggregate<Cluster>(caf::local_actor&, AggregateArgs);
-template AggregateActor<Network> spawn_aggregate<Network>(caf::local_actor&, AggregateArgs);
-template AggregateActor<File> spawn_aggregate<File>(caf::local_actor&, AggregateArgs);
+template AggregateActor<Object> spawn_aggregate<Object>(caf::local_actor&, AggregateArgs);
 
 }  // namespace skein

@@ -1,5 +1,5 @@
-// The aggregate actor: the writer of an aggregate that is mostly passive (a task, the cluster, a network, a secret, a
-// config).
+// The aggregate actor: the writer of an aggregate that is mostly passive (a task, the cluster, or an Object: a
+// network, a secret, a config).
 //
 // stands for   one aggregate on the leader while something concerns it ("virtual actor"), then the next one
 // receives     Wake<State>       from its parent only: the aggregate it stands for from here on, and a decision to make
@@ -41,12 +41,10 @@ AggregateActor<State> spawn_aggregate(caf::local_actor& parent, AggregateArgs ar
 
 extern template AggregateActor<Task> spawn_aggregate<Task>(caf::local_actor&, AggregateArgs);
 extern template AggregateActor<Cluster> spawn_aggregate<Cluster>(caf::local_actor&, AggregateArgs);
-extern template AggregateActor<Network> spawn_aggregate<Network>(caf::local_actor&, AggregateArgs);
-extern template AggregateActor<File> spawn_aggregate<File>(caf::local_actor&, AggregateArgs);
+extern template AggregateActor<Object> spawn_aggregate<Object>(caf::local_actor&, AggregateArgs);
 
 }  // namespace skein
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Task>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Cluster>)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Network>)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::File>)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Object>)

@@ -91,7 +91,7 @@ struct LeaderSeed {
   std::vector<ServicePtr> services;
   std::vector<std::pair<TaskPtr, SpecPtr>> tasks;
   std::vector<NetworkPtr> networks;
-  std::vector<FilePtr> secrets, configs;
+  std::vector<Object> objects;  // of the generic kinds (events/views/aggregates.h)
   std::vector<RememberedCommand> commands;
   std::vector<std::string> removed_nodes;
   std::vector<AccessToken> access_tokens;
@@ -147,8 +147,8 @@ struct AskTask {
 // For any other aggregate, by way of the leadership actor.
 struct AskAggregate {
   std::string id;
-  std::variant<Ask<Cluster>, Ask<Node>, Ask<Service>, Ask<Network>, Ask<File>> ask;
-  Aggregate kind = Aggregate::log;  // tells secrets from configs
+  std::variant<Ask<Cluster>, Ask<Node>, Ask<Service>, Ask<Object>> ask;
+  Aggregate kind = Aggregate::log;  // of the Object
 };
 struct CommandEnded {
   Term term;  // it was begun in
@@ -228,8 +228,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Cluster>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Node>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Service>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Task>)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Network>)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::File>)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Object>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StateChanged<skein::Node>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StateChanged<skein::Service>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Passivated)

@@ -14,21 +14,6 @@
 namespace skein {
 namespace {
 
-const char* word_for(Aggregate kind) {
-  switch (kind) {
-    case Aggregate::service:
-      return "service";
-    case Aggregate::network:
-      return "network";
-    case Aggregate::node:
-      return "node";
-    case Aggregate::secret:
-      return "secret";
-    default:
-      return "config";
-  }
-}
-
 template <class Map>
 typename Map::mapped_type find_or_null(const Map& map, std::string_view id) {
   const auto found = map.find(id);
@@ -46,10 +31,8 @@ Admission::Admission(const LeaderSeed& seed)
       removed_nodes_{seed.removed_nodes.begin(), seed.removed_nodes.end()} {
   for (const NodePtr& node : seed.nodes) note_node(node);
   for (const ServicePtr& service : seed.services) follow_service({Aggregate::service, service->id(), false, service});
-  for (const NetworkPtr& network : seed.networks)
-    follow_named({Aggregate::network, network->id(), false, network}, networks_);
-  for (const FilePtr& file : seed.secrets) follow_named({Aggregate::secret, file->id(), false, file}, secrets_);
-  for (const FilePtr& file : seed.configs) follow_named({Aggregate::config, file->id(), false, file}, configs_);
+  for (const NetworkPtr& network : seed.networks) follow({Aggregate::network, network->id(), false, network});
+  for (const Object& each : seed.objects) follow({each.kind(), each.id(), false, each.state()});
 }
 
 // ---- following -----------------------------------------------------------------------------------------------------
@@ -64,14 +47,9 @@ void Admission::follow(const Change& change) {
     case Aggregate::service:
       return follow_service(change);
     case Aggregate::network:
-      return follow_named(change, networks_);
-    case Aggregate::secret:
-      return follow_named(change, secrets_);
-    case Aggregate::config:
-      return follow_named(change, configs_);
-    case Aggregate::task:
-    case Aggregate::log:
-      return;
+      return follow_named(change, std::get<NetworkPtr>(change.state), networks_);
+    default:
+      if (row_of(change.kind).generic) follow_named(change, Object{change.kind, change.state}, objects_);
   }
 }
 
@@ -115,7 +93,7 @@ void Admission::note_node(const NodePtr& node) {
 
 void Admission::follow_service(const Change& change) {
   count_replicas(change);
-  follow_named(change, services_);
+  follow_named(change, std::get<ServicePtr>(change.state), services_);
   hold_ports(change.id);
 }
 
@@ -124,15 +102,15 @@ void Admission::count_replicas(const Change& change) {
   if (!change.removed) replicas_ += service::replicas_of(std::get<ServicePtr>(change.state)->spec());
 }
 
-template <class Ptr>
-void Admission::follow_named(const Change& change, ById<Ptr>& by_id) {
-  const Ptr& state = std::get<Ptr>(change.state);
+template <class Held>
+void Admission::follow_named(const Change& change, Held state, ById<Held>& by_id) {
+  std::pair name{change.kind, Object{change.kind, change.state}.name()};
   if (change.removed) {
-    names_.erase({change.kind, state->spec().name()});
+    names_.erase(name);
     by_id.erase(change.id);
   } else {
-    names_.insert({change.kind, state->spec().name()});
-    by_id[change.id] = state;
+    names_.insert(std::move(name));
+    by_id[change.id] = std::move(state);
   }
 }
 
@@ -149,7 +127,7 @@ Result<void> Admission::claim_name(const std::string& command, Aggregate kind, c
   return Refusal{Errc::already_exists, kind == Aggregate::network
                                            ? fmt::format("network with name {} already exists", name)
                                            : fmt::format("name conflicts with an existing object: {} {} already exists",
-                                                         word_for(kind), name)};
+                                                         aggregate_name(kind), name)};
 }
 
 Result<Endpoint> Admission::claim_ports(const std::string& service_id, const ServiceSpec& spec) {
@@ -209,15 +187,13 @@ std::shared_ptr<const Command> Admission::with_network_ids(std::shared_ptr<const
 
 Result<void> Admission::check_files(const google::protobuf::RepeatedPtrField<FileReference>& files,
                                     Aggregate kind) const {
-  const auto& known = kind == Aggregate::secret ? secrets_ : configs_;
   std::vector<std::string> missing;
   for (const FileReference& file : files) {
-    const auto it = known.find(file.id());
-    if (it == known.end() || it->second->spec().name() != file.name() || claims_.is_going(file.id()))
-      missing.push_back(file.name());
+    const Object known = object(kind, file.id());
+    if (!known || known.name() != file.name() || claims_.is_going(file.id())) missing.push_back(file.name());
   }
   if (missing.empty()) return {};
-  return Refusal{Errc::invalid, fmt::format("{}{} not found: {}", word_for(kind), missing.size() == 1 ? "" : "s",
+  return Refusal{Errc::invalid, fmt::format("{}{} not found: {}", aggregate_name(kind), missing.size() == 1 ? "" : "s",
                                             fmt::join(missing, ", "))};
 }
 
@@ -296,8 +272,12 @@ std::vector<std::string> Admission::services_using(Aggregate kind, const std::st
 
 ServicePtr Admission::service(std::string_view id) const { return find_or_null(services_, id); }
 NetworkPtr Admission::network(std::string_view id) const { return find_or_null(networks_, id); }
-FilePtr Admission::file(Aggregate kind, std::string_view id) const {
-  return find_or_null(kind == Aggregate::secret ? secrets_ : configs_, id);
+FilePtr Admission::file(Aggregate kind, std::string_view id) const { return object(kind, id).as<File>(); }
+
+Object Admission::object(Aggregate kind, std::string_view id) const {
+  if (kind == Aggregate::network) return {kind, network(id)};
+  const auto found = objects_.find(id);
+  return found != objects_.end() && found->second.kind() == kind ? found->second : Object{};
 }
 
 }  // namespace skein

@@ -34,7 +34,8 @@ class Admission {
   bool was_removed(std::string_view node_id) const { return removed_nodes_.contains(node_id); }
   ServicePtr service(std::string_view id) const;  // null: there is none; likewise below
   NetworkPtr network(std::string_view id) const;
-  FilePtr file(Aggregate kind, std::string_view id) const;  // a secret or a config
+  FilePtr file(Aggregate kind, std::string_view id) const;   // a secret or a config
+  Object object(Aggregate kind, std::string_view id) const;  // a network, or of a generic kind; empty: there is none
 
   // ---- names ----
   // The name is the command's until it has ended. Refused: "name conflicts with an existing object: ...".
@@ -69,8 +70,8 @@ class Admission {
   void follow_service(const Change& change);
   void count_replicas(const Change& change);
   void hold_ports(const std::string& service_id);
-  template <class Ptr>
-  void follow_named(const Change& change, ById<Ptr>& by_id);
+  template <class Held>
+  void follow_named(const Change& change, Held state, ById<Held>& by_id);
   std::string network_id(const std::string& id_or_name) const;  // empty: there is none
   std::string ingress_id() const;                               // likewise
   Result<void> check_files(const google::protobuf::RepeatedPtrField<FileReference>& files, Aggregate kind) const;
@@ -88,7 +89,7 @@ class Admission {
   ById<ServicePtr> services_;
   std::uint64_t replicas_ = 0;  // of all services together
   ById<NetworkPtr> networks_;
-  ById<FilePtr> secrets_, configs_;
+  ById<Object> objects_;  // of the generic kinds
   std::set<std::pair<Aggregate, std::string>> names_;
   plan::PortTable ports_;
   std::map<std::string, std::pair<std::string, Endpoint>> claimed_ports_;  // by service: its name, what it may get

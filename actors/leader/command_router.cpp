@@ -99,6 +99,21 @@ void CommandRouter::ask(const Submit& submit, const std::string& id, Aggregate k
   parts_.ask({id, Ask<State>{std::move(decide), origin_of(submit, parts_.node_id), submit.reply}, kind});
 }
 
+template <class State, class Decide>
+void CommandRouter::create_object(const Submit& submit, Aggregate kind, const std::string& name, const Decide& decide) {
+  if (Result<void> free = admission_.claim_name(submit.command->id(), kind, name); !free)
+    return refuse(submit, free.refusal());
+  const State state = new_object<State>(creator_.new_id());
+  creator_.create(submit, state.id(), [&](const DecideContext& context) { return decide(state, context); });
+}
+
+template <class State, class Decide>
+void CommandRouter::ask_object(const Submit& submit, const std::string& id, Aggregate kind, Decide decide) {
+  ask<Object>(submit, id, kind, [decide = std::move(decide)](const Object& object, const DecideContext& context) {
+    return decide(*object.as<State>(), context);
+  });
+}
+
 // ---- access --------------------------------------------------------------------------------------------------------
 
 void CommandRouter::log_access(const Submit& submit) {
@@ -203,25 +218,22 @@ void CommandRouter::create_network(const Submit& submit) {
     return refuse(submit,
                   {Errc::failed_precondition,
                    "encrypted overlay networks need IPsec (ESP with AES-GCM), which no node's kernel supports"});
-  const std::string& claimant = submit.command->id();
-  if (Result<void> free = admission_.claim_name(claimant, Aggregate::network, command.spec().name()); !free)
-    return refuse(submit, free.refusal());
-  const Network network = new_object<Network>(creator_.new_id());
-  creator_.create(submit, network.id(), [&](const DecideContext& context) {
+  const auto decide = [&](const Network& network, const DecideContext& context) {
     Result<Decision> decision = network::decide(network, command, admission_.network_facts(), context);
-    if (decision) admission_.claims().found_network(claimant, decision->events.front().network_created());
+    if (decision) admission_.claims().found_network(submit.command->id(), decision->events.front().network_created());
     return decision;
-  });
+  };
+  create_object<Network>(submit, Aggregate::network, command.spec().name(), decide);
 }
 
 void CommandRouter::remove_network(const Submit& submit) {
   const std::string& id = submit.command->remove_network().network_id();
   const network::NetworkUse use = admission_.use_of_network(id);
   admission_.claims().remove(submit.command->id(), id);
-  ask<Network>(submit, id, Aggregate::network,
-               [kept = submit.command, use](const Network& state, const DecideContext& context) {
-                 return network::decide(state, kept->remove_network(), use, context);
-               });
+  ask_object<Network>(submit, id, Aggregate::network,
+                      [kept = submit.command, use](const Network& state, const DecideContext& context) {
+                        return network::decide(state, kept->remove_network(), use, context);
+                      });
 }
 
 // ---- secrets and configs -------------------------------------------------------------------------------------------
@@ -230,11 +242,7 @@ void CommandRouter::create_file(const Submit& submit) {
   const Command& command = *submit.command;
   const bool secret = command.has_create_secret();
   const FileSpec& spec = secret ? command.create_secret().spec() : command.create_config().spec();
-  const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
-  if (Result<void> free = admission_.claim_name(command.id(), kind, spec.name()); !free)
-    return refuse(submit, free.refusal());
-  const File file = new_object<File>(creator_.new_id());
-  creator_.create(submit, file.id(), [&](const DecideContext& context) {
+  create_object<File>(submit, aggregate_of(command), spec.name(), [&](const File& file, const DecideContext& context) {
     return secret ? secret::decide(file, command.create_secret(), context)
                   : config::decide(file, command.create_config(), context);
   });
@@ -243,27 +251,28 @@ void CommandRouter::create_file(const Submit& submit) {
 void CommandRouter::relabel_file(const Submit& submit) {
   const Command& command = *submit.command;
   const bool secret = command.has_relabel_secret();
-  const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
+  const Aggregate kind = aggregate_of(command);
   const std::string& id = secret ? command.relabel_secret().secret_id() : command.relabel_config().config_id();
   const bool compares = secret ? command.relabel_secret().has_data() : command.relabel_config().has_data();
   const FilePtr file = admission_.file(kind, id);
   Result<Payload> stored = compares && file ? parts_.world->payload(file->spec().payload()) : Payload{};
   if (!stored) return refuse(submit, stored.refusal());
-  ask<File>(submit, id, kind,
-            [kept = submit.command, stored = *std::move(stored)](const File& state, const DecideContext& context) {
-              return kept->has_relabel_secret() ? secret::decide(state, kept->relabel_secret(), stored, context)
-                                                : config::decide(state, kept->relabel_config(), stored, context);
-            });
+  ask_object<File>(
+      submit, id, kind,
+      [kept = submit.command, stored = *std::move(stored)](const File& state, const DecideContext& context) {
+        return kept->has_relabel_secret() ? secret::decide(state, kept->relabel_secret(), stored, context)
+                                          : config::decide(state, kept->relabel_config(), stored, context);
+      });
 }
 
 void CommandRouter::remove_file(const Submit& submit) {
   const Command& command = *submit.command;
   const bool secret = command.has_remove_secret();
-  const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
+  const Aggregate kind = aggregate_of(command);
   const std::string& id = secret ? command.remove_secret().secret_id() : command.remove_config().config_id();
   const std::vector<std::string> used = admission_.services_using(kind, id);
   admission_.claims().remove(command.id(), id);
-  ask<File>(submit, id, kind, [kept = submit.command, used](const File& state, const DecideContext& context) {
+  ask_object<File>(submit, id, kind, [kept = submit.command, used](const File& state, const DecideContext& context) {
     return kept->has_remove_secret() ? secret::decide(state, kept->remove_secret(), used, context)
                                      : config::decide(state, kept->remove_config(), used, context);
   });

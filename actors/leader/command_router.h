@@ -1,7 +1,7 @@
 // CommandRouter: finds out where each command is decided.
 //
 //   services                 ServiceCommands
-//   a new node, network, secret or config: ObjectCreator, after its name was claimed
+//   a new object of any other kind: ObjectCreator, after its name was claimed
 //   accesses, and tokens for readers: also ObjectCreator, because no aggregate changes
 //   everything else          the actor of the aggregate that changes, with the facts from the admission that it needs
 //
@@ -34,6 +34,11 @@ class CommandRouter {
  private:
   template <class State, class Decide>
   void ask(const Submit& submit, const std::string& id, Aggregate kind, Decide decide);
+  // For networks and the generic kinds. Both call decide(const State&, const DecideContext&).
+  template <class State, class Decide>
+  void create_object(const Submit& submit, Aggregate kind, const std::string& name, const Decide& decide);
+  template <class State, class Decide>
+  void ask_object(const Submit& submit, const std::string& id, Aggregate kind, Decide decide);
   void refuse(const Submit& submit, const Refusal& why) const;
 
   void log_access(const Submit& submit);

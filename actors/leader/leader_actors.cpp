@@ -43,8 +43,7 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       term_{args_.seed->term},
       admission_{*args_.seed},
       cluster_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors},
-      network_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors},
-      file_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors} {
+      object_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors} {
   read_ = args_.seed->read;
   if (admission_.cluster()) caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), term_});
   root_change_.follow(admission_.cluster(), args_.seed->nodes);
@@ -75,8 +74,7 @@ LeaderActors::~LeaderActors() {
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
   for (const auto& [id, actor] : service_actors_) end_actor(actor);
   cluster_pool_.end();
-  network_pool_.end();
-  file_pool_.end();
+  object_pool_.end();
 }
 
 CommandParts LeaderActors::command_parts() {
@@ -248,14 +246,10 @@ void LeaderActors::ask(const AskAggregate& ask) {
     const auto actor = service_actors_.find(ask.id);
     if (actor == service_actors_.end()) return absent(service->reply, service->origin, "service");
     caf::anon_send(actor->second, *service);
-  } else if (const auto* network = std::get_if<Ask<Network>>(&ask.ask)) {
-    const NetworkPtr state = admission_.network(ask.id);
-    if (!state) return absent(network->reply, network->origin, "network");
-    network_pool_.ask(ask.id, state, *network);
-  } else if (const auto* file = std::get_if<Ask<File>>(&ask.ask)) {
-    const FilePtr state = admission_.file(ask.kind, ask.id);
-    if (!state) return absent(file->reply, file->origin, ask.kind == Aggregate::secret ? "secret" : "config");
-    file_pool_.ask(ask.id, state, *file);
+  } else if (const auto* other = std::get_if<Ask<Object>>(&ask.ask)) {
+    Object state = admission_.object(ask.kind, ask.id);
+    if (!state) return absent(other->reply, other->origin, aggregate_name(ask.kind));
+    object_pool_.ask(ask.id, std::make_shared<const Object>(std::move(state)), *other);
   } else {
     cluster_pool_.ask(
         ask.id, admission_.cluster() ? admission_.cluster() : std::make_shared<Cluster>(new_object<Cluster>(ask.id)),
@@ -265,8 +259,7 @@ void LeaderActors::ask(const AskAggregate& ask) {
 
 void LeaderActors::passivated(const Passivated& actor) {
   cluster_pool_.passivated(actor);
-  network_pool_.passivated(actor);
-  file_pool_.passivated(actor);
+  object_pool_.passivated(actor);
 }
 
 void LeaderActors::offers(const ManagerOffer& offer) { caf::anon_send(membership_, offer); }
@@ -293,9 +286,7 @@ void LeaderActors::follow(const FoldedRecord& record) {
 }
 
 void LeaderActors::tell(const FoldedRecords& records) {
-  const auto concerns_networks = [](const FoldedChange& folded) {
-    return folded.change.kind != Aggregate::secret && folded.change.kind != Aggregate::config;
-  };
+  const auto concerns_networks = [](const FoldedChange& folded) { return !row_of(folded.change.kind).generic; };
   const auto has_such = [&](const FoldedRecordPtr& record) {
     return std::ranges::any_of(record->changes, concerns_networks);
   };

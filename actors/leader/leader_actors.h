@@ -104,8 +104,7 @@ class LeaderActors {
   std::map<std::string, ServiceActor, std::less<>> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)
   AggregatePool<Cluster> cluster_pool_;
-  AggregatePool<Network> network_pool_;
-  AggregatePool<File> file_pool_;
+  AggregatePool<Object> object_pool_;      // networks, and the generic kinds
   std::optional<CommandRouter> commands_;  // once the networks actor is there
 };
 

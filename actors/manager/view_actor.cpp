@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <iterator>
 #include <map>
 #include <optional>
 
@@ -50,8 +51,8 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   seed->services = view.services();
   for (const TaskPtr& task : view.tasks()) seed->tasks.emplace_back(task, view.spec_of(*task));
   seed->networks = view.networks();
-  seed->secrets = view.secrets();
-  seed->configs = view.configs();
+  for (const AggregateRow& row : aggregate_rows())
+    if (row.generic) std::ranges::move(view.objects(row.kind), std::back_inserter(seed->objects));
   seed->commands = view.remembered_commands();
   for (RememberedCommand& report : self->state.accesses.all()) seed->commands.push_back(std::move(report));
   seed->removed_nodes = view.removed_nodes();

@@ -1,5 +1,5 @@
 // Rng: the one source of chance. Handed in, so that a simulation with one seed always runs the same way.
-// Not thread-safe; each owner has its own. Production uses SystemRng (getrandom), tests SeededRng.
+// Production uses SystemRng (getrandom), which threads may share. Tests use SeededRng, which they may not.
 #pragma once
 #include <cstddef>
 #include <cstdint>

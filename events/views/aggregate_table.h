@@ -1,5 +1,4 @@
-// AggregateTable: all aggregates of one of the kinds there are few of (nodes, services, networks, secrets, configs),
-// in id order, with their digest. Tasks have a table of their own.
+// AggregateTable: all aggregates of one kind, in id order, with their digest. Tasks have a table of their own.
 //
 // States are copy-on-write: a pointer handed out never changes. sum() is up to date after settle(); what changed
 // since is kept as a list of ids, so a state that changes often is hashed once.

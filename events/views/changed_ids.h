@@ -23,7 +23,7 @@ class ChangedIds {
   std::size_t count() const { return count_; }
 
  private:
-  std::array<Ids, 8> ids_;
+  std::array<Ids, kAggregateCount> ids_;
   std::size_t count_ = 0;
 };
 

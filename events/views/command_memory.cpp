@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "events/views/aggregates.h"
+
 namespace skein {
 
 std::optional<RememberedCommand> CommandMemory::command_of(const Record& record) {

@@ -4,8 +4,6 @@
 // into the seed) and the hashes are added modulo 2^128 a lane. Order does not matter, so nobody has to sort.
 // Is not: proof against malice. It tells managers whose states have diverged by accident; that nobody rewrote history
 // is what the record chain (SHA-256) shows.
-//
-// Kind numbers are part of the digest and therefore append-only.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -18,18 +16,7 @@ class MessageLite;
 
 namespace skein {
 
-enum class DigestKind : unsigned char {
-  cluster = 1,
-  node = 2,
-  service = 3,
-  task = 4,
-  network = 5,
-  secret = 6,
-  config = 7,
-  spec = 8,
-  command = 9,
-  removal = 10,
-};
+enum class DigestKind : unsigned char;  // aggregates.h
 
 class DigestSum {
  public:

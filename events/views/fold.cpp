@@ -5,26 +5,9 @@
 #include "events/base/check.h"
 #include "events/domain/access.h"
 #include "events/domain/cluster.h"
-#include "events/domain/config.h"
-#include "events/domain/network.h"
-#include "events/domain/node.h"
-#include "events/domain/secret.h"
-#include "events/domain/service.h"
 #include "events/domain/task.h"
 
 namespace skein {
-
-Aggregate aggregate_of(const Event& event) {
-  const int number = event.body_case();
-  if (number < 20) return Aggregate::log;
-  if (number < 40) return Aggregate::cluster;
-  if (number < 60) return Aggregate::node;
-  if (number < 80) return Aggregate::service;
-  if (number < 100) return Aggregate::task;
-  if (number < 120) return Aggregate::network;
-  if (number < 130) return Aggregate::secret;
-  return number < 140 ? Aggregate::config : Aggregate::log;
-}
 
 Fold::Fold(ViewTables& tables, const Record& record, const Upcasters& upcasters)
     : tables_{tables},
@@ -34,33 +17,9 @@ Fold::Fold(ViewTables& tables, const Record& record, const Upcasters& upcasters)
   CHECK(record.index() == tables.index + 1, "records must be folded one after the other");
 }
 
-Fold::Fate Fold::fate_of(const Event& event) {
-  switch (event.body_case()) {
-    case Event::kClusterFounded:
-    case Event::kNodeJoined:
-    case Event::kServiceCreated:
-    case Event::kTaskCreated:
-    case Event::kNetworkCreated:
-    case Event::kSecretCreated:
-    case Event::kConfigCreated:
-      return Fate::creation;
-    case Event::kNodeRemoved:
-    case Event::kServiceRemoved:
-    case Event::kTaskReaped:
-    case Event::kNetworkRemoved:
-    case Event::kSecretRemoved:
-    case Event::kConfigRemoved:
-      return Fate::end;
-    default:
-      return Fate::change;
-  }
-}
-
 std::vector<Change> Fold::run() {
   changes_.reserve(static_cast<std::size_t>(record_.events_size()));
   for (const Event& event : record_.events()) {
-    CHECK(event.body_case() != Event::BODY_NOT_SET || event.ignorable(),
-          "event of a kind that this version does not support");
     const Aggregate kind = aggregate_of(event);
     if (kind != Aggregate::task) fold(kind, event);
   }
@@ -86,16 +45,14 @@ void Fold::fold(Aggregate kind, const Event& event) {
       return fold_node(event);
     case Aggregate::service:
       return fold_service(event);
-    case Aggregate::network:
-      return fold_named(tables_.networks, tables_.network_names, event, network::evolve);
-    case Aggregate::secret:
-      return fold_named(tables_.secrets, tables_.secret_names, event, secret::evolve);
-    case Aggregate::config:
-      return fold_named(tables_.configs, tables_.config_names, event, config::evolve);
     case Aggregate::log:
       return fold_log(event);
-    case Aggregate::task:
+    case Aggregate::unknown:
+      CHECK(event.body_case() == Event::BODY_NOT_SET, "the event's number has no row in events/views/aggregates.cpp");
+      CHECK(event.ignorable(), "event of a kind that this version does not support");
       return;
+    default:
+      return fold_object(kind, event);
   }
 }
 
@@ -117,7 +74,7 @@ void Fold::fold_log(const Event& event) {
 
 void Fold::fold_cluster(const Event& event) {
   if (!tables_.cluster) {
-    if (fate_of(event) != Fate::creation) return;
+    if (!creates_object(event)) return;
     tables_.cluster = std::make_shared<Cluster>();
   }
   Change& change = change_of(Aggregate::cluster, event.id());
@@ -127,46 +84,50 @@ void Fold::fold_cluster(const Event& event) {
   change.state = ClusterPtr{tables_.cluster};
 }
 
-template <class State, class Evolve>
-void Fold::fold_in(AggregateTable<State>& table, Aggregate kind, const Event& event, Evolve evolve) {
-  const Fate fate = fate_of(event);
-  if (fate != Fate::creation && !table.contains(event.id())) return;
-  Change& change = change_of(kind, event.id());
+template <class State>
+void Fold::fold_in(AggregateTable<State>& table, const AggregateRow& row, const Event& event) {
+  const bool creates = event.body_case() == row.created_by;
+  if (!creates && !table.contains(event.id())) return;
+  Change& change = change_of(row.kind, event.id());
   change.state = std::monostate{};  // let go, so that the state can change in place
-  change.removed = fate == Fate::end;
+  change.removed = event.body_case() == row.removed_by;
   if (change.removed) {
     change.state = table.remove(event.id());
     return;
   }
-  State& state = fate == Fate::creation ? table.add(event.id()) : table.edit(event.id());
-  evolve(state, event, head_);
+  State& state = creates ? table.add(event.id()) : table.edit(event.id());
+  std::get<Evolve<State>>(row.evolve)(state, event, head_);
   change.state = table.get(event.id());
 }
 
-void Fold::fold_node(const Event& event) {
-  if (event.has_node_removed() && tables_.nodes.contains(event.id()))
-    tables_.removals.note(event.id(), record_.at_ns());
-  fold_in(tables_.nodes, Aggregate::node, event, node::evolve);
+void Fold::fold_object(Aggregate kind, const Event& event) {
+  const AggregateRow& row = row_of(kind);
+  NameIndex& names = tables_.of(kind).names;
+  visit_table(tables_.of(kind), [&](auto& table) {
+    if (!row.is_named()) return fold_in(table, row, event);
+    if (const auto before = table.get(event.id())) names.drop(object_name(*before), event.id());
+    fold_in(table, row, event);
+    if (const auto after = table.get(event.id())) names.put(object_name(*after), event.id());
+  });
 }
 
-template <class State, class Evolve>
-void Fold::fold_named(AggregateTable<State>& table, NameIndex& names, const Event& event, Evolve evolve) {
-  if (const auto before = table.get(event.id())) names.drop(before->spec().name(), event.id());
-  fold_in(table, aggregate_of(event), event, evolve);
-  if (const auto after = table.get(event.id())) names.put(after->spec().name(), event.id());
+void Fold::fold_node(const Event& event) {
+  if (event.has_node_removed() && tables_.nodes().contains(event.id()))
+    tables_.removals.note(event.id(), record_.at_ns());
+  fold_object(Aggregate::node, event);
 }
 
 void Fold::fold_service(const Event& event) {
-  const bool was_there = tables_.services.contains(event.id());
-  fold_named(tables_.services, tables_.service_names, event, service::evolve);
-  if (const ServicePtr after = tables_.services.get(event.id())) {
+  const bool was_there = tables_.services().contains(event.id());
+  fold_object(Aggregate::service, event);
+  if (const ServicePtr after = tables_.services().get(event.id())) {
     tables_.specs.service_is(*after);
   } else if (was_there) {
     tables_.specs.service_gone(event.id());
   }
 }
 
-void Fold::bear_task(const Event& event) {
+void Fold::create_task(const Event& event) {
   Task task;
   task::evolve(task, event, head_);
   tables_.specs.task_born(task);
@@ -178,10 +139,9 @@ void Fold::bear_task(const Event& event) {
 
 void Fold::fold_task(const Event& event) {
   const TaskTable::Number number = tables_.tasks.find(event.id());
-  const Fate fate = fate_of(event);
-  if (fate == Fate::creation) {
+  if (event.has_task_created()) {
     CHECK(number == TaskTable::kNone, "task was created twice");
-    return bear_task(event);
+    return create_task(event);
   }
   if (number == TaskTable::kNone) return;
   if (tables_.tasks.mark(number) == TaskTable::kNone) {
@@ -191,7 +151,7 @@ void Fold::fold_task(const Event& event) {
   }
   Change& change = changes_[tables_.tasks.mark(number)];
   change.state = std::monostate{};  // let go, so that the state can change in place
-  if (fate == Fate::end) {
+  if (event.has_task_reaped()) {
     const TaskPtr last = tables_.tasks.remove(number);
     tables_.specs.task_gone(*last);
     change.removed = true;

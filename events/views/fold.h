@@ -23,9 +23,6 @@ class Fold {
   std::vector<Change> run();
 
  private:
-  enum class Fate : unsigned char { creation, change, end };
-  static Fate fate_of(const Event& event);
-
   void fold(Aggregate kind, const Event& event);
   void fold_log(const Event& event);
   void fold_clock_step(const ClockStepped& stepped);  // REQUIRES: the only event of its record
@@ -33,11 +30,10 @@ class Fold {
   void fold_cluster(const Event& event);
   void fold_service(const Event& event);
   void fold_task(const Event& event);
-  void bear_task(const Event& event);
-  template <class State, class Evolve>
-  void fold_in(AggregateTable<State>& table, Aggregate kind, const Event& event, Evolve evolve);
-  template <class State, class Evolve>
-  void fold_named(AggregateTable<State>& table, NameIndex& names, const Event& event, Evolve evolve);
+  void create_task(const Event& event);
+  void fold_object(Aggregate kind, const Event& event);  // REQUIRES: the kind has a table
+  template <class State>
+  void fold_in(AggregateTable<State>& table, const AggregateRow& row, const Event& event);
   Change& change_of(Aggregate kind, const std::string& id);
 
   ViewTables& tables_;

@@ -81,11 +81,9 @@ class ClockStep {
       });
     };
     if (tables_.cluster) collect(*tables_.cluster);
-    for (const auto& state : tables_.nodes.all()) collect(*state);
-    for (const auto& state : tables_.services.all()) collect(*state);
-    for (const auto& state : tables_.networks.all()) collect(*state);
-    for (const auto& state : tables_.secrets.all()) collect(*state);
-    for (const auto& state : tables_.configs.all()) collect(*state);
+    each_table(tables_, [&](const AggregateRow&, const auto& table) {
+      for (const auto& state : table.all()) collect(*state);
+    });
     for (const TaskTable::Number task : tables_.tasks.all()) collect(*tables_.tasks.get(task));
     std::ranges::sort(dates_);
     dates_.erase(std::unique(dates_.begin(), dates_.end()), dates_.end());
@@ -119,7 +117,7 @@ class ClockStep {
 
   // --update-delay and --update-monitor count from running_since_ns.
   bool is_watched_by_update(const Task& task) const {
-    const ServicePtr service = tables_.services.get(task.service_id());
+    const ServicePtr service = tables_.services().get(task.service_id());
     if (!service || task.status().state() != TASK_RUNNING || task.spec_version() != service->spec_version())
       return false;
     const UpdateStatus::State state = service->update_status().state();
@@ -144,12 +142,12 @@ void note_set_back(std::vector<TimeSetBack>& set_back, const RecordHead& head) {
 void Fold::fold_clock_step(const ClockStepped& stepped) {
   if (head_.at_ns < tables_.at_ns) note_set_back(tables_.set_back, head_);
   const ClockStep step{tables_, stepped.from_ns(), head_.at_ns};
-  const auto move_all = [&](auto& table, Aggregate kind) {
+  const auto move_all = [&](const AggregateRow& row, auto& table) {
     for (const auto& before : table.all()) {
       auto after = step.moved(*before);
       if (same(after, *before)) continue;
       table.edit(before->id()) = std::move(after);
-      change_of(kind, before->id()).state = table.get(before->id());
+      change_of(row.kind, before->id()).state = table.get(before->id());
     }
   };
   if (tables_.cluster) {
@@ -157,11 +155,7 @@ void Fold::fold_clock_step(const ClockStepped& stepped) {
     if (!same(*after, *tables_.cluster)) change_of(Aggregate::cluster, after->id()).state = ClusterPtr{after};
     tables_.cluster = std::move(after);
   }
-  move_all(tables_.nodes, Aggregate::node);
-  move_all(tables_.services, Aggregate::service);
-  move_all(tables_.networks, Aggregate::network);
-  move_all(tables_.secrets, Aggregate::secret);
-  move_all(tables_.configs, Aggregate::config);
+  each_table(tables_, move_all);
   for (AccessToken& token : tables_.access_tokens) step.move_token(token);
   for (const TaskTable::Number task : tables_.tasks.all()) {
     const TaskPtr before = tables_.tasks.get(task);

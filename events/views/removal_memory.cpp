@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "events/views/aggregates.h"
+
 namespace skein {
 
 void RemovalMemory::issued_for(std::int64_t cert_ns) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/views/aggregates.h"
 
 namespace skein {
 namespace {

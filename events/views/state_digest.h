@@ -3,7 +3,7 @@
 // Node.user_revision and Cluster.user_revision are left out, because managers without these fields must get the same
 // digest. For the same reason a snapshot has them in a separate list (user_changes.cpp). Pure; any thread.
 #pragma once
-#include "events/proto/state.pb.h"
+#include "events/views/aggregates.h"
 #include "events/views/digest_sum.h"
 
 namespace skein {

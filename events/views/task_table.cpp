@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/views/aggregates.h"
 #include "events/views/copy_on_write.h"
 
 namespace skein {

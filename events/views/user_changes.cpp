@@ -43,7 +43,7 @@ void move_user_changes_aside(Snapshot& snapshot) {
 
 void read_user_changes(const Snapshot& snapshot, ViewTables& tables) {
   for (const Node& node : snapshot.nodes())
-    tables.nodes.edit(node.id()).set_user_revision(user_revision(snapshot, node.id(), node.revision()));
+    tables.nodes().edit(node.id()).set_user_revision(user_revision(snapshot, node.id(), node.revision()));
   if (tables.cluster)
     tables.cluster->set_user_revision(user_revision(snapshot, tables.cluster->id(), tables.cluster->revision()));
 }

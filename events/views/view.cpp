@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/base/overloaded.h"
 #include "events/views/fold.h"
 #include "events/views/view_state.h"
 
@@ -16,25 +17,35 @@ std::vector<TaskPtr> read(const TaskTable& table, const std::vector<TaskTable::N
 }
 
 template <class State>
-std::shared_ptr<const State> named(const AggregateTable<State>& table, const NameIndex& names, std::string_view name) {
-  const std::string* id = names.find(name);
-  return id == nullptr ? nullptr : table.get(*id);
+StatePtr<State> named(const ViewTables& tables, Aggregate kind, std::string_view name) {
+  const std::string* id = tables.of(kind).names.find(name);
+  return id == nullptr ? nullptr : tables.table<State>(kind).get(*id);
 }
 
 }  // namespace
 
-DigestSum ViewTables::settle() {
-  nodes.settle();
-  services.settle();
-  networks.settle();
-  secrets.settle();
-  configs.settle();
-  tasks.settle();
-  DigestSum total;
-  for (const DigestSum& sum : {nodes.sum(), services.sum(), networks.sum(), secrets.sum(), configs.sum(), tasks.sum(),
-                               specs.sum(), commands.sum(), removals.sum()}) {
-    total += sum;
+ViewTables::ViewTables() {
+  for (const AggregateRow& row : aggregate_rows()) {
+    const auto make = [&]<class State>(Evolve<State>) { of(row.kind).states = AggregateTable<State>{row.digest}; };
+    std::visit(overloaded{[](std::monostate) {}, make}, row.evolve);
   }
+}
+
+void ViewTables::index_names() {
+  each_table(*this, [this](const AggregateRow& row, const auto& table) {
+    if (!row.is_named()) return;
+    for (const auto& state : table.all()) of(row.kind).names.put(object_name(*state), state->id());
+  });
+}
+
+DigestSum ViewTables::settle() {
+  DigestSum total;
+  each_table(*this, [&](const AggregateRow&, auto& table) {
+    table.settle();
+    total += table.sum();
+  });
+  tasks.settle();
+  for (const DigestSum& sum : {tasks.sum(), specs.sum(), commands.sum(), removals.sum()}) total += sum;
   if (cluster) total += skein::state_digest(DigestKind::cluster, *cluster);
   return total;
 }
@@ -61,30 +72,53 @@ DigestSum View::digest_without_commands() const {
 
 ClusterPtr View::cluster() const { return state_->cluster; }
 
-NodePtr View::node(std::string_view id) const { return state_->nodes.get(id); }
-ServicePtr View::service(std::string_view id) const { return state_->services.get(id); }
-NetworkPtr View::network(std::string_view id) const { return state_->networks.get(id); }
-FilePtr View::secret(std::string_view id) const { return state_->secrets.get(id); }
-FilePtr View::config(std::string_view id) const { return state_->configs.get(id); }
+Object View::object(Aggregate kind, std::string_view id) const {
+  Object found;
+  if (row_of(kind).has_table())
+    visit_table(state_->of(kind), [&](const auto& table) { found = {kind, table.get(id)}; });
+  return found;
+}
+
+std::vector<Object> View::objects(Aggregate kind) const {
+  std::vector<Object> all;
+  if (!row_of(kind).has_table()) return all;
+  visit_table(state_->of(kind), [&](const auto& table) {
+    all.reserve(table.size());
+    for (auto& state : table.all()) all.emplace_back(kind, std::move(state));
+  });
+  return all;
+}
+
+std::size_t View::count(Aggregate kind) const {
+  std::size_t size = 0;
+  if (row_of(kind).has_table()) visit_table(state_->of(kind), [&](const auto& table) { size = table.size(); });
+  return size;
+}
+
+NodePtr View::node(std::string_view id) const { return state_->table<Node>(Aggregate::node).get(id); }
+ServicePtr View::service(std::string_view id) const { return state_->table<Service>(Aggregate::service).get(id); }
+NetworkPtr View::network(std::string_view id) const { return state_->table<Network>(Aggregate::network).get(id); }
+FilePtr View::secret(std::string_view id) const { return state_->table<File>(Aggregate::secret).get(id); }
+FilePtr View::config(std::string_view id) const { return state_->table<File>(Aggregate::config).get(id); }
 TaskPtr View::task(std::string_view id) const {
   const TaskTable::Number number = state_->tasks.find(id);
   return number == TaskTable::kNone ? nullptr : state_->tasks.get(number);
 }
 
 ServicePtr View::service_named(std::string_view name) const {
-  return named(state_->services, state_->service_names, name);
+  return named<Service>(*state_, Aggregate::service, name);
 }
 NetworkPtr View::network_named(std::string_view name) const {
-  return named(state_->networks, state_->network_names, name);
+  return named<Network>(*state_, Aggregate::network, name);
 }
-FilePtr View::secret_named(std::string_view name) const { return named(state_->secrets, state_->secret_names, name); }
-FilePtr View::config_named(std::string_view name) const { return named(state_->configs, state_->config_names, name); }
+FilePtr View::secret_named(std::string_view name) const { return named<File>(*state_, Aggregate::secret, name); }
+FilePtr View::config_named(std::string_view name) const { return named<File>(*state_, Aggregate::config, name); }
 
-std::vector<NodePtr> View::nodes() const { return state_->nodes.all(); }
-std::vector<ServicePtr> View::services() const { return state_->services.all(); }
-std::vector<NetworkPtr> View::networks() const { return state_->networks.all(); }
-std::vector<FilePtr> View::secrets() const { return state_->secrets.all(); }
-std::vector<FilePtr> View::configs() const { return state_->configs.all(); }
+std::vector<NodePtr> View::nodes() const { return state_->table<Node>(Aggregate::node).all(); }
+std::vector<ServicePtr> View::services() const { return state_->table<Service>(Aggregate::service).all(); }
+std::vector<NetworkPtr> View::networks() const { return state_->table<Network>(Aggregate::network).all(); }
+std::vector<FilePtr> View::secrets() const { return state_->table<File>(Aggregate::secret).all(); }
+std::vector<FilePtr> View::configs() const { return state_->table<File>(Aggregate::config).all(); }
 std::vector<TaskPtr> View::tasks() const { return read(state_->tasks, state_->tasks.all()); }
 std::size_t View::task_count() const { return state_->tasks.size(); }
 

@@ -20,7 +20,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "events/base/clock.h"
@@ -29,6 +28,7 @@
 #include "events/proto/record.pb.h"
 #include "events/proto/state.pb.h"
 #include "events/views/frozen_view.h"
+#include "events/views/object.h"
 #include "events/views/packed_task.h"
 
 namespace skein {
@@ -45,18 +45,12 @@ using NetworkPtr = std::shared_ptr<const Network>;
 using FilePtr = std::shared_ptr<const File>;
 using SpecPtr = std::shared_ptr<const SpecVersion>;
 
-enum class Aggregate : unsigned char { log, cluster, node, service, task, network, secret, config };
-
-// The kind of aggregate an event is about; follows from its number (events.proto). CHECKs that the kind is known.
-Aggregate aggregate_of(const Event& event);
-
 // One aggregate that a record changed: its state after the record. `removed`: it is gone, `id` was its id.
 struct Change {
   Aggregate kind = Aggregate::log;
   std::string id;
   bool removed = false;
-  std::variant<std::monostate, ClusterPtr, NodePtr, ServicePtr, TaskPtr, NetworkPtr, FilePtr>
-      state;  // last known if removed
+  AnyState state;  // last known if removed
 };
 
 class View {
@@ -100,6 +94,12 @@ class View {
   DigestSum digest_without_commands() const;  // the part of it that a View made from deltas has, too
 
   ClusterPtr cluster() const;  // nullptr before ClusterFounded
+
+  // For any kind that has a table (aggregates.h). Other kinds have no objects here.
+  Object object(Aggregate kind, std::string_view id) const;  // empty if there is none
+  std::vector<Object> objects(Aggregate kind) const;         // in id order
+  std::size_t count(Aggregate kind) const;
+  Result<Object> find(Aggregate kind, std::string_view typed) const;  // as find_node() and the others below
 
   // By id; nullptr when there is none.
   NodePtr node(std::string_view id) const;

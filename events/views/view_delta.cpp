@@ -8,6 +8,7 @@
 #include "events/proto/history.pb.h"
 #include "events/views/changed_ids.h"
 #include "events/views/number_index.h"
+#include "events/views/state_fields.h"
 #include "events/views/view.h"
 #include "events/views/view_state.h"
 
@@ -26,18 +27,15 @@ void write_head(const ViewTables& tables, StateDelta& out) {
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
 }
 
-template <class State, class Repeated>
-void write_states(const AggregateTable<State>& table, Repeated& out) {
-  for (const auto& state : table.all()) *out.Add() = *state;
-}
-
-template <class State, class Repeated>
-void write_changed(const AggregateTable<State>& table, const ChangedIds::Ids& ids, Repeated& out, StateDelta& delta) {
-  for (const std::string& id : ids) {
+template <class State>
+void write_changed(const AggregateRow& row, const AggregateTable<State>& table, const ChangedIds& changed,
+                   StateDelta& out) {
+  const auto states = states_to_write<State>(out, row);
+  for (const std::string& id : changed.of(row.kind)) {
     if (const auto state = table.get(id))
-      *out.Add() = *state;
+      states.Add(*state);
     else
-      delta.add_removed(id);
+      out.add_removed(id);
   }
 }
 
@@ -101,22 +99,15 @@ class Assembly {
 
   void take(const StateDelta& delta) {
     if (!tables_.cluster && delta.has_cluster()) tables_.cluster = std::make_shared<Cluster>(delta.cluster());
-    take_states(delta.nodes(), tables_.nodes);
-    take_states(delta.services(), tables_.services);
-    take_states(delta.networks(), tables_.networks);
-    take_states(delta.secrets(), tables_.secrets);
-    take_states(delta.configs(), tables_.configs);
+    each_table(tables_, [&](const AggregateRow& row, auto& table) { take_states(delta, row, table); });
     for (const SpecVersion& spec : delta.specs()) specs_.try_emplace({spec.service_id(), spec.version()}, &spec);
     take_tasks(delta);
     for (const std::string& id : delta.removed()) met_.add(id);
   }
 
   void finish() {
-    name_all(tables_.networks, tables_.network_names);
-    name_all(tables_.secrets, tables_.secret_names);
-    name_all(tables_.configs, tables_.config_names);
-    name_all(tables_.services, tables_.service_names);
-    for (const ServicePtr& service : tables_.services.all()) {
+    tables_.index_names();
+    for (const ServicePtr& service : tables_.services().all()) {
       restore_spec(service->id(), service->spec_version());
       restore_spec(service->id(), service->previous_spec_version());
       tables_.specs.service_is(*service);
@@ -134,10 +125,11 @@ class Assembly {
     std::size_t operator()(const Version& version) const { return StringHash{}(version.first) ^ version.second; }
   };
 
-  template <class Repeated, class State>
-  void take_states(const Repeated& states, AggregateTable<State>& table) {
-    for (const State& state : states)
+  template <class State>
+  void take_states(const StateDelta& delta, const AggregateRow& row, AggregateTable<State>& table) {
+    each_state_in<State>(delta, row, [&](const State& state) {
       if (met_.add(state.id())) table.add(state.id()) = state;
+    });
   }
 
   void take_tasks(const StateDelta& delta) {
@@ -162,11 +154,6 @@ class Assembly {
     ++born_with_[place->second].second;
   }
 
-  template <class State>
-  static void name_all(const AggregateTable<State>& table, NameIndex& names) {
-    for (const auto& state : table.all()) names.put(state->spec().name(), state->id());
-  }
-
   void restore_spec(std::string_view service_id, std::uint64_t version) {
     const auto at = specs_.find({service_id, version});
     if (at == specs_.end()) return;
@@ -189,11 +176,7 @@ StateDelta View::changes_of(const ChangedIds& changed) const {
   const ViewTables& tables = *state_;
   write_head(tables, out);
   if (tables.cluster && !changed.of(Aggregate::cluster).empty()) *out.mutable_cluster() = *tables.cluster;
-  write_changed(tables.nodes, changed.of(Aggregate::node), *out.mutable_nodes(), out);
-  write_changed(tables.services, changed.of(Aggregate::service), *out.mutable_services(), out);
-  write_changed(tables.networks, changed.of(Aggregate::network), *out.mutable_networks(), out);
-  write_changed(tables.secrets, changed.of(Aggregate::secret), *out.mutable_secrets(), out);
-  write_changed(tables.configs, changed.of(Aggregate::config), *out.mutable_configs(), out);
+  each_table(tables, [&](const AggregateRow& row, const auto& table) { write_changed(row, table, changed, out); });
   for (const std::string& id : changed.of(Aggregate::service))
     for (const SpecPtr& spec : tables.specs.of_service(id)) *out.add_specs() = *spec;
   for (const std::string& id : changed.of(Aggregate::task)) {
@@ -211,11 +194,7 @@ StateDelta View::whole_state() const {
   write_head(tables, out);
   out.set_whole(true);
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
-  write_states(tables.nodes, *out.mutable_nodes());
-  write_states(tables.services, *out.mutable_services());
-  write_states(tables.networks, *out.mutable_networks());
-  write_states(tables.secrets, *out.mutable_secrets());
-  write_states(tables.configs, *out.mutable_configs());
+  write_tables(tables, out);
   for (const SpecPtr& spec : tables.specs.all()) *out.add_specs() = *spec;
   for (const TaskTable::Number task : tables.tasks.all()) write_task(tables.tasks, task, out);
   return out;

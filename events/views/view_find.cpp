@@ -20,12 +20,12 @@ Result<Pointer> the_only(std::vector<Pointer> matches, std::string_view kind, st
 }
 
 template <class State>
-Result<std::shared_ptr<const State>> find_in(const AggregateTable<State>& table, const NameIndex& names,
-                                             std::string_view kind, std::string_view typed) {
-  using Pointer = std::shared_ptr<const State>;
+Result<StatePtr<State>> find_in(const ViewTables& tables, Aggregate kind, std::string_view typed) {
+  using Pointer = StatePtr<State>;
+  const AggregateTable<State>& table = tables.table<State>(kind);
   if (Pointer exact = table.get(typed)) return exact;
-  if (const std::string* id = names.find(typed)) return table.get(*id);
-  return the_only(typed.empty() ? std::vector<Pointer>{} : table.with_prefix(typed), kind, typed);
+  if (const std::string* id = tables.of(kind).names.find(typed)) return table.get(*id);
+  return the_only(typed.empty() ? std::vector<Pointer>{} : table.with_prefix(typed), aggregate_name(kind), typed);
 }
 
 std::vector<NodePtr> nodes_with_hostname(const AggregateTable<Node>& nodes, std::string_view hostname) {
@@ -51,16 +51,29 @@ std::string name_of_job_task(const Service& service, const Task& task) {
 
 }  // namespace
 
+Result<Object> View::find(Aggregate kind, std::string_view typed) const {
+  const auto as_object = [kind](auto found) -> Result<Object> {
+    if (!found) return found.refusal();
+    return Object{kind, *std::move(found)};
+  };
+  if (kind == Aggregate::node) return as_object(find_node(typed));
+  Result<Object> found = the_only(std::vector<Object>{}, aggregate_name(kind), typed);
+  if (!row_of(kind).has_table()) return found;
+  visit_table(state_->of(kind),
+              [&]<class Kept>(const AggregateTable<Kept>&) { found = as_object(find_in<Kept>(*state_, kind, typed)); });
+  return found;
+}
+
 Result<NodePtr> View::find_node(std::string_view typed) const {
   if (NodePtr exact = node(typed)) return exact;
   if (typed.empty()) return the_only(std::vector<NodePtr>{}, "node", typed);
-  std::vector<NodePtr> matches = nodes_with_hostname(state_->nodes, typed);
-  if (matches.empty()) matches = state_->nodes.with_prefix(typed);
+  std::vector<NodePtr> matches = nodes_with_hostname(state_->nodes(), typed);
+  if (matches.empty()) matches = state_->nodes().with_prefix(typed);
   return the_only(std::move(matches), "node", typed);
 }
 
 Result<ServicePtr> View::find_service(std::string_view typed) const {
-  return find_in(state_->services, state_->service_names, "service", typed);
+  return find_in<Service>(*state_, Aggregate::service, typed);
 }
 
 Result<TaskPtr> View::find_task(std::string_view typed) const {
@@ -79,15 +92,15 @@ Result<TaskPtr> View::find_task(std::string_view typed) const {
 }
 
 Result<NetworkPtr> View::find_network(std::string_view typed) const {
-  return find_in(state_->networks, state_->network_names, "network", typed);
+  return find_in<Network>(*state_, Aggregate::network, typed);
 }
 
 Result<FilePtr> View::find_secret(std::string_view typed) const {
-  return find_in(state_->secrets, state_->secret_names, "secret", typed);
+  return find_in<File>(*state_, Aggregate::secret, typed);
 }
 
 Result<FilePtr> View::find_config(std::string_view typed) const {
-  return find_in(state_->configs, state_->config_names, "config", typed);
+  return find_in<File>(*state_, Aggregate::config, typed);
 }
 
 }  // namespace skein

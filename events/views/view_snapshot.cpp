@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/views/state_fields.h"
 #include "events/views/user_changes.h"
 #include "events/views/view.h"
 #include "events/views/view_state.h"
@@ -15,21 +16,6 @@ namespace {
 
 constexpr std::uint32_t kTaskTag = Snapshot::kTasksFieldNumber << 3 | 2;  // wire type 2: a length, then the bytes
 constexpr std::size_t kTaskHeadMax = 1 + 5;                               // tag and length
-
-template <class State, class Repeated>
-void write_all(const AggregateTable<State>& table, Repeated& out) {
-  for (const auto& state : table.all()) *out.Add() = *state;
-}
-
-template <class State, class Repeated>
-void read_all(const Repeated& in, AggregateTable<State>& table) {
-  for (const State& state : in) table.add(state.id()) = state;
-}
-
-template <class Repeated>
-void read_names(const Repeated& in, NameIndex& names) {
-  for (const auto& state : in) names.put(state.spec().name(), state.id());
-}
 
 void read_head(const Snapshot& snapshot, ViewTables& tables) {
   tables.index = snapshot.index();
@@ -44,16 +30,11 @@ void read_head(const Snapshot& snapshot, ViewTables& tables) {
 }
 
 void read_aggregates(const Snapshot& snapshot, ViewTables& tables) {
-  read_all(snapshot.nodes(), tables.nodes);
-  read_all(snapshot.services(), tables.services);
-  read_all(snapshot.networks(), tables.networks);
-  read_all(snapshot.secrets(), tables.secrets);
-  read_all(snapshot.configs(), tables.configs);
+  each_table(tables, [&]<class State>(const AggregateRow& row, AggregateTable<State>& table) {
+    each_state_in<State>(snapshot, row, [&](const State& state) { table.add(state.id()) = state; });
+  });
   read_user_changes(snapshot, tables);
-  read_names(snapshot.services(), tables.service_names);
-  read_names(snapshot.networks(), tables.network_names);
-  read_names(snapshot.secrets(), tables.secret_names);
-  read_names(snapshot.configs(), tables.config_names);
+  tables.index_names();
 }
 
 void read_specs_and_tasks(const Snapshot& snapshot, ViewTables& tables) {
@@ -90,13 +71,9 @@ FrozenView View::frozen() const {
   out.set_at_ns(tables.at_ns);
   out.set_record_digest(tables.record_digest);
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
-  write_all(tables.nodes, *out.mutable_nodes());
-  write_all(tables.services, *out.mutable_services());
+  write_tables(tables, out);
   move_user_changes_aside(out);
   for (const auto& spec : tables.specs.all()) *out.add_specs() = *spec;
-  write_all(tables.networks, *out.mutable_networks());
-  write_all(tables.secrets, *out.mutable_secrets());
-  write_all(tables.configs, *out.mutable_configs());
   for (const RememberedCommand& command : tables.commands.all()) *out.add_commands() = command;
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;

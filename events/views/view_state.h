@@ -1,8 +1,10 @@
 // ViewTables: what a View holds. Private to events/views; view.cpp reads it, fold.cpp writes it.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "events/proto/state.pb.h"
@@ -17,22 +19,32 @@
 
 namespace skein {
 
+// The objects of one kind.
+struct KindTable {
+  OfEachTable<AggregateTable> states;  // none, if the kind has no table
+  NameIndex names;                     // empty, if its objects have no unique names
+};
+
+// Calls visit(AggregateTable<State>&) if the kind has a table.
+template <class Kind, class Visit>
+void visit_table(Kind& kind, const Visit& visit) {
+  std::visit(
+      [&](auto& table) {
+        if constexpr (requires { table.size(); }) visit(table);
+      },
+      kind.states);
+}
+
 struct ViewTables {
+  ViewTables();
+
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::int64_t at_ns = 0;
   std::string record_digest;
 
   std::shared_ptr<Cluster> cluster;
-  AggregateTable<Node> nodes{DigestKind::node};
-  AggregateTable<Service> services{DigestKind::service};
-  AggregateTable<Network> networks{DigestKind::network};
-  AggregateTable<File> secrets{DigestKind::secret};
-  AggregateTable<File> configs{DigestKind::config};
-  NameIndex service_names;
-  NameIndex network_names;
-  NameIndex secret_names;
-  NameIndex config_names;
+  std::array<KindTable, kAggregateCount> kinds;  // by Aggregate
   TaskTable tasks;
   SpecTable specs;
   CommandMemory commands;
@@ -44,8 +56,26 @@ struct ViewTables {
   std::vector<TimeSetBack> set_back;
   std::vector<AccessToken> access_tokens;  // by name; likewise not covered
 
+  KindTable& of(Aggregate kind) { return kinds.at(static_cast<std::size_t>(kind)); }
+  const KindTable& of(Aggregate kind) const { return kinds.at(static_cast<std::size_t>(kind)); }
+  // REQUIRES: State is the kind's state message.
+  template <class State>
+  const AggregateTable<State>& table(Aggregate kind) const {
+    return std::get<AggregateTable<State>>(of(kind).states);
+  }
+  AggregateTable<Node>& nodes() { return std::get<AggregateTable<Node>>(of(Aggregate::node).states); }
+  const AggregateTable<Service>& services() const { return table<Service>(Aggregate::service); }
+
+  void index_names();  // after the tables were filled from a snapshot or from deltas
   DigestSum settle();  // brings all sums up to date and adds them
 };
+
+// Calls visit(row, AggregateTable<State>&) for each kind that has a table, in the order of Aggregate.
+template <class Tables, class Visit>
+void each_table(Tables& tables, const Visit& visit) {
+  for (const AggregateRow& row : aggregate_rows())
+    visit_table(tables.of(row.kind), [&](auto& table) { visit(row, table); });
+}
 
 struct View::State : ViewTables {};
 

@@ -13,8 +13,9 @@ namespace {
 constexpr std::size_t kChangesPerWhole = 1;
 
 std::size_t objects_in(const View& view) {
-  return view.task_count() + view.services().size() + view.nodes().size() + view.networks().size() +
-         view.secrets().size() + view.configs().size();
+  std::size_t objects = view.task_count();
+  for (const AggregateRow& row : aggregate_rows()) objects += view.count(row.kind);
+  return objects;
 }
 
 }  // namespace
@@ -41,7 +42,9 @@ void SegmentRecorder::note_record(const Record& record) {
   if (!origin.reason().empty()) add("reason", origin.reason());
   for (const Event& event : record.events()) {
     terms_.insert(type_term(event.body_case()));
-    terms_.insert(aggregate_term(aggregate_of(event)));
+    // An unknown event was ignorable, so it changes no object. A release that knows it searches for it under `log`.
+    const Aggregate kind = aggregate_of(event);
+    terms_.insert(aggregate_term(kind == Aggregate::unknown ? Aggregate::log : kind));
     add_object("id", event.id(), event.id());
   }
 }

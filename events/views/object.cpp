@@ -1,0 +1,72 @@
+#include "events/views/object.h"
+
+#include "events/base/check.h"
+#include "events/base/overloaded.h"
+
+namespace skein {
+namespace {
+
+// Returns what `select` refers to in the state.
+template <class Part, class Select>
+const Part& part_of(const AnyState& any, const Select& select) {
+  const Part* part = std::visit(overloaded{[](std::monostate) -> const Part* { return nullptr; },
+                                           [&](const auto& state) -> const Part* { return &select(*state); }},
+                                any);
+  CHECK(part != nullptr, "the object is empty");
+  return *part;
+}
+
+template <class State>
+const Labels& labels_in(const State& state) {
+  return state.spec().labels();
+}
+const Labels& labels_in(const Task& /*has_none*/) { return FileSpec::default_instance().labels(); }
+
+}  // namespace
+
+Object::Object(Aggregate kind, AnyState state) : kind_{kind}, state_{std::move(state)} {
+  const auto is_null = overloaded{[](std::monostate) { return true; }, [](const auto& held) { return !held; }};
+  if (std::visit(is_null, state_)) state_ = {};
+}
+
+const google::protobuf::Message& Object::message() const {
+  return part_of<google::protobuf::Message>(
+      state_, [](const auto& state) -> const auto& { return state; });
+}
+
+const std::string& Object::id() const {
+  return part_of<std::string>(
+      state_, [](const auto& state) -> const auto& { return state.id(); });
+}
+
+const std::string& Object::name() const {
+  return part_of<std::string>(
+      state_, [](const auto& state) -> const auto& { return object_name(state); });
+}
+
+const Labels& Object::labels() const {
+  return part_of<Labels>(
+      state_, [](const auto& state) -> const auto& { return labels_in(state); });
+}
+
+std::int64_t Object::created_at_ns() const {
+  return std::visit(overloaded{[](std::monostate) { return std::int64_t{0}; },
+                               [](const auto& state) { return std::int64_t{state->created_at_ns()}; }},
+                    state_);
+}
+
+const google::protobuf::Descriptor* state_message_of(Aggregate kind) {
+  using Type = const google::protobuf::Descriptor*;
+  return std::visit(overloaded{[](std::monostate) -> Type { return nullptr; },
+                               []<class State>(Evolve<State>) -> Type { return State::descriptor(); }},
+                    row_of(kind).evolve);
+}
+
+Object copy_as_object(Aggregate kind, const google::protobuf::Message& state) {
+  const auto copy = [&]<class State>(Evolve<State>) -> AnyState {
+    return std::make_shared<const State>(dynamic_cast<const State&>(state));
+  };
+  return {kind, std::visit(overloaded{[](std::monostate) { return AnyState{}; }, copy}, row_of(kind).evolve)};
+}
+
+}  // namespace skein
