@@ -13,6 +13,7 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 include(tools/build/settings.cmake)
 include(tools/build/quick_start.cmake)
+include(tools/build/test_sets.cmake)
 include(tools/build/libraries.cmake)
 
 enable_testing()

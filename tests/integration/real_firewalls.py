@@ -32,7 +32,7 @@ class RealFirewalls:
     """Both are switched off at first. Call close() at the end."""
 
     def __init__(self, netns: str) -> None:
-        assert os.path.isdir(UNPACKED), "no %s; run tools/install-deps test" % UNPACKED
+        assert os.path.isdir(UNPACKED), "no %s; run tools/install-deps release" % UNPACKED
         self._holder = subprocess.Popen(
             ["nsenter", "--net=/run/netns/" + netns, "unshare", "--mount", "--pid", "--fork", "--kill-child",
              "--mount-proc", "sh", "-ec", SETUP % {"from": UNPACKED}], stdin=subprocess.PIPE, stdout=subprocess.PIPE)

@@ -1,12 +1,14 @@
-# Data and programs of earlier releases, where there are some: tools/check says in SKEIN_RELEASES where.
+# Data and programs of earlier releases: tools/check says in SKEIN_RELEASES where they are.
 set(releases "$ENV{SKEIN_RELEASES}")
-if(releases AND EXISTS "${releases}/check")
-  skein_python_test(releases ${CMAKE_CURRENT_SOURCE_DIR}/releases.py "${releases}/check")
-  set_tests_properties(releases PROPERTIES TIMEOUT 900 LABELS integration)  # it starts six daemons, one after another
-  skein_python_test(release_upgrade ${PROJECT_SOURCE_DIR}/tests/support/cases.py
-                    ${CMAKE_CURRENT_SOURCE_DIR}/upgrade_test.py)
-  set_tests_properties(release_upgrade PROPERTIES TIMEOUT 300 LABELS integration)
-  skein_python_test(release_log_level ${PROJECT_SOURCE_DIR}/tests/support/cases.py
-                    ${CMAKE_CURRENT_SOURCE_DIR}/log_level_test.py)
-  set_tests_properties(release_log_level PROPERTIES TIMEOUT 300 LABELS integration)
+skein_python_test(releases ${CMAKE_CURRENT_SOURCE_DIR}/releases.py "${releases}/check")
+skein_python_test(release_upgrade ${PROJECT_SOURCE_DIR}/tests/support/cases.py
+                  ${CMAKE_CURRENT_SOURCE_DIR}/upgrade_test.py)
+skein_python_test(release_log_level ${PROJECT_SOURCE_DIR}/tests/support/cases.py
+                  ${CMAKE_CURRENT_SOURCE_DIR}/log_level_test.py)
+skein_time_limit(releases 900)  # it starts six daemons, one after another
+skein_time_limit(release_upgrade 300)
+skein_time_limit(release_log_level 300)
+set_property(TEST releases release_upgrade release_log_level APPEND PROPERTY LABELS integration)
+if(NOT releases OR NOT EXISTS "${releases}/check")
+  set_tests_properties(releases release_upgrade release_log_level PROPERTIES DISABLED ON)  # counted as skipped
 endif()

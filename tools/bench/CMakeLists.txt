@@ -1,4 +1,4 @@
-# All of these are part of the default build, so that a change which breaks one is noticed.
+# Build these by name. `tools/check --release` builds them all, so that a change which breaks one is noticed.
 
 # Every *_bench.cpp here is part of one program. Run one kind: skein_bench --benchmark_filter=View
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
@@ -31,3 +31,5 @@ foreach(tool long_log past_askers stream_followers)
   target_compile_options(${tool} PRIVATE ${skein_warnings})
   set_target_properties(${tool} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 endforeach()
+skein_release_only(skein_bench mesh_bench past_askers stream_followers)
+target_link_options(long_log PRIVATE ${skein_quick_link})

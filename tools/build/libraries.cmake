@@ -74,7 +74,8 @@ endfunction()
 
 function(skein_test_settings target)
   target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  target_compile_options(${target} PRIVATE ${skein_options} -O1)  # most of a test runs once: compile it fast
+  target_compile_options(${target} PRIVATE ${skein_options} ${skein_test_flags})
+  target_link_options(${target} PRIVATE ${skein_quick_link})
   target_compile_definitions(${target} PRIVATE SKEIN_TEST_DATA="tests/data")  # from the root
   target_link_libraries(${target} PRIVATE GTest::gtest GTest::gmock GTest::gtest_main spdlog::spdlog fmt::fmt
                         skein::protobuf nlohmann_json::nlohmann_json)
@@ -105,10 +106,11 @@ function(skein_test name)
   target_link_libraries(${name} PRIVATE ${arg_DEPS})
   skein_test_settings(${name})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
-  if(NOT arg_ROOT)
-    set_tests_properties(${name} PROPERTIES LABELS unit)
-    add_dependencies(unit_tests ${name})
+  skein_time_limit(${name} ${arg_TIMEOUT})
+  if(arg_ROOT)
+    skein_add_to_sets(${name})
+  else()
+    skein_add_to_sets(${name} UNIT)
   endif()
 endfunction()
 
@@ -117,5 +119,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)  # once: each time it runs
 # skein_python_test(NAME SCRIPT [ARGUMENTS ...]): a test written in Python; it finds the build's programs under bin/.
 function(skein_python_test name)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${ARGN})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 120 ENVIRONMENT "SKEIN_BUILD_DIR=${PROJECT_BINARY_DIR}")
+  set_tests_properties(${name} PROPERTIES ENVIRONMENT "SKEIN_BUILD_DIR=${PROJECT_BINARY_DIR}")
+  skein_time_limit(${name} 120)
+  skein_add_to_sets(${name})
 endfunction()

@@ -6,19 +6,35 @@ if(SKEIN_CCACHE)
   set(CMAKE_C_COMPILER_LAUNCHER ${SKEIN_CCACHE})
 endif()
 
+# -Og compiles faster than -O1, and also than -O0, which emits every inline function. GCC then warns of variables that
+# are initialized.
+set(skein_quick_flags -Og)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  list(APPEND skein_quick_flags -Wno-maybe-uninitialized)
+endif()
+
+# Test programs link in a fifth of the time with mold. The programs that are shipped use the default linker.
+find_program(SKEIN_MOLD mold)
+if(SKEIN_MOLD)
+  set(skein_quick_link -fuse-ld=mold)
+endif()
+
 if(SKEIN_KIND STREQUAL "release")
   set(skein_kind_flags -O2 -g1)
+  set(skein_test_flags ${skein_quick_flags} -g0)  # most of a test runs once
 elseif(SKEIN_KIND STREQUAL "debug")
   set(skein_kind_flags -O0 -g)
 elseif(SKEIN_KIND STREQUAL "asan")
-  # CAF 0.17 binds a null reference on purpose; -fno-sanitize=null keeps the rest of UBSan.
-  set(skein_kind_flags -O1 -g1 -fsanitize=address,undefined -fno-sanitize=null -fno-omit-frame-pointer)
-  list(APPEND skein_kind_flags -Wno-maybe-uninitialized)  # GCC 12 warns inside <regex> with this sanitizer
-  add_link_options(-fsanitize=address,undefined)
+  set(skein_kind_flags ${skein_quick_flags} -g1 -fsanitize=address,undefined -fno-omit-frame-pointer)
+  # CAF 0.17 binds a null reference on purpose. The other four check every use of a pointer, which takes 60 % more time
+  # to compile; AddressSanitizer finds most of what they find, and tools/fuzz has all but vptr.
+  list(APPEND skein_kind_flags -fno-sanitize=null,alignment,object-size,pointer-overflow,vptr)
+  # As a shared library beside AddressSanitizer's, UBSan's runtime ignores log_path.
+  add_link_options(-fsanitize=address,undefined -static-libasan -static-libubsan ${skein_quick_link})
 elseif(SKEIN_KIND STREQUAL "tsan")
   # GCC warns that the sanitizer ignores fences, which Asio and copy_on_write use.
-  set(skein_kind_flags -O1 -g1 -fsanitize=thread -fno-omit-frame-pointer -Wno-tsan)
-  add_link_options(-fsanitize=thread)
+  set(skein_kind_flags ${skein_quick_flags} -g1 -fsanitize=thread -fno-omit-frame-pointer -Wno-tsan)
+  add_link_options(-fsanitize=thread ${skein_quick_link})
 else()
   message(FATAL_ERROR "SKEIN_KIND is '${SKEIN_KIND}'; use release, debug, asan or tsan")
 endif()
