@@ -9,13 +9,18 @@ if(SKEIN_CLANG_FORMAT)
     ${PROJECT_SOURCE_DIR}/runtime/*.h ${PROJECT_SOURCE_DIR}/runtime/*.cpp ${PROJECT_SOURCE_DIR}/tools/*.h
     ${PROJECT_SOURCE_DIR}/tools/*.cpp ${PROJECT_SOURCE_DIR}/tests/*.h ${PROJECT_SOURCE_DIR}/tests/*.cpp)
   add_test(NAME format COMMAND ${SKEIN_CLANG_FORMAT} --dry-run -Werror ${formatted})
+else()
+  add_test(NAME format COMMAND false)
+  set_tests_properties(format PROPERTIES DISABLED ON)  # counted as skipped
 endif()
-foreach(rules docs batches input)
+foreach(rules checklists docs batches input)
   skein_python_test(rules_${rules}_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
     ${CMAKE_CURRENT_SOURCE_DIR}/rules_${rules}_test.py)
 endforeach()
 skein_python_test(kept_findings_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
   ${CMAKE_CURRENT_SOURCE_DIR}/kept_findings_test.py)
+skein_python_test(cpp_lint_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
+  ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint_test.py)
 skein_python_test(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.py ${PROJECT_SOURCE_DIR})
 skein_python_test(cpp_lint ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint.py ${PROJECT_BINARY_DIR})
 # It starts first, and runs at the lowest priority for as long as the other tests do.

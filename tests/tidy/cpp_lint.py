@@ -2,8 +2,11 @@
 """cpp_lint: runs clang-tidy, with the repository's .clang-tidy, on C++ files. usage: cpp_lint.py BUILD_TREE [FILE...]
 
 Without FILE it looks at all that older_sources.txt does not name: those are older than this check. An entry of that
-list whose file is gone is a failure, so the list only gets shorter. Several files of one target are read at once,
-because most of the time goes into the headers that they share. Findings are kept (kept_findings.py).
+list whose file is gone is a failure, so the list only gets shorter. Clang's thread-safety analysis also covers the
+older files, if they include runtime/system/mutex.h directly or through other headers.
+
+Many files are read at once, because most of the time goes into the headers that they share. Findings are kept
+(kept_findings.py).
 """
 import json
 import os
@@ -15,15 +18,24 @@ import tempfile
 import zlib
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 
 sys.dont_write_bytecode = True
 
-from kept_findings import KeptFindings
+from kept_findings import Inclusions, KeptFindings
+from rules_batches import hidden_names
 from tree import Tree
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.abspath(os.path.join(HERE, "..", ".."))
 TOGETHER = 16
+IN_ONE_RUN = 48
+MUTEX = "runtime/system/mutex.h"
+LOCK_FINDING = "clang-diagnostic-thread-safety"
+# clang-tidy refuses to run with compiler warnings alone; this check costs nothing.
+LOCKS_ONLY = "--checks=-*,%s*,bugprone-macro-repeated-side-effects" % LOCK_FINDING
+# The last one ends a run early if its files cannot be read together.
+WARNINGS = ["-Wno-everything", "-Wthread-safety", "-Wreserved-identifier", "-Wfatal-errors"]
 INCLUDE = re.compile(r'#include "(.+\.cpp)"')
 TARGET = re.compile(r"CMakeFiles/([^/]+)\.dir/")
 FINDING = re.compile(r"^(\S+?):(\d+):\d+: (?:warning|error): (.*)$", re.MULTILINE)
@@ -31,14 +43,19 @@ WITH_VALUE = ("-isystem", "-include")
 NEEDED = ("-D", "-I", "-std=")
 
 
+@dataclass
+class Run:
+    """Sources that clang-tidy reads as one."""
+    paths: list[str]
+    flags: list[str]
+    names: set[object]  # what they define that another target may define too
+
+
 def flags_of(command: str) -> list[str]:
     """What decides how the source is read."""
     words = shlex.split(command)
-    flags = [word for word in words if word.startswith(NEEDED)]
-    for at, word in enumerate(words[:-1]):
-        if word in WITH_VALUE:
-            flags += [word, words[at + 1]]
-    return flags
+    joined = [word + value for word, value in zip(words, words[1:]) if word in WITH_VALUE]
+    return [word for word in words if word.startswith(NEEDED)] + joined
 
 
 def sources(build: str) -> Iterator[tuple[str, str, list[str]]]:
@@ -58,20 +75,25 @@ def sources(build: str) -> Iterator[tuple[str, str, list[str]]]:
 
 def findings(paths: list[str], flags: list[str]) -> set[str]:
     """-> what clang-tidy says of them and of what they include, as lines. Files that cannot be read together are read
-    in halves."""
+    in two parts: the second begins with the file that failed, or in the middle if a header failed."""
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as together:
         together.write("".join('#include "%s"\n' % path for path in paths))
         together.flush()
         command = ["clang-tidy", "--quiet", "--config-file=" + os.path.join(ROOT, ".clang-tidy"), "--header-filter=.*",
-                   together.name, "--", "-w"] + flags
-        said = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False).stdout
-    if len(paths) > 1 and "clang-diagnostic-error" in said:
-        half = len(paths) // 2
-        return findings(paths[:half], flags) | findings(paths[half:], flags)
-    found = set()
-    for path, line, what in FINDING.findall(said):
-        found.add("%s:%s: %s" % (os.path.relpath(os.path.join(ROOT, path), ROOT), line, what))
-    return found
+                   *(flag for flag in flags if flag == LOCKS_ONLY), together.name, "--", *WARNINGS,
+                   *(flag for flag in flags if flag != LOCKS_ONLY)]
+        done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    said = done.stdout
+    if done.returncode != 0 and not FINDING.search(said):
+        raise RuntimeError("clang-tidy failed on %s:\n%s%s" % (" ".join(paths), said, done.stderr))
+    found = {"%s:%s: %s" % (os.path.relpath(os.path.join(ROOT, path), ROOT), line, what)
+             for path, line, what in FINDING.findall(said)
+             if path != together.name or "clang-diagnostic-error" in what}
+    if len(paths) == 1 or "clang-diagnostic-error" not in said:
+        return found
+    failed = {line.split(":")[0] for line in found if "clang-diagnostic-error" in line}
+    cut = next((at for at, path in enumerate(paths) if at > 0 and path in failed), len(paths) // 2)
+    return findings(paths[:cut], flags) | findings(paths[cut:], flags)
 
 
 def groups_of(paths: list[str]) -> Iterator[list[str]]:
@@ -86,6 +108,45 @@ def groups_of(paths: list[str]) -> Iterator[list[str]]:
         yield group
 
 
+def names_of(tree: Tree, paths: list[str]) -> set[object]:
+    names: set[object] = {name[1] for path in paths for name, _ in hidden_names(tree.text(path))}
+    return names | {"main" for path in paths if "int main(" in tree.text(path)}
+
+
+def runs_of(tree: Tree, compiled: list[tuple[str, str, list[str]]]) -> list[Run]:
+    """Joins groups of the same top folder, also of different targets, if they define no name twice."""
+    by_target: dict[tuple[str, str], tuple[list[str], list[str]]] = {}
+    for path, target, flags in compiled:
+        by_target.setdefault((path.split("/")[0], target), ([], flags))[0].append(path)
+    runs: dict[str, list[Run]] = {}
+    for (top, _), (paths, flags) in by_target.items():
+        joined = runs.setdefault(top, [])
+        for group in groups_of(paths):
+            names = names_of(tree, group)
+            run = next((run for run in joined[-2:] if len(run.paths + group) <= IN_ONE_RUN and not run.names & names),
+                       None)
+            if run is None:
+                joined.append(run := Run([], [], set()))
+            run.paths += group
+            run.flags += [flag for flag in flags if flag not in run.flags]
+            run.names |= names
+    return [run for joined in runs.values() for run in joined]
+
+
+def lint(tree: Tree, compiled: list[tuple[str, str, list[str]]], wanted: set[str], others: set[str]) -> set[str]:
+    """-> all findings in the files `wanted`, and those about locks wherever these or `others` show them."""
+    once = list({path: (path, target, flags) for path, target, flags in sorted(compiled, reverse=True)}.values())[::-1]
+    inclusions = Inclusions(tree)
+    runs = runs_of(tree, [each for each in once if each[0] in wanted])
+    for run in runs_of(tree, [each for each in once if each[0] in others and MUTEX in inclusions.of([each[0]])]):
+        runs.append(Run(run.paths, run.flags + [LOCKS_ONLY], run.names))
+    kept = KeptFindings(tree, tree.text(".clang-tidy") + " ".join(WARNINGS), findings)
+    with ThreadPoolExecutor(os.cpu_count()) as workers:
+        lines = set().union(*workers.map(lambda run: kept.of(run.paths, run.flags), runs))
+    return {line for line in lines
+            if line.split(":")[0] in wanted or "clang-diagnostic-error" in line or LOCK_FINDING in line}
+
+
 def main() -> int:
     os.nice(19)  # the tests that run beside it have time limits
     build, chosen = os.path.abspath(sys.argv[1]), sys.argv[2:]
@@ -95,17 +156,10 @@ def main() -> int:
              for path in older if not os.path.exists(os.path.join(ROOT, path))}
     tree = Tree(ROOT)
     wanted = set(chosen) or {path for path in tree.files if path.endswith((".h", ".cpp")) and path not in older}
-    by_target: dict[str, tuple[list[str], list[str]]] = {}
-    for path, target, flags in sorted(sources(build)):
-        if path in wanted:
-            by_target.setdefault(target, ([], flags))[0].append(path)
-    groups = [(group, flags) for paths, flags in by_target.values() for group in groups_of(paths)]
-    kept = KeptFindings(tree, tree.text(".clang-tidy"), findings)
-    with ThreadPoolExecutor(os.cpu_count()) as workers:
-        for lines in workers.map(lambda group: kept.of(*group), groups):
-            found |= {line for line in lines if line.split(":")[0] in wanted or "clang-diagnostic-error" in line}
+    compiled = list(sources(build))
+    found |= lint(tree, compiled, wanted, set() if chosen else older)
     print("\n".join(sorted(found)))
-    print("cpp_lint: %d files, %d findings" % (sum(len(paths) for paths, _ in groups), len(found)))
+    print("cpp_lint: %d files, %d findings" % (len(wanted & {each[0] for each in compiled}), len(found)))
     return 1 if found else 0
 
 

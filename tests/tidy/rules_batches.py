@@ -21,7 +21,7 @@ def _target(tree, path):
     return folder
 
 
-def _names(text):
+def hidden_names(text):
     """-> (what tells a definition from others, where it stands) of all in unnamed namespaces."""
     scope = "::".join(NAMED.findall(text))
     for unnamed in UNNAMED.finditer(text):
@@ -39,7 +39,7 @@ def unnamed_names(tree):
         if not path.endswith(".cpp"):
             continue
         text = tree.text(path)
-        for name, at in _names(text):
+        for name, at in hidden_names(text):
             first = seen[_target(tree, path)].setdefault(name, path)
             if first != path:
                 yield Violation(path, text.count("\n", 0, at) + 1, "unnamed-name",

@@ -1,0 +1,67 @@
+"""Tests cpp_lint.py with clang-tidy itself, on a small tree with planted faults."""
+import os
+import shutil
+import tempfile
+import unittest
+from unittest import mock
+
+import cpp_lint
+import kept_findings
+from tree import Tree
+
+FILES = {
+    "runtime/counter.h": """#pragma once
+#include "runtime/system/mutex.h"
+struct Counter {
+  skein::Mutex mutex;
+  int value GUARDED_BY(mutex) = 0;
+};
+""",
+    "runtime/older.cpp": """#include "runtime/counter.h"
+int* older_pointer = 0;
+int read_without_lock(Counter& counter) { return counter.value; }
+""",
+    "runtime/newer.cpp": """#include "runtime/counter.h"
+int* newer_pointer = 0;
+int _Reserved;
+void write_without_lock(Counter& counter) { counter.value = 1; }
+void write_with_lock(Counter& counter) {
+  const skein::MutexLock lock{counter.mutex};
+  counter.value = 1;
+}
+""",
+    "runtime/a.cpp": "namespace {\nstruct Twice {};\n}  // namespace\n",
+    "runtime/b.cpp": "namespace {\nstruct Twice {};\n}  // namespace\nint* pointer = 0;\n",
+}
+
+
+class CppLintTest(unittest.TestCase):
+    def setUp(self):
+        self.root = tempfile.mkdtemp(prefix="skein-tidy-")
+        self.addCleanup(shutil.rmtree, self.root)
+        os.makedirs(os.path.join(self.root, os.path.dirname(cpp_lint.MUTEX)))
+        for path in (cpp_lint.MUTEX, ".clang-tidy"):
+            shutil.copy(os.path.join(cpp_lint.ROOT, path), os.path.join(self.root, path))
+        for path, text in FILES.items():
+            with open(os.path.join(self.root, path), "w", encoding="utf-8") as file:
+                file.write(text)
+        self.enterContext(mock.patch.object(cpp_lint, "ROOT", self.root))
+        self.enterContext(mock.patch.object(kept_findings, "CACHE", os.path.join(self.root, "build-cache")))
+
+    def test_new_files_get_all_checks_and_older_ones_that_of_locks(self):
+        compiled = [(path, "one", ["-std=c++20", "-I" + self.root]) for path in FILES if path.endswith("er.cpp")]
+        found = cpp_lint.lint(Tree(self.root), compiled, {"runtime/newer.cpp"}, {"runtime/older.cpp"})
+        self.assertEqual(sorted((line.split(": ")[0], line.split("[")[-1].split(",")[0]) for line in found), [
+            ("runtime/newer.cpp:2", "modernize-use-nullptr"),
+            ("runtime/newer.cpp:3", "clang-diagnostic-reserved-identifier"),
+            ("runtime/newer.cpp:4", "clang-diagnostic-thread-safety-analysis"),
+            ("runtime/older.cpp:3", "clang-diagnostic-thread-safety-analysis")])
+
+    def test_files_that_do_not_compile_together_are_read_apart(self):
+        found = cpp_lint.findings(["runtime/a.cpp", "runtime/b.cpp"], ["-I" + self.root])
+        self.assertEqual([line.split(" [")[0] for line in found], ["runtime/b.cpp:4: use nullptr"])
+
+    def test_targets_are_read_together_unless_they_define_one_name_twice(self):
+        compiled = [("runtime/%s.cpp" % name, name, ["-D" + name]) for name in ("a", "b", "newer")]
+        self.assertEqual([(run.paths, run.flags) for run in cpp_lint.runs_of(Tree(self.root), compiled)], [
+            (["runtime/a.cpp", "runtime/newer.cpp"], ["-Da", "-Dnewer"]), (["runtime/b.cpp"], ["-Db"])])
