@@ -1,5 +1,7 @@
 #include "runtime/access/access_subject.h"
 
+#include <google/protobuf/reflection.h>
+
 #include <algorithm>
 
 #include "runtime/api/json/json_out.h"
@@ -15,8 +17,9 @@ void add_labels(const Labels& labels, LabelMap& into) {
 }
 
 // What lets the container do more than others.
-void add_options(const AssignedTask& task, AccessLogged& access) {
-  const nlohmann::json options = run_options(task);
+void add_options(const ContainerRecord& container, AccessLogged& access) {
+  const AssignedTask& task = *container.task;
+  const nlohmann::json& options = run_options(container);
   if (options.is_object() && options.value("Privileged", false)) access.add_options("privileged");
   for (const auto& [key, word] : {std::pair{"PidMode", "pid"}, {"IpcMode", "ipc"}, {"UTSMode", "uts"}})
     if (options.is_object() && options.value(key, std::string{}) == "host")
@@ -28,6 +31,16 @@ void add_options(const AssignedTask& task, AccessLogged& access) {
 template <class Ptr>
 void add_labels_of(const Ptr& object, LabelMap& into) {
   if (object) add_labels(object->spec().labels(), into);
+}
+
+// Adds body.spec.labels, if a command of this type has them.
+void add_labels_of_spec(const google::protobuf::Message& body, LabelMap& into) {
+  const auto* spec_field = body.GetDescriptor()->FindFieldByName("spec");
+  if (spec_field == nullptr) return;
+  const google::protobuf::Message& spec = body.GetReflection()->GetMessage(body, spec_field);
+  const auto* labels = spec.GetDescriptor()->FindFieldByName("labels");
+  for (const Label& label : spec.GetReflection()->GetRepeatedFieldRef<Label>(spec, labels))
+    into[label.key()] = label.value();
 }
 
 bool is_released(const VolumeHome& home, const ReleaseVolume& command) {
@@ -62,7 +75,7 @@ NodeAccess access_to(const ContainerRecord& container) {
   access.set_image(container.image);
   for (const Mount& mount : container.mounts)
     access.add_mounts(mount.source() + ":" + mount.target() + (mount.read_only() ? ":ro" : ""));
-  if (standalone && container.task) add_options(*container.task, access);
+  if (standalone && container.task) add_options(container, access);
   return out;
 }
 
@@ -118,60 +131,17 @@ std::string subject_name(const Command& command) {
 
 LabelMap labels_for_rules(const Command& command, const View& view) {
   LabelMap labels;
-  switch (command.body_case()) {
-    case Command::kCreateService:
-      add_labels(command.create_service().spec().labels(), labels);
-      break;
-    case Command::kUpdateService:
-      add_labels(command.update_service().spec().labels(), labels);
-      add_labels_of(view.service(command.update_service().service_id()), labels);
-      break;
-    case Command::kRemoveService:
-      add_labels_of(view.service(command.remove_service().service_id()), labels);
-      break;
-    case Command::kUpdateNode:
-      add_labels(command.update_node().spec().labels(), labels);
-      add_labels_of(view.node(command.update_node().node_id()), labels);
-      break;
-    case Command::kReadmitNode:
-      add_labels_of(view.node(command.readmit_node().node_id()), labels);
-      break;
-    case Command::kReleaseVolume:
-      for (const VolumeHome& home : view.cluster() ? view.cluster()->volumes() : Cluster::default_instance().volumes())
-        if (is_released(home, command.release_volume())) add_labels_of(view.service_named(home.service()), labels);
-      break;
-    case Command::kRemoveNode:
-      add_labels_of(view.node(command.remove_node().node_id()), labels);
-      break;
-    case Command::kCreateNetwork:
-      add_labels(command.create_network().spec().labels(), labels);
-      break;
-    case Command::kRemoveNetwork:
-      add_labels_of(view.network(command.remove_network().network_id()), labels);
-      break;
-    case Command::kCreateSecret:
-      add_labels(command.create_secret().spec().labels(), labels);
-      break;
-    case Command::kRelabelSecret:
-      add_labels(command.relabel_secret().spec().labels(), labels);
-      add_labels_of(view.secret(command.relabel_secret().secret_id()), labels);
-      break;
-    case Command::kRemoveSecret:
-      add_labels_of(view.secret(command.remove_secret().secret_id()), labels);
-      break;
-    case Command::kCreateConfig:
-      add_labels(command.create_config().spec().labels(), labels);
-      break;
-    case Command::kRelabelConfig:
-      add_labels(command.relabel_config().spec().labels(), labels);
-      add_labels_of(view.config(command.relabel_config().config_id()), labels);
-      break;
-    case Command::kRemoveConfig:
-      add_labels_of(view.config(command.remove_config().config_id()), labels);
-      break;
-    default:
-      break;
-  }
+  if (command.has_release_volume() && view.cluster())
+    for (const VolumeHome& home : view.cluster()->volumes())
+      if (is_released(home, command.release_volume())) add_labels_of(view.service_named(home.service()), labels);
+  const AggregateRow& row = row_of(aggregate_of(command));
+  if (!row.has_table()) return labels;
+  const google::protobuf::Message& body =
+      Command::GetReflection()->GetMessage(command, Command::descriptor()->FindFieldByNumber(command.body_case()));
+  add_labels_of_spec(body, labels);
+  if (const auto* id = body.GetDescriptor()->FindFieldByName(std::string{row.name} + "_id"))
+    if (const Object object = view.object(row.kind, body.GetReflection()->GetString(body, id)))
+      add_labels(object.labels(), labels);
   return labels;
 }
 

@@ -15,11 +15,6 @@ constexpr std::array kNames{"barnacle", "brant",  "canada",  "cardinal", "dunlin
                             "mallard",  "merlin", "osprey",  "petrel",   "pintail", "plover", "puffin", "redshank",
                             "ruff",     "scoter", "smew",    "snipe",    "stork",   "swan",   "tern",   "whimbrel"};
 
-std::string draw(const ApiContext& context) {
-  const std::lock_guard lock{context.rng_mutex};
-  return random_service_name(context.rng);
-}
-
 }  // namespace
 
 std::string random_service_name(Rng& rng) {
@@ -31,8 +26,8 @@ std::string random_service_name(const ApiContext& context, Gateway& gateway) {
   const auto taken = [&](const std::string& name) {
     return read(gateway, [&](const View& view) { return view.service_named(name) != nullptr; });
   };
-  std::string name = draw(context);
-  for (int tries = 0; tries < 8 && taken(name); ++tries) name = draw(context);
+  std::string name = random_service_name(context.rng);
+  for (int tries = 0; tries < 8 && taken(name); ++tries) name = random_service_name(context.rng);
   while (taken(name)) name += context.random_id().substr(0, 3);
   return name;
 }

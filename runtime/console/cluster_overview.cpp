@@ -7,7 +7,7 @@
 
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/event_words.h"
-#include "runtime/api/live_nodes.h"
+#include "runtime/query/live_nodes.h"
 
 namespace skein {
 namespace {
@@ -23,8 +23,8 @@ void add_rest(const View& view, ClusterOverview& overview) {
   overview.nodes = view.nodes();
   overview.services = view.services();
   overview.networks = view.networks();
-  overview.secrets = view.secrets();
-  overview.configs = view.configs();
+  for (const AggregateRow& row : aggregate_rows())
+    if (row.generic) overview.objects[row.kind] = view.objects(row.kind);
 }
 
 void add_tasks(const View& view, ClusterOverview& overview, std::size_t first, std::size_t end) {
@@ -92,11 +92,10 @@ Json network_json(const Network& network) {
   return out;
 }
 
-Json files_json(const std::vector<FilePtr>& files) {
+Json objects_json(const std::vector<Object>& objects) {
   Json out = Json::array();
-  for (const FilePtr& file : files)
-    out.push_back(
-        Json{{"id", file->id()}, {"name", file->spec().name()}, {"created", time_json(file->created_at_ns())}});
+  for (const Object& each : objects)
+    out.push_back(Json{{"id", each.id()}, {"name", each.name()}, {"created", time_json(each.created_at_ns())}});
   return out;
 }
 
@@ -169,8 +168,10 @@ Json overview_to_json(const ClusterOverview& overview) {
     services.push_back(service_json(*overview.services[i], overview.counts[i]));
   Json& networks = out["networks"] = Json::array();
   for (const NetworkPtr& network : overview.networks) networks.push_back(network_json(*network));
-  out["secrets"] = files_json(overview.secrets);
-  out["configs"] = files_json(overview.configs);
+  for (const auto& [kind, objects] : overview.objects) {
+    out[row_of(kind).plural] = objects_json(objects);
+    out["lists"].push_back(row_of(kind).plural);
+  }
   const Places nodes_by_id = places_of(overview.nodes);
   Json::array_t tasks;
   tasks.reserve(4 * overview.tasks.size());

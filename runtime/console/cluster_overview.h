@@ -4,6 +4,7 @@
 // Tasks that have ended and have been replaced are left out: there are several for each one that runs.
 // Pure; any thread.
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,7 +26,7 @@ struct ClusterOverview {
   std::vector<ServiceCounts> counts;  // by index in `services`
   std::vector<ShownTask> tasks;
   std::vector<NetworkPtr> networks;
-  std::vector<FilePtr> secrets, configs;
+  std::map<Aggregate, std::vector<Object>> objects;  // of the generic kinds
 };
 
 // overview_of() reads one moment. overview_now() reads the current state in several short steps, so as not to block the

@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <system_error>
-#include <thread>
 #include <utility>
 
 #include "events/store/hidden_values.h"
@@ -31,7 +30,6 @@ using GatewayPtr = std::shared_ptr<Gateway>;
 
 constexpr std::chrono::seconds kChangeWait{25};  // shorter than the timeouts of proxies
 constexpr std::chrono::milliseconds kLookEvery{250};
-constexpr std::chrono::milliseconds kGather{200};  // collects changes, which come in groups
 constexpr std::size_t kEventsMax = 500;
 constexpr std::size_t kSpansDefault = 120;
 
@@ -84,15 +82,7 @@ Result<Json> overview(Gateway& gateway, const Request& request) {
   return out;
 }
 
-// A task and the objects that give it its name. Pointers, so that the View is not locked while JSON is written.
-struct NamedTask {
-  TaskPtr task;
-  SpecPtr spec;
-  NodePtr node;
-  ServicePtr service;
-};
-
-Json task_json(const NamedTask& named) {
+Json task_json(const JoinedTask& named) {
   const Task& task = *named.task;
   const TaskStatus& status = task.status();
   Json out{{"id", task.id()},
@@ -115,18 +105,17 @@ Json task_json(const NamedTask& named) {
 // The tasks of one service or one node, newest first.
 Result<Json> tasks(Gateway& gateway, const Request& request) {
   const Query& query = request.target.query;
-  std::vector<NamedTask> found;
+  std::vector<JoinedTask> found;
   auto looked = look_at(gateway, request, [&](const View& view) -> Result<Json> {
     const std::vector<TaskPtr> all =
         query.has("service") ? view.tasks_of_service(query.get("service")) : view.tasks_on_node(query.get("node"));
-    for (const TaskPtr& task : all)
-      found.push_back({task, view.spec_of(*task), view.node(task->node_id()), view.service(task->service_id())});
+    for (const TaskPtr& task : all) found.push_back(join_task(view, task));
     return Json{};
   });
   if (!looked) return looked;
-  std::ranges::sort(found, std::greater{}, [](const NamedTask& each) { return each.task->created_at_ns(); });
+  std::ranges::sort(found, std::greater{}, [](const JoinedTask& each) { return each.task->created_at_ns(); });
   Json out = Json::array();
-  for (const NamedTask& each : found) out.push_back(task_json(each));
+  for (const JoinedTask& each : found) out.push_back(task_json(each));
   return out;
 }
 
@@ -239,7 +228,6 @@ Result<Response> changes(const GatewayPtr& gateway, const Request& request) {
       if (!records) return records.refusal();
       changed = !records->empty();
     }
-    if (changed) std::this_thread::sleep_for(kGather);
     out.write(dump(Json{{"changed", changed}}));
     return {};
   };

@@ -6,6 +6,7 @@
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
 #include "runtime/control/record_filter.h"
+#include "runtime/query/joins.h"
 
 namespace skein {
 namespace {
@@ -14,53 +15,10 @@ constexpr std::uint64_t kChunk = 1'024;
 constexpr std::uint64_t kLookedAtMax = 64 * kChunk;
 constexpr std::chrono::milliseconds kNoWait{0};
 
-std::string task_label(const View& view, const std::string& id) {
-  const TaskPtr task = view.task(id);
-  const ServicePtr service = task ? view.service(task->service_id()) : nullptr;
-  if (!service) return {};
-  const NodePtr node = view.node(task->node_id());
-  const std::string place = task->slot() != 0 ? std::to_string(task->slot())
-                            : node            ? node->description().hostname()
-                                              : "";
-  return service->spec().name() + "." + place;
-}
-
-std::string name_in(const View& view, const Event& event) {
-  const std::string& id = event.id();
-  switch (aggregate_of(event)) {
-    case Aggregate::node:
-      if (const auto found = view.node(id)) return found->description().hostname();
-      return {};
-    case Aggregate::service:
-      if (const auto found = view.service(id)) return found->spec().name();
-      return {};
-    case Aggregate::task:
-      return task_label(view, id);
-    case Aggregate::network:
-      if (const auto found = view.network(id)) return found->spec().name();
-      return {};
-    case Aggregate::secret:
-      if (const auto found = view.secret(id)) return found->spec().name();
-      return {};
-    case Aggregate::config:
-      if (const auto found = view.config(id)) return found->spec().name();
-      return {};
-    default:
-      return {};
-  }
-}
-
+// The kinds for which the page has details to link to.
 const char* kind_of(const Event& event) {
-  switch (aggregate_of(event)) {
-    case Aggregate::node:
-      return "node";
-    case Aggregate::service:
-      return "service";
-    case Aggregate::task:
-      return "task";
-    default:
-      return "";
-  }
+  const Aggregate kind = aggregate_of(event);
+  return kind == Aggregate::node || kind == Aggregate::service || kind == Aggregate::task ? aggregate_name(kind) : "";
 }
 
 // The records in [first, end) that pass the filter, oldest first.
@@ -127,7 +85,7 @@ Result<Page> read_page(Gateway& gateway, const EventQuestion& question, std::uin
 void add_names(const Record& record, const View& view, EventNames& names) {
   for (const Event& event : record.events())
     if (event.body_case() != Event::BODY_NOT_SET && !names.contains(event.id()))
-      names.emplace(event.id(), name_in(view, event));
+      names.emplace(event.id(), name_for_people(view, aggregate_of(event), event.id()));
 }
 
 Json record_to_json(const Record& record, const EventNames& names) {

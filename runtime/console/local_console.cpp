@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <chrono>
-#include <thread>
 #include <utility>
 
 #include "events/base/ids.h"
@@ -14,17 +13,8 @@
 namespace skein {
 namespace {
 
-constexpr std::chrono::milliseconds kAskerEvery{200};  // how often to check that the client is still connected
-
-// The value of one cookie in the header "a=1; b=2"; empty: it is missing.
-std::string cookie_of(const Request& request, const std::string& name) {
-  const std::string all = "; " + request.header("Cookie") + ";";
-  const std::string before = "; " + name + "=";
-  const std::size_t at = all.find(before);
-  if (at == std::string::npos) return {};
-  const std::size_t value = at + before.size();
-  return all.substr(value, all.find(';', value) - value);
-}
+constexpr int kNoDescriptor = -1;
+constexpr std::chrono::milliseconds kNoLimit{-1};
 
 }  // namespace
 
@@ -36,7 +26,7 @@ Answer with_key(Answer answer, const std::string& key, const std::string& cookie
                           {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; SameSite=Strict", cookie, key)}};
       return response;
     }
-    if (cookie_of(request, cookie) == key) return answer(request);
+    if (request.cookie(cookie) == key) return answer(request);
     return error_response(403, "open the whole address that `skein console` printed: it contains a key");
   };
 }
@@ -69,7 +59,7 @@ Result<void> LocalConsole::serve(OutStream& asker, const Peer& user) const {
   server.accept_on(*listening);
   const Json told{{"url", fmt::format("http://127.0.0.1:{}/?key={}", *port, key)}};
   if (!asker.write(dump(told) + "\n")) return {};
-  while (!asker.gone()) std::this_thread::sleep_for(kAskerEvery);
+  while (!asker.gone()) asker.wait(kNoDescriptor, kNoLimit);
   return {};
 }
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "runtime/query/answer_objects.h"
+
 namespace skein {
 
 void AnswerPages::grew(std::size_t bytes) {
@@ -28,7 +30,11 @@ void AnswerPages::write(const QueryResult& result) {
   copy(result.services, [this] { return page_.mutable_services(); });
   copy(result.specs, [this] { return page_.mutable_specs(); });
   copy(result.networks, [this] { return page_.mutable_networks(); });
-  copy(result.files, [this] { return page_.mutable_files(); });
+  for (const Object& object : result.objects) {
+    if (gone_) return;
+    add_object(page_, object);
+    grew(object.message().ByteSizeLong());
+  }
   copy(result.tasks, [this] { return page_.mutable_tasks(); });
   for (const control::ServiceCounts& counts : result.counts) {
     *page_.add_counts() = counts;

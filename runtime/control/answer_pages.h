@@ -6,7 +6,7 @@
 #include <string>
 
 #include "events/proto/control.pb.h"
-#include "runtime/control/query_result.h"
+#include "runtime/query/query_result.h"
 
 namespace skein {
 

@@ -11,8 +11,7 @@
 //                                        .gateway = [&] { return node.gateway(); },   // nullptr: not a manager
 //                                        .node = node_control, .containers = directory, .http = http, .rng = rng});
 //   ... (*control)->stop(); then http.stop();
-// The options outlive the server. `rng` is used under a lock of the server's own; it must not be shared with others
-// unless it can be called by several threads at once (SystemRng can).
+// The options outlive the server. Several threads use `rng` at once, which SystemRng allows.
 //
 // Bounds: messages to us 8 MiB, 256 calls at once (RESOURCE_EXHAUSTED beyond). stop() ends streams (UNAVAILABLE "the
 // daemon is stopping"), waits two seconds for calls, then cancels them. Errors: fault, "control socket <path>: <why>".
@@ -30,6 +29,7 @@ namespace skein {
 class ContainerDirectory;
 class Gateway;
 class HttpServer;
+class LocalNetworks;
 class LogAudit;
 class NodeControl;
 class Rng;
@@ -40,6 +40,7 @@ class ControlServer {
     std::string path;
     std::function<std::shared_ptr<Gateway>()> gateway;
     NodeControl& node;
+    const LocalNetworks& networks;
     const ContainerDirectory& containers;
     HttpServer& http;
     Rng& rng;  // makes command ids and names of services that were given none

@@ -2,29 +2,32 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "actors/ports/refused_outcome.h"
 #include "events/base/ids.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
 #include "events/store/log_level.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/command_checks.h"
-#include "runtime/api/live_nodes.h"
 #include "runtime/api/random_name.h"
 #include "runtime/control/answer_pages.h"
 #include "runtime/control/control_operations.h"
 #include "runtime/control/follower_count.h"
 #include "runtime/control/log_reports.h"
 #include "runtime/control/node_state.h"
-#include "runtime/control/query_result.h"
 #include "runtime/control/record_stream.h"
 #include "runtime/control/task_logs.h"
 #include "runtime/control/why.h"
 #include "runtime/grpc/status.h"
 #include "runtime/grpc/unary_call.h"
+#include "runtime/query/live_nodes.h"
+#include "runtime/query/network_filter.h"
+#include "runtime/query/query_result.h"
 
 namespace skein {
 namespace {
@@ -65,23 +68,25 @@ Result<QueryResult> result_of(Gateway& gateway, const control::Question& typed) 
   return result;
 }
 
-bool is_called(const LocalNetwork& network, const std::string& typed) {
-  return typed == network.name || (typed.size() >= 4 && network.id.starts_with(typed));
-}
-
-// The machine's own networks, those named or all. A name that one of them has is not missing.
-std::vector<LocalNetwork> local_networks_of(const NodeControl& node, const control::Question& question,
+// The node's own networks: those named, or all. A name that one of them has is not missing.
+std::vector<LocalNetwork> local_networks_of(const LocalNetworks& networks, const control::Question& question,
                                             QueryResult& result) {
-  std::vector<LocalNetwork> out;
-  if (question.kind() != control::NETWORKS || question.has_at()) return out;
-  for (LocalNetwork& network : node.local_networks()) {
-    const auto wanted = [&](const std::string& typed) { return is_called(network, typed); };
-    const auto& typed = question.typed();
-    if (!typed.empty() && std::none_of(typed.begin(), typed.end(), wanted)) continue;
-    std::erase_if(result.missing, [&](const control::Missing& each) { return wanted(each.typed()); });
-    out.push_back(std::move(network));
+  if (question.kind() != control::NETWORKS || question.has_at()) return {};
+  std::vector<LocalNetwork> locals = networks.local_networks();
+  if (question.typed().empty()) return locals;
+  std::vector<NetworkSummary> all;
+  all.reserve(locals.size() + result.networks.size());
+  for (const LocalNetwork& each : locals) all.push_back({each.id, each.name, each.driver, "local", {}});
+  for (const NetworkPtr& each : result.networks) all.push_back(summary_of(*each));
+  std::set<std::string> named;
+  for (const std::string& typed : question.typed()) {
+    const auto found = find_network(all, typed);
+    if (!found || found->scope != "local") continue;
+    named.insert(found->id);
+    std::erase_if(result.missing, [&](const control::Missing& each) { return each.typed() == typed; });
   }
-  return out;
+  std::erase_if(locals, [&](const LocalNetwork& each) { return !named.contains(each.id); });
+  return locals;
 }
 
 Refusal no_manager(const LocalState& state) {
@@ -94,14 +99,6 @@ Refusal no_manager(const LocalState& state) {
   return {Errc::unavailable,
           "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run "
           "this command on a manager node or promote the current node to a manager."};
-}
-
-Outcome refused(const Command& command, const Refusal& why) {
-  Outcome outcome;
-  outcome.set_command_id(command.id());
-  outcome.set_code(static_cast<std::uint32_t>(why.code));
-  outcome.set_text(why.text);
-  return outcome;
 }
 
 template <class Message>
@@ -171,7 +168,6 @@ grpc::Status ControlService::end_of_stream(const Result<void>& done, const std::
 
 // What a command lacks and its sender may leave to the edge.
 Command ControlService::complete(Gateway& gateway, Command command) {
-  const std::lock_guard lock{ports_.rng_mutex};
   if (command.id().empty()) command.set_id(random_id(ports_.rng));
   if (!command.has_create_service() || !command.create_service().spec().name().empty()) return command;
   std::string name;
@@ -187,7 +183,7 @@ Command ControlService::complete(Gateway& gateway, Command command) {
 void ControlService::submit(Gateway& gateway, const Caller& caller, Command command,
                             std::function<void(const Outcome&)> reply) {
   if (action_of(command).empty())
-    return reply(refused(command, {Errc::invalid, "this command cannot be given from here"}));
+    return reply(refused(command.id(), {Errc::invalid, "this command cannot be given from here"}));
   if (ports_.on_answer) {
     auto kept = std::make_shared<const Command>(command);
     reply = [this, caller, kept, answer = std::move(reply)](const Outcome& outcome) {
@@ -195,8 +191,8 @@ void ControlService::submit(Gateway& gateway, const Caller& caller, Command comm
       answer(outcome);
     };
   }
-  if (Result<void> may = admit_command(ports_.checks, ports_.node, caller, command, gateway); !may)
-    return reply(refused(command, may.refusal()));
+  if (Result<void> may = admit_command(ports_.checks, ports_.networks, caller, command, gateway); !may)
+    return reply(refused(command.id(), may.refusal()));
   gateway.submit_then(complete(gateway, std::move(command)), caller, std::move(reply));
 }
 
@@ -206,7 +202,7 @@ Result<ControlService::Submit> ControlService::submitter(const grpc::ServerConte
   if (!ports_.gateway()) return no_manager(ports_.node.state());
   return Submit{[this, caller = *caller](Command command, const std::function<void(const Outcome&)>& reply) {
     if (const auto gateway = ports_.gateway()) return submit(*gateway, caller, std::move(command), reply);
-    reply(refused(command, no_manager(ports_.node.state())));
+    reply(refused(command.id(), no_manager(ports_.node.state())));
   }};
 }
 
@@ -214,7 +210,7 @@ Result<void> ControlService::answer(Gateway& gateway, const control::Question& q
                                     grpc::ServerWriter<control::Answer>& out) {
   auto result = result_of(gateway, question);
   if (!result) return result.refusal();
-  const std::vector<LocalNetwork> locals = local_networks_of(ports_.node, question, *result);
+  const std::vector<LocalNetwork> locals = local_networks_of(ports_.networks, question, *result);
   control::Answer first;
   first.set_index(result->index.value());
   first.set_at_ns(result->time.ns);
@@ -224,10 +220,10 @@ Result<void> ControlService::answer(Gateway& gateway, const control::Question& q
   pages.write(*result);
   for (const LocalNetwork& network : locals) pages.write_local(local_network_of(network));
   if (question.kind() == control::CONFIGS && question.with_data())
-    for (const FilePtr& config : result->files) {
-      auto data = gateway.payload(config->spec().payload());
+    for (const Object& config : result->objects) {
+      auto data = gateway.payload(config.as<File>()->spec().payload());
       if (!data) return data.refusal();
-      pages.write_data(config->id(), std::move(*data));
+      pages.write_data(config.id(), std::move(*data));
     }
   pages.finish();
   return {};

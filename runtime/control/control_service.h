@@ -8,7 +8,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 
 #include "actors/ports/gateway.h"
 #include "actors/ports/log_audit.h"
@@ -17,22 +16,23 @@
 #include "runtime/api/access_checks.h"
 #include "runtime/api/node_control.h"
 #include "runtime/containers/container_directory.h"
+#include "runtime/containers/local_networks.h"
 #include "runtime/control/principals.h"
 
 namespace skein {
 
 // Commands are answered by SubmitCall and SubmitStream, so that many wait without a thread each.
-using ControlCalls =
+using AsyncControlService =
     control::Control::WithAsyncMethod_Submit<control::Control::WithAsyncMethod_SubmitMany<control::Control::Service>>;
 
-class ControlService final : public ControlCalls {
+class ControlService final : public AsyncControlService {
  public:
   struct Ports {
     std::function<std::shared_ptr<Gateway>()> gateway;
     NodeControl& node;
+    const LocalNetworks& networks;
     const ContainerDirectory& containers;
     Rng& rng;
-    std::mutex& rng_mutex;
     const Principals& principals;
     std::function<std::shared_ptr<LogAudit>()> audit = {};
     AccessChecks checks = {};

@@ -53,11 +53,9 @@ std::vector<Term32> type_terms(const std::string& pattern) {
 }
 
 std::vector<Term32> aggregate_terms(const std::string& name) {
-  std::vector<Term32> terms;
-  for (int kind = 0; kind <= static_cast<int>(Aggregate::config); ++kind)
-    if (name == aggregate_name(static_cast<Aggregate>(kind)))
-      terms.push_back(aggregate_term(static_cast<Aggregate>(kind)));
-  return terms;
+  const AggregateRow* row = aggregate_named(name);
+  if (row == nullptr) return {};
+  return {aggregate_term(row->kind)};
 }
 
 std::vector<Term32> terms_for(const std::string& key, const std::string& value) {
@@ -70,11 +68,6 @@ std::vector<Term32> terms_for(const std::string& key, const std::string& value) 
 }
 
 }  // namespace
-
-const char* aggregate_name(Aggregate kind) {
-  constexpr std::array kNames{"log", "cluster", "node", "service", "task", "network", "secret", "config"};
-  return kNames.at(static_cast<std::size_t>(kind));
-}
 
 TermQuery RecordFilter::terms() const {
   TermQuery query;

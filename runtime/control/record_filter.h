@@ -2,7 +2,7 @@
 //
 // Filters are "key=value": values of one key are alternatives, keys must all hold. Keys:
 //   type       "TaskObserved"; a trailing * takes what begins so ("Task*")
-//   aggregate  log, cluster, node, service, task, network, secret, config
+//   aggregate  the name of a kind in events/views/aggregates.cpp: log, cluster, node, service ...
 //   id         of the aggregate;  principal, via, command, kind, reason: of the record's origin (record_json.h)
 //   service    id, unique-enough prefix (4 digits or more) or name: events of the service and of its tasks
 //   node       id, prefix or hostname: events of the node and of the tasks that were given to it
@@ -22,8 +22,6 @@
 #include "events/views/view.h"
 
 namespace skein {
-
-const char* aggregate_name(Aggregate kind);  // "service"
 
 class RecordFilter {
  public:

@@ -14,7 +14,7 @@ namespace {
 struct Numbers {
   std::map<std::string, std::size_t> nodes;       // by state
   std::map<std::string_view, std::size_t> tasks;  // by observed state
-  std::size_t services = 0, networks = 0, secrets = 0, configs = 0;
+  std::map<Aggregate, std::size_t> objects;       // of the kinds that have names
   std::uint64_t index = 0;
 };
 
@@ -27,10 +27,8 @@ Numbers count(const View& view) {
   Numbers numbers;
   for (const NodePtr& node : view.nodes()) ++numbers.nodes[name_of_state(node->status().state())];
   for (const TaskPtr& task : view.tasks()) ++numbers.tasks[task_state_name(task->status().state())];
-  numbers.services = view.services().size();
-  numbers.networks = view.networks().size();
-  numbers.secrets = view.secrets().size();
-  numbers.configs = view.configs().size();
+  for (const AggregateRow& row : aggregate_rows())
+    if (row.is_named()) numbers.objects[row.kind] = view.count(row.kind);
   numbers.index = view.index().value();
   return numbers;
 }
@@ -57,10 +55,8 @@ std::string metrics_text(Gateway* gateway) {
   gauge(out, "swarm_manager_leader", "Whether this manager is the leader", gateway->is_leader() ? 1 : 0);
   gauge_by_state(out, "swarm_manager_nodes", "Nodes by state", numbers.nodes);
   gauge_by_state(out, "swarm_manager_tasks_total", "Tasks by observed state", numbers.tasks);
-  gauge(out, "swarm_manager_services_total", "Services", numbers.services);
-  gauge(out, "swarm_manager_networks_total", "Networks of the cluster", numbers.networks);
-  gauge(out, "swarm_manager_secrets_total", "Secrets", numbers.secrets);
-  gauge(out, "swarm_manager_configs_total", "Configs", numbers.configs);
+  for (const auto& [kind, objects] : numbers.objects)
+    gauge(out, fmt::format("swarm_manager_{}_total", row_of(kind).plural), row_of(kind).title, objects);
   gauge(out, "skein_log_index", "Index of the last record applied to the state", numbers.index);
   return out;
 }

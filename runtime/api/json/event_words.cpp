@@ -6,6 +6,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/clock.h"
+#include "events/views/aggregates.h"
 #include "runtime/api/json/enum_names.h"
 
 namespace skein {
@@ -166,16 +167,12 @@ std::string other_text(const Event& event) {
       return "the time was " + rfc3339(WallTime{event.clock_stepped().from_ns()});
     case Event::kTermStarted:
       return "leader " + short_id(event.term_started().leader());
-    case Event::kNetworkCreated:
-      return event.network_created().spec().name();
-    case Event::kSecretCreated:
-      return event.secret_created().spec().name();
-    case Event::kConfigCreated:
-      return event.config_created().spec().name();
     case Event::kMembershipChanged:
       return fmt::format("{} managers", event.membership_changed().peers_size());
-    default:
-      return "";
+    default: {
+      const std::string* name = created_name(event);
+      return name != nullptr ? *name : "";
+    }
   }
 }
 

@@ -26,38 +26,7 @@ Json update_status_to_json(const UpdateStatus& status) {
   return out;
 }
 
-// Global services and jobs want what their tasks are wished to do: to run, or to complete, as long as they have not.
-bool is_desired(const TaskProgress& task) {
-  return task.desired == TASK_RUNNING || (task.desired == TASK_COMPLETE && task.state != TASK_COMPLETE);
-}
-
-bool is_running(const View& view, const TaskProgress& task) {
-  if (task.state != TASK_RUNNING) return false;
-  const NodePtr node = view.node(task.node_id);
-  return !node || node->status().state() != NodeStatus::DOWN;
-}
-
-std::uint64_t desired_of(const ServiceSpec& spec, std::uint64_t desired_tasks) {
-  if (spec.has_replicated()) return spec.replicated().replicas();
-  if (spec.has_replicated_job()) return spec.replicated_job().max_concurrent();
-  return desired_tasks;
-}
-
 }  // namespace
-
-ServiceCounts count_tasks(const View& view, const Service& service) {
-  const bool job = service::is_job(service.spec());
-  ServiceCounts counts;
-  std::uint64_t desired_tasks = 0;
-  for (const TaskProgress& task : view.progress_in_service(service.id())) {
-    if (job && task.job_iteration != service.job_status().iteration()) continue;
-    if (is_running(view, task)) ++counts.running;
-    if (job && task.state == TASK_COMPLETE) ++counts.completed;
-    if (is_desired(task)) ++desired_tasks;
-  }
-  counts.desired = desired_of(service.spec(), desired_tasks);
-  return counts;
-}
 
 Json service_to_json(const Service& service, const ServiceShow& show) {
   Json out = object_head(service);

@@ -32,19 +32,6 @@ Json attachments_to_json(const JoinedTask& joined) {
 
 }  // namespace
 
-JoinedTask join_task(const View& view, TaskPtr task) {
-  JoinedTask joined{std::move(task), nullptr, {}};
-  joined.spec = view.spec_of(*joined.task);
-  for (const TaskNetwork& attached : joined.task->networks())
-    if (auto network = view.network(attached.network_id())) joined.networks.push_back(std::move(network));
-  return joined;
-}
-
-std::string task_name(const Task& task, const std::string& service_name) {
-  const std::string place = task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
-  return service_name + "." + place + "." + task.id();
-}
-
 Json task_to_json(const JoinedTask& joined) {
   const Task& task = *joined.task;
   Json out = object_head(task);

@@ -1,7 +1,7 @@
-#include "runtime/api/filters.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/query/object_filter.h"
 
 namespace skein {
 namespace {
@@ -9,12 +9,11 @@ namespace {
 // Secrets and configs differ in their words, their commands and in whether data is shown.
 struct Kind {
   bool secret;
-  std::vector<FilePtr> (View::*all)() const;
-  Result<FilePtr> (View::*find)(std::string_view) const;
+  Aggregate aggregate;
 };
 
-constexpr Kind kSecrets{true, &View::secrets, &View::find_secret};
-constexpr Kind kConfigs{false, &View::configs, &View::find_config};
+constexpr Kind kSecrets{true, Aggregate::secret};
+constexpr Kind kConfigs{false, Aggregate::config};
 
 Json named_driver(const std::string& name, const Labels& options) {
   Json out{{"Name", name}};
@@ -74,15 +73,11 @@ template <const Kind& kind>
 Result<Response> list_files(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
-  auto filters = Filters::parse(request.target.query.get("filters"), {"id", "label", "name", "names"});
-  if (!filters) return filters.refusal();
+  const auto filter = ObjectFilter::parse(kind.aggregate, request.target.query.get("filters"));
+  if (!filter) return filter.refusal();
   Json out = Json::array();
-  for (const FilePtr& file : read(**gateway, [&](const View& view) { return (view.*kind.all)(); })) {
-    const FileSpec& spec = file->spec();
-    if (!filters->prefix("id", file->id()) || !filters->prefix("name", spec.name()) ||
-        !filters->exact("names", spec.name()) || !filters->labels("label", spec.labels()))
-      continue;
-    auto shown = show(kind, **gateway, *file);
+  for (const Object& file : read(**gateway, [&](const View& view) { return filter->select(view); })) {
+    auto shown = show(kind, **gateway, *file.as<File>());
     if (!shown) return shown.refusal();
     out.push_back(std::move(*shown));
   }
@@ -90,7 +85,9 @@ Result<Response> list_files(const ApiContext& context, const Request& request) {
 }
 
 Result<FilePtr> find(const Kind& kind, Gateway& gateway, const Request& request) {
-  return read(gateway, [&](const View& view) { return (view.*kind.find)(request.capture("id")); });
+  const auto found = read(gateway, [&](const View& view) { return view.find(kind.aggregate, request.capture("id")); });
+  if (!found) return found.refusal();
+  return found->as<File>();
 }
 
 template <const Kind& kind>

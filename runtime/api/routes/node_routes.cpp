@@ -1,40 +1,22 @@
-#include "runtime/api/filters.h"
-#include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/node_json.h"
-#include "runtime/api/live_nodes.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/query/live_nodes.h"
+#include "runtime/query/object_filter.h"
 
 namespace skein {
 namespace {
 
-Result<void> check_words(const Filters& filters) {
-  for (const std::string& role : filters.values("role"))
-    if (role != "worker" && role != "manager") return Refusal{Errc::invalid, "Invalid role filter: '" + role + "'"};
-  for (const std::string& membership : filters.values("membership"))
-    if (membership != "accepted" && membership != "pending")
-      return Refusal{Errc::invalid, "Invalid membership filter: '" + membership + "'"};
-  return {};
-}
-
-bool wanted(const Filters& filters, const Node& node) {
-  return filters.prefix("id", node.id()) && filters.prefix("name", node.description().hostname()) &&
-         filters.labels("label", node.description().engine_labels()) &&
-         filters.labels("node.label", node.spec().labels()) && filters.exact("role", name_of(node.spec().role())) &&
-         filters.exact("membership", "accepted");  // every node in the log has been
-}
-
 Result<Response> list_nodes(const ApiContext& context, const Request& request) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
-  auto filters =
-      Filters::parse(request.target.query.get("filters"), {"id", "label", "node.label", "membership", "name", "role"});
-  if (!filters) return filters.refusal();
-  if (auto words = check_words(*filters); !words) return words.refusal();
+  const auto filter = ObjectFilter::parse(Aggregate::node, request.target.query.get("filters"));
+  if (!filter) return filter.refusal();
+  std::vector<NodePtr> nodes;
+  for (const Object& each : read(**gateway, [&](const View& view) { return filter->select(view); }))
+    nodes.push_back(each.as<Node>());
   const std::string leader = (*gateway)->leader_id();
   Json out = Json::array();
-  const std::vector<NodePtr> nodes = read(**gateway, [](const View& view) { return view.nodes(); });
-  for (const NodePtr& node : with_reachability(nodes, **gateway))
-    if (wanted(*filters, *node)) out.push_back(node_to_json(*node, leader));
+  for (const NodePtr& node : with_reachability(std::move(nodes), **gateway)) out.push_back(node_to_json(*node, leader));
   return json_response(out);
 }
 

@@ -1,12 +1,12 @@
 #include "events/domain/service.h"
 #include "runtime/api/api_version.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/json/service_spec_json.h"
 #include "runtime/api/json/service_support.h"
 #include "runtime/api/random_name.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/query/object_filter.h"
 
 namespace skein {
 namespace {
@@ -16,31 +16,11 @@ struct CountedService {
   ServiceCounts counts;
 };
 
-std::string_view mode_name(const ServiceSpec& spec) {
-  switch (spec.mode_case()) {
-    case ServiceSpec::kGlobal:
-      return "global";
-    case ServiceSpec::kGlobalJob:
-      return "global-job";
-    case ServiceSpec::kReplicatedJob:
-      return "replicated-job";
-    default:
-      return "replicated";
-  }
-}
-
-bool wanted(const Filters& filters, const Service& service) {
-  return filters.prefix("id", service.id()) && filters.prefix("name", service.spec().name()) &&
-         filters.labels("label", service.spec().labels()) && filters.exact("mode", mode_name(service.spec())) &&
-         filters.exact("runtime", "container");
-}
-
-std::vector<CountedService> select(const View& view, const Filters& filters, bool count) {
+std::vector<CountedService> select_services(const View& view, const ObjectFilter& filter, bool count) {
   std::vector<CountedService> out;
-  for (const ServicePtr& service : view.services()) {
-    if (!wanted(filters, *service)) continue;
-    out.push_back({service, {}});
-    if (count) out.back().counts = count_tasks(view, *service);
+  for (const Object& each : filter.select(view)) {
+    const ServicePtr service = each.as<Service>();
+    out.push_back({service, count ? count_tasks(view, *service) : ServiceCounts{}});
   }
   return out;
 }
@@ -49,12 +29,12 @@ Result<Response> list_services(const ApiContext& context, const Request& request
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   const Query& query = request.target.query;
-  auto filters = Filters::parse(query.get("filters"), {"id", "label", "mode", "name", "runtime"});
-  if (!filters) return filters.refusal();
+  const auto filter = ObjectFilter::parse(Aggregate::service, query.get("filters"));
+  if (!filter) return filter.refusal();
   const bool count = query.flag("status") && version_of(request) >= ApiVersion{1, 41};
   const ServiceShow show{.defaults = query.flag("insertDefaults")};
   Json out = Json::array();
-  for (const CountedService& each : read(**gateway, [&](const View& v) { return select(v, *filters, count); }))
+  for (const CountedService& each : read(**gateway, [&](const View& v) { return select_services(v, *filter, count); }))
     out.push_back(
         service_to_json(*each.service, {.defaults = show.defaults, .counts = count ? &each.counts : nullptr}));
   return json_response(out);

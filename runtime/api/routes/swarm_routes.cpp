@@ -149,7 +149,6 @@ Result<void> replace_root_if_asked(const ApiContext& context, Gateway& gateway, 
   if (wanted.cert_pem.empty() && !wanted.key_pem.empty())
     return Refusal{Errc::invalid, "if a signing CA key is provided, the signing CA cert must also be provided"};
   if (wanted.cert_pem.empty() && (forced == 0 || forced == cluster.spec().ca_force_rotate())) return {};
-  const std::lock_guard lock{context.rng_mutex};
   auto next = replace_root(
       cluster, [&gateway](const std::string& digest) { return gateway.payload(digest); }, wanted,
       gateway.cluster_time().value_or(context.clock.now()), context.rng);
@@ -172,10 +171,7 @@ Result<void> rotate(const ApiContext& context, Gateway& gateway, const Cluster& 
   }
   const bool turned_on = update.spec().auto_lock_managers() && !cluster.spec().auto_lock_managers();
   const bool rotated = update.spec().auto_lock_managers() && query.flag("rotateManagerUnlockKey");
-  if (turned_on || rotated) {
-    const std::lock_guard lock{context.rng_mutex};
-    update.set_new_unlock_key(make_unlock_key(context.rng));
-  }
+  if (turned_on || rotated) update.set_new_unlock_key(make_unlock_key(context.rng));
   return {};
 }
 

@@ -58,13 +58,6 @@ void merge(std::vector<Notice>& into, Notice notice) {
       same->attributes.try_emplace(key, std::move(value));
 }
 
-// The name a network, secret or config is born with; nullptr: nothing is born.
-const std::string* born_name(const Event& event) {
-  if (event.has_network_created()) return &event.network_created().spec().name();
-  if (event.has_secret_created()) return &event.secret_created().spec().name();
-  return event.has_config_created() ? &event.config_created().spec().name() : nullptr;
-}
-
 using ServiceSpecPtr = std::shared_ptr<const ServiceSpec>;
 
 struct KnownTask {
@@ -84,7 +77,7 @@ struct EventNarrator::State {
   void service(const Event& event, const RecordHead& head);
   void node(const Event& event, const RecordHead& head);
   void tell_one(const Event& event, const RecordHead& head);
-  void named(const char* type, std::map<std::string, std::string>& names, const Event& event, bool removed);
+  void named(const AggregateRow& row, const Event& event);
   void task(const Event& event);
   void observe(const std::string& id, KnownTask& task, const TaskStatus& status);
   void tell_container(const char* action, const std::string& id, const KnownTask& task, Attributes more = {});
@@ -96,8 +89,8 @@ struct EventNarrator::State {
   std::map<std::string, Service> services;
   std::map<std::string, ServiceSpecPtr> specs;  // the current one of each service
   std::map<std::string, Node> nodes;
-  std::map<std::string, std::string> networks, secrets, configs;  // id -> name
-  std::map<std::string, KnownTask> tasks;                         // of this node, and those without one yet
+  std::map<std::string, std::string> names;  // by id; of the other kinds that have names
+  std::map<std::string, KnownTask> tasks;    // of this node, and those without one yet
   std::vector<Notice> notices;
   std::int64_t at_ns = 0;
 };
@@ -149,13 +142,13 @@ void EventNarrator::State::node(const Event& event, const RecordHead& head) {
   if (for_users || changes.size() > 1) say("node", "update", event.id(), std::move(changes));
 }
 
-void EventNarrator::State::named(const char* type, std::map<std::string, std::string>& names, const Event& event,
-                                 bool removed) {
-  const std::string* born = born_name(event);
+void EventNarrator::State::named(const AggregateRow& row, const Event& event) {
+  const std::string* born = created_name(event);
+  const bool removed = removes_object(event);
   if (born) names[event.id()] = *born;
   const auto it = names.find(event.id());
   if (it == names.end()) return;
-  say(type, born ? "create" : removed ? "remove" : "update", event.id(), {{"name", it->second}});
+  say(row.name, born ? "create" : removed ? "remove" : "update", event.id(), {{"name", it->second}});
   if (removed) names.erase(it);
 }
 
@@ -224,19 +217,13 @@ void EventNarrator::State::tell_one(const Event& event, const RecordHead& head) 
       return node(event, head);
     case Aggregate::task:
       return task(event);
-    case Aggregate::network:
-      return named("network", networks, event, event.has_network_removed());
-    case Aggregate::secret:
-      return named("secret", secrets, event, event.has_secret_removed());
-    case Aggregate::config:
-      return named("config", configs, event, event.has_config_removed());
     case Aggregate::cluster:
       if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
         say("volume", "left-behind", left.volume(),
             {{"driver", "local"}, {"service", left.service()}, {"node", left.hostname()}});
       return;
-    case Aggregate::log:
-      return;
+    default:
+      if (const AggregateRow& row = row_of(aggregate_of(event)); row.is_named()) named(row, event);
   }
 }
 
@@ -251,9 +238,9 @@ void EventNarrator::seed(const View& view) {
     s.specs[each->id()] = {each, &each->spec()};
   }
   for (const NodePtr& each : view.nodes()) s.nodes[each->id()] = *each;
-  for (const NetworkPtr& each : view.networks()) s.networks[each->id()] = each->spec().name();
-  for (const FilePtr& each : view.secrets()) s.secrets[each->id()] = each->spec().name();
-  for (const FilePtr& each : view.configs()) s.configs[each->id()] = each->spec().name();
+  for (const AggregateRow& row : aggregate_rows())
+    if (row.is_named() && row.kind != Aggregate::service)
+      for (const Object& each : view.objects(row.kind)) s.names[each.id()] = each.name();
   for (const std::string& place : {s.node_id, std::string{}})
     for (const TaskPtr& each : view.tasks_on_node(place)) {
       const SpecPtr born = view.spec_of(*each);

@@ -12,33 +12,11 @@ namespace {
 
 constexpr std::chrono::milliseconds kRecordsEvery{250};  // whether the client is still there
 
-const char* name_of(Aggregate kind) {
-  switch (kind) {
-    case Aggregate::log:
-      return "log";
-    case Aggregate::cluster:
-      return "cluster";
-    case Aggregate::node:
-      return "node";
-    case Aggregate::service:
-      return "service";
-    case Aggregate::task:
-      return "task";
-    case Aggregate::network:
-      return "network";
-    case Aggregate::secret:
-      return "secret";
-    case Aggregate::config:
-      return "config";
-  }
-  return "";
-}
-
 bool wanted(const LogStreamQuestion& question, const Event& event, const Json& line) {
   return std::all_of(question.filters.begin(), question.filters.end(), [&](const auto& filter) {
     const auto& [key, values] = filter;
     if (key == "aggregate")
-      return event.body_case() != Event::BODY_NOT_SET && values.contains(name_of(aggregate_of(event)));
+      return event.body_case() != Event::BODY_NOT_SET && values.contains(aggregate_name(aggregate_of(event)));
     return values.contains(line[key].template get<std::string>());
   });
 }

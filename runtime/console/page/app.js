@@ -2,7 +2,7 @@
 import { Fragment, Link, Trouble, address, atQuery, h, load, readAddress, useEffect, useState, withKnown } from "./base.js";
 import { Events } from "./events.js";
 import { Compare } from "./compare.js";
-import { Files, Images, Networks } from "./lists.js";
+import { LIST_PAGES } from "./lists.js";
 import { Node, Nodes } from "./nodes.js";
 import { Overview } from "./overview.js";
 import { Service, Services } from "./services.js";
@@ -11,14 +11,15 @@ import { Why } from "./why.js";
 
 const PAGES = [
   ["", "Overview", Overview], ["services", "Services", Services], ["nodes", "Nodes", Nodes],
-  ["networks", "Networks", Networks], ["images", "Images", Images], ["files", "Secrets and configs", Files],
+  ...LIST_PAGES,
   ["events", "Events", Events], ["compare", "Compare", Compare],
 ];
 const DETAILS = { service: Service, node: Node, why: Why };
 // The command that prints what a page shows.
 const COMMANDS = {
-  "": "node ls", services: "service ls", nodes: "node ls", networks: "network ls", files: "secret ls", events: "log tail",
-  service: "service ps", node: "node ps", images: "service ls",
+  "": "node ls", services: "service ls", nodes: "node ls", events: "log tail",
+  service: "service ps", node: "node ps",
+  ...Object.fromEntries(LIST_PAGES.map(([page, , , command]) => [page, command])),
 };
 
 function useAddress() {
@@ -58,6 +59,7 @@ function useCluster(at) {
           if (at) return;
           await pause(4 * took);  // so that a large cluster that changes all the time does not keep the manager busy
           while (!(await load("data/changes?after=" + cluster.index, signal)).changed);
+          await pause(200);  // changes come in groups
         } catch (error) {
           if (signal.aborted) return;
           set((old) => ({ ...old, error: error.message }));

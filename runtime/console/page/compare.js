@@ -5,9 +5,9 @@ const PARTS = {
   services: (one) => ({ image: imageName(one.image), replicas: `${one.running}/${one.desired}`, mode: one.mode, ports: one.ports.map((port) => port.published).join(", ") }),
   nodes: (one) => ({ state: one.state, availability: one.availability, role: one.role, version: one.version }),
   networks: (one) => ({ subnets: (one.subnets || []).join(", ") }),
-  secrets: () => ({}),
-  configs: () => ({}),
 };
+// Objects in the other lists (secrets, configs) can only be added and removed.
+const partsOf = (cluster) => [...Object.entries(PARTS), ...cluster.lists.map((part) => [part, () => ({})])];
 
 function differences(before, after, facts) {
   const old = new Map(before.map((each) => [each.id, each]));
@@ -27,7 +27,7 @@ function differences(before, after, facts) {
 export function Compare({ cluster, query }) {
   const from = query.get("from");
   const earlier = useData(from && "data/cluster" + atQuery(from));
-  const parts = useMemo(() => (earlier.data ? Object.entries(PARTS).map(([part, facts]) =>
+  const parts = useMemo(() => (earlier.data ? partsOf(cluster).map(([part, facts]) =>
     [part, differences(earlier.data[part], cluster[part], facts)]).filter(([, found]) => found.length) : []), [earlier.data, cluster]);
   const pick = (event) => { if (event.target.value) setQuery({ from: new Date(event.target.value).toISOString() }); };
   return h(Fragment, null, h("h1", null, "Compare two moments"),

@@ -13,7 +13,7 @@ const NETWORK_COLUMNS = [
   { name: "Subnets", of: (row) => (row.subnets || []).join(", ") },
   { name: "Kind", of: (row) => [row.internal && "internal", row.attachable && "attachable"].filter((word) => word).join(", ") },
 ];
-export function Networks({ cluster, query }) {
+function Networks({ cluster, query }) {
   return h(List, { title: "Networks", label: "Name or subnet", columns: NETWORK_COLUMNS, rows: cluster.networks, query,
     empty: "There are no networks." });
 }
@@ -26,7 +26,7 @@ const IMAGE_COLUMNS = [
       h(Link, { to: "service", id: service.id }, service.name))) },
   { name: "Digest", of: (row) => row.id.split("@")[1] || "" },
 ];
-export function Images({ cluster, query }) {
+function Images({ cluster, query }) {
   const rows = useMemo(() => {
     const images = new Map();
     for (const service of cluster.services) {
@@ -46,9 +46,16 @@ const FILE_COLUMNS = [
   { name: "Kind", of: (row) => row.kind },
   { name: "Created", of: (row) => row.created, show: (row) => timeText(row.created) },
 ];
-export function Files({ cluster, query }) {
+function Files({ cluster, query }) {
   const rows = useMemo(() => [...cluster.secrets.map((file) => ({ ...file, kind: "secret" })),
     ...cluster.configs.map((file) => ({ ...file, kind: "config" }))], [cluster]);
   return h(List, { title: "Secrets and configs", label: "Name", columns: FILE_COLUMNS, rows, query,
     empty: "There are no secrets or configs." });
 }
+
+// For the menu: the page's address, its title, its component, and the command that prints the same.
+export const LIST_PAGES = [
+  ["networks", "Networks", Networks, "network ls"],
+  ["images", "Images", Images, "service ls"],
+  ["files", "Secrets and configs", Files, "secret ls"],
+];

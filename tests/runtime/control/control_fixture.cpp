@@ -39,7 +39,7 @@ void ControlFixture::start() {
                                       .node = world_.node,
                                       .containers = world_.containers,
                                       .http = *http_,
-                                      .rng = world_.rng});
+                                      .rng = rng_});
   ASSERT_TRUE(server) << server.refusal().text;
   server_ = std::move(*server);
 }
@@ -61,19 +61,19 @@ ControlFixture::Ran ControlFixture::skein(std::vector<std::string> arguments, co
   std::ostream out{&printed};
   out_ = &out;
   std::ostringstream err;
-  cli::Console console{.in = in,
-                       .out = out,
-                       .err = err,
-                       .terminal = columns_ != 0,
-                       .width = columns_,
-                       .err_terminal = err_terminal_,
-                       .now = [this] { return now_; },
-                       .pause =
-                           [this](std::chrono::milliseconds time) {
-                             now_.ns += std::chrono::nanoseconds{time}.count();
-                             if (on_pause_) on_pause_();
-                           },
-                       .environment = [this](const std::string& name) { return environment_[name]; }};
+  cli::Terminal console{.in = in,
+                        .out = out,
+                        .err = err,
+                        .terminal = columns_ != 0,
+                        .width = columns_,
+                        .err_terminal = err_terminal_,
+                        .now = [this] { return now_; },
+                        .pause =
+                            [this](std::chrono::milliseconds time) {
+                              now_.ns += std::chrono::nanoseconds{time}.count();
+                              if (on_pause_) on_pause_();
+                            },
+                        .environment = [this](const std::string& name) { return environment_[name]; }};
   arguments.insert(arguments.begin(), {"--host", "unix://" + path_});
   const int code = cli::run(arguments, console);
   out_ = nullptr;

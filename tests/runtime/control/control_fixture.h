@@ -11,6 +11,7 @@
 
 #include "runtime/control/control_server.h"
 #include "runtime/http/server.h"
+#include "runtime/system/system_ports.h"
 #include "tests/runtime/api/world.h"
 #include "tests/runtime/http/raw_client.h"
 #include "tools/skein/cli.h"
@@ -41,6 +42,7 @@ class ControlFixture : public testing::Test {
   TestDirectory directory_;
   std::string path_;
   ApiWorld world_;
+  SystemRng rng_;                            // the server uses it from several threads
   WallTime now_{1'795'176'000'000'000'000};  // 2026-11-20T12:00:00Z; pauses move it on
   std::map<std::string, std::string> environment_;
   std::size_t columns_ = 0;  // of the terminal that the program prints on; 0: a pipe

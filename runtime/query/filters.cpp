@@ -1,4 +1,4 @@
-#include "runtime/api/filters.h"
+#include "runtime/query/filters.h"
 
 #include <algorithm>
 
@@ -45,7 +45,7 @@ bool has_label(const Labels& labels, std::string_view wanted) {
 
 }  // namespace
 
-Result<Filters> Filters::parse(const std::string& json, std::initializer_list<std::string_view> known) {
+Result<Filters> Filters::parse(const std::string& json, const std::vector<std::string_view>& known) {
   Filters filters;
   if (json.empty()) return filters;
   JsonFault fault;

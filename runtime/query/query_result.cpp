@@ -1,12 +1,11 @@
-#include "runtime/control/query_result.h"
+#include "runtime/query/query_result.h"
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 
-#include "runtime/api/json/service_json.h"
+#include "runtime/query/joins.h"
 
 namespace skein {
 namespace {
@@ -20,19 +19,35 @@ void note_missing(QueryResult& result, const std::string& typed, const Refusal& 
   missing.set_text(refusal.text);
 }
 
+const std::string& id_of(const Object& object) { return object.id(); }
+const std::string& id_of(const TaskPtr& task) { return task->id(); }
+
 // Those named, or all of them when nothing is named. Names keep the order in which they were typed.
-template <class Pointer, class All, class Find>
-std::vector<Pointer> chosen(QueryResult& result, const Typed& typed, const All& all, const Find& find) {
+template <class Found, class All, class Find>
+std::vector<Found> chosen(QueryResult& result, const Typed& typed, const All& all, const Find& find) {
   if (typed.empty()) return all();
-  std::vector<Pointer> out;
+  std::vector<Found> out;
+  std::set<std::string> ids;
   for (const std::string& name : typed) {
-    Result<Pointer> found = find(name);
+    Result<Found> found = find(name);
     if (!found)
       note_missing(result, name, found.refusal());
-    else if (std::find(out.begin(), out.end(), *found) == out.end())
-      out.push_back(*found);
+    else if (ids.insert(id_of(*found)).second)
+      out.push_back(*std::move(found));
   }
   return out;
+}
+
+std::vector<Object> chosen_objects(const View& view, QueryResult& result, Aggregate kind, const Typed& typed) {
+  return chosen<Object>(
+      result, typed, [&] { return view.objects(kind); }, [&](const auto& name) { return view.find(kind, name); });
+}
+
+template <class State>
+std::vector<StatePtr<State>> chosen_states(const View& view, QueryResult& result, Aggregate kind, const Typed& typed) {
+  std::vector<StatePtr<State>> states;
+  for (const Object& object : chosen_objects(view, result, kind, typed)) states.push_back(object.as<State>());
+  return states;
 }
 
 // What the tasks name: their specs, services, nodes and networks.
@@ -102,9 +117,7 @@ void see_tasks(const View& view, QueryResult& result, const control::Question& q
 }
 
 void see_services(const View& view, QueryResult& result, const control::Question& question) {
-  result.services = chosen<ServicePtr>(
-      result, question.typed(), [&] { return view.services(); },
-      [&](const auto& name) { return view.find_service(name); });
+  result.services = chosen_states<Service>(view, result, Aggregate::service, question.typed());
   for (const ServicePtr& service : result.services) {
     const ServiceCounts counted = count_tasks(view, *service);
     control::ServiceCounts& counts = result.counts.emplace_back();
@@ -147,8 +160,7 @@ QueryResult select(const View& view, const control::Question& question) {
   const Typed& typed = question.typed();
   switch (question.kind()) {
     case control::NODES:
-      result.nodes = chosen<NodePtr>(
-          result, typed, [&] { return view.nodes(); }, [&](const auto& name) { return view.find_node(name); });
+      result.nodes = chosen_states<Node>(view, result, Aggregate::node, typed);
       break;
     case control::SERVICES:
       see_services(view, result, question);
@@ -157,18 +169,11 @@ QueryResult select(const View& view, const control::Question& question) {
       see_tasks(view, result, question);
       break;
     case control::NETWORKS:
-      result.networks = chosen<NetworkPtr>(
-          result, typed, [&] { return view.networks(); }, [&](const auto& name) { return view.find_network(name); });
-      break;
-    case control::SECRETS:
-      result.files = chosen<FilePtr>(
-          result, typed, [&] { return view.secrets(); }, [&](const auto& name) { return view.find_secret(name); });
-      break;
-    case control::CONFIGS:
-      result.files = chosen<FilePtr>(
-          result, typed, [&] { return view.configs(); }, [&](const auto& name) { return view.find_config(name); });
+      result.networks = chosen_states<Network>(view, result, Aggregate::network, typed);
       break;
     default:
+      if (const AggregateRow* row = aggregate_listed_as(question.kind()); row != nullptr && row->generic)
+        result.objects = chosen_objects(view, result, row->kind, typed);
       break;
   }
   return result;

@@ -21,7 +21,7 @@ struct QueryResult {
   std::vector<TaskPtr> tasks;
   std::vector<SpecPtr> specs;
   std::vector<NetworkPtr> networks;
-  std::vector<FilePtr> files;
+  std::vector<Object> objects;  // of a generic kind
   std::vector<control::Missing> missing;
 };
 

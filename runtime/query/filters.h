@@ -3,13 +3,13 @@
 //
 // Source: moby api/types/filters/parse.go. Pure; any thread.
 #pragma once
-#include <initializer_list>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "runtime/api/json/json_out.h"
+#include "events/base/result.h"
+#include "events/views/object.h"
 #include "runtime/input/pattern.h"
 
 namespace skein {
@@ -18,7 +18,7 @@ class Filters {
  public:
   // Refused (invalid): not JSON of that form; "invalid filter 'x'" for a key not among `known`; JSON or
   // patterns past their limits.
-  static Result<Filters> parse(const std::string& json, std::initializer_list<std::string_view> known);
+  static Result<Filters> parse(const std::string& json, const std::vector<std::string_view>& known);
 
   bool has(std::string_view key) const { return !values(key).empty(); }
   const std::vector<std::string>& values(std::string_view key) const;  // sorted

@@ -1,4 +1,4 @@
-#include "runtime/api/live_nodes.h"
+#include "runtime/query/live_nodes.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,0 +1,72 @@
+#include "runtime/query/joins.h"
+
+#include <utility>
+
+#include "events/domain/service.h"
+
+namespace skein {
+namespace {
+
+// Global services and jobs count the tasks that are to run, or to complete and have not yet.
+bool is_desired(const TaskProgress& task) {
+  return task.desired == TASK_RUNNING || (task.desired == TASK_COMPLETE && task.state != TASK_COMPLETE);
+}
+
+bool is_running(const View& view, const TaskProgress& task) {
+  if (task.state != TASK_RUNNING) return false;
+  const NodePtr node = view.node(task.node_id);
+  return !node || node->status().state() != NodeStatus::DOWN;
+}
+
+std::uint64_t desired_of(const ServiceSpec& spec, std::uint64_t desired_tasks) {
+  if (spec.has_replicated()) return spec.replicated().replicas();
+  if (spec.has_replicated_job()) return spec.replicated_job().max_concurrent();
+  return desired_tasks;
+}
+
+std::string task_name_for_people(const View& view, const std::string& id) {
+  const TaskPtr task = view.task(id);
+  const ServicePtr service = task ? view.service(task->service_id()) : nullptr;
+  if (!service) return {};
+  const NodePtr node = view.node(task->node_id());
+  const std::string place =
+      task->slot() != 0 ? std::to_string(task->slot()) : (node ? object_name(*node) : std::string{});
+  return service->spec().name() + "." + place;
+}
+
+}  // namespace
+
+ServiceCounts count_tasks(const View& view, const Service& service) {
+  const bool job = service::is_job(service.spec());
+  ServiceCounts counts;
+  std::uint64_t desired_tasks = 0;
+  for (const TaskProgress& task : view.progress_in_service(service.id())) {
+    if (job && task.job_iteration != service.job_status().iteration()) continue;
+    if (is_running(view, task)) ++counts.running;
+    if (job && task.state == TASK_COMPLETE) ++counts.completed;
+    if (is_desired(task)) ++desired_tasks;
+  }
+  counts.desired = desired_of(service.spec(), desired_tasks);
+  return counts;
+}
+
+JoinedTask join_task(const View& view, TaskPtr task) {
+  JoinedTask joined{nullptr, view.spec_of(*task), {}, view.service(task->service_id()), view.node(task->node_id())};
+  for (const TaskNetwork& attached : task->networks())
+    if (auto network = view.network(attached.network_id())) joined.networks.push_back(std::move(network));
+  joined.task = std::move(task);
+  return joined;
+}
+
+std::string task_name(const Task& task, const std::string& service_name) {
+  const std::string place = task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
+  return service_name + "." + place + "." + task.id();
+}
+
+std::string name_for_people(const View& view, Aggregate kind, const std::string& id) {
+  if (kind == Aggregate::task) return task_name_for_people(view, id);
+  const Object found = view.object(kind, id);
+  return found ? found.name() : std::string{};
+}
+
+}  // namespace skein
