@@ -1,7 +1,8 @@
 """A registry that counts how many layers are downloaded at a time, and fails as often as the image's tag says.
 
 Any repository has an image of LAYERS layers, each of which takes a moment. With the tag "fails-N", the first N requests
-for each layer get the status 503. Run as a program, in a node's network: counting_registry.py PORT
+for each layer get the status 503. With the tag "together-N", no layer is sent before N are requested at a time.
+Run as a program, in a node's network: counting_registry.py PORT
 """
 import gzip
 import hashlib
@@ -30,8 +31,8 @@ class Images:
     def __init__(self) -> None:
         self.blobs: dict[str, bytes] = {}
         self.layers: dict[str, int] = {}  # digest -> failures that are left
-        self.lock = threading.Lock()
-        self.now = self.most = 0
+        self.lock = threading.Condition()
+        self.now = self.most = self.together = 0
 
     def add(self, data: bytes) -> dict[str, Any]:
         digest = "sha256:" + hashlib.sha256(data).hexdigest()
@@ -40,6 +41,7 @@ class Images:
 
     def manifest(self, repository: str, tag: str) -> bytes:
         layers, diffs = [], []
+        self.together = int(tag.partition("together-")[2] or 0)
         for number in range(LAYERS):
             with io.BytesIO() as out:
                 with tarfile.open(fileobj=out, mode="w") as tar:
@@ -63,7 +65,9 @@ class Images:
         with self.lock:
             self.now += 1
             self.most = max(self.most, self.now)
-        time.sleep(0.3)
+            self.lock.notify_all()
+            self.lock.wait_for(lambda: self.most >= self.together, timeout=20)
+        time.sleep(0.3)  # a download beyond the limit would begin meanwhile
         with self.lock:
             self.now -= 1
 

@@ -28,12 +28,12 @@ class DownloadLimitsTest(unittest.TestCase):
         self.limit(downloads=2, attempts=2)
         self.node.start()
         registry.start(self, self.node)
-        self.assertEqual(self.most_at_once("first:1"), 2)
+        self.assertEqual(self.most_at_once("first:together-2"), 2)
         self.node.docker("pull", registry.ADDRESS + "/second:fails-2", status=1)
         self.limit(downloads=4, attempts=3)
         self.node.process.send_signal(signal.SIGHUP)
         wait_until(lambda: "Reloaded configuration: " in self.node.log(), "the new configuration")
-        self.assertEqual(self.most_at_once("third:1"), 4)
+        self.assertEqual(self.most_at_once("third:together-4"), 4)
         self.node.docker("pull", registry.ADDRESS + "/fourth:fails-2")
 
 

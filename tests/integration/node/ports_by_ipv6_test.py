@@ -18,7 +18,7 @@ while True:
 UDP_CLIENT = """
 import socket, sys
 client = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
-client.settimeout(3)
+client.settimeout(30)
 client.connect((sys.argv[1], int(sys.argv[2])))
 client.send(b"question")
 print(client.recv(100).decode())

@@ -75,9 +75,8 @@ class RunTest(OneNodeTest):
         shell.type("until stty size | grep 33; do sleep 0.1; done; tty\n")  # the client tells it once it runs
         shell.expect("33 99")
         shell.expect("/dev/pts/0")
-        shell.type("echo now; sleep 99\n")
-        shell.expect("\r\nnow")
-        time.sleep(1)
+        shell.type("sleep 99\n")
+        wait_until(lambda: "sleep 99" in self.node.docker("top", "typed"), "the command runs")
         shell.type("\x03")
         shell.type("echo code $?\n")
         shell.expect("code 130")
@@ -180,14 +179,18 @@ class RunTest(OneNodeTest):
     def test_containers_outlive_a_killed_daemon(self):
         node = self.node
         self.run_detached("steady", "-p", "8098:80", "skein/whoami:1")
-        self.run_detached("short", SHELL, "sh", "-c", "sleep 2; exit 4")
-        node.docker("run", "-d", "--rm", "--name", "gone", SHELL, "sleep", "2")
+        signals = os.path.join(node.home, "signals")
+        waits = ("-v", signals + ":/signals", SHELL, "sh", "-c", "until [ -e /signals/end ]; do sleep .1; done; exit 4")
+        self.run_detached("short", *waits)
+        node.docker("run", "-d", "--rm", "--name", "gone", *waits)
+        pids = node.docker("inspect", "-f", "{{.State.Pid}}", "short", "gone").split()
         node.kill()
-        time.sleep(3)
+        os.mkdir(os.path.join(signals, "end"))
+        wait_until(lambda: not any(os.path.exists("/proc/" + pid) for pid in pids), "both end without the daemon")
         node.start()
         self.assertEqual(self.state("steady"), "running 0")
         self.assertEqual(node.curl("http://127.0.0.1:8098/health"), (0, "ok\n"))
-        self.assertEqual(self.state("short"), "exited 4")
+        wait_until(lambda: self.state("short") == "exited 4", lambda: "its exit code, not " + self.state("short"))
         wait_until(lambda: node.docker("ps", "-aq", "--filter", "name=gone") == "", "--rm removes it now", 60)
 
     def test_the_runtime_gives_what_run_asks_for(self):

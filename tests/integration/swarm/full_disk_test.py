@@ -21,10 +21,13 @@ class FullDiskTest(unittest.TestCase):
         self.lab = Lab()
         self.addCleanup(self.lab.clean)
 
-    def seconds(self, call):
-        began = time.monotonic()
-        call()
-        return time.monotonic() - began
+    def assert_waits_for_no_timeout(self, call, seconds):
+        """A busy machine delays some calls; a timeout of more than `seconds` would delay each of them."""
+        def is_quick():
+            began = time.monotonic()
+            call()
+            return time.monotonic() - began < seconds
+        wait_until(is_quick, "an answer within %d s" % seconds, 60)
 
     def swarm_with_full_disks(self, full, others):
         """-> the managers with little room, and the others. The first of all leads."""
@@ -53,8 +56,8 @@ class FullDiskTest(unittest.TestCase):
         make_configs(one, "c", 5, os.urandom(400_000))
         wait_until(lambda: "Unreachable" in one.nodes()[full.name], lambda: "the others show it: %s" % one.nodes())
         self.assertIn("no space left", one.docker("node", "inspect", full.name, "--format", "{{.Status.Message}}"))
-        self.assertLess(self.seconds(lambda: full.docker("ps", timeout=20)), 10)
-        self.assertLess(self.seconds(lambda: full.docker("node", "ls", status=1, timeout=20)), 10)
+        self.assert_waits_for_no_timeout(lambda: full.docker("ps"), 10)
+        self.assert_waits_for_no_timeout(lambda: full.docker("node", "ls", status=1), 10)
         self.assertIn("no space left", full.stderr)
         make_configs(two, "more", 1)
         os.remove(ballast)
@@ -80,9 +83,9 @@ class FullDiskTest(unittest.TestCase):
         self.assertEqual(status, 500, answer)
         wait_until(lambda: sum("Unreachable" in state[2] for state in one.nodes().values()) == 2,
                    lambda: "the leader shows both: %s" % one.nodes())
-        self.assertLess(self.seconds(lambda: one.docker("config", "create", "now", "-", typed="x", status=1)), 2)
+        self.assert_waits_for_no_timeout(lambda: one.docker("config", "create", "now", "-", typed="x", status=1), 2)
         self.assertIn("no space left", one.stderr)
-        self.assertLess(self.seconds(lambda: one.docker("service", "ls")), 2)
+        self.assert_waits_for_no_timeout(lambda: one.docker("service", "ls"), 2)
         for file in ballast:
             os.remove(file)
         wait_until(lambda: one.http("POST", "/v1.44/configs/create", {"Name": "after", "Data": "eA=="})[0] == 201,

@@ -31,16 +31,18 @@ class SilentMachineTest(unittest.TestCase):
         home = next(node["ID"] for node in host.get("/v1.44/nodes") if node["Description"]["Hostname"] == lost.name)
         return [task for task in host.tasks("web") if task["NodeID"] != home]
 
+    def silent_machines_found(self):
+        return sum(host.log().count('status=disconnected reason="machine does not answer') for host in self.lab.daemons)
+
     def goes_and_comes_back(self, witness, lost):
-        """Its tasks run elsewhere long before three heartbeats are missed, and it is taken in again."""
-        begin = time.monotonic()
+        """It is found by its silent kernel, not by missed heartbeats; its tasks move, and it is taken in again.
+        tests/actors/silent_machine_test.cpp tests how soon, in virtual time."""
+        before = self.silent_machines_found()
         self.lab.cut(lost)
         wait_until(lambda: witness.http("GET", "/v1.44/nodes")[0] == 200 and state(witness, lost) == "down",
                    lambda: "it is down: %s\n%s" % (witness.nodes(), witness.log()[-3000:]), 60)
-        self.assertLess(time.monotonic() - begin, 12, "by its silent kernel, not by missed heartbeats")
+        self.assertGreater(self.silent_machines_found(), before)
         wait_until(lambda: len(self.elsewhere(witness, lost)) == 4, "its tasks run elsewhere", 60)
-        said = "".join(host.log() for host in self.lab.daemons)
-        self.assertIn('status=disconnected reason="machine does not answer', said)
         self.lab.mend(lost)
         wait_until(lambda: state(witness, lost) == "ready", "it is back", 90)
 

@@ -74,13 +74,22 @@ class StreamTest(unittest.TestCase):
         shipped = lines_of(out)
         self.assertEqual(shipped, [json.loads(line) for line in all_lines.splitlines()][:len(shipped)])
 
+    def follower_outlasts_restart(self, out: str, head_start: float) -> bool:
+        follower = self.start(out, "log", "tail", "-f", "--last", "0", "--filter", "type=ConfigCreated", "--format",
+                              "json")
+        wait_until(self.clients, "the follower has connected")
+        time.sleep(head_start)
+        self.node.kill()
+        wait_until(lambda: follower.poll() is not None or "Waiting for a connection" in text_of(out), "its reaction")
+        self.node.start()
+        return follower.poll() is None
+
     def test_tail_goes_on_after_a_restart_before_its_first_event(self) -> None:
         out = self.node.home + "/tail.json"
-        self.start(out, "log", "tail", "-f", "--last", "0", "--filter", "type=ConfigCreated", "--format", "json")
-        wait_until(self.clients, "the follower has connected")
-        time.sleep(1)  # until it has asked where the log ends, which nothing shows
-        self.node.kill()
-        self.node.start()
+        # Nothing shows when the follower has learned where the log ends. If the daemon dies earlier, the follower
+        # exits, and the next attempt gives it more time.
+        self.assertTrue(any(self.follower_outlasts_restart(out, 0.1 * 2 ** attempt) for attempt in range(8)),
+                        text_of(out))
         self.make_config("after_restart")
         self.end_at(out, "after_restart")
 

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from lab import binary, wait_until
@@ -20,12 +21,9 @@ mount -t tmpfs -o size=64k tmpfs /var/lib/skein
 yes >/var/lib/skein/full 2>/dev/null || true"""
 
 
-# The host's SSH server is unreachable for some seconds.
-CUT = """setsid sh -c "sleep 0.5
-nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }'
-nft 'add rule inet cut in tcp dport 22 reject with tcp reset'
-sleep 4
-nft 'delete table inet cut'" >/dev/null 2>&1 </dev/null &"""
+# In the lab's network: no SSH server can be reached.
+CUT = """add table inet cut; add chain inet cut out { type filter hook output priority 0; }
+add rule inet cut out tcp dport 22 counter reject with tcp reset"""
 
 MISTYPED = {
     "ip hosst": '"hosst" does not exist; did you mean "host"?',
@@ -213,9 +211,17 @@ class OneMachineTest(unittest.TestCase):
         self.assertEqual(self.lab.docker("host", "info", "--format", "{{.Name}}"), "host")
 
     def test_provisioning_waits_for_a_network_that_was_lost(self) -> None:
-        self.lab.machine("ssh", "host", CUT)
-        wait_until(lambda: self.lab.machine("ssh", "host", "echo here", status=None) != "here", "the connection is cut")
-        self.assertIn("Waiting for SSH", self.lab.machine("provision", "host"))
+        def refused() -> int:
+            return int(re.findall(r"packets (\d+)", self.lab.run("nft", "list table inet cut"))[0])
+
+        self.lab.run("nft", CUT)
+        with ThreadPoolExecutor(1) as pool:
+            provisioning = pool.submit(self.lab.machine, "provision", "host")
+            try:
+                wait_until(lambda: refused() >= 4 or provisioning.done(), "several attempts to connect", 60)
+            finally:
+                self.lab.run("nft", "delete table inet cut")
+        self.assertIn("Waiting for SSH", provisioning.result())
         self.assertEqual(self.lab.docker("host", "info", "--format", "{{.Name}}"), "host")
 
     def test_a_restarted_machine_serves_its_docker_client_again(self) -> None:
