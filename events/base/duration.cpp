@@ -1,5 +1,7 @@
 #include "events/base/duration.h"
 
+#include <fmt/format.h>
+
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -55,6 +57,24 @@ Result<std::int64_t> parse_duration(std::string_view text) {
   } while (!rest.empty());
   if (total > 9.2e18) return bad("time: invalid duration ");
   return std::llround(total);
+}
+
+std::string human_duration(std::int64_t ns) {
+  constexpr std::int64_t kHourNs = 3'600 * kSecondNs;
+  const std::int64_t seconds = ns / kSecondNs;
+  if (seconds < 1) return "Less than a second";
+  if (seconds == 1) return "1 second";
+  if (seconds < 60) return fmt::format("{} seconds", seconds);
+  const std::int64_t minutes = seconds / 60;
+  if (minutes == 1) return "About a minute";
+  if (minutes < 60) return fmt::format("{} minutes", minutes);
+  const std::int64_t hours = (ns + kHourNs / 2) / kHourNs;
+  if (hours == 1) return "About an hour";
+  if (hours < 48) return fmt::format("{} hours", hours);
+  if (hours < 24 * 7 * 2) return fmt::format("{} days", hours / 24);
+  if (hours < 24 * 30 * 2) return fmt::format("{} weeks", hours / 24 / 7);
+  if (hours < 24 * 365 * 2) return fmt::format("{} months", hours / 24 / 30);
+  return fmt::format("{} years", ns / kHourNs / 24 / 365);
 }
 
 }  // namespace skein

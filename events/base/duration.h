@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "events/base/result.h"
@@ -10,6 +11,9 @@ namespace skein {
 
 // In nanoseconds. Refused, with the words of Go's time.ParseDuration: no number, no unit, negative, too long.
 Result<std::int64_t> parse_duration(std::string_view text);
+
+// As Docker writes an age: "About a minute", "3 hours".
+std::string human_duration(std::int64_t ns);
 
 // Removes the decimal number at the front of `text`, and returns it.
 std::optional<double> take_number(std::string_view& text);

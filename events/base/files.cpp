@@ -3,10 +3,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdio>
-#include <fstream>
-#include <iterator>
 #include <system_error>
 
 #include "events/base/unique_fd.h"
@@ -16,15 +15,6 @@ namespace {
 
 Refusal file_fault(const char* doing, const std::string& path) {
   return {Errc::fault, std::string{"cannot "} + doing + " " + path + ": " + std::generic_category().message(errno)};
-}
-
-bool write_all(int fd, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
-    if (written < 0 && errno != EINTR) return false;
-    if (written > 0) bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
 }
 
 // Flushes the folder: only then does a new file name survive a power cut.
@@ -38,10 +28,28 @@ Result<void> flush_folder_of(const std::string& path) {
 
 }  // namespace
 
+bool write_all(int fd, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
+    if (written < 0 && errno != EINTR) return false;
+    if (written > 0) bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+std::optional<std::string> read_all(int fd) {
+  std::string content;
+  for (std::array<char, 16384> piece;;) {
+    const ssize_t size = ::read(fd, piece.data(), piece.size());
+    if (size == 0) return content;
+    if (size < 0 && errno != EINTR) return std::nullopt;
+    if (size > 0) content.append(piece.data(), static_cast<std::size_t>(size));
+  }
+}
+
 std::optional<std::string> read_file(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  if (!file) return std::nullopt;
-  return std::string{std::istreambuf_iterator<char>{file}, {}};
+  const UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  return fd ? read_all(fd.get()) : std::nullopt;
 }
 
 std::string read_text(const std::string& path) { return read_file(path).value_or(std::string{}); }

@@ -8,8 +8,12 @@
 
 namespace skein {
 
-std::optional<std::string> read_file(const std::string& path);  // nullopt: it cannot be opened
-std::string read_text(const std::string& path);                 // empty if it cannot be opened
+// Both set errno if they fail.
+bool write_all(int fd, std::string_view bytes);
+std::optional<std::string> read_all(int fd);  // from its position to its end
+
+std::optional<std::string> read_file(const std::string& path);  // nullopt: it cannot be read
+std::string read_text(const std::string& path);                 // empty if it cannot be read
 
 // What the file holds after a power cut: anything; either the old or the new content, complete; the new content.
 enum class Flush : unsigned char { none, content, all };

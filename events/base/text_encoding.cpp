@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include "events/base/ascii.h"
 
 namespace skein {
 namespace {
@@ -89,6 +90,18 @@ std::string bounded_text(std::string_view text, std::size_t size_max) {
     if (out.size() + next.size() > size_max) break;
     out += next;
     text.remove_prefix(std::max<std::size_t>(size, 1));
+  }
+  return out;
+}
+
+std::string percent_encode(std::string_view text, std::string_view kept) {
+  constexpr std::string_view kUnreserved = "-._~";
+  std::string out;
+  for (const char c : text) {
+    if (is_alphanumeric(c) || kUnreserved.find(c) != std::string_view::npos || kept.find(c) != std::string_view::npos)
+      out += c;
+    else
+      out += '%' + upper_case(hex({&c, 1}));
   }
   return out;
 }

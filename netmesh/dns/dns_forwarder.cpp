@@ -11,6 +11,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "netmesh/base/dns_listener.h"
+
 namespace skein::mesh {
 namespace {
 
@@ -36,12 +38,6 @@ Address address_of_server(const std::string& text) {
     address.size = sizeof *six;
   }
   return address;
-}
-
-// By TCP every message goes behind its length.
-std::string framed(const std::string& message) {
-  const std::uint16_t size = htons(static_cast<std::uint16_t>(message.size()));
-  return std::string{reinterpret_cast<const char*>(&size), sizeof size} + message;
 }
 
 }  // namespace
@@ -105,7 +101,7 @@ void DnsForwarder::ask_next(const ForwardPtr& forward) {
 
 void DnsForwarder::on_socket(const ForwardPtr& forward) {
   if (!forward->sent) {
-    const std::string message = forward->by_tcp ? framed(forward->query) : forward->query;
+    const std::string message = forward->by_tcp ? with_dns_length(forward->query) : forward->query;
     const ssize_t sent = ::send(forward->socket, message.data(), message.size(), MSG_NOSIGNAL);
     if (sent != static_cast<ssize_t>(message.size())) return ask_next(forward);
     forward->sent = true;
@@ -117,11 +113,9 @@ void DnsForwarder::on_socket(const ForwardPtr& forward) {
   if (size <= 0) return ask_next(forward);
   forward->received.append(buffer.data(), static_cast<std::size_t>(size));
   if (forward->by_tcp) {
-    if (forward->received.size() < 2) return;
-    std::uint16_t length = 0;
-    std::memcpy(&length, forward->received.data(), sizeof length);
-    if (forward->received.size() < 2U + ntohs(length)) return;
-    forward->received = forward->received.substr(2, ntohs(length));
+    std::optional<std::string> message = take_dns_message(forward->received);
+    if (!message) return;
+    forward->received = *std::move(message);
   }
   // An answer to another question is nobody's.
   if (forward->received.compare(0, 2, forward->query, 0, 2) != 0) return forward->received.clear();

@@ -3,14 +3,10 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
-#include <sys/epoll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cstring>
-#include <set>
 
 #include "events/base/ascii.h"
 #include "netmesh/dns/dns_message.h"
@@ -19,9 +15,7 @@
 namespace skein::mesh {
 namespace {
 
-constexpr std::chrono::seconds kIdle{10};
-constexpr std::size_t kMostConnections = 64;  // of one sandbox
-constexpr std::size_t kMostQuery = 4096;
+constexpr std::size_t kMostConnections = 64;     // of one sandbox
 constexpr std::size_t kMostForwardsOfOne = 256;  // of kMostForwards, so that one task leaves room for the others
 
 sockaddr_in own_address() {
@@ -56,11 +50,8 @@ DnsAsker asker_of(const WantedSandbox& sandbox, const BridgeNetworks& own) {
 
 struct DnsServer::Sandbox {
   DnsAsker asker;
-  int datagrams = -1;
-  int listener = -1;
-  std::set<int> connections;
+  std::shared_ptr<DnsListener> listener;
   std::size_t forwards = 0;  // under way
-  bool left = false;
 };
 
 void DnsServer::know(std::shared_ptr<const DnsNames> names) {
@@ -78,19 +69,18 @@ Result<DnsSockets> open_dns_sockets() {
 void DnsServer::attend(const std::string& space, DnsAsker asker, int datagrams, int listener) {
   auto sandbox = std::make_shared<Sandbox>();
   sandbox->asker = std::move(asker);
-  sandbox->datagrams = datagrams;
-  sandbox->listener = listener;
-  loop_.post([this, space, sandbox] {
+  loop_.post([this, space, sandbox, datagrams, listener] {
     sandboxes_[space] = sandbox;
-    loop_.watch(sandbox->datagrams, EPOLLIN, [this, sandbox](std::uint32_t) { on_datagram(sandbox); });
-    loop_.watch(sandbox->listener, EPOLLIN, [this, sandbox](std::uint32_t) { on_connection(sandbox); });
+    const auto on_query = [this, known = std::weak_ptr{sandbox}](const std::string& query, bool by_tcp, Reply reply) {
+      if (const SandboxPtr there = known.lock()) answer(there, query, by_tcp, std::move(reply));
+    };
+    sandbox->listener = DnsListener::start(loop_, {datagrams, listener, kMostConnections, on_query});
   });
 }
 
 void DnsServer::stop_listening() {
   loop_.post([this] {
-    for (const auto& [space, sandbox] : sandboxes_)
-      for (const int socket : {sandbox->datagrams, sandbox->listener}) loop_.watch(socket, 0, [](std::uint32_t) {});
+    for (const auto& [space, sandbox] : sandboxes_) sandbox->listener->stop_listening();
   });
 }
 
@@ -104,70 +94,9 @@ void DnsServer::leave(const std::string& space) {
   loop_.post([this, space] {
     const auto found = sandboxes_.find(space);
     if (found == sandboxes_.end()) return;
-    const SandboxPtr sandbox = found->second;
+    found->second->listener->close();
     sandboxes_.erase(found);
-    sandbox->left = true;
-    loop_.forget(sandbox->datagrams);
-    loop_.forget(sandbox->listener);
-    for (const int connection : sandbox->connections) loop_.forget(connection);
   });
-}
-
-void DnsServer::on_datagram(const SandboxPtr& sandbox) {
-  std::array<char, kMostQuery> buffer;
-  sockaddr_in from{};
-  socklen_t length = sizeof from;
-  const ssize_t size =
-      ::recvfrom(sandbox->datagrams, buffer.data(), buffer.size(), 0, reinterpret_cast<sockaddr*>(&from), &length);
-  if (size <= 0) return;
-  const std::string query{buffer.data(), static_cast<std::size_t>(size)};
-  answer(sandbox, query, false, [sandbox, from](const std::string& answer) {
-    if (sandbox->left || answer.empty()) return;
-    ::sendto(sandbox->datagrams, answer.data(), answer.size(), MSG_NOSIGNAL, reinterpret_cast<const sockaddr*>(&from),
-             sizeof from);
-  });
-}
-
-void DnsServer::on_connection(const SandboxPtr& sandbox) {
-  const int socket = ::accept4(sandbox->listener, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
-  if (socket < 0) return;
-  if (sandbox->connections.size() >= kMostConnections) {
-    ::close(socket);
-    return;
-  }
-  sandbox->connections.insert(socket);
-  const auto received = std::make_shared<std::string>();
-  loop_.watch(socket, EPOLLIN,
-              [this, sandbox, socket, received](std::uint32_t) { on_stream(sandbox, socket, received); });
-  // `received` tells this connection from a later one with the same number.
-  loop_.after(kIdle, [this, sandbox, socket, known = std::weak_ptr<std::string>{received}] {
-    if (!known.expired() && sandbox->connections.erase(socket) > 0) loop_.forget(socket);
-  });
-}
-
-void DnsServer::on_stream(const SandboxPtr& sandbox, int socket, const std::shared_ptr<std::string>& received) {
-  std::array<char, kMostQuery> buffer;
-  const ssize_t size = ::recv(socket, buffer.data(), buffer.size(), 0);
-  if (size < 0 && errno == EAGAIN) return;
-  if (size > 0) received->append(buffer.data(), static_cast<std::size_t>(size));
-  if (size <= 0 || received->size() > 2 * kMostQuery) {
-    sandbox->connections.erase(socket);
-    return loop_.forget(socket);
-  }
-  while (received->size() >= 2) {
-    std::uint16_t length = 0;
-    std::memcpy(&length, received->data(), sizeof length);
-    length = ntohs(length);
-    if (received->size() < 2U + length) return;
-    const std::string query = received->substr(2, length);
-    received->erase(0, 2U + length);
-    answer(sandbox, query, true, [sandbox, socket, known = std::weak_ptr<std::string>{received}](const std::string& a) {
-      if (known.expired() || a.empty() || a.size() > 65535) return;
-      const std::uint16_t framed = htons(static_cast<std::uint16_t>(a.size()));
-      const std::string message = std::string{reinterpret_cast<const char*>(&framed), sizeof framed} + a;
-      ::send(socket, message.data(), message.size(), MSG_NOSIGNAL);
-    });
-  }
 }
 
 void DnsServer::answer(const SandboxPtr& sandbox, const std::string& query, bool by_tcp, Reply reply) {

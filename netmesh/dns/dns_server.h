@@ -14,7 +14,7 @@
 
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
-#include "netmesh/base/event_loop.h"
+#include "netmesh/base/dns_listener.h"
 #include "netmesh/dns/dns_forwarder.h"
 #include "netmesh/dns/dns_names.h"
 #include "netmesh/plan/bridge_networks.h"
@@ -50,11 +50,8 @@ class DnsServer {
  private:
   struct Sandbox;
   using SandboxPtr = std::shared_ptr<Sandbox>;
-  using Reply = std::function<void(const std::string& answer)>;
+  using Reply = DnsListener::Reply;
 
-  void on_datagram(const SandboxPtr& sandbox);
-  void on_connection(const SandboxPtr& sandbox);
-  void on_stream(const SandboxPtr& sandbox, int socket, const std::shared_ptr<std::string>& received);
   void answer(const SandboxPtr& sandbox, const std::string& query, bool by_tcp, Reply reply);
   void forward(const SandboxPtr& sandbox, const std::string& query, bool by_tcp, Reply reply);
 
