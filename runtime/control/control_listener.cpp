@@ -1,51 +1,24 @@
 #include "runtime/control/control_listener.h"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
-#include <sys/eventfd.h>
-#include <sys/poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
 #include <filesystem>
 #include <string_view>
-#include <thread>
 #include <utility>
-#include <vector>
 
 namespace skein {
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 constexpr std::string_view kHttp2 = "PRI ";
 constexpr std::size_t kSilentMax = 512;
 constexpr std::chrono::seconds kPatience{10};
-constexpr std::chrono::milliseconds kLookAgain{20};
-
-enum class Speaks : unsigned char { nothing_yet, part, grpc, http, hung_up };
-
-Speaks look(int fd) {
-  char first[kHttp2.size()];
-  const ssize_t count = ::recv(fd, first, sizeof first, MSG_PEEK | MSG_DONTWAIT);
-  if (count < 0) return errno == EAGAIN || errno == EINTR ? Speaks::nothing_yet : Speaks::hung_up;
-  if (count == 0) return Speaks::hung_up;
-  const std::string_view seen{first, static_cast<std::size_t>(count)};
-  if (!kHttp2.starts_with(seen)) return Speaks::http;
-  return seen.size() == kHttp2.size() ? Speaks::grpc : Speaks::part;
-}
-
-struct Waiting {
-  int fd = -1;
-  SteadyClock::time_point since;
-  bool part = false;  // has said something that may become either; poll() would not wait for more
-};
 
 Refusal trouble(const std::string& path, std::string_view why) {
   return {Errc::fault, fmt::format("control socket {}: {}", path, why)};
@@ -98,117 +71,28 @@ Result<int> listen_at(const std::string& path) {
 
 }  // namespace
 
-struct ControlListener::State {
-  void run();
-  void accept_clients();
-  void make_room();
-  void wait_for_news();
-  void sort_clients();
-  void hand_on(int fd, Speaks speaks);
-
-  Options options;
-  int listening = -1;
-  int wake = -1;
-  std::atomic<bool> stopping{false};
-  std::vector<Waiting> waiting;  // the thread's own
-  std::thread thread;
-};
-
-void ControlListener::State::wait_for_news() {
-  std::vector<pollfd> entries{{wake, POLLIN, 0}, {listening, POLLIN, 0}};
-  bool part = false;
-  for (const Waiting& each : waiting) {
-    if (!each.part) entries.push_back({each.fd, POLLIN, 0});
-    part = part || each.part;
-  }
-  const int forever = waiting.empty() ? -1 : 1000;
-  ::poll(entries.data(), entries.size(), part ? static_cast<int>(kLookAgain.count()) : forever);
-}
-
-void ControlListener::State::accept_clients() {
-  while (!stopping) {
-    const int client = ::accept4(listening, nullptr, nullptr, SOCK_CLOEXEC);
-    if (client < 0) {
-      if (errno != EMFILE && errno != ENFILE) return;
-      spdlog::error("control: out of file descriptors, connection not accepted; raise the limit of open files");
-      std::this_thread::sleep_for(kLookAgain);  // it stays in the queue
-      return;
-    }
-    if (waiting.size() >= kSilentMax) make_room();
-    waiting.push_back({client, SteadyClock::now()});
-  }
-}
-
-// Of many that come at once most have spoken by now.
-void ControlListener::State::make_room() {
-  sort_clients();
-  if (waiting.size() < kSilentMax) return;
-  options.refuse(waiting.front().fd, fmt::format("too many idle connections: at most {} at once", kSilentMax));
-  waiting.erase(waiting.begin());
-}
-
-void ControlListener::State::hand_on(int fd, Speaks speaks) {
-  if (speaks == Speaks::grpc)
-    options.grpc(fd);
-  else if (speaks == Speaks::http)
-    options.http(fd);
-  else
-    ::close(fd);
-}
-
-void ControlListener::State::sort_clients() {
-  const auto now = SteadyClock::now();
-  std::vector<Waiting> still;
-  for (Waiting each : std::exchange(waiting, {})) {
-    const Speaks speaks = look(each.fd);
-    const bool undecided = speaks == Speaks::nothing_yet || speaks == Speaks::part;
-    each.part = speaks == Speaks::part;
-    if (undecided && now - each.since < kPatience)
-      still.push_back(each);
-    else
-      hand_on(each.fd, speaks);
-  }
-  waiting = std::move(still);
-}
-
-void ControlListener::State::run() {
-  while (!stopping) {
-    wait_for_news();
-    if (stopping) break;
-    accept_clients();
-    sort_clients();
-  }
-  for (const Waiting& each : waiting) ::close(each.fd);
-}
-
-ControlListener::ControlListener(std::unique_ptr<State> state) : state_{std::move(state)} {}
-
 Result<std::unique_ptr<ControlListener>> ControlListener::open(Options options) {
   const auto listening = listen_at(options.path);
   if (!listening) return listening.refusal();
-  auto state = std::make_unique<State>();
-  state->options = std::move(options);
-  state->listening = *listening;
-  state->wake = ::eventfd(0, EFD_CLOEXEC);
-  if (state->wake < 0) {
-    const Refusal refusal = trouble(state->options.path);
-    ::close(state->listening);
-    return refusal;
-  }
-  State& running = *state;
-  state->thread = std::thread{[&running] { running.run(); }};
-  return std::unique_ptr<ControlListener>{new ControlListener{std::move(state)}};
+  const auto sort = [options](std::string_view first) -> PeekingListener::Take {
+    if (first.size() < kHttp2.size() && kHttp2.starts_with(first)) return nullptr;
+    return [&server = first.starts_with(kHttp2) ? options.grpc : options.http](UniqueFd client) {
+      server(client.release());
+    };
+  };
+  const auto displaced = [refuse = std::move(options.refuse)](UniqueFd client) {
+    refuse(client.release(), fmt::format("too many idle connections: at most {} at once", kSilentMax));
+  };
+  auto listener =
+      PeekingListener::start(UniqueFd{*listening}, {options.path, sort, displaced, kPatience, kSilentMax, kSilentMax});
+  if (!listener) return trouble(options.path, listener.refusal().text);
+  return std::unique_ptr<ControlListener>{new ControlListener{std::move(options.path), *std::move(listener)}};
 }
 
 void ControlListener::stop() {
-  if (!state_->thread.joinable()) return;
-  state_->stopping = true;
-  const std::uint64_t one = 1;
-  CHECK(::write(state_->wake, &one, sizeof one) == sizeof one);
-  state_->thread.join();
-  ::unlink(state_->options.path.c_str());  // while it still listens: no other daemon has taken the path over
-  ::close(state_->listening);
-  ::close(state_->wake);
+  if (!listener_) return;
+  ::unlink(path_.c_str());  // while it still listens: no other daemon has taken the path over
+  listener_.reset();
 }
 
 ControlListener::~ControlListener() { stop(); }

@@ -5,13 +5,15 @@
 // A client that sends nothing for ten seconds is closed. At most 512 such clients wait at once; then the oldest is told
 // 503 with the reason. The socket's file is made 0600 before anybody can connect; a file left over by a dead daemon
 // is replaced, one that somebody listens on is not. Owns the listening descriptor and those it has not handed on.
-// Threads: one of its own, on which the options' functions are called; stop() from any other, more than once.
+// Threads: those of runtime/grpc/peeking_listener.h.
 #pragma once
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "events/base/result.h"
+#include "runtime/grpc/peeking_listener.h"
 
 namespace skein {
 
@@ -30,9 +32,11 @@ class ControlListener {
   void stop();  // no more clients; removes the file
 
  private:
-  struct State;
-  explicit ControlListener(std::unique_ptr<State> state);
-  std::unique_ptr<State> state_;
+  ControlListener(std::string path, std::unique_ptr<PeekingListener> listener)
+      : path_{std::move(path)}, listener_{std::move(listener)} {}
+
+  const std::string path_;
+  std::unique_ptr<PeekingListener> listener_;  // null: stopped
 };
 
 }  // namespace skein

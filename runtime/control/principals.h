@@ -2,12 +2,15 @@
 //
 // gRPC closes a descriptor when it likes and its number is used again; a late call of the old connection must not be
 // taken for one of the new. So a number, once given out, stands for the same principal for ever: a connection of
-// another principal moves to a free number. Bounded by descriptors times distinct principals. Any thread.
+// another principal moves to a free number. Bounded by descriptors times distinct principals.
+// Threads: admit() from one at a time; of() from any.
 #pragma once
-#include <map>
-#include <mutex>
+#include <deque>
 #include <optional>
 #include <string>
+#include <vector>
+
+#include "runtime/system/published.h"
 
 namespace skein {
 
@@ -25,8 +28,9 @@ class Principals {
   std::optional<Principal> of(const std::string& peer) const;
 
  private:
-  mutable std::mutex mutex_;
-  std::map<int, Principal> by_fd_;
+  using ByDescriptor = std::vector<const Principal*>;  // null: the number was never given out
+  std::deque<Principal> known_;                        // only grows, so that its elements stay where they are
+  Published<ByDescriptor> by_fd_{ByDescriptor{}};
 };
 
 }  // namespace skein

@@ -23,7 +23,7 @@ void SubmitStream::serve(ControlService& service, const std::shared_ptr<CallQueu
 
 void SubmitStream::begin() {
   auto submit = service_.submitter(context_);
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (!submit) return finish(to_status(submit.refusal()));
   submit_ = *std::move(submit);
   go_on();
@@ -32,7 +32,7 @@ void SubmitStream::begin() {
 void SubmitStream::was_read(bool ok) {
   control::SubmitBatch batch;
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     reading_ = false;
     over_ |= !ok;
     batch.Swap(&batch_);
@@ -40,26 +40,26 @@ void SubmitStream::was_read(bool ok) {
   }
   for (Command& command : *batch.mutable_commands())
     submit_(std::move(command), [self = shared_from_this()](const Outcome& outcome) { self->was_answered(outcome); });
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   go_on();
 }
 
 void SubmitStream::was_answered(const Outcome& outcome) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   --under_way_;
   *waiting_.add_outcomes() = outcome;
   go_on();
 }
 
 void SubmitStream::was_written(bool ok) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   writing_ = false;
   broken_ |= !ok;
   go_on();
 }
 
 void SubmitStream::is_over() {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   broken_ = over_ = true;
   go_on();
 }
@@ -74,7 +74,7 @@ void SubmitStream::go_on() {
 
 void SubmitStream::read() {
   reading_ = true;
-  queue_->start([this](grpc::ServerCompletionQueue* /*events*/, void* tag) { stream_.Read(&batch_, tag); },
+  queue_->start([this, into = &batch_](grpc::ServerCompletionQueue* /*events*/, void* tag) { stream_.Read(into, tag); },
                 [self = shared_from_this()](bool ok) { self->was_read(ok); });
 }
 
@@ -82,8 +82,9 @@ void SubmitStream::write() {
   going_.Clear();
   going_.Swap(&waiting_);
   writing_ = true;
-  queue_->start([this](grpc::ServerCompletionQueue* /*events*/, void* tag) { stream_.Write(going_, tag); },
-                [self = shared_from_this()](bool ok) { self->was_written(ok); });
+  queue_->start(
+      [this, from = &going_](grpc::ServerCompletionQueue* /*events*/, void* tag) { stream_.Write(*from, tag); },
+      [self = shared_from_this()](bool ok) { self->was_written(ok); });
 }
 
 void SubmitStream::finish(const grpc::Status& status) {

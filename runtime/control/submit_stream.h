@@ -8,10 +8,10 @@
 
 #include <cstddef>
 #include <memory>
-#include <mutex>
 
 #include "runtime/control/control_service.h"
 #include "runtime/grpc/call_queue.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -31,11 +31,10 @@ class SubmitStream final : public std::enable_shared_from_this<SubmitStream> {
   void was_answered(const Outcome& outcome);
   void is_over();
 
-  // Under mutex_.
-  void go_on();
-  void read();
-  void write();
-  void finish(const grpc::Status& status);
+  void go_on() REQUIRES(mutex_);
+  void read() REQUIRES(mutex_);
+  void write() REQUIRES(mutex_);
+  void finish(const grpc::Status& status) REQUIRES(mutex_);
 
   ControlService& service_;
   const std::shared_ptr<CallQueue> queue_;
@@ -43,15 +42,16 @@ class SubmitStream final : public std::enable_shared_from_this<SubmitStream> {
   grpc::ServerAsyncReaderWriter<control::Outcomes, control::SubmitBatch> stream_{&context_};
   ControlService::Submit submit_;
 
-  std::mutex mutex_;  // guards the rest
-  control::SubmitBatch batch_;
-  control::Outcomes waiting_, going_;
-  std::size_t under_way_ = 0;
-  bool reading_ = false;
-  bool writing_ = false;
-  bool over_ = false;  // nothing more will be read
-  bool broken_ = false;
-  bool finished_ = false;
+  Mutex mutex_;
+  control::SubmitBatch batch_ GUARDED_BY(mutex_);
+  control::Outcomes waiting_ GUARDED_BY(mutex_);
+  control::Outcomes going_ GUARDED_BY(mutex_);
+  std::size_t under_way_ GUARDED_BY(mutex_) = 0;
+  bool reading_ GUARDED_BY(mutex_) = false;
+  bool writing_ GUARDED_BY(mutex_) = false;
+  bool over_ GUARDED_BY(mutex_) = false;  // nothing more will be read
+  bool broken_ GUARDED_BY(mutex_) = false;
+  bool finished_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace skein

@@ -1,1 +1,1 @@
-skein_library(skein_grpc DEPS skein_system skein::grpc)
+skein_library(skein_grpc DEPS skein_system skein::grpc spdlog::spdlog)

@@ -19,9 +19,9 @@ void CallQueue::run() {
 }
 
 bool CallQueue::start(const Start& operation, Then then) {
-  const std::shared_lock lock{mutex_};
-  if (!stopped_) operation(queue_.get(), new Then{std::move(then)});
-  return !stopped_;
+  const Gate::Pass pass = starting_.enter();
+  if (pass) operation(queue_.get(), new Then{std::move(then)});
+  return pass != nullptr;
 }
 
 void CallQueue::accept(grpc::ServerContext& context, const Start& request, Then came,
@@ -36,11 +36,9 @@ void CallQueue::accept(grpc::ServerContext& context, const Start& request, Then 
 }
 
 void CallQueue::stop() {
-  {
-    const std::lock_guard lock{mutex_};
-    if (std::exchange(stopped_, true)) return;
-    queue_->Shutdown();
-  }
+  if (starting_.is_closed()) return;
+  starting_.close();
+  queue_->Shutdown();
   for (std::thread& thread : threads_) thread.join();
 }
 

@@ -10,9 +10,9 @@
 #include <array>
 #include <functional>
 #include <memory>
-#include <mutex>
-#include <shared_mutex>
 #include <thread>
+
+#include "runtime/system/gate.h"
 
 namespace skein {
 
@@ -30,15 +30,14 @@ class CallQueue {
   void accept(grpc::ServerContext& context, const Start& request, Then came, const std::function<void()>& over);
   // Starts an operation of a call; `then` is called when it has ended. After stop() it does nothing.
   bool start(const Start& operation, Then then);
-  // REQUIRES: the server is shut down. Returns when all operations have ended.
+  // REQUIRES: the server is shut down. Returns when all operations have ended. Not from two threads at once.
   void stop();
 
  private:
   void run();
 
   const std::unique_ptr<grpc::ServerCompletionQueue> queue_;
-  std::shared_mutex mutex_;  // guards stopped_, and operations while they start
-  bool stopped_ = false;
+  Gate starting_;  // no operation may start after the queue is shut down
   std::array<std::thread, 2> threads_;
 };
 

@@ -5,9 +5,9 @@
 #pragma once
 #include <grpcpp/support/server_callback.h>
 
+#include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <utility>
 
 #include "events/base/result.h"
@@ -31,13 +31,13 @@ class UnaryCall final : public grpc::ServerUnaryReactor {
  private:
   struct Open {
     void settle(Result<Reply> reply) {
-      const std::lock_guard lock{mutex};
-      if (call == nullptr) return;
+      UnaryCall* const unanswered = call.exchange(nullptr);
+      if (unanswered == nullptr) return;
+      const grpc::Status status = reply ? grpc::Status::OK : to_status(reply.refusal());
       if (reply) *into = *std::move(reply);
-      std::exchange(call, nullptr)->Finish(reply ? grpc::Status::OK : to_status(reply.refusal()));
+      unanswered->Finish(status);
     }
-    std::mutex mutex;
-    UnaryCall* call = nullptr;  // until it is answered
+    std::atomic<UnaryCall*> call{nullptr};  // until it is answered
     Reply* into = nullptr;
   };
 

@@ -2,15 +2,15 @@
 // of its connection (client_hello.h), and passes the connection on.
 //
 // So a server can treat clients differently before it reads anything else from them. Connections without data are
-// closed after some seconds, earlier if many wait from one address. Threads: one of its own, which calls `take`; stop()
-// from any other thread, also repeatedly; after it `take` is not called.
+// closed after some seconds, earlier if many wait from one address. Threads: those of peeking_listener.h.
 #pragma once
 #include <functional>
 #include <memory>
 #include <string>
-#include <thread>
+#include <utility>
 
 #include "events/base/result.h"
+#include "runtime/grpc/peeking_listener.h"
 
 namespace skein {
 
@@ -22,22 +22,15 @@ class Acceptor {
   // `addr`: host:port with an IP address as host; 0.0.0.0 and [::] stand for all addresses of both families. fault: the
   // address is in use, or not one of this machine.
   static Result<std::unique_ptr<Acceptor>> listen(const std::string& addr, Take take);
-  ~Acceptor() { stop(); }
-  Acceptor(const Acceptor&) = delete;
-  Acceptor& operator=(const Acceptor&) = delete;
 
   int port() const { return port_; }
-  void stop();
+  void stop() { listener_->stop(); }
 
  private:
-  Acceptor(int listening, int wake, int port, Take take);
-  void run();
+  Acceptor(std::unique_ptr<PeekingListener> listener, int port) : listener_{std::move(listener)}, port_{port} {}
 
-  const int listening_;
-  const int wake_;  // an eventfd
+  const std::unique_ptr<PeekingListener> listener_;
   const int port_;
-  const Take take_;
-  std::thread thread_;
 };
 
 }  // namespace skein

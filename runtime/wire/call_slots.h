@@ -1,36 +1,40 @@
-// CallSlots: limits how many enrolment calls are handled at once. Callers with a certificate have separate slots, so
+// CallSlots: limits how many blocking calls a wire server handles at once. Each kind of call has slots of its own, so
 // that strangers, who may ask to join, cannot keep nodes from renewing their certificates. The slots for strangers are
-// also limited for each address.
+// also limited for each address; addresses are counted by their hash, so that a few share a limit.
 //
-// Threads: any; nothing blocks. Shared with the threads that handle calls, which may outlive the server.
+// Threads: any; nothing blocks. It outlives its slots.
 #pragma once
-#include <map>
+#include <array>
+#include <atomic>
+#include <cstddef>
 #include <memory>
-#include <mutex>
-#include <optional>
 #include <string>
 
 namespace skein {
 
-class CallSlots : public std::enable_shared_from_this<CallSlots> {
+class CallSlots {
  public:
   static constexpr int kNodesMax = 64;
   static constexpr int kStrangersMax = 64;
   static constexpr int kPerAddressMax = 8;
+  static constexpr int kImagesMax = 8;
+  static constexpr int kHeadsMax = 8;
+  static constexpr std::size_t kTotal = kNodesMax + kStrangersMax + kImagesMax + kHeadsMax;
 
-  // Occupied until it is destroyed. Shared, because std::function copies its captures.
+  // Occupied until it is destroyed; nullptr: none is free. Shared, because std::function copies its captures.
   using Slot = std::shared_ptr<const void>;
 
-  Slot for_node();                             // nullptr: none is free
-  Slot for_stranger(const std::string& from);  // `from`: an address
+  Slot for_node() { return take(nodes_, kNodesMax); }  // to enrol
+  Slot for_stranger(const std::string& from);          // `from`: an address
+  Slot for_image() { return take(images_, kImagesMax); }
+  Slot for_head() { return take(heads_, kHeadsMax); }
 
  private:
-  void leave(const std::optional<std::string>& from);
+  static constexpr std::size_t kAddressCounters = 1024;
+  static Slot take(std::atomic<int>& taken, int max);
 
-  std::mutex mutex_;
-  int nodes_ = 0;
-  int strangers_ = 0;
-  std::map<std::string, int> by_address_;  // of strangers; addresses without calls are removed
+  std::atomic<int> nodes_{0}, strangers_{0}, images_{0}, heads_{0};
+  std::array<std::atomic<int>, kAddressCounters> by_address_{};
 };
 
 }  // namespace skein

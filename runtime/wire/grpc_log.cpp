@@ -3,37 +3,36 @@
 #include <fmt/format.h>
 #include <grpc/support/log.h>
 
+#include <array>
+#include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <map>
-#include <mutex>
 #include <string>
-#include <utility>
+#include <string_view>
 
 namespace skein {
 namespace {
 
-struct GrpcLogPlaces {
-  struct Place {
-    std::chrono::steady_clock::time_point silent_until = std::chrono::steady_clock::time_point::min();
-    std::size_t cases = 0;
-  };
-  std::mutex mutex;  // all threads of gRPC write
-  std::map<std::pair<std::string, int>, Place> by_file_and_line;
+// A place in gRPC's source, found by the hash of its file and line. All threads of gRPC write.
+struct GrpcLogPlace {
+  std::atomic<std::chrono::steady_clock::rep> silent_until{0};
+  std::atomic<std::size_t> cases{0};
 };
 
-// gRPC's threads outlive the static objects, among them spdlog's. So this uses neither.
+// gRPC's threads outlive the static objects, among them spdlog's. So this uses none that has a destructor.
 void write_grpc_message(gpr_log_func_args* message) {
-  static auto* const places = new GrpcLogPlaces;
-  const auto now = std::chrono::steady_clock::now();
-  const std::lock_guard lock{places->mutex};
-  GrpcLogPlaces::Place& place = places->by_file_and_line[{message->file, message->line}];
+  static std::array<GrpcLogPlace, 1024> places;
+  const std::size_t hash = std::hash<std::string_view>{}(message->file) + static_cast<std::size_t>(message->line);
+  GrpcLogPlace& place = places.at(hash % places.size());
   ++place.cases;
-  if (now < place.silent_until) return;
-  place.silent_until = now + std::chrono::minutes{1};
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  auto until = place.silent_until.load();
+  if (now.count() < until ||
+      !place.silent_until.compare_exchange_strong(until, (now + std::chrono::minutes{1}).count()))
+    return;
   const std::string line =
-      fmt::format("grpc: {} cases_since_last_message={}\n", message->message, std::exchange(place.cases, 0));
+      fmt::format("grpc: {} cases_since_last_message={}\n", message->message, place.cases.exchange(0));
   static_cast<void>(std::fputs(line.c_str(), stderr));
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/ports/refused_outcome.h"
 #include "runtime/wire/peer_link.h"
 
 namespace skein {
@@ -12,21 +13,21 @@ GrpcPeerWire::GrpcPeerWire(CredentialsSource credentials, std::string own_addr)
 GrpcPeerWire::~GrpcPeerWire() { calls_->end(); }
 
 void GrpcPeerWire::set_peers(const std::vector<RaftPeer>& peers) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   members_.clear();
   for (const RaftPeer& peer : peers) members_[peer.id()] = peer.addr();
   connect();
 }
 
 void GrpcPeerWire::introduce(const std::vector<wire::ManagerAddress>& managers) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   introduced_.clear();
   for (const wire::ManagerAddress& manager : managers) introduced_[manager.node_id()] = manager.addr();
   connect();
 }
 
 void GrpcPeerWire::heard_at(const std::string& node_id, const std::string& addr) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (std::exchange(heard_[node_id], addr) != addr) connect();
 }
 
@@ -47,7 +48,7 @@ void GrpcPeerWire::connect() {
 }
 
 std::shared_ptr<PeerLink> GrpcPeerWire::link_to(const std::string& node_id) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = links_.find(node_id);
   return found == links_.end() ? nullptr : found->second;
 }
@@ -66,11 +67,7 @@ void GrpcPeerWire::forward(const std::string& leader_id, Command command, const 
   forwarded.set_reason(caller.reason);
   forwarded.set_acting_as(caller.acting_as);
   if (const auto link = link_to(leader_id)) return link->forward(std::move(forwarded), std::move(reply));
-  Outcome outcome;
-  outcome.set_command_id(forwarded.command().id());
-  outcome.set_code(static_cast<std::uint32_t>(Errc::unavailable));
-  outcome.set_text("the address of manager " + leader_id + " is unknown");
-  reply(outcome);
+  reply(refused(forwarded.command().id(), {Errc::unavailable, "the address of manager " + leader_id + " is unknown"}));
 }
 
 }  // namespace skein

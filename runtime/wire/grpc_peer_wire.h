@@ -9,12 +9,12 @@
 #pragma once
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "actors/ports/peer_wire.h"
 #include "events/proto/wire.pb.h"
+#include "runtime/system/mutex.h"
 #include "runtime/wire/tls.h"
 
 namespace skein {
@@ -37,14 +37,17 @@ class GrpcPeerWire final : public PeerWire {
 
  private:
   std::shared_ptr<PeerLink> link_to(const std::string& node_id) const;
-  void connect();  // REQUIRES mutex_
+  void connect() REQUIRES(mutex_);
 
   const CredentialsSource credentials_;
   const std::string own_addr_;
   const std::shared_ptr<LiveCalls> calls_;
-  mutable std::mutex mutex_;
-  std::map<std::string, std::string> members_, introduced_, heard_;  // id -> address
-  std::map<std::string, std::shared_ptr<PeerLink>> links_;
+  mutable Mutex mutex_;
+  // Addresses, by node id.
+  std::map<std::string, std::string> members_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string> introduced_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string> heard_ GUARDED_BY(mutex_);
+  std::map<std::string, std::shared_ptr<PeerLink>> links_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein

@@ -30,7 +30,7 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   FromAgentSink start(Way way, const std::string& node_id = {}) {
     const FromAgentSink sink = line_;  // this may be gone before start() returns
     say_versions(context_);
-    calls_->enter(context_);
+    entry_.emplace(*calls_, context_);
     if (way == Way::for_node) {
       context_.AddMetadata(kNodeKey, node_id);
       stub_->async()->AttendFor(&context_, this);
@@ -58,7 +58,6 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   void OnDone(const grpc::Status& status) override {
     const bool ours = tell_ && !tell_->text.empty();
     if (tell_ && !calls_->ending()) told_->end(ours ? *tell_ : refusal_of(status, addr_));
-    calls_->leave(context_);
     delete this;
   }
 
@@ -76,6 +75,7 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   const std::unique_ptr<wire::Session::Stub> stub_;
   const std::shared_ptr<SendLine<wire::FromAgent>> line_ = std::make_shared<SendLine<wire::FromAgent>>(*this);
   grpc::ClientContext context_;
+  std::optional<LiveCalls::Entry> entry_;
   wire::ToAgent message_;
   std::optional<Refusal> tell_;
 };

@@ -1,44 +1,43 @@
-// LiveCalls: the calls that a client has under way. Who owns them cancels and awaits them before it goes, so no
-// reaction ever meets an object that is gone.
+// LiveCalls: the calls that a client has in progress. Their owner cancels them and waits for them before it is
+// destroyed, so that no reaction uses an object that is gone.
 //
-// Threads: any; end() not from gRPC's. A call is entered before it is started and left as the last thing it does.
+// Threads: any; end() not from gRPC's.
 #pragma once
 #include <grpcpp/client_context.h>
 
-#include <condition_variable>
-#include <mutex>
-#include <set>
+#include <stop_token>
+
+#include "runtime/system/gate.h"
 
 namespace skein {
 
 class LiveCalls {
  public:
-  void enter(grpc::ClientContext& context) {
-    const std::lock_guard lock{mutex_};
-    calls_.insert(&context);
-    if (ending_) context.TryCancel();
-  }
-  void leave(grpc::ClientContext& context) {
-    const std::lock_guard lock{mutex_};
-    calls_.erase(&context);
-    if (calls_.empty()) none_.notify_all();  // under the lock: whoever waits may free this right after
-  }
+  // Exists from before a call starts until the call has done everything else. It must not outlive the LiveCalls or the
+  // context. A call that is entered after end() is cancelled at once.
+  class Entry {
+   public:
+    Entry(LiveCalls& calls, grpc::ClientContext& context)
+        : pass_{calls.gate_.enter()}, cancel_{calls.stop_.get_token(), Cancel{&context}} {}
+
+   private:
+    struct Cancel {
+      void operator()() const { context->TryCancel(); }
+      grpc::ClientContext* context;
+    };
+    const Gate::Pass pass_;
+    std::stop_callback<Cancel> cancel_;
+  };
+
   void end() {
-    std::unique_lock lock{mutex_};
-    ending_ = true;
-    for (grpc::ClientContext* call : calls_) call->TryCancel();
-    none_.wait(lock, [this] { return calls_.empty(); });
+    stop_.request_stop();
+    gate_.close();
   }
-  bool ending() const {
-    const std::lock_guard lock{mutex_};
-    return ending_;
-  }
+  bool ending() const { return stop_.stop_requested(); }
 
  private:
-  mutable std::mutex mutex_;
-  std::condition_variable none_;
-  std::set<grpc::ClientContext*> calls_;
-  bool ending_ = false;
+  std::stop_source stop_;
+  Gate gate_;
 };
 
 }  // namespace skein

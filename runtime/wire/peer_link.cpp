@@ -2,8 +2,10 @@
 
 #include <spdlog/spdlog.h>
 
+#include <optional>
 #include <utility>
 
+#include "actors/ports/refused_outcome.h"
 #include "runtime/wire/channel.h"
 #include "runtime/wire/version.h"
 
@@ -22,14 +24,6 @@ std::size_t weight(const raft::Message& message) {
   return bytes;
 }
 
-Outcome refused(const std::string& command_id, const Refusal& why) {
-  Outcome outcome;
-  outcome.set_command_id(command_id);
-  outcome.set_code(static_cast<std::uint32_t>(why.code));
-  outcome.set_text(why.text);
-  return outcome;
-}
-
 }  // namespace
 
 // One stream to the peer. A read is always under way: it fails when the stream is over, for whatever reason. The hold
@@ -40,7 +34,7 @@ class PeerLink::Stream final : public grpc::ClientBidiReactor<wire::RaftBatch, w
       : link_{std::move(link)}, stub_{wire::Raft::NewStub(channel)} {
     say_versions(context_);
     if (!link_->parts_.own_addr.empty()) context_.AddMetadata(kAddressKey, link_->parts_.own_addr);
-    link_->parts_.calls->enter(context_);
+    entry_.emplace(*link_->parts_.calls, context_);
     stub_->async()->Deliver(&context_, this);
     AddHold();
     StartRead(&nothing_);
@@ -64,7 +58,6 @@ class PeerLink::Stream final : public grpc::ClientBidiReactor<wire::RaftBatch, w
   void OnWriteDone(bool) override { link_->written(*this); }
   void OnDone(const grpc::Status& status) override {
     link_->ended(status);
-    link_->parts_.calls->leave(context_);
     delete this;
   }
 
@@ -76,12 +69,13 @@ class PeerLink::Stream final : public grpc::ClientBidiReactor<wire::RaftBatch, w
   const std::shared_ptr<PeerLink> link_;
   const std::unique_ptr<wire::Raft::Stub> stub_;
   grpc::ClientContext context_;
+  std::optional<LiveCalls::Entry> entry_;
   wire::RaftBatch batch_;
   wire::Delivered nothing_;
 };
 
 void PeerLink::send(raft::Message message) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (closed_) return;
   waiting_bytes_ += weight(message);
   waiting_.push_back(std::move(message));
@@ -122,7 +116,7 @@ void PeerLink::retire() {
 }
 
 void PeerLink::opened(Stream& stream) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   stream.open = true;
   if (&stream != stream_) return stream.cancel();
   if (!trouble_.empty())
@@ -132,7 +126,7 @@ void PeerLink::opened(Stream& stream) {
 }
 
 void PeerLink::written(Stream& stream) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   stream.writing = false;
   if (stream.over) return;
   if (&stream != stream_) return stream.StartWritesDone();
@@ -141,7 +135,7 @@ void PeerLink::written(Stream& stream) {
 }
 
 void PeerLink::over(Stream& stream) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   stream.over = true;
   if (&stream != stream_) return;
   stream_ = nullptr;
@@ -150,7 +144,7 @@ void PeerLink::over(Stream& stream) {
 }
 
 void PeerLink::ended(const grpc::Status& status) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (status.ok() || closed_ || parts_.calls->ending()) return;
   const std::string why = refusal_of(status, parts_.addr).text;
   if (why != trouble_) spdlog::warn("managers: manager is not reachable manager={} error={:?}", parts_.node_id, why);
@@ -158,7 +152,7 @@ void PeerLink::ended(const grpc::Status& status) {
 }
 
 void PeerLink::close() {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   closed_ = true;
   if (stream_ != nullptr && !stream_->writing) retire();
 }
@@ -169,16 +163,17 @@ void PeerLink::forward(wire::ForwardedCommand command, std::function<void(const 
     wire::ForwardedCommand command;
     Outcome outcome;
     std::unique_ptr<wire::Leader::Stub> stub;
+    std::optional<LiveCalls::Entry> entry;
   };
   const auto call = std::make_shared<Call>();
   call->command = std::move(command);
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     renew_channel();
     call->stub = wire::Leader::NewStub(channel_);
   }
   say_versions(call->context);
-  parts_.calls->enter(call->context);
+  call->entry.emplace(*parts_.calls, call->context);
   call->stub->async()->Submit(&call->context, &call->command, &call->outcome,
                               [call, reply = std::move(reply), link = shared_from_this()](const grpc::Status& status) {
                                 const std::string& id = call->command.command().id();
@@ -190,7 +185,7 @@ void PeerLink::forward(wire::ForwardedCommand command, std::function<void(const 
                                 // Just demoted, and about to end its manager half.
                                 if (why.code == Errc::forbidden) why.code = Errc::unavailable;
                                 reply(status.ok() ? call->outcome : refused(id, why));
-                                link->parts_.calls->leave(call->context);
+                                call->entry.reset();
                               });
 }
 

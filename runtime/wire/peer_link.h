@@ -9,12 +9,12 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/ports/gateway.h"
 #include "events/proto/wire.grpc.pb.h"
 #include "events/raft/message.h"
+#include "runtime/system/mutex.h"
 #include "runtime/wire/live_calls.h"
 #include "runtime/wire/tls.h"
 
@@ -39,10 +39,9 @@ class PeerLink : public std::enable_shared_from_this<PeerLink> {
  private:
   class Stream;
 
-  // Under mutex_.
-  void renew_channel();
-  void pump();
-  void retire();
+  void renew_channel() REQUIRES(mutex_);
+  void pump() REQUIRES(mutex_);
+  void retire() REQUIRES(mutex_);
 
   // From the streams' reactions.
   void opened(Stream& stream);
@@ -51,14 +50,14 @@ class PeerLink : public std::enable_shared_from_this<PeerLink> {
   void ended(const grpc::Status& status);
 
   const Parts parts_;
-  std::mutex mutex_;  // also guards the states of the streams
-  std::shared_ptr<const Credentials> shown_;
-  std::shared_ptr<grpc::Channel> channel_;
-  Stream* stream_ = nullptr;  // the one to write to
-  std::deque<raft::Message> waiting_;
-  std::size_t waiting_bytes_ = 0;
-  bool closed_ = false;
-  std::string trouble_;  // as last logged; empty: the peer was reached since
+  Mutex mutex_;  // also guards the states of the streams
+  std::shared_ptr<const Credentials> shown_ GUARDED_BY(mutex_);
+  std::shared_ptr<grpc::Channel> channel_ GUARDED_BY(mutex_);
+  Stream* stream_ GUARDED_BY(mutex_) = nullptr;  // the one to write to
+  std::deque<raft::Message> waiting_ GUARDED_BY(mutex_);
+  std::size_t waiting_bytes_ GUARDED_BY(mutex_) = 0;
+  bool closed_ GUARDED_BY(mutex_) = false;
+  std::string trouble_ GUARDED_BY(mutex_);  // as last logged; empty: the peer was reached since
 };
 
 }  // namespace skein

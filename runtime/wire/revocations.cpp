@@ -1,6 +1,5 @@
 #include "runtime/wire/revocations.h"
 
-#include <mutex>
 #include <vector>
 
 #include "events/base/epoch.h"
@@ -25,7 +24,7 @@ bool is_superseded(const IssuedAt& issued, const Node& node) { return issued < s
 
 void Revocations::restart(const View& from) {
   const std::vector<std::string> removed = from.removed_nodes();
-  const std::unique_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   nodes_.clear();
   removed_ = {removed.begin(), removed.end()};
   for (const NodePtr& node : from.nodes()) note(*node);
@@ -33,7 +32,7 @@ void Revocations::restart(const View& from) {
 
 void Revocations::follow(const Change& change) {
   if (change.kind != Aggregate::node) return;
-  const std::unique_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   if (!change.removed) return note(*std::get<NodePtr>(change.state));
   nodes_.erase(change.id);
   removed_.insert(change.id);
@@ -49,7 +48,7 @@ void Revocations::note(const Node& node) {
 }
 
 CallerKind Revocations::kind_of(const PeerIdentity& caller, const IssuedAt& own, Certificates good) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   if (removed_.contains(caller.node_id)) return CallerKind::removed;
   const auto at = nodes_.find(caller.node_id);
   const Known* const node = at == nodes_.end() ? nullptr : &at->second;
@@ -70,13 +69,13 @@ bool Revocations::is_newer(const PeerIdentity& caller, const Known& node) {
 }
 
 bool Revocations::is_superseded(const std::string& node_id, const IssuedAt& issued) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto known = nodes_.find(node_id);
   return known != nodes_.end() && issued < known->second.certificate;
 }
 
 bool Revocations::predates_demotion(const std::string& node_id, const IssuedAt& issued) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto known = nodes_.find(node_id);
   return known != nodes_.end() && known->second.manages && issued.index < known->second.worked;
 }

@@ -14,11 +14,11 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <shared_mutex>
 #include <string>
 
 #include "events/views/view.h"
 #include "runtime/identity/certificate.h"
+#include "runtime/system/mutex.h"
 #include "runtime/wire/access.h"
 
 namespace skein {
@@ -47,12 +47,12 @@ class Revocations {
     std::int64_t changed_at_ns = 0;
     bool manages = false;  // it is a manager, or is to be one
   };
-  void note(const Node& node);
+  void note(const Node& node) REQUIRES(mutex_);
   static bool is_newer(const PeerIdentity& caller, const Known& node);
 
-  mutable std::shared_mutex mutex_;
-  std::map<std::string, Known, std::less<>> nodes_;
-  std::set<std::string, std::less<>> removed_;
+  mutable Mutex mutex_;
+  std::map<std::string, Known, std::less<>> nodes_ GUARDED_BY(mutex_);
+  std::set<std::string, std::less<>> removed_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein

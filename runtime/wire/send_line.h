@@ -9,11 +9,11 @@
 #include <cstddef>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <utility>
 
 #include "actors/ports/session_wire.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -32,7 +32,7 @@ class SendLine final : public Sink<Message> {
   explicit SendLine(Stream& stream) : stream_{&stream} {}
 
   void put(std::shared_ptr<const Message> message) override {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     if (why_) return;
     const std::size_t bytes = message->ByteSizeLong();
     if (!waiting_.empty() && waiting_bytes_ + bytes > kWaitingBytesMax) return overflow();
@@ -42,14 +42,14 @@ class SendLine final : public Sink<Message> {
   }
 
   void end(const Refusal& why) override {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     by_owner_ = true;
     if (!why_) why_ = why;
     settle();
   }
 
   void written() {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     waiting_bytes_ -= waiting_.front().bytes;
     waiting_.pop_front();
     if (!waiting_.empty()) return stream_->write(*waiting_.front().message);
@@ -59,7 +59,7 @@ class SendLine final : public Sink<Message> {
   // The other end has gone, or must go: what waits is dropped. Returns why the session is over, for the one who puts
   // messages in; nullopt if that one ended it.
   std::optional<Refusal> close(const Refusal& why) {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     if (!why_) why_ = why;
     if (waiting_.size() > 1) waiting_.resize(1);
     settle();
@@ -71,21 +71,21 @@ class SendLine final : public Sink<Message> {
     std::shared_ptr<const Message> message;
     std::size_t bytes;
   };
-  void settle() {
+  void settle() REQUIRES(mutex_) {
     if (why_ && waiting_.empty() && stream_ != nullptr) std::exchange(stream_, nullptr)->finish(*why_);
   }
-  void overflow() {
+  void overflow() REQUIRES(mutex_) {
     why_ = Refusal{Errc::exhausted, "the other end of the session is too slow"};
     waiting_.resize(1);
     stream_->abort();
   }
 
-  std::mutex mutex_;
-  Stream* stream_;               // nullptr: finished
-  std::deque<Waiting> waiting_;  // the first is being written
-  std::size_t waiting_bytes_ = 0;
-  std::optional<Refusal> why_;  // the session is over
-  bool by_owner_ = false;
+  Mutex mutex_;
+  Stream* stream_ GUARDED_BY(mutex_);               // nullptr: finished
+  std::deque<Waiting> waiting_ GUARDED_BY(mutex_);  // the first is being written
+  std::size_t waiting_bytes_ GUARDED_BY(mutex_) = 0;
+  std::optional<Refusal> why_ GUARDED_BY(mutex_);  // the session is over
+  bool by_owner_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace skein

@@ -7,10 +7,10 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <utility>
 
 #include "events/proto/wire.pb.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -25,7 +25,7 @@ class SessionCredit : public std::enable_shared_from_this<SessionCredit> {
   std::shared_ptr<const wire::FromAgent> take(wire::FromAgent&& message) {
     const std::size_t bytes = message.ByteSizeLong();
     {
-      const std::lock_guard lock{mutex_};
+      const MutexLock lock{mutex_};
       ++messages_;
       bytes_ += bytes;
     }
@@ -36,26 +36,26 @@ class SessionCredit : public std::enable_shared_from_this<SessionCredit> {
   }
   // Starts the next read, at once or as soon as there is credit.
   void read() {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     waits_ = !gone_ && !has_credit();
     if (!waits_ && read_) read_();
   }
   // The agent has disconnected; the next read will report it. True: that read was postponed, so none will.
   bool gone() {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     gone_ = true;
     return std::exchange(waits_, false);
   }
   // No read starts after this call: the stream is about to be finished.
   void stop() {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     read_ = nullptr;
   }
 
  private:
-  bool has_credit() const { return messages_ < kMessages && bytes_ < kBytes; }
+  bool has_credit() const REQUIRES(mutex_) { return messages_ < kMessages && bytes_ < kBytes; }
   void give_back(std::size_t bytes) {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     --messages_;
     bytes_ -= bytes;
     if (!waits_ || !has_credit()) return;
@@ -63,11 +63,12 @@ class SessionCredit : public std::enable_shared_from_this<SessionCredit> {
     if (read_) read_();
   }
 
-  std::mutex mutex_;
-  std::function<void()> read_;  // null: the stream has ended
-  std::size_t messages_ = 0, bytes_ = 0;
-  bool waits_ = false;  // a read is postponed
-  bool gone_ = false;
+  Mutex mutex_;
+  std::function<void()> read_ GUARDED_BY(mutex_);  // null: the stream has ended
+  std::size_t messages_ GUARDED_BY(mutex_) = 0;
+  std::size_t bytes_ GUARDED_BY(mutex_) = 0;
+  bool waits_ GUARDED_BY(mutex_) = false;  // a read is postponed
+  bool gone_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace skein

@@ -66,7 +66,7 @@ void StrangerConnections::add(int fd) {
   struct stat file {};
   const std::string peer = peer_name_of(fd);
   if (peer.empty() || ::fstat(fd, &file) != 0) return;
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (const auto earlier = by_peer_.find(peer); earlier != by_peer_.end()) forget(earlier->second);
   if (sockets_.size() >= std::min(total_max_, kOfAddressMax))
     for (auto next = sockets_.begin(); next != sockets_.end();)
@@ -81,7 +81,7 @@ void StrangerConnections::add(int fd) {
 
 void StrangerConnections::is_of_node(const std::string& peer) {
   const std::string name = peer_name_in(peer);
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (const auto found = by_peer_.find(name); found != by_peer_.end()) forget(found->second);
 }
 

@@ -8,10 +8,10 @@
 
 #include <cstddef>
 #include <map>
-#include <mutex>
 #include <string>
 
 #include "runtime/input/stranger_list.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -33,14 +33,14 @@ class StrangerConnections {
     bool is_at(int descriptor) const;
     void shut_down() const;
   };
-  void forget(StrangerList::Id id);  // REQUIRES the lock
+  void forget(StrangerList::Id id) REQUIRES(mutex_);
 
   const std::size_t total_max_ = within_open_files(kTotalMax, 4);
-  std::mutex mutex_;  // the acceptor adds, and gRPC's threads remove
-  StrangerList list_{total_max_, kOfAddressMax};
-  StrangerList::Id last_ = 0;
-  std::map<StrangerList::Id, Socket> sockets_;
-  std::map<std::string, StrangerList::Id> by_peer_;
+  Mutex mutex_;  // the acceptor adds, and gRPC's threads remove
+  StrangerList list_ GUARDED_BY(mutex_){total_max_, kOfAddressMax};
+  StrangerList::Id last_ GUARDED_BY(mutex_) = 0;
+  std::map<StrangerList::Id, Socket> sockets_ GUARDED_BY(mutex_);
+  std::map<std::string, StrangerList::Id> by_peer_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein

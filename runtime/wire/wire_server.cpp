@@ -50,15 +50,14 @@ void set_limits(grpc::ServerBuilder& builder, const Limits& limits) {
 // All services, for one kind of callers.
 class Face {
  public:
-  Face(const WireServer::Options& options, const CallAuthorizer& authorizer, std::shared_ptr<CallSlots> slots,
-       const Limits& limits)
+  Face(const WireServer::Options& options, const CallAuthorizer& authorizer, BlockingCalls& calls, const Limits& limits)
       : tls_{server_tls(options.credentials, limits.callers)},
         raft_{authorizer, options.endpoint, options.heard},
         leader_{authorizer, options.endpoint},
         session_{authorizer, options.endpoint, options.credentials},
-        enroll_{authorizer, options.enroller, std::move(slots), options.on_refused},
-        images_{authorizer, options.images},
-        heads_{authorizer, options.heads} {
+        enroll_{authorizer, options.enroller, calls, options.on_refused},
+        images_{authorizer, options.images, calls},
+        heads_{authorizer, options.heads, calls} {
     grpc::ServerBuilder builder;
     set_limits(builder, limits);
     in_ = builder.experimental().AddExternalConnectionAcceptor(
@@ -98,8 +97,8 @@ struct WireServer::State {
       : credentials{options.credentials},
         authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter,
                     [this](const std::string& peer) { strangers.is_of_node(peer); }}},
-        for_nodes{options, authorizer, slots, kForNodes},
-        for_strangers{options, authorizer, slots, kForStrangers} {}
+        for_nodes{options, authorizer, calls, kForNodes},
+        for_strangers{options, authorizer, calls, kForStrangers} {}
 
   void take(int fd, const std::string& server_name) {
     const int on = 1;
@@ -112,7 +111,7 @@ struct WireServer::State {
   const CredentialsSource credentials;
   StrangerConnections strangers;
   const CallAuthorizer authorizer;
-  const std::shared_ptr<CallSlots> slots = std::make_shared<CallSlots>();
+  BlockingCalls calls;
   Face for_nodes;
   Face for_strangers;
   std::unique_ptr<Acceptor> acceptor;

@@ -4,8 +4,9 @@
 // grpc_session_wire.h). Credentials may change at any time: new connections show the new ones, streams under way go on
 // until their caller's certificate expires. stop(): new calls are refused, calls under way
 // cancelled after a moment; never waits for an answer that the actor system owes. Callbacks of the options may still be
-// called until it returns. Errors: fault, with the address. Threads: start and stop from any but gRPC's; stop more than
-// once.
+// called until it returns, and by blocking calls (blocking_calls.h) until the destructor returns, which waits for them:
+// stop the actor system first. Errors: fault, with the address. Threads: start and stop from any but gRPC's; stop more
+// than once.
 //
 // Strangers cost little: what they send is read by a server of their own, with small messages, few streams and a bound
 // on its memory. A client names whom it wants to speak to before anything else (acceptor.h): who names this node, or

@@ -5,5 +5,5 @@
 // own gives it back: else only arenas that are still in use do, and what a burst took stays with an idle daemon.
 extern "C" {
 extern const char* malloc_conf;  // jemalloc(3)
-const char* malloc_conf = "background_thread:true,dirty_decay_ms:40000,muzzy_decay_ms:0";
+const char* malloc_conf = "background_thread:true,max_background_threads:1,dirty_decay_ms:40000,muzzy_decay_ms:0";
 }

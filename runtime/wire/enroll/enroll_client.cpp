@@ -32,9 +32,8 @@ Result<Reply> ask(LiveCalls& calls, const Manager& at,
   say_versions(context);
   context.set_deadline(std::chrono::system_clock::now() + at.patience);
   Reply reply;
-  calls.enter(context);
+  const LiveCalls::Entry entry{calls, context};
   const grpc::Status status = ((*stub).*method)(&context, request, &reply);
-  calls.leave(context);
   if (!status.ok()) return refusal_of(status, at.addr);
   const auto& said = context.GetServerInitialMetadata();
   if (const auto token = said.find(kProcessKey);

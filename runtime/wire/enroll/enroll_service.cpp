@@ -1,9 +1,9 @@
 #include "runtime/wire/enroll/enroll_service.h"
 
 #include <string>
-#include <thread>
 #include <utility>
 
+#include "runtime/attempts/caught.h"
 #include "runtime/grpc/unary_call.h"
 
 namespace skein {
@@ -47,15 +47,14 @@ grpc::ServerUnaryReactor* EnrollService::run(grpc::CallbackServerContext& contex
     answer(caller.refusal());
     return answered;
   }
-  CallSlots::Slot slot = caller->node_id.empty() ? slots_->for_stranger(host_of(context.peer())) : slots_->for_node();
+  CallSlots::Slot slot =
+      caller->node_id.empty() ? calls_.slots.for_stranger(host_of(context.peer())) : calls_.slots.for_node();
   if (!slot) {
     answer(Refusal{Errc::exhausted, "too many nodes ask for certificates at once; try again"});
     return answered;
   }
-  std::thread{[answer, ask = std::move(ask), caller = *std::move(caller), enroller = enroller_,
-               slot = std::move(slot)] {
-    answer(ask(*enroller, caller));
-  }}.detach();
+  calls_.threads.post([answer, ask = std::move(ask), caller = *std::move(caller), enroller = enroller_,
+                       slot = std::move(slot)] { answer(caught([&] { return ask(*enroller, caller); })); });
   return answered;
 }
 

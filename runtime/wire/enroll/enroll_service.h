@@ -1,15 +1,14 @@
 // EnrollService: the calls of Enroll in events/proto/wire.proto, handed to an Enroller.
 //
-// An Enroller waits for the log, so each call runs on a thread of its own, if there is a slot for it (exhausted: none).
-// The threads are not waited for when the server stops: callers get their answer, and a thread whose commit never comes
-// ends with the actor system that owes it. Threads: gRPC's.
+// An Enroller waits for the log, so each call needs a slot of BlockingCalls (exhausted: none is free). A call whose
+// commit never comes ends with the actor system that owes it. Threads: gRPC's.
 #pragma once
 #include <functional>
 #include <memory>
 
 #include "events/proto/wire.grpc.pb.h"
+#include "runtime/wire/blocking_calls.h"
 #include "runtime/wire/call_authorizer.h"
-#include "runtime/wire/call_slots.h"
 #include "runtime/wire/enroll/enroller.h"
 
 namespace skein {
@@ -17,12 +16,9 @@ namespace skein {
 class EnrollService final : public wire::Enroll::CallbackService {
  public:
   // `on_refused` may be empty.
-  EnrollService(const CallAuthorizer& authorizer, std::shared_ptr<Enroller> enroller, std::shared_ptr<CallSlots> slots,
+  EnrollService(const CallAuthorizer& authorizer, std::shared_ptr<Enroller> enroller, BlockingCalls& calls,
                 OnCertificateRefused on_refused)
-      : authorizer_{authorizer},
-        enroller_{std::move(enroller)},
-        slots_{std::move(slots)},
-        on_refused_{std::move(on_refused)} {}
+      : authorizer_{authorizer}, enroller_{std::move(enroller)}, calls_{calls}, on_refused_{std::move(on_refused)} {}
 
   grpc::ServerUnaryReactor* Trust(grpc::CallbackServerContext* context, const wire::TrustRequest* request,
                                   wire::TrustReply* reply) override;
@@ -41,7 +37,7 @@ class EnrollService final : public wire::Enroll::CallbackService {
 
   const CallAuthorizer& authorizer_;
   const std::shared_ptr<Enroller> enroller_;
-  const std::shared_ptr<CallSlots> slots_;
+  BlockingCalls& calls_;
   const OnCertificateRefused on_refused_;
 };
 

@@ -11,7 +11,6 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <thread>
 
 #include "events/base/unique_fd.h"
 
@@ -110,11 +109,10 @@ PacketPath try_packets(const std::string& address) {
   const auto began = steady_clock::now();
   if (socket.send(kSmallPacket) != Sent::arrived) return path;
   const auto round_trip = std::chrono::duration_cast<milliseconds>(steady_clock::now() - began);
+  socket.wait_at_most(kMostPatience + kNextRefusal);
   Sent full = socket.send(kFullPacket);
-  if (full == Sent::silent) {
-    std::this_thread::sleep_for(kNextRefusal);  // it may have arrived, and the answer was one too many
-    full = socket.send(kFullPacket);
-  }
+  socket.wait_at_most(kMostPatience);
+  if (full == Sent::silent) full = socket.send(kFullPacket);  // it may have arrived, and the answer was one too many
   path.state = full == Sent::arrived     ? PacketPath::State::passes
                : full == Sent::too_large ? PacketPath::State::too_narrow
                                          : PacketPath::State::lost;

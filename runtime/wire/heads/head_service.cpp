@@ -1,8 +1,8 @@
 #include "runtime/wire/heads/head_service.h"
 
-#include <thread>
 #include <utility>
 
+#include "runtime/attempts/caught.h"
 #include "runtime/grpc/unary_call.h"
 
 namespace skein {
@@ -28,14 +28,12 @@ grpc::ServerUnaryReactor* HeadService::answer(grpc::CallbackServerContext& conte
     answer(caller.refusal());
   } else if (!cosigner_) {
     answer(Refusal{Errc::unavailable, "this node does not sign heads of the log"});
-  } else if (busy_->fetch_add(1) >= kCallsMax) {
-    busy_->fetch_sub(1);
-    answer(Refusal{Errc::exhausted, "too many heads to sign at once; try again"});
+  } else if (CallSlots::Slot slot = calls_.slots.for_head()) {
+    calls_.threads.post([answer, cosigner = cosigner_, slot = std::move(slot), work = std::move(work)] {
+      answer(caught([&] { return work(*cosigner); }));
+    });
   } else {
-    std::thread{[answer, cosigner = cosigner_, busy = busy_, work = std::move(work)] {
-      answer(work(*cosigner));
-      busy->fetch_sub(1);
-    }}.detach();
+    answer(Refusal{Errc::exhausted, "too many heads to sign at once; try again"});
   }
   return call;
 }

@@ -1,11 +1,11 @@
-// HeadService: Heads in events/proto/heads.proto, for managers. Each call runs on its own thread, because it reads the
-// log; at most kCallsMax at once (exhausted: try again). Threads: gRPC's.
+// HeadService: Heads in events/proto/heads.proto, for managers. Each call reads the log, so it needs a slot of
+// BlockingCalls (exhausted: try again). Threads: gRPC's.
 #pragma once
-#include <atomic>
 #include <functional>
 #include <memory>
 
 #include "events/proto/heads.grpc.pb.h"
+#include "runtime/wire/blocking_calls.h"
 #include "runtime/wire/call_authorizer.h"
 #include "runtime/wire/heads/head_cosigner.h"
 
@@ -13,11 +13,9 @@ namespace skein {
 
 class HeadService final : public wire::Heads::CallbackService {
  public:
-  static constexpr int kCallsMax = 8;
-
   // `cosigner` null: this node signs no heads.
-  HeadService(const CallAuthorizer& authorizer, std::shared_ptr<HeadCosigner> cosigner)
-      : authorizer_{authorizer}, cosigner_{std::move(cosigner)} {}
+  HeadService(const CallAuthorizer& authorizer, std::shared_ptr<HeadCosigner> cosigner, BlockingCalls& calls)
+      : authorizer_{authorizer}, cosigner_{std::move(cosigner)}, calls_{calls} {}
   grpc::ServerUnaryReactor* Cosign(grpc::CallbackServerContext* context, const wire::HeadToCosign* request,
                                    wire::Cosignature* reply) override;
   grpc::ServerUnaryReactor* Copy(grpc::CallbackServerContext* context, const wire::RecordsToCopy* request,
@@ -31,7 +29,7 @@ class HeadService final : public wire::Heads::CallbackService {
 
   const CallAuthorizer& authorizer_;
   const std::shared_ptr<HeadCosigner> cosigner_;
-  const std::shared_ptr<std::atomic<int>> busy_ = std::make_shared<std::atomic<int>>(0);
+  BlockingCalls& calls_;
 };
 
 }  // namespace skein

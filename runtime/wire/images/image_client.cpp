@@ -59,7 +59,7 @@ Result<void> ImageClient::fetch(const std::string& addr, const Credentials& mine
   const auto stub = wire::Images::NewStub(open_channel(addr, kManagerForNodes, client_tls(mine)));
   grpc::ClientContext context;
   say_versions(context);
-  calls_->enter(context);
+  const LiveCalls::Entry entry{*calls_, context};
   const auto stream = stub->Fetch(&context, wanted);
   PartReader parts{*stream, addr};
   const Result<bool> begun = parts.next();
@@ -70,7 +70,6 @@ Result<void> ImageClient::fetch(const std::string& addr, const Credentials& mine
   }
   context.TryCancel();  // in case the rest is not needed
   parts.end();
-  calls_->leave(context);
   return taken;
 }
 

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <future>
 #include <latch>
 #include <thread>
 
@@ -167,6 +168,22 @@ TEST_F(StrangersTest, StalledHandshakesAreBoundedAndCloseNoConnectionOfANode) {
   for (const pollfd& each : stalled) ::close(each.fd);
 }
 
+TEST(WireServer, StopsWithoutItsBlockingCallsAndIsDestroyedAfterThem) {
+  const TestSwarm swarm;
+  const auto enroller = std::make_shared<SlowToJoin>();
+  Host host{swarm, 'a', enroller};
+  host.start();
+  EnrollClient client;
+  std::thread joiner{[&, addr = host.addr()] { EXPECT_FALSE(client.join(addr, swarm.root().cert_pem, {})); }};
+  while (enroller->under_way == 0) std::this_thread::yield();
+  host.server->stop();
+  joiner.join();
+  auto destroyed = std::async(std::launch::async, [&] { host.server.reset(); });
+  EXPECT_EQ(destroyed.wait_for(std::chrono::milliseconds{100}), std::future_status::timeout);
+  enroller->released.count_down();
+  destroyed.get();
+}
+
 TEST(CallSlots, OneAddressLeavesRoomForOthers) {
   const auto slots = std::make_shared<CallSlots>();
   std::vector<CallSlots::Slot> held;
@@ -207,7 +224,14 @@ TEST(ClientHello, NonsenseIsNoName) {
   for (std::size_t at = 5; at < whole.size(); ++at) {
     std::string bad = whole;
     bad[at] = '\xff';
-    (void)server_name_in(bad);
+    const auto name = server_name_in(bad);
+    ASSERT_TRUE(name) << "the record is whole, so nothing more is awaited; byte " << at;
+    EXPECT_NE(bad.find(*name), std::string::npos) << "byte " << at;
+    if (at == 5) {
+      EXPECT_EQ(*name, "") << "it is no client hello";
+    } else if (at >= whole.size() - std::string_view{"swarm-ca"}.size()) {
+      EXPECT_NE(*name, "swarm-ca") << "byte " << at;
+    }
   }
 }
 
