@@ -119,17 +119,11 @@ class AccessGuard::RequestPermit final : public Permit {
   bool has_denied_ = false;
 };
 
-void AccessGuard::set_rules(AccessRules rules) {
-  auto now = std::make_shared<const AccessRules>(std::move(rules));
-  const std::lock_guard lock{mutex_};
-  rules_ = std::move(now);
-}
+void AccessGuard::set_rules(AccessRules rules) { rules_.set(std::move(rules)); }
 
 Result<void> AccessGuard::check(const Caller& caller, std::string_view action,
                                 const std::function<LabelMap()>& labels) const {
-  std::unique_lock lock{mutex_};
-  const std::shared_ptr<const AccessRules> rules = rules_;
-  lock.unlock();
+  const std::shared_ptr<const AccessRules> rules = rules_.get();
   if (rules->empty()) return {};
   return rules->check(caller.principal, std::string{action}, labels, is_user_in_group);
 }

@@ -5,7 +5,6 @@
 #pragma once
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 
@@ -13,6 +12,7 @@
 #include "runtime/access/access_rules.h"
 #include "runtime/api/access_checks.h"
 #include "runtime/http/router.h"
+#include "runtime/system/published.h"
 
 namespace skein {
 
@@ -40,8 +40,7 @@ class AccessGuard {
   Result<void> check(const Caller& caller, std::string_view action, const std::function<LabelMap()>& labels) const;
 
   AccessLog& log_;
-  mutable std::mutex mutex_;  // guards rules_, which SIGHUP replaces
-  std::shared_ptr<const AccessRules> rules_ = std::make_shared<const AccessRules>();
+  Published<AccessRules> rules_{AccessRules{}};  // SIGHUP replaces them
 };
 
 }  // namespace skein

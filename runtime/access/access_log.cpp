@@ -16,6 +16,8 @@ namespace {
 constexpr std::chrono::seconds kAnswerTime{10};
 constexpr std::chrono::seconds kDroppedEvery{1};  // between reports that have nothing but a count
 constexpr std::int64_t kStrangerAgainAfter_ns = 60'000'000'000;
+constexpr std::int64_t kReaderAgainAfter_ns = 3'600'000'000'000;
+constexpr std::size_t kReadersMax = 4096;
 
 bool is_same(const Caller& a, const Caller& b) {
   return a.principal == b.principal && a.via == b.via && a.reason == b.reason && a.acting_as == b.acting_as;
@@ -49,17 +51,24 @@ std::string access_text(const Caller& caller, const NodeAccess& access) {
   return text;
 }
 
-AccessLog::AccessLog(const Clock& clock) : clock_{clock}, thread_{[this] { run(); }} {}
-
-AccessLog::~AccessLog() { stop(); }
-
 void AccessLog::stop() {
-  {
-    const std::lock_guard lock{mutex_};
-    stopping_ = true;
-  }
-  wake_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  if (const Gate::Pass pass = posting_.enter())
+    sender_.call([this] {
+      stopping_ = true;
+      send_ = nullptr;
+    });
+  posting_.close();
+  sender_.close();
+  write_down();
+}
+
+void AccessLog::post(WorkPool::Job job, std::chrono::milliseconds delay) {
+  const Gate::Pass pass = posting_.enter();
+  if (!pass) return;
+  if (delay.count() == 0)
+    sender_.post(std::move(job));
+  else
+    sender_.post_after(delay, std::move(job));
 }
 
 // ---- taking note ---------------------------------------------------------------------------------------------------
@@ -92,66 +101,90 @@ bool AccessLog::enqueue(const Caller& caller, NodeAccess access, plan::TokenBuck
 
 void AccessLog::note(const Caller& caller, NodeAccess access, AccessKind kind) {
   if (level_ == AccessLevel::off) return;
+  const MutexLock lock{mutex_};
+  const bool is_refused = !access.access().refusal().empty();
+  plan::TokenBucket& budget = is_refused ? refusals_ : kind == AccessKind::read ? reads_ : changes_;
+  if (!enqueue(caller, std::move(access), budget)) count_dropped();
+  schedule();
+}
+
+void AccessLog::note_reader(const Caller& caller, const std::string& action) {
   {
-    const std::lock_guard lock{mutex_};
-    const bool is_refused = !access.access().refusal().empty();
-    plan::TokenBucket& budget = is_refused ? refusals_ : kind == AccessKind::read ? reads_ : changes_;
-    if (!enqueue(caller, std::move(access), budget)) count_dropped();
+    const std::int64_t now_ns = steady_now_ns();
+    const MutexLock lock{mutex_};
+    if (readers_noted_.size() > kReadersMax) readers_noted_.clear();
+    const auto [at, is_new] = readers_noted_.try_emplace(action + " " + caller.principal, now_ns);
+    if (!is_new && now_ns - at->second < kReaderAgainAfter_ns) return;
+    at->second = now_ns;
   }
-  wake_.notify_all();
+  NodeAccess access;
+  access.mutable_access()->set_action(action);
+  note(caller, std::move(access), AccessKind::read);
 }
 
 // Those beyond the budget are counted in the next access of a stranger: a count of its own would be a record, too.
 void AccessLog::note_stranger(const std::string& address, NodeAccess access) {
   if (level_ == AccessLevel::off) return;
-  {
-    const std::int64_t now_ns = steady_now_ns();
-    const std::string key = access.access().action() + " " + address;
-    const std::lock_guard lock{mutex_};
-    std::erase_if(strangers_noted_,
-                  [now_ns](const auto& each) { return now_ns - each.second >= kStrangerAgainAfter_ns; });
-    if (strangers_noted_.contains(key)) return;
-    if (strangers_dropped_ > 0)
-      access.mutable_access()->add_options(fmt::format("refusals of other addresses={}", strangers_dropped_));
-    ++strangers_dropped_;
-    if (!enqueue({"client at " + address, "TLS"}, std::move(access), strangers_)) return;
-    strangers_dropped_ = 0;
-    strangers_noted_.emplace(key, now_ns);
-  }
-  wake_.notify_all();
+  const std::int64_t now_ns = steady_now_ns();
+  const std::string key = access.access().action() + " " + address;
+  const MutexLock lock{mutex_};
+  std::erase_if(strangers_noted_,
+                [now_ns](const auto& each) { return now_ns - each.second >= kStrangerAgainAfter_ns; });
+  if (strangers_noted_.contains(key)) return;
+  if (strangers_dropped_ > 0)
+    access.mutable_access()->add_options(fmt::format("refusals of other addresses={}", strangers_dropped_));
+  ++strangers_dropped_;
+  if (!enqueue({"client at " + address, "TLS"}, std::move(access), strangers_)) return;
+  strangers_dropped_ = 0;
+  strangers_noted_.emplace(key, now_ns);
+  schedule();
 }
 
 // ---- bringing it into the log --------------------------------------------------------------------------------------
 
-void AccessLog::run() {
-  std::unique_lock lock{mutex_};
-  const auto has_news = [this] { return !waiting_.empty() || dropped_.count() > 0; };
-  for (;;) {
-    wake_.wait(lock, [&] { return stopping_ || has_news(); });
-    if (stopping_ || !send_) {
-      write_down(lock);
-      if (stopping_) return;
-    } else {
-      send_some(lock);
-    }
-    if (waiting_.empty() && dropped_.count() > 0)
-      wake_.wait_for(lock, kDroppedEvery, [this] { return stopping_ || !waiting_.empty(); });
+void AccessLog::schedule() {
+  if (busy_) return;
+  if (!waiting_.empty()) {
+    busy_ = true;
+    post([this] { pass_on(); });
+  } else if (dropped_.count() > 0 && !std::exchange(counting_, true)) {
+    post([this] { pass_count_on(); }, kDroppedEvery);
   }
 }
 
-void AccessLog::write_down(std::unique_lock<std::mutex>& lock) {
-  const std::deque<Noted> noted = std::exchange(waiting_, {});
-  const std::uint64_t dropped = std::exchange(dropped_, {}).count();
+void AccessLog::pass_count_on() {
+  {
+    const MutexLock lock{mutex_};
+    counting_ = false;
+    if (dropped_.count() == 0 || std::exchange(busy_, true)) return;
+  }
+  pass_on();
+}
+
+void AccessLog::pass_on() {
+  if (!send_) return write_down();
+  report_ = next_report();
+  send_report();
+}
+
+void AccessLog::write_down() {
+  std::deque<Noted> noted;
+  std::uint64_t dropped = 0;
+  {
+    const MutexLock lock{mutex_};
+    noted.swap(waiting_);
+    dropped = std::exchange(dropped_, {}).count();
+    busy_ = false;
+  }
   report_.reset();
-  lock.unlock();
   for (const Noted& each : noted) spdlog::info("access: noted {}", access_text(each.caller, each.access));
   if (dropped > 0) spdlog::warn("access: too many to log, some were dropped count={}", dropped);
-  lock.lock();
 }
 
 std::shared_ptr<const wire::AccessReport> AccessLog::next_report() {
   auto report = std::make_shared<wire::AccessReport>();
   report->set_id(std::to_string(clock_.now().ns) + "." + std::to_string(++reports_));
+  const MutexLock lock{mutex_};
   const Caller caller = waiting_.empty() ? Caller{"skein", "access log"} : waiting_.front().caller;
   report->set_principal(caller.principal);
   report->set_via(caller.via);
@@ -165,74 +198,60 @@ std::shared_ptr<const wire::AccessReport> AccessLog::next_report() {
   return report;
 }
 
-void AccessLog::send_some(std::unique_lock<std::mutex>& lock) {
-  if (!report_) {
-    report_ = next_report();
-    answered_ = false;
-  }
-  const auto report = report_;
-  again_ = false;
-  lock.unlock();
-  {
-    const std::lock_guard sending{sending_};
-    lock.lock();
-    const Send send = send_;  // may be another one by now
-    lock.unlock();
-    if (send) send(report);
-  }
-  lock.lock();
-  wake_.wait_for(lock, kAnswerTime, [this] { return answered_ || again_ || stopping_; });
-  if (!answered_) return;  // it is sent again
+// Sends the report that is in progress, if there is one, and again if no answer comes.
+void AccessLog::send_report() {
+  if (!report_) return;
+  if (!send_) return write_down();
+  send_(report_);
+  post(
+      [this, sending = ++sendings_] {
+        if (sending == sendings_) send_report();
+      },
+      kAnswerTime);
+}
+
+void AccessLog::finish_report() {
+  const std::shared_ptr<const wire::AccessReport> report = std::exchange(report_, nullptr);
+  const MutexLock lock{mutex_};
   waiting_.erase(waiting_.begin(), waiting_.begin() + report->what().accesses_size());
-  const std::uint64_t told = report->what().dropped().count();
-  if (told == dropped_.count())
+  const std::uint64_t reported = report->what().dropped().count();
+  if (reported == dropped_.count())
     dropped_.Clear();
   else
-    dropped_.set_count(dropped_.count() - told);
-  report_.reset();
+    dropped_.set_count(dropped_.count() - reported);
+  busy_ = false;
+  schedule();
 }
 
 // ---- from the leader -----------------------------------------------------------------------------------------------
 
 void AccessLog::report_to(Send send) {
-  {
-    const std::lock_guard sending{sending_};  // the one before is not under way any more
-    const std::lock_guard lock{mutex_};
-    send_ = std::move(send);
-    again_ = true;
-    if (!send_) tokens_.clear();
-  }
-  wake_.notify_all();
+  if (!send) tokens_.set({});
+  if (const Gate::Pass pass = posting_.enter())
+    sender_.call([&] {
+      if (!stopping_) send_ = std::move(send);
+      send_report();
+    });
 }
 
 void AccessLog::session_opened() {
-  {
-    const std::lock_guard lock{mutex_};
-    again_ = true;
-  }
-  wake_.notify_all();
+  post([this] { send_report(); });
 }
 
 void AccessLog::logged(const std::string& report_id) {
-  {
-    const std::lock_guard lock{mutex_};
-    if (!report_ || report_id != report_->id()) return;
-    answered_ = true;
-  }
-  wake_.notify_all();
+  post([this, report_id] {
+    if (report_ && report_id == report_->id()) finish_report();
+  });
 }
 
-void AccessLog::tokens_are(std::vector<AccessToken> tokens) {
-  const std::lock_guard lock{mutex_};
-  tokens_ = std::move(tokens);
-}
+void AccessLog::tokens_are(std::vector<AccessToken> tokens) { tokens_.set(std::move(tokens)); }
 
 Result<std::string> AccessLog::reader_of(const std::string& token) const {
   const std::string digest = access::token_digest(token);
   const std::int64_t now_ns = clock_.now().ns;
-  const std::lock_guard lock{mutex_};
-  const auto found = std::ranges::find(tokens_, digest, [](const AccessToken& each) { return each.digest(); });
-  if (found == tokens_.end()) return Refusal{Errc::unauthenticated, "this token is not known, or was removed"};
+  const auto tokens = tokens_.get();
+  const auto found = std::ranges::find(*tokens, digest, [](const AccessToken& each) { return each.digest(); });
+  if (found == tokens->end()) return Refusal{Errc::unauthenticated, "this token is not known, or was removed"};
   if (found->expires_at_ns() != 0 && found->expires_at_ns() <= now_ns)
     return Refusal{Errc::unauthenticated, "the token of " + found->name() + " has expired"};
   return found->name();

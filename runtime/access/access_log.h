@@ -1,6 +1,6 @@
 // AccessLog: takes note of who did what on this node, and brings it into the log by way of the leader.
 //
-// note() only puts it into a queue. A thread sends what has gathered, one caller's accesses at a time, and sends the
+// note() only puts it into a queue. A job sends what has gathered, one caller's accesses at a time, and sends the
 // same report again until the log has it. Outside of a swarm each access is a line of the daemon's log instead. So is
 // what could not be sent when the daemon stops.
 // Changes, reads, refusals and strangers each have a budget of their own, so that nobody displaces the record of a
@@ -9,19 +9,20 @@
 // Threads: any.
 #pragma once
 #include <atomic>
-#include <condition_variable>
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <mutex>
-#include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "actors/plan/node/token_bucket.h"
 #include "actors/ports/access_feed.h"
 #include "actors/ports/gateway.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/mutex.h"
+#include "runtime/system/published.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -36,8 +37,8 @@ class AccessLog final : public AccessFeed {
   static constexpr std::int64_t kStrangersBurst = 100, kStrangerEverySeconds = 10;
   static constexpr std::size_t kWaitingMax = 10'000;
 
-  explicit AccessLog(const Clock& clock);
-  ~AccessLog() override;
+  explicit AccessLog(const Clock& clock) : clock_{clock} {}
+  ~AccessLog() override { stop(); }
   AccessLog(const AccessLog&) = delete;
   AccessLog& operator=(const AccessLog&) = delete;
 
@@ -48,6 +49,8 @@ class AccessLog final : public AccessFeed {
   // A client that was refused and is known only by its address. Once a minute for each address and action; nothing
   // that the client has sent is kept.
   void note_stranger(const std::string& address, NodeAccess access);
+  // A reader of the console or the catalog (`action`). Once an hour for each reader and action.
+  void note_reader(const Caller& caller, const std::string& action);
   void stop();  // what is left is written to the daemon's log
 
   // The reader that has this token. Refused (unauthenticated): nobody has it, or it has expired.
@@ -63,33 +66,48 @@ class AccessLog final : public AccessFeed {
     Caller caller;
     NodeAccess access;
   };
-  void run();
-  void write_down(std::unique_lock<std::mutex>& lock);
-  void send_some(std::unique_lock<std::mutex>& lock);
-  std::shared_ptr<const wire::AccessReport> next_report();  // REQUIRES the lock, as the next
-  void count_dropped();
-  bool enqueue(const Caller& caller, NodeAccess access, plan::TokenBucket& budget);
-  std::int64_t next_time_ns();
+  using SeenAt = std::map<std::string, std::int64_t>;  // steady ns
+
+  void count_dropped() REQUIRES(mutex_);
+  bool enqueue(const Caller& caller, NodeAccess access, plan::TokenBucket& budget) REQUIRES(mutex_);
+  std::int64_t next_time_ns() REQUIRES(mutex_);
+  void schedule() REQUIRES(mutex_);
+  void post(WorkPool::Job job, std::chrono::milliseconds delay = {});
+
+  // Jobs of sender_.
+  void pass_on();
+  void pass_count_on();
+  void write_down();
+  std::shared_ptr<const wire::AccessReport> next_report();
+  void send_report();
+  void finish_report();
 
   const Clock& clock_;
-  mutable std::mutex mutex_;
-  std::condition_variable wake_;
-  Send send_;                                         // empty: in no swarm
-  std::mutex sending_;                                // held while send_ runs
-  std::deque<Noted> waiting_;                         // oldest first
-  std::shared_ptr<const wire::AccessReport> report_;  // under way; null: none is
-  AccessesDropped dropped_;                           // not told yet
-  std::uint64_t reports_ = 0;
-  std::int64_t last_ns_ = 0;  // when the newest access was
-  bool answered_ = false, again_ = false, stopping_ = false;
   std::atomic<AccessLevel> level_{AccessLevel::changes};
-  plan::TokenBucket changes_{kBurst, 1'000'000'000 / kPerSecond}, reads_{changes_};
-  plan::TokenBucket refusals_{kBurst, 1'000'000'000 / kRefusalsPerSecond};
-  plan::TokenBucket strangers_{kStrangersBurst, 1'000'000'000 * kStrangerEverySeconds};
-  std::map<std::string, std::int64_t> strangers_noted_;  // when, in steady ns, by action and address
-  std::uint64_t strangers_dropped_ = 0;                  // since the last one that was noted
-  std::vector<AccessToken> tokens_;
-  std::thread thread_;
+  Published<std::vector<AccessToken>> tokens_{std::vector<AccessToken>{}};
+
+  Mutex mutex_;
+  std::deque<Noted> waiting_ GUARDED_BY(mutex_);  // oldest first
+  AccessesDropped dropped_ GUARDED_BY(mutex_);    // not reported yet
+  std::int64_t last_ns_ GUARDED_BY(mutex_) = 0;   // when the newest access was
+  bool busy_ GUARDED_BY(mutex_) = false;          // pass_on() is posted, or a report is in progress
+  bool counting_ GUARDED_BY(mutex_) = false;      // pass_count_on() is posted
+  plan::TokenBucket changes_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kPerSecond};
+  plan::TokenBucket reads_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kPerSecond};
+  plan::TokenBucket refusals_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kRefusalsPerSecond};
+  plan::TokenBucket strangers_ GUARDED_BY(mutex_){kStrangersBurst, 1'000'000'000 * kStrangerEverySeconds};
+  SeenAt readers_noted_ GUARDED_BY(mutex_);                 // by action and principal
+  SeenAt strangers_noted_ GUARDED_BY(mutex_);               // by action and address
+  std::uint64_t strangers_dropped_ GUARDED_BY(mutex_) = 0;  // since the last one that was noted
+
+  // Used only by jobs of sender_:
+  Send send_;                                         // empty: in no swarm
+  std::shared_ptr<const wire::AccessReport> report_;  // in progress; null: none is
+  std::uint64_t reports_ = 0, sendings_ = 0;
+  bool stopping_ = false;
+
+  Gate posting_;
+  WorkPool sender_{1};
 };
 
 // "action=... name=...": for lines of the daemon's log.

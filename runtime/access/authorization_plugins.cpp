@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <thread>
 #include <utility>
 
 #include "runtime/access/peeked_body.h"
@@ -44,7 +43,7 @@ Result<std::shared_ptr<DockerPlugin>> AuthorizationPlugins::start(const std::str
   const auto deadline = std::chrono::steady_clock::now() + wait;
   Result<PluginAddress> address = find_plugin(name, options_.folders);
   while (!address && address.refusal().code == Errc::not_found && std::chrono::steady_clock::now() < deadline) {
-    std::this_thread::sleep_for(kLookAgain);
+    if (!gate_.wait_for(kLookAgain)) break;
     address = find_plugin(name, options_.folders);
   }
   if (!address) return address.refusal();
@@ -61,18 +60,14 @@ Result<void> AuthorizationPlugins::load(const std::vector<std::string>& names, s
     if (!plugin) return Refusal{Errc::invalid, "authorization plugin " + name + ": " + plugin.refusal().text};
     plugins->push_back(*std::move(plugin));
   }
-  const std::lock_guard lock{mutex_};
-  plugins_ = std::move(plugins);
+  plugins_.set_shared(std::move(plugins));
   return {};
 }
 
-std::shared_ptr<const AuthorizationPlugins::Plugins> AuthorizationPlugins::plugins() const {
-  const std::lock_guard lock{mutex_};
-  return plugins_;
-}
-
 void AuthorizationPlugins::stop() {
-  for (const auto& plugin : *plugins()) plugin->stop();
+  gate_.refuse();
+  const std::shared_ptr<const Plugins> plugins = plugins_.get();
+  for (const auto& plugin : *plugins) plugin->stop();
 }
 
 Response AuthorizationPlugins::deny(const Request& request, const Refusal& why) const {
@@ -81,7 +76,7 @@ Response AuthorizationPlugins::deny(const Request& request, const Refusal& why) 
 }
 
 Response AuthorizationPlugins::answer(const Answer& inner, Request& request) {
-  const std::shared_ptr<const Plugins> plugins = this->plugins();
+  const std::shared_ptr<const Plugins> plugins = plugins_.get();
   if (plugins->empty()) return inner(request);
   const auto body = std::make_shared<PeekedBody>(request.body);
   request.body = body.get();

@@ -8,13 +8,14 @@
 #include <chrono>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
 #include "runtime/access/docker_plugin.h"
 #include "runtime/http/router.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/published.h"
 
 namespace skein {
 
@@ -38,14 +39,13 @@ class AuthorizationPlugins {
 
  private:
   using Plugins = std::vector<std::shared_ptr<DockerPlugin>>;
-  std::shared_ptr<const Plugins> plugins() const;
   Result<std::shared_ptr<DockerPlugin>> start(const std::string& name, std::chrono::milliseconds wait) const;
   Response answer(const Answer& inner, Request& request);
   Response deny(const Request& request, const Refusal& why) const;
 
   const Options options_;
-  mutable std::mutex mutex_;
-  std::shared_ptr<const Plugins> plugins_ = std::make_shared<const Plugins>();
+  Gate gate_;
+  Published<Plugins> plugins_{Plugins{}};
 };
 
 }  // namespace skein

@@ -66,7 +66,7 @@ struct DockerPlugin::Exchange {
     return size * count;
   }
   static int watch(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return static_cast<Exchange*>(self)->plugin.is_stopping() ? 1 : 0;
+    return static_cast<Exchange*>(self)->plugin.gate_.is_closed() ? 1 : 0;
   }
 
   template <class Value>
@@ -107,24 +107,6 @@ struct DockerPlugin::Exchange {
   }
 };
 
-bool DockerPlugin::is_stopping() const {
-  const std::lock_guard lock{mutex_};
-  return stopping_;
-}
-
-void DockerPlugin::stop() {
-  {
-    const std::lock_guard lock{mutex_};
-    stopping_ = true;
-  }
-  stopped_.notify_all();
-}
-
-bool DockerPlugin::wait(milliseconds pause) {
-  std::unique_lock lock{mutex_};
-  return !stopped_.wait_for(lock, pause, [this] { return stopping_; });
-}
-
 Result<std::string> DockerPlugin::ask(const std::string& method, const std::string& body) {
   const Time deadline = steady_clock::now() + timeout_;
   for (milliseconds pause = kFirstPause;; pause = std::min(pause * 2, kPauseMax)) {
@@ -133,7 +115,7 @@ Result<std::string> DockerPlugin::ask(const std::string& method, const std::stri
     const CURLcode code = exchange.run(method, body, std::max(left, milliseconds{1}));
     if (code == CURLE_OK && exchange.status() == kAnswered) return std::move(exchange.answer);
     if (code == CURLE_OK) return Refusal{Errc::fault, method + ": " + error_of_plugin(exchange.answer)};
-    if (steady_clock::now() + pause >= deadline || !wait(pause))
+    if (steady_clock::now() + pause >= deadline || !gate_.wait_for(pause))
       return Refusal{Errc::fault, method + ": " + curl_easy_strerror(code)};
   }
 }

@@ -5,13 +5,12 @@
 // Errors (fault): "AuthZPlugin.AuthZReq: " and what the plugin, or the way to it, says.
 #pragma once
 #include <chrono>
-#include <condition_variable>
-#include <mutex>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 
 #include "runtime/access/plugin_address.h"
+#include "runtime/system/gate.h"
 
 namespace skein {
 
@@ -24,21 +23,17 @@ class DockerPlugin {
   // Refused: it does not say that it implements `kind`.
   Result<void> activate(const std::string& kind);
   Result<nlohmann::json> call(const std::string& method, const std::string& body);  // `body`: JSON, or nothing
-  void stop();
+  void stop() { gate_.refuse(); }
 
  private:
   struct Exchange;
   using Time = std::chrono::steady_clock::time_point;
   Result<std::string> ask(const std::string& method, const std::string& body);
-  bool wait(std::chrono::milliseconds pause);  // false: stopped
-  bool is_stopping() const;
 
   const std::string name_;
   const PluginAddress address_;
   const std::chrono::milliseconds timeout_;
-  mutable std::mutex mutex_;
-  std::condition_variable stopped_;
-  bool stopping_ = false;
+  Gate gate_;
 };
 
 // A member of JSON that a plugin has written. As in Go's decoder, its name may be in any case. null: there is none.

@@ -33,21 +33,9 @@ nlohmann::json told_headers(const Headers& headers) {
   return out;
 }
 
-std::string escaped_segment(std::string_view segment) {
-  constexpr std::string_view kPlain = "-._~$&+,:;=@!'()*";
-  std::string out;
-  for (const char c : segment) {
-    if (is_alphanumeric(c) || kPlain.find(c) != std::string_view::npos)
-      out += c;
-    else
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return out;
-}
-
 std::string told_uri(const Target& target) {
   std::string uri;
-  for (const std::string& segment : target.segments) uri += "/" + escaped_segment(segment);
+  for (const std::string& segment : target.segments) uri += "/" + percent_encode(segment, "$&+,:;=@!'()*");
   const std::size_t query = std::min(target.text.find('?'), target.text.size());
   return (uri.empty() ? "/" : uri) + target.text.substr(query);
 }

@@ -11,8 +11,6 @@
 namespace skein {
 namespace {
 
-constexpr std::chrono::hours kNotedAgainAfter{1};
-constexpr std::size_t kReadersMax = 4096;
 constexpr const char* kCookie = "skein_token";
 constexpr std::string_view kBearer = "Bearer ";
 
@@ -25,20 +23,12 @@ constexpr const char* kLoginPage = R"(<!doctype html>
 <p class="quiet">An operator makes one: skein access create NAME --read-only</p></main></html>
 )";
 
-std::string cookie_in(const Request& request) {
-  const std::string all = "; " + request.header("Cookie") + ";", before = std::string{"; "} + kCookie + "=";
-  const std::size_t at = all.find(before);
-  if (at == std::string::npos) return {};
-  const std::size_t value = at + before.size();
-  return all.substr(value, all.find(';', value) - value);
-}
-
 // Empty: none was given. python3-consul puts it into the query.
 std::string token_in(const Request& request) {
   if (std::string token = request.header("X-Consul-Token"); !token.empty()) return token;
   if (const std::string given = request.header("Authorization"); given.starts_with(kBearer))
     return given.substr(kBearer.size());
-  const std::string cookie = cookie_in(request);
+  const std::string cookie = request.cookie(kCookie);
   return cookie.empty() ? request.target.query.get("token") : cookie;
 }
 
@@ -76,21 +66,6 @@ bool is_style(const Request& request) {
 }
 
 }  // namespace
-
-void ReaderLogin::note_reader(const Request& request) {
-  const Caller caller = caller_of(request);
-  {
-    const auto now = std::chrono::steady_clock::now();
-    const std::lock_guard lock{mutex_};
-    if (noted_.size() > kReadersMax) noted_.clear();
-    const auto [at, is_new] = noted_.try_emplace(caller.principal, now);
-    if (!is_new && now - at->second < kNotedAgainAfter) return;
-    at->second = now;
-  }
-  NodeAccess access;
-  access.mutable_access()->set_action(what_);
-  log_.note(caller, std::move(access), AccessKind::read);
-}
 
 Response ReaderLogin::refuse_token(const Request& request, const Refusal& why) {
   NodeAccess access;
@@ -138,7 +113,7 @@ Response ReaderLogin::answer(const Answer& inner, Request& request) {
     request.peer.reads_only = true;
     request.lapsed = [this, token] { return !log_.reader_of(token); };
   }
-  note_reader(request);
+  log_.note_reader(caller_of(request), what_);
   Response response = inner(request);
   if (request.lapsed) end_with_token(response, request.lapsed);
   return response;

@@ -6,9 +6,6 @@
 // as a stranger. When a token is removed or expires, its streams end. REQUIRES that the server speaks TLS.
 // Threads: any at once.
 #pragma once
-#include <chrono>
-#include <map>
-#include <mutex>
 #include <string>
 
 #include "runtime/access/access_log.h"
@@ -29,13 +26,10 @@ class ReaderLogin {
   Response log_in(const Request& request);
   Response turn_away(const Request& request, const std::string& why);
   Response refuse_token(const Request& request, const Refusal& why);
-  void note_reader(const Request& request);
 
   AccessLog& log_;
   const std::string what_;
   const Page page_;
-  std::mutex mutex_;
-  std::map<std::string, std::chrono::steady_clock::time_point> noted_;  // when, by reader
 };
 
 }  // namespace skein

@@ -26,6 +26,7 @@ Attempts::Attempts(std::string folder, AttemptTimes times) : folder_{std::move(f
   for (const auto& entry : std::filesystem::directory_iterator{folder_, error})
     names.push_back(entry.path().filename());
   if (error) spdlog::warn("attempts: cannot keep markers folder={:?} error={:?}", folder_, error.message());
+  const MutexLock lock{mutex_};
   for (const std::string& name : names) read_marker(name);
 }
 
@@ -64,8 +65,8 @@ Attempts::Markers::iterator Attempts::store(Markers::iterator marker) {
   return now.running == 0 && now.ends == 0 ? markers_.erase(marker) : std::next(marker);
 }
 
-std::uint64_t Attempts::take_turn(std::unique_lock<std::mutex>& lock) {
-  while (!stopped_ && std::chrono::steady_clock::now() < turn_until_) turn_ended_.wait_until(lock, Time{turn_until_});
+std::uint64_t Attempts::take_turn() {
+  while (!stopped_ && std::chrono::steady_clock::now() < turn_until_) turn_ended_.wait_until(mutex_, turn_until_);
   turn_until_ = std::chrono::steady_clock::now() + times_.alone;
   return ++turn_;
 }
@@ -73,24 +74,22 @@ std::uint64_t Attempts::take_turn(std::unique_lock<std::mutex>& lock) {
 std::shared_ptr<void> Attempts::begin(const std::string& subject, const std::string& step, const std::string& group) {
   std::vector<Key> keys{Key{subject, step}};
   if (!group.empty() && group != subject) keys.emplace_back(group, step);
-  std::unique_lock lock{mutex_};
-  const bool was_interrupted = std::ranges::any_of(keys, [&](const Key& key) {
-    const auto found = markers_.find(key);
-    return found != markers_.end() && found->second.ends > 0;
-  });
-  const std::uint64_t turn = was_interrupted ? take_turn(lock) : 0;
+  const MutexLock lock{mutex_};
+  bool was_interrupted = false;
+  for (const Key& key : keys)
+    if (const auto found = markers_.find(key); found != markers_.end()) was_interrupted |= found->second.ends > 0;
+  const std::uint64_t turn = was_interrupted ? take_turn() : 0;
   for (const Key& key : keys) {
     const auto [marker, is_new] = markers_.try_emplace(key);
     if (is_new) marker->second.number = next_number_++;
     ++marker->second.running;
     store(marker);
   }
-  lock.unlock();
   return {this, [this, keys = std::move(keys), turn](void*) { finish(keys, turn); }};
 }
 
 void Attempts::finish(const std::vector<Key>& keys, std::uint64_t turn) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   for (const Key& key : keys) {
     const auto marker = markers_.find(key);
     --marker->second.running;
@@ -110,12 +109,12 @@ unsigned Attempts::ends_of(const std::string& subject) const {
 }
 
 unsigned Attempts::ends(const std::string& subject) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   return ends_of(subject);
 }
 
 unsigned Attempts::ends(const std::string& subject, const std::string& step) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = markers_.find({subject, step});
   return found == markers_.end() ? 0 : found->second.ends;
 }
@@ -127,7 +126,7 @@ void Attempts::list(const std::string& subject, Message message) {
 }
 
 Result<void> Attempts::admit(const std::string& subject, const std::string& what, const std::string& doing) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const unsigned count = ends_of(subject);
   if (count < kEndsMax) return {};
   const auto pause = times_.pause * (std::int64_t{1} << std::min(count - kEndsMax, kDoublingsMax));
@@ -141,13 +140,13 @@ Result<void> Attempts::admit(const std::string& subject, const std::string& what
 
 std::string Attempts::set_aside(const std::string& subject, const std::string& what, const std::string& why) {
   std::string text = what + " is set aside: " + why;
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   list(subject, {text, Time::max()});
   return text;
 }
 
 void Attempts::forget(const std::string& subject) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   messages_.erase(subject);
   for (auto each = markers_.lower_bound({subject, ""}); each != markers_.end() && each->first.first == subject;) {
     each->second.ends = 0;
@@ -157,7 +156,7 @@ void Attempts::forget(const std::string& subject) {
 
 std::vector<std::string> Attempts::messages() const {
   const Time now = std::chrono::steady_clock::now();
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   std::vector<std::string> texts;
   for (const auto& [subject, message] : messages_)
     if (now < message.until) texts.push_back(message.text);
@@ -165,7 +164,7 @@ std::vector<std::string> Attempts::messages() const {
 }
 
 void Attempts::stop() {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   stopped_ = true;
   for (auto each = markers_.begin(); each != markers_.end();) each = store(each);
   turn_ended_.notify_all();

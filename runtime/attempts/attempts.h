@@ -10,16 +10,15 @@
 // runs uncounted. Threads: any. docs/dev/design/supervision.md lists subjects and steps.
 #pragma once
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "events/base/result.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -67,25 +66,24 @@ class Attempts {
   };
   using Markers = std::map<Key, Marker>;
 
-  void read_marker(const std::string& name);
+  void read_marker(const std::string& name) REQUIRES(mutex_);
   void finish(const std::vector<Key>& keys, std::uint64_t turn);
-  // These REQUIRE the mutex.
-  std::uint64_t take_turn(std::unique_lock<std::mutex>& lock);
-  unsigned ends_of(const std::string& subject) const;
-  Markers::iterator store(Markers::iterator marker);  // erases it if it is idle; returns the next one
-  void list(const std::string& subject, Message message);
+  std::uint64_t take_turn() REQUIRES(mutex_);
+  unsigned ends_of(const std::string& subject) const REQUIRES(mutex_);
+  Markers::iterator store(Markers::iterator marker) REQUIRES(mutex_);  // erases it if it is idle; returns the next one
+  void list(const std::string& subject, Message message) REQUIRES(mutex_);
 
   const std::string folder_{};
   const AttemptTimes times_{};
   const Time opened_ = std::chrono::steady_clock::now();
-  mutable std::mutex mutex_;  // guards the rest
-  std::condition_variable turn_ended_;
-  Markers markers_;
-  std::map<std::string, Message> messages_;  // by subject
-  std::uint64_t next_number_ = 0;
-  std::uint64_t turn_ = 0;  // of the interrupted work that began last
-  Time turn_until_;
-  bool stopped_ = false;
+  mutable Mutex mutex_;
+  CondVar turn_ended_;
+  Markers markers_ GUARDED_BY(mutex_);
+  std::map<std::string, Message> messages_ GUARDED_BY(mutex_);  // by subject
+  std::uint64_t next_number_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t turn_ GUARDED_BY(mutex_) = 0;  // of the interrupted work that began last
+  Time turn_until_ GUARDED_BY(mutex_);
+  bool stopped_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace skein

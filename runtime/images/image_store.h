@@ -97,6 +97,8 @@ struct DerivedImage {
   std::string step_json;    // the build step, for the build cache; empty: none
   std::string created_by, comment, author;
   std::vector<std::string> names;  // as typed
+  // Called with the id before the image exists, so that the caller can claim it before any prune. May be empty.
+  std::function<void(const std::string& id)> on_id = {};
 };
 
 struct RemovedImage {
@@ -140,9 +142,6 @@ class ImageStore {
   // forced.
   virtual Result<RemovedImage> remove(const std::string& reference, bool force,
                                       const std::function<std::string(const std::string& image_id)>& in_use) = 0;
-  // While the result lives, remove() takes the image as used by that container, which `in_use` does not know yet. Call
-  // it before find().
-  virtual std::shared_ptr<void> hold(const std::string& /*image_id*/, const std::string& /*container*/) { return {}; }
   virtual Result<std::string> pull(const PullRequest& request, const Progress& progress) = 0;  // image id
   // All that the registry has of a repository.
   virtual Result<std::vector<std::string>> tags(const PullRequest&) {

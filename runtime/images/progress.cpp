@@ -3,14 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 #include <utility>
+
+#include "events/base/sizes.h"
 
 namespace skein::images {
 namespace {
 
 constexpr std::uint64_t kStepMin = std::uint64_t{512} << 10;
+
+std::string human_size(std::uint64_t bytes) { return decimal_size(static_cast<std::int64_t>(bytes)); }
 
 std::string bar(std::uint64_t current, std::uint64_t total) {
   if (total == 0 || current > total) return fmt::format("{:>8}", human_size(current));
@@ -20,17 +23,6 @@ std::string bar(std::uint64_t current, std::uint64_t total) {
 }
 
 }  // namespace
-
-std::string human_size(std::uint64_t bytes) {
-  static constexpr std::array kUnits{"B", "kB", "MB", "GB", "TB", "PB"};
-  double size = static_cast<double>(bytes);
-  std::size_t unit = 0;
-  while (size >= 1000.0 && unit + 1 < kUnits.size()) {
-    size /= 1000.0;
-    ++unit;
-  }
-  return fmt::format("{:.4g}{}", size, kUnits.at(unit));
-}
 
 void tell_status(const Progress& progress, const std::string& status, const std::string& id) {
   if (!progress) return;

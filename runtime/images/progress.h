@@ -31,6 +31,5 @@ class Meter {
 
 // `source`, telling `meter` (which must outlive it) how many bytes went through.
 ByteSource metered(ByteSource source, Meter& meter);
-std::string human_size(std::uint64_t bytes);  // go-units HumanSize: "1.234MB"
 
 }  // namespace skein::images

@@ -51,7 +51,7 @@ Result<json> listed_images(const StagedArchive& archive) {
 }  // namespace
 
 ArchiveLoader::ArchiveLoader(Content& content, const Progress& progress)
-    : content_{content}, progress_{progress}, lease_{content.leases()} {}
+    : content_{content}, progress_{progress}, lease_{content} {}
 
 Result<void> ArchiveLoader::load(const ByteSource& upload) {
   auto archive = StagedArchive::stage(upload, content_.scratch());
@@ -169,7 +169,7 @@ Result<void> ArchiveLoader::add(const StagedArchive& archive, NewImage image, co
   lease_.add(document->image.id);
   for (const auto& chain : document->chains) lease_.add(chain);
   if (auto r = add_layers(archive, *document, layers); !r) return r;
-  const auto before = content_.catalog();
+  const auto before = content_.index();
   for (const auto& name : image.names) {
     const auto old = before->references.names.find(name);
     if (old == before->references.names.end() || old->second == document->image.id) continue;

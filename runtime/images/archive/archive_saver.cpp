@@ -88,22 +88,22 @@ class ArchiveSaver::Tar {
   std::set<std::string> names_;
 };
 
-Result<SavedImages> saved_images(const Catalog& catalog, const std::vector<std::string>& typed) {
+Result<SavedImages> saved_images(const ImageIndex& index, const std::vector<std::string>& typed) {
   SavedImages out;
   for (const std::string& each : typed) {
     const auto reference = parse_reference(each);
     bool by_repository = false;
     if (reference && reference->tag.empty() && reference->digest.empty())
-      for (const auto& [name, id] : catalog.references.names) {
+      for (const auto& [name, id] : index.references.names) {
         if (!name.starts_with(reference->name() + ":")) continue;
         out[id].push_back(name);
         by_repository = true;
       }
     if (by_repository) continue;
-    const auto id = catalog.resolve(each);
+    const auto id = index.resolve(each);
     if (!id) return id.refusal();
     auto& names = out[*id];
-    if (reference && !reference->tag.empty() && !catalog.is_id_prefix(each, *id)) names.push_back(reference->text());
+    if (reference && !reference->tag.empty() && !index.is_id_prefix(each, *id)) names.push_back(reference->text());
   }
   for (auto& [id, names] : out) {
     std::sort(names.begin(), names.end());
@@ -166,10 +166,10 @@ Result<void> ArchiveSaver::add_image(const ImageDocument& document, const std::v
 Result<void> ArchiveSaver::save(const SavedImages& images) {
   Tar tar{sink_};
   Lists lists;
-  const auto catalog = content_.catalog();
+  const auto index = content_.index();
   for (const auto& [id, names] : images) {
-    const auto document = catalog->documents.find(id);
-    if (document == catalog->documents.end()) return no_such_image(id);
+    const auto document = index->documents.find(id);
+    if (document == index->documents.end()) return no_such_image(id);
     if (auto r = add_image(*document->second, names, tar, lists); !r) return r;
   }
   for (const std::string& document : documents_)

@@ -19,7 +19,7 @@ namespace skein::images {
 
 // Image id -> the names to save, in normal form: none if it was given by id, all tags if by a name without a tag.
 using SavedImages = std::map<std::string, std::vector<std::string>>;
-Result<SavedImages> saved_images(const Catalog& catalog, const std::vector<std::string>& typed);
+Result<SavedImages> saved_images(const ImageIndex& index, const std::vector<std::string>& typed);
 
 class ArchiveSaver {
  public:

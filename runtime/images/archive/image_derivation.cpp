@@ -42,12 +42,12 @@ void add_step(const DerivedImage& wanted, const std::string& created, json& docu
 
 Result<std::string> derive_image(Content& content, const DerivedImage& wanted, const std::vector<std::string>& names,
                                  const std::string& created) {
-  const auto catalog = content.catalog();
-  if (!wanted.base.empty() && !catalog->documents.contains(wanted.base)) return no_such_image(wanted.base);
-  if (auto usable = catalog->check_usable(wanted.base); !usable) return usable.refusal();
+  const auto index = content.index();
+  if (!wanted.base.empty() && !index->documents.contains(wanted.base)) return no_such_image(wanted.base);
+  if (auto usable = index->check_usable(wanted.base); !usable) return usable.refusal();
   auto document = base_document(content, wanted.base);
   if (!document) return document.refusal();
-  Lease lease{content.leases()};
+  Lease lease{content};
   json& diff_ids = (*document)["rootfs"]["diff_ids"];
   if (wanted.layer) {
     const auto chains = chain_of(diff_ids.get<std::vector<std::string>>());
@@ -65,7 +65,9 @@ Result<std::string> derive_image(Content& content, const DerivedImage& wanted, c
   document->erase("container_config");
   if (!wanted.step_json.empty()) (*document)["container_config"] = parse_json(wanted.step_json);
   NewImage image{document->dump(-1, ' ', false, json::error_handler_t::replace), "", names, {}, wanted.base, created};
-  lease.add(sha256_of(image.config));
+  const std::string id = sha256_of(image.config);
+  lease.add(id);
+  if (wanted.on_id) wanted.on_id(id);
   return content.add(image);
 }
 

@@ -82,7 +82,7 @@ Result<std::string> import_rootfs(Content& content, const ByteSource& archive, c
   if (auto r = apply_changes(wanted.changes, config); !r) return r.refusal();
   auto measured = measure(content, archive);
   if (!measured) return measured.refusal();
-  Lease lease{content.leases()};
+  Lease lease{content};
   lease.add(measured->diff_id);  // the chain id of a bottom layer
   if (!content.layers().has(measured->diff_id)) {
     auto plain = file_source(measured->file.str());

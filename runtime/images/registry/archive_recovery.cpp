@@ -11,7 +11,7 @@
 
 namespace skein::images {
 
-Result<void> record_download(Content& content, RegistryClient& registry, HttpFetch& fetch, const Descriptor& blob,
+Result<void> record_download(Content& content, RegistryClient& registry, const Descriptor& blob,
                              const LayerName& layer) {
   const ScratchPath file = content.scratch().path("again");
   const auto fd = open_file(file.str(), O_WRONLY | O_CREAT | O_EXCL);
@@ -20,14 +20,14 @@ Result<void> record_download(Content& content, RegistryClient& registry, HttpFet
     if (::lseek(fd->get(), static_cast<off_t>(at), SEEK_SET) < 0) return disk_fault("seek " + file.str(), errno);
     return write_all(fd->get(), bytes, file.str());
   };
-  if (auto r = registry.blob(fetch, blob, write); !r) return r;
+  if (auto r = registry.blob(blob, write); !r) return r;
   return content.layers().record(layer.chain, layer.diff_id, [&] { return file_source(file.str()); });
 }
 
 Result<void> ArchiveRecovery::have_all(const std::string& image_id) {
-  const auto catalog = content_.catalog();
-  const auto found = catalog->documents.find(image_id);
-  if (found == catalog->documents.end()) return no_such_image(image_id);
+  const auto index = content_.index();
+  const auto found = index->documents.find(image_id);
+  if (found == index->documents.end()) return no_such_image(image_id);
   const ImageDocument& document = *found->second;
   for (std::size_t i = 0; i < document.chains.size(); ++i) {
     if (content_.layers().has_archive(document.chains[i])) continue;
@@ -52,8 +52,7 @@ Result<void> ArchiveRecovery::fetch(const LayerName& layer, const KnownBlob& fro
     RegistryClient registry{access};
     outcome = registry.connect();
     if (!outcome) continue;
-    HttpFetch fetch{access.silence_s};
-    outcome = record_download(content_, registry, fetch, from.blob, layer);
+    outcome = record_download(content_, registry, from.blob, layer);
     if (outcome) break;
   }
   return outcome;

@@ -14,7 +14,7 @@
 namespace skein::images {
 
 // Downloads the archive of a layer that is stored, and records it.
-Result<void> record_download(Content& content, RegistryClient& registry, HttpFetch& fetch, const Descriptor& blob,
+Result<void> record_download(Content& content, RegistryClient& registry, const Descriptor& blob,
                              const LayerName& layer);
 
 class ArchiveRecovery {

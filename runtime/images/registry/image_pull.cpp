@@ -11,7 +11,7 @@ ImagePull::ImagePull(Content& content, PullWanted wanted, Progress progress)
       wanted_{std::move(wanted)},
       progress_{std::move(progress)},
       registry_{wanted_.access},
-      lease_{content.leases()} {}
+      lease_{content} {}
 
 Result<std::string> ImagePull::run() {
   const Reference& reference = wanted_.access.reference;
@@ -25,9 +25,9 @@ Result<std::string> ImagePull::run() {
   lease_.add(image->digest);
   lease_.add(image->manifest.config.digest);
   lease_.add(top->digest);
-  const auto catalog = content_.catalog();
+  const auto index = content_.index();
   const std::string& id = image->manifest.config.digest;
-  if (!catalog->references.images.contains(id) || catalog->set_aside.contains(id)) {
+  if (!index->references.images.contains(id) || index->set_aside.contains(id)) {
     if (auto r = fetch(*image); !r) return r.refusal();
   }
   return record(*top, *image);
@@ -92,7 +92,7 @@ Result<std::string> ImagePull::record(const ServedManifest& top, const ServedMan
   const std::string by_digest = reference.name() + "@" + top.digest;
   NewImage added{*std::move(config), image.digest, {}, {by_digest}};
   if (reference.digest.empty()) added.names.push_back(reference.text());
-  const auto before = content_.catalog();
+  const auto before = content_.index();
   const auto& names = reference.digest.empty() ? before->references.names : before->references.digests;
   const auto old = names.find(reference.digest.empty() ? reference.text() : by_digest);
   const bool is_new = old == names.end() || old->second != image.manifest.config.digest;

@@ -37,10 +37,10 @@ json described(const Descriptor& blob) {
 
 }  // namespace
 
-Result<PushedTags> pushed_tags(const Catalog& catalog, const Reference& reference, bool all) {
+Result<PushedTags> pushed_tags(const ImageIndex& index, const Reference& reference, bool all) {
   PushedTags tags;
   const std::string begins = reference.name() + ":";
-  for (const auto& [name, id] : catalog.references.names)
+  for (const auto& [name, id] : index.references.names)
     if (all ? name.starts_with(begins) : name == reference.text()) tags[name.substr(begins.size())] = id;
   if (!tags.empty()) return tags;
   if (all)
@@ -65,9 +65,9 @@ Result<void> ImagePush::run(const PushedTags& tags) {
 }
 
 Result<void> ImagePush::push(const std::string& tag, const std::string& id) {
-  const auto catalog = content_.catalog();
-  const auto found = catalog->documents.find(id);
-  if (found == catalog->documents.end()) return no_such_image(id);
+  const auto index = content_.index();
+  const auto found = index->documents.find(id);
+  if (found == index->documents.end()) return no_such_image(id);
   const ImageDocument& image = *found->second;
   for (const std::string& diff_id : image.image.diff_ids)
     if (!pushed_.contains(diff_id)) tell_status(progress_, "Preparing", short_id(diff_id));
@@ -162,9 +162,9 @@ Result<void> ImagePush::push_manifest(const std::string& tag, const ImageDocumen
                  {"layers", json::array()}};
   for (const Descriptor& layer : layers) wanted["layers"].push_back(described(layer));
   std::string text = wanted.dump(3), media_type = kManifest;
-  const auto catalog = content_.catalog();
-  const auto before = catalog->references.images.find(image.image.id);
-  const auto kept = before == catalog->references.images.end() || before->second.empty()
+  const auto index = content_.index();
+  const auto before = index->references.images.find(image.image.id);
+  const auto kept = before == index->references.images.end() || before->second.empty()
                         ? Result<std::string>{Refusal{}}
                         : content_.blobs().read(before->second);
   const auto manifest = kept ? parse_manifest(*kept, "") : Result<Manifest>{Refusal{}};
@@ -175,7 +175,7 @@ Result<void> ImagePush::push_manifest(const std::string& tag, const ImageDocumen
   }
   if (auto r = upload_.put_manifest(tag, media_type, text); !r) return r;
   const std::string digest = sha256_of(text);
-  Lease lease{content_.leases()};
+  Lease lease{content_};
   lease.add(digest);
   if (auto r = content_.blobs().put(text); !r) return r.refusal();
   if (auto r = content_.add({config, digest, {}, {access_.reference.name() + "@" + digest}, ""}); !r)

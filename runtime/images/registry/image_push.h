@@ -18,7 +18,7 @@ namespace skein::images {
 
 using PushedTags = std::map<std::string, std::string>;  // tag -> image id
 // Refused: there is no such tag. `all`: every tag of the name.
-Result<PushedTags> pushed_tags(const Catalog& catalog, const Reference& reference, bool all);
+Result<PushedTags> pushed_tags(const ImageIndex& index, const Reference& reference, bool all);
 
 class ImagePush {
  public:

@@ -19,13 +19,13 @@ std::vector<Reference> repositories_of(const References& references, const std::
 
 KnownBlobs known_blobs(Content& content) {
   KnownBlobs known;
-  const auto catalog = content.catalog();
-  for (const auto& [id, digest] : catalog->references.images) {
+  const auto index = content.index();
+  for (const auto& [id, digest] : index->references.images) {
     if (digest.empty()) continue;
-    const std::vector<Reference> repositories = repositories_of(catalog->references, id);
+    const std::vector<Reference> repositories = repositories_of(index->references, id);
     const auto text = content.blobs().read(digest);
     const auto manifest = text ? parse_manifest(*text, "") : Result<Manifest>{text.refusal()};
-    const std::vector<std::string>& diff_ids = catalog->documents.at(id)->image.diff_ids;
+    const std::vector<std::string>& diff_ids = index->documents.at(id)->image.diff_ids;
     if (repositories.empty() || !manifest || manifest->parts.size() != diff_ids.size()) continue;
     for (std::size_t i = 0; i < diff_ids.size(); ++i) {
       KnownBlob& blob = known[diff_ids[i]];

@@ -1,93 +1,90 @@
 #include "runtime/images/registry/layer_downloads.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "runtime/attempts/caught.h"
 #include "runtime/images/archive/decompressed_stream.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/progress.h"
 #include "runtime/images/registry/archive_recovery.h"
 
 namespace skein::images {
-LayerDownloads::LayerDownloads(Content& content, RegistryClient& registry, const Progress& progress,
+
+LayerDownloads::LayerDownloads(Content& content, const RegistryClient& registry, const Progress& progress,
                                const RegistryAccess& access)
     : content_{content},
       registry_{registry},
-      progress_{progress},
-      silence_s_{access.silence_s},
+      owner_progress_{progress},
+      progress_{[this](const nlohmann::json& line) {
+        if (owner_progress_) reports_.push([this, line] { owner_progress_(line); });
+      }},
       downloads_max_{static_cast<std::size_t>(std::max(1, access.downloads_max))} {}
 
 LayerDownloads::~LayerDownloads() {
-  {
-    const std::lock_guard lock{mutex_};
-    stopping_ = true;
-  }
-  changed_.notify_all();
-  for (auto& thread : threads_) thread.join();
+  gate_.refuse();
+  reports_.close();
+  threads_.close();
 }
 
 void LayerDownloads::start(std::vector<WantedLayer> layers) {
   layers_ = std::move(layers);
   done_.resize(layers_.size());
   for (std::size_t i = downloads_max_; i < layers_.size(); ++i)
-    tell_status(progress_, "Waiting", short_id(layers_[i].blob.digest));
+    tell_status(owner_progress_, "Waiting", short_id(layers_[i].blob.digest));
   const std::size_t count = std::min(downloads_max_, layers_.size());
-  for (std::size_t i = 0; i < count; ++i) threads_.emplace_back([this] { work(); });
+  for (std::size_t i = 0; i < count; ++i) threads_.post([this] { work(); });
 }
 
 Result<void> LayerDownloads::wait(std::size_t at) {
-  std::unique_lock lock{mutex_};
-  changed_.wait(lock, [&] { return failure_ || done_[at]; });
-  return done_[at] ? Result<void>{} : *failure_;
-}
-
-std::optional<std::size_t> LayerDownloads::take_next() {
-  const std::lock_guard lock{mutex_};
-  if (failure_ || stopping_ || next_ == layers_.size()) return std::nullopt;
-  return next_++;
-}
-
-void LayerDownloads::put(std::size_t at, const Result<void>& outcome) {
-  const std::lock_guard lock{mutex_};
-  if (outcome) {
-    done_[at] = true;
-  } else if (!failure_) {
-    failure_ = outcome.refusal();
+  while (!done_[at]) {
+    if (failure_) return *failure_;
+    if (const auto report = reports_.pop()) (*report)();
   }
-  changed_.notify_all();
+  return {};
 }
 
-Result<void> LayerDownloads::go_on() {
-  const std::lock_guard lock{mutex_};
-  if (failure_ || stopping_) return Refusal{Errc::failed_precondition, "download stopped: another part of it failed"};
+void LayerDownloads::finish(std::size_t at, const Result<void>& outcome) {
+  if (outcome)
+    done_[at] = true;
+  else if (!failure_)
+    failure_ = outcome.refusal();
+}
+
+Result<void> LayerDownloads::go_on() const {
+  if (gate_.is_closed()) return Refusal{Errc::failed_precondition, "download stopped: another part of it failed"};
   return {};
 }
 
 Result<void> LayerDownloads::wait_to_retry(const std::string& id, std::chrono::milliseconds length) {
   if (const auto count = std::chrono::duration_cast<std::chrono::seconds>(length).count(); count > 0)
     tell_status(progress_, "Retrying in " + std::to_string(count) + (count == 1 ? " second" : " seconds"), id);
-  {
-    std::unique_lock lock{mutex_};
-    changed_.wait_for(lock, length, [this] { return failure_.has_value() || stopping_; });
-  }
+  gate_.wait_for(length);
   return go_on();
 }
 
 void LayerDownloads::work() {
-  HttpFetch http{silence_s_};  // one connection a thread
-  while (const auto at = take_next()) put(*at, fetch(http, layers_[*at]));
+  RegistryClient registry{registry_};
+  for (std::size_t at = next_++; at < layers_.size() && !gate_.is_closed(); at = next_++) {
+    const Result<void> outcome = caught([&] { return fetch(registry, layers_[at]); });
+    reports_.push([this, at, outcome] { finish(at, outcome); });
+    if (!outcome) gate_.refuse();  // after the report, so that the owner gets the cause before its effects
+  }
 }
 
-Result<void> LayerDownloads::fetch(HttpFetch& http, const WantedLayer& layer) {
-  const ByteSource archive = piped([&](const ByteSink& sink) { return download(http, layer.blob, sink); });
-  const auto added = content_.layers().add(layer.parent, layer.name.diff_id, archive);
-  if (!added && added.refusal().code == Errc::invalid)  // probably because the download is damaged: then it says so
-    if (auto rest = drain(archive); !rest) return rest;
-  if (!added) return added.refusal();
+Result<void> LayerDownloads::fetch(RegistryClient& registry, const WantedLayer& layer) {
+  {
+    const ByteSource archive = piped([&](const ByteSink& sink) { return download(registry, layer.blob, sink); });
+    const auto added = content_.layers().add(layer.parent, layer.name.diff_id, archive);
+    if (!added && added.refusal().code == Errc::invalid)  // probably because the download is damaged: then it says so
+      if (auto rest = drain(archive); !rest) return rest;
+    if (!added) return added.refusal();
+  }
   if (content_.layers().has_archive(layer.name.chain)) return {};
-  return record_download(content_, registry_, http, layer.blob, layer.name);
+  return record_download(content_, registry, layer.blob, layer.name);
 }
 
-Result<void> LayerDownloads::download(HttpFetch& http, const Descriptor& blob, const ByteSink& sink) {
+Result<void> LayerDownloads::download(RegistryClient& registry, const Descriptor& blob, const ByteSink& sink) {
   const std::string id = short_id(blob.digest);
   Meter meter{progress_, "Downloading", id, blob.size};
   std::uint64_t passed = 0;  // bytes that the unpacking side has: a download that begins again repeats them
@@ -99,7 +96,7 @@ Result<void> LayerDownloads::download(HttpFetch& http, const Descriptor& blob, c
     return go_on();
   };
   const auto between_attempts = [&](std::chrono::milliseconds length) { return wait_to_retry(id, length); };
-  if (auto r = registry_.blob(http, blob, take, between_attempts); !r) return r;
+  if (auto r = registry.blob(blob, take, between_attempts); !r) return r;
   tell_status(progress_, "Verifying Checksum", id);
   tell_status(progress_, "Download complete", id);
   tell_bytes(progress_, "Extracting", id, blob.size, blob.size);  // most of it is done

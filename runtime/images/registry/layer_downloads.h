@@ -2,15 +2,14 @@
 //
 // Is: a few threads that add layers to the store. Is not: adding the image. Invariants: after the destructor no thread
 // runs; the first failure stops the others at their next bytes. A layer is stored only after its download has been
-// verified. Progress is told by one thread at a time (moby xfer/download.go's lines). Threads: start, wait and
-// destruction by one owner.
+// verified. Threads: start, wait and destruction by one owner, on whose thread `progress` gets the lines of moby's
+// xfer/download.go.
 #pragma once
+#include <atomic>
 #include <chrono>
-#include <condition_variable>
-#include <mutex>
+#include <functional>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "events/base/result.h"
@@ -18,6 +17,9 @@
 #include "runtime/images/image_store.h"
 #include "runtime/images/registry/registry_client.h"
 #include "runtime/images/store/content.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/queue.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein::images {
 
@@ -29,7 +31,8 @@ struct WantedLayer {
 
 class LayerDownloads {
  public:
-  LayerDownloads(Content& content, RegistryClient& registry, const Progress& progress, const RegistryAccess& access);
+  LayerDownloads(Content& content, const RegistryClient& registry, const Progress& progress,
+                 const RegistryAccess& access);
   ~LayerDownloads();
   LayerDownloads(const LayerDownloads&) = delete;
   LayerDownloads& operator=(const LayerDownloads&) = delete;
@@ -38,27 +41,29 @@ class LayerDownloads {
   Result<void> wait(std::size_t at);  // until this layer is in the store
 
  private:
+  static constexpr std::size_t kReportsMax = 256;
+
+  // These run on threads_.
   void work();
-  Result<void> fetch(HttpFetch& http, const WantedLayer& layer);
-  Result<void> download(HttpFetch& http, const Descriptor& blob, const ByteSink& sink);
-  std::optional<std::size_t> take_next();
-  void put(std::size_t at, const Result<void>& outcome);
-  Result<void> go_on();                                                                 // refuses once something failed
+  Result<void> fetch(RegistryClient& registry, const WantedLayer& layer);
+  Result<void> download(RegistryClient& registry, const Descriptor& blob, const ByteSink& sink);
+  Result<void> go_on() const;                                                           // refuses once something failed
   Result<void> wait_to_retry(const std::string& id, std::chrono::milliseconds length);  // or until something fails
 
+  void finish(std::size_t at, const Result<void>& outcome);
+
   Content& content_;
-  RegistryClient& registry_;
-  const Progress& progress_;
-  const std::uint32_t silence_s_;
+  const RegistryClient& registry_;
+  const Progress& owner_progress_;
+  const Progress progress_;  // passes lines to the owner
   const std::size_t downloads_max_;
   std::vector<WantedLayer> layers_;
-  std::mutex mutex_;  // guards what follows
-  std::condition_variable changed_;
-  std::vector<bool> done_;
+  std::atomic<std::size_t> next_{0};
+  Queue<std::function<void()>> reports_{kReportsMax};  // wait() runs them
+  std::vector<bool> done_;                             // the owner's, as is the next
   std::optional<Refusal> failure_;
-  std::size_t next_ = 0;
-  bool stopping_ = false;
-  std::vector<std::thread> threads_;
+  Gate gate_;  // closed by a failure and by the destructor
+  WorkPool threads_{downloads_max_};
 };
 
 }  // namespace skein::images

@@ -66,20 +66,6 @@ std::string basic_authorization(const RegistryCredentials& credentials) {
   return "Basic " + base64(credentials.username + ":" + credentials.password);
 }
 
-std::string percent_encode(std::string_view text) {
-  static constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || c == '-' || c == '_' || c == '.' || c == '~') {
-      out += c;
-    } else {
-      out += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-  }
-  return out;
-}
-
 }  // namespace images
 
 Result<RegistryCredentials> parse_registry_auth(const std::string& header) {

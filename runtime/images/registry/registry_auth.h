@@ -24,6 +24,5 @@ struct Challenge {
 std::optional<Challenge> parse_challenge(std::string_view header);
 
 std::string basic_authorization(const RegistryCredentials& credentials);  // "Basic ..."; empty without a user
-std::string percent_encode(std::string_view text);
 
 }  // namespace skein::images

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "events/base/text_encoding.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
 #include "runtime/images/registry/registry_errors.h"
@@ -76,6 +77,14 @@ struct RegistryClient::Download {
 
 RegistryClient::RegistryClient(RegistryAccess access) : access_{std::move(access)}, fetch_{access_.silence_s} {}
 
+RegistryClient::RegistryClient(const RegistryClient& other)
+    : access_{other.access_},
+      fetch_{access_.silence_s},
+      base_{other.base_},
+      challenge_{other.challenge_},
+      token_{other.token_},
+      mount_source_{other.mount_source_} {}
+
 std::string RegistryClient::url(const char* kind, const std::string& what) const {
   return base_ + "/v2/" + access_.reference.path + "/" + kind + "/" + what;
 }
@@ -117,7 +126,7 @@ Result<void> RegistryClient::connect() {
 Result<void> RegistryClient::log_in() {
   HttpRequest request;
   request.url = base_ + "/v2/";
-  const auto reply = get(fetch_, std::move(request));
+  const auto reply = get(std::move(request));
   if (!reply) return reply.refusal();
   if (reply->status == 200) return {};
   const bool denied = reply->status == 401 || reply->status == 403;
@@ -126,8 +135,7 @@ Result<void> RegistryClient::log_in() {
                      std::to_string(reply->status) + (reply->status == 401 ? " Unauthorized" : "")};
 }
 
-Result<std::string> RegistryClient::authorization(HttpFetch& fetch, const std::string& url) {
-  const std::lock_guard lock{mutex_};
+Result<std::string> RegistryClient::authorization(const std::string& url) {
   if (!challenge_) return std::string{};
   if (!access_.credentials.registry_token.empty()) return "Bearer " + access_.credentials.registry_token;
   if (challenge_->scheme == "basic") {
@@ -136,7 +144,7 @@ Result<std::string> RegistryClient::authorization(HttpFetch& fetch, const std::s
     return Refusal{Errc::unauthenticated, "Get \"" + shown_url(url) + "\": no basic auth credentials"};
   }
   if (token_.empty()) {
-    auto fresh = token(fetch);
+    auto fresh = token();
     if (!fresh) return scrubbed(fresh.refusal());
     token_ = *std::move(fresh);
   }
@@ -168,11 +176,11 @@ HttpRequest RegistryClient::token_request() const {
 }
 
 // distribution-spec's "Token Authentication Specification" and its OAuth2 form.
-Result<std::string> RegistryClient::token(HttpFetch& fetch) {
+Result<std::string> RegistryClient::token() {
   if (origin_of(challenge_->at("realm")).empty()) {
     return Refusal{Errc::invalid, "the registry's authentication challenge contains no token service"};
   }
-  auto reply = fetch.run(token_request());
+  auto reply = fetch_.run(token_request());
   if (!reply) return reply.refusal();
   if (is_worth_a_retry(reply->status)) return Refusal{Errc::unavailable, refusal_of(*reply).text};
   if (reply->status != 200) return refusal_of(*reply);
@@ -184,17 +192,16 @@ Result<std::string> RegistryClient::token(HttpFetch& fetch) {
 }
 
 // Repeats the request once: if the token has expired, or if the registry sends its first challenge.
-Result<HttpReply> RegistryClient::get(HttpFetch& fetch, HttpRequest request) {
+Result<HttpReply> RegistryClient::get(HttpRequest request) {
   request.allow_http = access_.insecure;
   request.certificates = access_.certificates;
   for (bool again = false;; again = true) {
     const bool at_home = origin_of(request.url) == origin_of(base_);  // an upload may be led elsewhere
-    auto value = at_home ? authorization(fetch, request.url) : Result<std::string>{std::string{}};
+    auto value = at_home ? authorization(request.url) : Result<std::string>{std::string{}};
     if (!value) return value.refusal();
     request.authorization = *value;
-    auto reply = fetch.run(request);
+    auto reply = fetch_.run(request);
     if (!reply) return scrubbed(reply.refusal());
-    const std::lock_guard lock{mutex_};
     if (!again && !challenge_ && reply->status == 401 && at_home && !reply->from_elsewhere) {
       challenge_ = challenge_in(*reply);
       if (challenge_) continue;
@@ -206,7 +213,6 @@ Result<HttpReply> RegistryClient::get(HttpFetch& fetch, HttpRequest request) {
 }
 
 void RegistryClient::set_mount_source(const std::string& repository) {
-  const std::lock_guard lock{mutex_};
   if (repository != mount_source_) token_.clear();
   mount_source_ = repository;
 }
@@ -221,14 +227,14 @@ bool RegistryClient::wait_to_retry(RetryKind kind, int failures, std::chrono::se
 
 Result<HttpReply> RegistryClient::get_retrying(const HttpRequest& request, RetryKind kind) {
   for (int tries = 1;; ++tries) {
-    auto reply = get(fetch_, request);
+    auto reply = get(request);
     const bool retry = reply ? is_worth_a_retry(reply->status) : reply.refusal().code == Errc::unavailable;
     if (!retry || !wait_to_retry(kind, tries, reply ? retry_after(*reply) : std::chrono::seconds{0})) return reply;
   }
 }
 
 Result<HttpReply> RegistryClient::call(HttpRequest request, bool again) {
-  return again ? get_retrying(request) : get(fetch_, std::move(request));
+  return again ? get_retrying(request) : get(std::move(request));
 }
 
 Refusal RegistryClient::refusal_of(const HttpReply& reply) const {
@@ -272,8 +278,7 @@ Result<std::string> RegistryClient::small_blob(const Descriptor& described) {
   return std::move(reply->body);
 }
 
-Result<void> RegistryClient::blob(HttpFetch& fetch, const Descriptor& described, const BlobSink& sink,
-                                  const Wait& wait) {
+Result<void> RegistryClient::blob(const Descriptor& described, const BlobSink& sink, const Wait& wait) {
   Download download{described, sink, {}, 0, false};
   HttpRequest request;
   request.url = url("blobs", described.digest);
@@ -283,7 +288,7 @@ Result<void> RegistryClient::blob(HttpFetch& fetch, const Descriptor& described,
     const std::uint64_t before = download.have;
     download.answered = false;
     request.from = before;
-    auto reply = get(fetch, request);
+    auto reply = get(request);
     const bool broke = !reply && reply.refusal().code == Errc::unavailable;
     if (!reply && !broke) return reply.refusal();
     const bool served = reply && (reply->status == 200 || reply->status == 206);

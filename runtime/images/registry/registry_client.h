@@ -4,14 +4,13 @@
 // Is: GET /v2/, basic and bearer authorization, manifests and blobs, verified; retries with a bounded count; downloads
 // go on where a connection broke (Range). Is not: what to do with them (image_pull.h). Invariants: what is returned has
 // the digest it was asked by; credentials go to the registry and to the token service it names, never over plain http
-// unless the registry itself is plain http; they are blotted out of every refusal. Threads: any, each with its own
-// HttpFetch. Errors: registry_errors.h; unavailable for the network.
+// unless the registry itself is plain http; they are blotted out of every refusal. Threads: one at a time; each
+// further thread uses a copy. Errors: registry_errors.h; unavailable for the network.
 #pragma once
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
@@ -46,6 +45,10 @@ struct ServedManifest {
 class RegistryClient {
  public:
   explicit RegistryClient(RegistryAccess access);
+  // The copy has a connection of its own, and renews its token by itself.
+  RegistryClient(const RegistryClient& other);
+  RegistryClient& operator=(const RegistryClient&) = delete;
+
   Result<void> connect();  // first; finds the scheme and what authorization is asked for
   Result<void> log_in();   // tries the credentials and nothing else
 
@@ -56,7 +59,7 @@ class RegistryClient {
   using BlobSink = std::function<Result<void>(std::string_view bytes, std::uint64_t at)>;
   // Waits between two attempts; a refusal ends the download. Without one, the thread sleeps.
   using Wait = std::function<Result<void>(std::chrono::milliseconds pause)>;
-  Result<void> blob(HttpFetch& fetch, const Descriptor& described, const BlobSink& sink, const Wait& wait = {});
+  Result<void> blob(const Descriptor& described, const BlobSink& sink, const Wait& wait = {});
 
   // One authorized call; `again`: repeated while the network or the registry fails. `kind`: "blobs", "manifests".
   Result<HttpReply> call(HttpRequest request, bool again = true);
@@ -70,17 +73,16 @@ class RegistryClient {
  private:
   struct Download;
   Result<HttpReply> ping(const std::string& base);
-  Result<HttpReply> get(HttpFetch& fetch, HttpRequest request);
+  Result<HttpReply> get(HttpRequest request);
   Result<HttpReply> get_retrying(const HttpRequest& request, RetryKind kind = RetryKind::quick);
-  Result<std::string> authorization(HttpFetch& fetch, const std::string& url);
-  Result<std::string> token(HttpFetch& fetch);
+  Result<std::string> authorization(const std::string& url);
+  Result<std::string> token();
   HttpRequest token_request() const;
   Refusal scrubbed(Refusal refusal) const;
 
   RegistryAccess access_;
   HttpFetch fetch_;
   std::string base_;  // "https://host:port"
-  std::mutex mutex_;  // guards what follows
   std::optional<Challenge> challenge_;
   std::string token_;
   std::string mount_source_;

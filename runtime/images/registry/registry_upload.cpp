@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "events/base/text_encoding.h"
 #include "runtime/images/registry/registry_auth.h"
 
 namespace skein::images {

@@ -1,6 +1,5 @@
 #include "runtime/images/registry/shared_pulls.h"
 
-#include <condition_variable>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <vector>
@@ -8,8 +7,7 @@
 namespace skein::images {
 
 struct SharedPulls::Shared {
-  std::mutex mutex;
-  std::condition_variable changed;
+  CondVar changed;
   std::vector<nlohmann::json> lines;
   std::optional<Result<std::string>> outcome;
 };
@@ -18,7 +16,7 @@ Result<std::string> SharedPulls::run(const std::string& key, const Progress& pro
   std::shared_ptr<Shared> shared;
   bool is_first = false;
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     auto& running = running_[key];
     is_first = !running;
     if (is_first) running = std::make_shared<Shared>();
@@ -29,35 +27,31 @@ Result<std::string> SharedPulls::run(const std::string& key, const Progress& pro
 
 Result<std::string> SharedPulls::lead(const std::string& key, Shared& shared, const Progress& progress,
                                       const Work& work) {
-  std::mutex telling;  // downloads tell from several threads
   auto outcome = work([&](const nlohmann::json& line) {
-    const std::lock_guard one_line{telling};
     {
-      const std::lock_guard lock{shared.mutex};
+      const MutexLock lock{mutex_};
       shared.lines.push_back(line);
     }
     shared.changed.notify_all();
     if (progress) progress(line);
   });
-  {
-    const std::lock_guard lock{mutex_};
-    running_.erase(key);
-  }
-  const std::lock_guard lock{shared.mutex};
+  const MutexLock lock{mutex_};
+  running_.erase(key);
   shared.outcome = outcome;
   shared.changed.notify_all();
   return outcome;
 }
 
 Result<std::string> SharedPulls::follow(Shared& shared, const Progress& progress) {
-  std::unique_lock lock{shared.mutex};
-  for (std::size_t told = 0;;) {
-    shared.changed.wait(lock, [&] { return shared.outcome || told < shared.lines.size(); });
-    if (told == shared.lines.size()) return *shared.outcome;
-    const nlohmann::json line = shared.lines[told++];
-    lock.unlock();  // a slow listener holds up nobody else
-    if (progress) progress(line);
-    lock.lock();
+  for (std::size_t seen = 0;; ++seen) {
+    nlohmann::json line;
+    {
+      const MutexLock lock{mutex_};
+      while (!shared.outcome && seen == shared.lines.size()) shared.changed.wait(mutex_);
+      if (seen == shared.lines.size()) return *shared.outcome;
+      line = shared.lines[seen];
+    }
+    if (progress) progress(line);  // without the lock: a slow listener holds up nobody else
   }
 }
 

@@ -1,16 +1,17 @@
 // SharedPulls: two pulls of one thing at one time are one pull; the later caller waits and hears the same lines.
 //
 // Is: the first caller works in its own thread, others replay its lines and take its outcome. Is not: a cache: once
-// done, the next call works again. Threads: any. A waiting caller's progress is called in that caller's thread only.
+// done, the next call works again. Threads: any. Each caller's progress is called on that caller's thread only,
+// so `work` reports from the thread on which it was called.
 #pragma once
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "events/base/result.h"
 #include "runtime/images/image_store.h"
+#include "runtime/system/mutex.h"
 
 namespace skein::images {
 
@@ -24,8 +25,9 @@ class SharedPulls {
   struct Shared;
   Result<std::string> follow(Shared& shared, const Progress& progress);
   Result<std::string> lead(const std::string& key, Shared& shared, const Progress& progress, const Work& work);
-  std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Shared>> running_;
+
+  Mutex mutex_;  // also guards each Shared
+  std::map<std::string, std::shared_ptr<Shared>> running_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein::images

@@ -51,15 +51,6 @@ Result<void> BlobStore::drop(const std::string& digest) {
   return {};
 }
 
-std::vector<std::string> BlobStore::all() const {
-  std::vector<std::string> digests;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(directory_, error)) {
-    std::string digest = "sha256:" + entry.path().filename().string();
-    if (is_sha256(digest)) digests.push_back(std::move(digest));
-  }
-  std::sort(digests.begin(), digests.end());
-  return digests;
-}
+std::vector<std::string> BlobStore::all() const { return digests_in(directory_); }
 
 }  // namespace skein::images

@@ -45,16 +45,16 @@ Result<void> Content::start() {
   if (auto r = layers_.open(); !r) return r;
   auto references = load_references(references_path());
   if (!references) return references.refusal();
-  auto catalog = std::make_shared<Catalog>();
-  catalog->references = *std::move(references);
-  for (const auto& [id, manifest] : catalog->references.images) read_stored(id, *catalog);
-  catalog_ = std::move(catalog);
+  auto index = std::make_shared<ImageIndex>();
+  index->references = *std::move(references);
+  for (const auto& [id, manifest] : index->references.images) read_stored(id, *index);
+  index_.set_shared(std::move(index));
   collect();
   reserve_space();
   return {};
 }
 
-void Content::read_stored(const std::string& id, Catalog& into) const {
+void Content::read_stored(const std::string& id, ImageIndex& into) const {
   const std::string subject = image_subject(id);
   const auto read = caught([&]() -> Result<std::shared_ptr<const ImageDocument>> {
     if (const unsigned ends = attempts_->ends(subject); ends >= Attempts::kEndsMax)
@@ -77,23 +77,17 @@ void Content::read_stored(const std::string& id, Catalog& into) const {
 
 // An image that was set aside has been stored again.
 void Content::restore(ImageDocument document) {
-  const std::lock_guard one_at_a_time{change_mutex_};
+  const MutexLock lock{mutex_};
   const std::string id = document.image.id;
-  if (!catalog()->set_aside.contains(id)) return;
-  auto after = std::make_shared<Catalog>(*catalog());
+  if (!index()->set_aside.contains(id)) return;
+  auto after = std::make_shared<ImageIndex>(*index());
   after->set_aside.erase(id);
   after->documents[id] = std::make_shared<ImageDocument>(std::move(document));
   attempts_->forget(image_subject(id));
-  const std::lock_guard lock{catalog_mutex_};
-  catalog_ = std::move(after);
+  index_.set_shared(std::move(after));
 }
 
-std::shared_ptr<const Catalog> Content::catalog() const {
-  const std::lock_guard lock{catalog_mutex_};
-  return catalog_;
-}
-
-Result<std::shared_ptr<const ImageDocument>> Content::document(const Catalog& before, const std::string& id) const {
+Result<std::shared_ptr<const ImageDocument>> Content::document(const ImageIndex& before, const std::string& id) const {
   if (const auto known = before.documents.find(id); known != before.documents.end()) return known->second;
   auto config = blobs_.read(id);
   if (!config) return Refusal{Errc::fault, "its configuration cannot be read: " + config.refusal().text};
@@ -125,9 +119,9 @@ Result<std::string> Content::add(const NewImage& image) {
 }
 
 Result<void> Content::change(const std::function<Result<void>(References&)>& edit) {
-  const std::lock_guard one_at_a_time{change_mutex_};
-  const auto before = catalog();
-  auto after = std::make_shared<Catalog>();
+  const MutexLock lock{mutex_};
+  const auto before = index();
+  auto after = std::make_shared<ImageIndex>();
   after->references = before->references;
   if (auto r = edit(after->references); !r) return r;
   if (after->references == before->references) return {};
@@ -143,8 +137,7 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
     else
       attempts_->forget(image_subject(id));
   }
-  const std::lock_guard lock{catalog_mutex_};
-  catalog_ = std::move(after);
+  index_.set_shared(std::move(after));
   return {};
 }
 
@@ -167,8 +160,8 @@ void Content::reserve_space() const {
 
 void Content::collect() {
   std::vector<ScratchPath> graves;  // emptied after the lock is gone: large trees take long
-  const auto lock = leases_.exclusive();
-  const auto now = catalog();
+  const MutexLock lock{mutex_};
+  const auto now = index();
   std::set<std::string> wanted;
   for (const auto& [id, manifest] : now->references.images) {
     wanted.insert(id);
@@ -177,14 +170,14 @@ void Content::collect() {
   for (const auto& [name, id] : now->references.digests)  // indexes, too: they prove the digest to other nodes
     wanted.insert(name.substr(name.find('@') + 1));
   for (const auto& [id, document] : now->documents) wanted.insert(document->chains.begin(), document->chains.end());
-  const auto is_garbage = [&](const std::string& digest) { return !wanted.contains(digest) && !leases_.holds(digest); };
+  wanted.insert(leased_.begin(), leased_.end());
   for (const auto& digest : blobs_.all()) {
-    if (!is_garbage(digest)) continue;
+    if (wanted.contains(digest)) continue;
     if (auto r = blobs_.drop(digest); !r)
       spdlog::warn("images: cannot remove unused data error={:?}", r.refusal().text);
   }
   for (const auto& chain : layers_.all()) {
-    if (!now->set_aside.empty() || !is_garbage(chain)) continue;
+    if (!now->set_aside.empty() || wanted.contains(chain)) continue;
     auto grave = layers_.retire(chain);
     if (grave) {
       graves.push_back(*std::move(grave));

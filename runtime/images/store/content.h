@@ -8,17 +8,19 @@
 #pragma once
 #include <functional>
 #include <memory>
-#include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "events/base/result.h"
 #include "runtime/attempts/attempts.h"
 #include "runtime/images/store/blob_store.h"
-#include "runtime/images/store/catalog.h"
+#include "runtime/images/store/image_index.h"
 #include "runtime/images/store/layer_store.h"
 #include "runtime/images/store/leases.h"
 #include "runtime/images/store/scratch.h"
+#include "runtime/system/mutex.h"
+#include "runtime/system/published.h"
 
 namespace skein::images {
 
@@ -39,10 +41,9 @@ class Content {
   LayerStore& layers() { return layers_; }
   const LayerStore& layers() const { return layers_; }
   Scratch& scratch() { return scratch_; }
-  Leases& leases() { return leases_; }
   Attempts& attempts() { return *attempts_; }
 
-  std::shared_ptr<const Catalog> catalog() const;
+  std::shared_ptr<const ImageIndex> index() const { return index_.get(); }
   // REQUIRES a lease on the id, the manifest and the chain ids, taken before they were looked for.
   Result<std::string> add(const NewImage& image);
   // Runs `edit` on a copy of the names; if it does not refuse, the copy is saved and becomes the truth.
@@ -50,11 +51,12 @@ class Content {
   void collect();  // removes what is neither referred to nor leased
 
  private:
+  friend class Lease;
   Content(const std::string& root, std::shared_ptr<Attempts> attempts);
   Result<void> start();
-  void read_stored(const std::string& id, Catalog& into) const;
+  void read_stored(const std::string& id, ImageIndex& into) const;
   void restore(ImageDocument document);
-  Result<std::shared_ptr<const ImageDocument>> document(const Catalog& before, const std::string& id) const;
+  Result<std::shared_ptr<const ImageDocument>> document(const ImageIndex& before, const std::string& id) const;
   Result<void> save(const References& before, const References& after);
   void reserve_space() const;
   std::string reserve_path() const { return root_ + "/reserve"; }
@@ -66,10 +68,9 @@ class Content {
   Scratch scratch_;
   BlobStore blobs_;
   LayerStore layers_;
-  Leases leases_;
-  mutable std::mutex catalog_mutex_;
-  std::shared_ptr<const Catalog> catalog_;
-  std::mutex change_mutex_;  // one change at a time; readers do not wait for its disk writes
+  Published<ImageIndex> index_;
+  Mutex mutex_;  // held during a change and a collection; readers of the index do not wait for it
+  std::multiset<std::string> leased_ GUARDED_BY(mutex_);  // digests and chain ids
 };
 
 }  // namespace skein::images

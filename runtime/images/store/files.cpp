@@ -4,10 +4,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
 #include <system_error>
+
+#include "events/base/files.h"
+#include "runtime/images/digest.h"
 
 namespace skein::images {
 namespace {
@@ -35,12 +39,7 @@ Result<UniqueFd> open_file(const std::string& path, int flags, unsigned mode) {
 }
 
 Result<void> write_all(int fd, std::string_view bytes, const std::string& path) {
-  while (!bytes.empty()) {
-    const ssize_t n = ::write(fd, bytes.data(), bytes.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return disk_fault("write " + path, errno);
-    bytes.remove_prefix(static_cast<std::size_t>(n));
-  }
+  if (!skein::write_all(fd, bytes)) return disk_fault("write " + path, errno);
   return {};
 }
 
@@ -52,17 +51,9 @@ Result<std::string> read_file(const std::string& path, std::uint64_t size_max) {
   const auto size = static_cast<std::uint64_t>(st.st_size);
   if (size > size_max)
     return Refusal{Errc::invalid, path + " is too large: the limit is " + std::to_string(size_max) + " bytes"};
-  std::string content(static_cast<std::size_t>(size), '\0');
-  std::size_t done = 0;
-  while (done < content.size()) {
-    const ssize_t n = ::pread(fd->get(), content.data() + done, content.size() - done, static_cast<off_t>(done));
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return disk_fault("read " + path, errno);
-    if (n == 0) break;
-    done += static_cast<std::size_t>(n);
-  }
-  content.resize(done);
-  return content;
+  std::optional<std::string> content = read_all(fd->get());
+  if (!content) return disk_fault("read " + path, errno);
+  return *std::move(content);
 }
 
 Result<void> make_directory(const std::string& path) {
@@ -111,6 +102,17 @@ Result<void> replace_file(const std::string& aside, const std::string& path, std
   if (::ftruncate(fd->get(), static_cast<off_t>(content.size())) != 0) return disk_fault("truncate " + aside, errno);
   if (auto r = sync_file(fd->get(), aside); !r) return r;
   return rename_durably(aside, path, true);
+}
+
+std::vector<std::string> digests_in(const std::string& directory) {
+  std::vector<std::string> digests;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
+    std::string digest = "sha256:" + entry.path().filename().string();
+    if (is_sha256(digest)) digests.push_back(std::move(digest));
+  }
+  std::sort(digests.begin(), digests.end());
+  return digests;
 }
 
 }  // namespace skein::images

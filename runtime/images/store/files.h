@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
@@ -29,5 +30,8 @@ Result<void> replace_file(const std::string& aside, const std::string& path, std
 
 // Tests only: called before each step that changes the disk, so that a test can die exactly there. Not for threads.
 void set_crash_hook(void (*hook)(const char* step));
+
+// "sha256:<name>" for each entry whose name is the hexadecimal part of a digest, sorted.
+std::vector<std::string> digests_in(const std::string& directory);
 
 }  // namespace skein::images

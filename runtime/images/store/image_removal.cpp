@@ -106,11 +106,11 @@ Result<RemovedImage> remove_by_name(const Removal& removal, const std::string& i
 
 }  // namespace
 
-Result<RemovedImage> plan_removal(const Removal& removal, const Catalog& catalog, References& references) {
-  auto id = catalog.resolve(removal.typed);
+Result<RemovedImage> plan_removal(const Removal& removal, const ImageIndex& index, References& references) {
+  auto id = index.resolve(removal.typed);
   if (!id) return id.refusal();
-  return catalog.is_id_prefix(removal.typed, *id) ? remove_by_id(removal, *id, references)
-                                                  : remove_by_name(removal, *id, references);
+  return index.is_id_prefix(removal.typed, *id) ? remove_by_id(removal, *id, references)
+                                                : remove_by_name(removal, *id, references);
 }
 
 }  // namespace skein::images

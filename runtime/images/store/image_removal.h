@@ -9,7 +9,7 @@
 
 #include "events/base/result.h"
 #include "runtime/images/image_store.h"
-#include "runtime/images/store/catalog.h"
+#include "runtime/images/store/image_index.h"
 
 namespace skein::images {
 
@@ -19,7 +19,7 @@ struct Removal {
   std::function<std::string(const std::string& image_id)> in_use;
 };
 
-// Edits `references` (those of `catalog`, or newer ones under the change lock). `deleted` has the image id if it went.
-Result<RemovedImage> plan_removal(const Removal& removal, const Catalog& catalog, References& references);
+// Edits `references` (those of `index`, or newer ones under the change lock). `deleted` has the image id if it went.
+Result<RemovedImage> plan_removal(const Removal& removal, const ImageIndex& index, References& references);
 
 }  // namespace skein::images

@@ -175,17 +175,6 @@ Result<LayerStore::Archive> LayerStore::archive(const std::string& chain, const 
   return Archive{*std::move(bytes), info.is_object() ? info.value("archive", std::uint64_t{0}) : 0};
 }
 
-std::vector<std::string> LayerStore::all() const {
-  std::vector<std::string> chains;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(directory_, error)) {
-    std::string chain = "sha256:" + entry.path().filename().string();
-    if (is_sha256(chain)) chains.push_back(std::move(chain));
-  }
-  std::sort(chains.begin(), chains.end());
-  return chains;
-}
-
 Result<ScratchPath> LayerStore::retire(const std::string& chain) {
   ScratchPath grave = scratch_.path("retired");
   if (auto r = rename_durably(directory(chain), grave.str(), true); !r) return r.refusal();
@@ -200,5 +189,7 @@ std::vector<std::string> chain_of(const std::vector<std::string>& diff_ids) {
   for (const auto& diff_id : diff_ids) chains.push_back(chain_id(chains.empty() ? "" : chains.back(), diff_id));
   return chains;
 }
+
+std::vector<std::string> LayerStore::all() const { return digests_in(directory_); }
 
 }  // namespace skein::images

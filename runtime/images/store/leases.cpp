@@ -1,19 +1,18 @@
 #include "runtime/images/store/leases.h"
 
+#include "runtime/images/store/content.h"
+
 namespace skein::images {
 
 void Lease::add(const std::string& digest) {
-  const auto lock = leases_.exclusive();
-  ++leases_.counts_[digest];
+  const MutexLock lock{content_.mutex_};
+  content_.leased_.insert(digest);
   held_.push_back(digest);
 }
 
 Lease::~Lease() {
-  const auto lock = leases_.exclusive();
-  for (const auto& digest : held_) {
-    const auto at = leases_.counts_.find(digest);
-    if (--at->second == 0) leases_.counts_.erase(at);
-  }
+  const MutexLock lock{content_.mutex_};
+  for (const auto& digest : held_) content_.leased_.erase(content_.leased_.find(digest));
 }
 
 }  // namespace skein::images

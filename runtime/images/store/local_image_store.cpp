@@ -89,15 +89,7 @@ Result<Distribution> describe(RegistryClient& registry, const ServedManifest& to
 LocalImageStore::LocalImageStore(Options options, std::unique_ptr<Content> content)
     : options_{std::move(options)}, registries_{options_.registries}, content_{std::move(content)} {}
 
-RegistrySettings LocalImageStore::registries() const {
-  const std::lock_guard lock{settings_mutex_};
-  return registries_;
-}
-
-void LocalImageStore::set_registries(RegistrySettings settings) {
-  const std::lock_guard lock{settings_mutex_};
-  registries_ = std::move(settings);
-}
+void LocalImageStore::set_registries(RegistrySettings settings) { registries_.set(std::move(settings)); }
 
 std::map<std::string, LocalImageStore::Names> LocalImageStore::names_by_image(const References& references) {
   std::map<std::string, Names> all;
@@ -107,12 +99,12 @@ std::map<std::string, LocalImageStore::Names> LocalImageStore::names_by_image(co
   return all;
 }
 
-Image LocalImageStore::view(const Catalog& catalog, const ImageDocument& document, const Names& names) const {
+Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& document, const Names& names) const {
   Image image = document.image;
   image.tags = familiar(names.tags);
   image.digests = familiar(names.digests);
-  image.parent = catalog.references.parent_of(image.id);
-  if (const auto tagged = catalog.references.tagged.find(image.id); tagged != catalog.references.tagged.end())
+  image.parent = index.references.parent_of(image.id);
+  if (const auto tagged = index.references.tagged.find(image.id); tagged != index.references.tagged.end())
     image.last_tagged = tagged->second;
   image.intermediate = names.is_base && names.tags.empty() && names.digests.empty();
   for (const auto& chain : document.chains) {
@@ -124,31 +116,30 @@ Image LocalImageStore::view(const Catalog& catalog, const ImageDocument& documen
 }
 
 std::vector<Image> LocalImageStore::list() const {
-  const auto catalog = content_->catalog();
-  auto names = names_by_image(catalog->references);
+  const auto index = content_->index();
+  auto names = names_by_image(index->references);
   std::vector<Image> images;
-  for (const auto& [id, document] : catalog->documents) images.push_back(view(*catalog, *document, names[id]));
+  for (const auto& [id, document] : index->documents) images.push_back(view(*index, *document, names[id]));
   std::stable_sort(images.begin(), images.end(),
                    [](const Image& a, const Image& b) { return a.created_s > b.created_s; });
   return images;
 }
 
 Result<Image> LocalImageStore::find(const std::string& reference) const {
-  const auto catalog = content_->catalog();
-  auto id = catalog->resolve(reference);
+  const auto index = content_->index();
+  auto id = index->resolve(reference);
   if (!id) return id.refusal();
-  if (auto usable = catalog->check_usable(*id); !usable) return usable.refusal();
-  const References& all = catalog->references;
-  return view(*catalog, *catalog->documents.at(*id),
-              {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)});
+  if (auto usable = index->check_usable(*id); !usable) return usable.refusal();
+  const References& all = index->references;
+  return view(*index, *index->documents.at(*id), {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)});
 }
 
 Result<nlohmann::json> LocalImageStore::history(const std::string& reference) const {
-  const auto catalog = content_->catalog();
-  auto id = catalog->resolve(reference);
+  const auto index = content_->index();
+  auto id = index->resolve(reference);
   if (!id) return id.refusal();
-  if (auto usable = catalog->check_usable(*id); !usable) return usable.refusal();
-  const ImageDocument& document = *catalog->documents.at(*id);
+  if (auto usable = index->check_usable(*id); !usable) return usable.refusal();
+  const ImageDocument& document = *index->documents.at(*id);
   json lines = json::array();
   std::size_t layer = 0;
   for (const auto& step : document.history) {
@@ -160,7 +151,7 @@ Result<nlohmann::json> LocalImageStore::history(const std::string& reference) co
   }
   if (lines.empty()) return lines;
   lines[0]["Id"] = *id;
-  const auto tags = familiar(catalog->references.names_of(*id));
+  const auto tags = familiar(index->references.names_of(*id));
   if (!tags.empty()) lines[0]["Tags"] = tags;
   return lines;
 }
@@ -187,7 +178,7 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
   auto name = by_digest ? digest_target(repository, tag) : tag_target(repository, tag);
   if (!name) return name.refusal();
   return content_->change([&](References& references) -> Result<void> {
-    auto id = content_->catalog()->resolve(reference);
+    auto id = content_->index()->resolve(reference);
     if (!id) return id.refusal();
     (by_digest ? references.digests : references.names)[*name] = *id;
     if (!by_digest) references.tagged[*id] = now_rfc3339();
@@ -195,25 +186,12 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
   });
 }
 
-std::shared_ptr<void> LocalImageStore::hold(const std::string& image_id, const std::string& container) {
-  const std::lock_guard lock{holds_mutex_};
-  return {nullptr, [this, held = holds_.emplace(image_id, container)](void*) {
-            const std::lock_guard releasing{holds_mutex_};
-            holds_.erase(held);
-          }};
-}
-
-Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool force,
-                                             const std::function<std::string(const std::string& image_id)>& in_use) {
-  const auto user_of = [&](const std::string& id) {
-    const auto held = holds_.find(id);
-    return held != holds_.end() ? held->second : in_use ? in_use(id) : std::string{};
-  };
+Result<RemovedImage> LocalImageStore::remove_names(
+    const std::string& reference, bool force, const std::function<std::string(const std::string& image_id)>& in_use) {
   RemovedImage removed;
-  std::unique_lock lock{holds_mutex_};
   const auto changed = content_->change([&](References& references) -> Result<void> {
-    const auto before = content_->catalog();
-    auto planned = plan_removal({reference, force, user_of}, *before, references);
+    const auto before = content_->index();
+    auto planned = plan_removal({reference, force, in_use}, *before, references);
     if (!planned) return planned.refusal();
     removed = *std::move(planned);
     if (removed.deleted.empty()) return {};
@@ -227,9 +205,14 @@ Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool 
     }
     return {};
   });
-  lock.unlock();
   if (!changed) return changed.refusal();
-  if (!removed.deleted.empty()) content_->collect();
+  return removed;
+}
+
+Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool force,
+                                             const std::function<std::string(const std::string& image_id)>& in_use) {
+  Result<RemovedImage> removed = remove_names(reference, force, in_use);
+  if (removed && !removed->deleted.empty()) content_->collect();
   return removed;
 }
 
@@ -240,7 +223,7 @@ Result<RegistryAccess> LocalImageStore::access(const PullRequest& request) const
 }
 
 RegistryAccess LocalImageStore::access_to(Reference reference, const RegistryCredentials& credentials) const {
-  const RegistrySettings settings = registries();
+  const RegistrySettings settings = *registries_.get();
   const bool insecure = is_insecure_registry(reference.domain, settings.insecure);
   const std::string certificates = options_.certificates_root + "/" + reference.domain;
   RegistryAccess access{std::move(reference), credentials, insecure, options_.registry_silence_s, certificates};
@@ -253,7 +236,7 @@ RegistryAccess LocalImageStore::access_to(Reference reference, const RegistryCre
 // Where to pull from, one after the other. Mirrors do not hear what the user is called at Docker Hub.
 std::vector<RegistryAccess> LocalImageStore::sources_of(const RegistryAccess& home) const {
   std::vector<RegistryAccess> sources;
-  const RegistrySettings settings = registries();
+  const RegistrySettings settings = *registries_.get();
   if (home.reference.domain == "docker.io") {
     for (const std::string& mirror : settings.mirrors) {
       RegistryAccess access = home;
@@ -328,7 +311,7 @@ Result<void> LocalImageStore::have_archives(const std::vector<std::string>& ids,
                                             const RegistryCredentials& credentials) {
   const auto access = [&](const Reference& repository) { return access_to(repository, credentials); };
   for (const std::string& id : ids) {
-    if (auto usable = content_->catalog()->check_usable(id); !usable) return usable;
+    if (auto usable = content_->index()->check_usable(id); !usable) return usable;
     if (auto there = ArchiveRecovery{*content_, access}.have_all(id); !there) return there;
   }
   return {};
@@ -338,7 +321,7 @@ Result<void> LocalImageStore::push(const PushRequest& request, const Progress& p
   auto reference = request.all_tags ? parse_reference(request.reference) : parse_tagged_reference(request.reference);
   if (!reference) return reference.refusal();
   if (!reference->digest.empty()) return Refusal{Errc::invalid, "cannot push a digest reference"};
-  const auto tags = pushed_tags(*content_->catalog(), *reference, request.all_tags);
+  const auto tags = pushed_tags(*content_->index(), *reference, request.all_tags);
   if (!tags) return tags.refusal();
   std::vector<std::string> ids;
   for (const auto& [tag, id] : *tags) ids.push_back(id);
@@ -354,7 +337,7 @@ Result<void> LocalImageStore::save(const std::vector<std::string>& references,
 Result<void> LocalImageStore::send(const std::string& reference, const std::set<std::string>& layers_there,
                                    const std::function<bool(std::string_view)>& sink) {
   const auto named = parse_reference(reference);
-  const auto id = content_->catalog()->resolve(reference);
+  const auto id = content_->index()->resolve(reference);
   const auto read = [&](const std::string& digest) { return content_->blobs().read(digest); };
   const auto proof = named && id ? manifest_proof(named->digest, *id, read) : std::nullopt;
   return write_archive({reference}, {*content_, sink, layers_there, proof.value_or(ManifestProof{}).documents});
@@ -367,7 +350,7 @@ std::vector<std::string> LocalImageStore::layers_here() const {
 }
 
 Result<void> LocalImageStore::write_archive(const std::vector<std::string>& references, ArchiveSaver saver) {
-  auto chosen = saved_images(*content_->catalog(), references);
+  auto chosen = saved_images(*content_->index(), references);
   if (!chosen) return chosen.refusal();
   std::vector<std::string> ids;
   for (const auto& [id, names] : *chosen) ids.push_back(id);
@@ -416,10 +399,10 @@ Result<Distribution> LocalImageStore::distribution(const PullRequest& request) {
 }
 
 Result<std::vector<std::string>> LocalImageStore::layers(const std::string& image_id) const {
-  const auto catalog = content_->catalog();
-  const auto found = catalog->documents.find(image_id);
-  if (found == catalog->documents.end()) return no_such_image(image_id);
-  if (auto usable = catalog->check_usable(image_id); !usable) return usable.refusal();
+  const auto index = content_->index();
+  const auto found = index->documents.find(image_id);
+  if (found == index->documents.end()) return no_such_image(image_id);
+  if (auto usable = index->check_usable(image_id); !usable) return usable.refusal();
   std::vector<std::string> directories;
   for (const auto& chain : found->second->chains) {
     if (!content_->layers().has(chain)) {

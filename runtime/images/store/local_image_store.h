@@ -11,6 +11,8 @@
 #include "runtime/images/registry/registry_client.h"
 #include "runtime/images/registry/shared_pulls.h"
 #include "runtime/images/store/content.h"
+#include "runtime/system/mutex.h"
+#include "runtime/system/published.h"
 
 namespace skein::images {
 
@@ -26,7 +28,6 @@ class LocalImageStore final : public ImageStore {
   Result<void> tag(const std::string& reference, const std::string& repository, const std::string& tag) override;
   Result<RemovedImage> remove(const std::string& reference, bool force,
                               const std::function<std::string(const std::string& image_id)>& in_use) override;
-  std::shared_ptr<void> hold(const std::string& image_id, const std::string& container) override;
   Result<std::string> pull(const PullRequest& request, const Progress& progress) override;
   Result<std::vector<std::string>> tags(const PullRequest& request) override;
   Result<void> push(const PushRequest& request, const Progress& progress) override;
@@ -49,24 +50,22 @@ class LocalImageStore final : public ImageStore {
     bool is_base = false;  // others are built on it
   };
   static std::map<std::string, Names> names_by_image(const References& references);
-  Image view(const Catalog& catalog, const ImageDocument& document, const Names& names) const;
+  Image view(const ImageIndex& index, const ImageDocument& document, const Names& names) const;
   Result<RegistryAccess> access(const PullRequest& request) const;
   RegistryAccess access_to(Reference reference, const RegistryCredentials& credentials) const;
   std::vector<RegistryAccess> sources_of(const RegistryAccess& home) const;
   template <class Answer>
   Result<Answer> ask_sources(const RegistryAccess& home,
                              const std::function<Result<Answer>(const RegistryAccess&)>& ask) const;
-  RegistrySettings registries() const;
+  Result<RemovedImage> remove_names(const std::string& reference, bool force,
+                                    const std::function<std::string(const std::string& image_id)>& in_use);
   Result<void> write_archive(const std::vector<std::string>& references, ArchiveSaver saver);
   Result<void> have_archives(const std::vector<std::string>& ids, const RegistryCredentials& credentials);
 
   const Options options_;
-  mutable std::mutex settings_mutex_;
-  RegistrySettings registries_;  // guarded by it
+  Published<RegistrySettings> registries_;
   std::unique_ptr<Content> content_;
   SharedPulls pulls_;
-  std::mutex holds_mutex_;                         // held while a removal is decided and recorded
-  std::multimap<std::string, std::string> holds_;  // containers, by image id
 };
 
 }  // namespace skein::images

@@ -58,7 +58,7 @@ TEST(AccessLogTest, WhatIsTooMuchIsCounted) {
   LeaderEnd leader{log};
   for (int i = 0; i < 500; ++i) log.note(kBob, access_called("two"));
   std::uint64_t told = 0, dropped = 0;
-  for (int looks = 0; looks < 50 && dropped < 400; ++looks) {
+  for (int looks = 0; looks < 500 && dropped < 400; ++looks) {
     told = dropped = 0;
     for (const wire::AccessReport& report : leader.reports(1)) {
       told += static_cast<std::uint64_t>(report.what().accesses_size());

@@ -1,4 +1,4 @@
-// Catalog: the images of one moment: names and configurations; an immutable value that readers share.
+// ImageIndex: the images of one moment: names and configurations; an immutable value that readers share.
 //
 // Is: look-ups by name, digest, id and prefix (moby daemon/images, GetImage). Is not: content or changes.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace skein::images {
 
-struct Catalog {
+struct ImageIndex {
   References references;
   std::map<std::string, std::shared_ptr<const ImageDocument>> documents;  // by image id; as references.images
   // Id -> message, of images whose configuration was not read. Their documents have nothing but the id.

@@ -1,4 +1,4 @@
-#include "runtime/images/store/catalog.h"
+#include "runtime/images/store/image_index.h"
 
 #include <algorithm>
 #include <optional>
@@ -37,7 +37,7 @@ Refusal no_such_image(const std::string& typed) {
   return {Errc::not_found, "No such image: " + (reference ? reference->familiar() : typed)};
 }
 
-Result<std::string> Catalog::resolve(const std::string& typed) const {
+Result<std::string> ImageIndex::resolve(const std::string& typed) const {
   if (is_sha256(typed) || is_sha256(as_id(typed))) {
     return references.images.contains(as_id(typed)) ? Result<std::string>{as_id(typed)} : no_such_image(typed);
   }
@@ -47,12 +47,12 @@ Result<std::string> Catalog::resolve(const std::string& typed) const {
   return no_such_image(typed);
 }
 
-Result<void> Catalog::check_usable(const std::string& id) const {
+Result<void> ImageIndex::check_usable(const std::string& id) const {
   const auto found = set_aside.find(id);
   return found == set_aside.end() ? Result<void>{} : Refusal{Errc::fault, found->second};
 }
 
-bool Catalog::is_id_prefix(const std::string& typed, const std::string& id) const {
+bool ImageIndex::is_id_prefix(const std::string& typed, const std::string& id) const {
   return id.starts_with(as_id(typed)) && !by_name(references, typed);
 }
 
