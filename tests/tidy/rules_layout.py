@@ -14,7 +14,7 @@ WIRE = BASE + ["events/proto"]
 DOMAIN = WIRE + ["events/domain", "events/domain/spec"]
 STORE = ["events/store", "events/store/lmdb"]
 EVENTS = DOMAIN + STORE + ["events/proof", "events/raft", "events/views"]
-PLAN = ["actors/plan/" + part for part in ("catalog", "network", "node", "placement", "service")]
+PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "service")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]
 CONTAINERS = ["runtime/containers" + part for part in ("", "/files", "/logs", "/oci", "/processes")]
@@ -32,11 +32,12 @@ MAY_INCLUDE = {
     "actors/base": ACTORS,
     # The leader's actors and a node's own never see each other: they talk by messages.
     "actors/agent": ACTORS,
+    "actors/engine": ACTORS,
     "actors/leader": ACTORS,
     "actors/manager/past": ACTORS + ["actors/manager"],
     "actors/manager": ACTORS + ["actors/leader", "actors/manager/past"],
     "actors/rehearsal": ACTORS + ["actors/manager"],
-    "actors": ACTORS + ["actors/agent", "actors/manager"],
+    "actors": ACTORS + ["actors/agent", "actors/engine", "actors/manager"],
     "netmesh/base": BASE,
     "netmesh/dns": WIRE + ["actors/ports", "netmesh/base"] + NET_PLAN,
     "netmesh/relay": WIRE + ["netmesh/base"] + NET_PLAN,
@@ -44,7 +45,7 @@ MAY_INCLUDE = {
     "netmesh/kernel": WIRE + ["actors/ports", "netmesh/dns", "netmesh/proxy", "netmesh/relay"] + NET_PLAN,
     "runtime/system": BASE + ["netmesh/base"],
     "runtime/system/http": BASE,
-    "runtime/http": BASE,
+    "runtime/http": BASE + ["netmesh/base"],
     "runtime/identity": WIRE + STORE,
     "runtime/grpc": BASE,
     "runtime/template": BASE,
@@ -63,17 +64,46 @@ MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/i
 MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
 MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES + CONTAINERS for folder in CONTAINERS})
 MAY_INCLUDE["runtime/proof"] = EVENTS + ["actors/ports", "runtime/identity"] + NODE_WIRE
+MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS +
+                                ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])
 MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports"] + IMAGES + CONTAINERS
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/http", "runtime/identity", "runtime/build"] + IMAGES +
                     CONTAINERS + API for folder in API})
 MAY_INCLUDE.update({folder: seen + ["runtime/input"] for folder, seen in MAY_INCLUDE.items()
                     if folder.startswith("runtime/")})
 MAY_INCLUDE["runtime/input"] = BASE
+MAY_INCLUDE.update({folder: seen + ["runtime/query"] for folder, seen in MAY_INCLUDE.items() if "runtime/api" in seen})
+MAY_INCLUDE["runtime/query"] = EVENTS + ["actors/ports", "runtime/input"]
 MAY_INCLUDE["runtime/attempts"] = BASE
-MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS})
+MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS + NODE_WIRE})
 MAY_INCLUDE.update({folder: seen + ["runtime/system", "runtime/system/http"] for folder, seen in MAY_INCLUDE.items()
                     if folder.startswith("runtime/")})
 SEE_ALL_BELOW = ("runtime/node", "tools", "tests")
+
+# `skein`: the tools see the shared folders, and of each other only what is named here. The commands see all tools.
+CLI = "tools/skein"
+CLI_SHARED = [CLI] + [CLI + part for part in ("/client", "/flags", "/format")]
+CLI_BASE = CLI_SHARED + DOMAIN + ["actors/ports", "runtime/api/json", "runtime/input", "runtime/system"]
+MACHINE = [CLI + "/machine" + part for part in ("", "/commands", "/ecs", "/local", "/provision")]
+DOCTOR = [CLI + "/doctor", CLI + "/doctor/paths"]
+CLI_TOOLS = MACHINE + DOCTOR + [CLI + part for part in ("/compose", "/migrate", "/rehearsal", "/ship")]
+MAY_INCLUDE.update({
+    CLI: CLI_BASE + ["events/views", "runtime/event_stream", CLI + "/commands"] + CLI_TOOLS,
+    CLI + "/commands": CLI_BASE + CLI_TOOLS + ["events/proof", "events/views", "actors/plan/node", "runtime/images",
+                                               "runtime/event_stream", "runtime/query"],
+    CLI + "/client": CLI_BASE + IMAGES + ["events/views", "runtime/containers/files", "runtime/event_stream",
+                                          "runtime/grpc", "runtime/query"],
+    CLI + "/flags": CLI_BASE + ["runtime/event_stream", "runtime/images"],
+    CLI + "/format": CLI_BASE + ["events/views", "runtime/query", "runtime/template"],
+    CLI + "/compose": CLI_BASE,
+    CLI + "/lazy_curl": BASE,
+    CLI + "/migrate": CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/rehearsal"],
+    CLI + "/rehearsal": CLI_BASE + CONTAINERS + API + ["events/views", "actors/rehearsal", "runtime/control",
+                                                       "runtime/http", "runtime/images", "runtime/query"],
+    CLI + "/ship": CLI_BASE + ["events/store", "runtime/event_stream", "runtime/system/http"],
+})
+MAY_INCLUDE.update({folder: CLI_BASE + MACHINE + ["runtime/identity", "runtime/system/http"] for folder in MACHINE})
+MAY_INCLUDE.update({folder: CLI_BASE + DOCTOR + ["runtime/identity", "runtime/wire/enroll"] for folder in DOCTOR})
 
 # path prefix -> outside headers that may not be included there, and why
 CAF = (r"caf/", "CAF lives in actors/ only")
@@ -112,7 +142,7 @@ def folder_includes(tree):
     """Includes point down the table; tests and main files may see everything below them."""
     for path in tree.cpp():
         folder = posixpath.dirname(path)
-        if folder.startswith(SEE_ALL_BELOW):
+        if folder.startswith(SEE_ALL_BELOW) and not (folder + "/").startswith(CLI + "/"):
             continue
         if folder not in MAY_INCLUDE:
             yield Violation(path, 1, "folder-table", "give %s a row in tests/tidy/rules_layout.py" % folder)

@@ -13,6 +13,13 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
+TEST(FileFlags, ModesAreNumbersAsGoReadsThem) {
+  const auto mode = [](const std::string& text) { return parse_file_reference("source=a,mode=" + text, true); };
+  for (const char* same : {"0400", "0o400", "0x100", "256", "0b1_0000_0000"})
+    EXPECT_EQ(mode(same)->mode(), 256U) << same;
+  for (const char* bad : {"", "09", "-1", "rw", "0x", "010000"}) EXPECT_FALSE(mode(bad)) << bad;
+}
+
 TEST(Ports, ShortAndLongForms) {
   const auto plain = parse_ports("8080:80/udp");
   ASSERT_TRUE(plain);

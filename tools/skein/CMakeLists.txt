@@ -1,30 +1,26 @@
-# The CLI: everything testable in a library, the program is one line.
+# The CLI in three layers: what all tools share, a library for each tool, and the commands. The program is one line.
 skein_sources(sources)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
-# The published schemas of compose files, as text within the program.
-file(GLOB schemas CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/compose/schemas/config_schema_v*.json)
-set(schema_texts "")
-foreach(schema IN LISTS schemas)
-  file(READ ${schema} text)
-  string(REGEX REPLACE ".*_v(.*)[.]json" "\\1" version ${schema})
-  string(APPEND schema_texts "  if (version == \"${version}\") return R\"json(${text})json\";\n")
+set(shared_pattern "/skein/(client/[^/]+|flags/[^/]+|format/[^/]+|session[.]cpp)$")
+set(base_sources ${sources})
+list(FILTER base_sources INCLUDE REGEX ${shared_pattern})
+list(FILTER sources EXCLUDE REGEX ${shared_pattern})
+
+function(skein_cli_layer name)
+  skein_batches(batches ${name} ${ARGN})
+  add_library(${name} STATIC ${batches})
+  target_compile_options(${name} PRIVATE ${skein_options})
+endfunction()
+
+skein_cli_layer(skein_cli_base ${base_sources})
+target_link_libraries(skein_cli_base PUBLIC skein_control_wire skein_control skein_event_stream skein_api skein_system
+  skein_domain CLI11::CLI11 fmt::fmt skein::curl)
+foreach(folder IN ITEMS lazy_curl compose machine migrate rehearsal ship)
+  add_subdirectory(${folder})
 endforeach()
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schemas})
-configure_file(compose/schemas/compose_schemas.cpp.in compose_schemas.cpp @ONLY)
-# The sources of compose/ have a batch of their own: their `using enum` would bring common words into the others.
-file(GLOB compose_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/compose/*.cpp)
-list(REMOVE_ITEM sources ${compose_sources})
-skein_batches(compose_batches skein_compose ${compose_sources})
-skein_batches(batches skein_cli ${sources})
-add_library(skein_cli STATIC ${batches} ${compose_batches} ${CMAKE_CURRENT_BINARY_DIR}/compose_schemas.cpp)
-target_include_directories(skein_cli PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-target_compile_options(skein_cli PRIVATE ${skein_options})
-target_link_libraries(skein_cli PUBLIC skein_control_wire skein_control skein_event_stream skein_proof skein_api
-  skein_actors skein_system skein_domain CLI11::CLI11 fmt::fmt skein::curl skein::yaml)
-add_subdirectory(lazy_curl)
-add_subdirectory(machine)
-add_subdirectory(doctor/paths)
-target_link_libraries(skein_cli PRIVATE $<LINK_ONLY:skein_machine> $<LINK_ONLY:skein_doctor_paths>)
+skein_cli_layer(skein_cli ${sources})
+target_link_libraries(skein_cli PUBLIC skein_compose skein_machine skein_migrate skein_cli_rehearsal skein_ship
+  skein_proof skein_wire)
 
 add_executable(skein main.cpp)
 target_compile_options(skein PRIVATE ${skein_options})

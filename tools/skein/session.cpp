@@ -8,14 +8,16 @@
 #include <regex>
 
 #include "runtime/event_stream/moment.h"
+#include "tools/skein/client/cluster_access.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
 namespace {
 
-// The daemon advises docker's commands, since most ask it with docker; this program has them, too.
+// The daemon advises docker's commands, since most ask it with docker; this program has them, too. Only
+// Docker's client creates networks of every driver.
 Printable with_own_advice(const Printable& text) {
-  static const std::regex kAdvice{R"(\bdocker ((swarm|service|node|network|run|load|pull|cp)\b))"};
+  static const std::regex kAdvice{R"(\bdocker ((swarm|service|node|network(?! create)|run|load|pull|cp)\b))"};
   return Printable::lines(std::regex_replace(text.text(), kAdvice, "skein $1"));
 }
 
@@ -83,7 +85,7 @@ void TimeRange::add(CLI::App& command, const char* what) {
   add_text_option(command, "--until", until, help("before"));
 }
 
-Result<void> ReadFlags::put_moment(control::Question& question, const Console& console) const {
+Result<void> ReadFlags::put_moment(control::Question& question, const Terminal& console) const {
   if (!at) return {};
   if (at->empty()) return Refusal{Errc::invalid, "--at needs a time or a log index"};
   const auto moment = parse_moment(*at, console.now());
@@ -103,6 +105,17 @@ WallTime moment_shown(const Session& session, const control::Question& question,
 bool report_missing(Session& session, const control::Answer& answer) {
   for (const control::Missing& missing : answer.missing()) session.fail({Errc::not_found, missing.text()});
   return !answer.missing().empty();
+}
+
+ClusterAccess access_of(Session& session) {
+  return {[&session](const control::Question& question) { return session.client->ask(question); },
+          [&session](Command command) { return session.client->submit(std::move(command)); }};
+}
+
+Result<control::Answer> all_of(const ClusterAccess& cluster, control::Kind kind) {
+  control::Question question;
+  question.set_kind(kind);
+  return cluster.ask(question);
 }
 
 }  // namespace skein::cli

@@ -8,12 +8,6 @@
 namespace skein::cli {
 namespace {
 
-Result<control::Answer> all_of(const ClusterAccess& cluster, control::Kind kind) {
-  control::Question question;
-  question.set_kind(kind);
-  return cluster.ask(question);
-}
-
 const char* word_for(bool secret) { return secret ? "secret" : "config"; }
 
 const File* find_file(const control::Answer& there, const std::string& name) {

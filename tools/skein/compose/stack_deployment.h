@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "tools/skein/rehearsal/cluster_access.h"
+#include "tools/skein/client/cluster_access.h"
 
 namespace skein::cli {
 

@@ -101,15 +101,15 @@ void judge_disk(const DataDisk& disk, std::vector<Finding>& out) {
 }
 
 void judge_certificate(const NodeCertificate& certificate, std::vector<Finding>& out) {
-  using State = NodeCertificate::State;
+  using Validity = NodeCertificate::State;
   constexpr const char* kRefused = "other nodes refuse the connections of this one";
-  if (certificate.state == State::expired)
+  if (certificate.state == Validity::expired)
     out.push_back({true, "the certificate of this node expired at " + certificate.detail, kRefused,
                    "check the clock; skeind renews the certificate when it reaches a manager"});
-  if (certificate.state == State::not_yet_valid)
+  if (certificate.state == Validity::not_yet_valid)
     out.push_back({true, "the certificate of this node is not valid before " + certificate.detail, kRefused,
                    "correct the clock of this machine or of the leader: timedatectl set-ntp true"});
-  if (certificate.state == State::invalid)
+  if (certificate.state == Validity::invalid)
     out.push_back({true, "the certificate of this node cannot be used: " + certificate.detail, kRefused,
                    "restore it from a backup, or let the node leave the swarm and join again"});
 }

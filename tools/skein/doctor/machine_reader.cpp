@@ -17,6 +17,7 @@
 #include <sstream>
 
 #include "events/base/unique_fd.h"
+#include "tools/skein/client/subprocess.h"
 
 namespace skein::cli {
 namespace {
@@ -24,23 +25,13 @@ namespace {
 constexpr std::size_t kFlushes = 21;
 constexpr std::size_t kTrialBytes = 65536;
 
-// `command` is ours, never typed text. Its standard output; `status`: how it ended.
-std::string output_of(const char* command, int* status = nullptr) {
-  std::string out;
-  FILE* const pipe = ::popen(command, "r");  // NOLINT(cert-env33-c): a fixed command
-  if (pipe == nullptr) return out;
-  std::array<char, 4096> piece{};
-  while (const std::size_t size = std::fread(piece.data(), 1, piece.size(), pipe)) out.append(piece.data(), size);
-  const int ended = ::pclose(pipe);
-  if (status != nullptr) *status = ended;
-  return out;
+// `command` is ours, never typed text.
+Ended shell_command(const char* command) {
+  Result<Ended> ended = run(Subprocess{{"/bin/sh", "-c", command}});
+  return ended ? *std::move(ended) : Ended{.code = 127, .out = {}, .err = {}};
 }
-
-bool works(const char* command) {
-  int status = -1;
-  output_of(command, &status);
-  return status == 0;
-}
+std::string output_of(const char* command) { return shell_command(command).out; }
+bool works(const char* command) { return shell_command(command).code == 0; }
 
 double flush_ms(const UniqueFd& file) {
   std::array<double, kFlushes> took{};

@@ -6,33 +6,32 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <memory>
 
 #include "events/base/files.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/images/reference.h"
 #include "runtime/input/json_text.h"
+#include "tools/skein/client/subprocess.h"
 
 namespace skein::cli {
 namespace {
 
 constexpr const char* kHub = "https://index.docker.io/v1/";
 
-std::string config_path(const Console& console) {
+std::string config_path(const Terminal& console) {
   const std::string given = console.environment("DOCKER_CONFIG");
   return (given.empty() ? console.environment("HOME") + "/.docker" : given) + "/config.json";
 }
 
-Json read_config(const Console& console) {
+Json read_config(const Terminal& console) {
   std::ifstream file{config_path(console)};
   auto config = Json::parse(file, nullptr, false);
   return config.is_object() ? std::move(config) : Json::object();
 }
 
-Result<void> write_config(const Console& console, const Json& config) {
+Result<void> write_config(const Terminal& console, const Json& config) {
   const std::string path = config_path(console);
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), error);
@@ -55,13 +54,11 @@ Login from_file(const Json& config, const std::string& registry) {
 // docker-credential-NAME get: the registry on its input, JSON on its output.
 Login from_helper(const std::string& helper, const std::string& registry) {
   const auto is_plain = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_'; };
-  const bool quotable = registry.find('\'') == std::string::npos && std::all_of(helper.begin(), helper.end(), is_plain);
-  if (!quotable) return {};
-  const std::string line = "printf %s '" + registry + "' | docker-credential-" + helper + " get 2>/dev/null";
-  const std::unique_ptr<FILE, int (*)(FILE*)> pipe{::popen(line.c_str(), "r"), ::pclose};
-  std::string text;
-  for (int c = 0; pipe && (c = std::fgetc(pipe.get())) != EOF;) text += static_cast<char>(c);
-  const Json answer = ordered_json_or_null(text);
+  if (!std::all_of(helper.begin(), helper.end(), is_plain)) return {};
+  constexpr std::chrono::hours kLimit{24};  // it may ask the user for a pass phrase
+  const Result<Ended> ended =
+      run(Subprocess{.words = {"docker-credential-" + helper, "get"}, .input = registry, .limit = kLimit});
+  const Json answer = ordered_json_or_null(ended ? ended->out : "");
   if (!answer.is_object()) return {};
   Login login{answer.value("Username", std::string{}), answer.value("Secret", std::string{}), {}};
   if (login.user == "<token>") return {{}, {}, login.password};
@@ -87,7 +84,7 @@ std::string full_reference(const std::string& name) {
   return reference ? reference->text() : name;
 }
 
-std::string registry_auth_for(const Console& console, const std::string& image) {
+std::string registry_auth_for(const Terminal& console, const std::string& image) {
   const std::string registry = registry_of(image);
   const Json config = read_config(console);
   const std::string helper =
@@ -99,14 +96,14 @@ std::string registry_auth_for(const Console& console, const std::string& image) 
   return url_safe(base64(dump(out)));
 }
 
-Result<void> keep_login(const Console& console, const std::string& registry, const std::string& user,
+Result<void> keep_login(const Terminal& console, const std::string& registry, const std::string& user,
                         const std::string& password) {
   Json config = read_config(console);
   config["auths"][registry] = Json{{"auth", base64(user + ":" + password)}};
   return write_config(console, config);
 }
 
-Result<bool> forget_login(const Console& console, const std::string& registry) {
+Result<bool> forget_login(const Terminal& console, const std::string& registry) {
   Json config = read_config(console);
   if (!config.contains("auths") || config["auths"].erase(registry) == 0) return false;
   if (auto written = write_config(console, config); !written) return written.refusal();

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "events/base/result.h"
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein::cli {
 
@@ -17,11 +17,11 @@ std::string registry_of(const std::string& image);
 // "app" -> "docker.io/library/app", as pulls end by saying.
 std::string full_reference(const std::string& name);
 // The value of X-Registry-Auth for an image; "" when nothing is known of its registry.
-std::string registry_auth_for(const Console& console, const std::string& image);
+std::string registry_auth_for(const Terminal& console, const std::string& image);
 
-Result<void> keep_login(const Console& console, const std::string& registry, const std::string& user,
+Result<void> keep_login(const Terminal& console, const std::string& registry, const std::string& user,
                         const std::string& password);
 // False: there was none.
-Result<bool> forget_login(const Console& console, const std::string& registry);
+Result<bool> forget_login(const Terminal& console, const std::string& registry);
 
 }  // namespace skein::cli

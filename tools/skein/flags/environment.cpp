@@ -4,11 +4,11 @@
 
 namespace skein::cli {
 
-Environment environment_of(const Console& console) {
+Environment environment_of(const Terminal& console) {
   return [&console](const std::string& name) -> std::optional<std::string> {
     std::string value = console.environment(name);
     if (!value.empty()) return value;
-    const auto own = process_environment()(name);  // Console does not distinguish between empty and unset
+    const auto own = process_environment()(name);  // Terminal does not distinguish between empty and unset
     return own && own->empty() ? own : std::nullopt;
   };
 }

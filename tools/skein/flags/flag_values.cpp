@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "events/base/text_file.h"
-#include "tools/skein/compose/compose_yaml.h"
 #include "tools/skein/flags/csv_fields.h"
 #include "tools/skein/flags/port_spec.h"
 #include "tools/skein/format/text_format.h"
@@ -37,12 +36,17 @@ Result<std::vector<PortConfig>> parse_short_ports(const std::string& text) {
   return published_ports(*specs);
 }
 
-// A number as Go reads one: 0400 is octal, 400 is not.
+// A number as Go reads one: 0400, 0o400, 0x100 and 256 are the same.
 Result<std::uint32_t> parse_mode(const std::string& text) {
-  const auto number = parse_yaml(text);
-  if (!number || !number->is_number_integer() || *number < 0 || *number > 07777)
-    return invalid("invalid mode specified: " + text);
-  return number->get<std::uint32_t>();
+  std::string digits = lower(text);
+  std::erase(digits, '_');
+  const int marked = digits.starts_with("0x") ? 16 : digits.starts_with("0o") ? 8 : digits.starts_with("0b") ? 2 : 0;
+  const int base = marked != 0 ? marked : digits.starts_with('0') ? 8 : 10;
+  const char* const end = digits.data() + digits.size();
+  std::uint32_t mode = 0;
+  const auto [at, error] = std::from_chars(digits.data() + (marked != 0 ? 2 : 0), end, mode, base);
+  if (error != std::errc{} || at != end || mode > 07777) return invalid("invalid mode specified: " + text);
+  return mode;
 }
 
 Result<void> put_port_field(PortConfig& port, const CsvField& field) {

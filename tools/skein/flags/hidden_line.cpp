@@ -8,14 +8,14 @@
 
 namespace skein::cli {
 
-std::string read_line(Console& console, const Printable& question) {
+std::string read_line(Terminal& console, const Printable& question) {
   console.out << question << std::flush;
   std::string line;
   std::getline(console.in, line);
   return line;
 }
 
-std::string read_hidden_line(Console& console, const Printable& question) {
+std::string read_hidden_line(Terminal& console, const Printable& question) {
   termios before{};
   const bool terminal = ::tcgetattr(STDIN_FILENO, &before) == 0;
   if (terminal) {

@@ -2,12 +2,12 @@
 #pragma once
 #include <string>
 
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein::cli {
 
-std::string read_line(Console& console, const Printable& question);
+std::string read_line(Terminal& console, const Printable& question);
 // Reads a line without showing it on the terminal.
-std::string read_hidden_line(Console& console, const Printable& question);
+std::string read_hidden_line(Terminal& console, const Printable& question);
 
 }  // namespace skein::cli

@@ -13,6 +13,5 @@ string(REGEX REPLACE ".*\nrun=\"([^\"]*)\".*" "\\1" runtime_packages "${install_
 string(REGEX REPLACE "[ \n]+" " " runtime_packages "${runtime_packages}")
 configure_file(provision/machine_files.cpp.in machine_files.cpp @ONLY)
 
-# It uses the program's parts in skein_cli, which in turn adds its commands.
-skein_library(skein_machine DEPS skein_cli skein_identity)
+skein_library(skein_machine DEPS skein_cli_base skein_identity)
 target_sources(skein_machine PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/machine_files.cpp)

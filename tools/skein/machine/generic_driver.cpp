@@ -7,7 +7,7 @@
 #include "events/base/ascii.h"
 #include "events/base/files.h"
 #include "events/base/text_file.h"
-#include "tools/skein/machine/port_probe.h"
+#include "tools/skein/client/port_probe.h"
 #include "tools/skein/machine/ssh_client.h"
 
 namespace skein::cli {
@@ -50,7 +50,6 @@ constexpr const char* kReadBoot = "cat /proc/sys/kernel/random/boot_id; cut -d '
 }  // namespace
 
 std::vector<DriverFlag> GenericDriver::flags() const {
-  using Kind = DriverFlag::Kind;
   return {{.name = "generic-ip-address", .variable = "GENERIC_IP_ADDRESS", .help = "IP address of the host"},
           {.name = "generic-ssh-user", .variable = "GENERIC_SSH_USER", .initial = "root", .help = "SSH user"},
           {.name = "generic-ssh-key",
@@ -60,17 +59,17 @@ std::vector<DriverFlag> GenericDriver::flags() const {
            .variable = "GENERIC_SSH_PORT",
            .initial = "22",
            .help = "SSH port",
-           .kind = Kind::number},
+           .kind = DriverFlag::Kind::number},
           {.name = "generic-engine-port",
            .variable = "GENERIC_ENGINE_PORT",
            .initial = "2376",
            .help = "Port of the engine",
-           .kind = Kind::number},
+           .kind = DriverFlag::Kind::number},
           {.name = "generic-keep-hostname",
            .variable = "GENERIC_KEEP_HOSTNAME",
            .initial = "false",
            .help = "Do not give the host the machine's name",
-           .kind = Kind::boolean}};
+           .kind = DriverFlag::Kind::boolean}};
 }
 
 Result<void> GenericDriver::configure(MachineWork& work, const DriverOptions& options) const {

@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "events/base/files.h"
+#include "tools/skein/client/subprocess.h"
 #include "tools/skein/machine/flag_sources.h"
-#include "tools/skein/machine/subprocess.h"
 
 namespace skein::cli {
 namespace {

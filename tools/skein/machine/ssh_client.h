@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "tools/skein/client/subprocess.h"
 #include "tools/skein/machine/driver.h"
-#include "tools/skein/machine/subprocess.h"
 
 namespace skein::cli {
 

@@ -7,7 +7,8 @@
 #include "runtime/api/json/service_support.h"
 #include "runtime/containers/oci/templates.h"
 #include "tools/skein/client/converge.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
+#include "tools/skein/rehearsal/cluster_copy.h"
 
 namespace skein::cli {
 namespace {

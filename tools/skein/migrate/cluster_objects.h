@@ -1,14 +1,14 @@
 // Carries out a migration's steps for objects of the swarm: networks, labels of nodes, configs, secrets, services.
 //
-// First on a copy of the cluster, which refuses what the cluster would refuse (rehearsal/cluster_access.h): the user
+// First on a copy of the cluster, which refuses what the cluster would refuse (rehearsal/cluster_copy.h): the user
 // sees problems before anything is changed. Then on the cluster. Errors: the cluster's; invalid: no node can run it.
 #pragma once
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "tools/skein/client/cluster_access.h"
 #include "tools/skein/migrate/migration_step.h"
-#include "tools/skein/rehearsal/cluster_access.h"
 
 namespace skein::cli {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "events/domain/ip_prefix.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {

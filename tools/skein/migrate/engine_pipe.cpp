@@ -4,7 +4,7 @@
 #include <istream>
 
 #include "tools/skein/client/byte_queue.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {

@@ -2,8 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/client/image_pull.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {
@@ -15,8 +16,8 @@ Result<void> post(EngineClient& engine, const std::string& path) {
 
 Result<void> load_from(EngineClient& from, EngineClient& to, const Json& image, const Transferred& told) {
   std::string names;
-  for (const Json& tag : part(image, "Tags")) names += "&names=" + url_escaped(tag.get<std::string>());
-  if (names.empty()) names = "&names=" + url_escaped(text_part(image, "Id"));
+  for (const Json& tag : part(image, "Tags")) names += "&names=" + percent_encode(tag.get<std::string>());
+  if (names.empty()) names = "&names=" + percent_encode(text_part(image, "Id"));
   return transfer(download_of(from, {.path = "/images/get?" + names.substr(1)}), to,
                   {.method = "POST", .path = "/images/load?quiet=true", .content_type = "application/x-tar"}, told);
 }
@@ -34,14 +35,14 @@ Result<void> copy_image(EngineClient& from, EngineClient& to, const MigrationSte
   for (const Json& each : part(image, "Tags")) {
     const auto [name, tag] = split_tag(each.get<std::string>());
     if (!is_here) break;  // the archive contained the name
-    auto named = post(to, fmt::format("/images/{}/tag?repo={}&tag={}", here, url_escaped(name), tag));
+    auto named = post(to, fmt::format("/images/{}/tag?repo={}&tag={}", here, percent_encode(name), tag));
     if (!named) return named;
   }
   for (const Json& each : part(image, "Digests")) {
     const std::string name = each.get<std::string>();
     const std::size_t at = name.find('@');
-    auto named = post(to, fmt::format("/images/{}/tag?repo={}&tag={}", here, url_escaped(name.substr(0, at)),
-                                      url_escaped(name.substr(at + 1))));
+    auto named = post(to, fmt::format("/images/{}/tag?repo={}&tag={}", here, percent_encode(name.substr(0, at)),
+                                      percent_encode(name.substr(at + 1))));
     if (!named) return named;
   }
   return {};

@@ -2,10 +2,11 @@
 
 #include <ostream>
 
+#include "events/base/text_encoding.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/migrate/container_definition.h"
 #include "tools/skein/migrate/image_copy.h"
-#include "tools/skein/migrate/json_part.h"
 #include "tools/skein/migrate/migration_table.h"
 
 namespace skein::cli {
@@ -59,7 +60,7 @@ Result<void> Migration::create_network(MigrationStep& step) {
 
 void Migration::fit_addresses(MigrationStep& step) {
   for (const auto& [name, endpoint] : step.body["NetworkingConfig"]["EndpointsConfig"].items()) {
-    const auto network = to_.get("/networks/" + url_escaped(name));
+    const auto network = to_.get("/networks/" + percent_encode(name));
     if (network && drop_foreign_address(endpoint, *network))
       step.note = "gets another address: network " + name + " has another subnet here";
   }
@@ -68,7 +69,7 @@ void Migration::fit_addresses(MigrationStep& step) {
 Result<void> Migration::create_container(MigrationStep& step) {
   if (!step.body.is_null()) {
     fit_addresses(step);
-    const auto made = to_.post("/containers/create?name=" + url_escaped(step.name), step.body);
+    const auto made = to_.post("/containers/create?name=" + percent_encode(step.name), step.body);
     if (!made) return made.refusal();
     for (const Json& warning : part(*made, "Warnings")) step.note += warning.get<std::string>() + " ";
   }

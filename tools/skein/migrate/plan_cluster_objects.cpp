@@ -1,5 +1,5 @@
 // Plans labels of nodes, secrets, configs and services.
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/plan_parts.h"
 #include "tools/skein/migrate/service_definition.h"
 

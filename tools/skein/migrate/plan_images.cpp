@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/plan_parts.h"
 
 namespace skein::cli {

@@ -3,8 +3,8 @@
 #include <array>
 
 #include "runtime/api/json/containers/standalone_json.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/container_definition.h"
-#include "tools/skein/migrate/json_part.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/plan_parts.h"
 

@@ -9,7 +9,7 @@
 
 #include "tools/skein/flags/hidden_line.h"
 #include "tools/skein/format/frame_reader.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {
@@ -18,7 +18,7 @@ namespace {
 std::string output_of(const std::string& frames) {
   std::istringstream none;
   std::ostringstream out, err;
-  Console console{.in = none, .out = out, .err = err, .now = nullptr, .pause = nullptr, .environment = nullptr};
+  Terminal console{.in = none, .out = out, .err = err, .now = nullptr, .pause = nullptr, .environment = nullptr};
   FrameReader{console}.take(frames);
   return out.str();
 }

@@ -4,8 +4,9 @@
 
 #include <sstream>
 
+#include "events/base/text_encoding.h"
 #include "runtime/containers/files/archive_packer.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/volume_folder.h"
 
@@ -17,7 +18,7 @@ constexpr const char* kTarget = "/volume";
 constexpr std::size_t kEmptyArchiveBytes = 1024;  // a tar file ends with two blocks of zeros
 
 std::string archive_path(const std::string& container, const char* path) {
-  return fmt::format("/containers/{}/archive?path={}", container, url_escaped(path));
+  return fmt::format("/containers/{}/archive?path={}", container, percent_encode(path));
 }
 
 // Like an archive from the engine, but with all attributes.
@@ -77,7 +78,7 @@ Result<void> VolumeHolders::release(const std::string& id) {
 Result<void> VolumeHolders::clear(const std::string& volume, bool with_volume) {
   const std::string label = std::string{kCopyLabel} + "=" + volume;
   const Json filters{{"label", Json::array({label})}};
-  const auto left = engine_.get("/containers/json?all=1&filters=" + url_escaped(dump(filters)));
+  const auto left = engine_.get("/containers/json?all=1&filters=" + percent_encode(dump(filters)));
   if (!left) return left.refusal();
   for (const Json& each : *left)
     if (auto gone = release(text_part(each, "Id")); !gone) return gone;

@@ -5,7 +5,7 @@
 #include <sys/un.h>
 
 #include "runtime/containers/files/root_fs.h"
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {

@@ -1,18 +1,17 @@
 #include "tools/skein/rehearsal/rehearsed_command.h"
 
 #include <signal.h>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <string_view>
 #include <utility>
+
+#include "tools/skein/client/subprocess.h"
 
 extern char** environ;
 
@@ -51,24 +50,6 @@ void prepare_zsh(RehearsedCommand& command, const std::string& folder) {
   write(folder + "/.zshenv", after(real + "/.zshenv", ""));
   write(folder + "/.zshrc", "ZDOTDIR=\"" + real + "\"\n" + after(real + "/.zshrc", prompt()));
   command.environment.push_back("ZDOTDIR=" + folder);
-}
-
-std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
-  std::vector<char*> out;
-  out.reserve(texts.size() + 1);
-  for (const std::string& text : texts) out.push_back(const_cast<char*>(text.c_str()));  // spawn does not change it
-  out.push_back(nullptr);
-  return out;
-}
-
-// Resets the signals that this process handles to their defaults.
-void set_signals(posix_spawnattr_t& attributes) {
-  sigset_t ours;
-  ::sigemptyset(&ours);
-  ::sigaddset(&ours, SIGINT);
-  for (const int each : kEnding) ::sigaddset(&ours, each);
-  ::posix_spawnattr_setsigdefault(&attributes, &ours);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
 }
 
 }  // namespace
@@ -113,18 +94,8 @@ bool RehearsedCommand::is_client() const {
 }
 
 Result<pid_t> RehearsedCommand::start(int inherited) const {
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  set_signals(attributes);
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, inherited, inherited);
-  pid_t child = 0;
-  const int code = ::posix_spawnp(&child, words.front().c_str(), &files, &attributes, pointers_to(words).data(),
-                                  pointers_to(environment).data());
-  ::posix_spawn_file_actions_destroy(&files);
-  ::posix_spawnattr_destroy(&attributes);
-  if (code != 0) return Refusal{Errc::not_found, "skein: " + words.front() + ": " + std::strerror(code)};
+  const pid_t child = start_program(words, environment, {{inherited, inherited}}, {SIGINT, kEnding[0], kEnding[1]});
+  if (child < 0) return Refusal{Errc::not_found, "skein: " + words.front() + ": " + std::strerror(-child)};
   return child;
 }
 
@@ -140,13 +111,6 @@ ChildSignals::~ChildSignals() {
   ::signal(SIGALRM, SIG_DFL);
   ::signal(SIGINT, SIG_DFL);
   for (const int each : kEnding) ::signal(each, SIG_DFL);
-}
-
-int exit_code_of(pid_t child) {
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
 std::string daemon_named_by(const std::vector<std::string>& words) {

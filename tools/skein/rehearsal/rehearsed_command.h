@@ -42,7 +42,6 @@ class ChildSignals {
   ChildSignals(const ChildSignals&) = delete;
   ChildSignals& operator=(const ChildSignals&) = delete;
 };
-int exit_code_of(pid_t child);  // waits for its end
 
 // The daemon that the flags of a docker command name, as typed ("tcp://x", "--context y"); empty: none.
 std::string daemon_named_by(const std::vector<std::string>& words);

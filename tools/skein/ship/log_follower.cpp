@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <utility>
+#include "events/base/text_encoding.h"
 
 namespace skein::cli {
 namespace {
@@ -30,7 +31,7 @@ Result<void> read_lines(Session& session, const EngineClient::Call& call, const 
 
 std::string stream_path(const LogFollower::Options& options) {
   std::string path = "/skein/v2/log?follow=" + std::string{options.follow ? "1" : "0"};
-  for (const auto& [key, value] : options.query) path += "&" + key + "=" + url_escaped(value);
+  for (const auto& [key, value] : options.query) path += "&" + key + "=" + percent_encode(value);
   return options.after.empty() ? path : path + "&after=" + options.after;
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/doctor/paths/vxlan_path.h"
 
 namespace skein::cli {
@@ -30,7 +31,7 @@ std::map<std::string, VxlanTarget> targets(EngineClient& engine) {
   std::map<std::string, std::uint16_t> ports;
   std::map<std::string, VxlanTarget> found;
   const auto services = engine.get("/services");
-  const auto tasks = engine.get("/tasks?filters=" + url_escaped(kRunning));
+  const auto tasks = engine.get("/tasks?filters=" + percent_encode(kRunning));
   if (!services || !tasks) return found;
   for (const Json& service : *services) ports[service.value("ID", "")] = published_port(service);
   for (const Json& task : *tasks) {

@@ -5,7 +5,7 @@
 #include <regex>
 #include <thread>
 
-#include "tools/skein/format/list_filters.h"
+#include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 

@@ -55,15 +55,9 @@ struct PrintedThing {
 };
 
 void add_printed(CLI::App& group, Session& session, const MachineFlags& flags, const PrintedThing& what) {
-  CLI::App* command = group.add_subcommand(what.name, what.help);
-  const auto names = std::make_shared<std::vector<std::string>>();
-  command->add_option("machines", *names);
-  command->callback([=, &session, &flags] {
-    session.action = [=, &session, &flags] {
-      MachineRun run{session, flags};
-      return print_each(run, *names, what.print);
-    };
-  });
+  act_on_machines(
+      *group.add_subcommand(what.name, what.help), session, flags,
+      [=](MachineRun& run, const std::vector<std::string>& names) { return print_each(run, names, what.print); });
 }
 
 void add_machine_version(CLI::App& group, Session& session, const MachineFlags& flags) {
@@ -145,6 +139,17 @@ void add_machine_commands(CLI::App& app, Session& session) {
   add_machine_power(*group, session, *flags);
   add_machine_upkeep(*group, session, *flags);
   add_machine_transfer(*group, session, *flags);
+}
+
+void act_on_machines(CLI::App& command, Session& session, const MachineFlags& flags, const MachinesAction& action) {
+  const auto names = std::make_shared<std::vector<std::string>>();
+  command.add_option("machines", *names);
+  command.callback([=, &session, &flags] {
+    session.action = [=, &session, &flags] {
+      MachineRun run{session, flags};
+      return action(run, *names);
+    };
+  });
 }
 
 }  // namespace skein::cli

@@ -17,4 +17,8 @@ void add_machine_upkeep(CLI::App& group, Session& session, const MachineFlags& f
 void add_machine_transfer(CLI::App& group, Session& session, const MachineFlags& flags);  // export import
 void add_machine_join(CLI::App& group, Session& session, const MachineFlags& flags);
 
+using MachinesAction = std::function<int(MachineRun& run, const std::vector<std::string>& names)>;  // -> exit code
+// For a command whose only arguments are names of machines.
+void act_on_machines(CLI::App& command, Session& session, const MachineFlags& flags, const MachinesAction& action);
+
 }  // namespace skein::cli

@@ -5,19 +5,19 @@
 #include <istream>
 #include <thread>
 
-#include "tools/skein/machine/subprocess.h"
+#include "tools/skein/client/subprocess.h"
 
 namespace skein::cli {
 namespace {
 
 // docker-machine's own place, so that its machines are there, too.
-std::string store_path(const Console& console, const std::string& typed) {
+std::string store_path(const Terminal& console, const std::string& typed) {
   if (!typed.empty()) return std::filesystem::absolute(typed).lexically_normal().string();
   const std::string set = console.environment("MACHINE_STORAGE_PATH");
   return set.empty() ? console.environment("HOME") + "/.docker/machine" : std::filesystem::absolute(set).string();
 }
 
-CertPaths cert_paths(const Console& console, const CertPaths& typed) {
+CertPaths cert_paths(const Terminal& console, const CertPaths& typed) {
   const auto value = [&](const std::string& flag, const char* variable) {
     return flag.empty() ? console.environment(variable) : flag;
   };
@@ -25,7 +25,7 @@ CertPaths cert_paths(const Console& console, const CertPaths& typed) {
           value(typed.client, "MACHINE_TLS_CLIENT_CERT"), value(typed.client_key, "MACHINE_TLS_CLIENT_KEY")};
 }
 
-std::string user_of(const Console& console) {
+std::string user_of(const Terminal& console) {
   const std::string user = console.environment("USER");
   return user.empty() ? "root" : user;
 }

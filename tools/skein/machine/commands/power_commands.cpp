@@ -77,15 +77,10 @@ struct PowerCommand {
 };
 
 void add_power(CLI::App& group, Session& session, const MachineFlags& flags, const PowerCommand& what) {
-  CLI::App* command = group.add_subcommand(what.name, what.help);
-  const auto names = std::make_shared<std::vector<std::string>>();
-  command->add_option("machines", *names);
-  command->callback([=, &session, &flags] {
-    session.action = [=, &session, &flags] {
-      MachineRun run{session, flags};
-      return run.change(*names, [&](KnownMachine& machine) { return what.act(run, machine); });
-    };
-  });
+  act_on_machines(*group.add_subcommand(what.name, what.help), session, flags,
+                  [=](MachineRun& run, const std::vector<std::string>& names) {
+                    return run.change(names, [&](KnownMachine& machine) { return what.act(run, machine); });
+                  });
 }
 
 struct RemovalFlags {

@@ -31,15 +31,8 @@ int maintain(MachineRun& run, const std::vector<std::string>& names, Upkeep acti
 
 void add_upkeep(CLI::App& group, Session& session, const MachineFlags& flags, std::pair<const char*, const char*> words,
                 Upkeep action) {
-  CLI::App* command = group.add_subcommand(words.first, words.second);
-  const auto names = std::make_shared<std::vector<std::string>>();
-  command->add_option("machines", *names);
-  command->callback([=, &session, &flags] {
-    session.action = [=, &session, &flags] {
-      MachineRun run{session, flags};
-      return maintain(run, *names, action);
-    };
-  });
+  act_on_machines(*group.add_subcommand(words.first, words.second), session, flags,
+                  [=](MachineRun& run, const std::vector<std::string>& names) { return maintain(run, names, action); });
 }
 
 struct RenewalFlags {

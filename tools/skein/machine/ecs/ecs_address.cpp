@@ -1,7 +1,7 @@
 #include "tools/skein/machine/ecs/ecs_address.h"
 
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/machine/ecs/ecs_instance.h"
-#include "tools/skein/migrate/json_part.h"
 
 namespace skein::cli {
 namespace {

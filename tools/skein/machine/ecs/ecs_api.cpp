@@ -8,8 +8,8 @@
 
 #include "runtime/system/http/http_fetch.h"
 #include "runtime/system/system_ports.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/machine/ecs/ecs_error.h"
-#include "tools/skein/migrate/json_part.h"
 
 namespace skein::cli {
 namespace {

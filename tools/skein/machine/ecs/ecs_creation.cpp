@@ -1,9 +1,9 @@
 #include "tools/skein/machine/ecs/ecs_creation.h"
 
 #include "events/base/ascii.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/machine/ecs/ecs_flags.h"
 #include "tools/skein/machine/ecs/ecs_instance.h"
-#include "tools/skein/migrate/json_part.h"
 
 namespace skein::cli {
 namespace {

@@ -1,5 +1,6 @@
 #include "tools/skein/machine/ecs/ecs_driver.h"
 
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/machine/ecs/ecs_address.h"
 #include "tools/skein/machine/ecs/ecs_creation.h"
 #include "tools/skein/machine/ecs/ecs_data_disk.h"
@@ -11,7 +12,6 @@
 #include "tools/skein/machine/ecs/ecs_removal.h"
 #include "tools/skein/machine/ecs/ecs_route.h"
 #include "tools/skein/machine/ecs/ecs_security_group.h"
-#include "tools/skein/migrate/json_part.h"
 
 namespace skein::cli {
 namespace {

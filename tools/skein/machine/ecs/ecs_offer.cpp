@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/machine/ecs/ecs_place.h"
-#include "tools/skein/migrate/json_part.h"
 
 namespace skein::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {

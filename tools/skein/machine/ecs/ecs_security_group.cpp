@@ -3,7 +3,7 @@
 #include <mutex>
 #include <set>
 
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
 namespace {

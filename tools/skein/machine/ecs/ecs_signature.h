@@ -11,7 +11,6 @@ namespace skein::cli {
 
 using EcsParameters = std::map<std::string, std::string>;
 
-std::string percent_encoded(std::string_view utf8);
 std::string canonical_query(const EcsParameters& parameters);                           // "A=1&B=two%20words"
 std::string ecs_signature(const EcsParameters& parameters, const std::string& secret);  // of a GET, in base64
 // The whole query of a GET, with Signature at its end.

@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "events/base/files.h"
+#include "tools/skein/client/subprocess.h"
 #include "tools/skein/machine/provision/machine_files.h"
-#include "tools/skein/machine/subprocess.h"
 
 namespace skein::cli {
 namespace {

@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <mutex>
 
+#include "tools/skein/client/subprocess.h"
 #include "tools/skein/machine/provision/machine_files.h"
-#include "tools/skein/machine/subprocess.h"
 
 namespace skein::cli {
 namespace fs = std::filesystem;

@@ -1,4 +1,4 @@
-#include "tools/skein/machine/subprocess.h"
+#include "tools/skein/client/subprocess.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -7,7 +7,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,7 +16,9 @@
 #include <string_view>
 #include <utility>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
+#include "runtime/system/process.h"
 
 extern char** environ;
 
@@ -37,19 +38,11 @@ std::string content_of(int fd) {
   }
 }
 
-bool fill(int fd, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t size = ::write(fd, text.data(), text.size());
-    if (size <= 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(size));
-  }
-  return ::lseek(fd, 0, SEEK_SET) == 0;
-}
-
 std::vector<char*> words_for_spawn(const std::vector<std::string>& texts) {
   std::vector<char*> out;
   out.reserve(texts.size() + 1);
   for (const std::string& text : texts) out.push_back(const_cast<char*>(text.c_str()));  // spawn does not write
+  out.push_back(nullptr);
   return out;
 }
 
@@ -69,34 +62,19 @@ Refusal cannot_run(const std::string& program, int code) {
   return {Errc::not_found, "cannot run " + program + ": " + std::strerror(code)};
 }
 
-// `files`: what becomes its standard input, output and error; empty: those of this process.
-Result<pid_t> spawn(const Subprocess& program, const std::vector<int>& files) {
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  for (std::size_t i = 0; i < files.size(); ++i)
-    ::posix_spawn_file_actions_adddup2(&actions, files[i], static_cast<int>(i));
-  std::vector<char*> words = words_for_spawn(program.words), variables = words_for_spawn(program.variables);
-  for (char** each = environ; *each != nullptr; ++each) variables.push_back(*each);
-  words.push_back(nullptr);
-  variables.push_back(nullptr);
-  pid_t child = 0;
-  const int code = ::posix_spawnp(&child, words.front(), &actions, nullptr, words.data(), variables.data());
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (code != 0) return cannot_run(program.words.front(), code);
+Result<pid_t> start_subprocess(const Subprocess& program, const std::vector<std::pair<int, int>>& files) {
+  std::vector<std::string> environment = program.variables;
+  for (char** each = environ; *each != nullptr; ++each) environment.emplace_back(*each);
+  const pid_t child = start_program(program.words, environment, files);
+  if (child < 0) return cannot_run(program.words.front(), -child);
   return child;
-}
-
-int code_of(pid_t child) {
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
 // False: it did not end in time, and has been killed.
 bool wait_for_end(pid_t child, std::chrono::milliseconds limit, const std::function<void()>& each_second) {
   using std::chrono::milliseconds;
   const UniqueFd handle{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
+  if (!handle) return true;  // before Linux 5.3: the caller waits without a limit
   pollfd end{handle.get(), POLLIN, 0};
   const auto until = std::chrono::steady_clock::now() + limit;
   for (;;) {
@@ -132,6 +110,26 @@ void show_program(const Subprocess& program, const Ended& ended) {
 
 }  // namespace
 
+pid_t start_program(const std::vector<std::string>& words, const std::vector<std::string>& environment,
+                    const std::vector<std::pair<int, int>>& files, const std::vector<int>& restored) {
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  for (const auto& [ours, its] : files) ::posix_spawn_file_actions_adddup2(&actions, ours, its);
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  for (const int each : restored) ::sigaddset(&signals, each);
+  posix_spawnattr_t attributes;
+  ::posix_spawnattr_init(&attributes);
+  ::posix_spawnattr_setsigdefault(&attributes, &signals);
+  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
+  pid_t child = 0;
+  const int error = ::posix_spawnp(&child, words.front().c_str(), &actions, &attributes, words_for_spawn(words).data(),
+                                   words_for_spawn(environment).data());
+  ::posix_spawnattr_destroy(&attributes);
+  ::posix_spawn_file_actions_destroy(&actions);
+  return error == 0 ? child : -error;
+}
+
 void show_programs(std::function<void(const std::string& line)> show) { program_display() = std::move(show); }
 
 Result<Ended> run(const Subprocess& program) {
@@ -139,9 +137,10 @@ Result<Ended> run(const Subprocess& program) {
       program.input_file.empty() ? memory_file() : UniqueFd{::open(program.input_file.c_str(), O_RDONLY | O_CLOEXEC)};
   const UniqueFd out = memory_file(), err = memory_file();
   if (!in) return Refusal{Errc::fault, "cannot read " + program.input_file + ": " + std::strerror(errno)};
-  if (!out || !err || (program.input_file.empty() && !fill(in.get(), program.input)))
+  if (!out || !err ||
+      (program.input_file.empty() && (!write_all(in.get(), program.input) || ::lseek(in.get(), 0, SEEK_SET) != 0)))
     return Refusal{Errc::fault, std::string{"no memory for running "} + program.words.front()};
-  const auto child = spawn(program, {in.get(), out.get(), err.get()});
+  const auto child = start_subprocess(program, {{in.get(), 0}, {out.get(), 1}, {err.get(), 2}});
   if (!child) return child.refusal();
   const auto began = std::chrono::steady_clock::now();
   const auto report = [&] {
@@ -152,7 +151,7 @@ Result<Ended> run(const Subprocess& program) {
   };
   Ended ended;
   ended.in_time = wait_for_end(*child, program.limit, report);
-  ended.code = code_of(*child);
+  ended.code = wait_for(*child);
   ended.out = content_of(out.get());
   ended.err = content_of(err.get());
   show_program(program, ended);
@@ -160,9 +159,9 @@ Result<Ended> run(const Subprocess& program) {
 }
 
 Result<int> run_on_terminal(const Subprocess& program) {
-  const auto child = spawn(program, {});
+  const auto child = start_subprocess(program, {});
   if (!child) return child.refusal();
-  return code_of(*child);
+  return wait_for(*child);
 }
 
 std::string last_line(const std::string& text) {

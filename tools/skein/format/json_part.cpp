@@ -1,4 +1,4 @@
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 
 #include <algorithm>
 

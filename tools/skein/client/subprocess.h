@@ -3,9 +3,12 @@
 // Input and output are files in memory, so secrets that go in never touch a disk or an argument. Any thread. Programs
 // share the terminal's process group: Ctrl-C reaches them, too.
 #pragma once
+#include <sys/types.h>
+
 #include <chrono>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "events/base/result.h"
@@ -33,6 +36,12 @@ struct Ended {
   bool in_time = true;
   std::string out, err;
 };
+
+// Starts a program that PATH finds, with exactly this environment; the caller waits for it (runtime/system/process.h).
+// `files`: pairs of a descriptor and the number that it has in the program. `restored`: signals that the program gets
+// with their default action. Returns the process id, or the error number below zero.
+pid_t start_program(const std::vector<std::string>& words, const std::vector<std::string>& environment,
+                    const std::vector<std::pair<int, int>>& files, const std::vector<int>& restored = {});
 
 // not_found: there is no such program.
 Result<Ended> run(const Subprocess& program);

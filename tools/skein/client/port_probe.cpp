@@ -1,4 +1,4 @@
-#include "tools/skein/machine/port_probe.h"
+#include "tools/skein/client/port_probe.h"
 
 #include <netdb.h>
 #include <poll.h>

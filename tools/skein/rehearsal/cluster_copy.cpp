@@ -1,4 +1,4 @@
-#include "tools/skein/rehearsal/cluster_access.h"
+#include "tools/skein/rehearsal/cluster_copy.h"
 
 #include <spdlog/spdlog.h>
 
@@ -7,16 +7,11 @@
 #include "actors/rehearsal/rehearsal.h"
 #include "events/base/ids.h"
 #include "runtime/control/answer_pages.h"
-#include "runtime/control/query_result.h"
+#include "runtime/query/query_result.h"
 #include "runtime/system/system_ports.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
-
-ClusterAccess access_of(Session& session) {
-  return {[&session](const control::Question& question) { return session.client->ask(question); },
-          [&session](Command command) { return session.client->submit(std::move(command)); }};
-}
 
 struct ClusterCopy::State {
   SystemClock clock;
