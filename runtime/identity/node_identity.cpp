@@ -61,7 +61,7 @@ Result<std::unique_ptr<NodeIdentity>> NodeIdentity::open(const std::string& dir,
   auto read = read_all(dir, pass_phrase);
   if (!read) return read.refusal();
   std::unique_ptr<NodeIdentity> identity{new NodeIdentity{dir, is_locked(dir) ? pass_phrase : std::string{}}};
-  identity->publish(*std::move(read));
+  identity->credentials_.set(*std::move(read));
   return identity;
 }
 
@@ -72,18 +72,14 @@ Result<std::unique_ptr<NodeIdentity>> NodeIdentity::create(const std::string& di
   if (error || ::chmod(dir.c_str(), 0700) != 0) return Refusal{Errc::fault, "cannot create " + dir};
   auto self = read_identity(first.cert_pem);
   if (!self) return self.refusal();
-  std::unique_ptr<NodeIdentity> identity{new NodeIdentity{dir, pass_phrase}};
-  if (auto written = identity->write(first, {}); !written) return written.refusal();
+  NodeIdentity identity{dir, pass_phrase};
+  const MutexLock lock{identity.changing_};
+  if (auto written = identity.write(first, {}); !written) return written.refusal();
   return open(dir, pass_phrase);
 }
 
-std::shared_ptr<const Credentials> NodeIdentity::credentials() const {
-  const std::lock_guard lock{mutex_};
-  return credentials_;
-}
-
 Result<void> NodeIdentity::replace(Credentials next, WallTime now) {
-  const std::lock_guard changing{changing_};
+  const MutexLock lock{changing_};
   const auto current = credentials();
   auto self = read_identity(next.cert_pem);
   if (!self) return self.refusal();
@@ -99,7 +95,7 @@ Result<void> NodeIdentity::replace(Credentials next, WallTime now) {
 }
 
 Result<void> NodeIdentity::set_roots(const std::string& roots_pem) {
-  const std::lock_guard changing{changing_};
+  const MutexLock lock{changing_};
   Credentials next = *credentials();
   if (next.roots_pem == roots_pem) return {};
   if (openssl::read_certificates(roots_pem).empty()) return Refusal{Errc::invalid, "no valid root certificate found"};
@@ -110,7 +106,7 @@ Result<void> NodeIdentity::set_roots(const std::string& roots_pem) {
 }
 
 Result<void> NodeIdentity::set_pass_phrase(const std::string& pass_phrase) {
-  const std::lock_guard changing{changing_};
+  const MutexLock lock{changing_};
   if (pass_phrase == pass_phrase_) return {};
   const std::string before = std::exchange(pass_phrase_, pass_phrase);
   auto written = write_key(credentials()->key_pem);
@@ -119,7 +115,7 @@ Result<void> NodeIdentity::set_pass_phrase(const std::string& pass_phrase) {
 }
 
 void NodeIdentity::on_change(Listener listener) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{changing_};
   listeners_.push_back(std::move(listener));
 }
 
@@ -139,14 +135,8 @@ Result<void> NodeIdentity::write(const Credentials& next, const std::string& old
 }
 
 void NodeIdentity::publish(Credentials next) {
-  std::vector<Listener> listeners;
-  const auto shared = std::make_shared<const Credentials>(std::move(next));
-  {
-    const std::lock_guard lock{mutex_};
-    credentials_ = shared;
-    listeners = listeners_;
-  }
-  for (const Listener& listener : listeners) listener(shared);
+  credentials_.set(std::move(next));
+  for (const Listener& listener : listeners_) listener(credentials());
 }
 
 }  // namespace skein

@@ -12,13 +12,14 @@
 #pragma once
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "events/base/clock.h"
 #include "events/base/result.h"
 #include "runtime/identity/certificate.h"
+#include "runtime/system/mutex.h"
+#include "runtime/system/published.h"
 
 namespace skein {
 
@@ -42,7 +43,7 @@ class NodeIdentity {
   static Result<std::unique_ptr<NodeIdentity>> create(const std::string& dir, const Credentials& first,
                                                       const std::string& pass_phrase);
 
-  std::shared_ptr<const Credentials> credentials() const;
+  std::shared_ptr<const Credentials> credentials() const { return credentials_.get(); }
 
   // Another certificate for this node, with its key. Refused, and nothing changed: another node or swarm, a key that is
   // not the certificate's, not to be trusted by roots_pem at `now`. `self` is filled in here.
@@ -50,21 +51,20 @@ class NodeIdentity {
   Result<void> set_roots(const std::string& roots_pem);          // invalid: no certificates
   Result<void> set_pass_phrase(const std::string& pass_phrase);  // empty: the key lies in the clear from now on
 
-  // Called after each change, with what holds now. Listeners outlive nothing: they stay until this object goes.
+  // Called after each change, with the new credentials, for as long as this object exists. It must not change them.
   void on_change(Listener listener);
 
  private:
   NodeIdentity(std::string dir, std::string pass_phrase) : dir_{std::move(dir)}, pass_phrase_{std::move(pass_phrase)} {}
-  Result<void> write_key(const std::string& keys_pem) const;
-  Result<void> write(const Credentials& next, const std::string& old_key_pem) const;
-  void publish(Credentials next);
+  Result<void> write_key(const std::string& keys_pem) const REQUIRES(changing_);
+  Result<void> write(const Credentials& next, const std::string& old_key_pem) const REQUIRES(changing_);
+  void publish(Credentials next) REQUIRES(changing_);
 
   const std::string dir_;
-  std::mutex changing_;       // one change at a time; guards pass_phrase_
-  std::string pass_phrase_;   // secret
-  mutable std::mutex mutex_;  // guards what follows
-  std::shared_ptr<const Credentials> credentials_;
-  std::vector<Listener> listeners_;
+  Mutex changing_;                                 // held while files are written; readers do not take it
+  std::string pass_phrase_ GUARDED_BY(changing_);  // secret
+  std::vector<Listener> listeners_ GUARDED_BY(changing_);
+  Published<Credentials> credentials_;
 };
 
 }  // namespace skein

@@ -33,79 +33,77 @@ WallTime renewal_time(const PeerIdentity& self, Rng& rng) {
 }
 
 Renewal::Renewal(Parts parts)
-    : parts_{std::move(parts)}, due_{renewal_time(parts_.identity.credentials()->self, *parts_.rng)}, thread_{[this] {
-        run();
-      }} {}
+    : parts_{std::move(parts)}, due_{renewal_time(parts_.identity.credentials()->self, *parts_.rng)} {}
 
-Renewal::~Renewal() {
-  {
-    const std::lock_guard lock{mutex_};
-    ending_ = true;
-  }
-  wake_.notify_all();
-  thread_.join();
+void Renewal::start() {
+  running_ = true;
+  look_again();
+}
+
+void Renewal::stop() {
+  running_ = false;
+  pool_.close();
 }
 
 void Renewal::follow(const wire::SwarmNews& news) {
-  const std::lock_guard lock{mutex_};
   if (!news.has_role()) return;
-  if (role_ != news.role() || issuer_ != news.cert_issuer_public_key()) not_before_ns_ = 0;
-  role_ = news.role();
-  issuer_ = news.cert_issuer_public_key();
-  term_ = Term{news.term()};
-  roots_ = news.root_ca_cert_pem();
-  wake_.notify_all();
+  const std::shared_ptr<const Wanted> before = wanted_.get();
+  const bool differs = before->role != news.role() || before->issuer != news.cert_issuer_public_key();
+  wanted_.set({news.role(), news.cert_issuer_public_key(), Term{news.term()}, news.root_ca_cert_pem(),
+               before->changes + (differs ? 1 : 0)});
+  look_again();
 }
 
 void Renewal::renew_now() {
-  const std::lock_guard lock{mutex_};
-  due_ = std::min(due_, parts_.clock.now());
-  wake_.notify_all();
+  urgent_ = true;
+  look_again();
 }
 
-// With the lock, or the word could fall between the thread's look and its sleep.
 void Renewal::look_again() {
-  const std::lock_guard lock{mutex_};
-  wake_.notify_all();
+  if (running_) pool_.post([this] { look(); });
 }
 
-bool Renewal::is_as_wished() const {
+void Renewal::look() {
+  if (!running_) return;
+  take_news();
+  if (is_due()) settle(renew());
+  const std::int64_t pause = not_before_ns_ - parts_.clock.steady_ns();
+  const std::int64_t wait = pause > 0 ? pause : is_due() ? 0 : due_.ns - parts_.clock.now().ns;
+  look_later(std::chrono::nanoseconds{std::clamp<std::int64_t>(wait, 1'000'000, kLookNs)});
+}
+
+// A timer cannot be cancelled, so one is set only if no earlier one is pending.
+void Renewal::look_later(std::chrono::nanoseconds pause) {
+  const auto at = std::chrono::steady_clock::now() + pause;
+  if (next_look_ && *next_look_ <= at) return;
+  next_look_ = at;
+  pool_.post_after(pause, [this, at] {
+    if (next_look_ != at) return;
+    next_look_.reset();
+    look();
+  });
+}
+
+void Renewal::take_news() {
+  const std::shared_ptr<const Wanted> before = std::exchange(taken_, wanted_.get());
+  if (taken_->changes != before->changes) not_before_ns_ = 0;
+  if (taken_ == before || taken_->roots.empty()) return;
+  if (auto set = parts_.identity.set_roots(taken_->roots); !set) parts_.report(set.refusal().text);
+}
+
+bool Renewal::is_as_wanted() const {
   const auto now = parts_.identity.credentials();
-  if (role_ && *role_ != now->self.role) return false;
-  if (epoch_of(term_) > epoch_of(now->self.issued.term)) return false;
-  return issuer_.empty() || tls_info_of(now->cert_pem, now->roots_pem).cert_issuer_public_key() == issuer_;
+  const std::shared_ptr<const Wanted> wanted = wanted_.get();
+  if (wanted->role && *wanted->role != now->self.role) return false;
+  if (epoch_of(wanted->term) > epoch_of(now->self.issued.term)) return false;
+  return wanted->issuer.empty() ||
+         tls_info_of(now->cert_pem, now->roots_pem).cert_issuer_public_key() == wanted->issuer;
 }
 
 bool Renewal::is_due() const {
   const WallTime now = parts_.clock.now();
   const bool early = now < parts_.identity.credentials()->self.valid_from;  // issued by a clock that was ahead
-  return parts_.clock.steady_ns() >= not_before_ns_ && (now >= due_ || early || !is_as_wished());
-}
-
-// False if there are none. Else the lock was let go, and all may be different now.
-bool Renewal::take_roots(std::unique_lock<std::mutex>& lock) {
-  const std::string roots = std::exchange(roots_, {});
-  if (roots.empty()) return false;
-  lock.unlock();
-  if (auto set = parts_.identity.set_roots(roots); !set) parts_.tell(set.refusal().text);
-  lock.lock();
-  return true;
-}
-
-void Renewal::run() {
-  std::unique_lock lock{mutex_};
-  while (!ending_) {
-    if (take_roots(lock)) continue;
-    if (is_due()) {
-      lock.unlock();
-      settle(renew());
-      lock.lock();
-      continue;
-    }
-    const std::int64_t pause = not_before_ns_ - parts_.clock.steady_ns();
-    const std::int64_t wait = pause > 0 ? pause : due_.ns - parts_.clock.now().ns;
-    wake_.wait_for(lock, std::chrono::nanoseconds{std::clamp<std::int64_t>(wait, 1'000'000, kLookNs)});
-  }
+  return parts_.clock.steady_ns() >= not_before_ns_ && (urgent_ || now >= due_ || early || !is_as_wanted());
 }
 
 Result<void> Renewal::renew() {
@@ -114,30 +112,26 @@ Result<void> Renewal::renew() {
   auto issued = parts_.ask(request->csr_pem);
   if (!issued) return issued.refusal();
   if (const auto next = read_identity(issued->cert_pem());
-      next && gains_nothing(parts_.identity.credentials()->self, *next, parts_.clock.now())) {
-    const std::lock_guard lock{mutex_};
-    if (is_as_wished()) return Refusal{Errc::unavailable, "the clock of this node is ahead of the cluster's time"};
-  }
+      next && gains_nothing(parts_.identity.credentials()->self, *next, parts_.clock.now()) && is_as_wanted())
+    return Refusal{Errc::unavailable, "the clock of this node is ahead of the cluster's time"};
   return parts_.identity.replace({request->key_pem, issued->cert_pem(), issued->root_ca_cert_pem(), {}},
                                  parts_.clock.now());
 }
 
-// A manager that lags behind may give what is not wished any more: that, too, is tried again later.
+// A manager that lags behind may issue a certificate that is not wanted any more. That is also tried again later.
 void Renewal::settle(const Result<void>& renewed) {
-  std::string said;
-  {
-    const std::lock_guard lock{mutex_};
-    const WallTime now = parts_.clock.now();
-    if (renewed) due_ = renewal_time(parts_.identity.credentials()->self, *parts_.rng);
-    const bool good = renewed && is_as_wished() && due_ > now;
-    not_before_ns_ = good ? 0 : parts_.clock.steady_ns() + retry_after(failures_);
-    failures_ = good ? 0 : failures_ + 1;
-    if (ending_) return;
+  if (renewed) {
+    urgent_ = false;
+    due_ = renewal_time(parts_.identity.credentials()->self, *parts_.rng);
   }
+  const bool good = renewed && is_as_wanted() && due_ > parts_.clock.now();
+  not_before_ns_ = good ? 0 : parts_.clock.steady_ns() + retry_after(failures_);
+  failures_ = good ? 0 : failures_ + 1;
+  if (!running_) return;
   const WallTime until = parts_.identity.credentials()->self.valid_until;
-  parts_.tell(renewed ? "this node has a new certificate, good until " + rfc3339(until)
-                      : "this node's certificate is good until " + rfc3339(until) +
-                            " and could not be renewed yet: " + renewed.refusal().text);
+  parts_.report(renewed ? "this node has a new certificate, good until " + rfc3339(until)
+                        : "this node's certificate is good until " + rfc3339(until) +
+                              " and could not be renewed yet: " + renewed.refusal().text);
 }
 
 }  // namespace skein

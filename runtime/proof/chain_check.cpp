@@ -1,12 +1,14 @@
 #include "runtime/proof/chain_check.h"
 
+#include <sys/sysinfo.h>
+
 #include <algorithm>
 #include <atomic>
 #include <limits>
-#include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
+
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 namespace {
@@ -20,26 +22,35 @@ class ChainCheck {
       : log_{log}, range_{range}, reading_{reading}, next_{range.first.value()} {}
 
   Result<std::uint64_t> run() {
-    std::vector<std::thread> others;
-    for (unsigned i = 1; i < std::max(1U, std::thread::hardware_concurrency()); ++i)
-      others.emplace_back([this] { work(); });
-    work();
-    for (std::thread& other : others) other.join();
-    if (failed_at_ != kNowhere) return why_;
-    return range_.last < range_.first ? 0 : range_.last.value() - range_.first.value() + 1;
+    if (range_.last < range_.first) return 0;
+    const std::uint64_t records = range_.last.value() - range_.first.value() + 1;
+    const auto processors = static_cast<std::uint64_t>(std::max(1, ::get_nprocs()));
+    std::vector<Damage> found(std::min(processors, (records + kPiece - 1) / kPiece));
+    run_in_parallel(found.size(), [&](std::size_t worker) { found[worker] = work(); });
+    const Damage first = std::ranges::min(found, {}, &Damage::piece);
+    if (first.piece != kNowhere) return first.why;
+    return records;
   }
 
  private:
   static constexpr std::uint64_t kPiece = 4096;  // records
 
+  struct Damage {
+    std::uint64_t piece = kNowhere;  // its first record
+    Refusal why;
+  };
+
   // Pieces are taken in order, so when a damaged one is found, all pieces before it are finished or being read.
-  void work() {
-    for (;;) {
+  Damage work() {
+    while (!failed_) {
       const std::uint64_t from = next_.fetch_add(kPiece);
-      if (from > range_.last.value() || from > failed_at_) return;
-      if (Result<void> good = look_at(from, std::min(range_.last.value(), from + kPiece - 1)); !good)
-        fail(from, good.refusal());
+      if (from > range_.last.value()) break;
+      if (Result<void> good = look_at(from, std::min(range_.last.value(), from + kPiece - 1)); !good) {
+        failed_ = true;
+        return {from, good.refusal()};
+      }
     }
+    return {};
   }
   Result<void> look_at(std::uint64_t from, std::uint64_t last) const {
     while (from <= last) {
@@ -53,20 +64,12 @@ class ChainCheck {
     }
     return {};
   }
-  void fail(std::uint64_t at, const Refusal& why) {
-    const std::lock_guard lock{mutex_};
-    if (at >= failed_at_) return;
-    failed_at_ = at;
-    why_ = why;
-  }
 
   const EventLog& log_;
   const ChainRange range_;
   const ChainReading& reading_;
-  std::atomic<std::uint64_t> next_;                 // the first record of the next piece
-  std::atomic<std::uint64_t> failed_at_{kNowhere};  // the earliest damaged piece
-  std::mutex mutex_;
-  Refusal why_;
+  std::atomic<std::uint64_t> next_;  // the first record of the next piece
+  std::atomic<bool> failed_ = false;
 };
 
 }  // namespace

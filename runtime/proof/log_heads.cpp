@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <future>
 #include <utility>
 
 #include "events/base/epoch.h"
@@ -72,84 +71,71 @@ LogHeads::LogHeads(Parts parts)
       origin_{origin_of_log(parts_.cluster_id)},
       signer_{parts_.key.bytes()},
       tree_{parts_.log, parts_.segments},
-      witnessed_{read_text(parts_.directory + kWitnessedFile)},
       sender_{parts_.settings.urls, witness_keys_in(parts_.settings),
-              [this](std::uint64_t old, std::uint64_t size) { return tree_.consistency(old, size); }} {}
+              [this](std::uint64_t old, std::uint64_t size) { return tree_.consistency(old, size); }},
+      progress_{Progress{.witnessed = read_text(parts_.directory + kWitnessedFile)}} {}
 
 void LogHeads::begin() {
-  thread_ = std::thread{[this] { run(); }};
+  head_due_ = std::chrono::steady_clock::now() + kLook;
+  background_.post([this] { run(); });
 }
 
 void LogHeads::stop() {
-  {
-    const std::lock_guard lock{mutex_};
-    stopped_ = true;
-  }
-  wake_.notify_all();
-  if (thread_.joinable()) thread_.join();
-  const std::unique_lock no_more{calls_};
+  gate_.refuse();
+  background_.close();
+  progress_.set({.stopped = true});
+  gate_.close();
+  maker_.close();
 }
 
 // ---- periodic heads ------------------------------------------------------------------------------------------------
 
 void LogHeads::run() {
-  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kLowestPriority);
-  auto due = std::chrono::steady_clock::now() + kLook;
-  for (std::unique_lock lock{mutex_}; !stopped_;) {
-    lock.unlock();
-    const std::shared_ptr<Gateway> gateway = parts_.gateway();
-    const Result<void> made = gateway ? make_tree(*gateway) : kNoManager;
-    if (!made && made.refusal().code != Errc::unavailable)
-      spdlog::error("heads: cannot build the hash tree of the log error={:?}", made.refusal().text);
-    if (made && parts_.settings.interval.count() > 0 && std::chrono::steady_clock::now() >= due) {
-      look();
-      due = std::chrono::steady_clock::now() + parts_.settings.interval;
-    }
-    send_out();
-    lock.lock();
-    has_tree_ = has_tree_ || made;
-    wake_.notify_all();
-    wake_.wait_for(lock, kLook, [this] { return stopped_ || has_new_head_; });
+  background_.post_after(kLook, [this] { run(); });
+  const std::shared_ptr<Gateway> manager = running_gateway();
+  const Result<void> made = manager ? make_tree(*manager) : kNoManager;
+  if (!made && made.refusal().code != Errc::unavailable)
+    spdlog::error("heads: cannot build the hash tree of the log error={:?}", made.refusal().text);
+  if (Progress progress = *progress_.get(); made && !std::exchange(progress.has_tree, true))
+    progress_.set(std::move(progress));
+  if (made && parts_.settings.interval.count() > 0 && std::chrono::steady_clock::now() >= head_due_) {
+    look();
+    head_due_ = std::chrono::steady_clock::now() + parts_.settings.interval;
   }
+  send_out();
 }
 
 void LogHeads::send_out() {
-  std::optional<Made> newest;
-  {
-    const std::lock_guard lock{mutex_};
-    has_new_head_ = false;
-    newest = to_send_;
-  }
-  if (!newest) return;
+  const std::shared_ptr<const Made> newest = to_send_.get();
+  if (newest == sent_ || gate_.is_closed()) return;
   const bool all_witnesses = sender_.send(HeadSender::To::witnesses, newest->head, newest->signed_head.checkpoint);
   const std::string lines = sender_.cosignatures(newest->head);
   keep_witnessed(*newest, lines);
   const bool all_webhooks =
       sender_.send(HeadSender::To::webhooks, newest->head, newest->signed_head.checkpoint + lines);
-  const std::lock_guard lock{mutex_};
-  if (all_witnesses && all_webhooks && to_send_ && to_send_->head == newest->head) to_send_.reset();
+  if (all_witnesses && all_webhooks) sent_ = newest;
 }
 
-// Only thread_ writes witnessed_, so it reads it without the lock.
 void LogHeads::keep_witnessed(const Made& made, const std::string& lines) {
+  Progress progress = *progress_.get();
   const std::string note = Checkpoint{origin_, made.head}.text() + "\n" + lines;
-  const bool is_new = !lines.empty() && note != witnessed_;
+  const bool is_new = !lines.empty() && note != progress.witnessed;
   Result<void> kept = is_new ? replace_file(parts_.directory + kWitnessedFile, note) : Result<void>{};
   if (is_new && kept && !parts_.settings.file.empty())
     kept = append_note(parts_.settings.file, made.signed_head.checkpoint + lines);
   if (!kept) spdlog::error("heads: cannot store the signatures of witnesses error={:?}", kept.refusal().text);
-  const std::lock_guard lock{mutex_};
-  if (is_new) witnessed_ = note;
-  witnesses_asked_ = made.head.size;
-  wake_.notify_all();
+  if (is_new) progress.witnessed = note;
+  progress.witnesses_asked = made.head.size;
+  progress_.set(std::move(progress));
 }
 
 void LogHeads::add_witnessed(Made& made, std::chrono::seconds wait_at_most) {
   if (parts_.settings.witness_keys.empty() || parts_.settings.urls.empty()) return;
   const std::string text = Checkpoint{origin_, made.head}.text() + "\n";
-  std::unique_lock lock{mutex_};
-  wake_.wait_for(lock, wait_at_most, [&] { return stopped_ || witnesses_asked_ >= made.head.size; });
-  if (witnessed_.starts_with(text)) made.signed_head.checkpoint += witnessed_.substr(text.size());
+  progress_.wait_until([&](const Progress& now) { return now.stopped || now.witnesses_asked >= made.head.size; },
+                       std::chrono::steady_clock::now() + wait_at_most);
+  const std::shared_ptr<const Progress> now = progress_.get();
+  if (now->witnessed.starts_with(text)) made.signed_head.checkpoint += now->witnessed.substr(text.size());
 }
 
 Result<void> LogHeads::make_tree(Gateway& gateway) {
@@ -158,8 +144,11 @@ Result<void> LogHeads::make_tree(Gateway& gateway) {
   if (!covered) return covered.refusal();
   if (*covered + kSegmentRecords > size) return {};
   if (parts_.log->first() > LogIndex{*covered + 1}) return Refusal{Errc::unavailable, "older records are not here yet"};
-  if (Result<void> sound = check_unread(LogIndex{size}); !sound) return sound;
-  return tree_.fill(size, [this] { return stopped_.load(); });
+  return on_scratch_thread([&] {
+    ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kLowestPriority);
+    const Result<void> sound = check_unread(LogIndex{size});
+    return sound ? tree_.fill(size, [this] { return gate_.is_closed(); }) : sound;
+  });
 }
 
 LogCheckOrder LogHeads::check_of(LogIndex first, LogIndex last) const {
@@ -168,12 +157,12 @@ LogCheckOrder LogHeads::check_of(LogIndex first, LogIndex last) const {
 
 // `watch`, which must outlive the result, and the end of this object.
 LogWatch LogHeads::until_stopped(const LogWatch& watch) const {
-  return {watch.progress, [this, &watch] { return stopped_ || (watch.stopped && watch.stopped()); }};
+  return {watch.progress, [this, &watch] { return gate_.is_closed() || (watch.stopped && watch.stopped()); }};
 }
 
 // Checks once the records that no stored root covers, in a separate process, which may crash (log_check.h).
 Result<void> LogHeads::check_unread(LogIndex last) {
-  const std::lock_guard lock{checking_};
+  const MutexLock lock{memory_mutex_};
   if (checked_) return {};
   const Result<std::uint64_t> covered = tree_.covered();
   if (!covered) return covered.refusal();
@@ -184,10 +173,10 @@ Result<void> LogHeads::check_unread(LogIndex last) {
 }
 
 Result<void> LogHeads::wait_for_tree(std::chrono::seconds at_most) {
-  std::unique_lock lock{mutex_};
-  wake_.wait_for(lock, at_most, [this] { return has_tree_ || stopped_; });
-  if (stopped_) return kNoManager;
-  if (has_tree_) return {};
+  const auto progress = progress_.wait_until([](const Progress& now) { return now.has_tree || now.stopped; },
+                                             std::chrono::steady_clock::now() + at_most);
+  if (gate_.is_closed()) return kNoManager;
+  if (progress) return {};
   return Refusal{Errc::unavailable,
                  "manager " + parts_.node_id +
                      " has no hash tree of its log yet; if it cannot build one, its daemon's log says why"};
@@ -195,10 +184,10 @@ Result<void> LogHeads::wait_for_tree(std::chrono::seconds at_most) {
 
 // Only the leader makes heads periodically, and only if the log has grown.
 void LogHeads::look() {
-  const auto gateway = parts_.gateway();
+  const auto gateway = running_gateway();
   if (!gateway || !gateway->is_leader()) return;
   {
-    const std::lock_guard lock{memory_mutex_};
+    const MutexLock lock{memory_mutex_};
     if (memory_ && !memory_->heads().empty() && memory_->heads().back().size >= committed(*gateway).value()) return;
   }
   if (const Result<Made> made = make(); !made)
@@ -233,8 +222,15 @@ Result<void> LogHeads::check_memory(LogIndex committed) {
 }
 
 Result<LogHeads::Made> LogHeads::make() {
-  const std::lock_guard making{making_};
-  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  return maker_.call([this] { return make_in_turn(); });
+}
+
+Result<LogHeads::Made> LogHeads::last_made() {
+  return maker_.call([this] { return last_made_in_turn(); });
+}
+
+Result<LogHeads::Made> LogHeads::make_in_turn() {
+  const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   if (Result<void> ready = wait_for_tree(kTreeWait); !ready) return ready.refusal();
   if (Result<void> fresh = gateway->barrier(); !fresh) return fresh.refusal();
@@ -245,36 +241,33 @@ Result<LogHeads::Made> LogHeads::make() {
   const std::string text = Checkpoint{origin_, *head}.text();
   Made made{*head, {text + "\n" + signer_.sign(origin_, text), {}, 0}};
   {
-    const std::lock_guard lock{memory_mutex_};
+    const MutexLock lock{memory_mutex_};
     if (Result<void> same = check_memory(last); !same) return same.refusal();
   }
   if (Result<void> gathered = gather(text, *gateway, made); !gathered) return gathered.refusal();
-  const std::lock_guard lock{memory_mutex_};
+  const MutexLock lock{memory_mutex_};
   Result<void> kept = memory_->add(*head, made.signed_head.checkpoint);
   if (kept && !parts_.settings.file.empty()) kept = append_note(parts_.settings.file, made.signed_head.checkpoint);
   if (!kept) spdlog::error("heads: cannot store a signed head error={:?}", kept.refusal().text);
   last_ = made;
   if (!parts_.settings.urls.empty()) {
-    const std::lock_guard sending{mutex_};
-    to_send_ = made;
-    has_new_head_ = true;
-    wake_.notify_all();
+    to_send_.set(made);
+    background_.post([this] { send_out(); });
   }
   return made;
 }
 
 // A head that this manager has only confirmed has no signatures of others here: they are asked to repeat theirs, which
 // they do not store again.
-Result<LogHeads::Made> LogHeads::last_made() {
-  const std::lock_guard making{making_};
-  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+Result<LogHeads::Made> LogHeads::last_made_in_turn() {
+  const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   if (Result<void> ready = wait_for_tree(kTreeWait); !ready) return ready.refusal();
   const LogIndex committed_now = committed(*gateway);
   if (Result<void> sound = check_unread(committed_now); !sound) return sound.refusal();
   TreeHead newest;
   {
-    const std::lock_guard lock{memory_mutex_};
+    const MutexLock lock{memory_mutex_};
     if (Result<void> same = check_memory(committed_now); !same) return same.refusal();
     if (memory_->heads().empty()) return Refusal{Errc::not_found, "the managers have not signed the log yet"};
     newest = memory_->heads().back();
@@ -298,16 +291,14 @@ Result<wire::Cosignature> LogHeads::ask(const ManagerSeen& manager, const std::s
 
 Result<void> LogHeads::gather(const std::string& text, const Gateway& gateway, Made& made) const {
   const std::vector<ManagerSeen> managers = gateway.managers();
-  std::vector<std::future<Result<wire::Cosignature>>> asked;
-  asked.reserve(managers.size());
-  for (const ManagerSeen& manager : managers)
-    asked.push_back(std::async(std::launch::async, [this, &manager, &text] { return ask(manager, text); }));
+  std::vector<Result<wire::Cosignature>> answers(managers.size(), kNoManager);
+  run_in_parallel(managers.size(), [&](std::size_t i) { answers[i] = ask(managers[i], text); });
   SignedLogHead& head = made.signed_head;
   head.voters = static_cast<std::uint32_t>(managers.size());
   std::string missing;
   std::optional<Refusal> changed;
   for (std::size_t i = 0; i < managers.size(); ++i) {
-    const Result<wire::Cosignature> signature = asked[i].get();
+    const Result<wire::Cosignature>& signature = answers[i];
     const Result<NoteKey> key =
         signature ? good_key(cosigner_name(origin_, managers[i].node_id), text, *signature) : signature.refusal();
     if (key) {
@@ -330,8 +321,8 @@ Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
   if (!checkpoint) return checkpoint.refusal();
   if (checkpoint->origin != origin_ || checkpoint->text() != text || checkpoint->head.size == 0)
     return invalid("this is not a head of this swarm's log");
-  const std::shared_lock call{calls_};
-  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  const Gate::Pass pass = gate_.enter();
+  const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   if (Result<void> ready = wait_for_tree(kTreeWaitOfPeer); !ready) return ready.refusal();
   const LogIndex last{checkpoint->head.size};
@@ -341,7 +332,7 @@ Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
   if (Result<void> sound = check_unread(last); !sound) return sound.refusal();
   const Result<TreeHead> own = tree_.head(last.value());
   if (!own) return own.refusal();
-  const std::lock_guard lock{memory_mutex_};
+  const MutexLock lock{memory_mutex_};
   if (Result<void> same = check_memory(committed(*gateway)); !same) return same.refusal();
   if (*own != checkpoint->head) return other_history(parts_.node_id);
   wire::Cosignature signature = *ask({parts_.node_id, {}}, text);
@@ -350,7 +341,8 @@ Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
 }
 
 Result<SignedLogHead> LogHeads::sign_head() {
-  const std::shared_lock call{calls_};
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return kNoManager;
   Result<Made> made = make();
   if (!made) return made.refusal();
   add_witnessed(*made, kWitnessWait);
@@ -358,7 +350,8 @@ Result<SignedLogHead> LogHeads::sign_head() {
 }
 
 Result<SignedLogHead> LogHeads::last_head() {
-  const std::shared_lock call{calls_};
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return kNoManager;
   Result<Made> made = last_made();
   if (!made) return made.refusal();
   add_witnessed(*made, std::chrono::seconds{0});
@@ -368,8 +361,8 @@ Result<SignedLogHead> LogHeads::last_head() {
 // ---- verifying -----------------------------------------------------------------------------------------------------
 
 Result<VerifiedLog> LogHeads::verify(bool deep, const LogWatch& watch) {
-  const std::shared_lock call{calls_};
-  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  const Gate::Pass pass = gate_.enter();
+  const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   if (Result<void> there = parts_.log->check_in_place(); !there) return there.refusal();
   const LogIndex first = parts_.log->first(), last = committed(*gateway);
@@ -381,9 +374,8 @@ Result<VerifiedLog> LogHeads::verify(bool deep, const LogWatch& watch) {
   if (report->last < last)  // the remaining records were only in the journal
     if (const auto rest = verify_range(*parts_.log, {next(report->last), last}, {}); !rest) return rest.refusal();
   if (wait_for_tree(kTreeWait)) {
-    const std::lock_guard checked{checking_};
+    const MutexLock lock{memory_mutex_};
     checked_ = true;
-    const std::lock_guard lock{memory_mutex_};
     if (Result<void> same = check_memory(last); !same) return same.refusal();
   }
   return VerifiedLog{last.value() - prev(first).value(), report->payloads, report->snapshots};
@@ -392,8 +384,8 @@ Result<VerifiedLog> LogHeads::verify(bool deep, const LogWatch& watch) {
 // ---- repairing -----------------------------------------------------------------------------------------------------
 
 Result<HistoryPiece> LogHeads::copy(LogIndex upto) {
-  const std::shared_lock call{calls_};
-  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  const Gate::Pass pass = gate_.enter();
+  const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   if (upto > committed(*gateway)) return Refusal{Errc::not_found, "that record is not committed here"};
   return records_upto(*parts_.log, upto, kCopyBounds);
@@ -412,8 +404,8 @@ Result<HistoryPiece> LogHeads::copy_from_others(const Gateway& gateway, LogIndex
 }
 
 Result<std::uint64_t> LogHeads::repair(const LogWatch& watch) {
-  const std::shared_lock call{calls_};
-  const std::shared_ptr<Gateway> gateway = stopped_ ? nullptr : parts_.gateway();
+  const Gate::Pass pass = gate_.enter();
+  const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   const LogWatch both = until_stopped(watch);
   const auto damaged = find_damage(check_of(parts_.log->first(), committed(*gateway)), parts_.key, both);
@@ -459,7 +451,7 @@ Result<Claim> LogHeads::claim_by(const Made& made, const std::vector<LogIndex>& 
   }
   std::vector<std::uint64_t> sizes = older;
   {
-    const std::lock_guard lock{memory_mutex_};
+    const MutexLock lock{memory_mutex_};
     const std::vector<std::uint64_t> own = memory_->sizes_for_claims();
     sizes.insert(sizes.end(), own.begin(), own.end());
   }
@@ -478,7 +470,8 @@ Result<Claim> LogHeads::claim_by(const Made& made, const std::vector<LogIndex>& 
 
 Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::vector<std::uint64_t>& older) {
   if (records.size() > kRecordsMax || older.size() > kOlderMax) return too_much();
-  const std::shared_lock call{calls_};
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return kNoManager;
   Result<Made> made = make();
   if (made) add_witnessed(*made, kWitnessWait);
   return made ? claim_by(*made, records, older) : made.refusal();
@@ -486,7 +479,8 @@ Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::v
 
 Result<Claim> LogHeads::prove_by_last_head(const std::vector<LogIndex>& records) {
   if (records.size() > kRecordsMax) return too_much();
-  const std::shared_lock call{calls_};
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return kNoManager;
   Result<Made> made = last_made();
   if (made) add_witnessed(*made, std::chrono::seconds{0});
   return made ? claim_by(*made, records, {}) : made.refusal();

@@ -5,18 +5,13 @@
 // with its own log, and its log with the last head that it signed. The leader makes a head every `interval` if the log
 // has grown; any manager makes one on request. If parts of the tree are missing (the log is from an older release), a
 // thread computes them at the lowest priority; until then nothing is signed. Exists while this node is a manager.
-// Threads: any; one of its own, from begin() to stop(). Errors: as LogAudit and HeadCosigner.
+// Threads: any, and two pools of its own. Errors: as LogAudit and HeadCosigner.
 #pragma once
-#include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
-#include <shared_mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "actors/ports/gateway.h"
@@ -29,6 +24,11 @@
 #include "runtime/identity/node_identity.h"
 #include "runtime/proof/head_memory.h"
 #include "runtime/proof/head_sender.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/mutex.h"
+#include "runtime/system/published.h"
+#include "runtime/system/watched.h"
+#include "runtime/system/work_pool.h"
 #include "runtime/wire/heads/head_cosigner.h"
 
 namespace skein {
@@ -75,6 +75,15 @@ class LogHeads final : public LogAudit, public HeadCosigner {
     SignedLogHead signed_head;
   };
 
+  // Published by the background jobs, and by stop() after the last of them.
+  struct Progress {
+    bool stopped = false;
+    bool has_tree = false;
+    std::string witnessed = {};         // the newest head that witnesses have signed, as a note with only their lines
+    std::uint64_t witnesses_asked = 0;  // size of the newest head that was sent to them
+  };
+
+  std::shared_ptr<Gateway> running_gateway() const { return gate_.is_closed() ? nullptr : parts_.gateway(); }
   void run();
   void send_out();
   void keep_witnessed(const Made& made, const std::string& lines);
@@ -87,9 +96,11 @@ class LogHeads final : public LogAudit, public HeadCosigner {
   void look();
   Result<Made> make();
   Result<Made> last_made();
+  Result<Made> make_in_turn();
+  Result<Made> last_made_in_turn();
   Result<void> gather(const std::string& text, const Gateway& gateway, Made& made) const;
   Result<wire::Cosignature> ask(const ManagerSeen& manager, const std::string& text) const;
-  Result<void> check_memory(LogIndex committed);  // REQUIRES memory_mutex_
+  Result<void> check_memory(LogIndex committed) REQUIRES(memory_mutex_);
   Result<HistoryPiece> copy_from_others(const Gateway& gateway, LogIndex upto) const;
   Result<Claim> claim_by(const Made& made, const std::vector<LogIndex>& records,
                          const std::vector<std::uint64_t>& older);
@@ -101,25 +112,23 @@ class LogHeads final : public LogAudit, public HeadCosigner {
   const std::string origin_;
   const NoteSigner signer_;
   RecordTree tree_;
-  std::mutex making_;         // serialises make() and last_made(); lock it before memory_mutex_
-  std::optional<Made> last_;  // guarded by making_: the newest head for which enough managers' signatures are here
+  Gate gate_;  // each call from outside holds a pass
 
-  std::mutex memory_mutex_;  // guards what follows
-  std::optional<HeadMemory> memory_;
+  Mutex memory_mutex_;  // held during I/O, but never while another manager is asked
+  std::optional<HeadMemory> memory_ GUARDED_BY(memory_mutex_);
+  bool checked_ GUARDED_BY(memory_mutex_) = false;  // the newest records can be read
 
-  std::atomic<bool> stopped_ = false;
-  std::shared_mutex calls_;      // held shared during each call from outside
-  std::mutex mutex_;             // for wake_
-  bool has_tree_ = false;        // guarded by mutex_
-  bool has_new_head_ = false;    // likewise
-  std::optional<Made> to_send_;  // likewise: the newest head, until all receivers have accepted it
-  std::string witnessed_;  // likewise: the newest head that witnesses have signed, as a note with only their lines
-  std::uint64_t witnesses_asked_ = 0;  // likewise: size of the newest head that was sent to them
-  HeadSender sender_;                  // used by thread_ only
-  std::mutex checking_;
-  bool checked_ = false;  // guarded by checking_: the newest records can be read
-  std::condition_variable wake_;
-  std::thread thread_;
+  // Used by jobs of maker_ only.
+  std::optional<Made> last_;  // the newest head for which enough managers' signatures are here
+  Published<Made> to_send_;   // the newest head that was made here; background_ reads it
+  // Used by jobs of background_ only.
+  std::shared_ptr<const Made> sent_;  // all receivers have accepted it
+  std::chrono::steady_clock::time_point head_due_;
+  HeadSender sender_;
+  Watched<Progress> progress_;
+
+  WorkPool maker_{1};  // one head at a time
+  WorkPool background_{1};
 };
 
 }  // namespace skein

@@ -53,6 +53,7 @@ class RenewalTest : public FilesTest {
                                                           ++settled_;
                                                           settled_.notify_all();
                                                         }});
+    renewal_->start();
   }
 
   Result<std::string> certificate(const std::string& csr) {
