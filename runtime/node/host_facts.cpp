@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <fstream>
-#include <thread>
 
 #include "events/base/files.h"
 #include "netmesh/kernel/ipsec.h"
@@ -79,6 +78,28 @@ Plugin plugin(const char* type, const std::string& name) {
   return made;
 }
 
+void put_settings(const DaemonConfig& config, HostFacts& facts) {
+  facts.labels = config.labels;
+  facts.insecure_registries = config.insecure_registries;
+  facts.insecure_registries.emplace_back("127.0.0.0/8");  // as ImageStore has it
+  facts.registry_mirrors = config.registry_mirrors;
+  facts.authorization_plugins = config.authorization_plugins;
+  facts.debug = config.debug || config.log_level == "debug";
+}
+
+void look_at_host_again(const DaemonConfig& config, HostFacts& facts) {
+  struct sysinfo memory {};
+  sysinfo(&memory);
+  facts.hostname = config.hostname.empty() ? machine_hostname() : config.hostname;
+  facts.cpus = static_cast<std::uint64_t>(std::max(1, ::get_nprocs()));
+  facts.memory_bytes = static_cast<std::uint64_t>(memory.totalram) * memory.mem_unit;
+  facts.ipv4_forwarding = is_on("/proc/sys/net/ipv4/ip_forward");
+  facts.bridge_filters_ipv4 = is_on("/proc/sys/net/bridge/bridge-nf-call-iptables");
+  facts.bridge_filters_ipv6 = is_on("/proc/sys/net/bridge/bridge-nf-call-ip6tables");
+  facts.warnings = cgroup_warnings(facts.cgroups);
+  if (!facts.ipv4_forwarding) facts.warnings.emplace_back("WARNING: IPv4 forwarding is disabled");
+}
+
 }  // namespace
 
 HostFacts read_host_facts(const DaemonConfig& config, const std::string& engine_id) {
@@ -110,26 +131,18 @@ HostFacts read_host_facts(const DaemonConfig& config, const std::string& engine_
   return facts;
 }
 
-void put_settings(const DaemonConfig& config, HostFacts& facts) {
-  facts.labels = config.labels;
-  facts.insecure_registries = config.insecure_registries;
-  facts.insecure_registries.emplace_back("127.0.0.0/8");  // as ImageStore has it
-  facts.registry_mirrors = config.registry_mirrors;
-  facts.authorization_plugins = config.authorization_plugins;
-  facts.debug = config.debug || config.log_level == "debug";
+HostFacts CurrentFacts::get() const {
+  HostFacts now = *facts_.get();
+  look_at_host_again(config_, now);
+  return now;
 }
 
-void look_at_host_again(const DaemonConfig& config, HostFacts& facts) {
-  struct sysinfo memory {};
-  sysinfo(&memory);
-  facts.hostname = config.hostname.empty() ? machine_hostname() : config.hostname;
-  facts.cpus = std::max(1U, std::thread::hardware_concurrency());
-  facts.memory_bytes = static_cast<std::uint64_t>(memory.totalram) * memory.mem_unit;
-  facts.ipv4_forwarding = is_on("/proc/sys/net/ipv4/ip_forward");
-  facts.bridge_filters_ipv4 = is_on("/proc/sys/net/bridge/bridge-nf-call-iptables");
-  facts.bridge_filters_ipv6 = is_on("/proc/sys/net/bridge/bridge-nf-call-ip6tables");
-  facts.warnings = cgroup_warnings(facts.cgroups);
-  if (!facts.ipv4_forwarding) facts.warnings.emplace_back("WARNING: IPv4 forwarding is disabled");
+void CurrentFacts::set_settings(const DaemonConfig& reloaded) {
+  HostFacts next = *facts_.get();
+  std::string own_label = next.labels.back();
+  put_settings(reloaded, next);
+  next.labels.push_back(std::move(own_label));
+  facts_.set(std::move(next));
 }
 
 NodeDescription describe_node(const HostFacts& facts, const std::vector<std::string>& mounted_volumes) {

@@ -7,9 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <system_error>
 #include <utility>
 
@@ -18,9 +16,10 @@
 namespace skein {
 namespace {
 
-constexpr std::chrono::seconds kProbeEvery{1};
-constexpr int kFlushEvery = 10;  // probes; only a flush reaches the device
-constexpr int kHangsAfter = 5;   // periods of kProbeEvery
+constexpr std::int64_t kProbeEveryMs = 1000;
+constexpr std::chrono::seconds kLastProbeTime{1};  // that the destructor waits
+constexpr int kFlushEvery = 10;                    // probes; only a flush reaches the device
+constexpr int kHangsAfter = 5;                     // periods of kProbeEveryMs
 constexpr std::uint64_t kFreeBytesMin = std::uint64_t{64} << 20;
 constexpr std::uint64_t kFreePartMin = 50;  // of a small disk: a fiftieth
 constexpr std::uint64_t kFreeInodesMin = 100;
@@ -51,63 +50,58 @@ bool is_disk_full(const struct statvfs& disk, bool was_full) {
          (counts_inodes && disk.f_favail < factor * kFreeInodesMin);
 }
 
-struct DiskWatch::Shared {
-  void probe(const std::string& root);
-  void judge(const Changed& changed);
-
-  std::mutex mutex;  // guards the rest
-  std::condition_variable wake;
-  bool ending = false;
-  int periods = 0;    // since the last probe ended; counted, so that a stopped process does not blame the disk
-  std::string found;  // by the last probe
-  std::string trouble;
-};
-
-void DiskWatch::Shared::probe(const std::string& root) {
-  std::unique_lock lock{mutex};
-  for (int count = 1; !ending; count = (count + 1) % kFlushEvery) {
-    const bool was_full = found == kDiskIsFull, flush = count == 0 || !trouble.empty();
-    lock.unlock();
-    std::string now = probe_disk(root, flush, was_full);
-    lock.lock();
-    found = std::move(now);
-    periods = 0;
-    if (found != trouble) wake.notify_all();
-    wake.wait_for(lock, kProbeEvery, [this] { return ending; });
-  }
+DiskWatch::DiskWatch(std::string data_root, Changed changed)
+    : root_{std::move(data_root)}, changed_{std::move(changed)} {
+  loop_->post([this] {
+    probe();
+    count_period();
+  });
 }
 
-void DiskWatch::Shared::judge(const Changed& changed) {
-  std::unique_lock lock{mutex};
-  const auto verdict = [this] { return periods > kHangsAfter ? std::string{kDiskHangs} : found; };
-  while (!ending) {
-    if (!wake.wait_for(lock, kProbeEvery, [&] { return ending || verdict() != trouble; }))
-      periods = std::min(periods, kHangsAfter) + 1;
-    const std::string now = verdict();
-    if (ending || now == trouble) continue;
-    trouble = now;
-    lock.unlock();
-    changed(now);  // first: the daemon's own log may be on that disk
+// A thread that hangs in the kernel cannot be joined. Its pool is then left allocated, so that the daemon can still
+// leave its swarm or exit. The thread ends by itself if the disk recovers.
+DiskWatch::~DiskWatch() {
+  loop_->close();
+  reports_.close();
+  if (probing_.valid() && probing_.wait_for(kLastProbeTime) == std::future_status::timeout) [[maybe_unused]]
+    const WorkPool* const abandoned = prober_.release();
+}
+
+// The job may outlive this object. What it posts to a closed watcher is dropped.
+void DiskWatch::probe() {
+  probes_ = (probes_ + 1) % kFlushEvery;
+  const bool flush = probes_ == 0 || !trouble_.empty(), was_full = found_ == kDiskIsFull;
+  const auto ended = std::make_shared<std::promise<void>>();
+  probing_ = ended->get_future();
+  prober_->post([this, loop = loop_, root = root_, flush, was_full, ended] {
+    loop->post([this, found = probe_disk(root, flush, was_full)] {
+      found_ = found;
+      periods_ = 0;
+      report();
+      loop_->after(kProbeEveryMs, [this] { probe(); });
+    });
+    ended->set_value();
+  });
+}
+
+void DiskWatch::count_period() {
+  loop_->after(kProbeEveryMs, [this] {
+    periods_ = std::min(periods_, kHangsAfter) + 1;
+    report();
+    count_period();
+  });
+}
+
+void DiskWatch::report() {
+  const std::string now = periods_ > kHangsAfter ? std::string{kDiskHangs} : found_;
+  if (std::exchange(trouble_, now) == now) return;
+  reports_.post([this, now] {
+    changed_(now);  // first: the daemon's own log may be on that disk
     if (now.empty())
       spdlog::info("disk: usable again, this node takes new tasks");
     else
       spdlog::error("disk: this node takes no new tasks reason={:?}", now);
-    lock.lock();
-  }
-}
-
-DiskWatch::DiskWatch(std::string data_root, Changed changed)
-    : shared_{std::make_shared<Shared>()}, judge_{[this, changed = std::move(changed)] { shared_->judge(changed); }} {
-  std::thread{[shared = shared_, root = std::move(data_root)] { shared->probe(root); }}.detach();
-}
-
-DiskWatch::~DiskWatch() {
-  {
-    const std::lock_guard lock{shared_->mutex};
-    shared_->ending = true;
-  }
-  shared_->wake.notify_all();
-  judge_.join();
+  });
 }
 
 }  // namespace skein

@@ -1,14 +1,17 @@
 // DiskWatch: reports when the disk of the data root is full or does not respond. The node then gets no new tasks.
 //
-// Threads: one thread writes to the disk every second, and may block there for ever; a second
-// one measures how long that takes, and calls back. Nothing waits for the first, not even the destructor.
+// Threads: a job of one pool writes to the disk every second, and may block there for ever. The event loop measures how
+// long that takes, and a job of another pool calls back. The destructor waits for a write for one second at most.
 #pragma once
 #include <sys/statvfs.h>
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
-#include <thread>
+
+#include "runtime/system/watcher.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -25,9 +28,21 @@ class DiskWatch {
   DiskWatch& operator=(const DiskWatch&) = delete;
 
  private:
-  struct Shared;
-  const std::shared_ptr<Shared> shared_;
-  std::thread judge_;
+  // These run on the event loop, which owns the fields from probes_ on.
+  void probe();
+  void count_period();
+  void report();
+
+  const std::string root_;
+  const Changed changed_;
+  const std::shared_ptr<Watcher> loop_ = std::make_shared<Watcher>();
+  std::unique_ptr<WorkPool> prober_ = std::make_unique<WorkPool>(1);
+  WorkPool reports_{1};
+  int probes_ = 0;     // since the last flush
+  int periods_ = 0;    // since the last probe ended; counted, so that a stopped process does not blame the disk
+  std::string found_;  // by the last probe
+  std::string trouble_;
+  std::future<void> probing_;  // ready when the last probe has ended
 };
 
 }  // namespace skein

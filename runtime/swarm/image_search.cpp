@@ -30,7 +30,7 @@ std::vector<std::string> sharing_nodes(Gateway& gateway) {
 // An image that one node sends, as an archive that can be read at any pace.
 class SentImage {
  public:
-  SentImage(std::unique_ptr<LogInflow> inflow, const std::stop_token& stop) : inflow_{std::move(inflow)}, stop_{stop} {}
+  SentImage(std::unique_ptr<LogInflow> inflow, const Gate& gate) : inflow_{std::move(inflow)}, gate_{gate} {}
 
   // Waits for data. Returns false at the end of the archive.
   Result<bool> next() {
@@ -66,13 +66,13 @@ class SentImage {
     const auto until = std::chrono::steady_clock::now() + kSilenceMax;
     do {
       lines_ = inflow_->next(kWait);
-      if (stop_.stop_requested()) return Refusal{Errc::unavailable, "this node is stopping"};
+      if (gate_.is_closed()) return Refusal{Errc::unavailable, "this node is stopping"};
     } while (!lines_ && std::chrono::steady_clock::now() < until);
     return lines_ ? Result<void>{} : Refusal{Errc::unavailable, "the node sends no data"};
   }
 
   const std::unique_ptr<LogInflow> inflow_;
-  const std::stop_token& stop_;
+  const Gate& gate_;
   std::shared_ptr<const wire::LogLines> lines_;
   int line_ = 0;        // of lines_
   std::size_t at_ = 0;  // in that line's text
@@ -87,9 +87,9 @@ wire::LogOrder order_for(const std::string& reference, const ImageStore& images)
   return order;
 }
 
-Result<void> take_from(wire::LogOrder order, Gateway& gateway, ImageStore& images, const std::stop_token& stop) {
+Result<void> take_from(wire::LogOrder order, Gateway& gateway, ImageStore& images, const Gate& gate) {
   const std::string reference = order.image();
-  SentImage sent{gateway.read_logs(std::move(order)), stop};
+  SentImage sent{gateway.read_logs(std::move(order)), gate};
   const Result<bool> begun = sent.next();
   if (!begun) return begun.refusal();
   if (!*begun) return Refusal{Errc::not_found, "the node sends no data"};
@@ -100,33 +100,45 @@ Result<void> take_from(wire::LogOrder order, Gateway& gateway, ImageStore& image
 
 Refusal no_such_image(const std::string& reference) { return {Errc::not_found, "No such image: " + reference}; }
 
+Refusal ask_again(const std::string& reference) {
+  return {Errc::exhausted, "searching other nodes for image " + reference + "; try again"};
+}
+
 }  // namespace
 
 Result<void> ImageSearch::look_for(const std::string& reference, const std::shared_ptr<Gateway>& gateway) {
-  const std::lock_guard lock{mutex_};
-  forget_old();
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return ask_again(reference);
+  return owner_.call([&] { return find_or_start(reference, gateway); });
+}
+
+Result<void> ImageSearch::find_or_start(const std::string& reference, const std::shared_ptr<Gateway>& gateway) {
+  const auto now = std::chrono::steady_clock::now();
+  std::erase_if(searches_, [&](const auto& each) { return each.second.outcome && now - each.second.ended > kPause; });
   if (const auto known = searches_.find(reference); known != searches_.end() && known->second.outcome) {
     Result<void> outcome = *known->second.outcome;
     if (outcome) searches_.erase(known);
     return outcome;
   }
-  const Refusal ask_again{Errc::exhausted, "searching other nodes for image " + reference + "; try again"};
   const auto running = std::ranges::count_if(searches_, [](const auto& each) { return !each.second.outcome; });
-  if (stopped_ || searches_.contains(reference) || running >= std::ptrdiff_t{kRunningMax}) return ask_again;
-  searches_[reference].thread =
-      std::jthread{[this, reference, gateway](const std::stop_token& stop) { run(reference, *gateway, stop); }};
-  return ask_again;
+  if (running < std::ptrdiff_t{kRunningMax} && searches_.try_emplace(reference).second)
+    searchers_.post([this, reference, gateway] {
+      owner_.post([this, reference, outcome = search(reference, *gateway)] {
+        searches_[reference] = {outcome, std::chrono::steady_clock::now()};
+      });
+    });
+  return ask_again(reference);
 }
 
-void ImageSearch::run(const std::string& reference, Gateway& gateway, const std::stop_token& stop) {
+Result<void> ImageSearch::search(const std::string& reference, Gateway& gateway) {
   Result<void> taken = no_such_image(reference);
   Refusal reason = no_such_image(reference);  // for the node that waits for the image
   const std::vector<std::string> nodes = sharing_nodes(gateway);
   wire::LogOrder order = nodes.empty() ? wire::LogOrder{} : order_for(reference, images_);
   for (const std::string& node : nodes) {
-    if (stop.stop_requested()) break;
+    if (gate_.is_closed()) break;
     order.set_node_id(node);
-    taken = take_from(order, gateway, images_, stop);
+    taken = take_from(order, gateway, images_, gate_);
     if (taken) {
       spdlog::info("images: fetched from another node image={:?} node={}", reference, node);
       break;
@@ -140,26 +152,13 @@ void ImageSearch::run(const std::string& reference, Gateway& gateway, const std:
     spdlog::debug("images: cannot fetch from another node image={:?} node={} reason={:?}", reference, node,
                   taken.refusal().text);
   }
-  const std::lock_guard lock{mutex_};
-  const auto search = searches_.find(reference);
-  if (search == searches_.end()) return;  // stop() has removed it
-  search->second.outcome = taken ? taken : reason;
-  search->second.ended = std::chrono::steady_clock::now();
-}
-
-// Destroys only threads that have finished, so it does not block.
-void ImageSearch::forget_old() {
-  const auto now = std::chrono::steady_clock::now();
-  std::erase_if(searches_, [&](const auto& each) { return each.second.outcome && now - each.second.ended > kPause; });
+  return taken ? taken : reason;
 }
 
 void ImageSearch::stop() {
-  std::map<std::string, Search> ending;
-  {
-    const std::lock_guard lock{mutex_};
-    stopped_ = true;
-    ending.swap(searches_);
-  }
+  gate_.close();
+  searchers_.close();
+  owner_.close();
 }
 
 }  // namespace skein

@@ -4,19 +4,19 @@
 // The label means that the node is trusted: nothing proves that it sends the right image for a tag. A digest must be
 // proved (runtime/images/archive/manifest_proof.h). Archives are sent
 // through the leader, like logs (actors/ports/remote_logs.h). A search without a result is not repeated within kPause.
-// Threads: any; one more for each search. The destructor ends all searches.
+// Threads: any; each search uses one of a pool. The destructor ends all searches.
 #pragma once
 #include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 
 #include "actors/ports/gateway.h"
 #include "runtime/images/image_store.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -40,15 +40,15 @@ class ImageSearch {
   struct Search {
     std::optional<Result<void>> outcome;  // nullopt: in progress
     std::chrono::steady_clock::time_point ended;
-    std::jthread thread;
   };
-  void forget_old();
-  void run(const std::string& reference, Gateway& gateway, const std::stop_token& stop);
+  Result<void> find_or_start(const std::string& reference, const std::shared_ptr<Gateway>& gateway);
+  Result<void> search(const std::string& reference, Gateway& gateway);
 
   ImageStore& images_;
-  std::mutex mutex_;  // guards what is below
-  bool stopped_ = false;
-  std::map<std::string, Search> searches_;  // by reference
+  Gate gate_;
+  std::map<std::string, Search> searches_;  // by reference; used by jobs of owner_ only
+  WorkPool owner_{1};
+  WorkPool searchers_{kRunningMax};
 };
 
 }  // namespace skein

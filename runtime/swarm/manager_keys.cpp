@@ -3,30 +3,13 @@
 #include <openssl/crypto.h>
 #include <spdlog/spdlog.h>
 
-#include <mutex>
-#include <vector>
-
 namespace skein {
 
 void ManagerKeys::restart(const View& from) {
-  const std::vector<std::string> removed = from.removed_nodes();
-  {
-    const std::lock_guard lock{mutex_};
-    revoked_ = {removed.begin(), removed.end()};
-  }
   if (begun_) look_at_lock(from);
 }
 
-bool ManagerKeys::is_revoked(const std::string& node_id) const {
-  const std::shared_lock lock{mutex_};
-  return revoked_.contains(node_id);
-}
-
 void ManagerKeys::follow(const Change& change) {
-  if (change.kind == Aggregate::node && change.removed) {
-    const std::lock_guard lock{mutex_};
-    revoked_.insert(change.id);
-  }
   if (const auto* cluster = std::get_if<ClusterPtr>(&change.state); cluster != nullptr && follows_)
     turn_lock(**cluster);
 }

@@ -1,15 +1,12 @@
-// ManagerKeys: carries out on this manager what the log says of keys: the lock over them on its disk, and whose
-// certificates are good no more.
+// ManagerKeys: carries out on this manager what the log says about the lock over the keys on its disk.
 //
 // follow() is ManagerParts::on_change: called by the actor that folds the log, so once a command that turned the lock
 // is answered, this manager is locked. Its work is a few small files, and only when something changed. While an old log
 // is folded again after a start, the lock stands as it is: it must not be opened for a moment because it once was, and
 // the key of an earlier lock is erased. It is followed from begin() on, and not before the state holds all that the log
-// had at the start. Threads: as NodeSystem calls; is_revoked() from any, at once. Errors: to the daemon's log; what
+// had at the start. Threads: as NodeSystem calls. Errors: to the daemon's log; what
 // could not be written is tried again at the next change or start.
 #pragma once
-#include <set>
-#include <shared_mutex>
 #include <string>
 
 #include "events/store/event_log.h"
@@ -31,7 +28,6 @@ class ManagerKeys {
   void restart(const View& from);  // what follow() goes on from; again when the log of the start is folded
   void follow(const Change& change);
   void begin(const View& now);  // inside Gateway::read, so that it comes in order with follow()
-  bool is_revoked(const std::string& node_id) const;
 
  private:
   void look_at_lock(const View& now);
@@ -39,8 +35,6 @@ class ManagerKeys {
 
   const Parts parts_;
   const LogIndex newest_;            // of the log at the start
-  mutable std::shared_mutex mutex_;  // guards revoked_
-  std::set<std::string> revoked_;
   bool begun_ = false;               // somebody wants the lock to be followed
   bool follows_ = false;             // and the state is new enough
   std::string payload_ = "unknown";  // of the unlock key that was followed last

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <thread>
 
 namespace skein {
 namespace {
@@ -13,10 +12,10 @@ constexpr int kBusyTriesMax = 600;
 constexpr std::chrono::seconds kBusyPause{1};
 
 // Repeats the call while the other side is busy.
-Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const std::atomic<bool>& stopped) {
+Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Gate& gate) {
   Result<void> taken = ask();
-  for (int tries = 1; !taken && taken.refusal().code == Errc::exhausted && tries < kBusyTriesMax && !stopped; ++tries) {
-    std::this_thread::sleep_for(kBusyPause);
+  for (int tries = 1; !taken && taken.refusal().code == Errc::exhausted && tries < kBusyTriesMax; ++tries) {
+    if (!gate.wait_for(kBusyPause)) break;
     taken = ask();
   }
   return taken;
@@ -57,7 +56,7 @@ Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials
   const auto take = [&](const std::string& id, const ByteSource& archive) {
     return images_.load_as(wanted.reference(), id, archive, ImageSender::manager);
   };
-  return retry_while_busy([&] { return client_.fetch(addr, mine, wanted, take); }, stopped_);
+  return retry_while_busy([&] { return client_.fetch(addr, mine, wanted, take); }, gate_);
 }
 
 Result<void> SharedImages::fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
@@ -75,11 +74,11 @@ Result<void> SharedImages::fetch(const std::vector<wire::ManagerAddress>& manage
   }
   const std::shared_ptr<Gateway> gateway = gateway_();
   if (!gateway) return taken;
-  return retry_while_busy([&] { return search_.look_for(reference, gateway); }, stopped_);
+  return retry_while_busy([&] { return search_.look_for(reference, gateway); }, gate_);
 }
 
 void SharedImages::stop() {
-  stopped_ = true;
+  gate_.refuse();
   client_.stop();
   search_.stop();
 }

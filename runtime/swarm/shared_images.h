@@ -4,7 +4,6 @@
 //
 // References outlive this object. Threads: any at once; calls block while an image is transferred.
 #pragma once
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <set>
@@ -15,6 +14,7 @@
 #include "events/proto/wire.pb.h"
 #include "runtime/images/image_store.h"
 #include "runtime/swarm/image_search.h"
+#include "runtime/system/gate.h"
 #include "runtime/wire/images/image_client.h"
 #include "runtime/wire/images/image_provider.h"
 
@@ -42,7 +42,7 @@ class SharedImages final : public ImageProvider {
   const GatewaySource gateway_;
   ImageClient client_;
   ImageSearch search_{images_};
-  std::atomic<bool> stopped_{false};
+  Gate gate_;
 };
 
 }  // namespace skein

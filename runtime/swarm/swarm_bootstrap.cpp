@@ -6,9 +6,9 @@
 #include <chrono>
 #include <filesystem>
 #include <optional>
-#include <thread>
 #include <vector>
 
+#include "actors/plan/node/role_status.h"
 #include "events/domain/cluster.h"
 #include "runtime/identity/certificate.h"
 #include "runtime/identity/join_token.h"
@@ -17,7 +17,6 @@
 #include "runtime/identity/root_ca.h"
 #include "runtime/swarm/node_addresses.h"
 #include "runtime/system/host_address.h"
-#include "runtime/wire/enroll/enroll_client.h"
 #include "runtime/wire/enroll/path_trouble.h"
 
 namespace skein {
@@ -72,31 +71,31 @@ std::int64_t certificate_life(const ClusterSpec& spec) {
 
 // A manager takes in a bounded number of machines at once, so many that come together have to wait.
 template <class Ask>
-auto ask_until_free(const Ask& ask) {
+auto ask_until_free(const Gate& gate, const Ask& ask) {
   auto pause = kFirstPause;
   auto reply = ask();
   for (auto waited = pause; !reply && reply.refusal().code == Errc::exhausted && waited < kPatience; waited += pause) {
-    std::this_thread::sleep_for(pause);
+    if (!gate.wait_for(pause)) break;
     pause = std::min(2 * pause, kLongestPause);
     reply = ask();
   }
   return reply;
 }
 
-Result<wire::JoinReply> ask_to_join(EnrollClient& client, const std::string& addr, const JoinToken& token,
+Result<wire::JoinReply> ask_to_join(Enrollment& enrollment, const std::string& addr, const JoinToken& token,
                                     const wire::JoinRequest& request) {
-  Result<std::string> root = ask_until_free([&] { return client.fetch_root(addr, token); });
+  Result<std::string> root = ask_until_free(enrollment.gate, [&] { return enrollment.client.fetch_root(addr, token); });
   if (!root) return root.refusal();
-  return ask_until_free([&] { return client.join(addr, *root, request); });
+  return ask_until_free(enrollment.gate, [&] { return enrollment.client.join(addr, *root, request); });
 }
 
 // The first that answers decides. If none does, the user is told what is wrong on the way to the last.
-Result<wire::JoinReply> ask_to_join(const std::vector<std::string>& remotes, const JoinToken& token,
-                                    const wire::JoinRequest& request, const Clock& clock) {
-  EnrollClient client;
+Result<wire::JoinReply> ask_to_join(Enrollment& enrollment, const std::vector<std::string>& remotes,
+                                    const JoinToken& token, const wire::JoinRequest& request, const Clock& clock) {
   Result<wire::JoinReply> reply{Refusal{Errc::invalid, "at least 1 RemoteAddr is required to join"}};
   for (const std::string& remote : remotes) {
-    reply = ask_to_join(client, with_port(remote), token, request);
+    reply = ask_to_join(enrollment, with_port(remote), token, request);
+    if (!reply && enrollment.gate.is_closed()) return plan::shutting_down();
     if (reply || reply.refusal().code != Errc::unavailable) return reply;
   }
   if (remotes.empty()) return reply;
@@ -127,7 +126,7 @@ Result<Command> found_swarm(const BootstrapParts& parts, const SwarmInit& reques
   return founding(parts, request, *file, *root);
 }
 
-Result<NodeRole> join_swarm(const BootstrapParts& parts, const SwarmJoin& request) {
+Result<NodeRole> join_swarm(const BootstrapParts& parts, const SwarmJoin& request, Enrollment& enrollment) {
   Result<JoinToken> token = parse_join_token(request.join_token);
   if (!token) return token.refusal();
   Result<CertificateRequest> asked = make_certificate_request();
@@ -144,7 +143,7 @@ Result<NodeRole> join_swarm(const BootstrapParts& parts, const SwarmJoin& reques
   join.set_availability(request.availability);
   *join.mutable_description() = parts.description;
   if (!typed.advertise.empty()) join.set_addr(file->addr);
-  const Result<wire::JoinReply> reply = ask_to_join(request.remote_addrs, *token, join, parts.clock);
+  const Result<wire::JoinReply> reply = ask_to_join(enrollment, request.remote_addrs, *token, join, parts.clock);
   if (!reply) return reply.refusal();
   file = place_node({}, typed, reply->addr());
   if (!file) return file.refusal();

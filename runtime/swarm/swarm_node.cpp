@@ -1,451 +1,210 @@
 #include "runtime/swarm/swarm_node.h"
 
-#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <latch>
+#include <utility>
 
-#include "events/store/position_file.h"
-#include "runtime/containers/standalone/standing_sandboxes.h"
-#include "runtime/containers/standalone_containers.h"
-#include "runtime/identity/key_lock.h"
-#include "runtime/node/host_facts.h"
+#include "runtime/swarm/backup.h"
+#include "runtime/swarm/effect_runner.h"
 #include "runtime/swarm/node_addresses.h"
-#include "runtime/swarm/swarm_bootstrap.h"
+#include "runtime/swarm/restored_folder.h"
 
 namespace skein {
 namespace {
 
-constexpr std::chrono::seconds kJoinTime{20};  // Docker's
+using Asked = plan::RoleRequest::Kind;
 
-const char* const kLocked =
-    "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock "
-    "it.";
-const char* const kLeavesLocked =
-    "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
-const char* const kRemoved =
-    "This node was removed from the swarm. Run \"docker swarm leave\" before it joins a swarm again.";
-constexpr const char* kNoManagerFound =
-    "This node cannot reach the leader of its swarm ({}). Its containers keep running. If a manager has a new "
-    "address, run \"skein swarm reconnect ADDRESS\" on this node.";
-const char* const kJoinsLater =
+constexpr std::chrono::seconds kJoinTime{20};       // Docker's
+constexpr std::chrono::seconds kReconnectTime{40};  // kLeaderMissedAfter, and a round over managers that are silent
+// A leader can also become known without a new record.
+constexpr std::chrono::milliseconds kRecordWaitMax{500};
+
+constexpr const char* kJoinsLater =
     "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the "
     "\"docker info\" command to see the current swarm status of your node.";
 
-// Without its folder a node is in no swarm, and the tasks of an earlier one are removed. Not so if a manager's folder
-// was lost: its log may be the only one.
-Result<void> check_never_managed(const std::string& swarm_dir) {
-  const std::string path = position_file_of(swarm_dir);
-  const std::optional<KnownPosition> known = PositionFile::read(path);
-  if (!known) return {};
-  return Refusal{Errc::fault,
-                 fmt::format("{}/node.json is missing, but this machine was a manager (node and cluster {}) whose "
-                             "event log had {} records. Restore the folder; or, to start this node outside the swarm, "
-                             "remove {}, then restore a backup or join the swarm again",
-                             swarm_dir, known->owner, known->last.index.value(), path)};
+// Tests `holds` whenever the manager has committed a record. False: the deadline has passed, or the manager stops.
+bool wait_for_log(Gateway& manager, const std::function<bool()>& holds, std::chrono::steady_clock::time_point until) {
+  for (;;) {
+    LogIndex seen;
+    manager.read([&seen](const View& view) { seen = view.index(); });
+    if (holds()) return true;
+    if (std::chrono::steady_clock::now() >= until) return false;
+    // The record is missing if a snapshot has arrived. A tail that reads nothing fails only if the manager stops.
+    if (!manager.tail(next(seen))->next(kRecordWaitMax) && !manager.tail(kOpenEnd)->next({})) return false;
+  }
 }
 
 }  // namespace
 
-Result<std::unique_ptr<SwarmNode>> SwarmNode::open(Parts parts) {
-  std::unique_ptr<SwarmNode> node{new SwarmNode(std::move(parts))};
-  node->parts_.executor.set_image_fallback([self = node.get()](const std::string& reference) -> Result<void> {
-    const auto here = self->membership();
-    return here ? here->fetch_image(reference) : Refusal{Errc::not_found, "this node is not part of a swarm"};
-  });
-  if (Result<void> back = node->come_back(); !back) return back.refusal();
+SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
+    : parts_{std::move(parts)},
+      role_{[this](const plan::RoleEffect& effect, RequestArguments* arguments) {
+        return effects_->perform(effect, arguments);
+      }},
+      effects_{std::make_unique<EffectRunner>(parts_, role_, std::move(found))} {
+  parts_.executor.set_image_fallback([this](const std::string& reference) { return fetch_image(reference); });
+}
+
+Result<std::unique_ptr<SwarmNode>> SwarmNode::open(SwarmParts parts, std::vector<FoundContainer> found) {
+  std::unique_ptr<SwarmNode> node{new SwarmNode(std::move(parts), std::move(found))};
+  if (Result<void> started = node->role_.ask({Asked::start}).outcome; !started) return started.refusal();
   return node;
 }
 
 SwarmNode::~SwarmNode() {
   stop();
+  role_.close();
   parts_.executor.set_image_fallback({});
 }
 
 void SwarmNode::stop() {
-  if (const auto here = membership()) here->stop();
+  effects_->interrupt();
+  role_.ask({Asked::shut_down});
 }
 
-std::shared_ptr<SwarmMembership> SwarmNode::membership() const {
-  const std::lock_guard lock{mutex_};
-  return membership_;
+// ---- requests ------------------------------------------------------------------------------------------------------
+
+Result<std::string> SwarmNode::init(const SwarmInit& request, const Caller& caller) {
+  RequestArguments arguments{.init = request, .caller = caller};
+  if (request.advertise_addr.empty()) arguments.init.advertise_addr = parts_.settings.advertise_addr;
+  plan::RoleAnswer answer = role_.ask({.kind = Asked::init, .force = request.force_new_cluster}, &arguments);
+  if (!answer.outcome) return answer.outcome.refusal();
+  if (request.force_new_cluster && !wait_addressed(kJoinTime))
+    spdlog::warn("swarm: this manager's address is not in the log yet address={}", role_.status().get()->file.addr);
+  return std::move(answer.node_id);
 }
 
-void SwarmNode::settle(std::shared_ptr<SwarmMembership> stay) {
-  const std::lock_guard lock{mutex_};
-  membership_ = std::move(stay);
-}
-
-std::shared_ptr<Gateway> SwarmNode::gateway() const {
-  const auto here = membership();
-  return here ? here->gateway() : nullptr;
-}
-
-std::shared_ptr<LogAudit> SwarmNode::audit() const {
-  const auto here = membership();
-  return here ? here->audit() : nullptr;
-}
-
-MembershipParts SwarmNode::membership_parts() const {
-  return {swarm_dir(),
-          parts_.executor,
-          parts_.images,
-          parts_.plane,
-          parts_.clock,
-          parts_.make_rng,
-          [this] { return describe_node(facts(), parts_.executor.volumes().names_of_mounts()); },
-          parts_.give_up,
-          std::chrono::seconds{parts_.config.restart_grace_s},
-          parts_.catalog,
-          parts_.access,
-          {std::chrono::seconds{parts_.config.head_interval_s}, parts_.config.head_file, parts_.config.head_urls,
-           parts_.config.witness_keys},
-          parts_.on_refused};
-}
-
-// ---- coming and going ----------------------------------------------------------------------------------------------
-
-Result<void> SwarmNode::come_back() {
-  std::error_code error;
-  std::filesystem::create_directories(parts_.config.data_root, error);
-  Result<std::optional<NodeFile>> file = read_node_file(swarm_dir() + "/node.json");
-  if (!file) return file.refusal();
-  if (!*file)
-    if (Result<void> never = check_never_managed(swarm_dir()); !never) return never;
-  if (*file && (*file)->founding) spdlog::warn("swarm: removing the files of an interrupted \"swarm init\"");
-  if (!*file || (*file)->founding) {
-    forget();
-    remove_tasks();  // nobody will ever want what an earlier swarm left behind
-    return {};
+Result<void> SwarmNode::join(const SwarmJoin& request, const Caller&) {
+  RequestArguments arguments{.join = request};
+  if (request.advertise_addr.empty()) arguments.join.advertise_addr = parts_.settings.advertise_addr;
+  const plan::RoleAnswer answer = role_.ask({Asked::join}, &arguments);
+  if (!answer.outcome) return answer.outcome;
+  if (!wait_attending(answer.node_id, kJoinTime)) {
+    const auto status = role_.status().get();
+    if (!status->member || status->member->file.node_id != answer.node_id) return plan::not_in_a_swarm();
+    const std::string why = status->ending ? "" : why_managers_are_silent(status->file.managers, parts_.clock);
+    return Refusal{Errc::unavailable, kJoinsLater + why};
   }
-  if (KeyLock::is_locked(swarm_dir())) {
-    spdlog::warn("swarm: this manager is locked, containers keep running; run \"docker swarm unlock\" to unlock it");
-    set_locked(true);
-    return {};
-  }
-  return resume({});
-}
-
-Result<void> SwarmNode::resume(const std::string& unlock_key) {
-  Result<std::optional<NodeFile>> file = read_node_file(swarm_dir() + "/node.json");
-  if (!file) return file.refusal();
-  if (*file && follow_interface(**file)) {
-    spdlog::info("swarm: address changed interface={} address={}", (*file)->interface, (*file)->addr);
-    if (Result<void> written = write_node_file(swarm_dir() + "/node.json", **file); !written) return written;
-  }
-  const LogStart start = *file && (*file)->restored ? LogStart::found_anew : LogStart::resume;
-  Result<std::shared_ptr<SwarmMembership>> back =
-      SwarmMembership::open(membership_parts(), std::exchange(parts_.found, {}), unlock_key, start);
-  if (!back) return back.refusal();
-  if (Result<void> written = (*back)->founded(); !written)
-    spdlog::error("swarm: cannot write node file error={:?}", written.refusal().text);
-  settle(std::move(*back));
-  return {};
-}
-
-bool SwarmNode::is_locked() const {
-  const std::lock_guard lock{mutex_};
-  return locked_;
-}
-
-void SwarmNode::set_locked(bool locked) {
-  const std::lock_guard lock{mutex_};
-  locked_ = locked;
-}
-
-// First what says that the rest must be there: a crash in between leaves a folder that the next start removes.
-void SwarmNode::forget() {
-  if (Result<void> gone = PositionFile::remove(position_file_of(swarm_dir())); !gone)
-    spdlog::error("log: cannot remove position file error={:?}", gone.refusal().text);
-  std::error_code error;
-  std::filesystem::remove(swarm_dir() + "/node.json", error);
-  std::filesystem::remove_all(swarm_dir(), error);
-  if (error) spdlog::error("swarm: cannot remove folder folder={:?} error={:?}", swarm_dir(), error.message());
-  if (parts_.catalog != nullptr) parts_.catalog->alone();
-}
-
-Result<std::string> SwarmNode::init(const SwarmInit& typed, const Caller& caller) {
-  SwarmInit request = typed;
-  if (request.advertise_addr.empty()) request.advertise_addr = parts_.config.advertise_addr;
-  const std::lock_guard changing{changing_};
-  if (const auto here = membership()) {
-    if (!request.force_new_cluster) return Refusal{Errc::unavailable, kAlreadyPart};
-    if (Result<void> alone = found_anew(request); !alone) return alone.refusal();
-    return here->file().node_id;
-  }
-  if (is_locked()) return Refusal{Errc::unavailable, kAlreadyPart};
-  const auto rng = parts_.make_rng();
-  const NodeDescription description = describe_node(facts());
-  Result<Command> command = found_swarm({swarm_dir(), parts_.clock, *rng, description}, request);
-  if (!command) return command.refusal();
-  Result<std::shared_ptr<SwarmMembership>> begun = SwarmMembership::open(membership_parts(), {}, {}, LogStart::found);
-  if (!begun) {
-    forget();
-    return begun.refusal();
-  }
-  const Outcome outcome = (*begun)->gateway()->submit(std::move(*command), caller);
-  const Result<void> done =
-      outcome.code() == 0 ? (*begun)->founded() : Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
-  if (!done) {
-    (*begun)->stop();
-    forget();
-    return done.refusal();
-  }
-  const NodeFile file = (*begun)->file();
-  spdlog::info("swarm: created swarm={} node={}", file.cluster_id, file.node_id);
-  settle(std::move(*begun));
-  return file.node_id;
-}
-
-// The others are lost for good: this manager goes on alone with all services.
-Result<void> SwarmNode::found_anew(const SwarmInit& request) {
-  const auto here = membership();
-  if (!here->gateway()) return Refusal{Errc::unavailable, "--force-new-cluster needs a manager of that swarm"};
-  Result<NodeFile> file =
-      move_node(here->file(), {request.listen_addr, request.advertise_addr, request.data_path_addr});
-  if (!file) return file.refusal();
-  if (Result<void> confirmed = confirm_restore(*here, *file); !confirmed) return confirmed;
-  const std::string unlock_key = here->unlock_key();
-  const std::string path = swarm_dir() + "/node.json";
-  here->stop();
-  Result<void> begun = write_node_file(path, *file);
-  if (begun) begun = begin_again(unlock_key, LogStart::found_anew);
-  if (begun) {
-    if (Result<void> written = membership()->founded(); !written) return written;
-    if (!membership()->wait_addressed(kJoinTime))
-      spdlog::warn("swarm: this manager's address is not in the log yet address={}", file->addr);
-    return {};
-  }
-  // It may be that nobody can listen there: as before, then.
-  if (Result<void> written = write_node_file(path, here->file()); !written) return written;
-  if (Result<void> back = begin_again(unlock_key, LogStart::resume); !back) return back;
-  return begun;
-}
-
-Result<void> SwarmNode::begin_again(const std::string& unlock_key, LogStart start) {
-  parts_.executor.cancel_prepares();
-  Result<std::vector<FoundContainer>> found = parts_.executor.recover();
-  if (!found) return found.refusal();
-  Result<std::shared_ptr<SwarmMembership>> begun =
-      SwarmMembership::open(membership_parts(), std::move(*found), unlock_key, start);
-  if (!begun) return begun.refusal();
-  settle(std::move(*begun));
-  return {};
-}
-
-Result<void> SwarmNode::join(const SwarmJoin& typed, const Caller&) {
-  SwarmJoin request = typed;
-  if (request.advertise_addr.empty()) request.advertise_addr = parts_.config.advertise_addr;
-  const std::lock_guard changing{changing_};
-  if (membership() || is_locked()) return Refusal{Errc::unavailable, kAlreadyPart};
-  const auto rng = parts_.make_rng();
-  const NodeDescription description = describe_node(facts());
-  Result<NodeRole> role = join_swarm({swarm_dir(), parts_.clock, *rng, description}, request);
-  if (!role) {
-    forget();
-    return role.refusal();
-  }
-  Result<std::shared_ptr<SwarmMembership>> begun = SwarmMembership::open(membership_parts(), {}, {}, LogStart::resume);
-  if (!begun) {
-    forget();
-    return begun.refusal();
-  }
-  const NodeFile file = (*begun)->file();
-  spdlog::info("swarm: joined swarm={} node={} role={}", file.cluster_id, file.node_id,
-               *role == MANAGER ? "manager" : "worker");
-  settle(*begun);
-  if (!(*begun)->wait_attending(kJoinTime))
-    return Refusal{Errc::unavailable, kJoinsLater + why_managers_are_silent((*begun)->managers(), parts_.clock)};
-  // So that the next machine may join, or another fail, and this one counts.
-  if (*role == MANAGER && !(*begun)->wait_addressed(kJoinTime))
+  // A manager that votes lets the next machine join, or another one fail.
+  if (gateway() && !wait_addressed(kJoinTime))
     spdlog::info("swarm: this manager is still receiving the log and cannot vote yet");
   return {};
 }
 
-// ---- leaving -------------------------------------------------------------------------------------------------------
-
-// Containers of the swarm go, plain ones stay, and with them their network.
-void SwarmNode::remove_tasks() {
-  parts_.executor.cancel_prepares();
-  std::vector<ContainerRecord> containers = parts_.executor.directory().list();
-  std::erase_if(containers, [](const ContainerRecord& container) { return is_standalone(container); });
-  std::latch done{static_cast<std::ptrdiff_t>(containers.size())};
-  for (const ContainerRecord& container : containers)
-    parts_.executor.remove(TaskId{container.task_id}, [&done, id = container.id](const Result<ContainerInfo>& removed) {
-      if (!removed)
-        spdlog::warn("containers: cannot remove container container={:.12} error={:?}", id, removed.refusal().text);
-      done.count_down();
-    });
-  done.wait();
-  if (Result<void> cleared = clear_networks(); !cleared)
-    spdlog::warn("mesh: cannot remove networks error={:?}", cleared.refusal().text);
-}
-
-WantedNetwork SwarmNode::standing() const {
-  std::map<TaskId, WantedSandbox> all;
-  for (WantedSandbox& each : standing_sandboxes(parts_.executor.directory())) all[each.task] = std::move(each);
-  const std::lock_guard lock{attached_mutex_};
-  for (const auto& [task, sandbox] : attached_) all[task] = sandbox;
-  WantedNetwork wanted;
-  for (auto& [task, sandbox] : all) wanted.sandboxes.push_back(std::move(sandbox));
-  return wanted;
-}
-
-Result<void> SwarmNode::clear_networks() {
-  WantedNetwork wanted = standing();
-  wanted.state = std::make_shared<const NetworkState>();  // no swarm's any more
-  if (Result<NetworkSeen> seen = parts_.plane.apply(wanted); !seen) return seen.refusal();
-  return {};
-}
-
-Result<SandboxSeen> SwarmNode::attach(const WantedSandbox& sandbox) {
-  const std::lock_guard changing{changing_};
-  {
-    const std::lock_guard lock{attached_mutex_};
-    attached_[sandbox.task] = sandbox;
-  }
-  if (const auto here = membership()) return here->system().attach(sandbox);
-  const Result<NetworkSeen> seen = parts_.plane.apply(standing());
-  if (!seen) return seen.refusal();
-  for (const SandboxSeen& each : seen->sandboxes)
-    if (each.task == sandbox.task) return each;
-  std::string why = "cannot create the network sandbox";
-  for (const std::string& problem : seen->problems) why += "; " + problem;
-  return Refusal{Errc::fault, why};
-}
-
-// Outside a swarm nobody else would take it down, and a published port would still lead to it.
-void SwarmNode::detach(const TaskId& container) {
-  {
-    const std::lock_guard lock{attached_mutex_};
-    attached_.erase(container);
-  }
-  if (const auto here = membership()) return here->system().detach(container);
-  const std::lock_guard changing{changing_};
-  if (!membership()) apply_networks();
-}
-
-Result<std::vector<TaskNetwork>> SwarmNode::join_networks(const AttachedContainer& container) {
-  if (const auto here = membership()) return here->system().join_networks(container);
-  if (container.networks().empty()) return std::vector<TaskNetwork>{};  // it has left them all
-  return Refusal{Errc::not_found, "network " + container.networks(0).network_id() + " not found"};
-}
-
-void SwarmNode::leave_networks(const TaskId& container) {
-  if (const auto here = membership()) here->system().leave_networks(container);
-}
-
-Result<void> SwarmNode::may_leave(const SwarmMembership& stay) {
-  std::string text = "You are attempting to leave the swarm on a node that is participating as a manager. ";
-  std::size_t managers = 0;
-  std::size_t reachable = 0;
-  for (const ManagerSeen& manager : stay.gateway()->managers()) {
-    ++managers;
-    reachable += manager.reachable ? 1 : 0;
-  }
-  if (managers <= 1) {
-    text += "Removing the last manager erases all current state of the swarm. Use `--force` to ignore this message.";
-  } else {
-    if (reachable < 2 + managers / 2)
-      text += fmt::format(
-          "Removing this node leaves {} managers out of {}. Without a Raft quorum your swarm will be "
-          "inaccessible. ",
-          reachable - 1, managers);
-    text +=
-        "The only way to restore a swarm that has lost consensus is to reinitialize it with "
-        "`--force-new-cluster`. Use `--force` to suppress this message.";
-  }
-  return Refusal{Errc::unavailable, text};
-}
-
 Result<void> SwarmNode::leave(bool force, const Caller& caller) {
-  const std::lock_guard changing{changing_};
-  const auto here = membership();
-  if (!here && is_locked()) {
-    if (!force) return Refusal{Errc::unavailable, kLeavesLocked};
-    spdlog::info("swarm: leaving while locked asked_by={:?}", caller.principal);
-    set_locked(false);
-    remove_tasks();
-    forget();
-    return {};
-  }
-  if (!here) return Refusal{Errc::unavailable, "This node is not part of a swarm"};
-  if (!force && here->gateway())
-    if (Result<void> may = may_leave(*here); !may) return may;
-  spdlog::info("swarm: leaving swarm={} asked_by={:?}", here->file().cluster_id, caller.principal);
-  here->say_goodbye();
-  settle(nullptr);
-  here->stop();
-  remove_tasks();
-  forget();
-  return {};
+  return role_.ask({.kind = Asked::leave, .force = force, .asked_by = caller.principal}).outcome;
 }
-
-// ---- keys and backups ----------------------------------------------------------------------------------------------
 
 Result<void> SwarmNode::unlock(const std::string& key) {
-  const std::lock_guard changing{changing_};
-  if (!is_locked()) return Refusal{Errc::conflict, "swarm is not locked"};
-  if (!is_unlock_key(key)) return Refusal{Errc::invalid, "invalid key string"};
-  if (auto fits = KeyLock::open(swarm_dir(), key); !fits) {
-    if (fits.refusal().code != Errc::unauthenticated) return fits.refusal();
-    return Refusal{Errc::unauthenticated, "swarm could not be unlocked: invalid key provided"};
-  }
-  if (Result<void> back = resume(key); !back) return back;
-  set_locked(false);
-  return {};
+  RequestArguments arguments{.unlock_key = key};
+  return role_.ask({Asked::unlock}, &arguments).outcome;
+}
+
+Result<RestoreOutcome> SwarmNode::restore(const std::string& file, const std::string& advertise_addr,
+                                          RestoreKind kind) {
+  RequestArguments arguments{.addr = advertise_addr, .backup_file = file, .restore = {kind, {}}};
+  if (Result<void> restored = role_.ask({Asked::restore}, &arguments).outcome; !restored) return restored.refusal();
+  spdlog::info("swarm: restored from a backup, as the only manager file={:?} kind={}", file,
+               plan::name_of(mode_of(arguments.restore.kind)));
+  return std::move(arguments.restore);
+}
+
+Result<void> SwarmNode::reconnect(const std::string& addr) {
+  RequestArguments arguments{.addr = addr};
+  const plan::RoleAnswer answer = role_.ask({Asked::reconnect}, &arguments);
+  if (!answer.outcome || wait_attending(answer.node_id, kReconnectTime)) return answer.outcome;
+  const auto status = role_.status().get();
+  if (!status->member) return plan::not_in_a_swarm();
+  return Refusal{Errc::unavailable,
+                 "the manager has not accepted this node yet, which keeps trying: " + status->member->why_no_leader};
+}
+
+// The test here keeps the effects' pool without a thread while nothing changes.
+void SwarmNode::follow_address() {
+  const auto status = role_.status().get();
+  if (!status->member) return;
+  if (NodeFile file = status->member->file; status->role == plan::Role::halted || follow_interface(file))
+    role_.post({Asked::follow_address});
 }
 
 Result<void> SwarmNode::backup(const std::string& file) {
-  const auto here = membership();
-  if (!here) return Refusal{Errc::unavailable, is_locked() ? kLocked : "This node is not part of a swarm"};
-  return here->backup(file);
+  if (Result<void> may = plan::may_back_up(*role_.status().get()); !may) return may;
+  const std::shared_ptr<JournaledLog> log = effects_->running()->log;
+  return log ? write_backup(parts_.dir(), *log, file) : plan::nothing_to_back_up();
 }
 
-// ---- facts ---------------------------------------------------------------------------------------------------------
+// ---- waiting -------------------------------------------------------------------------------------------------------
 
-void SwarmNode::settings_are(const DaemonConfig& config) {
-  const std::lock_guard lock{facts_mutex_};
-  const std::string balancer = parts_.facts.labels.back();  // its own, behind those of the configuration
-  put_settings(config, parts_.facts);
-  parts_.facts.labels.push_back(balancer);
+// Until a leader has accepted this node. A manager must also have been added to Raft.
+bool SwarmNode::wait_attending(const std::string& node_id, std::chrono::seconds at_most) const {
+  const Deadline deadline = std::chrono::steady_clock::now() + at_most;
+  const auto is_member = [&](const plan::RoleStatus& now) { return now.member && now.member->file.node_id == node_id; };
+  const auto status = role_.status().wait_until(
+      [&](const plan::RoleStatus& now) { return now.ending || !is_member(now) || now.member->attending; }, deadline);
+  if (!status || !is_member(*status) || !status->member->attending) return false;
+  const std::shared_ptr<Gateway> manager = gateway();
+  return !manager || wait_for_log(
+                         *manager, [&manager] { return static_cast<bool>(manager->barrier()); }, deadline);
+}
+
+// Until the log says that this manager votes, and that others reach it at its current address.
+bool SwarmNode::wait_addressed(std::chrono::seconds at_most) const {
+  const std::shared_ptr<Gateway> manager = gateway();
+  const auto status = role_.status().get();
+  const auto is_addressed = [&] {
+    NodePtr node;
+    manager->read([&](const View& view) { node = view.node(status->file.node_id); });
+    return node && node->manager().addr() == status->file.manager_addr;
+  };
+  return manager && wait_for_log(*manager, is_addressed, std::chrono::steady_clock::now() + at_most);
+}
+
+// ---- reading -------------------------------------------------------------------------------------------------------
+
+std::shared_ptr<Gateway> SwarmNode::gateway() const {
+  if (!role_.status().get()->serves) return nullptr;
+  const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+  return agent ? agent->gateway() : nullptr;
+}
+
+std::shared_ptr<LogAudit> SwarmNode::audit() const {
+  return role_.status().get()->serves ? effects_->running()->heads : nullptr;
+}
+
+Result<void> SwarmNode::fetch_image(const std::string& reference) const {
+  const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+  if (!agent) return Refusal{Errc::not_found, "this node is not part of a swarm"};
+  return agent->shared_images()->fetch(role_.status().get()->file.managers, *agent->credentials(), reference);
 }
 
 HostFacts SwarmNode::facts() const {
-  std::unique_lock lock{facts_mutex_};
-  HostFacts now = parts_.facts;
-  lock.unlock();
-  look_at_host_again(parts_.config, now);
+  HostFacts now = parts_.facts();
   for (const std::string& message : parts_.executor.set_aside()) now.warnings.push_back("WARNING: " + message);
   return now;
 }
 
 LocalState SwarmNode::state() const {
   LocalState state;
-  const auto here = membership();
-  if (!here && is_locked()) state.kind = LocalState::Kind::locked;
-  if (!here) return state;
-  const NodeFile file = here->file();
-  const auto gateway = here->gateway();
-  state.kind = here->attending() ? LocalState::Kind::active : LocalState::Kind::pending;
-  state.manager = gateway != nullptr;
-  state.node_id = file.node_id;
-  state.node_addr = file.addr;
-  for (const wire::ManagerAddress& manager : file.managers)
-    state.remote_managers.push_back({manager.node_id(), manager.addr()});
-  if (state.remote_managers.empty()) state.remote_managers = {{file.node_id, file.manager_addr}};
-  state.warnings = here->warnings();
-  if (const std::string why = here->why_no_leader(); !why.empty() && !gateway)
-    state.error = fmt::format(kNoManagerFound, why);
-  if (here->removed()) {
-    state.kind = LocalState::Kind::error;
-    state.error = kRemoved;
-  }
-  if (!gateway) return state;
-  state.leader_id = gateway->leader_id();
-  if (Result<void> ready = gateway->barrier(); !ready)
+  const auto status = role_.status().get();
+  if (status->locked) state.kind = LocalState::Kind::locked;
+  if (!status->member) return state;
+  const plan::MemberStatus& member = *status->member;
+  const std::shared_ptr<Gateway> manager = gateway();
+  state.kind = member.attending ? LocalState::Kind::active : LocalState::Kind::pending;
+  if (member.removed) state.kind = LocalState::Kind::error;
+  state.manager = manager != nullptr;
+  state.node_id = member.file.node_id;
+  state.node_addr = member.file.addr;
+  for (const wire::ManagerAddress& known : member.file.managers)
+    state.remote_managers.push_back({known.node_id(), known.addr()});
+  if (state.remote_managers.empty()) state.remote_managers = {{member.file.node_id, member.file.manager_addr}};
+  state.warnings = plan::warnings_of(member);
+  state.error = plan::error_of(member, state.manager);
+  if (!manager) return state;
+  state.leader_id = manager->leader_id();
+  if (Result<void> ready = manager->barrier(); !ready)
     state.error = ready.refusal().text;
   else if (state.kind == LocalState::Kind::pending)
     state.kind = LocalState::Kind::active;  // its agent will be heard in a moment

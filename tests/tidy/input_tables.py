@@ -13,13 +13,21 @@ SCHEMA = "the nesting of the protobuf schema"
 JSON_DEPTH = "JsonLimits::depth"
 # What bounds the depth.
 RECURSION: Dict[str, Dict[str, str]] = {
+    "actors/plan/node/role_machine.cpp": {"perform_all": "it calls itself only with the result of an effect"},
+    "actors/plan/node/role_manager.cpp": {"open_log": "it calls itself only with the result of an effect"},
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
     "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
     "events/domain/payload_refs.cpp": {"learn collect": SCHEMA},
     "events/raft/candidate.cpp": {"stand count_vote": "one pre-vote, then one vote"},
     "events/store/lmdb/record_tree.cpp": {"range": "each call halves a range of 64-bit numbers"},
+    "runtime/access/access_log.cpp": {"send_report": "it calls itself only from a later job"},
     "runtime/api/json/record_json.cpp": {"single_to_json element_to_json message_to_json": SCHEMA},
     "runtime/api/json/unsupported.cpp": {"asks asks_for_nothing": JSON_DEPTH},
+    "runtime/identity/renewal.cpp": {"look look_later": "it calls itself only from a later job"},
+    "runtime/proof/log_heads.cpp": {"run": "it calls itself only from a later job"},
+    "runtime/swarm/agent_half.cpp": {"look_at_host_later": "it calls itself only from a later job"},
+    "runtime/swarm/restore_watch.cpp": {"ask_former_managers ask_original": "it calls itself only from a later job"},
+    "runtime/swarm/role_driver.cpp": {"input": "it calls itself only from a later job"},
     "runtime/proof/log_check.cpp": {"check_log": "calls itself once, with one record at a time"},
     "runtime/build/build_words.cpp": {"run take take_variable take_braced put": "kDepthMax"},
     "runtime/catalog/filter.cpp": {"either both single bracketed": "kDepthMax",

@@ -26,7 +26,6 @@ class ManagerKeysTest : public FilesTest {
     snapshot.set_index(index);
     snapshot.mutable_cluster()->set_id(kClusterId);
     if (locked) snapshot.mutable_cluster()->set_unlock_key_payload(key_.digest());
-    snapshot.mutable_removed_nodes()->add_nodes()->set_id("gone");
     return View::from_snapshot(snapshot);
   }
 
@@ -71,7 +70,6 @@ TEST_F(ManagerKeysTest, AStateThatTakesThePlaceOfRecordsTurnsTheLock) {
   EXPECT_FALSE(KeyLock::is_locked(dir_));
   keys_->restart(state(true));
   EXPECT_TRUE(KeyLock::is_locked(dir_));
-  EXPECT_TRUE(keys_->is_revoked("gone"));
   keys_->restart(state(false));
   EXPECT_FALSE(KeyLock::is_locked(dir_));
 }

@@ -1,9 +1,5 @@
-// How a node of a swarm renews its certificate (swarm_membership.h).
-#include <spdlog/spdlog.h>
+#include "runtime/swarm/certificate_source.h"
 
-#include <utility>
-
-#include "runtime/swarm/swarm_membership.h"
 #include "runtime/wire/enroll/swarm_enroller.h"
 
 namespace skein {
@@ -29,58 +25,47 @@ IssuedAt issued_at(const wire::Certificate& certificate) {
 
 }  // namespace
 
-void SwarmMembership::start_renewal() {
-  auto renewal = std::make_unique<Renewal>(
-      Renewal::Parts{*identity_, parts_.clock, parts_.make_rng(),
-                     [this](const std::string& csr_pem) { return ask_for_certificate(csr_pem); },
-                     [](const std::string& text) { spdlog::info("certificates: {}", text); }});
-  const std::lock_guard lock{mutex_};
-  renewal_ = std::move(renewal);
-  if (wishes_) renewal_->follow(*wishes_);
-}
-
 // A manager replaces its certificate with a worker's only after its manager actors have ended. If the swarm has
 // promoted it again in the meantime, it must stay a manager. With a worker's certificate, no manager would accept
 // its messages; with its old one, only managers that have read the promotion. So it asks for a new manager's
 // certificate.
-Result<wire::Certificate> SwarmMembership::ask_for_certificate(const std::string& csr_pem) {
+Result<wire::Certificate> CertificateSource::ask(const std::string& csr_pem) {
   Result<wire::Certificate> certificate = ask_managers(csr_pem);
-  const bool manages = credentials()->self.role == MANAGER;
+  const bool manages = parts_.identity.credentials()->self.role == MANAGER;
   if (!certificate || certificate->role() == MANAGER || !manages || retire(issued_at(*certificate))) return certificate;
   certificate = ask_managers(csr_pem);
   if (certificate && certificate->role() != MANAGER) return Refusal{Errc::unavailable, "demotion postponed"};
   return certificate;
 }
 
-bool SwarmMembership::retire(const IssuedAt& as_of) {
-  std::unique_lock lock{mutex_};
-  retires_ = as_of;
-  wake_.notify_all();
-  wake_.wait(lock, [this] { return ending_ || !retires_; });
-  return retired_;
+bool CertificateSource::retire(const IssuedAt& as_of) {
+  const plan::RoleRequest request{.kind = plan::RoleRequest::Kind::retire,
+                                  .certificate = {WORKER, as_of.term, as_of.index}};
+  return static_cast<bool>(parts_.role.ask(request).outcome);
 }
 
 // A manager has the root's key and can sign its own certificate, even if no other one answers. But a demoted manager's
 // log may end before that record, so one that cannot confirm that it is up to date asks others first.
-Result<wire::Certificate> SwarmMembership::ask_managers(const std::string& csr_pem) {
-  const std::shared_ptr<Gateway> manager = gateway();
+Result<wire::Certificate> CertificateSource::ask_managers(const std::string& csr_pem) {
+  const std::shared_ptr<Gateway> manager = parts_.gateway();
   if (!manager || !manager->barrier())
     if (Result<wire::Certificate> certificate = ask_elsewhere(csr_pem); certificate || !manager) return certificate;
   wire::RenewRequest request;
   request.set_csr_pem(csr_pem);
-  SwarmEnroller own{{[this] { return gateway(); }, parts_.clock}};
-  return own.renew(credentials()->self, request);
+  SwarmEnroller own{{parts_.gateway, parts_.clock}};
+  return own.renew(parts_.identity.credentials()->self, request);
 }
 
 // Asks one manager after the other, because one that is starting or stopping may not be able to answer. A manager of an
 // earlier release does not store IssuedAt in the certificate, which would then count as older than the current one.
-Result<wire::Certificate> SwarmMembership::ask_elsewhere(const std::string& csr_pem) {
+Result<wire::Certificate> CertificateSource::ask_elsewhere(const std::string& csr_pem) {
   Refusal why{Errc::unavailable, "no manager of the swarm is known"};
-  for (const wire::ManagerAddress& manager : managers()) {
-    const auto mine = credentials();
+  const auto status = parts_.role.status().get();
+  for (const wire::ManagerAddress& manager : status->file.managers) {
+    const auto mine = parts_.identity.credentials();
     const bool expired = mine->self.valid_until < parts_.clock.now() || mine->self.valid_from > parts_.clock.now();
-    Result<wire::Certificate> certificate =
-        expired ? readmit(enroll_, manager.addr(), *mine, csr_pem) : enroll_.renew(manager.addr(), *mine, csr_pem);
+    Result<wire::Certificate> certificate = expired ? readmit(parts_.client, manager.addr(), *mine, csr_pem)
+                                                    : parts_.client.renew(manager.addr(), *mine, csr_pem);
     if (certificate && (expired || !mine->self.issued.noted() || issued_at(*certificate).term != Term{}))
       return certificate;
     why = certificate ? Refusal{Errc::unavailable, "manager " + manager.node_id() + " needs a newer version of skein"}

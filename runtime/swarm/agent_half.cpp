@@ -1,0 +1,139 @@
+#include "runtime/swarm/agent_half.h"
+
+#include <spdlog/spdlog.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "runtime/containers/task_sandboxes.h"
+
+namespace skein {
+namespace {
+
+constexpr std::chrono::seconds kHostLook{20};  // Swarm's: memory, processors and the host's name may change
+
+std::vector<std::string> ignored_managers(const NodeFile& own) {
+  std::vector<std::string> ids;
+  if (!own.restore || own.restore->status.mode == plan::RestoreMode::replace) return ids;
+  for (const wire::ManagerAddress& manager : own.restore->former)
+    if (manager.node_id() != own.node_id) ids.push_back(manager.node_id());
+  return ids;
+}
+
+}  // namespace
+
+// A manager's own key may be encrypted under its data key (runtime/identity/key_lock.h).
+Result<std::shared_ptr<AgentHalf>> AgentHalf::open(const SwarmParts& parts, RoleDriver& role,
+                                                   std::shared_ptr<KeyLock> lock) {
+  if (!lock && std::filesystem::exists(parts.dir() + "/data.key")) {
+    Result<std::unique_ptr<KeyLock>> opened = KeyLock::open(parts.dir(), {});
+    if (!opened) return opened.refusal();
+    lock = std::move(*opened);
+  }
+  Result<std::unique_ptr<NodeIdentity>> identity =
+      NodeIdentity::open(parts.dir() + "/certificates", lock ? lock->pass_phrase() : std::string{});
+  if (!identity) return identity.refusal();
+  return std::shared_ptr<AgentHalf>{new AgentHalf(parts, role, std::move(lock), std::move(*identity))};
+}
+
+AgentHalf::AgentHalf(const SwarmParts& parts, RoleDriver& role, std::shared_ptr<KeyLock> lock,
+                     std::unique_ptr<NodeIdentity> identity)
+    : parts_{parts},
+      role_{role},
+      lock_{std::move(lock)},
+      identity_{std::move(identity)},
+      renewal_{{*identity_, parts.clock, parts.make_rng(),
+                [this](const std::string& csr_pem) { return certificates_.ask(csr_pem); },
+                [](const std::string& text) { spdlog::info("certificates: {}", text); }}} {}
+
+void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found) {
+  NodeParts node;
+  node.node_id = file.node_id;
+  node.addr = file.data_path_addr;  // managers are found by file.manager_addr
+  node.executor = &parts_.executor;
+  node.actors = &parts_.actors;
+  node.logs = &logs_;
+  node.catalog = parts_.catalog;
+  node.access = parts_.access;
+  node.clock = &parts_.clock;
+  node.make_rng = parts_.make_rng;
+  node.description = description();
+  node.found_sandboxes = task_sandboxes(parts_.executor.directory());
+  node.found = std::move(found);
+  node.sessions = &sessions_;
+  node.managers = file.managers;
+  node.ignored_managers = ignored_managers(file);
+  node.on_news = [this](const wire::SwarmNews& news) {
+    role_.input([&news](plan::RoleMachine& machine) { machine.hear(news); });
+    renewal_.follow(news);
+  };
+  node.give_up = parts_.give_up;
+  system_ = NodeSystem::start(std::move(node));
+}
+
+void AgentHalf::start_watches(const NodeFile& file) {
+  identity_->on_change([this](const std::shared_ptr<const Credentials>& now) {
+    describer_.post([this] { show_description(); });
+    role_.input([&now](plan::RoleMachine& machine) { machine.set_certificate(certified(now->self)); });
+  });
+  renewal_.start();
+  disk_watch_ = std::make_unique<DiskWatch>(parts_.settings.data_root, [this](const std::string& trouble) {
+    describer_.call([&] {
+      disk_trouble_ = trouble;
+      show_description();
+    });
+  });
+  restore_watch_ = std::make_unique<RestoreWatch>(file, *identity_, enroll_, role_);
+  look_at_host_later();
+}
+
+void AgentHalf::stop_watches() {
+  disk_watch_.reset();
+  enroll_.stop();
+  shared_images_->stop();
+  restore_watch_.reset();
+  describer_.close();
+}
+
+// The renewal may wait for the actors.
+void AgentHalf::stop() {
+  system_->stop();
+  renewal_.stop();
+}
+
+NodeDescription AgentHalf::description() const {
+  NodeDescription now = parts_.describe(parts_.facts(), parts_.executor.volumes().names_of_mounts());
+  const std::shared_ptr<const Credentials> mine = credentials();
+  *now.mutable_tls() = tls_info_of(mine->cert_pem, mine->roots_pem);
+  return now;
+}
+
+void AgentHalf::show_description() {
+  NodeDescription now = description();
+  now.set_disk_trouble(disk_trouble_);
+  system_->show(std::move(now));
+}
+
+void AgentHalf::look_at_host_later() {
+  describer_.post_after(kHostLook, [this] {
+    look_at_host_later();
+    role_.input(&plan::RoleMachine::check_log);
+    show_description();
+  });
+}
+
+Result<KeyLock*> AgentHalf::key_lock() {
+  if (lock_) return lock_.get();
+  Result<std::unique_ptr<KeyLock>> lock = KeyLock::open(parts_.dir(), {});
+  if (!lock) return lock.refusal();
+  lock_ = std::move(*lock);
+  return lock_.get();
+}
+
+void AgentHalf::remove_data_key() {
+  if (Result<void> ended = lock_->end(*identity_); !ended)
+    spdlog::error("keys: cannot remove data key error={:?}", ended.refusal().text);
+  lock_.reset();
+}
+
+}  // namespace skein

@@ -1,0 +1,75 @@
+// AgentHalf: what runs on every member of a swarm: its identity, its session, the actors for its tasks, and the
+// watches of its certificate, disk and machine. It decides nothing about the role: it passes what it learns to the
+// role machine, whose effects start and stop it.
+//
+// State on disk: certificates/, and data.key on a manager. Threads: the effects' thread, except where noted.
+// Errors: a damaged file is Errc::fault and named.
+#pragma once
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/node_system.h"
+#include "runtime/containers/logs/node_log_orders.h"
+#include "runtime/identity/key_lock.h"
+#include "runtime/identity/renewal.h"
+#include "runtime/swarm/certificate_source.h"
+#include "runtime/swarm/disk_watch.h"
+#include "runtime/swarm/restore_watch.h"
+#include "runtime/swarm/shared_images.h"
+#include "runtime/swarm/swarm_parts.h"
+#include "runtime/wire/grpc_session_wire.h"
+
+namespace skein {
+
+class AgentHalf {
+ public:
+  // Reads the node's keys. `lock`: the data key, if it is open already. `parts` and `role` outlive the result.
+  static Result<std::shared_ptr<AgentHalf>> open(const SwarmParts& parts, RoleDriver& role,
+                                                 std::shared_ptr<KeyLock> lock);
+  // `found`: the tasks that exist on this machine. Everything below REQUIRES this call.
+  void start(const NodeFile& file, std::vector<FoundContainer> found);
+  void start_watches(const NodeFile& file);
+  // Call both, in this order, and stop the manager half in between. Containers keep running.
+  void stop_watches();
+  void stop();
+
+  // Any thread.
+  std::shared_ptr<Gateway> gateway() const { return system_->gateway(); }  // null unless a manager
+  std::shared_ptr<const Credentials> credentials() const { return identity_->credentials(); }
+  const std::shared_ptr<SharedImages>& shared_images() const { return shared_images_; }
+
+  NodeSystem& system() { return *system_; }
+  NodeIdentity& identity() { return *identity_; }
+  void renew_certificate() { renewal_.renew_now(); }
+  Result<KeyLock*> key_lock();                                             // creates the data key of a new manager
+  const std::shared_ptr<KeyLock>& open_key_lock() const { return lock_; }  // null: there is no data key
+  void remove_data_key();
+
+ private:
+  AgentHalf(const SwarmParts& parts, RoleDriver& role, std::shared_ptr<KeyLock> lock,
+            std::unique_ptr<NodeIdentity> identity);
+  NodeDescription description() const;
+  void show_description();
+  void look_at_host_later();
+
+  const SwarmParts& parts_;
+  RoleDriver& role_;
+  std::shared_ptr<KeyLock> lock_;  // while a manager
+  const std::unique_ptr<NodeIdentity> identity_;
+  GrpcSessionWire sessions_{[this] { return credentials(); }};
+  std::unique_ptr<NodeSystem> system_;
+  const std::shared_ptr<SharedImages> shared_images_ =
+      std::make_shared<SharedImages>(parts_.images, [this] { return gateway(); });
+  NodeLogOrders logs_{parts_.executor.directory(), parts_.images};
+  EnrollClient enroll_;
+  CertificateSource certificates_{{*identity_, enroll_, role_, parts_.clock, [this] { return gateway(); }}};
+  Renewal renewal_;
+  std::string disk_trouble_;  // used by jobs of describer_ only
+  // Not the effects' thread, which hangs if the disk does. One job at a time, so the newest description is shown last.
+  WorkPool describer_{1};
+  std::unique_ptr<DiskWatch> disk_watch_;
+  std::unique_ptr<RestoreWatch> restore_watch_;
+};
+
+}  // namespace skein

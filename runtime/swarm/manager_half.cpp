@@ -1,0 +1,176 @@
+#include "runtime/swarm/manager_half.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/manager/restored_manager.h"
+#include "events/raft/membership.h"
+#include "events/store/position_file.h"
+#include "runtime/swarm/swarm_log.h"
+#include "runtime/wire/enroll/swarm_enroller.h"
+
+namespace skein {
+namespace {
+
+constexpr std::chrono::seconds kLogReleaseTime{5};
+
+// The log may know managers that node.json of the backup does not list yet.
+void add_former_managers(const EventLog& log, const NodeFile& own, std::vector<wire::ManagerAddress>& former) {
+  for (const RaftPeer& peer : managers_in(log)) {
+    const auto is_it = [&](const wire::ManagerAddress& known) { return known.node_id() == peer.id(); };
+    if (peer.id() == own.node_id || std::ranges::any_of(former, is_it)) continue;
+    former.emplace_back().set_node_id(peer.id());
+    former.back().set_addr(peer.addr());
+  }
+}
+
+bool gives_way(const NodeFile& file) { return file.restore && file.restore->status.gives_way(); }
+
+}  // namespace
+
+// The next manager half opens the same files, which only one log can have open.
+ManagerHalf::~ManagerHalf() {
+  if (!log_) return;
+  if (heads_) heads_->stop();
+  server_.reset();
+  log_->close();
+  peers_.reset();
+  keys_.reset();
+  heads_.reset();
+  segments_.reset();
+  log_.reset();
+  log_released_.wait_for(kLogReleaseTime);
+}
+
+Result<plan::LogFacts> ManagerHalf::open_log(const NodeFile& file, const plan::Certified& certificate) {
+  const Result<KeyLock*> lock = agent_.key_lock();
+  if (!lock) return lock.refusal();
+  lock_ = *lock;
+  node_id_ = file.node_id;
+  LmdbLog::Options options;
+  options.directory = parts_.dir() + "/log";
+  options.data_key = lock_->data_key();
+  options.position_file = position_file_of(parts_.dir());
+  options.owner = file.cluster_id + "/" + file.node_id;
+  Result<std::unique_ptr<JournaledLog>> log = JournaledLog::open(options);
+  if (!log) return log.refusal();
+  const auto released = std::make_shared<std::promise<void>>();
+  log_released_ = released->get_future();
+  log_.reset(log->release(), [released](const JournaledLog* last) {
+    delete last;
+    released->set_value();
+  });
+  const plan::LogFacts facts = inspect(certificate);
+  if (facts.left_behind) return facts;
+  if (Result<void> begun = begin_after(*log_, {certificate.term, certificate.index}); !begun) return begun.refusal();
+  return facts;
+}
+
+plan::LogFacts ManagerHalf::inspect(const plan::Certified& certificate) const {
+  const IssuedAt issued{certificate.term, certificate.index};
+  return {.left_behind = is_left_behind(*log_, issued),
+          .replaced = is_replaced(*log_),
+          .has_member = raft::is_member_since(log_->hard_state().membership, issued.index, node_id_),
+          .predates_demotion = revocations_->predates_demotion(node_id_, issued)};
+}
+
+// Without them questions about the past take longer, and nothing else is different.
+std::shared_ptr<SegmentStore> ManagerHalf::open_segments() const {
+  Result<std::unique_ptr<SegmentStore>> segments = SegmentStore::open(parts_.dir() + "/history", lock_->data_key());
+  Result<void> fit = segments ? (*segments)->keep_what_fits(*log_) : segments.refusal();
+  if (fit) return std::move(*segments);
+  spdlog::warn("history: cannot store past states, queries about the past take longer error={:?}", fit.refusal().text);
+  return nullptr;
+}
+
+// The signing key is derived from the data key, which is a manager's own and lasts as long as its log. So a witness
+// that has accepted a head of a restored copy would refuse those of the real manager.
+std::shared_ptr<LogHeads> ManagerHalf::open_heads(const NodeFile& file) const {
+  HeadSettings settings = parts_.settings.heads;
+  if (gives_way(file) || (file.restore && file.restore->status.mode == plan::RestoreMode::drill)) settings.urls.clear();
+  return std::make_shared<LogHeads>(LogHeads::Parts{log_, segments_, parts_.dir(), lock_->data_key(), file.cluster_id,
+                                                    file.node_id, [&agent = agent_] { return agent.gateway(); },
+                                                    [&agent = agent_] { return agent.credentials(); }, parts_.clock,
+                                                    std::move(settings)});
+}
+
+std::shared_ptr<ManagerEndpoint> ManagerHalf::endpoint_for_others() const {
+  const auto is_unconfirmed = [&role = role_] { return gives_way(role.status().get()->file); };
+  if (!is_unconfirmed()) return agent_.system().endpoint();
+  return unconfirmed_endpoint(agent_.system().endpoint(), is_unconfirmed);
+}
+
+Result<void> ManagerHalf::listen(const NodeFile& file) {
+  const auto credentials = [&agent = agent_] { return agent.credentials(); };
+  const auto gateway = [&agent = agent_] { return agent.gateway(); };
+  segments_ = open_segments();
+  heads_ = open_heads(file);
+  keys_ = std::make_unique<ManagerKeys>(ManagerKeys::Parts{*log_, *lock_, agent_.identity()});
+  peers_ = std::make_unique<GrpcPeerWire>(credentials, file.manager_addr);
+  peers_->introduce(file.managers);
+  CallerFilter filter;
+  if (file.restore)
+    filter = [&role = role_](const PeerIdentity& caller) {
+      Result<void> may;
+      role.input([&](plan::RoleMachine& machine) { may = machine.admit_caller(certified(caller)); });
+      return may;
+    };
+  Result<std::unique_ptr<WireServer>> server = WireServer::start(
+      {file.listen_addr, credentials, [this] { return endpoint_for_others(); },
+       std::make_shared<SwarmEnroller>(SwarmEnroller::Parts{gateway, parts_.clock}), revocations_, parts_.clock,
+       kWireVersions,
+       [peers = peers_.get()](const std::string& id, const std::string& addr) { peers->heard_at(id, addr); },
+       agent_.shared_images(), heads_, parts_.on_refused, filter});
+  if (!server) return server.refusal();
+  server_ = std::move(*server);
+  return {};
+}
+
+Result<std::optional<RestoreNote>> ManagerHalf::prepare_restored(const NodeFile& file) {
+  RestoreNote note = *file.restore;
+  if (note.status.mode == plan::RestoreMode::replace) {
+    if (Result<void> prepared = prepare_replacement(*log_, note.former, parts_.clock.now()); !prepared)
+      return prepared.refusal();
+    return std::optional<RestoreNote>{};
+  }
+  add_former_managers(*log_, file, note.former);
+  const Result<Term> since = continue_apart(*log_, file.node_id, file.manager_addr, parts_.clock.now());
+  if (!since) return since.refusal();
+  note.status.since = *since;
+  return std::optional{std::move(note)};
+}
+
+Result<void> ManagerHalf::start(const NodeFile& file, plan::LogStart start) {
+  ManagerParts manager;
+  manager.log = log_;
+  manager.segments = segments_;
+  manager.peers = peers_.get();
+  manager.addr = file.manager_addr;
+  manager.restart_grace = parts_.settings.restart_grace;
+  manager.founding = start == plan::LogStart::found;
+  manager.force_new_cluster = start == plan::LogStart::found_anew;
+  manager.on_state = [keys = keys_.get(), revocations = revocations_](const View& view) {
+    keys->restart(view);
+    revocations->restart(view);
+  };
+  manager.on_change = [keys = keys_.get(), revocations = revocations_](const Change& change) {
+    keys->follow(change);
+    revocations->follow(change);
+  };
+  if (Result<void> started = agent_.system().start_manager(std::move(manager)); !started) return started;
+  agent_.gateway()->read([this](const View& view) { keys_->begin(view); });
+  heads_->begin();
+  return {};
+}
+
+// The other managers must still reach this one while it hands over.
+void ManagerHalf::stop() {
+  agent_.system().hand_over();
+  if (server_) server_->stop();
+  if (heads_) heads_->stop();
+  agent_.system().stop_manager();
+}
+
+}  // namespace skein

@@ -1,0 +1,64 @@
+// ManagerHalf: what a manager has beside its agent half: the log, its signed heads, the server for other nodes and the
+// connections to the other managers. Each function is one effect of the role machine (actors/plan/node/role_effect.h).
+//
+// State on disk: log/, history/ and the signed heads. Threads: the effects' thread.
+#pragma once
+#include <future>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "events/store/journaled_log.h"
+#include "runtime/proof/log_heads.h"
+#include "runtime/swarm/agent_half.h"
+#include "runtime/swarm/manager_keys.h"
+#include "runtime/wire/grpc_peer_wire.h"
+#include "runtime/wire/revocations.h"
+#include "runtime/wire/wire_server.h"
+
+namespace skein {
+
+class ManagerHalf {
+ public:
+  // The references outlive it.
+  ManagerHalf(const SwarmParts& parts, RoleDriver& role, AgentHalf& agent)
+      : parts_{parts}, role_{role}, agent_{agent} {}
+  // Closes the log, and waits some seconds at most for calls that still read it. REQUIRES stop() after start().
+  ~ManagerHalf();
+  ManagerHalf(const ManagerHalf&) = delete;
+  ManagerHalf& operator=(const ManagerHalf&) = delete;
+
+  // In the order of use.
+  Result<plan::LogFacts> open_log(const NodeFile& file, const plan::Certified& certificate);
+  Result<void> listen(const NodeFile& file);
+  Result<std::optional<RestoreNote>> prepare_restored(const NodeFile& file);  // REQUIRES file.restore
+  Result<void> start(const NodeFile& file, plan::LogStart start);
+  void introduce(const std::vector<wire::ManagerAddress>& managers) { peers_->introduce(managers); }
+  plan::LogFacts inspect(const plan::Certified& certificate) const;
+  void stop();
+
+  const std::shared_ptr<JournaledLog>& log() const { return log_; }
+  const std::shared_ptr<LogHeads>& heads() const { return heads_; }
+
+ private:
+  std::shared_ptr<SegmentStore> open_segments() const;
+  std::shared_ptr<LogHeads> open_heads(const NodeFile& file) const;
+  std::shared_ptr<ManagerEndpoint> endpoint_for_others() const;
+
+  const SwarmParts& parts_;
+  RoleDriver& role_;
+  AgentHalf& agent_;
+  std::string node_id_;
+  KeyLock* lock_ = nullptr;         // the agent half's
+  std::future<void> log_released_;  // ready when the last owner of log_ has destroyed it
+  // In the order in which they open.
+  std::shared_ptr<JournaledLog> log_;
+  std::shared_ptr<SegmentStore> segments_;
+  std::shared_ptr<LogHeads> heads_;
+  std::unique_ptr<ManagerKeys> keys_;
+  const std::shared_ptr<Revocations> revocations_ = std::make_shared<Revocations>();
+  std::unique_ptr<GrpcPeerWire> peers_;
+  std::unique_ptr<WireServer> server_;
+};
+
+}  // namespace skein
