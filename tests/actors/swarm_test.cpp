@@ -321,7 +321,8 @@ TEST(SwarmTest, RolesChangeTheMembershipAndTheLeaderHandsOver) {
   swarm.update(first, role(WORKER));
   swarm.pass_until("it votes no more", [&] { return swarm.voters().size() == 2; });
   ASSERT_NE(swarm.leader()->id(), first) << "handed over";
-  swarm.pass_until("its manager half ends", [&] { return !host.manages(); });
+  swarm.pass_until("it has a worker's certificate", [&] { return host.role == WORKER; });
+  EXPECT_FALSE(host.manages());
   EXPECT_EQ(host.log->last(), LogIndex{}) << "a worker keeps no log";
   swarm.leader()->read([&](const View& view) {
     EXPECT_EQ(view.node(first)->role(), WORKER);

@@ -5,9 +5,6 @@
 
 #include "actors/agent/session_actor.h"
 #include "actors/manager/local_endpoint.h"
-#include "actors/plan/node/swarm_news.h"
-#include "events/raft/membership.h"
-#include "events/raft/succession.h"
 #include "events/store/memory_log.h"
 
 namespace skein::test {
@@ -40,15 +37,22 @@ std::unique_ptr<Rng> TestHost::make_rng() {
   return std::make_unique<SeededRng>((parts_.seed * 1000 + lives_) * 7919 + ++drawn_);
 }
 
-void TestHost::hear(const wire::SwarmNews& news) {
-  if (news.has_role()) wished = news.role();
-  plan::learn_managers(managers, news);
-}
-
 void TestHost::start(Start how) {
   CHECK(!up(), parts_.id + " runs already");
   ++lives_;
   actors = std::make_unique<ActorFixture>(parts_.any_order ? std::optional{parts_.seed * 1000 + lives_} : std::nullopt);
+  role_ = std::make_unique<TestRole>(*this, parts_.seed * 1000 + lives_, parts_.find_manager);
+  role_->start(how == Start::joins    ? plan::LogStart::resume
+               : how == Start::founds ? plan::LogStart::found
+                                      : plan::LogStart::found_anew);
+  actors->run();
+}
+
+void TestHost::follow_role(std::chrono::milliseconds now) {
+  if (up() && !stopped_) role_->pass(now);
+}
+
+void TestHost::start_agent() {
   const auto no_payloads = [](const std::string&) -> Result<Payload> {
     return Refusal{Errc::not_found, "payloads exist only on managers"};
   };
@@ -65,15 +69,13 @@ void TestHost::start(Start how) {
                    hello(false),
                    &parts_.net.sessions(parts_.id),
                    managers,
-                   [this](const wire::SwarmNews& news) { hear(news); },
+                   [this](const wire::SwarmNews& news) { role_->hear(news); },
                    AgentSession{agent},
                    NetworkFollower{mesh},
                    world};
   args.ignored_managers = ignored_managers;
   session_ = actors->root(spawn_session(actors->system(), std::move(args)));
   *true_to = [session = session_](std::uint64_t index) { caf::anon_send(session, MeshIsTrue{index}); };
-  if (role == MANAGER) begin_managing(how);
-  actors->run();
 }
 
 wire::AgentHello TestHost::hello(bool managing) const {
@@ -84,15 +86,15 @@ wire::AgentHello TestHost::hello(bool managing) const {
   return hello;
 }
 
-void TestHost::begin_managing(Start how) {
+void TestHost::start_manager(plan::LogStart how) {
   CHECK(up() && !manages(), parts_.id + " cannot become a manager");
   ManagerArgs args;
   args.node_id = parts_.id;
   args.parts.log = log;
   args.parts.peers = &parts_.net.peers(parts_.id);
   args.parts.addr = addr();
-  args.parts.founding = how == Start::founds;
-  args.parts.force_new_cluster = how == Start::goes_on_alone;
+  args.parts.founding = how == plan::LogStart::found;
+  args.parts.force_new_cluster = how == plan::LogStart::found_anew;
   args.parts.records_for_snapshot = records_for_snapshot;
   args.parts.log_level = log_level;
   args.parts.on_state = on_state;
@@ -112,7 +114,7 @@ void TestHost::begin_managing(Start how) {
   parts_.net.open(parts_.id, guard_endpoint ? guard_endpoint(endpoint) : endpoint);
 }
 
-bool TestHost::end_managing(LogIndex as_of) {
+void TestHost::stop_manager() {
   parts_.net.close(parts_.id);
   caf::anon_send(session_, HelloChanged{hello(false)});
   caf::anon_send(session_, EndpointChanged{nullptr});
@@ -120,17 +122,9 @@ bool TestHost::end_managing(LogIndex as_of) {
   actors->run();
   manager_.reset();
   disk = nullptr;
-  if (!given_up.empty()) return false;  // the process is about to end
-  const Term later = replaced_in();
-  if (later == Term{} && raft::is_member_since(log->hard_state().membership, as_of, id())) {
-    begin_managing(Start::joins);
-    return false;
-  }
-  log = empty_log(later);
-  return true;
 }
 
-Term TestHost::replaced_in() const { return raft::Succession::parse(log->hard_state().membership).replaced_in(); }
+void TestHost::replace_log(Term term) { log = empty_log(term); }
 
 // What is in the mailboxes may still run: a process, too, dies in the middle of something.
 void TestHost::kill() {
@@ -142,6 +136,7 @@ void TestHost::kill() {
   manager_.reset();
   session_ = SessionActor{};
   actors.reset();
+  role_.reset();
   disk = nullptr;
   wished.reset();
   stopped_ = false;

@@ -2,8 +2,7 @@
 // as data. A process that can be killed, stopped and started again; log, containers and kernel outlive it, and so do
 // its certificate, as far as that says its role, and the managers it has heard of.
 //
-// As in the daemon (runtime/swarm/swarm_membership.cpp), the manager half comes and goes while the rest goes on;
-// RoleFollower says when.
+// As in the daemon, a RoleMachine starts and ends the manager half while the rest goes on (test_role.h).
 #pragma once
 #include <chrono>
 #include <functional>
@@ -17,6 +16,7 @@
 #include "actors/manager/manager_actors.h"
 #include "events/store/faulty_log.h"
 #include "tests/actors/test_disk.h"
+#include "tests/actors/test_role.h"
 #include "tests/support/actor_fixture.h"
 #include "tests/support/fake_executor.h"
 #include "tests/support/fake_net.h"
@@ -32,6 +32,7 @@ class TestHost {
     const Clock& clock;
     std::uint64_t seed = 0;
     bool any_order = false;  // actors run in an order drawn from the seed
+    TestRole::FindManager find_manager;
   };
   explicit TestHost(Parts parts);
   ~TestHost() { kill(); }
@@ -42,12 +43,14 @@ class TestHost {
   bool up() const { return actors != nullptr; }
   std::uint64_t life() const { return lives_; }  // of its process; differs in each
 
-  void begin_managing(Start how);  // with the log it has. REQUIRES up(), !manages()
-  // And loses its log; false: it was taken in again after `as_of`, and goes on. REQUIRES manages()
-  bool end_managing(LogIndex as_of);
   bool manages() const { return manager_ != nullptr; }
-  // A forced new cluster has taken the place of its own: it ends managing, and begins with another log.
-  bool is_replaced() const { return replaced_in() != Term{}; }
+  void follow_role(std::chrono::milliseconds now);  // carries out the effects that are due
+
+  // For TestRole.
+  void start_agent();
+  void start_manager(plan::LogStart how);  // with the log it has
+  void stop_manager();
+  void replace_log(Term term);  // by an empty one that knows this term
 
   const std::string& id() const { return parts_.id; }
   std::string addr() const { return parts_.id + ":2377"; }
@@ -70,6 +73,7 @@ class TestHost {
   FakePlane plane;
   std::vector<Refusal> given_up;
   NodeRole role = MANAGER;                     // by its certificate
+  Term certified_term;  // likewise
   std::optional<NodeRole> wished;              // by the leader; nothing: none has said so in this life
   std::vector<wire::ManagerAddress> managers;  // where to look for the leader
   // As ManagerParts has them; from the next start on.
@@ -90,9 +94,7 @@ class TestHost {
   };
 
   std::unique_ptr<Rng> make_rng();
-  Term replaced_in() const;
   wire::AgentHello hello(bool managing) const;
-  void hear(const wire::SwarmNews& news);
 
   Parts parts_;
   HostClock clock_{parts_.clock};
@@ -103,6 +105,7 @@ class TestHost {
   std::uint64_t speed_ = 100;
   std::uint64_t owed_us_ = 0;  // time that passed and that its timers have not seen
   std::unique_ptr<ManagerActors> manager_;
+  std::unique_ptr<TestRole> role_;  // while it runs
 };
 
 NodeDescription description_of(const std::string& hostname);

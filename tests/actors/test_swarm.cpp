@@ -67,16 +67,14 @@ TestHost& TestSwarm::add() {
   const std::uint64_t seed = plan_.seed * 100 + machines_;
   std::string id = "node" + std::to_string(++machines_);
   id.resize(25, 'x');  // as long as ids are
+  const auto find = [this](const TestHost& asks, Rng& rng) { return find_manager(asks, rng); };
   TestHost& host =
-      *hosts_.emplace_back(std::make_unique<TestHost>(TestHost::Parts{id, net, clock_, seed, plan_.any_order}));
+      *hosts_.emplace_back(std::make_unique<TestHost>(TestHost::Parts{id, net, clock_, seed, plan_.any_order, find}));
   host.records_for_snapshot = plan_.records_for_snapshot;
-  roles_[id] = std::make_unique<RoleFollower>(
-      host, seed, [this](const TestHost& asks, Rng& rng) { return find_manager(asks, rng); });
   return host;
 }
 
 void TestSwarm::lose(TestHost& host) {
-  roles_.erase(host.id());
   std::erase_if(hosts_, [&](const auto& each) { return each.get() == &host; });
 }
 
@@ -108,6 +106,7 @@ void TestSwarm::let_in(TestHost& host, TestHost& by) {
     const wire::SwarmNews news = plan::news_of_managers(view.nodes(), {});
     host.managers.assign(news.managers().begin(), news.managers().end());
     host.role = certified_role(view, *view.node(host.id()));
+    host.certified_term = view.term();
   });
   host.start(TestHost::Start::joins);
 }
@@ -145,7 +144,7 @@ void TestSwarm::pass(milliseconds time) {
     net.deliver(now_);
     for (const auto& host : hosts_)
       if (host->up()) host->pass(kSlice);
-    for (const auto& [id, role] : roles_) role->pass(now_);
+    for (const auto& host : hosts_) host->follow_role(now_);
   }
 }
 

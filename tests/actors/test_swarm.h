@@ -4,13 +4,11 @@
 #pragma once
 #include <chrono>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "tests/actors/role_follower.h"
 #include "tests/actors/test_host.h"
 
 namespace skein::test {
@@ -74,7 +72,6 @@ class TestSwarm {
   milliseconds now_{0};
   SwarmClock clock_{now_};
   std::vector<std::unique_ptr<TestHost>> hosts_;
-  std::map<std::string, std::unique_ptr<RoleFollower>> roles_;  // of those, by node
   std::uint64_t machines_ = 0;                                  // that there ever were
   std::uint64_t commands_ = 0;
 };
