@@ -51,8 +51,8 @@ void delete_image(const Removal& removal, std::string id, References& references
     removed.deleted.push_back(id);
     const bool has_others = std::any_of(references.parents.begin(), references.parents.end(),
                                         [&](const auto& entry) { return entry.second == parent; });
-    const bool in_use = removal.in_use && !removal.in_use(parent).empty();
-    id = parent.empty() || has_others || in_use || !all_names(references, parent).empty() ? "" : parent;
+    const bool is_needed = parent.empty() || has_others || !all_names(references, parent).empty();
+    id = is_needed || (removal.in_use && !removal.in_use(parent).empty()) ? "" : parent;
   }
 }
 

@@ -54,13 +54,12 @@ TEST_F(ImageNamesTest, TagsMoveAndSurviveARestart) {
             "refusing to create an ambiguous tag using digest algorithm as name");
 }
 
-TEST_F(ImageNamesTest, AnImageStaysWhileAContainerIsBeingCreatedFromIt) {
+TEST_F(ImageNamesTest, ARemovalAsksOnlyAboutImagesThatItWouldDelete) {
   const std::string id = load_image("x:1", "1");
-  auto held = store->hold(id, "c0ffee");
-  EXPECT_THAT(refusal_text(store->remove("x:1", false, nobody_uses)), testing::HasSubstr("container c0ffee is using"));
-  EXPECT_FALSE(store->remove(id, true, nobody_uses));
-  held.reset();
-  EXPECT_TRUE(store->remove(id, false, nobody_uses));
+  EXPECT_TRUE(store->remove("x:1", false, [&](const std::string& asked) {
+    EXPECT_EQ(asked, id);
+    return std::string{};
+  }));
 }
 
 TEST_F(ImageNamesTest, RemovingTheLastNameRemovesImageAndUnsharedLayers) {
