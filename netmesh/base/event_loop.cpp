@@ -46,18 +46,25 @@ void EventLoop::watch(int socket, std::uint32_t events, Handler handler) {
 }
 
 void EventLoop::forget(int socket) {
-  if (handlers_.erase(socket) == 0) return;
+  const auto removed = handlers_.extract(socket);
+  if (removed.empty()) return;
+  // Closing is not enough: a child process that is starting has a copy of the descriptor, which keeps it in the set.
   ::epoll_ctl(epoll_, EPOLL_CTL_DEL, socket, nullptr);
   ::close(socket);
 }
 
-void EventLoop::after(std::chrono::milliseconds pause, Work work) {
-  timers_.emplace(Clock::now() + pause, std::move(work));
+EventLoop::Timer EventLoop::after(std::chrono::milliseconds pause, Work work) {
+  const Timer timer{Clock::now() + pause, ++timers_made_};
+  timers_.emplace(timer, std::move(work));
+  return timer;
 }
+
+// The work is destroyed after the map has changed, because its destructor may use the loop.
+void EventLoop::cancel(const Timer& timer) { const auto removed = timers_.extract(timer); }
 
 int EventLoop::pause_ms() const {
   if (timers_.empty()) return -1;
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(timers_.begin()->first - Clock::now()).count();
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(timers_.begin()->first.first - Clock::now()).count();
   return static_cast<int>(std::clamp<std::int64_t>(left, 0, 60'000));
 }
 
@@ -67,11 +74,13 @@ void EventLoop::do_posted() {
     const std::lock_guard lock{mutex_};
     posted.swap(posted_);
   }
-  for (const Work& work : posted) work();
+  for (Work& work : posted) std::exchange(work, nullptr)();  // each is destroyed before the next one runs
 }
 
+// A timer that is set meanwhile waits for the next round, so that the sockets get their turn.
 void EventLoop::do_due() {
-  while (!timers_.empty() && timers_.begin()->first <= Clock::now()) {
+  const Timer last{Clock::now(), timers_made_};
+  while (!timers_.empty() && timers_.begin()->first <= last) {
     const Work work = std::move(timers_.begin()->second);
     timers_.erase(timers_.begin());
     work();

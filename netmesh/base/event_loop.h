@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace skein::mesh {
@@ -19,6 +20,7 @@ class EventLoop {
  public:
   using Work = std::function<void()>;
   using Handler = std::function<void(std::uint32_t events)>;  // EPOLLIN ...
+  using Timer = std::pair<std::chrono::steady_clock::time_point, std::uint64_t>;
 
   EventLoop();
   ~EventLoop();  // what was posted before is still done
@@ -28,7 +30,10 @@ class EventLoop {
   void post(Work work);
   void watch(int socket, std::uint32_t events, Handler handler);  // replaces what the socket was watched for
   void forget(int socket);                                        // and closes it
-  void after(std::chrono::milliseconds pause, Work work);
+  Timer after(std::chrono::milliseconds pause, Work work);
+  void cancel(const Timer& timer);  // does nothing if the timer has run
+  // Whether the caller runs on the loop's thread. Any thread may ask.
+  bool is_current() const { return std::this_thread::get_id() == thread_.get_id(); }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -40,7 +45,8 @@ class EventLoop {
   int epoll_ = -1;
   int wake_ = -1;
   std::map<int, std::shared_ptr<Handler>> handlers_;
-  std::multimap<Clock::time_point, Work> timers_;
+  std::map<Timer, Work> timers_;
+  std::uint64_t timers_made_ = 0;
   std::mutex mutex_;
   std::vector<Work> posted_;
   bool stopping_ = false;

@@ -21,6 +21,9 @@
 #ifdef __SANITIZE_THREAD__
 extern "C" decltype(clone) __clone;
 #define clone __clone
+// The child has descriptors of its own, but the sanitizer would take its dup2 for a change of the parent's.
+extern "C" decltype(dup2) __dup2;
+#define dup2 __dup2
 #endif
 
 namespace skein {
@@ -149,6 +152,11 @@ Result<int> run(const ProcessSpec& command) {
   auto pid = spawn(command);
   if (!pid) return pid.refusal();
   return wait_for(*pid);
+}
+
+bool thread_has_children() {
+  siginfo_t info = {};
+  return ::waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT | __WNOTHREAD) == 0 || errno != ECHILD;
 }
 
 std::uint64_t start_time_of(pid_t pid) {

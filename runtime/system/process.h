@@ -4,9 +4,10 @@
 // Invariants: a child gets /dev/null as stdin and never a pipe as stdout or stderr, because a container's first process
 // inherits them through crun and whoever waits for the end of such a pipe waits for ever.
 // The exception is a caller that brings its own descriptors and watches the child instead (live exec).
-// It dies with the thread that started it (a daemon that is killed leaves no half-started program behind; what must
-// live on, as conmon does, forks away), has its own session, default signals, and of our descriptors only `sync_fd`, as
-// number 3. Threads: any at once. Errors: Errc::fault naming the program.
+// A child dies with the thread that started it, so a daemon that is killed leaves no half-started program behind. What
+// must live on, as conmon does, forks away. A thread of a WorkPool stays as long as it has children, until the pool
+// closes. A child has its own session, default signals, and of our descriptors only `sync_fd`, as number 3.
+// Threads: any at once. Errors: Errc::fault naming the program.
 #pragma once
 #include <sys/types.h>
 
@@ -36,6 +37,8 @@ Result<pid_t> spawn(const ProcessSpec& command);
 // Waits for the end: the exit code, or 128 + n for signal n.
 int wait_for(pid_t pid);
 Result<int> run(const ProcessSpec& command);
+// Whether the calling thread has started a program that nobody has waited for yet.
+bool thread_has_children();
 
 // Which process a pid is: its start time in clock ticks since boot, 0 if there is no such process (or a zombie).
 // Together they name a process for as long as the machine runs, because pids are used again.

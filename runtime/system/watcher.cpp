@@ -1,122 +1,119 @@
 #include "runtime/system/watcher.h"
 
+#include <fcntl.h>
+#include <signal.h>
 #include <sys/epoll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
+#include <atomic>
+#include <future>
+#include <map>
+#include <set>
+#include <utility>
 
 #include "events/base/check.h"
+#include "netmesh/base/event_loop.h"
 
 namespace skein {
 namespace {
 
-constexpr std::size_t kEventsMax = 64;
+constexpr std::int64_t kNoDescriptorPauseMs = 100;
+constexpr std::int64_t kDelayMaxMs = std::int64_t{100} * 365 * 24 * 3600 * 1000;  // the clock's range is 292 years
 
-void add_to(int epoll, int fd) {
-  struct epoll_event event = {};
-  event.events = EPOLLIN;
-  event.data.fd = fd;
-  CHECK(::epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event) == 0);
+// The new thread inherits the signal mask. Signals for the process must reach the thread that waits for them.
+mesh::EventLoop* start_process_loop() {
+  sigset_t blocked, before;
+  sigfillset(&blocked);
+  for (const int fault : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS}) sigdelset(&blocked, fault);
+  ::pthread_sigmask(SIG_SETMASK, &blocked, &before);
+  auto* loop = new mesh::EventLoop;
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return loop;
 }
 
 }  // namespace
 
-Watcher::Watcher() : epoll_{::epoll_create1(EPOLL_CLOEXEC)}, event_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
-  CHECK(epoll_ && event_, "out of file descriptors for the container watcher");
-  add_to(epoll_.get(), event_.get());
-  thread_ = std::thread{[this] { serve(); }};
+// Never destroyed, because static objects and threads that are still running at exit may hold watchers.
+mesh::EventLoop& process_loop() {
+  static const pid_t owner = ::getpid();
+  static mesh::EventLoop* const loop = start_process_loop();
+  CHECK(::getpid() == owner, "a forked child cannot use the event loop of its parent");
+  return *loop;
+}
+
+// The loop owns all of it but `closed`.
+struct Watcher::State {
+  mesh::EventLoop& loop = process_loop();
+  std::atomic<bool> closed{false};
+  std::set<int> descriptors;
+  std::map<std::uint64_t, mesh::EventLoop::Timer> timers;
+  std::uint64_t timers_made = 0;
+};
+
+Watcher::Watcher() : state_{std::make_shared<State>()} {}
+
+void Watcher::post(Callback work) {
+  if (state_->closed) return;
+  state_->loop.post([state = state_, work = std::move(work)] {
+    if (!state->closed) work();
+  });
+}
+
+void Watcher::call(const Callback& work) {
+  mesh::EventLoop& loop = process_loop();
+  if (loop.is_current()) return work();
+  const auto task = std::make_shared<std::packaged_task<void()>>([&work] { work(); });
+  std::future<void> done = task->get_future();
+  loop.post([task] { (*task)(); });
+  done.get();
 }
 
 void Watcher::watch(UniqueFd process, Callback ended) {
-  if (!process) return after(0, std::move(ended));
-  const int fd = process.get();
-  {
-    const std::lock_guard lock{mutex_};
-    watched_[fd] = {std::move(process), std::move(ended)};
-  }
-  add_to(epoll_.get(), fd);
+  if (!process) return post(std::move(ended));
+  watch_once(std::move(process), EPOLLIN, std::move(ended));
+}
+
+void Watcher::when_readable(int fd, Callback ready) { when_ready(fd, EPOLLIN, std::move(ready)); }
+void Watcher::when_writable(int fd, Callback ready) { when_ready(fd, EPOLLOUT, std::move(ready)); }
+
+void Watcher::when_ready(int fd, std::uint32_t events, Callback ready) {
+  UniqueFd copy{::fcntl(fd, F_DUPFD_CLOEXEC, 0)};
+  if (!copy) return after(kNoDescriptorPauseMs, std::move(ready));
+  watch_once(std::move(copy), events, std::move(ready));
+}
+
+// Posted even on the loop: a descriptor that is added in the middle of a round could get the event of an earlier one
+// with the same number.
+void Watcher::watch_once(UniqueFd fd, std::uint32_t events, Callback ready) {
+  post([state = state_, owned = std::make_shared<UniqueFd>(std::move(fd)), events, ready = std::move(ready)]() mutable {
+    const int number = owned->release();
+    state->descriptors.insert(number);
+    state->loop.watch(number, events, [state, number, ready = std::move(ready)](std::uint32_t) {
+      state->descriptors.erase(number);
+      state->loop.forget(number);
+      if (!state->closed) ready();
+    });
+  });
 }
 
 void Watcher::after(std::int64_t delay_ms, Callback due) {
-  {
-    const std::lock_guard lock{mutex_};
-    timers_.emplace(std::chrono::steady_clock::now() + std::chrono::milliseconds{delay_ms}, std::move(due));
-  }
-  wake();
+  const std::chrono::milliseconds delay{std::clamp<std::int64_t>(delay_ms, 0, kDelayMaxMs)};
+  post([state = state_, delay, due = std::move(due)]() mutable {
+    const std::uint64_t id = ++state->timers_made;
+    state->timers[id] = state->loop.after(delay, [state, id, due = std::move(due)] {
+      state->timers.erase(id);
+      if (!state->closed) due();
+    });
+  });
 }
 
 void Watcher::close() {
-  {
-    const std::lock_guard lock{mutex_};
-    if (closing_) return;
-    closing_ = true;
-  }
-  wake();
-  thread_.join();
-}
-
-void Watcher::wake() {
-  const std::uint64_t one = 1;
-  (void)!::write(event_.get(), &one, sizeof one);  // full means: it is awake already
-}
-
-bool Watcher::closing() {
-  const std::lock_guard lock{mutex_};
-  return closing_;
-}
-
-void Watcher::serve() {
-  std::array<struct epoll_event, kEventsMax> events;
-  while (!closing()) {
-    const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), wait_ms());
-    for (int n = 0; n < count; ++n) {
-      const int fd = events[static_cast<std::size_t>(n)].data.fd;
-      std::uint64_t ignored = 0;
-      if (fd == event_.get())
-        (void)!::read(fd, &ignored, sizeof ignored);
-      else
-        process_ended(fd);
-    }
-    run_timers();
-  }
-}
-
-int Watcher::wait_ms() {
-  const std::lock_guard lock{mutex_};
-  if (timers_.empty()) return -1;
-  const auto left = timers_.begin()->first - std::chrono::steady_clock::now();
-  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(left).count();
-  return static_cast<int>(std::clamp<std::int64_t>(ms, 0, 60'000));
-}
-
-void Watcher::process_ended(int fd) {
-  Watched entry;
-  {
-    const std::lock_guard lock{mutex_};
-    auto node = watched_.extract(fd);
-    if (node.empty()) return;
-    entry = std::move(node.mapped());
-  }
-  // Closing is not enough: a child process that is just starting has a copy of the descriptor. The set would go on
-  // reporting this number, which the next watched process may get.
-  CHECK(::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, fd, nullptr) == 0);
-  entry.fd.reset();
-  entry.ended();
-}
-
-void Watcher::run_timers() {
-  for (;;) {
-    Callback due;
-    {
-      const std::lock_guard lock{mutex_};
-      if (closing_ || timers_.empty() || timers_.begin()->first > std::chrono::steady_clock::now()) return;
-      due = std::move(timers_.begin()->second);
-      timers_.erase(timers_.begin());
-    }
-    due();
-  }
+  state_->closed = true;
+  call([state = state_] {
+    for (const int number : std::exchange(state->descriptors, {})) state->loop.forget(number);
+    for (const auto& [id, timer] : std::exchange(state->timers, {})) state->loop.cancel(timer);
+  });
 }
 
 }  // namespace skein
