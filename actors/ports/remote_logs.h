@@ -20,6 +20,9 @@ class LogInflow {
   virtual ~LogInflow() = default;
   // The next lines; nullptr when `wait` passed without any. Nothing follows one with `end`.
   virtual std::shared_ptr<const wire::LogLines> next(std::chrono::milliseconds wait) = 0;
+  // For a thread that reads several inflows. `arrived` is called on any thread whenever lines arrive after this call,
+  // also for a moment after the inflow is destroyed. It must not block.
+  virtual void on_arrival(std::function<void()> arrived) = 0;
 };
 
 // On the node that has them. No call blocks; `put` is called from any thread. Unknown orders are ignored.

@@ -1,7 +1,5 @@
 #include "runtime/control/task_logs.h"
 
-#include <mutex>
-
 #include "runtime/api/streams/swarm_logs.h"
 
 namespace skein {
@@ -30,32 +28,24 @@ LogQuery query_of(const control::LogsRequest& request) {
   return query;
 }
 
-// Gathers lines; a batch goes when it is full, or at once when following.
-class LineBatcher final : public LogTaker {
+// Gathers lines; a batch is sent when it is full, or by flush().
+class LineBatcher final : public LogClient {
  public:
-  LineBatcher(const LogSink& sink, bool at_once) : sink_{sink}, at_once_{at_once} {}
+  explicit LineBatcher(const LogSink& sink) : sink_{sink} {}
 
   bool take(const std::string& task_id, const LogLine& line) override {
-    const std::lock_guard lock{mutex_};
     control::LogLine& out = *batch_.add_lines();
     out.set_task_id(task_id);
     out.set_error_stream(line.error_stream);
     out.set_at_ns(line.at.ns);
     out.set_text(line.text);
     bytes_ += line.text.size();
-    if (at_once_ || batch_.lines_size() >= kLinesMax || bytes_ >= kLineBatchBytes) send();
+    if (batch_.lines_size() >= kLinesMax || bytes_ >= kLineBatchBytes) send();
     return !left_;
   }
-  void trouble(const std::string& why) override {
-    const std::lock_guard lock{mutex_};
-    *batch_.add_warnings() = why;
-  }
-  bool gone() override {
-    const std::lock_guard lock{mutex_};
-    return left_ = left_ || sink_.gone();
-  }
-  void flush() {
-    const std::lock_guard lock{mutex_};
+  void trouble(const std::string& why) override { *batch_.add_warnings() = why; }
+  bool gone() override { return left_ = left_ || sink_.gone(); }
+  void flush() override {
     if (!batch_.lines().empty() || !batch_.warnings().empty()) send();
   }
 
@@ -67,8 +57,6 @@ class LineBatcher final : public LogTaker {
   }
 
   const LogSink& sink_;
-  const bool at_once_;
-  std::mutex mutex_;  // guards what follows
   control::LogBatch batch_;
   std::size_t bytes_ = 0;
   bool left_ = false;
@@ -81,7 +69,7 @@ Result<void> stream_task_logs(Gateway& gateway, const ContainerDirectory& contai
   Result<LogScope> scope = Refusal{Errc::fault, "cannot read the state"};
   gateway.read([&](const View& view) { scope = scope_in(view, request); });
   if (!scope) return scope.refusal();
-  LineBatcher batcher{sink, request.follow()};
+  LineBatcher batcher{sink};
   read_swarm_logs(gateway, containers, *scope, query_of(request), batcher);
   batcher.flush();
   return {};

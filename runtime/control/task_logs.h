@@ -1,6 +1,6 @@
 // TaskLogs: what the containers of a service or of one task have written, on all nodes, in batches of control.proto.
 //
-// Order and following: runtime/api/streams/swarm_logs.h. `send` is called by one thread at a time. Errors: not_found,
+// Order and following: runtime/api/streams/swarm_logs.h. Errors: not_found,
 // Docker's text. Threads: blocks the caller's.
 #pragma once
 #include <functional>

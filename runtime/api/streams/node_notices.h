@@ -2,16 +2,15 @@
 //
 // It keeps the newest kKept notices since the daemon started, in order, and lets readers wait for the next one. It is
 // not a log: changes of the cluster come from the cluster's log (event_narrator.h), however old they are. Threads: any
-// at once; tell() does not block.
+// at once; notify() does not block.
 #pragma once
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <vector>
 
 #include "runtime/api/streams/event_narrator.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -19,11 +18,11 @@ class NodeNotices {
  public:
   static constexpr std::size_t kKept = 1000;
 
-  void tell(Notice notice);
+  void notify(Notice notice);
 
   // A reader's position: the number of notices before it.
   struct Place {
-    std::uint64_t told = 0;
+    std::uint64_t count = 0;
   };
   Place end() const;
   // The kept notices from `place` on, and moves `place` after them; empty if none came within `wait`.
@@ -34,11 +33,11 @@ class NodeNotices {
   void begin_at(std::int64_t at_ns);
 
  private:
-  mutable std::mutex mutex_;  // guards the rest
-  mutable std::condition_variable grown_;
-  std::deque<Notice> kept_;
-  std::uint64_t told_ = 0;
-  std::int64_t complete_since_ns_ = 0;
+  mutable Mutex mutex_;
+  mutable CondVar grown_;
+  std::deque<Notice> kept_ GUARDED_BY(mutex_);
+  std::uint64_t count_ GUARDED_BY(mutex_) = 0;  // of all notices so far
+  std::int64_t complete_since_ns_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace skein

@@ -1,7 +1,6 @@
 #include "runtime/api/streams/service_logs.h"
 
 #include <map>
-#include <mutex>
 
 #include "runtime/api/json/service_json.h"
 #include "runtime/containers/logs/log_message.h"
@@ -9,29 +8,21 @@
 namespace skein {
 namespace {
 
-// Turns lines, from several threads when following, into whole frames of one stream.
-class FrameWriter final : public LogTaker {
+// Turns lines into whole frames of one stream.
+class FrameWriter final : public LogClient {
  public:
   FrameWriter(Gateway& gateway, const ContainerDirectory& containers, const LogQuestion& question, bool tty,
               OutStream& out)
       : gateway_{gateway}, containers_{containers}, question_{question}, tty_{tty}, out_{out} {}
 
   bool take(const std::string& task_id, const LogLine& line) override {
-    const std::lock_guard lock{mutex_};
     const LineDress dress{question_.timestamps, tty_, question_.details ? details_of(task_id) : std::string{}};
     return write(log_frame(line, dress));
   }
-  void trouble(const std::string& why) override {
-    const std::lock_guard lock{mutex_};
-    troubles_ += (troubles_.empty() ? "" : ", ") + why;
-  }
-  bool gone() override {
-    const std::lock_guard lock{mutex_};
-    return gone_ = gone_ || out_.gone();
-  }
+  void trouble(const std::string& why) override { troubles_ += (troubles_.empty() ? "" : ", ") + why; }
+  bool gone() override { return gone_ = gone_ || out_.gone(); }
 
-  void tell_what_is_missing() {
-    const std::lock_guard lock{mutex_};
+  void report_troubles() {
     if (troubles_.empty() || tty_) return;
     write(error_frame(
         "rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be retrieved for the "
@@ -82,7 +73,6 @@ class FrameWriter final : public LogTaker {
   const ContainerDirectory& containers_;
   const LogQuestion& question_;
   const bool tty_;
-  std::mutex mutex_;  // guards what follows
   OutStream& out_;
   bool gone_ = false;
   std::string troubles_;
@@ -98,7 +88,7 @@ Result<void> stream_logs(const ApiContext& context, const LogScope& scope, bool 
   if (!out.open()) return {};
   FrameWriter writer{**gateway, context.containers, question, tty, out};
   read_swarm_logs(**gateway, context.containers, scope, question.query, writer);
-  writer.tell_what_is_missing();
+  writer.report_troubles();
   return {};
 }
 

@@ -1,18 +1,14 @@
 // LogCopier: copies the spools of running containers (log_spool.h) whenever conmon has written to them.
 //
-// Threads: any may call. One thread of its own serves all containers in turn, from the first follow() on: it waits for
-// the disk, which must not delay the start or stop of a container. A copy that fails is tried again.
+// One job at a time serves all containers in turn. It waits for the disk, which must not delay the start or stop of a
+// container. A copy that fails is tried again. Threads: any may call; no call blocks.
 #pragma once
 #include <map>
-#include <memory>
-#include <mutex>
-#include <set>
 #include <string>
-#include <thread>
-#include <vector>
 
-#include "events/base/unique_fd.h"
+#include "runtime/containers/logs/folder_jobs.h"
 #include "runtime/containers/logs/log_spool.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -29,23 +25,16 @@ class LogCopier {
  private:
   struct Followed {
     SpooledLog log;
-    int watch = -1;        // of inotify; -1: the kernel has none left, and the spool is polled
-    bool failing = false;  // only the thread uses it
+    bool has_turn = false;  // copy() is posted
+    bool failing = false;
   };
-  using FollowedPtr = std::shared_ptr<Followed>;
+  void schedule(const std::string& dir);
+  WorkPool::Job turn_of(const std::string& dir);
+  void copy(const std::string& dir);
 
-  void run();
-  bool take_due(std::vector<FollowedPtr>& due);  // false: it is time to end
-  void read_events();                            // REQUIRES the mutex
-  static int copy(Followed& followed);           // returns milliseconds until its next turn; -1: when it is written to
-
-  UniqueFd inotify_, wake_;
-  std::mutex mutex_;                             // guards the rest
-  std::map<std::string, FollowedPtr> followed_;  // by folder
-  std::map<int, std::string> dirs_;              // by watch
-  std::set<std::string> due_;                    // folders
-  bool ending_ = false;
-  std::thread thread_;
+  WorkPool owner_{1};                         // of the rest
+  std::map<std::string, Followed> followed_;  // by folder
+  FolderJobs folders_{owner_, kSpoolName, [this](const std::string& dir) { schedule(dir); }};
 };
 
 }  // namespace skein

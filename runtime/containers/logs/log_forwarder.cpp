@@ -3,212 +3,206 @@
 #include <spdlog/spdlog.h>
 
 #include <chrono>
-#include <condition_variable>
-#include <filesystem>
-#include <fstream>
+#include <utility>
 
-#include "events/base/files.h"
 #include "runtime/attempts/caught.h"
-#include "runtime/containers/logs/line_position.h"
-#include "runtime/containers/logs/log_message.h"
-#include "runtime/containers/logs/log_reader.h"
-#include "runtime/containers/logs/log_wire.h"
 #include "runtime/containers/stored_containers.h"
 
 namespace skein {
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
-constexpr std::chrono::seconds kPatience{5};
-constexpr std::chrono::seconds kNoteEvery{1};
-
-// How far the log has been sent.
-struct Position : LinePosition {
-  bool done = false;  // the container has ended and all has been sent
-};
-
-Position read_position(const std::string& path) {
-  Position position;
-  std::ifstream{path} >> position.at >> position.lines >> position.done;
-  return position;
-}
-
-void write_position(const std::string& path, const Position& position) {
-  // If it cannot be written, some lines are sent twice after a restart.
-  (void)replace_file(path, fmt::format("{} {} {:d}\n", position.at, position.lines, position.done), Flush::none);
-}
-
-std::string position_path(const Container& container) { return container.dir + "/log-sent"; }
+constexpr std::chrono::seconds kForwardPatience{5};
+constexpr std::chrono::seconds kSavePositionEvery{1};
+constexpr std::size_t kConnectorsMax = 256;
+constexpr std::size_t kConnectsToOneCollector = 4;  // at once
 
 }  // namespace
 
 struct LogForwarders::Forwarder {
-  std::thread thread;
-  std::mutex mutex;
-  std::condition_variable changed;
-  bool stopping = false, finished = false;
+  std::string task_id, container_id;
+  std::string lane;  // of collectors_
+  std::chrono::milliseconds retry_delay{0};
+  Gate running;  // any thread; closed by stop()
 
-  bool stopped() {
-    const std::lock_guard lock{mutex};
-    return stopping;
-  }
-  // False: it is time to stop.
-  bool pause(std::chrono::milliseconds time) {
-    std::unique_lock lock{mutex};
-    return !changed.wait_for(lock, time, [&] { return stopping; });
-  }
-  void finish() {
-    const std::lock_guard lock{mutex};
-    finished = true;
-    changed.notify_all();
-  }
-  void stop(std::chrono::seconds patience) {
-    {
-      std::unique_lock lock{mutex};
-      changed.wait_for(lock, patience, [&] { return finished; });
-      stopping = true;
-      changed.notify_all();
-    }
-    thread.join();
-  }
+  // While `is_lent`, a job of connectors_ owns these two, and the owner does not use them.
+  std::unique_ptr<LogSender> sender;
+  // Covers the lines that the next daemon would send again. It ends at the end of the log, at a failed delivery, or
+  // when the position is saved, so that a forwarder that only waits is not blamed for an end of the daemon.
+  std::shared_ptr<void> attempt;
+
+  bool is_lent = false, is_watched = false, has_turn = false, is_paused = false;
+  bool save_posted = false, timeout_posted = false;
+  std::unique_ptr<Watcher> socket_watcher;  // it keeps the socket open while it waits
+  bool awaits_room = false;
 };
-
-namespace {
-
-// Sends line after line; keeps the position.
-class Sending {
- public:
-  Sending(const LogDestination& destination, const Container& container, const std::string& host,
-          std::function<bool(std::chrono::milliseconds)> pause)
-      : messages_{destination, container.record, host},
-        wire_{destination},
-        retry_delay_{destination.retry_delay_ms},
-        pause_{std::move(pause)},
-        path_{position_path(container)},
-        position_{read_position(path_)},
-        skip_{position_} {}
-
-  const Position& position() const { return position_; }
-  bool take(const LogLine& line) {
-    if (skip_.skips(line)) return true;
-    std::string_view text = line.text;
-    if (text.ends_with('\n')) text.remove_suffix(1);
-    do {
-      const auto piece = text.substr(0, LogMessages::kTextMax);
-      text.remove_prefix(piece.size());
-      if (!deliver(line, piece)) return false;
-    } while (!text.empty());
-    position_.pass(line);
-    if (SteadyClock::now() - noted_ > kNoteEvery) note(false);
-    return true;
-  }
-  void note(bool done) {
-    position_.done = done;
-    write_position(path_, position_);
-    noted_ = SteadyClock::now();
-  }
-
- private:
-  bool deliver(const LogLine& line, std::string_view text) {
-    for (const auto& message : messages_.of(line, text)) {
-      while (true) {
-        const auto sent = wire_.send(message);
-        if (sent) break;
-        if (!troubled_) spdlog::warn("containers: cannot deliver log lines, retrying error={:?}", sent.refusal().text);
-        troubled_ = true;
-        if (!pause_(retry_delay_)) return false;
-      }
-      troubled_ = false;
-    }
-    return true;
-  }
-
-  const LogMessages messages_;
-  LogWire wire_;
-  const std::chrono::milliseconds retry_delay_;
-  const std::function<bool(std::chrono::milliseconds)> pause_;
-  const std::string path_;
-  Position position_;
-  LineSkip skip_;
-  SteadyClock::time_point noted_;
-  bool troubled_ = false;
-};
-
-}  // namespace
 
 LogForwarders::LogForwarders(const ContainerTable& table, std::string host, Attempts& attempts)
-    : table_{table}, host_{std::move(host)}, attempts_{attempts} {}
+    : table_{table},
+      host_{std::move(host)},
+      attempts_{attempts},
+      connectors_{kConnectorsMax},
+      folders_{owner_, {}, [this](const std::string& task_id) {
+                 const ForwarderPtr& forwarder = by_task_.at(task_id);
+                 if (!forwarder->awaits_room) schedule(forwarder);
+               }} {}
+
 LogForwarders::~LogForwarders() { close(); }
 
 void LogForwarders::begin(const Container& container) {
-  if (!container.log.forwarded() || read_position(position_path(container)).done) return;
-  const std::lock_guard lock{mutex_};
-  auto& forwarder = by_task_[container.record.task_id];
-  if (forwarder) return;
-  forwarder = std::make_unique<Forwarder>();
-  forwarder->thread = std::thread{[this, container, &mine = *forwarder] {
-    const Result<void> ran = caught([&]() -> Result<void> {
-      run(container, mine);
-      return {};
-    });
-    if (!ran)
-      spdlog::error("containers: log lines are not delivered container={} error={:?}", container.record.id,
-                    ran.refusal().text);
-    mine.finish();
-  }};
-}
-
-// The attempt covers the lines that a next daemon would send again. It ends at the end of the log, at a failed
-// delivery, or when the position has been noted, so that a forwarder that only waits is not blamed for an end of the
-// daemon.
-void LogForwarders::run(const Container& container, Forwarder& forwarder) const {
-  const std::string& id = container.record.id;
-  auto attempt = attempts_.begin(container_subject(id), kForwardStep, start_subject(*container.record.task, id));
-  const SteadyClock::time_point attempt_until = SteadyClock::now() + kNoteEvery;
-  int passes = 0;  // over the log's file
-  const auto destination = log_destination(container.record.task->spec().log_driver());
-  if (!destination) return;  // it was fine when the container was made
-  Sending sending{*destination, container, host_, [&](auto time) {
-                    attempt.reset();
-                    return forwarder.pause(time);
-                  }};
-  const auto& task = container.record.task_id;
-  const LogSource source{container.record.log_path, [&] {
-                           if (attempt && ++passes > 1) attempt.reset();
-                           const auto now = table_.get(task);
-                           return now && now->phase != Phase::ended;
-                         }};
-  LogQuery query;
-  query.follow = true;
-  query.since.ns = sending.position().at;
-  const auto take = [&](const LogLine& line) {
-    if (attempt && SteadyClock::now() > attempt_until) attempt.reset();
-    return sending.take(line);
-  };
-  (void)read_log(source, query, take, [&] { return forwarder.stopped(); });
-  sending.note(!forwarder.stopped());
+  if (!container.log.forwarded()) return;
+  has_begun_ = true;
+  if (const Gate::Pass pass = gate_.enter()) owner_.post([this, container] { open(container); });
 }
 
 void LogForwarders::end(const std::string& task_id) {
-  std::unique_ptr<Forwarder> forwarder;
-  {
-    const std::lock_guard lock{mutex_};
+  const Gate::Pass pass = gate_.enter();
+  if (!pass || !has_begun_) return;
+  const ForwarderPtr forwarder = owner_.call([&]() -> ForwarderPtr {
     const auto found = by_task_.find(task_id);
-    if (found == by_task_.end()) return;
-    forwarder = std::move(found->second);
-    by_task_.erase(found);
-  }
-  forwarder->stop(kPatience);
+    if (found == by_task_.end()) return nullptr;
+    schedule(found->second);
+    return found->second;
+  });
+  if (!forwarder) return;
+  (void)forwarder->running.wait_for(kForwardPatience);
+  owner_.call([&] { stop(forwarder); });
 }
 
 void LogForwarders::close() {
-  std::map<std::string, std::unique_ptr<Forwarder>> all;
-  {
-    const std::lock_guard lock{mutex_};
-    all.swap(by_task_);
+  gate_.close();
+  owner_.post([this] {
+    folders_.stop();
+    while (!by_task_.empty()) stop(ForwarderPtr{by_task_.begin()->second});
+  });
+  owner_.close();
+  collectors_.wait_until_idle();
+  connectors_.close();
+}
+
+void LogForwarders::open(const Container& container) {
+  const std::string& task_id = container.record.task_id;
+  if (by_task_.contains(task_id) || LogSender::has_sent_all(container)) return;
+  const auto destination = log_destination(container.record.task->spec().log_driver());
+  if (!destination) return;  // it was valid when the container was created
+  const auto forwarder = by_task_[task_id] = std::make_shared<Forwarder>();
+  forwarder->task_id = task_id;
+  forwarder->container_id = container.record.id;
+  forwarder->lane = fmt::format("{}:{} {}", destination->host, destination->port,
+                                std::hash<std::string>{}(task_id) % kConnectsToOneCollector);
+  forwarder->retry_delay = std::chrono::milliseconds{destination->retry_delay_ms};
+  // Attempts::begin() waits while other interrupted work runs.
+  run_blocking(forwarder, [this, forwarder, container, destination = *destination] {
+    const std::string& id = container.record.id;
+    forwarder->attempt =
+        attempts_.begin(container_subject(id), kForwardStep, start_subject(*container.record.task, id));
+    LogSource source{container.record.log_path, [this, task = forwarder->task_id] { return table_.running(task); }};
+    forwarder->sender = std::make_unique<LogSender>(destination, container, host_, std::move(source));
+    return Need::nothing;
+  });
+}
+
+void LogForwarders::run_blocking(const ForwarderPtr& forwarder, std::function<Need()> work) {
+  forwarder->is_lent = true;
+  collectors_.post(forwarder->lane, [this, forwarder, work = std::move(work)](const Lanes::Turn&) {
+    if (forwarder->running.is_closed()) return;
+    const Result<Need> need = caught([&]() -> Result<Need> { return work(); });
+    owner_.post([this, forwarder, need] {
+      forwarder->is_lent = false;
+      if (!forwarder->running.is_closed()) provide(forwarder, need);
+    });
+  });
+}
+
+// A job that waits for its time must not keep a forwarder that has stopped, and with it its connection.
+WorkPool::Job LogForwarders::if_alive(const ForwarderPtr& forwarder, std::function<void(const ForwarderPtr&)> job) {
+  return [weak = std::weak_ptr{forwarder}, job = std::move(job)] {
+    if (const ForwarderPtr alive = weak.lock(); alive && !alive->running.is_closed()) job(alive);
+  };
+}
+
+void LogForwarders::schedule(const ForwarderPtr& forwarder) {
+  if (forwarder->is_lent || forwarder->is_paused || std::exchange(forwarder->has_turn, true)) return;
+  owner_.post(if_alive(forwarder, [this](const ForwarderPtr& alive) { take_turn(alive); }));
+}
+
+void LogForwarders::take_turn(const ForwarderPtr& forwarder) {
+  forwarder->has_turn = false;
+  if (!std::exchange(forwarder->is_watched, true)) folders_.add(forwarder->task_id, forwarder->sender->folder());
+  const Result<Need> need = caught([&]() -> Result<Need> { return forwarder->sender->step(); });
+  save_later(forwarder);
+  provide(forwarder, need);
+}
+
+void LogForwarders::provide(const ForwarderPtr& forwarder, const Result<Need>& need) {
+  if (!need) {
+    spdlog::error("containers: log lines are not delivered container={} error={:?}", forwarder->container_id,
+                  need.refusal().text);
+    return stop(forwarder);
   }
-  for (auto& [task, forwarder] : all) forwarder->stop(std::chrono::seconds{0});
+  if (*need == Need::connection || *need == Need::pause) {
+    forwarder->socket_watcher.reset();
+    forwarder->awaits_room = false;
+  }
+  switch (*need) {
+    case Need::nothing:
+      return schedule(forwarder);
+    case Need::lines:
+      return forwarder->attempt.reset();
+    case Need::connection:
+      if (forwarder->sender->has_unsaved_position()) forwarder->sender->save_position();
+      return run_blocking(forwarder, [forwarder] { return forwarder->sender->connect(); });
+    case Need::room:
+      forwarder->attempt.reset();
+      return wait_for_room(forwarder);
+    case Need::pause:
+      forwarder->attempt.reset();
+      forwarder->is_paused = true;
+      return owner_.post_after(forwarder->retry_delay, if_alive(forwarder, [this](const ForwarderPtr& alive) {
+                                 alive->is_paused = false;
+                                 schedule(alive);
+                               }));
+    case Need::no_step:
+      forwarder->sender->save_position();
+      return stop(forwarder);
+  }
+}
+
+void LogForwarders::wait_for_room(const ForwarderPtr& forwarder) {
+  if (!forwarder->socket_watcher) forwarder->socket_watcher = std::make_unique<Watcher>();
+  if (!std::exchange(forwarder->awaits_room, true)) {
+    const WorkPool::Job resume = if_alive(forwarder, [this](const ForwarderPtr& alive) {
+      alive->awaits_room = false;
+      schedule(alive);
+    });
+    forwarder->socket_watcher->when_writable(forwarder->sender->socket(), [this, resume] { owner_.post(resume); });
+  }
+  if (std::exchange(forwarder->timeout_posted, true)) return;
+  owner_.post_after(LogWire::kTimeout, if_alive(forwarder, [this](const ForwarderPtr& alive) {
+                      alive->timeout_posted = false;
+                      schedule(alive);
+                    }));
+}
+
+void LogForwarders::save_later(const ForwarderPtr& forwarder) {
+  if (!forwarder->sender->has_unsaved_position() || std::exchange(forwarder->save_posted, true)) return;
+  owner_.post_after(kSavePositionEvery, if_alive(forwarder, [](const ForwarderPtr& alive) {
+                      alive->save_posted = false;
+                      if (alive->is_lent) return;  // it was saved before
+                      alive->sender->save_position();
+                      alive->attempt.reset();
+                    }));
+}
+
+void LogForwarders::stop(const ForwarderPtr& forwarder) {
+  if (forwarder->running.is_closed()) return;
+  forwarder->socket_watcher.reset();
+  if (!forwarder->is_lent) {
+    if (forwarder->sender && forwarder->sender->has_unsaved_position()) forwarder->sender->save_position();
+    forwarder->attempt.reset();
+  }
+  folders_.remove(forwarder->task_id);
+  by_task_.erase(forwarder->task_id);
+  forwarder->running.refuse();
 }
 
 }  // namespace skein

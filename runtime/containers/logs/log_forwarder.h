@@ -1,18 +1,23 @@
-// LogForwarders: send the logs of containers on to where their drivers want them (syslog, journald, gelf).
+// LogForwarders: send the logs of containers to the collectors of their drivers (syslog, journald, gelf).
 //
-// Each reads the container's own file, behind conmon, so a destination that is away delays lines and loses none that
-// the file still holds. What has been sent is noted beside the container once a second: after a daemon that was killed
-// the lines of that second are sent again. One thread a container with such a driver, until its log has been sent.
-// Threads: any may call; close() before the containers' table goes.
+// Each reads the container's own file, so a collector that is away delays lines and loses none that the file still
+// holds. The position is saved once a second: after the daemon was killed, the lines of that second are sent again.
+// One job at a time serves all containers in turn, and never waits for a collector. Connecting blocks, so it has a pool
+// of its own, with at most a few threads for each collector.
+// Threads: any may call; close() before the containers' table is destroyed.
 #pragma once
+#include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
-#include <thread>
 
 #include "runtime/attempts/attempts.h"
 #include "runtime/containers/container_table.h"
+#include "runtime/containers/logs/folder_jobs.h"
+#include "runtime/containers/logs/log_sender.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -21,21 +26,38 @@ class LogForwarders {
   LogForwarders(const ContainerTable& table, std::string host, Attempts& attempts);
   ~LogForwarders();
 
-  // Nothing if its driver sends nothing, or all has been sent.
+  // Does not block. Does nothing if the driver sends nothing, or all has been sent.
   void begin(const Container& container);
-  // Waits five seconds for what is left, then gives up. For a container that is about to be removed.
+  // Waits up to five seconds for the rest to be sent, then gives up. For a container that is about to be removed.
   void end(const std::string& task_id);
   void close();
 
  private:
   struct Forwarder;
-  void run(const Container& container, Forwarder& forwarder) const;
+  using ForwarderPtr = std::shared_ptr<Forwarder>;
+  using Need = LogSender::Need;
+
+  // All of these are jobs of owner_.
+  void open(const Container& container);
+  void run_blocking(const ForwarderPtr& forwarder, std::function<Need()> work);
+  void schedule(const ForwarderPtr& forwarder);
+  void take_turn(const ForwarderPtr& forwarder);
+  void provide(const ForwarderPtr& forwarder, const Result<Need>& need);
+  void wait_for_room(const ForwarderPtr& forwarder);
+  void save_later(const ForwarderPtr& forwarder);
+  void stop(const ForwarderPtr& forwarder);
+  static WorkPool::Job if_alive(const ForwarderPtr& forwarder, std::function<void(const ForwarderPtr&)> job);
 
   const ContainerTable& table_;
   const std::string host_;
   Attempts& attempts_;
-  std::mutex mutex_;
-  std::map<std::string, std::unique_ptr<Forwarder>> by_task_;
+  Gate gate_;
+  std::atomic<bool> has_begun_{false};  // until then, end() needs no thread
+  WorkPool connectors_;
+  Lanes collectors_{connectors_};
+  WorkPool owner_{1};  // of the rest
+  std::map<std::string, ForwarderPtr> by_task_;
+  FolderJobs folders_;
 };
 
 }  // namespace skein

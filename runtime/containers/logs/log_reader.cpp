@@ -2,24 +2,25 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/inotify.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "events/base/unique_fd.h"
 #include "runtime/containers/logs/log_format.h"
 #include "runtime/containers/logs/log_rotation.h"
+#include "runtime/system/folder_watch.h"
 
 namespace skein {
 namespace {
 
 constexpr std::size_t kReadBlockBytes = 64 * 1024;
 constexpr std::size_t kLastReadBytes = 128;  // more than the time stamp of a line
-constexpr int kFollowMs = 250;
 constexpr int kFilesMax = 1000;
 
 struct Inode {
@@ -108,29 +109,24 @@ class TailFinder {
   std::array<bool, 2> closed_{};
 };
 
-class LogReading {
+class FileCursor final : public LogCursor {
  public:
-  LogReading(const LogSource& source, const LogQuery& query, const LogSink& sink,
-             const std::function<bool()>& cancelled)
-      : source_{source}, query_{query}, sink_{sink}, cancelled_{cancelled} {}
-
-  void run() {
-    if (query_.follow) watch_directory();
+  FileCursor(LogSource source, const LogQuery& query) : source_{std::move(source)}, query_{query} {
     go_to_start();
     begin_file();
-    while (!done_ && !cancelled_()) {
-      const bool ended = !source_.running();  // asked before reading: what came until then is in the file
-      read_to_end();
-      if (done_ || next_file()) continue;
-      if (!query_.follow || ended) break;
-      wait();
-    }
-    while (!done_) {
-      const auto line = joiner_.rest();
-      if (!line) break;
-      give(*line);
-    }
   }
+
+  Progress read(const LineSink& sink) override {
+    if (done_) return Progress::ended;
+    const bool grows = query_.follow && source_.running();  // asked before reading: what came until then is in the file
+    if (read_block(sink) || next_file()) return done_ ? Progress::ended : Progress::more;
+    buffer_.shrink_to_fit();
+    if (grows) return Progress::waiting;
+    for (auto line = joiner_.rest(); line && !done_; line = joiner_.rest()) give(*line, sink);
+    done_ = true;
+    return Progress::ended;
+  }
+  std::string folder() const override { return source_.path.substr(0, source_.path.rfind('/')); }
 
  private:
   // What there is now, newest first. The log may be rotated meanwhile: then a file shows up twice in a row.
@@ -162,17 +158,18 @@ class LogReading {
     }
   }
 
-  void read_to_end() {
+  // Returns false at the end of the file.
+  bool read_block(const LineSink& sink) {
+    if (!fd_) return false;
+    rewind_if_truncated();
     std::array<char, kReadBlockBytes> block;
-    while (fd_ && !done_) {
-      rewind_if_truncated();
-      const auto n = ::read(fd_.get(), block.data(), block.size());
-      if (n <= 0 || cancelled_()) return;
-      const std::string_view bytes{block.data(), static_cast<std::size_t>(n)};
-      last_read_ = bytes.substr(bytes.size() - std::min(bytes.size(), kLastReadBytes));
-      buffer_ += bytes;
-      take_lines();
-    }
+    const auto n = ::read(fd_.get(), block.data(), block.size());
+    if (n <= 0) return false;
+    const std::string_view bytes{block.data(), static_cast<std::size_t>(n)};
+    last_read_ = bytes.substr(bytes.size() - std::min(bytes.size(), kLastReadBytes));
+    buffer_ += bytes;
+    take_lines(sink);
+    return true;
   }
 
   // logrotate's copytruncate empties the file, which may have grown past this position again.
@@ -197,24 +194,24 @@ class LogReading {
     last_read_ = bytes_before(kLastReadBytes);
   }
 
-  void take_lines() {
+  void take_lines(const LineSink& sink) {
     std::size_t begin = 0;
     for (std::size_t end = 0; !done_ && (end = buffer_.find('\n', begin)) != std::string::npos; begin = end + 1) {
       const auto piece = parse_log_line(std::string_view{buffer_}.substr(begin, end - begin));
       if (!piece) continue;
-      if (const auto line = joiner_.add(*piece)) give(*line);
+      if (const auto line = joiner_.add(*piece)) give(*line, sink);
     }
     buffer_.erase(0, begin);
   }
 
-  void give(const LogLine& line) {
+  void give(const LogLine& line, const LineSink& sink) {
     if (query_.until.ns != 0 && line.at > query_.until) {
       done_ = true;
       return;
     }
     if (query_.since.ns != 0 && line.at < query_.since) return;
     if (line.error_stream ? !query_.err : !query_.out) return;
-    done_ = !sink_(line);
+    done_ = !sink(line);
   }
 
   // Opens the file that follows the one just read, if the log has been rotated since.
@@ -239,24 +236,9 @@ class LogReading {
     return ::fstat(fd_.get(), &info) == 0 && info.st_size > ::lseek(fd_.get(), 0, SEEK_CUR);
   }
 
-  void watch_directory() {
-    inotify_.reset(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK));
-    const auto dir = source_.path.substr(0, source_.path.rfind('/'));
-    ::inotify_add_watch(inotify_.get(), dir.c_str(), IN_MODIFY | IN_CREATE | IN_MOVED_TO | IN_CLOSE_WRITE);
-  }
-
-  void wait() {
-    struct pollfd waiting = {inotify_.get(), POLLIN, 0};
-    ::poll(&waiting, 1, kFollowMs);
-    alignas(struct inotify_event) std::array<char, 4096> events;
-    while (::read(inotify_.get(), events.data(), events.size()) > 0) continue;
-  }
-
-  const LogSource& source_;
-  const LogQuery& query_;
-  const LogSink& sink_;
-  const std::function<bool()>& cancelled_;
-  UniqueFd fd_, inotify_;
+  const LogSource source_;
+  const LogQuery query_;
+  UniqueFd fd_;
   std::vector<UniqueFd> newer_;  // those that were there at the start and come after fd_, the next one last
   std::string buffer_;
   std::string last_read_;  // the bytes before the position of fd_
@@ -266,10 +248,24 @@ class LogReading {
 
 }  // namespace
 
-Result<void> read_log(const LogSource& source, const LogQuery& query, const LogSink& sink,
-                      const std::function<bool()>& cancelled) {
-  LogReading{source, query, sink, cancelled}.run();
-  return {};
+std::unique_ptr<LogCursor> open_log_cursor(LogSource source, const LogQuery& query) {
+  return std::make_unique<FileCursor>(std::move(source), query);
+}
+
+void read_to_end(LogCursor& cursor, const LineSink& sink, const std::function<bool()>& cancelled) {
+  std::optional<FolderWatch> watch;
+  while (!cancelled()) {
+    const LogCursor::Progress progress = cursor.read(sink);
+    if (progress == LogCursor::Progress::ended) return;
+    if (progress == LogCursor::Progress::more) continue;
+    if (!watch) {  // reads once more, because a line may have come before the watch
+      watch.emplace().add({}, cursor.folder());
+      continue;
+    }
+    pollfd waiting{watch->fd(), POLLIN, 0};
+    ::poll(&waiting, 1, FolderWatch::kPollMs);
+    (void)watch->take_changed();
+  }
 }
 
 // Closing a file that was open for writing is an event of inotify.

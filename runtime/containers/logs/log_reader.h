@@ -4,9 +4,10 @@
 // rotation (path.1 is the newest of the old ones) and truncation. Is not: writing or rotating (log_rotation.h).
 // Departs: a message longer than 1 MiB is handed out in pieces; when both streams write unfinished lines at once, the
 // first message of a tail may lack its beginning.
-// Threads: any; one reader, one call. Follow waits by inotify and looks at `cancelled` four times a second.
+// Threads: any; one at a time for each cursor.
 #pragma once
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "runtime/containers/container_directory.h"
@@ -18,10 +19,12 @@ struct LogSource {
   std::function<bool()> running;  // false: nothing will be added any more
 };
 
-using LogSink = std::function<bool(const LogLine&)>;
+using LineSink = std::function<bool(const LogLine&)>;
 
-Result<void> read_log(const LogSource& source, const LogQuery& query, const LogSink& sink,
-                      const std::function<bool()>& cancelled);
+// Finds the beginning at once, so `tail` counts back from the moment of this call.
+std::unique_ptr<LogCursor> open_log_cursor(LogSource source, const LogQuery& query);
+// Blocks the caller's thread. It waits for lines by inotify, and asks `cancelled` at least four times a second.
+void read_to_end(LogCursor& cursor, const LineSink& sink, const std::function<bool()>& cancelled);
 // Makes those who follow the log at `path` ask again whether its container runs.
 void wake_followers(const std::string& path);
 

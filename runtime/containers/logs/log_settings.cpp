@@ -5,6 +5,7 @@
 #include <charconv>
 #include <string_view>
 
+#include "events/base/sizes.h"
 #include "events/base/text_encoding.h"
 #include "runtime/containers/logs/log_destination.h"
 #include "runtime/input/pattern.h"
@@ -132,20 +133,6 @@ LogDriver with_size_limit(LogDriver wanted) {
     option.set_value(value);
   }
   return with_defaults(std::move(wanted), limited);
-}
-
-Result<std::int64_t> parse_size(const std::string& text) {
-  std::int64_t value = 0;
-  const auto* end = text.data() + text.size();
-  const auto [at, error] = std::from_chars(text.data(), end, value);
-  std::string unit;
-  for (const auto* c = at; c != end; ++c) unit += static_cast<char>(std::tolower(static_cast<unsigned char>(*c)));
-  if (unit.size() > 1 && unit.back() == 'b') unit.pop_back();
-  if (unit.size() > 1 && unit.back() == 'i') unit.pop_back();
-  const auto power = unit.empty() || unit == "b" ? 0 : std::string_view{" kmgt"}.find(unit);
-  const bool known = power == 0 || (unit.size() == 1 && power < 5);
-  if (error != std::errc{} || !known || value < 0) return Refusal{Errc::invalid, "invalid size: '" + text + "'"};
-  return value << (10 * power);
 }
 
 }  // namespace skein

@@ -46,7 +46,5 @@ Result<void> check_log_patterns(const LogDriver& driver);
 LogDriver with_defaults(LogDriver wanted, const LogDriver& of_node);
 // A json-file log that has no max-size gets one, and max-file if it has none.
 LogDriver with_size_limit(LogDriver wanted);
-// "10m" -> 10485760; k, m, g, t with or without b or ib.
-Result<std::int64_t> parse_size(const std::string& text);
 
 }  // namespace skein

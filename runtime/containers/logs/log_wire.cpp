@@ -2,7 +2,6 @@
 
 #include <curl/curl.h>
 #include <netdb.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -14,10 +13,10 @@ namespace {
 
 using Carrier = LogDestination::Carrier;
 
-constexpr int kTimeoutMs = 10'000;
-
 int connect_to(const addrinfo& address, int type) {
   const int fd = ::socket(address.ai_family, type | SOCK_CLOEXEC, address.ai_protocol);
+  const timeval limit{std::chrono::duration_cast<std::chrono::seconds>(LogWire::kTimeout).count(), 0};
+  ::setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);  // a unix socket waits while its backlog is full
   if (fd >= 0 && ::connect(fd, address.ai_addr, address.ai_addrlen) == 0) return fd;
   if (fd >= 0) ::close(fd);
   return -1;
@@ -40,7 +39,7 @@ struct LogWire::Stream {
     ::curl_easy_setopt(curl, CURLOPT_CONNECT_ONLY, 1L);
     ::curl_easy_setopt(curl, CURLOPT_PROXY, "");
     ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kTimeoutMs));
+    ::curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kTimeout.count()));
     if (!to.ca_file.empty()) ::curl_easy_setopt(curl, CURLOPT_CAINFO, to.ca_file.c_str());
     if (!to.cert_file.empty()) ::curl_easy_setopt(curl, CURLOPT_SSLCERT, to.cert_file.c_str());
     if (!to.key_file.empty()) ::curl_easy_setopt(curl, CURLOPT_SSLKEY, to.key_file.c_str());
@@ -54,22 +53,6 @@ struct LogWire::Stream {
     std::size_t count = 0;
     return ::curl_easy_recv(curl, &byte, 1, &count) != CURLE_AGAIN;
   }
-  CURLcode send(std::string_view bytes) {
-    while (!bytes.empty()) {
-      std::size_t count = 0;
-      const CURLcode code = ::curl_easy_send(curl, bytes.data(), bytes.size(), &count);
-      if (code == CURLE_AGAIN) {
-        curl_socket_t fd = CURL_SOCKET_BAD;
-        ::curl_easy_getinfo(curl, CURLINFO_ACTIVESOCKET, &fd);
-        pollfd waiting{fd, POLLOUT, 0};
-        if (::poll(&waiting, 1, kTimeoutMs) <= 0) return CURLE_OPERATION_TIMEDOUT;
-      } else if (code != CURLE_OK) {
-        return code;
-      }
-      bytes.remove_prefix(count);
-    }
-    return CURLE_OK;
-  }
 };
 
 LogWire::LogWire(const LogDestination& destination) : destination_{destination} {}
@@ -81,7 +64,6 @@ Refusal LogWire::trouble(const std::string& why) const {
 }
 
 Result<void> LogWire::open_socket() {
-  if (socket_) return {};
   if (destination_.carrier == Carrier::udp) {
     addrinfo wanted{};
     wanted.ai_socktype = SOCK_DGRAM;
@@ -103,46 +85,62 @@ Result<void> LogWire::open_socket() {
   return trouble(::strerror(errno));
 }
 
-Result<void> LogWire::send_datagram(std::string_view message) {
-  if (auto open = open_socket(); !open) return open;
-  if (::send(socket_.get(), message.data(), message.size(), MSG_NOSIGNAL) >= 0) return {};
-  const int error = errno;
-  if (destination_.carrier == Carrier::udp) return {};  // an earlier one found nobody; that is how UDP is
-  socket_.reset();
-  if (error == EMSGSIZE) return {};
-  return trouble(::strerror(error));
+bool LogWire::is_connected() {
+  if (stream_ && sent_ == 0 && !full_since_ && stream_->closed()) stream_.reset();
+  return stream_ || socket_;
 }
 
-Result<void> LogWire::send_all(std::string_view message) {
-  if (destination_.carrier == Carrier::unix_stream) {
-    if (auto open = open_socket(); !open) return open;
-    while (!message.empty()) {
-      const auto count = ::send(socket_.get(), message.data(), message.size(), MSG_NOSIGNAL);
-      if (count < 0 && errno == EINTR) continue;
-      if (count < 0) {
-        const auto refusal = trouble(::strerror(errno));
-        socket_.reset();
-        return refusal;
-      }
-      message.remove_prefix(static_cast<std::size_t>(count));
-    }
-    return {};
-  }
-  CURLcode code = CURLE_OK;
-  if (stream_ && stream_->closed()) stream_.reset();
-  if (!stream_) {
-    stream_ = std::make_unique<Stream>();
-    code = stream_->connect(destination_);
-  }
-  if (code == CURLE_OK) code = stream_->send(message);
-  if (code == CURLE_OK) return {};
-  stream_.reset();
+Result<void> LogWire::connect() {
+  if (destination_.carrier != Carrier::tcp && destination_.carrier != Carrier::tls) return open_socket();
+  auto stream = std::make_unique<Stream>();
+  if (const CURLcode code = stream->connect(destination_); code != CURLE_OK) return trouble(::curl_easy_strerror(code));
+  stream_ = std::move(stream);
+  return {};
+}
+
+int LogWire::fd() const {
+  curl_socket_t socket = socket_.get();
+  if (stream_) ::curl_easy_getinfo(stream_->curl, CURLINFO_ACTIVESOCKET, &socket);
+  return socket;
+}
+
+Result<std::size_t> LogWire::send_to_socket(std::string_view bytes) {
+  const ssize_t count = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+  if (count >= 0) return static_cast<std::size_t>(count);
+  if (errno == EAGAIN) return std::size_t{0};
+  // Over UDP, the error is that an earlier datagram found no receiver. One that is too large can never be sent.
+  if (destination_.carrier == Carrier::udp || errno == EMSGSIZE) return bytes.size();
+  return trouble(::strerror(errno));
+}
+
+Result<std::size_t> LogWire::send_to_stream(std::string_view bytes) {
+  std::size_t count = 0;
+  CURLcode code = ::curl_easy_send(stream_->curl, bytes.data(), bytes.size(), &count);
+  if (code == CURLE_AGAIN && full_since_ && std::chrono::steady_clock::now() - *full_since_ >= kTimeout)
+    code = CURLE_OPERATION_TIMEDOUT;
+  if (code == CURLE_OK || code == CURLE_AGAIN) return count;
   return trouble(::curl_easy_strerror(code));
 }
 
-Result<void> LogWire::send(std::string_view message) {
-  const bool datagrams = destination_.carrier == Carrier::udp || destination_.carrier == Carrier::unix_datagram;
-  return datagrams ? send_datagram(message) : send_all(message);
+Result<bool> LogWire::send(std::string_view message) {
+  while (sent_ < message.size()) {
+    const std::string_view rest = message.substr(sent_);
+    const Result<std::size_t> count = stream_ ? send_to_stream(rest) : send_to_socket(rest);
+    if (count && *count == 0) {
+      if (!full_since_) full_since_ = std::chrono::steady_clock::now();
+      return false;
+    }
+    full_since_.reset();
+    if (!count) {
+      stream_.reset();
+      socket_.reset();
+      sent_ = 0;
+      return count.refusal();
+    }
+    sent_ += *count;
+  }
+  sent_ = 0;
+  return true;
 }
 
 }  // namespace skein

@@ -1,25 +1,25 @@
 // NodeLogOrders: the NodeLogs of this machine: reads its containers' logs for users of other nodes, and images that
 // managers ask for.
 //
-// One thread an order, plus one a followed container. Lines gather into messages of kLogMessageBytes; what there is of
-// a smaller one goes as soon as the reader has to wait for the container (a quarter of a second at most). Without
-// credit reading stops, so a slow reader costs this machine nothing. Threads: calls come from the session actor and do
-// not block. The destructor ends all orders and joins their threads.
+// One job at a time serves all orders for logs in turn. Lines gather into messages of kLogMessageBytes; a smaller one
+// is sent at the end of a turn. Without credit nothing is read, so a slow reader costs this machine nothing. An order
+// for an image has a thread while it is sent. Threads: calls come from the session actor and do not block. The
+// destructor ends all orders and waits for their jobs.
 #pragma once
-#include <list>
+#include <map>
 #include <memory>
-#include <mutex>
-#include <thread>
+#include <string>
 
 #include "actors/ports/remote_logs.h"
 #include "runtime/containers/container_directory.h"
 #include "runtime/images/image_store.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
 class NodeLogOrders final : public NodeLogs {
  public:
-  NodeLogOrders(const ContainerDirectory& containers, ImageStore& images) : containers_{containers}, images_{images} {}
+  NodeLogOrders(const ContainerDirectory& containers, ImageStore& images);
   ~NodeLogOrders() override;
 
   void read(const wire::LogOrder& order, Put put) override;
@@ -27,17 +27,19 @@ class NodeLogOrders final : public NodeLogs {
   void end_all() override;
 
  private:
-  class Reading;
-  struct Running {
-    std::shared_ptr<Reading> reading;
-    std::jthread thread;
-  };
-  void forget_ended();
+  struct LogOrder;
+  class ImageOrder;
+  void begin_image(const wire::LogOrder& order, Put put);
+  void schedule(const std::string& id);
+  void take_turn(const std::string& id);
+  void wait_for_lines(const std::string& id, LogOrder& order);
 
   const ContainerDirectory& containers_;
   ImageStore& images_;
-  std::mutex mutex_;
-  std::list<Running> running_;
+  WorkPool image_senders_;
+  WorkPool owner_{1};  // of the rest
+  std::map<std::string, std::unique_ptr<LogOrder>> log_orders_;
+  std::map<std::string, std::shared_ptr<ImageOrder>> image_orders_;
 };
 
 }  // namespace skein

@@ -31,6 +31,7 @@ class FakeInflow final : public LogInflow {
     if (lines) give(1);
     return lines;
   }
+  void on_arrival(std::function<void()> arrived) override { inbox_->on_arrival(std::move(arrived)); }
 
  private:
   void give(std::uint32_t messages) const {

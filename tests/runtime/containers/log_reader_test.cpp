@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "runtime/containers/logs/log_rotation.h"
+#include "runtime/system/folder_watch.h"
 
 namespace skein {
 namespace {
@@ -41,7 +42,7 @@ class LogReaderTest : public ::testing::Test {
       out += (each.error_stream ? "E:" : "") + each.text;
       return true;
     };
-    EXPECT_TRUE(read_log({path_, [] { return false; }}, query, sink, [] { return false; }));
+    read_to_end(*open_log_cursor({path_, [] { return false; }}, query), sink, [] { return false; });
     return out;
   }
   std::string tail(std::uint64_t count) const {
@@ -115,7 +116,7 @@ TEST_F(LogReaderTest, SinkEndsTheReading) {
   const auto sink = [&](const LogLine&) { return ++seen < 2; };
   LogQuery query;
   query.follow = true;
-  EXPECT_TRUE(read_log({path_, [] { return true; }}, query, sink, [] { return false; }));
+  read_to_end(*open_log_cursor({path_, [] { return true; }}, query), sink, [] { return false; });
   EXPECT_EQ(seen, 2);
 }
 
@@ -141,7 +142,7 @@ TEST_F(LogReaderTest, FollowGoesThroughRotationAndLosesNothing) {
     EXPECT_EQ(each.text, std::to_string(next) + "\n");
     return ++next < kLines;
   };
-  EXPECT_TRUE(read_log({path_, [&] { return running.load(); }}, query, sink, [] { return false; }));
+  read_to_end(*open_log_cursor({path_, [&] { return running.load(); }}, query), sink, [] { return false; });
   writer.join();
   EXPECT_EQ(next, kLines);
 }
@@ -164,7 +165,7 @@ TEST_F(LogReaderTest, FollowReadsWhatWasPackedMeanwhile) {
   write_and_rotate(0);
   LogQuery query;
   query.follow = true;
-  EXPECT_TRUE(read_log({path_, [] { return false; }}, query, sink, [] { return false; }));
+  read_to_end(*open_log_cursor({path_, [] { return false; }}, query), sink, [] { return false; });
   EXPECT_EQ(next, 6);
   EXPECT_TRUE(fs::exists(path_ + ".5.gz"));
 }
@@ -177,30 +178,21 @@ TEST_F(LogReaderTest, RotationWithoutCompressionLeavesTheFilesOfLogrotate) {
   EXPECT_TRUE(fs::exists(path_ + ".1.gz"));
 }
 
-// Without being woken, each of them would look again after a quarter of a second.
-TEST_F(LogReaderTest, FollowEndsAtOnceWhenTheContainerHasEnded) {
-  constexpr int kRounds = 8;
+TEST_F(LogReaderTest, FollowIsWokenAndEndsWhenTheContainerHasEnded) {
   write(line(0, "stdout F 0"));
   LogQuery query;
   query.follow = true;
-  const auto begun = std::chrono::steady_clock::now();
-  for (int round = 0; round < kRounds; ++round) {
-    std::atomic<bool> running = true, asked = false;
-    const auto is_running = [&] {
-      asked = true;
-      return running.load();
-    };
-    std::thread reader{[&] {
-      EXPECT_TRUE(read_log(
-          {path_, is_running}, query, [](const LogLine&) { return true; }, [] { return false; }));
-    }};
-    while (!asked) std::this_thread::yield();
-    std::this_thread::sleep_for(std::chrono::milliseconds{5});  // it waits by then
-    running = false;
-    wake_followers(path_);
-    reader.join();
-  }
-  EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::milliseconds{kRounds * 125});
+  bool running = true;
+  const auto cursor = open_log_cursor({path_, [&] { return running; }}, query);
+  FolderWatch watch;
+  watch.add("log", cursor->folder());
+  const auto sink = [](const LogLine&) { return true; };
+  EXPECT_EQ(cursor->read(sink), LogCursor::Progress::more);
+  EXPECT_EQ(cursor->read(sink), LogCursor::Progress::waiting);
+  running = false;
+  wake_followers(path_);
+  EXPECT_TRUE(watch.take_changed().contains("log"));
+  EXPECT_EQ(cursor->read(sink), LogCursor::Progress::ended);
 }
 
 TEST_F(LogReaderTest, FollowEndsWhenCancelled) {
@@ -208,8 +200,9 @@ TEST_F(LogReaderTest, FollowEndsWhenCancelled) {
   LogQuery query;
   query.follow = true;
   int looked = 0;
-  EXPECT_TRUE(read_log(
-      {path_, [] { return true; }}, query, [](const LogLine&) { return true; }, [&] { return ++looked > 3; }));
+  read_to_end(
+      *open_log_cursor({path_, [] { return true; }}, query), [](const LogLine&) { return true; },
+      [&] { return ++looked > 3; });
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ class LogSpoolTest : public ::testing::Test {
   std::string shown() const {
     std::string out;
     const auto sink = [&](const LogLine& line) { return !(out += line.text).empty(); };
-    EXPECT_TRUE(read_log({log_.path, [] { return false; }}, {}, sink, [] { return false; }));
+    read_to_end(*open_log_cursor({log_.path, [] { return false; }}, {}), sink, [] { return false; });
     return out;
   }
 
@@ -139,7 +139,7 @@ TEST_F(LogSpoolTest, AFollowerGoesOnAfterATruncationAlsoIfTheFileIsLongerAgain) 
   };
   LogQuery query;
   query.follow = true;
-  ASSERT_TRUE(read_log({log_.path, [&] { return runs; }}, query, sink, [] { return false; }));
+  read_to_end(*open_log_cursor({log_.path, [&] { return runs; }}, query), sink, [] { return false; });
   EXPECT_EQ(seen, written);
 }
 
