@@ -7,6 +7,7 @@
 
 #include "runtime/catalog/dns_reply.h"
 #include "runtime/catalog/request_reader.h"
+#include "runtime/input/stranger_list.h"
 
 namespace skein::catalog {
 
@@ -14,10 +15,7 @@ static constexpr std::chrono::milliseconds kLookEvery{200};  // whether the daem
 static constexpr int kLooksForToken = 5;  // the token is checked at every fifth look, and at the end of a wait
 static constexpr const char* kTokenLapsed = "the token was removed or has expired";
 
-Catalog::Catalog(CatalogHttp::Guard guard)
-    : http_{loop_, state_, [this] { return own(); }, std::move(guard)},
-      dns_{loop_, [this](const std::string& query, bool by_tcp) { return dns_reply(state_, query, by_tcp, random_); }} {
-}
+Catalog::Catalog(CatalogHttp::Guard guard) : http_{loop_, state_, [this] { return own(); }, std::move(guard)} {}
 
 Answer Catalog::answer() {
   return [this](Request& request) {
@@ -66,6 +64,15 @@ void Catalog::node_is(const std::string& id) {
 void Catalog::leader_lost() {
   loop_.post([this] {
     if (!silent_since_) silent_since_ = std::chrono::steady_clock::now();
+  });
+}
+
+void Catalog::serve_dns(int datagrams, int listening) {
+  const auto answer = [this](const std::string& query, bool by_tcp, const mesh::DnsListener::Reply& reply) {
+    reply(dns_reply(state_, query, by_tcp, random_));
+  };
+  loop_.post([this, datagrams, listening, answer] {
+    dns_ = mesh::DnsListener::start(loop_, {datagrams, listening, within_open_files(kDnsConnectionsMax, 16), answer});
   });
 }
 

@@ -12,16 +12,18 @@
 #include <string>
 
 #include "events/proto/catalog.pb.h"
+#include "netmesh/base/dns_listener.h"
 #include "netmesh/base/event_loop.h"
 #include "runtime/catalog/catalog_http.h"
 #include "runtime/catalog/catalog_state.h"
-#include "runtime/catalog/dns_sockets.h"
 #include "runtime/http/router.h"
 
 namespace skein::catalog {
 
 class Catalog {
  public:
+  static constexpr std::size_t kDnsConnectionsMax = 256;
+
   // `guard` decides which HTTP requests are answered; empty: all.
   explicit Catalog(CatalogHttp::Guard guard = {});
 
@@ -36,7 +38,7 @@ class Catalog {
   // waits end at once; a wait whose token has lapsed ends with 403.
   Answer answer();
   void end_answers() { ending_ = true; }
-  void serve_dns(int datagrams, int listening) { dns_.serve(datagrams, listening); }
+  void serve_dns(int datagrams, int listening);
 
  private:
   OwnFacts own() const;
@@ -50,7 +52,7 @@ class Catalog {
   std::mt19937 random_{std::random_device{}()};
 
   CatalogHttp http_;
-  DnsSockets dns_;
+  std::shared_ptr<mesh::DnsListener> dns_;
   mesh::EventLoop loop_;  // last: its thread uses all of the above
 };
 

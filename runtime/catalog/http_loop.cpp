@@ -7,12 +7,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <ctime>
 #include <vector>
 
-#include "runtime/catalog/loop_acceptor.h"
 #include "runtime/catalog/request_reader.h"
-#include "runtime/http/status.h"
+#include "runtime/http/acceptor.h"
+#include "runtime/http/response_writer.h"
 #include "runtime/input/stranger_list.h"
 
 namespace skein::catalog {
@@ -20,19 +19,8 @@ namespace {
 
 constexpr int kSweepsInRequestTime = 6;
 
-std::string http_date() {
-  const std::time_t now = std::time(nullptr);
-  std::tm parts{};
-  gmtime_r(&now, &parts);
-  std::array<char, 64> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts)};
-}
-
 std::string bytes_of(const Response& response, bool head_only, bool keep) {
-  std::string bytes = fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason_phrase(response.status));
-  for (const auto& [name, value] : response.headers) bytes += fmt::format("{}: {}\r\n", name, value);
-  bytes += fmt::format("Content-Type: {}\r\nDate: {}\r\nContent-Length: {}\r\n{}\r\n", response.content_type,
-                       http_date(), response.body.size(), keep ? "" : "Connection: close\r\n");
+  std::string bytes = response_head(response, {}, fmt::format("Content-Length: {}\r\n", response.body.size()), keep);
   return head_only ? bytes : bytes + response.body;
 }
 
@@ -66,8 +54,9 @@ struct HttpLoop::Client {
 };
 
 void HttpLoop::accept_on(int listening_fd) {
-  loop_.post(
-      [this, listening_fd] { accept_in_loop(loop_, listening_fd, [this](int socket) { on_connection(socket); }); });
+  loop_.post([this, listening_fd] {
+    HttpAcceptor::start(loop_, listening_fd, [this](int socket) { on_connection(socket); });
+  });
 }
 
 void HttpLoop::on_connection(int socket) {

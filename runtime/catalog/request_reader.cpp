@@ -5,12 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/buffer.hpp>
-#include <boost/beast/http/buffer_body.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <iterator>
+#include <optional>
 #include <utility>
 
-#include "runtime/http/head_limits.h"
+#include "runtime/http/request_parser.h"
 
 namespace skein::catalog {
 namespace {
@@ -23,9 +21,11 @@ RequestReader::Next refused_with(int status, std::string why) {
   return {.found = RequestReader::Found::refusal, .status = status, .why = std::move(why)};
 }
 
-RequestReader::Next refused_for(const boost::system::error_code& error) {
-  if (error != http::error::body_limit) return refused_with(400, "malformed HTTP request: " + error.message());
-  return refused_with(413, RequestReader::body_too_large());
+std::optional<RequestReader::Next> refusal_for(const RequestParser& parser, const boost::system::error_code& error) {
+  if (error == http::error::body_limit) return refused_with(413, RequestReader::body_too_large());
+  const auto refused = parser.check_head(error);
+  if (!refused) return std::nullopt;
+  return refused_with(refused->status, refused->why);
 }
 
 // The text is kept twice, and each segment, parameter and field has strings of its own.
@@ -36,8 +36,6 @@ std::size_t memory_of_head(std::string_view head) {
 }
 
 }  // namespace
-
-struct RequestReader::Parser : http::request_parser<http::buffer_body> {};
 
 std::string RequestReader::body_too_large() {
   return fmt::format("request body too large: the limit is {} bytes", kBodyBytesMax);
@@ -65,23 +63,22 @@ RequestReader::Next RequestReader::read_head() {
   const std::size_t end = in_.find(kEndOfHead, searched_);
   const std::size_t size = end == std::string::npos ? in_.size() : end + kEndOfHead.size();
   if (size > kHeadBytesMax) return refused_with(431, head_too_large());
-  if (end == std::string::npos) {
+  const bool is_text = in_.empty() || (in_.front() > ' ' && in_.front() <= '~');  // a TLS handshake is not
+  if (end == std::string::npos && is_text) {
     searched_ = size - std::min(size, kEndOfHead.size());
-    const bool is_text = in_.empty() || (in_.front() > ' ' && in_.front() <= '~');  // not so a TLS handshake
-    return is_text ? Next{} : refused_for(http::error::bad_method);
+    return {};
   }
-  parser_ = std::make_unique<Parser>();
-  parser_->header_limit(kHeadBytesMax);
-  parser_->body_limit(kBodyBytesMax);
-  boost::system::error_code error;
-  parser_->put(boost::asio::buffer(in_.data(), size), error);
-  if (error) return refused_for(error);
-  if (parser_->content_length().value_or(0) > kBodyBytesMax) return refused_for(http::error::body_limit);
-  const auto& head = parser_->get();
-  if (std::distance(head.begin(), head.end()) > kHeadFieldsMax) return refused_with(431, too_many_head_fields());
+  parser_ = std::make_unique<RequestParser>(kBodyBytesMax);
+  boost::system::error_code error = http::error::bad_method;
+  if (is_text) {
+    error.clear();
+    parser_->put(boost::asio::buffer(in_.data(), size), error);
+  }
+  if (!error && parser_->content_length().value_or(0) > kBodyBytesMax) error = http::error::body_limit;
+  if (auto refusal = refusal_for(*parser_, error)) return *std::move(refusal);
   request_bytes_ = memory_of_head({in_.data(), size});
   consume(size);
-  const bool waits = !parser_->is_done() && in_.empty() && head[http::field::expect] == "100-continue";
+  const bool waits = !parser_->is_done() && in_.empty() && parser_->expects_continue();
   return waits ? Next{.found = Found::wish_to_continue} : read_body();
 }
 
@@ -95,24 +92,21 @@ RequestReader::Next RequestReader::read_body() {
     used += parser_->put(boost::asio::buffer(in_) + used, error);
   }
   consume(used);
-  if (error && error != http::error::need_buffer && error != http::error::need_more) return refused_for(error);
+  if (error == http::error::need_buffer || error == http::error::need_more) error.clear();
+  if (auto refusal = refusal_for(*parser_, error)) return *std::move(refusal);  // trailers count as fields
   if (parser_->is_done()) return finish();
   if (in_.size() <= kHeadBytesMax) return {};
   return refused_with(431, fmt::format("chunk header or trailer too large: the limit is {} bytes", kHeadBytesMax));
 }
 
 RequestReader::Next RequestReader::finish() {
-  const std::unique_ptr<Parser> parser = std::move(parser_);
-  const auto& head = parser->get();
-  if (std::distance(head.begin(), head.end()) > kHeadFieldsMax) return refused_with(431, too_many_head_fields());
-  Result<Target> target = parse_target(std::string{head.target()});
-  if (!target) return refused_with(400, target.refusal().text);
-  Next next{
-      .found = Found::request, .request_bytes = std::exchange(request_bytes_, 0), .keep_alive = head.keep_alive()};
-  next.request.method = std::string{head.method_string()};
-  next.request.target = std::move(*target);
-  for (const auto& field : head) next.request.headers.emplace(field.name_string(), field.value());
-  return next;
+  const std::unique_ptr<RequestParser> parser = std::move(parser_);
+  Result<Request> request = parser->request();
+  if (!request) return refused_with(400, request.refusal().text);
+  return {.found = Found::request,
+          .request = std::move(*request),
+          .request_bytes = std::exchange(request_bytes_, 0),
+          .keep_alive = parser->get().keep_alive()};
 }
 
 }  // namespace skein::catalog

@@ -1,7 +1,8 @@
 // RequestReader: takes the bytes of one HTTP connection as they arrive, and gives its requests one by one.
 //
-// Boost.Beast parses. Bodies are checked and discarded, because the catalog reads none. Limits: those of head_limits.h
-// and target.h, and kBodyBytesMax. After a refusal the connection cannot be used. Threads: one at a time.
+// RequestParser parses. Bodies are checked and discarded, because the catalog reads none. Limits: those of
+// head_limits.h and target.h, and kBodyBytesMax. After a refusal the connection cannot be used.
+// Threads: one at a time.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -10,6 +11,10 @@
 #include <string_view>
 
 #include "runtime/http/message.h"
+
+namespace skein {
+class RequestParser;
+}
 
 namespace skein::catalog {
 
@@ -37,15 +42,14 @@ class RequestReader {
   std::size_t held_bytes() const { return in_.capacity() + request_bytes_; }
 
  private:
-  struct Parser;
   Next read_head();
   Next read_body();
   Next finish();
   void consume(std::size_t bytes);
 
   std::string in_;
-  std::size_t searched_ = 0;        // bytes of `in_` in which the head does not end
-  std::unique_ptr<Parser> parser_;  // from the end of a head to the end of its body
+  std::size_t searched_ = 0;               // bytes of `in_` in which the head does not end
+  std::unique_ptr<RequestParser> parser_;  // from the end of a head to the end of its body
   std::size_t request_bytes_ = 0;
 };
 

@@ -39,7 +39,7 @@ const std::string& LineBatch::line(LogIndex index, int event, LineFormat format)
 }
 
 LineBatch::Chosen& LineBatch::chosen(RecordFilter& filter, LineFormat format) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   return chosen_[{filter.text(), format}];
 }
 

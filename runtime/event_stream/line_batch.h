@@ -14,6 +14,7 @@
 #include "events/base/ids.h"
 #include "events/store/event_log.h"
 #include "runtime/control/record_filter.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -56,8 +57,8 @@ class LineBatch {
   LogIndex first_, next_;
   std::size_t bytes_ = 0;
   mutable std::deque<Entry> entries_;  // written only under their flags
-  mutable std::mutex mutex_;           // guards the map, not what is in it
-  mutable std::map<Choice, Chosen> chosen_;
+  mutable Mutex mutex_;
+  mutable std::map<Choice, Chosen> chosen_ GUARDED_BY(mutex_);  // the map, not what is in it
 };
 
 }  // namespace skein

@@ -3,22 +3,22 @@
 // Followers wait for batches. A follower that falls behind the kept batches reads the log itself until it has caught
 // up. Between batches there is a pause that grows with the number of followers, because each of them costs a write: a
 // thousand followers get the records of 25 ms at once, a few get each record when it is committed. Each follower holds
-// a shared_ptr to the feed; the last one ends it. Owns a thread that reads the log, started by the first next().
+// a shared_ptr to the feed; the last one ends it. One job reads the log, from the first next() on.
 // Threads: any at once.
 #pragma once
 #include <atomic>
 #include <chrono>
-#include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
-#include <shared_mutex>
 #include <string>
-#include <thread>
+#include <vector>
 
 #include "actors/ports/gateway.h"
 #include "runtime/event_stream/change_count.h"
 #include "runtime/event_stream/line_batch.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/published.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -36,23 +36,29 @@ class LineFeed : public std::enable_shared_from_this<LineFeed> {
   Result<LineBatchPtr> next(LogIndex at, std::chrono::milliseconds wait);
 
  private:
+  // Batches are kept in runs, so that a new version copies only the last run and the list of runs.
+  struct Run {
+    std::vector<LineBatchPtr> batches;
+    std::size_t bytes = 0;
+  };
+  struct Kept {
+    LogIndex first;  // the oldest kept record, or the next one to come
+    std::vector<std::shared_ptr<const Run>> runs = {};
+    std::size_t bytes = 0;
+    std::optional<Refusal> ended = {};
+
+    void add(LineBatchPtr batch);
+    LineBatchPtr find(LogIndex at) const;
+  };
   void run();
-  void fail(const Refusal& why);
-  void publish(LineBatchPtr batch);
-  std::deque<LineBatchPtr> keep(LineBatchPtr batch);
-  LineBatchPtr find(LogIndex at) const;  // REQUIRES the lock
 
   const std::shared_ptr<Gateway> gateway_;
   const std::string source_;
-  std::atomic<bool> ending_{false};
-  ChangeCount changes_;              // of what the lock guards
-  mutable std::shared_mutex mutex_;  // guards the rest
-  std::deque<LineBatchPtr> kept_;
-  std::size_t kept_bytes_ = 0;
-  LogIndex first_;  // oldest kept record, or the next one to come
-  std::optional<Refusal> ended_;
-  std::once_flag started_;
-  std::thread thread_;
+  Published<Kept> kept_;
+  ChangeCount changes_;  // of kept_
+  std::atomic<bool> started_{false};
+  Gate gate_;
+  WorkPool reader_{1};
 };
 
 // The feed of this node's current gateway, while it has followers. Threads: any at once.
@@ -63,9 +69,9 @@ class LineFeeds {
 
  private:
   const bool for_readers_;
-  std::mutex mutex_;
   std::weak_ptr<LineFeed> newest_;
   const Gateway* origin_ = nullptr;  // of newest_, which keeps it alive
+  WorkPool owner_{1};                // of those two
 };
 
 }  // namespace skein

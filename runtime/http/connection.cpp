@@ -5,19 +5,16 @@
 
 #include <array>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/buffer_body.hpp>
-#include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/read.hpp>
-#include <iterator>
 #include <limits>
 
-#include "runtime/http/head_limits.h"
+#include "runtime/http/request_parser.h"
 
 namespace skein {
 namespace {
 
 namespace http = boost::beast::http;
-using Parser = http::request_parser<http::buffer_body>;
+using Parser = RequestParser;
 using Buffer = boost::beast::flat_buffer;
 using boost::system::error_code;
 
@@ -29,7 +26,7 @@ constexpr std::size_t kUploadPiece = 64 * 1024;
 class ParsedBody final : public BodySource {
  public:
   ParsedBody(FdStream& stream, Buffer& buffer, Parser& parser)
-      : stream_{stream}, buffer_{buffer}, parser_{parser}, expects_continue_{wants_continue(parser)} {}
+      : stream_{stream}, buffer_{buffer}, parser_{parser}, expects_continue_{parser.expects_continue()} {}
 
   Result<std::size_t> read(char* into, std::size_t size_max) override {
     if (parser_.is_done()) return std::size_t{0};
@@ -67,21 +64,12 @@ class ParsedBody final : public BodySource {
   }
 
  private:
-  static bool wants_continue(const Parser& parser) {
-    return boost::beast::iequals(parser.get()[http::field::expect], "100-continue");
-  }
   FdStream& stream_;
   Buffer& buffer_;
   Parser& parser_;
   bool expects_continue_;
   bool broken_ = false;
 };
-
-Headers headers_of(const Parser& parser) {
-  Headers headers;
-  for (const auto& field : parser.get()) headers.emplace(field.name_string(), field.value());
-  return headers;
-}
 
 std::string_view unread_of(const Buffer& buffer) {
   return {static_cast<const char*>(buffer.data().data()), buffer.data().size()};
@@ -115,37 +103,26 @@ struct Connection::State {
     if (response.upgrade || (response.stream && peer.local)) return std::chrono::milliseconds{-1};
     return response.stream || peer.local ? rules.idle_timeout : rules.read_timeout;
   }
-  Response answer(Request& request) {
-    auto target = parse_target(raw_target);
-    if (!target) return error_response(target.refusal());
-    request.target = std::move(*target);
-    return rules.answer(request);
-  }
 
   FdStream stream;
   const ConnectionRules& rules;
   const std::atomic<bool>& stopping;
   const Peer peer;
   Buffer buffer{kBufferBytesMax};
-  std::string raw_target;
 };
 
 bool Connection::State::read_head(Parser& parser) {
-  parser.header_limit(kHeadBytesMax);
-  parser.body_limit(std::numeric_limits<std::uint64_t>::max());  // actions bound what they hold
   stream.read_timeout(rules.idle_timeout);
   error_code error;
   http::read_header(stream, buffer, parser, error);
   stream.read_timeout(rules.read_timeout);
   stream.write_timeout(rules.read_timeout);
-  if (!error && std::distance(parser.get().begin(), parser.get().end()) > kHeadFieldsMax)
-    return refuse(431, too_many_head_fields()) && false;
-  if (!error) return true;
-  if (error == http::error::header_limit || error == http::error::buffer_overflow)
-    return refuse(431, head_too_large()) && false;
-  const bool malformed = error.category() == http::make_error_code(http::error::bad_method).category() &&
-                         error != http::error::end_of_stream && error != http::error::partial_message;
-  return malformed && refuse(400, "malformed HTTP request: " + error.message()) && false;
+  const std::optional<Parser::Refused> refused = parser.check_head(error);
+  if (!refused) return true;
+  const bool has_gone = error && (error.category() != http::make_error_code(http::error::bad_method).category() ||
+                                  error == http::error::end_of_stream || error == http::error::partial_message);
+  if (!has_gone) refuse(refused->status, refused->why);
+  return false;
 }
 
 bool Connection::State::answer_one(Parser& parser, ConnectionSeat& seat) {
@@ -153,18 +130,14 @@ bool Connection::State::answer_one(Parser& parser, ConnectionSeat& seat) {
     return refuse(503, admitted.refusal().text) && false;
   ParsedBody body{stream, buffer, parser};
   const auto& head = parser.get();
-  raw_target = std::string{head.target()};
-  Request request{.method = std::string{head.method_string()},
-                  .target = {},
-                  .headers = headers_of(parser),
-                  .peer = peer,
-                  .body = &body,
-                  .version = {},
-                  .captured = {},
-                  .on_login = [&seat] { return seat.admit(); }};
+  Result<Request> parsed = parser.request();
+  Request request = parsed ? std::move(*parsed) : Request{};
+  request.peer = peer;
+  request.body = &body;
+  request.on_login = [&seat] { return seat.admit(); };
   const bool http10 = head.version() < 11;
   const bool keep = head.keep_alive() && !http10;
-  Response response = answer(request);
+  Response response = parsed ? rules.answer(request) : error_response(parsed.refusal());
   const bool lasts = response.stream && rules.lasts && rules.lasts(request);
   const auto seated = lasts ? seat.follow() : Result<void>{};
   if (!seated) response = error_response(seated.refusal());
@@ -172,7 +145,7 @@ bool Connection::State::answer_one(Parser& parser, ConnectionSeat& seat) {
   ResponseWriter writer{stream,
                         rules.headers,
                         stopping,
-                        {.head = request.method == "HEAD", .http10 = http10, .keep_alive = keep && drained}};
+                        {.head = head.method() == http::verb::head, .http10 = http10, .keep_alive = keep && drained}};
   stream.write_timeout(write_timeout_of(response));
   const bool goes_on = writer.send(response, unread_of(buffer)) && body.drain();
   if (lasts && seated) seat.end_following();
@@ -199,7 +172,7 @@ void Connection::refuse(int status, const std::string& why) {
 }
 
 bool Connection::serve_one(ConnectionSeat& seat) {
-  Parser parser;
+  Parser parser{std::numeric_limits<std::uint64_t>::max()};  // actions bound what they hold
   return state_->read_head(parser) && state_->answer_one(parser, seat);
 }
 

@@ -74,6 +74,11 @@ bool FdStream::write_all(std::string_view first, std::string_view second, std::s
 
 bool FdStream::peer_gone() const { return (wait_for(fd_, POLLRDHUP, 0) & (POLLRDHUP | POLLERR | POLLHUP)) != 0; }
 
+void FdStream::wait_for_peer_or(int other, std::chrono::milliseconds at_most) const {
+  std::array<pollfd, 2> entries{{{fd_, POLLRDHUP, 0}, {other, POLLIN, 0}}};
+  ::poll(entries.data(), entries.size(), static_cast<int>(std::clamp<std::int64_t>(at_most.count(), -1, INT32_MAX)));
+}
+
 bool FdStream::readable_now() const { return wait_for(fd_, POLLIN, 0) != 0; }
 
 void FdStream::shutdown_write() { ::shutdown(fd_, SHUT_WR); }

@@ -30,6 +30,8 @@ class FdStream {
   // Writes the parts one after the other, without joining them first.
   bool write_all(std::string_view first, std::string_view second = {}, std::string_view third = {});
   bool peer_gone() const;  // closed or half-closed by the peer, or broken
+  // Returns when peer_gone(), after shutdown(), when `other` is readable, or after `at_most` unless that is negative.
+  void wait_for_peer_or(int other, std::chrono::milliseconds at_most) const;
   bool readable_now() const;
   void shutdown_write();
 

@@ -1,5 +1,7 @@
 #include "runtime/http/message.h"
 
+#include <poll.h>
+
 #include <strings.h>
 
 #include <algorithm>
@@ -59,5 +61,21 @@ Response error_response(int status, std::string_view text) {
 }
 
 Response error_response(const Refusal& refusal) { return error_response(http_status(refusal.code), refusal.text); }
+
+void OutStream::wait(int fd, std::chrono::milliseconds at_most) {
+  constexpr std::chrono::milliseconds kWaitMax{250};
+  pollfd entry{fd, POLLIN, 0};
+  if (!gone())
+    ::poll(&entry, 1, static_cast<int>((at_most.count() < 0 ? kWaitMax : std::min(at_most, kWaitMax)).count()));
+}
+
+std::string Request::cookie(const std::string& name) const {
+  const std::string all = "; " + header("Cookie") + ";";
+  const std::string before = "; " + name + "=";
+  const std::size_t at = all.find(before);
+  if (at == std::string::npos) return {};
+  const std::size_t value = at + before.size();
+  return all.substr(value, all.find(';', value) - value);
+}
 
 }  // namespace skein

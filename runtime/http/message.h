@@ -5,6 +5,7 @@
 // or an upgraded connection (`upgrade` owns both directions; `headers` name its protocol, if it is not Docker's "tcp").
 // Threads: the connection's own.
 #pragma once
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -62,6 +63,7 @@ struct Request {
   std::shared_ptr<Permit> permit = {};  // set by the guard of the router; null: everything is allowed
 
   std::string header(std::string_view name) const;
+  std::string cookie(const std::string& name) const;          // from the header "a=1; b=2"; empty: it is missing
   const std::string& capture(const std::string& name) const;  // CHECKs that the pattern has it
   std::string via() const;                                    // User-Agent's first word: "Docker-Client/28.2.2"
   // The whole body, refused (invalid) beyond `size_max`.
@@ -77,6 +79,9 @@ class OutStream {
   virtual bool open() = 0;                         // sends the head now
   virtual bool write(std::string_view bytes) = 0;  // sent when it returns; false once the client has gone
   virtual bool gone() = 0;                         // the client has gone, or the server is stopping
+  // Returns when `fd` is readable, gone() is true or `at_most` has passed, and may return earlier: the default waits
+  // 250 ms at most. A negative `fd` is ignored, and a negative `at_most` means no limit.
+  virtual void wait(int fd, std::chrono::milliseconds at_most);
 };
 
 // Both directions of an upgraded connection.

@@ -33,8 +33,9 @@ class ResponseWriter::Chunks final : public OutStream {
   bool open() override {
     if (opened_) return alive_;
     opened_ = true;
-    return alive_ = writer_.stream_.write_all(writer_.head_of(
-               response_, chunked() ? "Transfer-Encoding: chunked\r\n" : "", !writer_.mode_.http10 && keeps()));
+    return alive_ = writer_.stream_.write_all(response_head(response_, writer_.headers_,
+                                                            chunked() ? "Transfer-Encoding: chunked\r\n" : "",
+                                                            !writer_.mode_.http10 && keeps()));
   }
   bool write(std::string_view bytes) override {
     if (!open() || bytes.empty() || writer_.mode_.head || !has_body(response_.status)) return alive_;
@@ -42,6 +43,9 @@ class ResponseWriter::Chunks final : public OutStream {
     return alive_ = writer_.stream_.write_all(fmt::format("{:x}\r\n", bytes.size()), bytes, "\r\n");
   }
   bool gone() override { return !alive_ || writer_.stopping_ || writer_.stream_.peer_gone(); }
+  void wait(int fd, std::chrono::milliseconds at_most) override {
+    if (!gone()) writer_.stream_.wait_for_peer_or(fd, at_most);  // a server that stops shuts the socket down
+  }
 
   // 204: what was asked for takes time, and then there is nothing to say.
   bool chunked() const { return !writer_.mode_.http10 && has_body(response_.status); }
@@ -88,9 +92,9 @@ class ResponseWriter::Raw final : public Duplex {
   std::string_view unread_;
 };
 
-std::string ResponseWriter::head_of(const Response& response, std::string_view framing, bool keep) const {
+std::string response_head(const Response& response, const HeaderList& common, std::string_view framing, bool keep) {
   std::string head = fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason_phrase(response.status));
-  for (const auto& [name, value] : headers_) head += fmt::format("{}: {}\r\n", name, value);
+  for (const auto& [name, value] : common) head += fmt::format("{}: {}\r\n", name, value);
   for (const auto& [name, value] : response.headers) head += fmt::format("{}: {}\r\n", name, value);
   if (has_body(response.status) && !response.content_type.empty())
     head += fmt::format("Content-Type: {}\r\n", response.content_type);
@@ -109,7 +113,9 @@ bool ResponseWriter::send_whole(const Response& response) {
   const std::string framing =
       has_body(response.status) ? fmt::format("Content-Length: {}\r\n", response.body.size()) : std::string{};
   const bool with_body = has_body(response.status) && !mode_.head;
-  return stream_.write_all(head_of(response, framing, keep), with_body ? response.body : std::string_view{}) && keep;
+  return stream_.write_all(response_head(response, headers_, framing, keep),
+                           with_body ? response.body : std::string_view{}) &&
+         keep;
 }
 
 bool ResponseWriter::send_stream(const Response& response) {

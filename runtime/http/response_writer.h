@@ -15,6 +15,9 @@ namespace skein {
 
 using HeaderList = std::vector<std::pair<std::string, std::string>>;
 
+// The status line, the headers and the empty line. `framing`: Content-Length or Transfer-Encoding as a whole line.
+std::string response_head(const Response& response, const HeaderList& common, std::string_view framing, bool keep);
+
 class ResponseWriter {
  public:
   struct Mode {
@@ -31,7 +34,6 @@ class ResponseWriter {
  private:
   class Chunks;
   class Raw;
-  std::string head_of(const Response& response, std::string_view framing, bool keep) const;
   bool send_whole(const Response& response);
   bool send_stream(const Response& response);
   bool send_upgrade(const Response& response, std::string_view unread);

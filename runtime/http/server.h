@@ -10,7 +10,7 @@
 // after `stranger_time`, or to make room for a newer one: at most `strangers_max`, and a sixteenth of the files.
 // Stopping: no more accepts, idle clients are closed, running streams see gone(), running actions end by themselves,
 // what still writes after the grace is cut off; stop() returns when every thread has been joined.
-// Threads: all calls from any thread; stop() once or more, not from an action.
+// Threads: all calls from any thread; stop() once or more, but not from an action or the event loop.
 #pragma once
 #include <chrono>
 #include <cstddef>
@@ -41,8 +41,8 @@ class HttpServer {
   ~HttpServer();
 
   using Tls = std::shared_ptr<const TlsContext>;
-  void accept_on(int listening_fd, Tls tls = nullptr);    // on a thread of its own, until stop()
-  void serve(int connected_fd);                           // returns at once
+  void accept_on(int listening_fd, Tls tls = nullptr);    // on the event loop, until stop()
+  void serve(int connected_fd);                           // does not block
   void refuse(int connected_fd, const std::string& why);  // with 503; likewise
   void stop();
   std::size_t connections() const;

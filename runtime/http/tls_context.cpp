@@ -61,14 +61,10 @@ Result<std::shared_ptr<TlsContext>> TlsContext::open(const TlsFiles& files) {
 Result<void> TlsContext::reload() {
   auto settings = read_settings(files_);
   if (!settings) return settings.refusal();
-  const std::lock_guard lock{mutex_};
-  settings_ = std::move(*settings);
+  settings_.set(std::move(*settings));
   return {};
 }
 
-TlsContext::Settings TlsContext::get() const {
-  const std::lock_guard lock{mutex_};
-  return settings_;
-}
+TlsContext::Settings TlsContext::get() const { return *settings_.get(); }
 
 }  // namespace skein

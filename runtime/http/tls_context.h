@@ -4,10 +4,10 @@
 // new connections use them, existing ones continue. Errors (invalid): files that cannot be used, with their names.
 #pragma once
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "events/base/result.h"
+#include "runtime/system/published.h"
 
 struct ssl_ctx_st;
 
@@ -31,8 +31,7 @@ class TlsContext {
  private:
   TlsContext(TlsFiles files, Settings settings) : files_{std::move(files)}, settings_{std::move(settings)} {}
   const TlsFiles files_;
-  mutable std::mutex mutex_;
-  Settings settings_;  // guarded by mutex_
+  Published<Settings> settings_;
 };
 
 }  // namespace skein

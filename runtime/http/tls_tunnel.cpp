@@ -7,6 +7,7 @@
 #include <openssl/x509.h>
 #include <poll.h>
 #include <strings.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -14,12 +15,15 @@
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <optional>
 #include <string_view>
-#include <system_error>
-#include <thread>
+#include <utility>
 
 #include "events/base/unique_fd.h"
+#include "netmesh/base/event_loop.h"
 #include "runtime/http/tls_context.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/watcher.h"
 
 namespace skein {
 namespace {
@@ -28,6 +32,7 @@ using SslPtr = std::unique_ptr<SSL, decltype(&SSL_free)>;
 
 constexpr std::chrono::seconds kLingerMax{1};
 constexpr std::size_t kPieceBytes = 32 * 1024;
+constexpr int kPumpTurnSteps = 8;  // in each direction, before other work on the loop has its turn
 // The text of Go's server, which the docker client recognises.
 constexpr std::string_view kNotTls =
     "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -128,43 +133,50 @@ class Flow {
 
 }  // namespace
 
+// The event loop owns it from start() until `busy` is released.
 struct TlsTunnel::Pump {
   Pump(UniqueFd its_client, UniqueFd its_plain, SslPtr its_ssl, std::chrono::milliseconds its_patience)
       : client{std::move(its_client)}, plain{std::move(its_plain)}, ssl{std::move(its_ssl)}, patience{its_patience} {}
 
-  void run();
-  void pass_in();   // from the client, until it would block
-  void pass_out();  // to the client, until it would block
+  void start();
+  void take_turn();
+  // These return true if they have stopped before they would block.
+  bool pass_in();   // from the client
+  bool pass_out();  // to the client
   void end_out();
-  void wait();
-  bool is_abandoned() const;
-  // Stores the event that a call on `ssl` needs. False: the call has failed.
+  bool has_lost_a_side() const;
+  void turn_after(std::chrono::milliseconds pause);
+  void finish();
+  // Whether a call on `ssl` with this result waits for the socket. False: the call has failed.
   bool waits(int result) {
     const short events = awaited(ssl.get(), result);
-    client_events = static_cast<short>(client_events | events);
+    is_blocked = is_blocked || events == POLLOUT;
     return events != 0;
   }
 
-  const UniqueFd client, plain;
+  mesh::EventLoop& loop = process_loop();
+  UniqueFd client, plain;
   const SslPtr ssl;
   const std::chrono::milliseconds patience;
   std::chrono::steady_clock::time_point last_sent = std::chrono::steady_clock::now();
   Flow in, out;
   bool in_open = true, out_open = true;
-  bool out_ended = false;                     // the server has sent everything; the client is to be told
-  short client_events = 0, plain_events = 0;  // poll() events for the next step
-  std::thread thread;
+  bool out_ended = false;   // the server has sent everything; the client is to be told
+  bool is_blocked = false;  // the client does not read
+  std::optional<mesh::EventLoop::Timer> timer;
+  Gate finished;
+  Gate::Pass busy = finished.enter();
 };
 
-void TlsTunnel::Pump::pass_in() {
-  while (in_open) {
+bool TlsTunnel::Pump::pass_in() {
+  for (int step = 0; in_open && step < kPumpTurnSteps; ++step) {
     if (in.is_empty()) {
       ERR_clear_error();
       const int count = SSL_read(ssl.get(), in.room(), kPieceBytes);
       if (count > 0) {
         in.filled(static_cast<std::size_t>(count));
       } else if (waits(count)) {
-        return;
+        return false;
       } else {  // the client has closed its direction or the connection
         in_open = false;
         ::shutdown(plain.get(), SHUT_WR);
@@ -174,17 +186,17 @@ void TlsTunnel::Pump::pass_in() {
       if (count >= 0) {
         in.taken(static_cast<std::size_t>(count));
       } else if (errno == EAGAIN) {
-        plain_events |= POLLOUT;
-        return;
+        return false;
       } else {
         in_open = false;  // the server reads no more; its data for the client is still sent
       }
     }
   }
+  return in_open;
 }
 
-void TlsTunnel::Pump::pass_out() {
-  while (out_open) {
+bool TlsTunnel::Pump::pass_out() {
+  for (int step = 0; out_open && step < kPumpTurnSteps; ++step) {
     if (!out.is_empty()) {
       ERR_clear_error();
       const int count = SSL_write(ssl.get(), out.bytes().data(), static_cast<int>(out.bytes().size()));
@@ -192,21 +204,22 @@ void TlsTunnel::Pump::pass_out() {
       if (count > 0)
         out.taken(static_cast<std::size_t>(count));
       else if (waits(count))
-        return;
+        return false;
       else
         in_open = out_open = false;
     } else if (out_ended) {
-      return end_out();
+      end_out();
+      return false;
     } else {
       const ssize_t count = ::recv(plain.get(), out.room(), kPieceBytes, 0);
       if (count < 0 && errno == EAGAIN) {
-        plain_events |= POLLIN;
-        return;
+        return false;
       }
       out_ended = count <= 0;
       out.filled(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
     }
   }
+  return out_open;
 }
 
 // Sends a TLS close message only, so the client may continue to send.
@@ -217,46 +230,47 @@ void TlsTunnel::Pump::end_out() {
   out_open = false;
 }
 
-// The server has closed its end, and the client does not read the rest.
-bool TlsTunnel::Pump::is_abandoned() const {
-  if (std::chrono::steady_clock::now() - last_sent < patience) return false;
-  pollfd entry{plain.get(), 0, 0};
-  return ::poll(&entry, 1, 0) > 0 && (entry.revents & POLLHUP) != 0;
-}
-
-// poll() always reports a closed socket, even without requested events. So the plain socket is left out while data from
-// it is still being sent to the client.
-void TlsTunnel::Pump::wait() {
-  const bool asks_plain = plain_events != 0 || !out_open;
-  pollfd entries[2] = {{client.get(), client_events, 0}, {asks_plain ? plain.get() : -1, plain_events, 0}};
-  const bool is_blocked = (client_events & POLLOUT) != 0;
-  while (::poll(entries, 2, is_blocked ? static_cast<int>(patience.count()) : -1) < 0 && errno == EINTR) {
-  }
+bool TlsTunnel::Pump::has_lost_a_side() const {
+  std::array<pollfd, 2> entries{{{client.get(), 0, 0}, {plain.get(), 0, 0}}};
+  if (::poll(entries.data(), entries.size(), 0) <= 0) return false;
   const bool reads_client = in_open && in.is_empty();  // reading detects that the client has closed
-  const bool client_gone =
-      (entries[0].revents & POLLERR) != 0 || ((entries[0].revents & POLLHUP) != 0 && !reads_client);
-  const bool plain_gone = !out_open && (entries[1].revents & (POLLERR | POLLHUP)) != 0;
-  if (client_gone || plain_gone || (is_blocked && (entries[0].revents & POLLOUT) == 0 && is_abandoned()))
-    in_open = out_open = false;
+  if ((entries[0].revents & POLLERR) != 0 || ((entries[0].revents & POLLHUP) != 0 && !reads_client)) return true;
+  // After the server has closed its end, the rest is still sent, unless the client does not read it.
+  const bool is_abandoned = is_blocked && std::chrono::steady_clock::now() - last_sent >= patience;
+  return entries[1].revents != 0 && (!out_open || is_abandoned);
 }
 
-void TlsTunnel::Pump::run() {
-  while (in_open || out_open) {
-    client_events = plain_events = 0;
-    pass_in();
-    pass_out();
-    if (in_open || out_open) wait();
-  }
+// Edge-triggered, because a turn tries both directions until they would block.
+void TlsTunnel::Pump::start() {
+  for (const int fd : {client.get(), plain.get()})
+    loop.watch(fd, EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET, [this](std::uint32_t) { take_turn(); });
+}
+
+void TlsTunnel::Pump::take_turn() {
+  if (timer) loop.cancel(*std::exchange(timer, std::nullopt));
+  is_blocked = false;
+  const bool more_in = pass_in(), more_out = pass_out();
+  if (more_in || more_out) return turn_after(std::chrono::milliseconds{0});
+  if ((!in_open && !out_open) || has_lost_a_side()) return finish();
+  if (is_blocked) turn_after(patience);
+}
+
+void TlsTunnel::Pump::turn_after(std::chrono::milliseconds pause) {
+  timer = loop.after(pause, [this] { take_turn(); });
+}
+
+void TlsTunnel::Pump::finish() {
   ::shutdown(plain.get(), SHUT_RDWR);
   ::shutdown(client.get(), SHUT_WR);
+  loop.forget(plain.release());
+  loop.forget(client.release());
+  const Gate::Pass last = std::move(busy);  // the pump may be destroyed as soon as this is released
 }
 
 TlsTunnel::TlsTunnel(std::unique_ptr<Pump> pump, int plain_end, Peer peer)
     : pump_{std::move(pump)}, plain_end_{plain_end}, peer_{std::move(peer)} {}
 
-TlsTunnel::~TlsTunnel() {
-  if (pump_->thread.joinable()) pump_->thread.join();
-}
+TlsTunnel::~TlsTunnel() { pump_->finished.close(); }
 
 Result<std::unique_ptr<TlsTunnel>> TlsTunnel::open(const TlsContext& context, int fd,
                                                    std::chrono::milliseconds patience) {
@@ -271,12 +285,7 @@ Result<std::unique_ptr<TlsTunnel>> TlsTunnel::open(const TlsContext& context, in
   set_nonblocking(pair[0]);
   auto pump = std::make_unique<Pump>(std::move(client), UniqueFd{pair[0]}, std::move(ssl), patience);
   std::unique_ptr<TlsTunnel> tunnel{new TlsTunnel{std::move(pump), pair[1], std::move(peer)}};
-  try {
-    tunnel->pump_->thread = std::thread{[pump = tunnel->pump_.get()] { pump->run(); }};
-  } catch (const std::system_error& error) {
-    ::close(pair[1]);
-    return Refusal{Errc::exhausted, fmt::format("cannot create a thread for a TLS client: {}", error.what())};
-  }
+  process_loop().post([started = tunnel->pump_.get()] { started->start(); });
   return tunnel;
 }
 

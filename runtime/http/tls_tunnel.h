@@ -1,8 +1,8 @@
 // TlsTunnel: gives the server of a TLS client a plain socket.
 //
-// A thread passes bytes between the client and a socket pair. The other end of the pair behaves like the client's
+// The event loop passes bytes between the client and a socket pair. The other end of the pair behaves like the client's
 // socket without TLS: it can be polled, and either side can close its direction first, which attached containers need.
-// The thread ends when either socket is closed. Threads: any, one at a time.
+// The tunnel ends when either socket is closed. Threads: any, one at a time.
 #pragma once
 #include <chrono>
 #include <memory>
