@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "events/views/view.h"
+#include "runtime/query/answer_objects.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 
@@ -10,23 +11,9 @@ namespace skein::cli {
 namespace {
 
 std::optional<control::Kind> kind_of(const Event& event) {
-  if (event.body_case() == Event::BODY_NOT_SET) return std::nullopt;
-  switch (aggregate_of(event)) {
-    case Aggregate::service:
-      return control::SERVICES;
-    case Aggregate::node:
-      return control::NODES;
-    case Aggregate::task:
-      return control::TASKS;
-    case Aggregate::network:
-      return control::NETWORKS;
-    case Aggregate::secret:
-      return control::SECRETS;
-    case Aggregate::config:
-      return control::CONFIGS;
-    default:
-      return std::nullopt;
-  }
+  const AggregateRow& row = row_of(aggregate_of(event));
+  if (!row.has_table() && row.kind != Aggregate::task) return std::nullopt;
+  return static_cast<control::Kind>(row.listed_as);
 }
 
 // For records from an agent's report, the principal is "node <id>".
@@ -37,18 +24,12 @@ std::string reporting_node(const Origin& origin) {
 
 }  // namespace
 
-bool is_removal(const Event& event) {
-  return event.has_service_removed() || event.has_node_removed() || event.has_network_removed() ||
-         event.has_secret_removed() || event.has_config_removed();
-}
+bool is_removal(const Event& event) { return removes_object(event) && !event.has_task_reaped(); }
 
 void EventNames::learn(const Event& event) {
-  if (event.has_service_created()) names_[event.id()] = event.service_created().spec().name();
+  if (const std::string* name = created_name(event)) names_[event.id()] = *name;
   if (event.has_node_joined()) names_[event.id()] = event.node_joined().description().hostname();
-  if (event.has_network_created()) names_[event.id()] = event.network_created().spec().name();
-  if (event.has_secret_created()) names_[event.id()] = event.secret_created().spec().name();
-  if (event.has_config_created()) names_[event.id()] = event.config_created().spec().name();
-  if (is_removal(event) || event.has_task_reaped()) removed_.push_back(event.id());
+  if (removes_object(event)) removed_.push_back(event.id());
   if (!event.has_task_created() || event.task_created().slot() == 0) return;
   if (const auto service = names_.find(event.task_created().service_id()); service != names_.end())
     names_[event.id()] = service->second + "." + std::to_string(event.task_created().slot());
@@ -74,8 +55,8 @@ void EventNames::ask(const Ids& ids, std::uint64_t at) {
     for (const Node& node : answer->nodes()) names_[node.id()] = node.description().hostname();
     for (const Service& service : answer->services()) names_[service.id()] = service.spec().name();
     for (const Task& task : answer->tasks()) names_[task.id()] = task_label(*answer, task);
-    for (const Network& network : answer->networks()) names_[network.id()] = network.spec().name();
-    for (const File& file : answer->files()) names_[file.id()] = file.spec().name();
+    if (const AggregateRow* row = aggregate_listed_as(kind); row->is_named())
+      for (const Object& object : objects_in(*answer, row->kind)) names_[object.id()] = object.name();
   }
 }
 

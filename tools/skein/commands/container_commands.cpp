@@ -7,11 +7,13 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
+#include "events/views/aggregates.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/commands/prune_command.h"
+#include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/frame_reader.h"
 #include "tools/skein/format/inspect.h"
-#include "tools/skein/format/list_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 #include "tools/skein/usage.h"
@@ -79,7 +81,7 @@ int ps(Session& session, const PsFlags& flags) {
   const bool size = flags.size || flags.read.format.find(".Size") != std::string::npos;
   const int limit = flags.latest ? 1 : flags.last;
   const auto containers = session.engine().get(fmt::format("/containers/json?all={}&limit={}&size={}&filters={}",
-                                                           flags.all, limit, size, url_escaped(*filters)));
+                                                           flags.all, limit, size, percent_encode(*filters)));
   if (!containers) return session.fail(containers.refusal());
   Listing out{{{"CONTAINER ID", "ID"},
                {"IMAGE", "Image"},
@@ -164,7 +166,7 @@ void add_endings(CLI::App& parent, Session& session) {
   CLI::App* kill = parent.add_subcommand("kill", "Kill one or more running containers");
   kill->add_option("-s,--signal", *signal, "Signal to send to the container");
   add_each(kill, session, [signal](EngineClient& engine, const std::string& path) {
-    return engine.post(path + "/kill?signal=" + url_escaped(*signal));
+    return engine.post(path + "/kill?signal=" + percent_encode(*signal));
   });
   const auto grace = std::make_shared<int>(10);
   CLI::App* stop = parent.add_subcommand("stop", "Stop one or more running containers");
@@ -202,7 +204,7 @@ int container_logs(Session& session, const ContainerLogFlags& flags) {
   if (!container) return session.fail(container.refusal());
   std::string path = fmt::format("/containers/{}/logs?stdout=1&stderr=1&follow={}&timestamps={}&details={}&tail={}",
                                  container->at("Id").get<std::string>(), flags.follow, flags.timestamps, flags.details,
-                                 url_escaped(flags.tail));
+                                 percent_encode(flags.tail));
   const auto range = time_range(session, flags.time);
   if (!range) return session.refuse(range.refusal());
   path += *range;
@@ -233,7 +235,7 @@ void add_logs(CLI::App& parent, Session& session) {
 int top(Session& session, const Names& words) {
   std::string arguments;
   for (std::size_t i = 1; i < words.size(); ++i) arguments += (i > 1 ? " " : "") + words[i];
-  const auto list = session.engine().get("/containers/" + words.front() + "/top?ps_args=" + url_escaped(arguments));
+  const auto list = session.engine().get("/containers/" + words.front() + "/top?ps_args=" + percent_encode(arguments));
   if (!list) return session.fail(list.refusal());
   auto lines = list->at("Processes").get<std::vector<std::vector<std::string>>>();
   lines.insert(lines.begin(), list->at("Titles").get<std::vector<std::string>>());
@@ -282,16 +284,16 @@ void add_container_commands(CLI::App& app, Session& session) {
   add_prune_command(*container, session, "containers");
   add_ps(app, session, "ps");
   add_all(app, session);
-  add_engine_inspect(app, session,
-                     {{"/containers/", "/json"},
-                      {"/images/", "/json"},
-                      {"/networks/", ""},
-                      {"/volumes/", ""},
-                      {"/services/", "?insertDefaults=true"},
-                      {"/tasks/", ""},
-                      {"/nodes/", ""},
-                      {"/secrets/", ""},
-                      {"/configs/", ""}});
+  std::vector<InspectPath> paths{{"/containers/", "/json"},
+                                 {"/images/", "/json"},
+                                 {"/networks/", ""},
+                                 {"/volumes/", ""},
+                                 {"/services/", "?insertDefaults=true"},
+                                 {"/tasks/", ""},
+                                 {"/nodes/", ""}};
+  for (const AggregateRow& row : aggregate_rows())
+    if (row.generic) paths.push_back({std::string{"/"} + row.plural + "/", ""});
+  add_engine_inspect(app, session, paths);
 }
 
 }  // namespace skein::cli

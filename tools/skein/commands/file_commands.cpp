@@ -7,6 +7,7 @@
 #include <ostream>
 #include <utility>
 
+#include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/list_command.h"
 #include "tools/skein/commands/removal.h"
 #include "tools/skein/flags/labels.h"

@@ -5,7 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/skein/format/list_filters.h"
+#include "tools/skein/client/filtered_answer.h"
+#include "tools/skein/format/filters_json.h"
 
 namespace skein::cli {
 namespace {
@@ -14,9 +15,10 @@ int list(Session& session, control::Question question, const ReadFlags& flags, c
   const auto options = flags.listing();
   if (!options) return session.complain(options.refusal().text);
   if (auto put = flags.put_moment(question, session.console); !put) return session.misuse(put.refusal().text);
-  auto answer = session.ask(question);
+  const auto filters = filters_json(flags.filters);
+  if (!filters) return session.misuse(filters.refusal().text);
+  const auto answer = ask_filtered(session, question, *filters);
   if (!answer) return session.fail(answer.refusal());
-  if (auto kept = keep_wanted(*answer, question.kind(), flags.filters); !kept) return session.fail(kept.refusal());
   const bool nothing = !answer->missing().empty() && answer->tasks().empty();
   const bool whole = flags.no_trunc || (options->quiet && question.kind() == control::TASKS);  // as docker
   int code = kDone;

@@ -6,6 +6,8 @@
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/json/node_json.h"
 #include "runtime/api/json/service_json.h"
+#include "runtime/query/answer_objects.h"
+#include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/list_command.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/format/inspect.h"
@@ -18,16 +20,8 @@ namespace {
 
 std::vector<Json> task_json(const control::Answer& answer) {
   std::vector<Json> out;
-  for (const Task& task : answer.tasks()) {
-    JoinedTask joined{std::make_shared<const Task>(task), nullptr, {}};
-    for (const SpecVersion& spec : answer.specs())
-      if (spec.service_id() == task.service_id() && spec.version() == task.spec_version())
-        joined.spec = std::make_shared<const SpecVersion>(spec);
-    for (const TaskNetwork& attached : task.networks())
-      for (const Network& network : answer.networks())
-        if (network.id() == attached.network_id()) joined.networks.push_back(std::make_shared<const Network>(network));
+  for (const JoinedTask& joined : joined_tasks_in(answer))
     if (joined.spec) out.push_back(task_to_json(joined));
-  }
   return out;
 }
 

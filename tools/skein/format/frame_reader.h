@@ -3,17 +3,17 @@
 #include <string>
 #include <string_view>
 
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein::cli {
 
 class FrameReader {
  public:
-  explicit FrameReader(Console& console) : console_{console} {}
+  explicit FrameReader(Terminal& console) : console_{console} {}
   void take(std::string_view bytes);
 
  private:
-  Console& console_;
+  Terminal& console_;
   std::string buffer_;
 };
 

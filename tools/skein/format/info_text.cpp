@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/format/template.h"
 #include "tools/skein/format/text_format.h"
 
@@ -68,7 +69,7 @@ Printable cluster_text(const Json& info) {
 Printable log_text(const control::NodeStateReply& state) {
   return printable("  Leader: {}\n  Log Index: {}\n  Term: {}\n  State Digest: {}\n",
                    state.leader_id().empty() ? "unknown" : state.leader_id(), state.index(), state.term(),
-                   hex_text(state.state_digest()));
+                   hex(state.state_digest()));
 }
 
 Printable swarm_text(const Json& info, const control::NodeStateReply& state) {
@@ -91,12 +92,6 @@ Printable swarm_text(const Json& info, const control::NodeStateReply& state) {
 }
 
 }  // namespace
-
-std::string hex_text(const std::string& bytes) {
-  std::string out;
-  for (const char c : bytes) out += fmt::format("{:02x}", static_cast<unsigned char>(c));
-  return out;
-}
 
 Printable info_text(const Json& info, const control::NodeStateReply& state) {
   Printable out = printable("Client:\n Version:    {}\n\nServer:\n", SKEIN_VERSION);

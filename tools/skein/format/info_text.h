@@ -11,6 +11,5 @@ namespace skein::cli {
 
 Printable info_text(const Json& info, const control::NodeStateReply& state);
 Printable version_text(const Json& version, const std::string& api_version);
-std::string hex_text(const std::string& bytes);
 
 }  // namespace skein::cli

@@ -9,7 +9,7 @@ namespace skein::cli {
 namespace {
 
 // Go's encoder writes an empty list as [] and indents by four.
-void print_array(Console& console, const std::vector<Json>& objects) {
+void print_array(Terminal& console, const std::vector<Json>& objects) {
   Json all = Json::array();
   for (const Json& object : objects) all.push_back(object);
   console.out << Printable::json(go_escaped(all.dump(4, ' ', false, Json::error_handler_t::replace))) << '\n';

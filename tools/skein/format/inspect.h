@@ -3,7 +3,6 @@
 // A name that is not there: what was found is printed, then the refusal; exit 1. Source: docker/cli
 // cli/command/inspect.
 #pragma once
-#include <cstring>
 #include <functional>
 #include <memory>
 #include <string>
@@ -32,9 +31,9 @@ int print_objects(Session& session, const std::vector<Json>& objects, const std:
 int inspect(Session& session, const InspectFlags& flags, const Inspector& inspector);
 // `inspect [--format F] NAME...` by the engine API: the first path that knows the name answers. {"/images/", "/json"}
 struct InspectPath {
-  const char* before;
+  std::string before;
   const char* after;
-  std::string kind() const { return std::string{before + 1, std::strlen(before) - 2}; }  // "images"
+  std::string kind() const { return before.substr(1, before.size() - 2); }  // "images"
 };
 void add_engine_inspect(CLI::App& parent, Session& session, const std::vector<InspectPath>& paths);
 // `inspect [--pretty] [--format json] [--at MOMENT] NAME...`

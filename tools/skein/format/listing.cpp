@@ -12,7 +12,7 @@ constexpr std::size_t kPadding = 3;
 constexpr std::size_t kWidthMin = 10;
 
 // Rows of cells as columns; the last cell of a row is not padded.
-void print_columns(Console& console, const std::vector<std::vector<Cell>>& rows) {
+void print_columns(Terminal& console, const std::vector<std::vector<Cell>>& rows) {
   std::vector<std::size_t> widths;
   const auto width = [](const Cell& cell) { return width_of(Printable{cell.text}.text()); };
   for (const auto& row : rows) {
@@ -94,7 +94,7 @@ Result<ListingOptions> parse_listing(const std::string& text, bool quiet) {
   return ListingOptions{Format::table, false, std::move(*parsed), headings};
 }
 
-Result<void> Listing::print(Console& console, const ListingOptions& options) const {
+Result<void> Listing::print(Terminal& console, const ListingOptions& options) const {
   if (options.form) return print_form(console, options);
   if (options.quiet)
     for (const auto& row : rows_) console.out << plain_of(row.front()) << '\n';
@@ -103,7 +103,7 @@ Result<void> Listing::print(Console& console, const ListingOptions& options) con
   return {};
 }
 
-Result<void> Listing::print_form(Console& console, const ListingOptions& options) const {
+Result<void> Listing::print_form(Terminal& console, const ListingOptions& options) const {
   std::vector<std::vector<Cell>> lines;
   const auto add_line = [&](const Json& fields, Style style) -> Result<void> {
     const auto line = options.form->run(fields);
@@ -133,7 +133,7 @@ Result<void> Listing::print_form(Console& console, const ListingOptions& options
   return {};
 }
 
-void Listing::print_json(Console& console) const {
+void Listing::print_json(Terminal& console) const {
   for (const auto& row : rows_) {
     nlohmann::json object;
     for (std::size_t i = 0; i < row.size(); ++i) object[columns_[i].key] = plain_of(row[i]);
@@ -143,7 +143,7 @@ void Listing::print_json(Console& console) const {
   }
 }
 
-void Listing::print_table(Console& console) const {
+void Listing::print_table(Terminal& console) const {
   std::vector<std::vector<Cell>> lines{{}};
   for (const Column& column : columns_)
     if (column.heading != nullptr) lines.front().emplace_back(column.heading, Style::strong);

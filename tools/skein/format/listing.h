@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "events/base/result.h"
-#include "tools/skein/format/console.h"
 #include "tools/skein/format/template.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein::cli {
 
@@ -45,12 +45,12 @@ class Listing {
   explicit Listing(std::vector<Column> columns) : columns_{std::move(columns)} {}
   void add(std::vector<Cell> row);
   // Refused: a template asks for what no column has.
-  Result<void> print(Console& console, const ListingOptions& options) const;
+  Result<void> print(Terminal& console, const ListingOptions& options) const;
 
  private:
-  void print_table(Console& console) const;
-  void print_json(Console& console) const;
-  Result<void> print_form(Console& console, const ListingOptions& options) const;
+  void print_table(Terminal& console) const;
+  void print_json(Terminal& console) const;
+  Result<void> print_form(Terminal& console, const ListingOptions& options) const;
   std::vector<Column> columns_;
   std::vector<std::vector<Cell>> rows_;
 };

@@ -13,7 +13,7 @@ namespace skein::cli {
 
 class LogProgressLine {
  public:
-  explicit LogProgressLine(Console& console) : console_{console}, line_{StatusLine::on_err(console)} {}
+  explicit LogProgressLine(Terminal& console) : console_{console}, line_{StatusLine::on_err(console)} {}
   void show(const LogProgress& now);
 
  private:
@@ -23,7 +23,7 @@ class LogProgressLine {
   };
   Printable time_left(const LogProgress& now) const;
 
-  Console& console_;
+  Terminal& console_;
   StatusLine line_;
   std::optional<Seen> first_;  // of this stage
 };

@@ -19,7 +19,7 @@ std::string reason_of(const Origin& origin) {
 }
 
 // What a failed task has said last, a line each.
-Printable last_words(const Console& console, const TaskFailureDescribed& failure) {
+Printable last_words(const Terminal& console, const TaskFailureDescribed& failure) {
   Printable out;
   const auto add = [&](const char* what, const std::string& text) {
     out += cut(console, fmt::format("{:>12}{}: {}", "", what, text)) + "\n";
@@ -43,7 +43,7 @@ std::string who(const Origin& origin) {
   return origin.via().empty() ? text : text + " via " + origin.via();
 }
 
-Printable event_text(const Console& console, const Record& record, const Event& event, const std::string& name) {
+Printable event_text(const Terminal& console, const Record& record, const Event& event, const std::string& name) {
   const std::string type = event_type(event);
   const std::string told = what_happened(event), text = told.empty() ? name : told;
   const std::string line = fmt::format(
@@ -52,7 +52,7 @@ Printable event_text(const Console& console, const Record& record, const Event& 
   return dressed(console, event_style(event), cut(console, line.substr(0, line.find_last_not_of(' ') + 1)));
 }
 
-Printable short_event_text(const Console& console, const Record& record, const Event& event, const EventParties& who) {
+Printable short_event_text(const Terminal& console, const Record& record, const Event& event, const EventParties& who) {
   const std::string time = rfc3339(WallTime{record.at_ns()}), type = event_type(event);
   const auto& [name, by] = who;
   std::string text = what_happened(event);
@@ -64,7 +64,7 @@ Printable short_event_text(const Console& console, const Record& record, const E
   return dressed(console, event_style(event), cut(console, line));
 }
 
-Printable step_text(const Console& console, const control::WhyStep& step) {
+Printable step_text(const Terminal& console, const control::WhyStep& step) {
   const Record& record = step.record();
   const Origin& origin = record.origin();
   std::string head = fmt::format("{:>8}  {}  {}", record.index(), time_text(record.at_ns()), who(origin));

@@ -4,14 +4,14 @@
 #pragma once
 #include <cstddef>
 
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein::cli {
 
 class StatusLine {
  public:
-  static StatusLine on_out(Console& console) { return {console.out, console.terminal, console.width}; }
-  static StatusLine on_err(Console& console) { return {console.err, console.err_terminal, console.err_width}; }
+  static StatusLine on_out(Terminal& console) { return {console.out, console.terminal, console.width}; }
+  static StatusLine on_err(Terminal& console) { return {console.err, console.err_terminal, console.err_width}; }
   ~StatusLine() { clear(); }
   StatusLine(const StatusLine&) = delete;
   StatusLine& operator=(const StatusLine&) = delete;

@@ -18,8 +18,6 @@ constexpr std::int64_t kSecond = 1'000'000'000;
 constexpr std::int64_t kMinute = 60 * kSecond;
 constexpr std::int64_t kHour = 60 * kMinute;
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-
 // "1.5" without trailing zeros.
 std::string short_number(double value) {
   std::string text = fmt::format("{:.9f}", value);
@@ -51,23 +49,6 @@ int compare_digits(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-std::string human_duration(std::int64_t ns) {
-  const std::int64_t seconds = ns / kSecond;
-  if (seconds < 1) return "Less than a second";
-  if (seconds == 1) return "1 second";
-  if (seconds < 60) return fmt::format("{} seconds", seconds);
-  const std::int64_t minutes = seconds / 60;
-  if (minutes == 1) return "About a minute";
-  if (minutes < 60) return fmt::format("{} minutes", minutes);
-  const std::int64_t hours = (ns + kHour / 2) / kHour;
-  if (hours == 1) return "About an hour";
-  if (hours < 48) return fmt::format("{} hours", hours);
-  if (hours < 24 * 7 * 2) return fmt::format("{} days", hours / 24);
-  if (hours < 24 * 30 * 2) return fmt::format("{} weeks", hours / 24 / 7);
-  if (hours < 24 * 365 * 2) return fmt::format("{} months", hours / 24 / 30);
-  return fmt::format("{} years", ns / kHour / 24 / 365);
-}
-
 std::string go_duration(std::int64_t ns) {
   if (ns == 0) return "0s";
   if (ns < 0) return "-" + go_duration(-ns);
@@ -84,22 +65,6 @@ std::string with_commas(std::uint64_t number) {
   std::string text = std::to_string(number);
   for (std::size_t at = text.size(); at > 3;) text.insert(at -= 3, 1, ',');
   return text;
-}
-
-std::string binary_size(std::int64_t bytes) {
-  static constexpr std::array kUnits{"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-  auto size = static_cast<double>(bytes);
-  std::size_t unit = 0;
-  for (; size >= 1024 && unit + 1 < kUnits.size(); ++unit) size /= 1024;
-  return fmt::format("{:.4g}{}", size, kUnits[unit]);
-}
-
-std::string decimal_size(std::int64_t bytes, int digits) {
-  static constexpr std::array kUnits{"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-  auto size = static_cast<double>(bytes);
-  std::size_t unit = 0;
-  for (; size >= 1000 && unit + 1 < kUnits.size(); ++unit) size /= 1000;
-  return fmt::format("{:.{}g}{}", size, digits, kUnits[unit]);
 }
 
 std::string short_id(const std::string& id) { return id.substr(0, 12); }
@@ -140,24 +105,6 @@ std::string without_digest(const std::string& image) {
   const std::size_t slash = name.rfind('/');
   const std::size_t colon = name.find(':', slash == std::string::npos ? 0 : slash);
   return colon == std::string::npos ? image : name;
-}
-
-Result<std::int64_t> parse_size(std::string_view text) {
-  const Refusal bad{Errc::invalid, fmt::format("invalid size: '{}'", text)};
-  std::string_view rest = text;
-  const auto number = take_number(rest);
-  if (!number) return bad;
-  std::string unit = lower(rest);
-  unit.erase(0, std::min(unit.find_first_not_of(' '), unit.size()));
-  double factor = 1;
-  if (!unit.empty() && unit != "b") {
-    const std::size_t power = std::string_view{"kmgtp"}.find(unit.front());
-    const std::string tail = unit.substr(1);
-    if (power == std::string_view::npos || (!tail.empty() && tail != "b" && tail != "ib")) return bad;
-    factor = std::pow(1024.0, static_cast<double>(power + 1));
-  }
-  if (*number * factor > 9.2e18) return bad;
-  return static_cast<std::int64_t>(*number * factor);
 }
 
 Result<std::int64_t> parse_cpus(std::string_view text) {

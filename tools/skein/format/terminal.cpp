@@ -1,4 +1,4 @@
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -50,20 +50,20 @@ bool continues(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; 
 
 }  // namespace
 
-Console& process_console() {
+Terminal& process_terminal() {
   static const bool terminal = ::isatty(STDOUT_FILENO) == 1;
   static const bool dumb = environment("TERM") == "dumb";
-  static Console console{.in = std::cin,
-                         .out = std::cout,
-                         .err = std::cerr,
-                         .terminal = terminal,
-                         .colours = terminal && environment("NO_COLOR").empty() && !dumb,
-                         .width = terminal_width(STDOUT_FILENO),
-                         .err_terminal = !dumb && ::isatty(STDERR_FILENO) == 1,
-                         .err_width = terminal_width(STDERR_FILENO),
-                         .now = now,
-                         .pause = [](std::chrono::milliseconds time) { std::this_thread::sleep_for(time); },
-                         .environment = environment};
+  static Terminal console{.in = std::cin,
+                          .out = std::cout,
+                          .err = std::cerr,
+                          .terminal = terminal,
+                          .colours = terminal && environment("NO_COLOR").empty() && !dumb,
+                          .width = terminal_width(STDOUT_FILENO),
+                          .err_terminal = !dumb && ::isatty(STDERR_FILENO) == 1,
+                          .err_width = terminal_width(STDERR_FILENO),
+                          .now = now,
+                          .pause = [](std::chrono::milliseconds time) { std::this_thread::sleep_for(time); },
+                          .environment = environment};
   return console;
 }
 
@@ -79,7 +79,7 @@ Output& Output::flush() { return to_->flush(), *this; }
 
 Output::operator bool() const { return to_->good(); }
 
-Printable dressed(const Console& console, Style style, const Printable& text) {
+Printable dressed(const Terminal& console, Style style, const Printable& text) {
   if (!console.colours || style == Style::plain || text.empty()) return text;
   return code_of(style) + text + "\x1b[0m";
 }
@@ -103,6 +103,6 @@ Printable cut_to(std::size_t columns, const Printable& text) {
   return columns == 0 ? text : Printable::as_it_is(shortened(text.text(), columns));
 }
 
-Printable cut(const Console& console, const Printable& text) { return cut_to(console.width, text); }
+Printable cut(const Terminal& console, const Printable& text) { return cut_to(console.width, text); }
 
 }  // namespace skein::cli

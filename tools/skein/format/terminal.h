@@ -1,4 +1,4 @@
-// Console: where the CLI writes and what it may assume of it: colours and width for a terminal, plain text for a pipe.
+// Terminal: where the CLI writes and what it may assume of it: colours and width for a terminal, plain text for a pipe.
 // Handed in, as is the time, so that tests see exactly what a user would.
 #pragma once
 #include <chrono>
@@ -31,7 +31,7 @@ class Output {
   std::ostream* to_;
 };
 
-struct Console {
+struct Terminal {
   std::istream& in;
   Output out;
   Output err;
@@ -46,15 +46,15 @@ struct Console {
 };
 
 // Of this process. Lives for ever.
-Console& process_console();
+Terminal& process_terminal();
 
-Printable dressed(const Console& console, Style style, const Printable& text);
+Printable dressed(const Terminal& console, Style style, const Printable& text);
 // Code points, as good as columns for what clusters hold.
 std::size_t width_of(std::string_view text);
 // With an ellipsis where it was longer.
 std::string shortened(const std::string& text, std::size_t columns);
 Printable cut_to(std::size_t columns, const Printable& text);  // 0: not cut
 // Cut to the terminal's width.
-Printable cut(const Console& console, const Printable& text);
+Printable cut(const Terminal& console, const Printable& text);
 
 }  // namespace skein::cli
