@@ -23,10 +23,10 @@ UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 # for what programs read.
 PRINTS_AS_IT_IS = tuple("tools/skein/%s" % path for path in (
     "client/container_copy.cpp", "client/exec_session.cpp", "commands/container_commands.cpp",
-    "commands/service_logs.cpp", "commands/stack_commands.cpp", "commands/system_commands.cpp", "format/console.cpp",
-    "format/console.h", "format/frame_reader.cpp", "format/inspect.cpp", "format/listing.cpp",
+    "commands/service_logs.cpp", "commands/stack_commands.cpp", "commands/system_commands.cpp", "format/terminal.cpp",
+    "format/terminal.h", "format/frame_reader.cpp", "format/inspect.cpp", "format/listing.cpp",
     "format/printable.cpp", "format/printable.h"))
-OPENS_STREAMS = "tools/skein/format/console.cpp"
+OPENS_STREAMS = "tools/skein/format/terminal.cpp"
 STREAM = re.compile(r"\bstd::(cout|cerr|clog|printf|puts|putchar)\b|\bf(printf|puts|putc|write)\("
                     r"|\bSTD(OUT|ERR)_FILENO\b")
 LOG_LINE = re.compile(r'spdlog::(?:debug|info|warn|error|critical)\(\s*"([^"]*)')
@@ -127,7 +127,7 @@ def foreign_text(tree):
             continue
         for number, line in enumerate(blank(tree.text(path)).split("\n"), 1):
             if path != OPENS_STREAMS and STREAM.search(line):
-                yield Violation(path, number, "foreign-text", "print by Console, which escapes what others wrote")
+                yield Violation(path, number, "foreign-text", "print by Terminal, which escapes what others wrote")
             if path not in PRINTS_AS_IT_IS and re.search(r"\bas_it_is\(", line):
                 yield Violation(path, number, "foreign-text", "let it be escaped, or add the file to the rule's list")
 

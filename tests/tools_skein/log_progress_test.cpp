@@ -23,13 +23,13 @@ class LogProgressTest : public testing::Test {
   WallTime now_{1};
   std::istringstream in_;
   std::ostringstream out_, err_;
-  Console console_{.in = in_,
-                   .out = out_,
-                   .err = err_,
-                   .err_terminal = true,
-                   .now = [this] { return now_; },
-                   .pause = {},
-                   .environment = {}};
+  Terminal console_{.in = in_,
+                    .out = out_,
+                    .err = err_,
+                    .err_terminal = true,
+                    .now = [this] { return now_; },
+                    .pause = {},
+                    .environment = {}};
   std::optional<LogProgressLine> line_{std::in_place, console_};
 };
 

@@ -47,7 +47,7 @@ TEST(PrintableText, JsonKeepsItsMeaning) {
 struct Screen {
   std::istringstream in;
   std::ostringstream out, err;
-  Console console{.in = in, .out = out, .err = err, .now = {}, .pause = {}, .environment = {}};
+  Terminal console{.in = in, .out = out, .err = err, .now = {}, .pause = {}, .environment = {}};
 };
 
 TEST(PrintableText, ATableKeepsItsRowsAndColumns) {

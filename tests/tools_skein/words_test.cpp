@@ -68,14 +68,14 @@ TEST(Words, AnImageLosesItsDigestOnlyBesideATag) {
   EXPECT_EQ(without_digest("host:5000/bb@sha256:abc"), "host:5000/bb@sha256:abc");
 }
 
-class Terminal : public testing::Test {
+class OnATerminal : public testing::Test {
  protected:
   std::istringstream in_;
   std::ostringstream out_, err_;
-  Console console_{.in = in_, .out = out_, .err = err_, .now = {}, .pause = {}, .environment = {}};
+  Terminal console_{.in = in_, .out = out_, .err = err_, .now = {}, .pause = {}, .environment = {}};
 };
 
-TEST_F(Terminal, ColoursDoNotMoveColumns) {
+TEST_F(OnATerminal, ColoursDoNotMoveColumns) {
   Listing listing{{{"NAME", "Name"}, {"STATE", "State"}, {"X", "X"}}};
   listing.add({"a", {"Ready", Style::good}, "1"});
   EXPECT_TRUE(listing.print(console_, {}));
@@ -92,7 +92,7 @@ TEST_F(Terminal, ColoursDoNotMoveColumns) {
   EXPECT_EQ(coloured, plain);
 }
 
-TEST_F(Terminal, LinesAreCutAtItsWidthAndNotForAPipe) {
+TEST_F(OnATerminal, LinesAreCutAtItsWidthAndNotForAPipe) {
   EXPECT_EQ(cut(console_, "a long line"), "a long line");
   console_.width = 6;
   EXPECT_EQ(cut(console_, "a long line"), "a lon…");

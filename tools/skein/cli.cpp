@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/completion.h"
 #include "tools/skein/machine/commands/machine_commands.h"
@@ -37,11 +38,7 @@ void describe(CLI::App& app, Session& session) {
   add_stack_commands(app, session);
   add_swarm_commands(app, session);
   add_setting_commands(app, session);
-  add_node_commands(app, session);
-  add_service_commands(app, session);
-  add_task_commands(app, session);
-  add_network_commands(app, session);
-  add_file_commands(app, session);
+  add_aggregate_commands(app, session);
   add_log_commands(app, session);
   add_backup_commands(app, session);
   add_why_command(app, session);
@@ -56,7 +53,7 @@ void describe(CLI::App& app, Session& session) {
 }
 
 // Inside a rehearsal, whatever was typed or set: the copy alone.
-Result<void> check_host(const Console& console, const std::string& host) {
+Result<void> check_host(const Terminal& console, const std::string& host) {
   const std::string copy = console.environment(kRehearsalVariable);
   constexpr std::string_view kUnix = "unix://";
   if (copy.empty() || !host.starts_with(kUnix) || identity_of_socket(host.substr(kUnix.size())) == copy) return {};
@@ -65,7 +62,7 @@ Result<void> check_host(const Console& console, const std::string& host) {
 
 }  // namespace
 
-int run(const std::vector<std::string>& arguments, Console& console) {
+int run(const std::vector<std::string>& arguments, Terminal& console) {
   const std::string from_environment = console.environment("SKEIN_HOST");
   Session session{console, from_environment.empty() ? kDefaultHost : from_environment, nullptr, nullptr};
   CLI::App app{"Skein: manage containers, the cluster and its event log"};

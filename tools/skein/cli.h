@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein::cli {
 
 inline constexpr const char* kDefaultHost = "unix:///run/skein/control.sock";
 
-int run(const std::vector<std::string>& arguments, Console& console);
+int run(const std::vector<std::string>& arguments, Terminal& console);
 
 }  // namespace skein::cli

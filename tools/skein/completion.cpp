@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <string_view>
 
+#include "events/views/aggregates.h"
 #include "tools/skein/cli.h"
 
 namespace skein::cli {
@@ -52,10 +54,15 @@ struct Named {
   const char* form;
 };
 constexpr std::array kNamed{Named{"container", "{{.Names}}"}, Named{"image", "{{.Repository}}:{{.Tag}}"},
-                            Named{"node", "{{.Hostname}}"},   Named{"service", "{{.Name}}"},
-                            Named{"network", "{{.Name}}"},    Named{"secret", "{{.Name}}"},
-                            Named{"config", "{{.Name}}"},     Named{"stack", "{{.Name}}"},
+                            Named{"node", "{{.Hostname}}"},   Named{"stack", "{{.Name}}"},
                             Named{"volume", "{{.Name}}"},     Named{"machine", "{{.Name}}"}};
+
+std::optional<Named> named_group(std::string_view group) {
+  if (const auto* named = std::ranges::find(kNamed, group, &Named::group); named != kNamed.end()) return *named;
+  const AggregateRow* row = aggregate_named(group);
+  if (row == nullptr || !row->is_named()) return std::nullopt;
+  return Named{row->name, "{{.Name}}"};
+}
 
 // Commands that take other names than those of their own group; the longest beginning counts.
 struct Taken {
@@ -107,13 +114,13 @@ std::vector<std::string_view> names_taken(const std::string& path) {
   const std::string first = path.substr(0, path.find(' ')), word = " " + first + " ";
   if (kOfContainers.find(word) != std::string_view::npos) return {"container"};
   if (kOfImages.find(word) != std::string_view::npos) return {"image"};
-  const auto named = std::ranges::find(kNamed, first, &Named::group);
-  return named == kNamed.end() ? std::vector<std::string_view>{} : std::vector{named->group};
+  const auto named = named_group(first);
+  return !named ? std::vector<std::string_view>{} : std::vector{named->group};
 }
 
-void offer(std::string_view group, const std::string& host, Console& console) {
-  const auto named = std::ranges::find(kNamed, group, &Named::group);
-  if (named == kNamed.end()) {
+void offer(std::string_view group, const std::string& host, Terminal& console) {
+  const auto named = named_group(group);
+  if (!named) {
     console.out << group << '\n';
     return;
   }
@@ -130,7 +137,7 @@ bool takes_names(const CLI::App& command) {
 
 }  // namespace
 
-int complete(const CLI::App& app, const std::vector<std::string>& words, Console& console) {
+int complete(const CLI::App& app, const std::vector<std::string>& words, Terminal& console) {
   const Place place = place_of(app, words);
   for (const CLI::App* each : place.command->get_subcommands([](const CLI::App*) { return true; }))
     console.out << each->get_name() << '\n';

@@ -11,7 +11,7 @@ namespace skein::cli {
 inline constexpr const char* kCompleteWord = "__complete";
 
 // One offer a line. Names come by `skein` itself, as `skein service ls` prints them.
-int complete(const CLI::App& app, const std::vector<std::string>& words, Console& console);
+int complete(const CLI::App& app, const std::vector<std::string>& words, Terminal& console);
 
 void add_completion_command(CLI::App& app, Session& session);  // completion bash: the script that asks
 

@@ -17,5 +17,5 @@ void follow_docker_host(std::string_view program) {
 
 int main(int argc, char** argv) {
   follow_docker_host(argv[0]);
-  return skein::cli::run({argv + 1, argv + argc}, skein::cli::process_console());
+  return skein::cli::run({argv + 1, argv + argc}, skein::cli::process_terminal());
 }

@@ -12,8 +12,8 @@
 #include "events/proto/control.pb.h"
 #include "tools/skein/client/control_client.h"
 #include "tools/skein/client/engine_client.h"
-#include "tools/skein/format/console.h"
 #include "tools/skein/format/listing.h"
+#include "tools/skein/format/terminal.h"
 
 namespace CLI {
 class App;
@@ -26,7 +26,7 @@ inline constexpr int kFailed = 1;
 inline constexpr int kBadUsage = 125;
 
 struct Session {
-  Console& console;
+  Terminal& console;
   std::string host;
   std::unique_ptr<ControlClient> client;
   std::function<int()> action;
@@ -57,7 +57,7 @@ struct ReadFlags {
   void add_output(CLI::App& command);  // --format, --quiet, --filter
   void add_list(CLI::App& command);
   Result<ListingOptions> listing() const;
-  Result<void> put_moment(control::Question& question, const Console& console) const;
+  Result<void> put_moment(control::Question& question, const Terminal& console) const;
 };
 
 // --since and --until, as typed (runtime/event_stream/moment.h).
@@ -83,17 +83,12 @@ void add_volume_commands(CLI::App& app, Session& session);
 void add_stack_commands(CLI::App& app, Session& session);
 void add_login_commands(CLI::App& app, Session& session);
 void add_swarm_commands(CLI::App& app, Session& session);
-void add_node_commands(CLI::App& app, Session& session);
 void add_node_change_commands(CLI::App& node, Session& session);
 void add_node_remove_command(CLI::App& node, Session& session);
 void add_node_readmit_command(CLI::App& node, Session& session);
-void add_service_commands(CLI::App& app, Session& session);
 void add_service_change_commands(CLI::App& service, Session& session);
 void add_service_log_command(CLI::App& service, Session& session);
-void add_task_commands(CLI::App& app, Session& session);
-void add_network_commands(CLI::App& app, Session& session);
 void add_network_change_commands(CLI::App& network, Session& session);
-void add_file_commands(CLI::App& app, Session& session);
 void add_log_commands(CLI::App& app, Session& session);
 void add_proof_commands(CLI::App& log, Session& session);
 void add_backup_commands(CLI::App& app, Session& session);

@@ -121,7 +121,7 @@ std::string words_of(const CLI::App& command, const CLI::ParseError& error) {
   return text;
 }
 
-int refuse_command(const CLI::App& group, const std::string& word, Console& console) {
+int refuse_command(const CLI::App& group, const std::string& word, Terminal& console) {
   std::vector<std::string> names;
   for (const CLI::App* each : commands_of(group)) names.push_back(each->get_name());
   console.err << printable("skein: unknown command: {} {}{}\n\nRun '{} --help' for more information\n", path_of(group),
@@ -134,7 +134,7 @@ Printable help_of(const CLI::App& command) {
   return Printable::lines(command.get_formatter()->make_help(&command, "", CLI::AppFormatMode::Normal));
 }
 
-int help(const CLI::App& app, const std::vector<std::string>& words, Console& console) {
+int help(const CLI::App& app, const std::vector<std::string>& words, Terminal& console) {
   const CLI::App* command = &app;
   for (const std::string& word : words) {
     const auto commands = commands_of(*command);
@@ -174,7 +174,7 @@ std::optional<Printable> fault_in_words(const CLI::App& command, const std::vect
   return with_usage(command, Printable{"missing argument: "} + needed[words.size()]);
 }
 
-int report(const CLI::App& app, const CLI::ParseError& error, Console& console) {
+int report(const CLI::App& app, const CLI::ParseError& error, Terminal& console) {
   const CLI::App& command = innermost(app);
   const auto words = command.remaining();
   const bool group = !commands_of(command).empty();

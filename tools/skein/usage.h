@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace CLI {
 class App;
@@ -26,6 +26,6 @@ Printable with_usage(const CLI::App& command, const Printable& what);
 // For a command that passes on further arguments: an error if one of `needed` is missing; nullopt: all are there.
 std::optional<Printable> fault_in_words(const CLI::App& command, const std::vector<const char*>& needed);
 // The exit code: 0 after help, 1 for a command that does not exist, 125 for flags and arguments.
-int report(const CLI::App& app, const CLI::ParseError& error, Console& console);
+int report(const CLI::App& app, const CLI::ParseError& error, Terminal& console);
 
 }  // namespace skein::cli

@@ -26,6 +26,10 @@ TEST_F(EngineWords, PsExecAndKillReachTheContainers) {
   EXPECT_EQ(skein({"inspect", "nosuch"}).err, "Error: No such object: nosuch\n");
 }
 
+TEST_F(EngineWords, ADriverThatOnlyDockersClientTakesIsLeftToIt) {
+  EXPECT_THAT(skein({"network", "create", "-d", "bridge", "x"}).err, HasSubstr("use \"docker network create\""));
+}
+
 TEST_F(EngineWords, ListsTakeFiltersAndTemplates) {
   EXPECT_EQ(skein({"service", "ls", "--filter", "mode=global", "--format", "{{.Name}} {{.Replicas}}"}).out,
             "glob 0/0\n");

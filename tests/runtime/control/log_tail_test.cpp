@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "tests/runtime/control/control_fixture.h"
-#include "tools/skein/format/console.h"
+#include "tools/skein/format/terminal.h"
 
 namespace skein {
 namespace {

@@ -11,6 +11,7 @@
 #include <future>
 #include <istream>
 
+#include "events/base/text_encoding.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/containers/files/archive_packer.h"
 #include "runtime/images/archive/tar_reader.h"
@@ -28,7 +29,7 @@ constexpr const char* kStatHeader = "X-Docker-Container-Path-Stat";
 constexpr std::uint32_t kGoFolder = 1U << 31, kGoLink = 1U << 27;  // values of Go's os.FileMode
 
 std::string archive_path(const ContainerPath& there) {
-  return fmt::format("/containers/{}/archive?path={}", url_escaped(there.container), url_escaped(there.path));
+  return fmt::format("/containers/{}/archive?path={}", percent_encode(there.container), percent_encode(there.path));
 }
 
 struct Found {

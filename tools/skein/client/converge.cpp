@@ -52,7 +52,7 @@ Result<void> resolve_networks(const ClusterAccess& cluster, TaskSpec& task) {
 }
 
 // "-e NAME" takes the value from here; one that is not set here stays bare, which takes the image's variable away.
-void fill_environment(const Console& console, ContainerSpec& container) {
+void fill_environment(const Terminal& console, ContainerSpec& container) {
   const Environment here = environment_of(console);
   for (std::string& each : *container.mutable_env())
     if (const auto value = each.find('=') == std::string::npos ? here(each) : std::nullopt) each += "=" + *value;

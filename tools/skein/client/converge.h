@@ -3,7 +3,7 @@
 #pragma once
 #include <string>
 
-#include "tools/skein/rehearsal/cluster_access.h"
+#include "tools/skein/client/cluster_access.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {

@@ -230,14 +230,4 @@ Result<UniqueFd> EngineClient::upgrade(const std::string& path, const Json& body
   return fd;
 }
 
-std::string url_escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const bool plain =
-        std::isalnum(static_cast<unsigned char>(c)) || std::string_view{"-_.~"}.find(c) != std::string_view::npos;
-    out += plain ? std::string{c} : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return out;
-}
-
 }  // namespace skein::cli

@@ -62,7 +62,4 @@ class EngineClient {
   std::string reason_;
 };
 
-// For a path or a query: "a/b c" -> "a%2Fb%20c".
-std::string url_escaped(std::string_view text);
-
 }  // namespace skein::cli

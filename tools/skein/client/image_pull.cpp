@@ -4,6 +4,7 @@
 
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/flags/credentials.h"
 
 namespace skein::cli {
@@ -44,8 +45,8 @@ int pull_image(Session& session, const std::string& typed, const std::string& pl
   }
   return follow_images(session,
                        {.method = "POST",
-                        .path = fmt::format("/images/create?fromImage={}&tag={}&platform={}", url_escaped(name),
-                                            url_escaped(tag), url_escaped(platform)),
+                        .path = fmt::format("/images/create?fromImage={}&tag={}&platform={}", percent_encode(name),
+                                            percent_encode(tag), percent_encode(platform)),
                         .registry_auth = registry_auth_for(session.console, name)},
                        steps);
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "runtime/event_stream/moment.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
@@ -59,7 +60,8 @@ void add_remove_access(CLI::App& parent, Session& session) {
     session.action = [=, &session] {
       int code = kDone;
       for (const std::string& name : *names) {
-        const auto gone = session.engine().ask({.method = "DELETE", .path = "/skein/v1/access/" + url_escaped(name)});
+        const auto gone =
+            session.engine().ask({.method = "DELETE", .path = "/skein/v1/access/" + percent_encode(name)});
         if (!gone)
           code = session.fail(gone.refusal());
         else

@@ -4,6 +4,7 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
@@ -17,7 +18,7 @@ std::string whole_path(const std::string& typed) {
 
 int backup(Session& session, const std::string& typed) {
   const std::string file = whole_path(typed);
-  if (auto done = session.engine().post("/skein/v1/backup?file=" + url_escaped(file)); !done)
+  if (auto done = session.engine().post("/skein/v1/backup?file=" + percent_encode(file)); !done)
     return session.fail(done.refusal());
   session.console.out << file << " contains this swarm's log, keys and secrets. Store it in a safe place.\n";
   return kDone;
@@ -52,8 +53,8 @@ void explain_restore(Output& out, const Json& outcome) {
 int restore(Session& session, const RestoreFlags& flags) {
   const std::string kind = flags.drill ? "/drill" : flags.replace ? "/replace" : "";
   const auto outcome =
-      session.engine().post("/skein/v1/restore" + kind + "?file=" + url_escaped(whole_path(flags.file)) +
-                            "&advertise-addr=" + url_escaped(flags.address));
+      session.engine().post("/skein/v1/restore" + kind + "?file=" + percent_encode(whole_path(flags.file)) +
+                            "&advertise-addr=" + percent_encode(flags.address));
   if (!outcome) return session.fail(outcome.refusal());
   const auto info = session.engine().get("/info");
   if (!info) return session.fail(info.refusal());

@@ -27,7 +27,7 @@ struct DoctorFlags {
   bool faults_only = false;
 };
 
-void print(Console& console, const Finding& finding) {
+void print(Terminal& console, const Finding& finding) {
   const Printable mark = finding.is_fault ? dressed(console, Style::bad, printable("fault"))
                                           : dressed(console, Style::busy, printable("note "));
   console.out << mark << printable("  {}\n       {}\n", finding.what, finding.consequence);

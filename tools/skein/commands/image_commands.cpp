@@ -7,11 +7,12 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/client/image_pull.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/flags/credentials.h"
+#include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/inspect.h"
-#include "tools/skein/format/list_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
@@ -52,7 +53,7 @@ int list(Session& session, const ListFlags& flags) {
   const auto filters = filters_json(typed);
   if (!filters) return session.misuse(filters.refusal().text);
   const auto images =
-      session.engine().get(fmt::format("/images/json?all={}&filters={}", flags.all, url_escaped(*filters)));
+      session.engine().get(fmt::format("/images/json?all={}&filters={}", flags.all, percent_encode(*filters)));
   if (!images) return session.fail(images.refusal());
   Listing out{{{"IMAGE ID", "ID"},
                {"REPOSITORY", "Repository"},
@@ -139,9 +140,9 @@ void add_import(CLI::App& parent, Session& session) {
   command->callback([=, &session] {
     session.action = [=, &session] {
       const auto [name, tag] = split_tag(flags->reference);
-      std::string path = fmt::format("/images/create?fromSrc=-&repo={}&tag={}&message={}", url_escaped(name),
-                                     tag == "<none>" ? "" : url_escaped(tag), url_escaped(flags->message));
-      for (const std::string& change : flags->changes) path += "&changes=" + url_escaped(change);
+      std::string path = fmt::format("/images/create?fromSrc=-&repo={}&tag={}&message={}", percent_encode(name),
+                                     tag == "<none>" ? "" : percent_encode(tag), percent_encode(flags->message));
+      for (const std::string& change : flags->changes) path += "&changes=" + percent_encode(change);
       return upload(session, flags->file, path);
     };
   });
@@ -155,8 +156,9 @@ void add_tag(CLI::App& parent, Session& session) {
   command->callback([=, &session] {
     session.action = [=, &session] {
       const auto [name, tag] = split_tag(names->second);
-      const auto done = session.engine().post(fmt::format("/images/{}/tag?repo={}&tag={}", names->first,
-                                                          url_escaped(name), tag == "<none>" ? "" : url_escaped(tag)));
+      const auto done =
+          session.engine().post(fmt::format("/images/{}/tag?repo={}&tag={}", names->first, percent_encode(name),
+                                            tag == "<none>" ? "" : percent_encode(tag)));
       return done ? kDone : session.fail(done.refusal());
     };
   });

@@ -100,7 +100,7 @@ int explain(Session& session, std::optional<control::Kind> kind, const std::stri
   if (moment.has_at()) *request.mutable_at() = moment.at();
   const auto report = ask_why(session, request, kind);
   if (!report) return session.fail(report.refusal());
-  Console& console = session.console;
+  Terminal& console = session.console;
   if (*format == Format::table) console.out << report->name << "  " << report->id << "\n\n";
   if (report->cut_short && *format == Format::table) console.out << "     ...  older causes omitted\n";
   for (const control::WhyStep& step : report->steps) {

@@ -56,7 +56,7 @@ class Printer {
     return out;
   }
 
-  Console& console_;
+  Terminal& console_;
   EventNames names_;
   const bool json_, short_;
   LogMark last_;
@@ -182,7 +182,7 @@ Result<control::SubscribeRequest> request_of(Session& session, const LogTailFlag
 
 }  // namespace
 
-void print_events(Console& console, const Record& record) {
+void print_events(Terminal& console, const Record& record) {
   for (const Event& event : record.events()) console.out << Printable::json(dump(event_line(record, event))) << '\n';
 }
 

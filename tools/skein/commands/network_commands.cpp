@@ -4,6 +4,7 @@
 #include <ostream>
 #include <utility>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/commands/removal.h"
 #include "tools/skein/flags/labels.h"
 #include "tools/skein/session.h"
@@ -67,13 +68,13 @@ struct ConnectFlags {
 int connect(Session& session, const ConnectFlags& flags) {
   Json body{{"Container", flags.container}, {"EndpointConfig", {{"Aliases", flags.aliases}}}};
   if (!flags.ip.empty()) body["EndpointConfig"]["IPAMConfig"] = Json{{"IPv4Address", flags.ip}};
-  const auto done = session.engine().post("/networks/" + url_escaped(flags.network) + "/connect", body);
+  const auto done = session.engine().post("/networks/" + percent_encode(flags.network) + "/connect", body);
   return done ? kDone : session.fail(done.refusal());
 }
 
 int disconnect(Session& session, const ConnectFlags& flags) {
   const Json body{{"Container", flags.container}, {"Force", flags.force}};
-  const auto done = session.engine().post("/networks/" + url_escaped(flags.network) + "/disconnect", body);
+  const auto done = session.engine().post("/networks/" + percent_encode(flags.network) + "/disconnect", body);
   return done ? kDone : session.fail(done.refusal());
 }
 

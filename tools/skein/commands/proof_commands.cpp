@@ -96,7 +96,7 @@ int prove(Session& session, const std::string& typed, const Files& files) {
 
 // ---- check ---------------------------------------------------------------------------------------------------------
 
-void show_signers(Console& console, const CheckedClaim& checked) {
+void show_signers(Terminal& console, const CheckedClaim& checked) {
   console.out << printable("{} of {} managers have signed that the log {} has {} records.\n", checked.signers.size(),
                            checked.voters, checked.checkpoint.origin, checked.checkpoint.head.size);
   for (const TreeHead& head : checked.extended)
@@ -135,7 +135,7 @@ int check(Session& session, const std::string& file, const Files& files, const s
   if (!checked) return session.complain(printable("NOT PROVEN: {}", checked.refusal().text));
   const Result<Printable> witnessed = witnesses_of_claim(*claim, checked->checkpoint.origin, *witness_keys);
   if (!witnessed) return session.complain(printable("NOT PROVEN: {}", witnessed.refusal().text));
-  Console& console = session.console;
+  Terminal& console = session.console;
   show_signers(console, *checked);
   console.out << *witnessed;
   console.out << printable("Proven to be in the log, and unchanged: {} {}.\n\n", checked->records.size(),

@@ -6,7 +6,8 @@
 #include <memory>
 #include <ostream>
 
-#include "tools/skein/format/list_filters.h"
+#include "events/base/text_encoding.h"
+#include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -41,7 +42,8 @@ Result<std::int64_t> prune(Session& session, const Prunable& what, const PruneFl
   if (flags.all && what.with_all[0] != '\0') typed.emplace_back(what.with_all);
   const auto filters = filters_json(typed);
   if (!filters) return filters.refusal();
-  const auto answer = session.engine().post("/" + std::string{what.path} + "/prune?filters=" + url_escaped(*filters));
+  const auto answer =
+      session.engine().post("/" + std::string{what.path} + "/prune?filters=" + percent_encode(*filters));
   if (!answer) return answer.refusal();
   const Json gone = answer->value(what.deleted, Json::array());
   if (gone.empty()) return answer->value("SpaceReclaimed", std::int64_t{0});

@@ -14,6 +14,7 @@
 
 #include "events/domain/task_state.h"
 #include "events/domain/volume_homes.h"
+#include "runtime/system/process.h"
 #include "tools/skein/format/listing.h"
 #include "tools/skein/rehearsal/rehearsal_socket.h"
 #include "tools/skein/rehearsal/rehearsal_space.h"
@@ -146,7 +147,7 @@ int rehearse(Session& session, const Plan& plan) {
   std::optional<ChildSignals> signals{*child};
   const Picture before = at_rest(session, **copy);
   (*copy)->begin();
-  const int code = exit_code_of(*child);
+  const int code = wait_for(*child);
   signals.reset();
   tell(session, before, at_rest(session, **copy), command.is_client());
   warn_of(session, space->uncovered());

@@ -7,6 +7,7 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/client/exec_session.h"
 #include "tools/skein/client/image_pull.h"
 #include "tools/skein/flags/flag_values.h"
@@ -140,7 +141,7 @@ Result<Json> body_of(const RunFlags& flags, const Names& words, const Environmen
 Result<std::string> make(Session& session, const RunFlags& flags, const Names& words) {
   const auto body = body_of(flags, words, environment_of(session.console));
   if (!body) return body.refusal();
-  const std::string path = "/containers/create?name=" + url_escaped(flags.name);
+  const std::string path = "/containers/create?name=" + percent_encode(flags.name);
   auto made = session.engine().post(path, *body);
   if (!made && made.refusal().text.starts_with("No such image")) {
     session.console.err << "Unable to find image '" << words.front() << "' locally\n";

@@ -20,16 +20,11 @@
 #include "tools/skein/flags/environment.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
+#include "tools/skein/rehearsal/cluster_copy.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
 namespace {
-
-Result<control::Answer> all_of(Session& session, control::Kind kind) {
-  control::Question question;
-  question.set_kind(kind);
-  return session.ask(question);
-}
 
 struct DeployFlags {
   std::vector<std::string> files;
@@ -46,7 +41,7 @@ int refuse_stack(Session& session, const Refusal& refusal) {
 // An image that is the same in the file as before stays what it was pinned to, unless the registry is to be asked
 // again.
 Result<void> pin_images(Session& session, const DeployFlags& flags, StackParts& parts) {
-  const auto there = all_of(session, control::SERVICES);
+  const auto there = all_of(access_of(session), control::SERVICES);
   if (!there) return there.refusal();
   std::map<std::string, const ServiceSpec*> before;
   for (const Service& service : there->services()) before[service.spec().name()] = &service.spec();
@@ -78,7 +73,7 @@ int deploy(Session& session, const DeployFlags& flags, StackParts parts) {
   if (auto same = check_contents(parts, access_of(session)); !same) return refuse_stack(session, same.refusal());
   if (auto pinned = pin_images(session, flags, parts); !pinned) return refuse_stack(session, pinned.refusal());
   if (auto possible = try_on_copy(session, parts); !possible) return refuse_stack(session, possible.refusal());
-  Console& console = session.console;
+  Terminal& console = session.console;
   StackDeployment deployment{parts,
                              access_of(session),
                              {[&console](const std::string& text) { console.out << text << std::endl; },
@@ -135,7 +130,7 @@ void add_deploy(CLI::App& stack, Session& session) {
 int list(Session& session, const std::string& format) {
   const auto options = parse_listing(format, false);
   if (!options) return session.complain(options.refusal().text);
-  const auto services = all_of(session, control::SERVICES);
+  const auto services = all_of(access_of(session), control::SERVICES);
   if (!services) return session.fail(services.refusal());
   std::map<std::string, int> counts;
   for (const Service& service : services->services())
@@ -157,7 +152,7 @@ struct PartFlags {
 int part(Session& session, const PartFlags& flags, control::Kind kind) {
   const auto options = flags.read.listing();
   if (!options) return session.complain(options.refusal().text);
-  const auto services = all_of(session, control::SERVICES);
+  const auto services = all_of(access_of(session), control::SERVICES);
   if (!services) return session.fail(services.refusal());
   control::Question question;
   question.set_kind(kind);
@@ -216,10 +211,11 @@ class StackRemoval {
 };
 
 int remove_stack(Session& session, const std::string& name) {
-  const auto services = all_of(session, control::SERVICES);
+  const auto services = all_of(access_of(session), control::SERVICES);
   if (!services) return session.fail(services.refusal());
-  const auto secrets = all_of(session, control::SECRETS), configs = all_of(session, control::CONFIGS);
-  const auto networks = all_of(session, control::NETWORKS);
+  const auto secrets = all_of(access_of(session), control::SECRETS),
+             configs = all_of(access_of(session), control::CONFIGS);
+  const auto networks = all_of(access_of(session), control::NETWORKS);
   StackRemoval removal{session, name};
   removal.remove("service", services->services(),
                  [](Command& c, const std::string& id) { c.mutable_remove_service()->set_service_id(id); });

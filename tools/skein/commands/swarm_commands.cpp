@@ -7,6 +7,7 @@
 #include <ostream>
 #include <utility>
 
+#include "events/base/text_encoding.h"
 #include "events/domain/cluster.h"
 #include "tools/skein/client/swarm_update.h"
 #include "tools/skein/flags/cluster_flags.h"
@@ -265,7 +266,7 @@ void add_reconnect(CLI::App& swarm, Session& session) {
   const auto address = std::make_shared<std::string>();
   command->add_option("address", *address, "HOST[:PORT]")->required();
   act(*command, session, [=, &session] {
-    const auto done = session.engine().post("/skein/v1/reconnect?addr=" + url_escaped(*address));
+    const auto done = session.engine().post("/skein/v1/reconnect?addr=" + percent_encode(*address));
     if (!done) return session.fail(done.refusal());
     session.console.out << "This node is connected to its swarm.\n";
     return kDone;

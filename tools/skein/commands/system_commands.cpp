@@ -6,11 +6,12 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/commands/prune_command.h"
+#include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/info_text.h"
 #include "tools/skein/format/inspect.h"
-#include "tools/skein/format/list_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
@@ -26,7 +27,7 @@ int info(Session& session, const std::string& format) {
   swarm["LeaderID"] = state->leader_id();
   swarm["Index"] = state->index();
   swarm["Term"] = state->term();
-  swarm["StateDigest"] = hex_text(state->state_digest());
+  swarm["StateDigest"] = hex(state->state_digest());
   if (!format.empty()) return print_objects(session, {*info}, format);
   session.console.out << info_text(*info, *state);
   return kDone;
@@ -74,7 +75,7 @@ Result<std::string> events_path(Session& session, const EventFlags& flags) {
   if (!range) return range.refusal();
   const auto filters = filters_json(flags.filters);
   if (!filters) return filters.refusal();
-  return "/events?filters=" + url_escaped(*filters) + *range;
+  return "/events?filters=" + percent_encode(*filters) + *range;
 }
 
 int events(Session& session, const EventFlags& flags) {

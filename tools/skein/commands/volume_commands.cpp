@@ -5,10 +5,11 @@
 #include <memory>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/prune_command.h"
+#include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/inspect.h"
-#include "tools/skein/format/list_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
@@ -20,7 +21,7 @@ int list_volumes(Session& session, const ReadFlags& flags) {
   if (!options) return session.complain(options.refusal().text);
   const auto filters = filters_json(flags.filters);
   if (!filters) return session.misuse(filters.refusal().text);
-  const auto answer = session.engine().get("/volumes?filters=" + url_escaped(*filters));
+  const auto answer = session.engine().get("/volumes?filters=" + percent_encode(*filters));
   if (!answer) return session.fail(answer.refusal());
   if (options->quiet) {
     for (const Json& volume : answer->at("Volumes")) session.console.out << go_text(volume["Name"]) << '\n';

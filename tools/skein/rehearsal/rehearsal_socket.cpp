@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/rehearsal/rehearsal.h"
+#include "events/views/aggregates.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/control/control_server.h"
 #include "runtime/http/server.h"
@@ -16,8 +17,8 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::array<std::string_view, 10> kOfTheCluster{"_ping",    "swarm",   "nodes",   "services", "tasks",
-                                                         "networks", "secrets", "configs", "events",   "skein"};
+// Besides the paths of aggregates.
+constexpr std::array<std::string_view, 4> kOfTheCluster{"_ping", "swarm", "events", "skein"};
 
 // "/v1.41/services/x" -> "services"
 std::string subject_of(const Target& target) {
@@ -75,7 +76,8 @@ Result<void> RehearsalSocket::Open::open(const Options& options) {
   http.rules.answer = [this](Request& request) { return answer(request); };
   http.rules.headers = api_->headers();
   http_ = std::make_unique<HttpServer>(std::move(http));
-  auto control = ControlServer::start({options.path, gateway, machine_.node(), machine_.containers(), *http_, rng_});
+  auto control = ControlServer::start(
+      {options.path, gateway, machine_.node(), machine_.networks(), machine_.containers(), *http_, rng_});
   if (!control) return control.refusal();
   control_ = std::move(*control);
   return {};
@@ -89,7 +91,8 @@ RehearsalSocket::Open::~Open() {
 
 Response RehearsalSocket::Open::answer(Request& request) {
   const std::string subject = subject_of(request.target);
-  if (std::ranges::find(kOfTheCluster, subject) != kOfTheCluster.end()) return api_->answer()(request);
+  if (aggregate_with_plural(subject) != nullptr || std::ranges::find(kOfTheCluster, subject) != kOfTheCluster.end())
+    return api_->answer()(request);
   if (request.method == "GET" || subject == "auth") return ask_real(request);
   return error_response({Errc::unimplemented, StubMachine::kAbsent});
 }
