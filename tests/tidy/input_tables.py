@@ -23,6 +23,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/access/access_log.cpp": {"send_report": "it calls itself only from a later job"},
     "runtime/api/json/record_json.cpp": {"single_to_json element_to_json message_to_json": SCHEMA},
     "runtime/api/json/unsupported.cpp": {"asks asks_for_nothing": JSON_DEPTH},
+    "runtime/containers/logs/log_copier.cpp": {"schedule turn_of copy": "each turn is a new job of the pool"},
     "runtime/identity/renewal.cpp": {"look look_later": "it calls itself only from a later job"},
     "runtime/proof/log_heads.cpp": {"run": "it calls itself only from a later job"},
     "runtime/swarm/agent_half.cpp": {"look_at_host_later": "it calls itself only from a later job"},

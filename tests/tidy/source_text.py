@@ -51,7 +51,7 @@ def functions(text):
     for match in re.finditer(r"[{};]", text):
         at, mark = match.start(), match.group(0)
         if depth == 0 and mark == "{":
-            lead = text[head:at]
+            lead = re.sub(r"(?m)^#.*$", "", text[head:at])  # a macro's parameters begin no function
             if ")" in lead and not _NOT_FUNCTIONS.search(lead.split("(")[0]):
                 begin, depth = _first_word(text, head), 1
             else:
