@@ -7,6 +7,7 @@
 #include <grpc/grpc.h>
 #include <grpcpp/support/server_callback.h>
 #include <sanitizer/tsan_interface.h>
+#include <unistd.h>
 
 #include <utility>
 
@@ -51,6 +52,13 @@ grpc_event received(grpc_event event) {
 }
 
 }  // namespace
+
+// tsan.supp makes the sanitizer ignore calls from gRPC. It must still see the closing of a socket that we gave to gRPC,
+// or it takes the next descriptor of that number for the socket. So the call comes from here.
+int close(int fd) {
+  static const auto real = replaced_function<int(int)>();
+  return real(fd);
+}
 
 // gpr_mu and gpr_cv call these.
 namespace absl {
