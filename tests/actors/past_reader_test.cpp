@@ -94,8 +94,14 @@ TEST_F(PastReaderTest, StoresThePastWhileNothingIsAnnouncedAsCommitted) {
   const auto silent = std::make_shared<CommitSignal>();
   SegmentBackfill backfill{{log_, segments_, past_, silent}};
   backfill.want(segment_end(LogIndex{kRecords}));
-  while (!segments_->missing(LogIndex{3 * kSegmentRecords})->empty()) std::this_thread::yield();
+  const auto is_stored = [&] { return segments_->missing(LogIndex{3 * kSegmentRecords})->empty(); };
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes{2};
+  while (!is_stored() && std::chrono::steady_clock::now() < deadline) std::this_thread::yield();
   silent->close();
+  ASSERT_TRUE(is_stored());
+  const auto view = past_->view_at(LogIndex{2 * kSegmentRecords + 1});
+  ASSERT_TRUE(view);
+  EXPECT_EQ(state_of(*view), state_of(folded(2 * kSegmentRecords + 1)));
 }
 
 TEST_F(PastReaderTest, GivesItWithoutStoredSegments) {
