@@ -181,7 +181,7 @@ TEST_F(CatalogTest, SilentDnsConnectionsGiveWay) {
   const int listening = *listen_loopback("127.0.0.1", 0);
   const std::uint16_t dns_port = *port_of(listening);
   catalog.serve_dns(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), listening);
-  std::vector<UniqueFd> silent(DnsSockets::kConnectionsMax + 10);
+  std::vector<UniqueFd> silent(Catalog::kDnsConnectionsMax + 10);
   for (UniqueFd& each : silent) each = connect_by_tcp(dns_port);
   using namespace std::string_view_literals;
   RawClient client{dns_port};
