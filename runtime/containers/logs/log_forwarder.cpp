@@ -49,7 +49,8 @@ LogForwarders::LogForwarders(const ContainerTable& table, std::string host, Atte
 LogForwarders::~LogForwarders() { close(); }
 
 void LogForwarders::begin(const Container& container) {
-  if (!container.log.forwarded()) return;
+  // The file is read here, so that an end of the daemon is counted against the step that the caller is in.
+  if (!container.log.forwarded() || LogSender::has_sent_all(container)) return;
   has_begun_ = true;
   if (const Gate::Pass pass = gate_.enter()) owner_.post([this, container] { open(container); });
 }
@@ -81,7 +82,7 @@ void LogForwarders::close() {
 
 void LogForwarders::open(const Container& container) {
   const std::string& task_id = container.record.task_id;
-  if (by_task_.contains(task_id) || LogSender::has_sent_all(container)) return;
+  if (by_task_.contains(task_id)) return;
   const auto destination = log_destination(container.record.task->spec().log_driver());
   if (!destination) return;  // it was valid when the container was created
   const auto forwarder = by_task_[task_id] = std::make_shared<Forwarder>();
