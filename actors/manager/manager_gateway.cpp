@@ -24,6 +24,7 @@ class Inflow final : public LogInflow {
     if (lines && !lines->end()) give(1);
     return lines;
   }
+  void on_arrival(std::function<void()> arrived) override { inbox_->on_arrival(std::move(arrived)); }
 
  private:
   void give(std::uint32_t messages) {

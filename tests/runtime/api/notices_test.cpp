@@ -76,7 +76,7 @@ TEST(NodeNotices, KeepTheNewestAndEachReadersPlace) {
   NodeNotices notices;
   NodeNotices::Place place = notices.end();
   for (std::size_t i = 0; i < NodeNotices::kKept + 2; ++i)
-    notices.tell({"container", std::to_string(i), "c", {}, false, static_cast<std::int64_t>(i)});
+    notices.notify({"container", std::to_string(i), "c", {}, false, static_cast<std::int64_t>(i)});
   const std::vector<Notice> kept = notices.next(place, kNoWait);
   ASSERT_EQ(kept.size(), NodeNotices::kKept);
   EXPECT_EQ(kept.front().action, "2");

@@ -214,6 +214,8 @@ TEST_F(StreamsTest, FollowingAServicePicksUpContainersThatComeLater) {
                            world.live,
                            world.volumes,
                            world.plain,
+                           world.claims,
+                           world.node,
                            world.node,
                            [this] { return world.gateway; },
                            clock,
