@@ -66,6 +66,12 @@ MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES
 MAY_INCLUDE["runtime/proof"] = EVENTS + ["actors/ports", "runtime/identity"] + NODE_WIRE
 MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS +
                                 ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])
+MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
+MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/ports", "netmesh/kernel",
+                                              "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)
+MAY_INCLUDE["runtime/containers/standalone"] = (WIRE + PLAN + ["actors", "actors/ports",
+                                                               "runtime/attempts"] + NET_PLAN +
+                                                CONTAINERS + ["runtime/containers/networks"])
 MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports"] + IMAGES + CONTAINERS
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/http", "runtime/identity", "runtime/build"] + IMAGES +
                     CONTAINERS + API for folder in API})

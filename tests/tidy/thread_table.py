@@ -60,6 +60,7 @@ THREADS: Table = {
     "netmesh/base/event_loop.cpp": (1, "the event loop"),
     "netmesh/kernel/namespace_thread.cpp": (1, "it enters other network namespaces"),
     "runtime/grpc/call_queue.cpp": (1, "gRPC's completion queue has no descriptor to wait on"),
+    "runtime/images/archive/byte_pipe.cpp": (1, "the writer, which begins and ends with its pipe"),
     "runtime/system/work_pool.cpp": (2, "the threads of all pools, and on_scratch_thread()"),
 }
 

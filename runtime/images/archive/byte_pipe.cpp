@@ -4,12 +4,12 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
 #include "runtime/attempts/caught.h"
 #include "runtime/system/queue.h"
-#include "runtime/system/work_pool.h"
 
 namespace skein::images {
 namespace {
@@ -20,11 +20,11 @@ constexpr std::size_t kQueuedBlocks = 3;
 class BytePipe {
  public:
   explicit BytePipe(std::function<Result<void>(const ByteSink& sink)> write) {
-    writer_.post([this, write = std::move(write)] {
+    writer_ = std::jthread{[this, write = std::move(write)] {
       outcome_ = caught([&] { return write([this](std::string_view bytes) { return put(bytes); }); });
       if (!filling_.empty()) blocks_.push(std::move(filling_));
       blocks_.close();
-    });
+    }};
   }
   ~BytePipe() { blocks_.close(); }
   BytePipe(const BytePipe&) = delete;
@@ -59,7 +59,7 @@ class BytePipe {
   Result<void> outcome_;  // the writer's, until it closes the queue
   std::string reading_;
   std::size_t read_ = 0;
-  WorkPool writer_{1};  // last: its destructor waits for the writer
+  std::jthread writer_;  // last: its destructor waits for the writer
 };
 
 }  // namespace
