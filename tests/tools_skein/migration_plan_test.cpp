@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tools/skein/migrate/json_part.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_table.h"
 

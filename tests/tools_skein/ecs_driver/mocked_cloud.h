@@ -8,8 +8,8 @@
 
 #include "runtime/system/http/http_fetch.h"
 #include "tests/support/scratch_directory.h"
+#include "tools/skein/client/subprocess.h"
 #include "tools/skein/machine/ecs/ecs_driver.h"
-#include "tools/skein/machine/subprocess.h"
 
 namespace skein::cli {
 
