@@ -9,13 +9,13 @@
 #include <thread>
 
 #include "actors/agent/agent_actor.h"
-#include "actors/agent/mesh_actor.h"
 #include "actors/agent/network_attachments.h"
 #include "actors/agent/session_actor.h"
 #include "actors/base/caf_system.h"
 #include "actors/manager/local_endpoint.h"
 #include "actors/manager/manager_actors.h"
 #include "actors/manager/manager_gateway.h"
+#include "actors/node_actors_shared.h"
 #include "events/base/check.h"
 #include "events/domain/stamp.h"
 
@@ -24,24 +24,14 @@ namespace {
 
 constexpr std::chrono::seconds kAttachTime{20};  // Docker's
 
-using SandboxPromise = std::shared_ptr<std::promise<Result<SandboxSeen>>>;
-
-// Waits for one sandbox in the name of a thread. Ends with the mesh, which breaks the promise.
-SandboxUser::behavior_type sandbox_waiter(SandboxUser::pointer self, const SandboxPromise& promise,
-                                          const MeshActor& mesh) {
-  self->link_to(mesh);
-  return {[self, promise](const SandboxReady& ready) {
-            promise->set_value(ready.sandbox);
-            self->quit();
-          },
-          [](SandboxQuiet) {}};
-}
-
 }  // namespace
 
-class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
+class NodeSystem::Impl final : public SwarmAttachments, public std::enable_shared_from_this<NodeSystem::Impl> {
  public:
-  explicit Impl(NodeParts parts) : parts_{std::move(parts)}, attached_{std::exchange(parts_.attached, {})} {}
+  explicit Impl(NodeParts parts)
+      : parts_{std::move(parts)},
+        shared_{parts_.actors->shared()},
+        attached_{shared_->attached ? shared_->attached() : std::vector<AttachedContainer>{}} {}
 
   void start();
   Result<void> start_manager(ManagerParts parts);
@@ -53,19 +43,12 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
   void show(NodeDescription now);
   void follow_containers();
   void follow_accesses();
-  Result<SandboxSeen> attach(const WantedSandbox& sandbox);
-  void detach(const TaskId& container) { caf::anon_send(mesh_, MeshDetach{container}); }
-  void apply_networks() { caf::anon_send(mesh_, MeshApply{}); }
-  Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
-  std::vector<Network> node_networks_of(const TaskId& container) const {
+  Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container) override;
+  std::vector<Network> node_networks_of(const TaskId& container) const override {
     return attached_.node_networks_of(container.str());
   }
-  void leave_networks(const TaskId& container) {
+  void leave_networks(const TaskId& container) override {
     if (attached_.forget(container.str())) tell_hello();
-  }
-  std::shared_ptr<const NetworkState> networks() const {
-    const std::lock_guard lock{mutex_};
-    return networks_;
   }
   void stop();
   wire::AgentHello hello() const;
@@ -82,12 +65,12 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
 
  private:
   NodeParts parts_;
+  const std::shared_ptr<NodeActors::Shared> shared_;
   NetworkAttachments attached_;
-  SystemConfig config_;
-  caf::actor_system system_{config_};
+  caf::actor_system& system_ = shared_->system;
+  const MeshActor mesh_ = shared_->mesh;
   AgentActor agent_;
   SessionActor session_;
-  MeshActor mesh_;
   std::unique_ptr<ManagerActors> manager_;  // while a manager
 
   std::mutex telling_;        // taken before mutex_
@@ -95,7 +78,6 @@ class NodeSystem::Impl : public std::enable_shared_from_this<NodeSystem::Impl> {
   std::string manager_addr_;  // empty: no manager
   std::shared_ptr<Gateway> gateway_;
   std::shared_ptr<ManagerEndpoint> endpoint_;
-  std::shared_ptr<const NetworkState> networks_;
   bool stopped_ = false;
 };
 
@@ -104,15 +86,13 @@ void NodeSystem::Impl::start() {
       std::make_shared<const World>(World{parts_.clock, parts_.make_rng, [](const std::string&) -> Result<Payload> {
                                             return Refusal{Errc::not_found, "payloads exist only on managers"};
                                           }});
-  const auto on_true_to = [this](std::uint64_t index) {
-    const std::lock_guard lock{mutex_};
-    if (session_) caf::anon_send(session_, MeshIsTrue{index});
+  const auto on_true_to = [weak = weak_from_this()](std::uint64_t index) {  // the mesh outlives this
+    const auto self = weak.lock();
+    if (!self) return;
+    const std::lock_guard lock{self->mutex_};
+    if (self->session_) caf::anon_send(self->session_, MeshIsTrue{index});
   };
-  const auto on_state = [this](const std::shared_ptr<const NetworkState>& state) {
-    const std::lock_guard lock{mutex_};
-    networks_ = state;
-  };
-  mesh_ = spawn_mesh(system_, {parts_.plane, parts_.found_sandboxes, true, parts_.node_id, on_true_to, on_state});
+  caf::anon_send(mesh_, MeshSwarm{parts_.node_id, std::exchange(parts_.found_sandboxes, {}), on_true_to});
   agent_ = spawn_agent(system_, {std::exchange(parts_.found, {}), parts_.executor, mesh_, world});
   parts_.executor->on_exit(
       [agent = agent_](ContainerExit exit) { caf::anon_send(agent, ContainerExited{std::move(exit)}); });
@@ -124,6 +104,7 @@ void NodeSystem::Impl::start() {
                                      parts_.catalog, parts_.access, parts_.ignored_managers});
   follow_containers();
   follow_accesses();
+  shared_->set_swarm(weak_from_this());
 }
 
 void NodeSystem::Impl::follow_accesses() {
@@ -192,20 +173,6 @@ Result<void> NodeSystem::Impl::start_manager(ManagerParts parts) {
   return {};
 }
 
-Result<SandboxSeen> NodeSystem::Impl::attach(const WantedSandbox& sandbox) {
-  auto promise = std::make_shared<std::promise<Result<SandboxSeen>>>();
-  std::future<Result<SandboxSeen>> seen = promise->get_future();
-  on_own_thread([&, promise = std::move(promise)]() mutable {
-    const SandboxUser waiter = system_.spawn(sandbox_waiter, std::move(promise), mesh_);
-    caf::anon_send(mesh_, MeshAttach{sandbox, waiter});
-  });
-  try {
-    return seen.get();
-  } catch (const std::future_error&) {
-    return Refusal{Errc::unavailable, "the node is shutting down"};
-  }
-}
-
 Result<std::vector<TaskNetwork>> NodeSystem::Impl::join_networks(const AttachedContainer& container) {
   std::future<Result<NetworkAttachments::Networks>> given = attached_.request(container);
   tell_hello();
@@ -238,14 +205,12 @@ void NodeSystem::Impl::stop() {
   if (std::exchange(stopped_, true)) return;
   attached_.close();
   stop_manager();
-  parts_.executor->on_exit([](const ContainerExit&) {});  // the executor outlives the agent and its actor system
+  parts_.executor->on_exit([](const ContainerExit&) {});
   if (parts_.catalog != nullptr) parts_.catalog->report_to({});
   if (parts_.access != nullptr) parts_.access->report_to({});
   caf::anon_send_exit(session_, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(agent_, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(mesh_, caf::exit_reason::user_shutdown);
-  system_.await_all_actors_done();
-  system_.clock().cancel_all();  // a pending timer keeps its actor, and a detached actor's thread, alive
+  system_.await_all_actors_done();  // those of NodeActors are hidden from this count
 }
 
 std::unique_ptr<NodeSystem> NodeSystem::start(NodeParts parts) {
@@ -265,17 +230,6 @@ std::shared_ptr<Gateway> NodeSystem::gateway() const { return impl_->gateway(); 
 std::shared_ptr<ManagerEndpoint> NodeSystem::endpoint() const { return impl_->endpoint(); }
 void NodeSystem::leave() { impl_->leave(); }
 void NodeSystem::show(NodeDescription now) { impl_->show(std::move(now)); }
-Result<SandboxSeen> NodeSystem::attach(const WantedSandbox& sandbox) { return impl_->attach(sandbox); }
-void NodeSystem::detach(const TaskId& container) { impl_->detach(container); }
-void NodeSystem::apply_networks() { impl_->apply_networks(); }
-Result<std::vector<TaskNetwork>> NodeSystem::join_networks(const AttachedContainer& container) {
-  return impl_->join_networks(container);
-}
-std::vector<Network> NodeSystem::node_networks_of(const TaskId& container) const {
-  return impl_->node_networks_of(container);
-}
-void NodeSystem::leave_networks(const TaskId& container) { impl_->leave_networks(container); }
-std::shared_ptr<const NetworkState> NodeSystem::networks() const { return impl_->networks(); }
 void NodeSystem::stop() { impl_->stop(); }
 
 }  // namespace skein

@@ -1,6 +1,7 @@
-// NodeSystem: the actor system of one node of a swarm, in two halves. The supervision tree:
+// NodeSystem: the actors of one node of a swarm, in two halves. They run in the daemon's NodeActors, one NodeSystem at
+// a time. The supervision tree:
 //
-//   root -> { agent -> runners } · { mesh }                                                 every node, always
+//   root -> { agent -> runners } · { session }                                              every node, always
 //        -> { log, view, forwarder }                                                        managers
 //        -> { leadership -> membership, scheduler, networks, reaper, watch, catalog,
 //                           nodes, services, aggregates }                                   the leader
@@ -35,11 +36,13 @@
 
 namespace skein {
 
+class NodeActors;
+
 struct NodeParts {
   std::string node_id;
   std::string addr;  // where other nodes reach this machine
   Executor* executor = nullptr;
-  NetworkPlane* plane = nullptr;
+  NodeActors* actors = nullptr;    // with a mesh that has been started
   NodeLogs* logs = nullptr;        // of this node's containers, for users of other nodes; null: none
   CatalogFeed* catalog = nullptr;  // as long as this; null: the leader hears of no standalone containers
   AccessFeed* access = nullptr;    // likewise; null: nobody is told who did what here
@@ -48,7 +51,6 @@ struct NodeParts {
   NodeDescription description;
   std::vector<FoundContainer> found;                    // what Executor::recover() said
   std::vector<WantedSandbox> found_sandboxes;           // and the sandboxes those live in
-  std::vector<AttachedContainer> attached;              // containers that no task stands for, on networks of the swarm
   SessionWire* sessions = nullptr;                      // how its agent reaches a leader elsewhere; null: it cannot
   std::vector<wire::ManagerAddress> managers;           // where to look for the leader first
   std::vector<std::string> ignored_managers;            // as in SessionArgs
@@ -75,18 +77,6 @@ class NodeSystem {
 
   std::shared_ptr<Gateway> gateway() const;           // null unless a manager
   std::shared_ptr<ManagerEndpoint> endpoint() const;  // likewise
-
-  // A sandbox for a container that no runner stands for; blocks until the kernel has it. unavailable: this is ending.
-  Result<SandboxSeen> attach(const WantedSandbox& sandbox);
-  void detach(const TaskId& container);
-  void apply_networks();  // the network plane is to be looked at again, now
-  // Networks of the swarm for such a container, by id and with its addresses there, which the leader gives: all it is
-  // to be on from now on. Blocks. Refused: a network is not there, not attachable or full; no leader answers.
-  Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
-  std::vector<Network> node_networks_of(const TaskId& container) const;  // those of them that are not overlays
-  void leave_networks(const TaskId& container);
-  // What the leader last told this node of the swarm's networks: those it takes part in. Null: nothing yet.
-  std::shared_ptr<const NetworkState> networks() const;
 
   void show(NodeDescription now);  // what this machine and its certificate are now; the leader hears of changes
   void leave();                    // tells the leader that this node leaves for good; stop() is to follow

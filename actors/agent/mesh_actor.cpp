@@ -6,6 +6,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <set>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/plan/network/network_fold.h"
@@ -21,12 +22,15 @@ struct WaitingSandbox {
   SandboxUser user;
   bool for_sandbox = false;
   int attempts = 0;
+  std::function<void(Result<SandboxSeen>)> done = {};  // of a standalone container, in place of `user`
 };
 
 struct MeshState {
   static inline const char* name = "mesh";
   MeshArgs args;
   std::map<TaskId, WantedSandbox> wanted;
+  std::set<TaskId> standalone;  // those of `wanted` that are not tasks
+  std::vector<std::function<void(Result<void>)>> syncs;
   std::shared_ptr<NetworkState> networks;                      // null: nothing heard yet
   std::vector<std::shared_ptr<const NetworkChanges>> changes;  // not folded yet
   std::uint64_t true_to = 0;                                   // index of the log that on_true_to has heard
@@ -58,6 +62,52 @@ void attach(MeshSelf self, const MeshAttach& message) {
   state.waiting.push_back({state.generation, message.sandbox.task, message.user, true});
 }
 
+void attach_standalone(MeshSelf self, const MeshAttachStandalone& message) {
+  MeshState& state = self->state;
+  state.wanted[message.sandbox.task] = message.sandbox;
+  state.standalone.insert(message.sandbox.task);
+  want(self);
+  state.waiting.push_back({state.generation, message.sandbox.task, {}, true, 0, message.done});
+}
+
+void detach(MeshSelf self, const MeshDetach& message) {
+  MeshState& state = self->state;
+  std::erase_if(state.waiting, [&](const WaitingSandbox& one) { return one.task == message.task; });
+  state.standalone.erase(message.task);
+  if (state.wanted.erase(message.task) > 0) want(self);
+}
+
+void wait_for_kernel(MeshSelf self, const MeshSync& message) {
+  if (message.applies) want(self);
+  if (self->state.apply_queued)
+    self->state.syncs.push_back(message.done);
+  else
+    message.done({});
+}
+
+// An empty state removes the networks of the swarm; a null one leaves them until the leader is heard.
+void change_swarm(MeshSelf self, const MeshSwarm& message) {
+  MeshState& state = self->state;
+  std::erase_if(state.wanted, [&](const auto& each) { return !state.standalone.contains(each.first); });
+  std::erase_if(state.waiting, [](const WaitingSandbox& one) { return !one.done; });
+  for (const WantedSandbox& found : message.found) state.wanted[found.task] = found;
+  state.args.is_in_swarm = !message.node_id.empty();
+  state.args.node_id = message.node_id;
+  state.args.on_true_to = message.on_true_to;
+  state.networks = state.args.is_in_swarm ? nullptr : std::make_shared<NetworkState>();
+  state.changes.clear();
+  state.true_to = 0;
+  if (state.args.on_state) state.args.on_state(nullptr);
+  want(self);
+}
+
+void send_sandbox(MeshSelf self, const WaitingSandbox& waiting, Result<SandboxSeen> sandbox) {
+  if (waiting.done)
+    waiting.done(std::move(sandbox));
+  else
+    self->send(waiting.user, SandboxReady{std::move(sandbox)});
+}
+
 void serve(MeshSelf self, const MeshServe& message) {
   MeshState& state = self->state;
   const auto wanted = state.wanted.find(message.task);
@@ -77,24 +127,24 @@ bool answer(MeshSelf self, WaitingSandbox& waiting, const Result<NetworkSeen>& s
     return true;
   }
   if (!seen) {
-    self->send(waiting.user, SandboxReady{seen.refusal()});
+    send_sandbox(self, waiting, seen.refusal());
     return true;
   }
   const auto sandbox = std::find_if(seen->sandboxes.begin(), seen->sandboxes.end(),
                                     [&](const SandboxSeen& s) { return s.task == waiting.task; });
   const bool made = sandbox != seen->sandboxes.end();
   if (made && !sandbox->refused.empty()) {
-    self->send(waiting.user, SandboxReady{Refusal{Errc::fault, sandbox->refused}});
+    send_sandbox(self, waiting, Refusal{Errc::fault, sandbox->refused});
     return true;
   }
   if (made && sandbox->missing.empty()) {
-    self->send(waiting.user, SandboxReady{*sandbox});
+    send_sandbox(self, waiting, *sandbox);
     return true;
   }
   if (made && ++waiting.attempts < kMeshPatience / kMeshRetry) return false;
   std::string why = made ? "not attached to network " + sandbox->missing.front() : "cannot create the network sandbox";
   for (const std::string& problem : seen->problems) why += "; " + problem;
-  self->send(waiting.user, SandboxReady{Refusal{Errc::fault, why}});
+  send_sandbox(self, waiting, Refusal{Errc::fault, why});
   return true;
 }
 
@@ -137,9 +187,12 @@ void apply(MeshSelf self) {
   tell_problems(self, seen ? seen->problems : std::vector<std::string>{seen.refusal().text});
   tell_index(self, seen);
   std::erase_if(state.waiting, [&](WaitingSandbox& one) { return answer(self, one, seen); });
+  for (const auto& done : std::exchange(state.syncs, {})) done(seen ? Result<void>{} : seen.refusal());
   const bool all_well = state.problems.empty() && state.waiting.empty();
+  ++state.timer;
+  if (all_well && !state.args.is_in_swarm) return;
   const std::chrono::milliseconds look_again = all_well ? kMeshSweep : kMeshRetry;
-  self->delayed_send(self, look_again, MeshApply{++state.timer});
+  self->delayed_send(self, look_again, MeshApply{state.timer});
 }
 
 void hear_of_networks(MeshSelf self, const NetworkChangesFor& message) {
@@ -157,24 +210,30 @@ MeshActor::behavior_type mesh(MeshSelf self, const MeshArgs& args) {
   crash_loudly(self);
   self->state.args = args;
   for (const WantedSandbox& found : args.found) self->state.wanted[found.task] = found;
-  self->state.apply_queued = true;
-  self->send(self, MeshApply{});
+  for (const WantedSandbox& found : args.standalone) {
+    self->state.wanted[found.task] = found;
+    self->state.standalone.insert(found.task);
+  }
+  self->state.args.found = self->state.args.standalone = {};
+  self->state.apply_queued = args.is_in_swarm;
+  if (args.is_in_swarm) self->send(self, MeshApply{});
   return {
       [self](const MeshAttach& message) { attach(self, message); },
       [self](const MeshServe& message) { serve(self, message); },
-      [self](const MeshDetach& message) {
-        std::erase_if(self->state.waiting, [&](const WaitingSandbox& one) { return one.task == message.task; });
-        if (self->state.wanted.erase(message.task) > 0) want(self);
-      },
+      [self](const MeshDetach& message) { detach(self, message); },
       [self](const NetworkChangesFor& message) { hear_of_networks(self, message); },
       [self](const MeshApply& message) { on_apply(self, message); },
+      [self](const MeshAttachStandalone& message) { attach_standalone(self, message); },
+      [self](const MeshSync& message) { wait_for_kernel(self, message); },
+      [self](const MeshSwarm& message) { change_swarm(self, message); },
   };
 }
 
 }  // namespace
 
 MeshActor spawn_mesh(caf::actor_system& system, MeshArgs args) {
-  return args.detached ? system.spawn<caf::detached>(mesh, std::move(args)) : system.spawn(mesh, std::move(args));
+  if (!args.detached) return system.spawn(mesh, std::move(args));
+  return system.spawn<caf::detached + caf::hidden>(mesh, std::move(args));  // NodeSystem does not wait for its end
 }
 
 }  // namespace skein

@@ -4,16 +4,19 @@
 // receives     MeshAttach    from a runner: a sandbox for its task; answered SandboxReady once the kernel has it
 //              MeshServe     from a runner: balance to it, or no more; answered SandboxQuiet (if it named itself) once
 //                            the kernel is true to it
-//              MeshDetach    from a runner: its sandbox goes
+//              MeshAttachStandalone  a sandbox for a standalone container, which stays when the swarm changes
+//              MeshDetach    from a runner, or for a standalone container: its sandbox goes
+//              MeshSync      from a thread that waits for the kernel
+//              MeshSwarm     the tasks' sandboxes and the swarm's networks are replaced
 //              NetworkChangesFor  from the session: the swarm's networks, as the leader tells of them; folded when the
 //                            kernel is made true to them, so that many changes cost as much as one
 //              MeshApply     from itself: wants have gathered (or it is time to look again), make the kernel true
 // sends        SandboxReady, SandboxQuiet
-// supervised   by the root; blocking, so detached in production
+// supervised   by the root; blocking, so detached in production. It lives as long as the daemon
 // restarts as  what runners ask for again; the plane reads what the kernel has, so nothing is torn down in between
 // invariants   one apply for all that was asked meanwhile; what could not be made true is tried again every
-//              kMeshRetry, and everything is looked at again every kMeshSweep (a sweep over a right kernel writes
-//              nothing). A sandbox is ready when it is on all its networks, and refused if that takes longer than
+//              kMeshRetry, and in a swarm everything is checked every kMeshSweep (a sweep over a right kernel
+//              writes nothing). A sandbox is ready when it is on all its networks, and refused if that takes longer than
 //              kMeshPatience
 #pragma once
 #include <chrono>
@@ -41,7 +44,9 @@ struct MeshArgs {
   std::string node_id = {};                            // this node, as the network state knows it
   std::function<void(std::uint64_t)> on_true_to = {};  // told when the kernel is true to another index of the log
   std::function<void(const std::shared_ptr<const NetworkState>&)> on_state =
-      {};  // told what is wanted, before it is so
+      {};                                      // told what is wanted, before it is so
+  std::vector<WantedSandbox> standalone = {};  // like `found`
+  bool is_in_swarm = true;                     // otherwise it changes nothing until it is asked to
 };
 
 MeshActor spawn_mesh(caf::actor_system& system, MeshArgs args);

@@ -14,16 +14,9 @@
 #include <utility>
 
 #include "actors/base/messages.h"
+#include "actors/ports/refused_outcome.h"
 
 namespace skein {
-
-inline Outcome refused(const std::string& command_id, const Refusal& refusal) {
-  Outcome outcome;
-  outcome.set_command_id(command_id);
-  outcome.set_code(static_cast<std::uint32_t>(refusal.code));
-  outcome.set_text(refusal.text);
-  return outcome;
-}
 
 inline Outcome accepted(const std::string& command_id, std::uint64_t index, const std::string& object_id) {
   Outcome outcome;

@@ -13,7 +13,7 @@ namespace skein {
 struct SystemConfig : caf::actor_system_config {
   SystemConfig() {
     set("scheduler.policy", caf::atom("sharing"));  // no idle wake-ups (caf-0.17 notes, section 8)
-    set("scheduler.max-threads", std::max<std::size_t>(2, std::thread::hardware_concurrency()));
+    set("scheduler.max-threads", std::clamp<std::size_t>(std::thread::hardware_concurrency(), 2, 8));
     set("scheduler.max-throughput", std::size_t{64});
   }
 };

@@ -1,6 +1,7 @@
 // Node messages: what goes between the leader's node actor, this node's agent, its runners and the mesh. The rules are
 // those of messages.h: plain structs, one way, what is large is shared and immutable.
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -76,6 +77,20 @@ struct MeshAttach {
   WantedSandbox sandbox;
   SandboxUser user;
 };
+struct MeshAttachStandalone {
+  WantedSandbox sandbox;
+  std::function<void(Result<SandboxSeen>)> done;
+};
+struct MeshSync {
+  std::function<void(Result<void>)> done;  // called when the kernel has what was asked for before
+  bool applies = false;                    // also if nothing was asked for
+};
+// The node's agent starts in a swarm; with an empty id, the node has left it.
+struct MeshSwarm {
+  std::string node_id;
+  std::vector<WantedSandbox> found;  // of tasks
+  std::function<void(std::uint64_t)> on_true_to;
+};
 struct MeshServe {
   TaskId task;
   bool serving = false;
@@ -108,7 +123,8 @@ using SessionActor =
     serves<void(FromManager), void(SessionEnded), void(Reports), void(HelloChanged), void(EndpointChanged),
            void(LookForLeader), void(LeaveSwarm), void(MeshIsTrue), void(SessionTick), void(ReadLogs),
            void(GiveLogCredit), void(OwnContainersChanged), void(ReportAccesses)>;
-using MeshActor = serves<void(MeshAttach), void(MeshServe), void(MeshDetach), void(NetworkChangesFor), void(MeshApply)>;
+using MeshActor = serves<void(MeshAttach), void(MeshServe), void(MeshDetach), void(NetworkChangesFor), void(MeshApply),
+                         void(MeshAttachStandalone), void(MeshSync), void(MeshSwarm)>;
 using NodeActor =
     serves<void(Ask<Node>), void(StateChanged<Node>), void(TaskForNode), void(FlushAssignments), void(Attends),
            void(NodeSaid), void(NodeHungUp), void(SwarmChanged), void(NetworksTold), void(TaskDrained), void(MakeRoom),
@@ -136,6 +152,9 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ContainerExited)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::SandboxReady)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::SandboxQuiet)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshAttach)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshAttachStandalone)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshSync)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshSwarm)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshServe)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshDetach)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NetworkChangesFor)

@@ -64,6 +64,8 @@ struct TaskFile {
   bool templated = false;  // data is a template (runtime/containers/oci/templates.h)
 };
 
+struct StandaloneSpec;  // runtime/containers/standalone_spec.h
+
 struct PrepareRequest {
   AssignedTaskPtr task;
   std::string netns_path;                      // network namespace made by the NetworkPlane; empty: host network
@@ -75,7 +77,9 @@ struct PrepareRequest {
   std::vector<std::pair<std::string, std::string>> namespaces = {};  // of others: "pid" -> a path under /proc
   std::string shared_memory = {};                                    // of another one, as /dev/shm; empty: its own
   std::vector<TaskFile> files;
-  std::string registry_auth;  // X-Registry-Auth value for pulling; secret; empty: anonymous
+  std::string registry_auth;                              // X-Registry-Auth value for pulling; secret; empty: anonymous
+  std::shared_ptr<const StandaloneSpec> standalone = {};  // null for a task; otherwise `task` is its common part
+  std::string container_id = {};                          // of a new container; empty: the executor chooses it
 };
 
 class Executor {
@@ -101,7 +105,7 @@ class Executor {
 
   // `told` is called once for each exit of a started or recovered container. It replaces the previous callback.
   virtual void on_exit(std::function<void(ContainerExit)> told) = 0;
-  // What an earlier life of the daemon left behind. Call once, first.
+  // The containers of tasks that an earlier life of the daemon left behind. Call it first.
   virtual Result<std::vector<FoundContainer>> recover() = 0;
 };
 

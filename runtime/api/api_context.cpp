@@ -3,6 +3,7 @@
 #include "events/base/ids.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
+#include "events/views/aggregates.h"
 #include "runtime/api/command_checks.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/streams/container_notices.h"
@@ -63,17 +64,14 @@ Refusal not_a_manager(const LocalState& state) {
 
 void ApiContext::tell(const ContainerRecord& container, std::string action,
                       std::map<std::string, std::string> more) const {
-  notices.tell(container_notice(container, std::move(action), clock.now().ns, std::move(more)));
+  notices.notify(container_notice(container, std::move(action), clock.now().ns, std::move(more)));
 }
 
 void ApiContext::tell_image(const std::string& id, const std::string& name, const char* action) const {
-  notices.tell(image_notice(id, name, action, clock.now().ns));
+  notices.notify(image_notice(id, name, action, clock.now().ns));
 }
 
-std::string ApiContext::random_id() const {
-  const std::lock_guard lock{rng_mutex};
-  return skein::random_id(rng);
-}
+std::string ApiContext::random_id() const { return skein::random_id(rng); }
 
 Result<std::shared_ptr<Gateway>> manager_of(const ApiContext& context) {
   auto gateway = context.gateway();
@@ -87,10 +85,10 @@ std::string shown_reference(const std::string& typed) {
   return whole ? familiar_reference(*whole) : typed;
 }
 
-Result<LockedContainer> locked_container(const ApiContext& context, const std::string& typed) {
+Result<ContainerTurn> container_in_turn(const ApiContext& context, const std::string& typed) {
   Result<ContainerRecord> found = context.containers.find(typed);
   if (!found) return found.refusal();
-  return is_standalone(*found) ? context.plain.lock(*found) : LockedContainer{*std::move(found), {}};
+  return is_standalone(*found) ? context.standalone.take_turn(*found) : ContainerTurn{*std::move(found), {}};
 }
 
 // Headers and certificates may hold any bytes.
@@ -108,7 +106,7 @@ Refusal as_rpc_error(Errc code, const std::string& text) {
 Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
   command.set_id(context.random_id());
   const Caller caller = caller_of(request);
-  if (Result<void> may = admit_command(context.checks, context.node, caller, command, gateway); !may)
+  if (Result<void> may = admit_command(context.checks, context.networks, caller, command, gateway); !may)
     return may.refusal();
   Outcome outcome = gateway.submit(std::move(command), caller);
   const auto code = static_cast<Errc>(outcome.code());
@@ -126,8 +124,7 @@ Result<nlohmann::json> body_json(const Request& request) {
 // "service" of /v1.47/services/x/update, as Docker's refusals say it.
 static std::string kind_of(const Request& request) {
   for (const std::string& segment : request.target.segments)
-    if (segment == "services" || segment == "nodes" || segment == "secrets" || segment == "configs")
-      return segment.substr(0, segment.size() - 1);
+    if (const AggregateRow* row = aggregate_with_plural(segment); row != nullptr && row->has_table()) return row->name;
   return "swarm";
 }
 

@@ -5,11 +5,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <type_traits>
 #include <vector>
 
+#include "actors/ports/claim_registry.h"
 #include "actors/ports/gateway.h"
 #include "events/base/rng.h"
 #include "runtime/api/access_checks.h"
@@ -18,6 +18,7 @@
 #include "runtime/containers/container_directory.h"
 #include "runtime/containers/files/volumes.h"
 #include "runtime/containers/live_containers.h"
+#include "runtime/containers/local_networks.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/http/message.h"
 #include "runtime/http/router.h"
@@ -30,16 +31,17 @@ struct ApiContext {
   const ContainerDirectory& containers;
   LiveContainers& live;
   Volumes& volumes;
-  StandaloneContainers& plain;
+  StandaloneContainers& standalone;
+  ClaimRegistry& claims;
+  LocalNetworks& networks;
   NodeControl& node;
   std::function<std::shared_ptr<Gateway>()> gateway;  // nullptr while this node is not a manager
   const Clock& clock;
-  Rng& rng;  // guarded by rng_mutex
-  mutable std::mutex rng_mutex;
+  Rng& rng;
   mutable NodeNotices notices{};  // of what happens to containers, volumes and images of this node
   AccessChecks checks{};
 
-  void tell(Notice notice) const { notices.tell(std::move(notice)); }
+  void tell(Notice notice) const { notices.notify(std::move(notice)); }
   // In `docker events`, now.
   void tell(const ContainerRecord& container, std::string action, std::map<std::string, std::string> more = {}) const;
   void tell_image(const std::string& id, const std::string& name, const char* action) const;
@@ -51,8 +53,8 @@ struct ApiContext {
 // with Docker's exact texts). Once a request.
 Result<std::shared_ptr<Gateway>> manager_of(const ApiContext& context);
 
-// Finds a container for a command that changes it. Only a standalone one is locked.
-Result<LockedContainer> locked_container(const ApiContext& context, const std::string& typed);
+// Finds a container and, if it is a standalone one, takes its turn.
+Result<ContainerTurn> container_in_turn(const ApiContext& context, const std::string& typed);
 
 Caller caller_of(const Request& request);
 // "alpine" as "alpine:latest", as images are named in lists.

@@ -54,9 +54,9 @@ Result<void> check_service_update(const UpdateService& command, Gateway& gateway
   return check_service_command(command.spec(), command.registry_auth());
 }
 
-Result<void> check_network_creation(const NetworkSpec& spec, const NodeControl& node) {
+Result<void> check_network_creation(const NetworkSpec& spec, const LocalNetworks& networks) {
   if (auto known = check_network_name_and_driver(spec); !known) return known;
-  const std::vector<LocalNetwork> own = node.local_networks();
+  const std::vector<LocalNetwork> own = networks.local_networks();
   if (std::ranges::find(own, spec.name(), &LocalNetwork::name) == own.end()) return {};
   return Refusal{Errc::already_exists, "network with name " + spec.name() + " already exists"};
 }
@@ -69,7 +69,7 @@ Result<void> check_templating(const FileSpec& spec) {
 
 }  // namespace
 
-Result<void> admit_command(const AccessChecks& checks, const NodeControl& node, const Caller& caller,
+Result<void> admit_command(const AccessChecks& checks, const LocalNetworks& networks, const Caller& caller,
                            const Command& command, Gateway& gateway) {
   if (checks.command)
     if (Result<void> may = checks.command(caller, command, gateway); !may) return may;
@@ -79,7 +79,7 @@ Result<void> admit_command(const AccessChecks& checks, const NodeControl& node, 
     case Command::kUpdateService:
       return check_service_update(command.update_service(), gateway);
     case Command::kCreateNetwork:
-      return check_network_creation(command.create_network().spec(), node);
+      return check_network_creation(command.create_network().spec(), networks);
     case Command::kCreateSecret:
       return check_templating(command.create_secret().spec());
     case Command::kCreateConfig:

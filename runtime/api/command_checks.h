@@ -5,11 +5,11 @@
 #pragma once
 #include "actors/ports/gateway.h"
 #include "runtime/api/access_checks.h"
-#include "runtime/api/node_control.h"
+#include "runtime/containers/local_networks.h"
 
 namespace skein {
 
-Result<void> admit_command(const AccessChecks& checks, const NodeControl& node, const Caller& caller,
+Result<void> admit_command(const AccessChecks& checks, const LocalNetworks& networks, const Caller& caller,
                            const Command& command, Gateway& gateway);
 
 // Also for networks of this node alone.

@@ -17,13 +17,7 @@ namespace {
 // In the order in which they are tried.
 ApiRoutes api_routes() {
   ApiRoutes all;
-  for (const auto group :
-       {system_routes,         swarm_routes,      backup_routes,  access_routes, node_routes,         log_routes,
-        service_routes,        task_routes,       network_routes, file_routes,   image_upload_routes, image_routes,
-        container_routes,      standalone_routes, live_routes,    exec_routes,   attach_routes,       copy_routes,
-        volume_routes,         plugin_routes,     event_routes,   record_routes, change_routes,       build_routes,
-        image_download_routes, refusal_routes})
-    std::ranges::copy(group(), std::back_inserter(all));
+  for (const auto group : kRouteGroups) std::ranges::copy(group(), std::back_inserter(all));
   return all;
 }
 
@@ -31,17 +25,17 @@ ApiRoutes api_routes() {
 
 struct EngineApi::State {
   explicit State(Options options)
-      : context{options.images, options.containers,         options.live,  options.volumes, options.plain,
-                options.node,   std::move(options.gateway), options.clock, options.rng,     {}} {
+      : context{options.images,   options.containers, options.live,
+                options.volumes,  options.standalone, options.claims,
+                options.networks, options.node,       std::move(options.gateway),
+                options.clock,    options.rng} {
     context.notices.begin_at(context.clock.now().ns);
     context.checks = std::move(options.checks);
-    context.containers.on_change(
-        [this, also = std::move(options.on_container)](const ContainerRecord* before, const ContainerRecord* after) {
-          if (also) also(before, after);
-          if (has_started(before, after)) tell_networks(*after, "connect");
-          for (Notice& notice : container_notices(before, after, context.clock.now())) context.tell(std::move(notice));
-          if (has_ended(before, after)) tell_networks(*after, "disconnect");
-        });
+    subscription = context.containers.subscribe([this](const ContainerRecord* before, const ContainerRecord* after) {
+      if (has_started(before, after)) tell_networks(*after, "connect");
+      for (Notice& notice : container_notices(before, after, context.clock.now())) context.tell(std::move(notice));
+      if (has_ended(before, after)) tell_networks(*after, "disconnect");
+    });
     context.volumes.on_change([this](const std::string& name, bool made) {
       context.tell(volume_notice(name, made ? "create" : "destroy", context.clock.now().ns));
     });
@@ -52,14 +46,14 @@ struct EngineApi::State {
     });
   }
   ~State() {
-    context.containers.on_change({});
+    subscription.reset();
     context.volumes.on_change({});
     context.live.on_exec_end({});
   }
   // Of the node's own networks; on those of the swarm the log has who is there.
   void tell_networks(const ContainerRecord& container, const char* action) const {
     if (!is_standalone(container)) return;
-    for (const LocalNetwork& network : context.node.local_networks())
+    for (const LocalNetwork& network : context.networks.local_networks())
       if (!network.whole.id().empty() && is_on(*container.task, network.whole.id()))
         context.tell({"network",
                       action,
@@ -79,6 +73,7 @@ struct EngineApi::State {
     }
   }
   ApiContext context;
+  std::shared_ptr<void> subscription;  // to the changes of containers
   Router router;
 };
 

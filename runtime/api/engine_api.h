@@ -18,12 +18,14 @@
 namespace skein {
 
 struct ApiContext;
+class ClaimRegistry;
 class Clock;
 class ContainerDirectory;
 struct ContainerRecord;
 class Gateway;
 class ImageStore;
 class LiveContainers;
+class LocalNetworks;
 class NodeControl;
 class StandaloneContainers;
 class Rng;
@@ -36,13 +38,13 @@ class EngineApi {
     const ContainerDirectory& containers;
     LiveContainers& live;
     Volumes& volumes;
-    StandaloneContainers& plain;
+    StandaloneContainers& standalone;
+    ClaimRegistry& claims;
+    LocalNetworks& networks;
     NodeControl& node;
     std::function<std::shared_ptr<Gateway>()> gateway;  // nullptr while this node is not a manager
     const Clock& clock;
-    Rng& rng;  // real chance: makes join tokens' secrets and unlock keys. Used under a lock
-    // Hears of changes, too: the directory tells one listener only (ContainerDirectory::OnChange). May be empty.
-    std::function<void(const ContainerRecord* before, const ContainerRecord* after)> on_container = {};
+    Rng& rng;  // real chance: makes join tokens' secrets and unlock keys. Used by many threads
     AccessChecks checks = {};
   };
   explicit EngineApi(Options options);

@@ -86,14 +86,6 @@ struct HostFacts {
   bool debug = false;
 };
 
-// A network of this machine alone, as `network ls` shows it.
-struct LocalNetwork {
-  std::string id, name, driver;  // "bridge", "host", "null"
-  std::string subnet, gateway;   // empty: none
-  std::int64_t created_at_ns = 0;
-  Network whole = {};  // of one that containers can be connected to; its id is what they have
-};
-
 class NodeControl {
  public:
   virtual ~NodeControl() = default;
@@ -114,16 +106,6 @@ class NodeControl {
   virtual Result<void> reconnect(const std::string& addr) = 0;
   virtual LocalState state() const = 0;
   virtual HostFacts facts() const = 0;
-  virtual std::vector<LocalNetwork> local_networks() const = 0;
-  // A bridge network of this machine alone; its id. Errors: Docker's texts.
-  virtual Result<std::string> create_network(const NetworkSpec&) {
-    return Refusal{Errc::unimplemented, "this node cannot create local networks"};
-  }
-  virtual Result<void> remove_network(const std::string& id) {
-    return Refusal{Errc::not_found, "network " + id + " not found"};
-  }
-  // Of the swarm's, those that this node takes part in: all that a worker knows of.
-  virtual std::vector<NetworkPtr> carried_networks() const = 0;
 };
 
 }  // namespace skein

@@ -1,10 +1,10 @@
 #include "runtime/api/query_time.h"
 #include "events/base/clock.h"
+#include "events/base/duration.h"
 
 #include <re2/re2.h>
 
 #include <chrono>
-#include <cmath>
 #include <ctime>
 #include <string_view>
 
@@ -62,24 +62,6 @@ std::optional<WallTime> parse_unix(const std::string& text) {
   return wall_time(seconds, fraction);
 }
 
-double seconds_in(const std::string& unit) {
-  if (unit == "h") return 3600;
-  if (unit == "m") return 60;
-  if (unit == "s") return 1;
-  if (unit == "ms") return 1e-3;
-  return unit == "ns" ? 1e-9 : 1e-6;
-}
-
-// As Go writes durations.
-std::optional<std::int64_t> parse_duration(const std::string& text) {
-  static const RE2 kPart{"(\\d+\\.?\\d*|\\.\\d+)(h|ms|m|s|us|µs|ns)"};
-  re2::StringPiece rest{text};
-  double seconds = 0, count = 0;
-  for (std::string unit; RE2::Consume(&rest, kPart, &count, &unit);) seconds += count * seconds_in(unit);
-  if (text.empty() || !rest.empty() || !(seconds < static_cast<double>(kSecondsMax))) return std::nullopt;
-  return static_cast<std::int64_t>(std::llround(seconds * 1e9));
-}
-
 }  // namespace
 
 Result<std::optional<WallTime>> query_time(const std::string& text) {
@@ -90,7 +72,8 @@ Result<std::optional<WallTime>> query_time(const std::string& text) {
 }
 
 Result<WallTime> time_before(const std::string& text, WallTime now) {
-  if (const auto back_ns = parse_duration(text)) return WallTime{now.ns - *back_ns};
+  const bool may_be_duration = text != "0" && text.find('d') == std::string::npos;  // Docker: 0 is a time; no days
+  if (const auto back_ns = parse_duration(text); back_ns && may_be_duration) return WallTime{now.ns - *back_ns};
   const auto time = query_time(text);
   if (!time) return time.refusal();
   if (!*time) return Refusal{Errc::invalid, "invalid filter 'until=': no time"};

@@ -7,7 +7,7 @@
 
 #include "events/base/clock.h"
 #include "events/base/result.h"
-#include "runtime/api/filters.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 

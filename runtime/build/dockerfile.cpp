@@ -22,19 +22,13 @@ Refusal parse_error(int line, const std::string& what) {
   return {Errc::invalid, "dockerfile parse error line " + std::to_string(line) + ": " + what};
 }
 
-std::string trimmed_text(const std::string& text) {
-  const std::size_t from = text.find_first_not_of(" \t\r\n");
-  return from == std::string::npos ? std::string{} : text.substr(from, text.find_last_not_of(" \t\r\n") - from + 1);
-}
-
 // Directives like "# escape=`" are at the beginning, each at most once; any other line ends them.
 class Directives {
  public:
   Result<bool> take(const std::string& line, int number, char& escape) {
     const std::size_t equals = line.find('=');
     if (ended_ || !line.starts_with('#') || equals == std::string::npos) return end();
-    const std::string name = lower_case(trimmed_text(line.substr(1, equals - 1))),
-                      value = trimmed_text(line.substr(equals + 1));
+    const std::string name = lower_case(trimmed(line.substr(1, equals - 1))), value = trimmed(line.substr(equals + 1));
     if (name != "escape" && name != "syntax" && name != "check") return end();
     if (std::find(seen_.begin(), seen_.end(), name) != seen_.end())
       return parse_error(number, "only one " + name + " parser directive can be used");
@@ -94,9 +88,9 @@ std::string Instruction::flag(const std::string& name) const {
 }
 
 Result<Instruction> parse_instruction(const std::string& text, int line) {
-  const std::string whole = trimmed_text(text);
+  const std::string whole = trimmed(text);
   const std::size_t blank = std::min(whole.find_first_of(" \t"), whole.size());
-  Instruction out{upper_case(whole.substr(0, blank)), {}, trimmed_text(whole.substr(blank)), "", line};
+  Instruction out{upper_case(whole.substr(0, blank)), {}, trimmed(whole.substr(blank)), "", line};
   if (std::find(kKeywords.begin(), kKeywords.end(), out.keyword) == kKeywords.end())
     return parse_error(line, "unknown instruction: " + out.keyword);
   out.text = out.arguments.empty() ? out.keyword : out.keyword + " " + out.arguments;
@@ -120,7 +114,7 @@ Result<Dockerfile> parse_dockerfile(const std::string& text) {
   int begun = 0;
   for (int number = 1; std::getline(lines, line); ++number) {
     if (line.ends_with('\r')) line.pop_back();
-    const std::string bare = trimmed_text(line);
+    const std::string bare = trimmed(line);
     const auto directive = directives.take(bare, number, out.escape);
     if (!directive) return directive.refusal();
     if (*directive || bare.empty() || bare.starts_with('#')) continue;  // also within a continued line
@@ -138,7 +132,7 @@ Result<Dockerfile> parse_dockerfile(const std::string& text) {
     if (!instruction) return instruction.refusal();
     out.instructions.push_back(*std::move(instruction));
   }
-  if (!trimmed_text(joined).empty()) {
+  if (!trimmed(joined).empty()) {
     auto instruction = parse_instruction(joined, begun);
     if (!instruction) return instruction.refusal();
     out.instructions.push_back(*std::move(instruction));

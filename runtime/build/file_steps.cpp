@@ -28,15 +28,15 @@ Refusal of_step(const Instruction& one, const Refusal& why) { return {why.code, 
 
 }  // namespace
 
-AssignedTask ImageBuilder::step_task(const std::string& image) const {
-  AssignedTask task = options_.step;
-  ContainerSpec& spec = *task.mutable_spec()->mutable_container();
+StandaloneSpec ImageBuilder::step_spec(const std::string& image) const {
+  StandaloneSpec step = options_.step;
+  ContainerSpec& spec = *step.common.mutable_spec()->mutable_container();
   spec.set_image(image);
   spec.mutable_healthcheck()->add_test("NONE");
   spec.clear_command();
   spec.clear_args();
   spec.add_command("/bin/true");  // replaced by the command of the step, if it has one
-  return task;
+  return step;
 }
 
 // Build arguments as "a=1", sorted, without those that the environment also has.
@@ -61,17 +61,17 @@ std::string ImageBuilder::run_text(const std::vector<std::string>& words, std::v
   return "|" + std::to_string(arguments.size()) + " " + joined(arguments) + " " + joined(words);
 }
 
-AssignedTask ImageBuilder::run_task(const std::vector<std::string>& words,
-                                    const std::vector<std::string>& arguments) const {
-  AssignedTask task = step_task(stage_->image);
-  ContainerSpec& spec = *task.mutable_spec()->mutable_container();
+StandaloneSpec ImageBuilder::run_spec(const std::vector<std::string>& words,
+                                      const std::vector<std::string>& arguments) const {
+  StandaloneSpec step = step_spec(stage_->image);
+  ContainerSpec& spec = *step.common.mutable_spec()->mutable_container();
   spec.clear_command();
   for (const std::string& word : words) spec.add_command(word);
   for (const std::string& each : stage_->env()) spec.add_env(each);
   for (const std::string& each : arguments) spec.add_env(each);
   spec.set_user(stage_->config.value("User", ""));
   spec.set_dir(stage_->config.value("WorkingDir", ""));
-  return task;
+  return step;
 }
 
 // Refused: the command has failed.
@@ -103,7 +103,7 @@ Result<void> ImageBuilder::run(const Instruction& one) {
   const std::vector<std::string> arguments = run_arguments();
   const std::string step = run_text(words, arguments);
   if (is_cached(step)) return {};
-  const auto container = StepContainer::make(ports_, run_task(words, arguments));
+  const auto container = StepContainer::make(ports_, run_spec(words, arguments));
   if (!container) return container.refusal();
   if (auto ended = run_container(**container, words); !ended) return ended;
   auto layer = (*container)->layer();
@@ -126,7 +126,7 @@ Result<std::string> ImageBuilder::source_root(const std::string& from) {
     if (!other) return Refusal{other.refusal().code, "invalid from flag value " + from + ": " + other.refusal().text};
     image = other->id;
   }
-  auto container = StepContainer::make(ports_, step_task(image));
+  auto container = StepContainer::make(ports_, step_spec(image));
   if (!container) return container.refusal();
   auto files = (*container)->files();
   if (!files) return files.refusal();
@@ -212,7 +212,7 @@ Result<void> ImageBuilder::copy_into_image(const std::vector<CopySource>& source
     files.emplace(*made);
     directory = std::filesystem::path{*made}.parent_path();
   } else {
-    auto step_container = StepContainer::make(ports_, step_task(stage_->image));
+    auto step_container = StepContainer::make(ports_, step_spec(stage_->image));
     if (!step_container) return step_container.refusal();
     container = *std::move(step_container);
     auto view = container->files();

@@ -49,7 +49,15 @@ void ImageBuilder::keep_known_of(const std::vector<std::string>& images) {
   std::erase_if(known_, [&](const Image& image) { return !kept.contains(image.id); });
 }
 
-ImageBuilder::~ImageBuilder() = default;
+ImageBuilder::~ImageBuilder() { ports_.claims.release(id_); }
+
+// The second look is for a removal that was in progress during the first.
+Result<Image> ImageBuilder::claimed_image(const std::string& reference) const {
+  const Result<Image> image = ports_.images.find(reference);
+  if (!image) return image.refusal();
+  ports_.claims.use({NodeResource::Kind::image, image->id}, id_);
+  return ports_.images.find(image->id);
+}
 
 // ---- the build -----------------------------------------------------------------------------------------------------
 
@@ -123,12 +131,12 @@ Result<void> ImageBuilder::carry_out(const Instruction& one) {
 // ---- stages --------------------------------------------------------------------------------------------------------
 
 Result<Image> ImageBuilder::base_image(const std::string& name) {
-  auto image = ports_.images.find(name);
+  auto image = claimed_image(name);
   if (image && !options_.pull) return image;
   const std::size_t slash = name.find('/');
   const std::string registry = slash == std::string::npos ? "" : name.substr(0, slash);
   const auto pulled = ports_.images.pull({name, options_.platform, options_.credentials(registry)}, output_.progress);
-  return pulled ? ports_.images.find(*pulled) : pulled.refusal();
+  return pulled ? claimed_image(*pulled) : pulled.refusal();
 }
 
 // FROM [--platform=p] image [AS name]
@@ -288,7 +296,7 @@ Result<void> ImageBuilder::work_dir(const Instruction& one) {
   const std::string step = kNoRun + ("WORKDIR " + path);
   if (is_cached(step)) return {};
   if (stage_->image.empty()) return commit(step);
-  const auto container = StepContainer::make(ports_, step_task(stage_->image));  // creating it creates the directory
+  const auto container = StepContainer::make(ports_, step_spec(stage_->image));  // creating it creates the directory
   if (!container) return container.refusal();
   const auto files = (*container)->files();
   if (!files) return files.refusal();
@@ -307,7 +315,7 @@ bool ImageBuilder::is_cached(const std::string& step) {
   const auto found = std::find_if(known_.begin(), known_.end(), [&](const Image& image) {
     return image.step_json == wanted && image.config_json == config;
   });
-  if (found == known_.end()) return false;
+  if (found == known_.end() || !claimed_image(found->id)) return false;
   tell(" ---> Using cache\n");
   stage_->image = found->id;
   return true;
@@ -327,6 +335,7 @@ Result<void> ImageBuilder::commit(const std::string& step, StepLayer layer) {
   image.layer_files = std::move(layer.files);
   image.step_json = step_json(step, stage_->image);
   image.created_by = step.starts_with(kNoRun) ? "/bin/sh -c " + step : step;
+  image.on_id = [this](const std::string& id) { ports_.claims.use({NodeResource::Kind::image, id}, id_); };
   const auto id = ports_.images.derive(image);
   if (!id) return id.refusal();
   stage_->image = *id;

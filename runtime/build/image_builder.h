@@ -34,7 +34,7 @@ struct BuildOptions {
   std::vector<std::pair<std::string, std::string>> labels;
   bool use_cache = true, pull = false, keep_containers = false;
   std::vector<std::string> cache_from;  // only steps of these images are taken from the cache; empty: of all
-  AssignedTask step;                    // options of the containers of RUN: limits, network, hosts
+  StandaloneSpec step;                  // options of the containers of RUN: limits, network, hosts
   std::function<RegistryCredentials(const std::string& registry)> credentials;
 };
 
@@ -86,15 +86,18 @@ class ImageBuilder {
   // Completes a step: with an image from the cache, or with a new one. `step`: its text.
   bool is_cached(const std::string& step);
   Result<void> commit(const std::string& step, StepLayer layer = {});
-  AssignedTask step_task(const std::string& image) const;
+  StandaloneSpec step_spec(const std::string& image) const;
   Variables variables() const;
   std::vector<std::string> run_arguments() const;
   std::string run_text(const std::vector<std::string>& words, std::vector<std::string> arguments) const;
-  AssignedTask run_task(const std::vector<std::string>& words, const std::vector<std::string>& arguments) const;
+  StandaloneSpec run_spec(const std::vector<std::string>& words, const std::vector<std::string>& arguments) const;
   Result<void> run_container(StepContainer& container, const std::vector<std::string>& words);
   void tell(const std::string& text) const { output_.text(text); }
 
+  Result<Image> claimed_image(const std::string& reference) const;
+
   const BuildPorts& ports_;
+  const std::string id_ = ports_.random_id();  // the user of its images in the ClaimRegistry, until the destructor
   const BuildOptions options_;
   const BuildContext& context_;
   const BuildOutput output_;

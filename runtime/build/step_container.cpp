@@ -2,24 +2,26 @@
 
 #include <signal.h>
 
-#include <future>
-
 namespace skein::build {
 
-Result<std::unique_ptr<StepContainer>> StepContainer::make(const BuildPorts& ports, AssignedTask task) {
-  task.set_id(ports.random_id());
-  task.set_service_name("build_" + task.id().substr(0, 12));
-  task.set_desired(TASK_RUNNING);
-  task.mutable_spec()->mutable_log_driver()->set_name("json-file");  // the build reads the output from its files
-  const auto id = ports.standalone.create(std::move(task));
-  if (!id) return id.refusal();
-  auto record = ports.containers.find(*id);
-  if (!record) return record.refusal();
+Result<std::unique_ptr<StepContainer>> StepContainer::make(const BuildPorts& ports, StandaloneSpec spec) {
+  spec.common.set_id(ports.random_id());
+  spec.name = "build_" + spec.common.id().substr(0, 12);
+  spec.common.mutable_spec()->mutable_log_driver()->set_name("json-file");  // the build reads the output from its files
+  ports.claims.use({NodeResource::Kind::container, spec.common.id()}, spec.common.id());  // so that no prune takes it
+  const auto id = ports.standalone.create(spec);
+  auto record = id ? ports.containers.find(*id) : id.refusal();
+  if (!record) {
+    ports.claims.release(spec.common.id());
+    return record.refusal();
+  }
   return std::unique_ptr<StepContainer>{new StepContainer{ports, *std::move(record)}};
 }
 
 StepContainer::~StepContainer() {
-  if (!kept_) (void)ports_.standalone.remove_with_volumes(record_);
+  if (!kept_)
+    (void)ports_.standalone.run(record_, {.kind = ContainerCommand::Kind::remove, .force = true, .with_volumes = true});
+  ports_.claims.release(record_.task_id);
 }
 
 // A container that is kept may be started again, and then change its files.
@@ -31,8 +33,8 @@ Result<StepLayer> StepContainer::layer() const {
 
 Result<int> StepContainer::run(const std::function<void(const LogLine&)>& output,
                                const std::function<bool()>& gone) const {
-  std::future<int> code = ports_.standalone.next_exit(record_);
-  if (auto started = ports_.standalone.start(record_); !started) return started.refusal();
+  if (auto started = ports_.standalone.run(record_, {ContainerCommand::Kind::start}); !started)
+    return started.refusal();
   LogQuery all;
   all.follow = true;
   const auto told = ports_.containers.logs(
@@ -47,7 +49,9 @@ Result<int> StepContainer::run(const std::function<void(const LogLine&)>& output
     return Refusal{Errc::unavailable, "build cancelled"};
   }
   if (!told) return told.refusal();
-  return code.get();
+  const Result<ContainerOutcome> ended = ports_.standalone.run(record_, {ContainerCommand::Kind::wait_stopped});
+  if (!ended) return ended.refusal();
+  return ended->exit_code;
 }
 
 }  // namespace skein::build

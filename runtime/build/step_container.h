@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/ports/claim_registry.h"
 #include "events/base/result.h"
 #include "runtime/containers/live_containers.h"
 #include "runtime/containers/standalone_containers.h"
@@ -19,6 +20,7 @@ struct BuildPorts {
   const ContainerDirectory& containers;
   LiveContainers& live;
   StandaloneContainers& standalone;
+  ClaimRegistry& claims;
   std::function<std::string()> random_id;
 };
 
@@ -29,8 +31,8 @@ struct StepLayer {
 
 class StepContainer {
  public:
-  // `task` has everything but id and name.
-  static Result<std::unique_ptr<StepContainer>> make(const BuildPorts& ports, AssignedTask task);
+  // `spec` has everything but id and name.
+  static Result<std::unique_ptr<StepContainer>> make(const BuildPorts& ports, StandaloneSpec spec);
   ~StepContainer();
   StepContainer(const StepContainer&) = delete;
   StepContainer& operator=(const StepContainer&) = delete;

@@ -15,7 +15,7 @@
 
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
-#include "runtime/containers/standalone_containers.h"
+#include "runtime/containers/standalone_spec.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
@@ -151,7 +151,10 @@ void Container::set_phase(Phase now) {
 
 Result<void> save_task(const Container& container) {
   if (container.record.is_partial) return Refusal{Errc::conflict, container.record.set_aside};
-  return replace_file(container.dir + kTaskFile, container.record.task->SerializeAsString(), flush_of(container));
+  const ContainerRecord& record = container.record;
+  const std::string bytes =
+      record.standalone ? stored_task(*record.standalone).SerializeAsString() : record.task->SerializeAsString();
+  return replace_file(container.dir + kTaskFile, bytes, flush_of(container));
 }
 
 Result<void> save_container(const Container& container) {

@@ -6,6 +6,8 @@
 // is flushed to disk, because its files are wanted after a power cut; a task's is not, because its service replaces it.
 // Both files are 0600: environments hold passwords.
 #pragma once
+#include <future>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -32,6 +34,10 @@ struct Container {
   LogSettings log;
   int stop_signal = 15;
   HealthConfig image_health;
+  // Not saved. Ready when the start that is in progress has ended; invalid: it was not started by this daemon.
+  std::shared_future<void> starting;
+  // Not saved. The calls of Executor::stop() that wait for its end; used only in its lane.
+  std::shared_ptr<std::vector<Executor::Done>> stops = std::make_shared<std::vector<Executor::Done>>();
 
   ContainerInfo info() const;
   bool has_processes() const { return phase != Phase::ended && start_error.empty(); }

@@ -7,7 +7,7 @@
 namespace skein {
 
 inline Cgroups cgroups_of(const ContainerRecord& container, const Cgroups& of_node) {
-  return container.task ? of_node.with_parent(cgroup_parent(*container.task)) : of_node;
+  return of_node.with_parent(cgroup_parent(run_options(container)));
 }
 
 }  // namespace skein

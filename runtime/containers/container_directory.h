@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/ports/container_command.h"
 #include "actors/ports/executor.h"
 #include "events/base/clock.h"
 #include "events/base/result.h"
@@ -30,23 +31,16 @@ struct HealthRecord {
   std::deque<HealthResult> last;  // the last five, oldest first
 };
 
-// What a restart policy goes by (restart_rule.h).
-struct RestartState {
-  std::uint64_t count = 0;       // restarts by the policy since somebody started the container
-  bool stopped_by_hand = false;  // kept on disk, as the count
-  bool waiting = false;          // it has ended and begins again in a moment
-  bool operator==(const RestartState&) const = default;
-};
-
 struct ContainerRecord {
   std::string id;    // 64 hex digits
   std::string name;  // task name: <service>.<slot>.<task id>
   std::string task_id;
-  std::string image;              // as in the spec
-  std::string image_id;           // "sha256:..."
-  std::vector<std::string> argv;  // what runs
-  std::shared_ptr<const AssignedTask> task;
-  WallTime created, started, finished;  // ns 0: not yet
+  std::string image;                                 // as in the spec
+  std::string image_id;                              // "sha256:..."
+  std::vector<std::string> argv;                     // what runs
+  std::shared_ptr<const AssignedTask> task;          // of a standalone container: the common part of its spec
+  std::shared_ptr<const StandaloneSpec> standalone;  // null: it runs a task
+  WallTime created, started, finished;               // ns 0: not yet
   bool running = false;
   bool paused = false;  // its processes are stopped where they are; it runs all the same
   std::int64_t pid = 0;
@@ -69,6 +63,7 @@ struct ContainerRecord {
   std::string set_aside;
   bool is_partial = false;  // set aside, and one of its two files was not read; they are not written
 };
+inline bool is_standalone(const ContainerRecord& container) { return container.standalone != nullptr; }
 // Docker counts a container that begins again in a moment among those that run.
 inline bool is_up(const ContainerRecord& container) { return container.running || container.restart.waiting; }
 
@@ -85,25 +80,42 @@ struct LogQuery {
   WallTime since, until;              // ns 0: unbounded
 };
 
+// A position in the log of one container. It never waits for lines, so one thread can read many logs. Threads: one at a
+// time.
+class LogCursor {
+ public:
+  enum class Progress : unsigned char {
+    more,     // call read() again
+    waiting,  // only with follow: call it again when something in folder() has changed
+    ended
+  };
+  virtual ~LogCursor() = default;
+  // Reads at most one block of the file and calls `line` for its lines, in order. False from `line` ends the reading.
+  virtual Progress read(const std::function<bool(const LogLine&)>& line) = 0;
+  virtual std::string folder() const = 0;
+};
+
 class ContainerDirectory {
  public:
   virtual ~ContainerDirectory() = default;
   virtual std::vector<ContainerRecord> list() const = 0;
   // Full id, unique prefix, or name. not_found: "No such container: x".
   virtual Result<ContainerRecord> find(const std::string& typed) const = 0;
-  // Calls `line` in order until the end (or for ever with follow: until it returns false, the container ends, or
-  // `cancelled` returns true). Survives rotation. A driver that cannot be read back is refused with its name.
-  virtual Result<void> logs(const std::string& id, const LogQuery& query,
-                            const std::function<bool(const LogLine&)>& line,
-                            const std::function<bool()>& cancelled) const = 0;
+  // The cursor survives rotation. With follow it ends when the container has ended. A driver that cannot be read back
+  // is refused with its name.
+  virtual Result<std::unique_ptr<LogCursor>> open_log(const std::string& id, const LogQuery& query) const = 0;
+  // Reads open_log() to its end on the caller's thread, or until `line` returns false or `cancelled` returns true.
+  Result<void> logs(const std::string& id, const LogQuery& query, const std::function<bool(const LogLine&)>& line,
+                    const std::function<bool()>& cancelled) const;
   // The container that runs a task here; not_found if there is none.
   virtual Result<ContainerRecord> of_task(const std::string& task_id) const = 0;
 
   // `before` is null for a new container, `after` for one that was removed.
   using OnChange = std::function<void(const ContainerRecord* before, const ContainerRecord* after)>;
-  // The one listener hears of every change from now on, on the thread that makes it, and must not block. With an empty
-  // one: once this returns, nobody is told any more.
-  virtual void on_change(OnChange told) const { (void)told; }
+  // `listener` hears of every change from now on, on the thread that makes it, and must not block. Listeners are called
+  // in the order of subscription, and for different containers at once. Releasing the result ends the subscription and
+  // waits for calls that are under way, so a listener must not release its own.
+  [[nodiscard]] virtual std::shared_ptr<void> subscribe(OnChange listener) const { return (void)listener, nullptr; }
 };
 
 }  // namespace skein

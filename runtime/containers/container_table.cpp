@@ -2,8 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include <mutex>
-
 #include "runtime/containers/logs/log_reader.h"
 #include "runtime/containers/logs/log_rotation.h"
 #include "runtime/containers/logs/log_spool.h"
@@ -16,45 +14,68 @@ constexpr std::size_t kHealthResultsKept = 5;  // as Docker
 }  // namespace
 
 std::optional<Container> ContainerTable::get(const std::string& task_id) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = by_task_.find(task_id);
   if (found == by_task_.end()) return std::nullopt;
   return found->second;
 }
 
 std::vector<Container> ContainerTable::all() const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   std::vector<Container> out;
   for (const auto& [task, container] : by_task_) out.push_back(container);
   return out;
 }
 
 std::vector<Container> ContainerTable::outgrown_logs() const {
-  const std::shared_lock lock{mutex_};
+  struct Log {
+    std::string task_id, path;
+    LogSettings settings;
+  };
+  std::vector<Log> logs;
+  {
+    const MutexLock lock{mutex_};
+    for (const auto& [task, container] : by_task_)
+      if (container.phase == Phase::running && container.record.set_aside.empty() && !container.log.spooled &&
+          container.log.rotated_here())
+        logs.push_back({task, container.record.log_path, container.log});
+  }
   std::vector<Container> out;
-  for (const auto& [task, container] : by_task_) {
-    if (container.phase == Phase::running && container.record.set_aside.empty() &&
-        has_outgrown(container.log, container.record.log_path))
-      out.push_back(container);
+  for (const Log& log : logs) {
+    if (!has_outgrown(log.settings, log.path)) continue;
+    if (auto container = get(log.task_id)) out.push_back(*std::move(container));
   }
   return out;
 }
 
-void ContainerTable::on_change(OnChange told) const {
-  const std::lock_guard lock{told_mutex_};
-  told_ = std::move(told);
+std::shared_ptr<void> ContainerTable::subscribe(OnChange listener) const {
+  const auto added = std::make_shared<ChangeListener>();
+  added->call = std::move(listener);
+  const MutexLock lock{mutex_};
+  std::erase_if(listeners_, [](const auto& each) { return each.expired(); });
+  listeners_.push_back(added);
+  return {added.get(), [owned = added](void*) mutable { std::exchange(owned, nullptr)->calls.close(); }};
 }
 
 std::optional<ContainerRecord> ContainerTable::shown_of(const std::string& task_id) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = by_task_.find(task_id);
   return found == by_task_.end() ? std::nullopt : std::optional{shown(found->second)};
 }
 
-void ContainerTable::tell(const std::optional<ContainerRecord>& before, const std::string& task_id) const {
+void ContainerTable::notify(const std::optional<ContainerRecord>& before, const std::string& task_id) const {
   const std::optional<ContainerRecord> after = shown_of(task_id);
-  const std::lock_guard lock{told_mutex_};
-  if (told_ && (before || after)) told_(before ? &*before : nullptr, after ? &*after : nullptr);
+  if (!before && !after) return;
+  std::vector<std::weak_ptr<ChangeListener>> listeners;
+  {
+    const MutexLock lock{mutex_};
+    listeners = listeners_;
+  }
+  for (const auto& each : listeners) {
+    const auto listener = each.lock();
+    const Gate::Pass pass = listener ? listener->calls.enter() : nullptr;
+    if (pass) listener->call(before ? &*before : nullptr, after ? &*after : nullptr);
+  }
 }
 
 Result<void> ContainerTable::put(const Container& container) {
@@ -62,12 +83,12 @@ Result<void> ContainerTable::put(const Container& container) {
   auto saved = save_container(container);
   put_loaded(container);
   if (container.phase == Phase::ended) wake_followers(container.record.log_path);
-  tell(before, container.record.task_id);
+  notify(before, container.record.task_id);
   return saved;
 }
 
 void ContainerTable::put_loaded(Container container) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (container.phase != Phase::running) paused_.erase(container.record.task_id);
   if (const auto found = health_.find(container.record.task_id); found != health_.end()) {
     if (container.phase == Phase::ended) found->second.health = Health::unhealthy;  // as Docker shows it
@@ -79,15 +100,15 @@ void ContainerTable::put_loaded(Container container) {
 void ContainerTable::erase(const std::string& task_id) {
   const std::optional<ContainerRecord> before = shown_of(task_id);
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     by_task_.erase(task_id);
     paused_.erase(task_id);
     health_.erase(task_id);
   }
-  tell(before, task_id);
+  notify(before, task_id);
 }
 
-void ContainerTable::restart_is(const std::string& task_id, const RestartState& state) {
+void ContainerTable::set_restart(const std::string& task_id, const RestartState& state) {
   auto container = get(task_id);
   if (!container || container->record.restart == state) return;
   container->record.restart = state;
@@ -95,8 +116,8 @@ void ContainerTable::restart_is(const std::string& task_id, const RestartState& 
     spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
 }
 
-void ContainerTable::paused_is(const std::string& task_id, bool paused) {
-  const std::lock_guard lock{mutex_};
+void ContainerTable::set_paused(const std::string& task_id, bool paused) {
+  const MutexLock lock{mutex_};
   if (paused && by_task_.contains(task_id))
     paused_.insert(task_id);
   else
@@ -106,18 +127,18 @@ void ContainerTable::paused_is(const std::string& task_id, bool paused) {
 void ContainerTable::health_is(const std::string& task_id, Health health, std::uint64_t failing) {
   const std::optional<ContainerRecord> before = shown_of(task_id);
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     const auto found = by_task_.find(task_id);
     if (found == by_task_.end()) return;
     HealthRecord& record = health_[task_id];
     record.health = found->second.phase == Phase::ended ? Health::unhealthy : health;
     record.failing = failing;
   }
-  tell(before, task_id);
+  notify(before, task_id);
 }
 
 void ContainerTable::health_answered(const std::string& task_id, HealthResult result) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (!by_task_.contains(task_id)) return;
   std::deque<HealthResult>& last = health_[task_id].last;
   last.push_back(std::move(result));
@@ -133,14 +154,14 @@ ContainerRecord ContainerTable::shown(const Container& container) const {
 }
 
 std::vector<ContainerRecord> ContainerTable::list() const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   std::vector<ContainerRecord> out;
   for (const auto& [task, container] : by_task_) out.push_back(shown(container));
   return out;
 }
 
 Result<Container> ContainerTable::find_container(const std::string& typed) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const Container* by_prefix = nullptr;
   int prefixes = 0;
   for (const auto& [task, container] : by_task_) {
@@ -156,26 +177,24 @@ Result<Container> ContainerTable::find_container(const std::string& typed) const
 Result<ContainerRecord> ContainerTable::find(const std::string& typed) const {
   const auto found = find_container(typed);
   if (!found) return found.refusal();
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   return shown(*found);
 }
 
 Result<ContainerRecord> ContainerTable::of_task(const std::string& task_id) const {
   const auto found = get(task_id);
   if (!found) return Refusal{Errc::not_found, "No such container: no container of task " + task_id + " on this node"};
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   return shown(*found);
 }
 
 bool ContainerTable::running(const std::string& task_id) const {
-  const std::shared_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = by_task_.find(task_id);
   return found != by_task_.end() && found->second.phase != Phase::ended;
 }
 
-Result<void> ContainerTable::logs(const std::string& id, const LogQuery& query,
-                                  const std::function<bool(const LogLine&)>& line,
-                                  const std::function<bool()>& cancelled) const {
+Result<std::unique_ptr<LogCursor>> ContainerTable::open_log(const std::string& id, const LogQuery& query) const {
   const auto found = find_container(id);
   if (!found) return found.refusal();
   if (found->record.is_partial && !found->log.readable) return Refusal{Errc::conflict, found->record.set_aside};
@@ -183,9 +202,8 @@ Result<void> ContainerTable::logs(const std::string& id, const LogQuery& query,
     return Refusal{Errc::unimplemented, "configured logging driver does not support reading: " + found->log.driver};
   }
   if (found->log.spooled) (void)copy_spool(spooled_log_of(*found));  // on a full disk, what has been copied is shown
-  const auto& task = found->record.task_id;
-  const LogSource source{found->record.log_path, [this, &task] { return running(task); }};
-  return read_log(source, query, line, cancelled);
+  return open_log_cursor({found->record.log_path, [this, task = found->record.task_id] { return running(task); }},
+                         query);
 }
 
 }  // namespace skein

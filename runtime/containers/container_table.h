@@ -6,14 +6,15 @@
 // Threads: any. Writers of one task take turns (Lanes); readers get copies.
 #pragma once
 #include <map>
-#include <mutex>
+#include <memory>
 #include <optional>
 #include <set>
-#include <shared_mutex>
 #include <string>
 #include <vector>
 
 #include "runtime/containers/container.h"
+#include "runtime/system/gate.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -27,33 +28,36 @@ class ContainerTable final : public ContainerDirectory {
   Result<void> put(const Container& container);
   void put_loaded(Container container);
   void erase(const std::string& task_id);
-  void restart_is(const std::string& task_id, const RestartState& state);  // saved
+  void set_restart(const std::string& task_id, const RestartState& state);  // saved
   // None is saved: another life of the daemon asks anew.
-  void paused_is(const std::string& task_id, bool paused);
+  void set_paused(const std::string& task_id, bool paused);
   void health_is(const std::string& task_id, Health health, std::uint64_t failing);
   void health_answered(const std::string& task_id, HealthResult result);
 
   std::vector<ContainerRecord> list() const override;
   Result<ContainerRecord> find(const std::string& typed) const override;
-  Result<void> logs(const std::string& id, const LogQuery& query, const std::function<bool(const LogLine&)>& line,
-                    const std::function<bool()>& cancelled) const override;
+  Result<std::unique_ptr<LogCursor>> open_log(const std::string& id, const LogQuery& query) const override;
   Result<ContainerRecord> of_task(const std::string& task_id) const override;
-  void on_change(OnChange told) const override;
+  std::shared_ptr<void> subscribe(OnChange listener) const override;
+  // Whether its log can still grow.
+  bool running(const std::string& task_id) const;
 
  private:
+  struct ChangeListener {
+    OnChange call;
+    Gate calls;  // those under way
+  };
   std::optional<ContainerRecord> shown_of(const std::string& task_id) const;
-  // `before`: as shown_of() said before the change.
-  void tell(const std::optional<ContainerRecord>& before, const std::string& task_id) const;
+  // `before`: what shown_of() returned before the change.
+  void notify(const std::optional<ContainerRecord>& before, const std::string& task_id) const;
   Result<Container> find_container(const std::string& typed) const;
-  bool running(const std::string& task_id) const;
-  ContainerRecord shown(const Container& container) const;  // REQUIRES the mutex
+  ContainerRecord shown(const Container& container) const REQUIRES(mutex_);
 
-  mutable std::mutex told_mutex_;  // held while told_ runs; never taken under mutex_
-  mutable OnChange told_;
-  mutable std::shared_mutex mutex_;
-  std::map<std::string, Container> by_task_;
-  std::set<std::string> paused_;                // tasks
-  std::map<std::string, HealthRecord> health_;  // by task, of those that have a health check
+  mutable Mutex mutex_;  // not held during I/O or while a listener runs
+  mutable std::vector<std::weak_ptr<ChangeListener>> listeners_ GUARDED_BY(mutex_);
+  std::map<std::string, Container> by_task_ GUARDED_BY(mutex_);
+  std::set<std::string> paused_ GUARDED_BY(mutex_);                // tasks
+  std::map<std::string, HealthRecord> health_ GUARDED_BY(mutex_);  // by task, of those that have a health check
 };
 
 }  // namespace skein

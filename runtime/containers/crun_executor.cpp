@@ -18,6 +18,7 @@ void CrunExecutor::gateways_are(std::string of_tasks, std::string of_own) {
   core_->gateways_are(std::move(of_tasks), std::move(of_own));
 }
 void CrunExecutor::cancel_prepares() { core_->cancel_prepares(); }
+void CrunExecutor::remove_tasks() { core_->remove_tasks(); }
 void CrunExecutor::start(const TaskId& task, Done done) { core_->start(task.str(), std::move(done)); }
 void CrunExecutor::stop(const TaskId& task, Done done) { core_->stop(task.str(), std::move(done)); }
 void CrunExecutor::remove(const TaskId& task, Done done) { remove(task, AnonymousVolumes::removed, std::move(done)); }
@@ -28,10 +29,19 @@ void CrunExecutor::remove(const TaskId& task, AnonymousVolumes volumes, Done don
 void CrunExecutor::lay_out(PrepareRequest request, Done done) { core_->lay_out(std::move(request), std::move(done)); }
 void CrunExecutor::renew(PrepareRequest request, Done done) { core_->renew(std::move(request), std::move(done)); }
 void CrunExecutor::rewire(PrepareRequest request, Done done) { core_->rewire(std::move(request), std::move(done)); }
-void CrunExecutor::change(AssignedTask task, Done done) { core_->change(std::move(task), std::move(done)); }
-void CrunExecutor::restart_is(const TaskId& task, const RestartState& state) { core_->restart_is(task.str(), state); }
-void CrunExecutor::fail_start(const TaskId& task, const std::string& why) { core_->fail_start(task.str(), why); }
-void CrunExecutor::on_next_exit(const TaskId& task, Done done) { core_->on_next_exit(task.str(), std::move(done)); }
+void CrunExecutor::change(StandaloneSpec spec, Done done) { core_->change(std::move(spec), std::move(done)); }
+void CrunExecutor::set_restart(const TaskId& task, const RestartState& state, std::function<void()> done) {
+  core_->set_restart(task.str(), state, std::move(done));
+}
+void CrunExecutor::fail_start(const TaskId& task, const std::string& why, std::function<void()> done) {
+  core_->fail_start(task.str(), why, std::move(done));
+}
+void CrunExecutor::after_earlier_calls(const TaskId& task, std::function<void()> work) {
+  core_->after_earlier_calls(task.str(), std::move(work));
+}
+void CrunExecutor::on_standalone_end(std::function<void(const std::string&, ContainerEnd)> ended) {
+  core_->on_standalone_end(std::move(ended));
+}
 
 void CrunExecutor::exec_health(const TaskId& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                                std::function<void(Result<int>)> done) {

@@ -18,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/ports/claim_registry.h"
 #include "actors/ports/executor.h"
 #include "runtime/containers/container_defaults.h"
 #include "runtime/containers/container_directory.h"
@@ -32,6 +33,8 @@ class ImageStore;
 // What becomes of a container's volumes without a name of their own when it is removed.
 enum class AnonymousVolumes : unsigned char { removed, kept };
 
+inline constexpr int kStartFailedExitCode = 128;  // Docker's, for a container that got no processes
+
 class CrunExecutor final : public Executor {
  public:
   struct Options {
@@ -39,8 +42,9 @@ class CrunExecutor final : public Executor {
     std::string exec_root;  // absolute; on a tmpfs (/run/skein)
     std::string cgroup_parent = "/skein";
     ImageStore* images = nullptr;        // outlives the executor
+    ClaimRegistry* claims = nullptr;     // likewise
     std::string node_id, node_hostname;  // for labels and templates
-    std::size_t workers = 6;             // threads for containers
+    std::size_t workers = 6;             // steps of containers at a time; those that hang do not count
     std::size_t pullers = 3;             // threads for pulls (Docker: max-concurrent-downloads)
     ContainerDefaults defaults;
     std::string crun_path, conmon_path;  // empty: found on PATH
@@ -70,26 +74,29 @@ class CrunExecutor final : public Executor {
   // the first container is made.
   void gateways_are(std::string of_tasks, std::string of_own);
 
-  // The swarm that asked for containers is left: those not made yet never will be, and those being made are in the
-  // directory when this returns. Plain ones are not concerned. Waits for no pull.
+  // The agent that asked for containers has ended: those not made yet never will be, and those being made are in the
+  // directory when this returns. Standalone ones are not affected. Waits for no pull.
   void cancel_prepares();
+  // Calls cancel_prepares(), and removes the containers of all tasks. Blocks.
+  void remove_tasks();
 
-  // For standalone containers (standalone_containers.h). lay_out: all but its processes, and so without a network.
+  // For standalone containers. lay_out() creates everything but processes, and so needs no network.
   void lay_out(PrepareRequest request, Done done);
-  // Gives processes to one that has none: laid out, or ended. Its id, files and volumes stay, also on a refusal.
+  // Gives processes to one that has none. Its id, files and volumes stay, also on a refusal.
   void renew(PrepareRequest request, Done done);
-  // As remove(), with a choice. A task's go with it.
+  // As remove(), with a choice. A task's anonymous volumes are always removed.
   void remove(const TaskId& task, AnonymousVolumes volumes, Done done);
-  // Its networks have changed, whether it runs or not: what is kept of it and who answers its names follow.
+  // Stores a spec with other networks or another name, and rewrites the container's hosts and resolver files.
   void rewire(PrepareRequest request, Done done);
-  // Another spec for a container that stays as it is, but for its limits, which the kernel is told if it runs.
-  void change(AssignedTask task, Done done);
-  // Of a standalone container: kept with it.
-  void restart_is(const TaskId& task, const RestartState& state);
+  // Stores another spec. If the container runs, the kernel gets its limits.
+  void change(StandaloneSpec spec, Done done);
+  void set_restart(const TaskId& task, const RestartState& state, std::function<void()> done);
   // Records why a container without processes could not get any.
-  void fail_start(const TaskId& task, const std::string& why);
-  // `done` once, when it ends next or is removed.
-  void on_next_exit(const TaskId& task, Done done);
+  void fail_start(const TaskId& task, const std::string& why, std::function<void()> done);
+  // Runs `work` in the container's lane.
+  void after_earlier_calls(const TaskId& task, std::function<void()> work);
+  // `ended` is called in the container's lane, before the directory shows the end.
+  void on_standalone_end(std::function<void(const std::string& key, ContainerEnd end)> ended);
 
   // Why containers, services and images are set aside at the moment, a sentence for each.
   std::vector<std::string> set_aside() const;

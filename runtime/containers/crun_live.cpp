@@ -21,12 +21,6 @@
 namespace skein {
 namespace {
 
-constexpr std::int64_t kDefaultGraceMs = 10'000;
-
-std::int64_t grace_ms(const ContainerSpec& spec) {
-  return spec.has_stop_grace_ns() ? spec.stop_grace_ns() / 1'000'000 : kDefaultGraceMs;
-}
-
 // Streams that are at their end.
 Result<ProcessStreams> silence() {
   std::array<int, 2> ends{};
@@ -72,26 +66,15 @@ Result<std::vector<ViewedMount>> viewed_mounts(const Container& container, Volum
 
 }  // namespace
 
-std::shared_ptr<void> CrunLive::starting(const std::string& task) {
-  const std::lock_guard lock{starting_mutex_};
-  starting_.insert(task);
-  return {nullptr, [this, task](void*) {
-            {
-              const std::lock_guard ending{starting_mutex_};
-              starting_.erase(task);
-            }
-            started_.notify_all();
-          }};
-}
-
+// Waits for a start in progress, because a client can read the output and send a signal before it hears of the start.
 Result<Container> CrunLive::running(const std::string& typed) const {
   const auto found = table_.find(typed);
   if (!found) return found.refusal();
-  {
-    std::unique_lock lock{starting_mutex_};
-    started_.wait(lock, [&] { return !starting_.contains(found->task_id); });
+  auto container = table_.get(found->task_id);
+  if (container && container->phase == Phase::created && container->starting.valid()) {
+    container->starting.wait();
+    container = table_.get(found->task_id);
   }
-  const auto container = table_.get(found->task_id);
   if (container && container->phase == Phase::running) return *container;
   if (container && container->record.restart.waiting)
     return Refusal{Errc::conflict, "Container " + found->id + " is restarting, wait until the container is running"};
@@ -172,7 +155,7 @@ Result<void> CrunLive::stop(const std::string& container, const StopOrder& order
 void CrunLive::stop(const Container& container, const StopOrder& order) {
   signal_process(container.init, order.signal == 0 ? container.stop_signal : order.signal);
   go_on(container);
-  const auto grace = order.grace_ms.value_or(grace_ms(container.record.task->spec().container()));
+  const auto grace = order.grace_ms.value_or(stop_grace_ms(container.record.task->spec().container()));
   if (grace < 0) return;
   watcher_.after(grace, [init = container.init, name = container.record.name] {
     if (signal_process(init, SIGKILL))
@@ -187,7 +170,7 @@ Result<void> CrunLive::pause(const std::string& container, bool paused) {
   if (cgroups.is_frozen(found->record.id) == paused)
     return Refusal{Errc::conflict, "Container " + found->record.id + " is " + (paused ? "already" : "not") + " paused"};
   if (auto done = cgroups.freeze(found->record.id, paused); !done) return done;
-  table_.paused_is(found->record.task_id, paused);
+  table_.set_paused(found->record.task_id, paused);
   return {};
 }
 
@@ -196,7 +179,7 @@ void CrunLive::go_on(const Container& container) {
   if (!cgroups.is_frozen(container.record.id)) return;
   if (const auto done = cgroups.freeze(container.record.id, false); !done)
     spdlog::error("containers: cannot resume container error={:?}", done.refusal().text);
-  table_.paused_is(container.record.task_id, false);
+  table_.set_paused(container.record.task_id, false);
 }
 
 Result<ProcessList> CrunLive::processes(const std::string& container, const std::string& ps_arguments) const {

@@ -2,10 +2,7 @@
 //
 // Private to runtime/containers; the executor owns it. Threads: any at once.
 #pragma once
-#include <condition_variable>
 #include <memory>
-#include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -47,9 +44,6 @@ class CrunLive final : public LiveContainers {
   std::uint64_t written_bytes(const std::string& container) const override;
   void stop(const Container& container, const StopOrder& order);  // REQUIRES that it runs
   void go_on(const Container& container);                         // if it is paused
-  // Until the result goes, the container is being started: calls that need it to run wait, as signals of a client that
-  // reads its output before it hears that the start is done.
-  std::shared_ptr<void> starting(const std::string& task);
 
  private:
   Result<std::string> directory_of(const std::string& typed) const;
@@ -57,9 +51,6 @@ class CrunLive final : public LiveContainers {
   // Likewise, and one that has not been started: `docker run` attaches first.
   Result<Container> attachable(const std::string& typed) const;
 
-  mutable std::mutex starting_mutex_;
-  mutable std::condition_variable started_;
-  std::set<std::string> starting_;  // task ids
   ContainerTable& table_;
   const Cgroups& cgroups_;
   Watcher& watcher_;

@@ -9,8 +9,6 @@
 #include <sstream>
 #include <vector>
 
-#include "runtime/containers/oci/run_options.h"
-
 namespace skein {
 namespace {
 
@@ -68,18 +66,14 @@ Result<std::string> link_local_of(const std::string& text) {
 
 }  // namespace
 
-nlohmann::json endpoint_options(const AssignedTask& task, const std::string& network) {
-  return run_options(task).value(kEndpointOptions, nlohmann::json::object()).value(network, nlohmann::json::object());
+nlohmann::json endpoint_options(const StandaloneSpec* spec, const std::string& network) {
+  if (spec == nullptr || !spec->endpoints.contains(network)) return nlohmann::json::object();
+  return spec->endpoints.at(network);
 }
 
-void set_endpoint_options(AssignedTask& task, const std::string& network, const nlohmann::json& options) {
-  nlohmann::json all = run_options(task);
-  nlohmann::json endpoints = all.value(kEndpointOptions, nlohmann::json::object());
-  endpoints.erase(network);
-  if (!options.empty()) endpoints[network] = options;
-  all.erase(kEndpointOptions);
-  if (!endpoints.empty()) all[kEndpointOptions] = std::move(endpoints);
-  set_run_options(task, all);
+void set_endpoint_options(StandaloneSpec& spec, const std::string& network, const nlohmann::json& options) {
+  spec.endpoints.erase(network);
+  if (!options.empty()) spec.endpoints[network] = options;
 }
 
 Result<InterfaceSettings> interface_settings(const nlohmann::json& endpoint) {
@@ -102,10 +96,10 @@ Result<InterfaceSettings> interface_settings(const nlohmann::json& endpoint) {
   return out;
 }
 
-Result<void> check_endpoint_options(const AssignedTask& task) {
+Result<void> check_endpoint_options(const StandaloneSpec& spec) {
   std::set<std::string> names;
-  for (const TaskNetwork& network : task.networks()) {
-    const std::string name = option_of(endpoint_options(task, network.network_id()), kInterfaceName);
+  for (const TaskNetwork& network : spec.common.networks()) {
+    const std::string name = option_of(endpoint_options(&spec, network.network_id()), kInterfaceName);
     if (!name.empty() && !names.insert(name).second)
       return invalid_endpoint("two networks have the interface name '" + name + "'");
   }

@@ -1,7 +1,7 @@
 // What a user asks of a container's interface on one network: `docker network connect --driver-opt, --link-local-ip`,
 // `docker run --network name=NAME,driver-opt=...`.
 //
-// Stored among the task's run options as Docker's EndpointSettings: {"DriverOpts":{},"LinkLocalIPs":[],"GwPriority":1}.
+// StandaloneSpec::endpoints has them as Docker's EndpointSettings: {"DriverOpts":{},"LinkLocalIPs":[],"GwPriority":1}.
 // Of the options, the name of the interface and its sysctls have an effect; others are only shown, as with Docker.
 // Pure. Errors: Docker's texts.
 #pragma once
@@ -9,18 +9,17 @@
 #include <string>
 
 #include "actors/ports/network_plane.h"
-#include "events/proto/session.pb.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
-inline constexpr const char* kEndpointOptions = "Endpoints";  // by network, in the run options
-
-nlohmann::json endpoint_options(const AssignedTask& task, const std::string& network);  // {}: none
+// {}: none; `spec` is null for a task.
+nlohmann::json endpoint_options(const StandaloneSpec* spec, const std::string& network);
 // Empty ones remove what is stored.
-void set_endpoint_options(AssignedTask& task, const std::string& network, const nlohmann::json& options);
+void set_endpoint_options(StandaloneSpec& spec, const std::string& network, const nlohmann::json& options);
 
 Result<InterfaceSettings> interface_settings(const nlohmann::json& endpoint);
 // Refused: two networks have the same name for their interface.
-Result<void> check_endpoint_options(const AssignedTask& task);
+Result<void> check_endpoint_options(const StandaloneSpec& spec);
 
 }  // namespace skein

@@ -119,7 +119,7 @@ Result<std::string> ExecTable::make(const std::string& container_id, ExecRequest
   auto exec = std::make_shared<Exec>();
   exec->waiting_bytes = bytes_of(request);
   exec->state = {.id = random_hex(64), .container_id = container_id, .request = std::move(request), .exit_code = {}};
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   forget_old();
   if (const auto found = by_container_.find(container_id);
       found != by_container_.end() && found->second.waiting >= limits_.waiting)
@@ -161,7 +161,7 @@ void ExecTable::forget_old() {
 }
 
 void ExecTable::forget_container(const std::string& container_id) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = by_container_.find(container_id);
   if (found == by_container_.end()) return;
   const Time now = std::chrono::steady_clock::now();
@@ -174,7 +174,7 @@ void ExecTable::forget_container(const std::string& container_id) {
 }
 
 std::vector<std::string> ExecTable::ids(const std::string& container_id) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   std::vector<std::string> open;
   if (const auto found = by_container_.find(container_id); found != by_container_.end())
     for (const std::string& id : found->second.ids)
@@ -202,7 +202,7 @@ Result<ProcessStreams> ExecTable::start(const std::string& id, const Container& 
                                         TerminalSize size) {
   ExecPtr exec;
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     const auto found = find(id);
     if (!found) return found.refusal();
     exec = *found;
@@ -236,7 +236,7 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
   const std::string folder = crun_.folder(container.record.id);
   exec->path = folder + "/exec-" + exec->state.id.substr(0, 16);
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     if (exec->wanted.rows == 0) exec->wanted = size;  // crun 1.8 has no size for the terminal of an exec
   }
   ExecRequest request = exec->state.request;
@@ -260,7 +260,7 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
                                 .outlives = true});
   if (!crun) return crun.refusal();
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     exec->state.running = true;
   }
   const auto name = name_process(*crun);
@@ -281,7 +281,7 @@ Result<void> ExecTable::take_terminal(Exec& exec, Start& start, ProcessStreams& 
   ::fcntl(terminal.get(), F_SETFL, ::fcntl(terminal.get(), F_GETFL) | O_NONBLOCK);
   streams.input = copy_of(terminal);
   streams.output = copy_of(terminal);
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   resize_terminal(terminal.get(), exec.wanted);
   exec.terminal = std::move(terminal);
   return {};
@@ -290,7 +290,7 @@ Result<void> ExecTable::take_terminal(Exec& exec, Start& start, ProcessStreams& 
 void ExecTable::ended(const ExecPtr& exec, int code) {
   ExecState state;
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     if (exec->state.exit_code) return;
     exec->state.running = false;
     exec->state.exit_code = code;
@@ -301,24 +301,22 @@ void ExecTable::ended(const ExecPtr& exec, int code) {
     changed_.notify_all();
     state = exec->state;
   }
-  const std::lock_guard lock{told_mutex_};
-  if (told_) told_(state);
+  on_end_(state);
 }
 
-void ExecTable::on_end(LiveContainers::OnExecEnd told) {
-  const std::lock_guard lock{told_mutex_};
-  told_ = std::move(told);
-}
+void ExecTable::on_end(LiveContainers::OnExecEnd told) { on_end_.set(std::move(told)); }
 
 void ExecTable::wait(const std::string& id) const {
-  std::unique_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = find(id);
   if (!found) return;
-  changed_.wait_for(lock, kEndTimeout, [&] { return (*found)->state.exit_code.has_value(); });
+  const Time deadline = std::chrono::steady_clock::now() + kEndTimeout;
+  while (!(*found)->state.exit_code)
+    if (!changed_.wait_until(mutex_, deadline)) return;
 }
 
 Result<void> ExecTable::resize(const std::string& id, TerminalSize size) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = find(id);
   if (!found) return found.refusal();
   Exec& exec = **found;
@@ -330,7 +328,7 @@ Result<void> ExecTable::resize(const std::string& id, TerminalSize size) {
 }
 
 Result<ExecState> ExecTable::state(const std::string& id) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = find(id);
   if (!found) return found.refusal();
   ExecState state = (*found)->state;

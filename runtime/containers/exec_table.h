@@ -9,10 +9,8 @@
 // Threads: any at once. Nothing may be called once the watcher has been closed.
 #pragma once
 #include <chrono>
-#include <condition_variable>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,6 +19,8 @@
 #include "runtime/containers/container.h"
 #include "runtime/containers/live_containers.h"
 #include "runtime/containers/processes/crun.h"
+#include "runtime/system/callback_slot.h"
+#include "runtime/system/mutex.h"
 #include "runtime/system/watcher.h"
 
 namespace skein {
@@ -60,12 +60,11 @@ class ExecTable {
     std::size_t waiting = 0;
   };
 
-  // These REQUIRE mutex_.
-  Result<ExecPtr> find(const std::string& id) const;
-  Result<void> claim(Exec& exec);
-  void stop_waiting(Exec& exec);
-  void set_deadline(Exec& exec, Time deadline);
-  void forget_old();
+  Result<ExecPtr> find(const std::string& id) const REQUIRES(mutex_);
+  Result<void> claim(Exec& exec) REQUIRES(mutex_);
+  void stop_waiting(Exec& exec) REQUIRES(mutex_);
+  void set_deadline(Exec& exec, Time deadline) REQUIRES(mutex_);
+  void forget_old() REQUIRES(mutex_);
 
   // Pipes, or a socket for the terminal. Sockets' names are short and directories deep, so the way there goes through
   // a descriptor.
@@ -77,14 +76,13 @@ class ExecTable {
   const Crun& crun_;
   Watcher& watcher_;
   const ExecLimits limits_;
-  mutable std::mutex mutex_;
-  mutable std::condition_variable changed_;
-  std::map<std::string, ExecPtr> execs_;
-  std::map<std::string, OfContainer> by_container_;
-  std::set<std::pair<Time, std::string>> deadlines_;  // with the exec's id; one that runs has none
-  std::size_t waiting_bytes_ = 0;
-  std::mutex told_mutex_;
-  LiveContainers::OnExecEnd told_;  // guarded by told_mutex_
+  mutable Mutex mutex_;
+  mutable CondVar changed_;
+  std::map<std::string, ExecPtr> execs_ GUARDED_BY(mutex_);
+  std::map<std::string, OfContainer> by_container_ GUARDED_BY(mutex_);
+  std::set<std::pair<Time, std::string>> deadlines_ GUARDED_BY(mutex_);  // with the exec's id; one that runs has none
+  std::size_t waiting_bytes_ GUARDED_BY(mutex_) = 0;
+  CallbackSlot<const ExecState&> on_end_;
 };
 
 // The terminal behind `fd` gets that size; zeros leave it alone.

@@ -3,13 +3,9 @@
 // Each *_now step runs on a worker thread while it holds the task's turn. Destruction: first the lanes come to rest,
 // then the watcher, the pools, the rest.
 #pragma once
-#include <atomic>
 #include <cstdint>
-#include <map>
 #include <memory>
-#include <mutex>
 #include <set>
-#include <shared_mutex>
 #include <string>
 #include <vector>
 
@@ -24,7 +20,9 @@
 #include "runtime/containers/processes/crun.h"
 #include "runtime/containers/processes/health_checks.h"
 #include "runtime/containers/processes/mount_namespace.h"
+#include "runtime/containers/standalone_spec.h"
 #include "runtime/containers/stored_containers.h"
+#include "runtime/system/callback_slot.h"
 #include "runtime/system/watcher.h"
 #include "runtime/system/work_pool.h"
 
@@ -38,16 +36,20 @@ class CrunExecutor::Core {
 
   void prepare(PrepareRequest request, Done done);
   void cancel_prepares();
+  void remove_tasks();
   void start(const std::string& task, Done done);
   void stop(const std::string& task, Done done);
   void remove(const std::string& task, AnonymousVolumes volumes, Done done);
   void lay_out(PrepareRequest request, Done done);
   void renew(PrepareRequest request, Done done);
   void rewire(PrepareRequest request, Done done);
-  void change(AssignedTask task, Done done);
-  void restart_is(const std::string& task, const RestartState& state);
-  void fail_start(const std::string& task, const std::string& why);
-  void on_next_exit(const std::string& task, Done done);
+  void change(StandaloneSpec spec, Done done);
+  void set_restart(const std::string& task, const RestartState& state, std::function<void()> done);
+  void fail_start(const std::string& task, const std::string& why, std::function<void()> done);
+  void after_earlier_calls(const std::string& task, std::function<void()> work);
+  void on_standalone_end(std::function<void(const std::string&, ContainerEnd)> ended) {
+    on_standalone_end_.set(std::move(ended));
+  }
   void exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                    std::function<void(Result<int>)> done);
   void health_is(const std::string& task, Health health, std::uint64_t failing) {
@@ -56,11 +58,8 @@ class CrunExecutor::Core {
   void gateways_are(std::string of_tasks, std::string of_own) {
     builder_.gateways_are(std::move(of_tasks), std::move(of_own));
   }
-  void on_exit(std::function<void(ContainerExit)> told);
-  void set_image_fallback(ImageFallback fetch) {
-    const std::unique_lock lock{fallback_mutex_};
-    image_fallback_ = std::move(fetch);
-  }
+  void on_exit(std::function<void(ContainerExit)> told) { on_exit_.set(std::move(told)); }
+  void set_image_fallback(ImageFallback fetch);
   Result<std::vector<FoundContainer>> recover();
   const ContainerTable& table() const { return table_; }
   LiveContainers& live() { return live_; }
@@ -69,11 +68,14 @@ class CrunExecutor::Core {
 
  private:
   using Turn = Lanes::Turn;
+  // The prepares of tasks since the last cancel_prepares().
+  struct Prepares {
+    mutable Gate gate;
+  };
   struct Order {
     PrepareRequest request;
     Done done;
-    std::uint64_t era = 0;       // when it was given
-    bool with_processes = true;  // else they come with renew()
+    std::shared_ptr<const Prepares> prepares;  // null for a standalone container, which gets processes by renew()
   };
 
   std::string containers_dir() const { return options_.data_root + "/containers"; }
@@ -96,7 +98,7 @@ class CrunExecutor::Core {
   Result<ContainerInfo> renew_now(PrepareRequest request);
   void update_links_to(const ContainerRecord& target);
   Result<ContainerInfo> rewire_now(const PrepareRequest& request);
-  Result<ContainerInfo> change_now(const AssignedTask& task);
+  Result<ContainerInfo> change_now(const StandaloneSpec& spec);
   Result<std::string> open_output(const Container& container);  // returns the file that conmon is to write
   void close_output(const Container& container);
   void create(Container& container);  // the runtime's part; trouble becomes start_error
@@ -114,11 +116,10 @@ class CrunExecutor::Core {
   void take_down(const Container& container);
 
   void watch(const Container& container);
-  void settle(const std::string& task, const std::string& id);  // takes note of an end, and tells
+  void settle(const std::string& task, const ProcessName& monitor);  // records and reports its end
   Container ended(Container container);
   std::shared_ptr<const TaskFailureDescribed> failure_of(const std::string& task) const;  // null: it has not failed
-  void tell_exit(const ContainerRecord& ended);
-  void answer_stops(const std::string& task, const Result<ContainerInfo>& answer);
+  static void answer_stops(const Container& container, const Result<ContainerInfo>& answer);
   void rotate_logs();
 
   const Options options_;
@@ -129,14 +130,11 @@ class CrunExecutor::Core {
   Crun crun_;
   ContainerTable table_;
   LogCopier copier_;
-  std::mutex told_mutex_;  // guards told_, and is held during each call of it
-  std::function<void(ContainerExit)> told_;
-  std::atomic<std::uint64_t> era_{0};  // orders of an older one are cancelled
-  std::shared_mutex making_;           // shared by all who make a container
-  std::shared_mutex fallback_mutex_;   // shared while it runs
-  ImageFallback image_fallback_;
-  std::mutex stops_mutex_;
-  std::multimap<std::string, Done> stops_;  // by task id: who waits for its end
+  CallbackSlot<ContainerExit> on_exit_;
+  CallbackSlot<const std::string&, ContainerEnd> on_standalone_end_;
+  CallbackSlot<const std::string&, Result<void>&> image_fallback_;
+  Published<Prepares> prepares_;
+  bool has_resumed_standalone_ = false;  // recover() is called again whenever the node's agent starts
   WorkPool workers_;
   WorkPool pullers_;
   Lanes lanes_;

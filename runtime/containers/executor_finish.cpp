@@ -6,23 +6,18 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <future>
+#include <latch>
 
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
-#include "runtime/containers/oci/etc_files.h"
-#include "runtime/containers/restart_rule.h"
-#include "runtime/containers/standalone_containers.h"
-#include "runtime/containers/standalone_links.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
 namespace {
 
 constexpr int kEndTimeoutMs = 10'000;
-constexpr int kStartFailed = 128;  // Docker's
 constexpr int kUnknownExit = 137;  // nobody saw the end: as if killed
 
 // When conmon wrote the exit code, which may be long before we read it.
@@ -47,32 +42,29 @@ Container ended_aside(Container container, const Crun& crun) {
 }  // namespace
 
 void CrunExecutor::Core::watch(const Container& container) {
-  watcher_.watch(open_process(container.monitor), [this, task = container.record.task_id, id = container.record.id] {
-    lanes_.post(task, [this, task, id](const Turn&) { settle(task, id); });
+  watcher_.watch(open_process(container.monitor), [this, task = container.record.task_id, monitor = container.monitor] {
+    lanes_.post(task, [this, task, monitor](const Turn&) { settle(task, monitor); });
   });
 }
 
-void CrunExecutor::Core::settle(const std::string& task, const std::string& id) {
+// After a failed start, a container can have new processes before its former monitor has ended.
+// The actor of a standalone container is told first, because a client that sees the end may send a command at once.
+void CrunExecutor::Core::settle(const std::string& task, const ProcessName& monitor) {
   const auto container = table_.get(task);
-  if (!container || container->record.id != id || container->phase == Phase::ended) return;
+  if (!container || container->phase == Phase::ended || container->monitor.pid != monitor.pid ||
+      container->monitor.start_time != monitor.start_time)
+    return;
   const bool started = container->phase == Phase::running;
-  const auto after = ended(*container);
+  const Container after = ended(*container);
+  const ContainerRecord& record = after.record;
+  if (is_standalone(record))
+    on_standalone_end_(
+        task, {record.exit_code, started ? record.finished.ns - record.started.ns : 0, record.restart.waiting});
   if (auto saved = table_.put(after); !saved)
     spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
-  if (started) tell_exit(after.record);
-  answer_stops(task, after.info());
-}
-
-void CrunExecutor::Core::on_exit(std::function<void(ContainerExit)> told) {
-  const std::lock_guard lock{told_mutex_};
-  told_ = std::move(told);
-}
-
-void CrunExecutor::Core::tell_exit(const ContainerRecord& ended) {
-  ContainerExit exit{TaskId{ended.task_id}, ended.exit_code, ended.oom_killed, ended.finished,
-                     failure_of(ended.task_id)};
-  const std::lock_guard lock{told_mutex_};
-  if (told_) told_(std::move(exit));
+  if (started && !is_standalone(record))
+    on_exit_({TaskId{task}, record.exit_code, record.oom_killed, record.finished, failure_of(task)});
+  answer_stops(after, after.info());
 }
 
 void CrunExecutor::Core::close_output(const Container& container) {
@@ -97,7 +89,9 @@ Container CrunExecutor::Core::ended(Container container) {
   record.oom_killed = cgroups_of(record, cgroups_).oom_kills(record.id) > 0;
   record.finished = written_at(container.dir + "/" + record.id);
   container.set_phase(Phase::ended);
-  record.restart.waiting = restarts_after_end(record);  // at once, so that nobody takes it for stopped meanwhile
+  // Shown with the end, so that nobody takes the container for stopped until its actor has decided the same.
+  record.restart.waiting = is_standalone(record) && record.started.ns != 0 &&
+                           record.standalone->restart.restarts(record.restart, record.exit_code);
   return container;
 }
 
@@ -108,60 +102,8 @@ std::shared_ptr<const TaskFailureDescribed> CrunExecutor::Core::failure_of(const
   return describe_failure(*container, table_, options_.failure_lines);
 }
 
-void CrunExecutor::Core::answer_stops(const std::string& task, const Result<ContainerInfo>& answer) {
-  std::vector<Done> waiting;
-  {
-    const std::lock_guard lock{stops_mutex_};
-    const auto [begin, end] = stops_.equal_range(task);
-    for (auto each = begin; each != end; ++each) waiting.push_back(std::move(each->second));
-    stops_.erase(begin, end);
-  }
-  for (const auto& done : waiting) done(answer);
-}
-
-// In its turn: a step under way would save what was before.
-void CrunExecutor::Core::restart_is(const std::string& task, const RestartState& state) {
-  std::promise<void> done;
-  lanes_.post(task, [&](const Turn&) {
-    table_.restart_is(task, state);
-    done.set_value();
-  });
-  done.get_future().wait();
-}
-
-void CrunExecutor::Core::fail_start(const std::string& task, const std::string& why) {
-  std::promise<void> done;
-  lanes_.post(task, [&](const Turn&) {
-    if (auto container = table_.get(task); container && container->phase == Phase::ended) {
-      container->record.error = why;
-      container->record.exit_code = kStartFailed;
-      (void)table_.put(*container);  // the caller has the reason, too
-    }
-    done.set_value();
-  });
-  done.get_future().wait();
-}
-
-// Its former address may belong to another container by now.
-void CrunExecutor::Core::update_links_to(const ContainerRecord& target) {
-  std::string address;
-  for (const TaskNetwork& network : target.task->networks())
-    if (network.network_id() == kBridgeNetwork && !network.addresses().empty()) address = network.addresses(0);
-  if (address.empty()) return;
-  for (const Container& other : table_.all()) {
-    if (!other.has_processes() || !is_standalone(other.record) || !is_on_bridge(*other.record.task)) continue;
-    for (const ContainerLink& link : links_of(*other.record.task)) {
-      const Result<ContainerRecord> linked = table_.find(link.container);
-      if (!linked || linked->id != target.id) continue;
-      if (auto changed = change_link(link.alias, address.substr(0, address.find('/')), other.dir); !changed)
-        spdlog::warn("containers: link not updated container={} error={:?}", other.record.id, changed.refusal().text);
-    }
-  }
-}
-
-void CrunExecutor::Core::on_next_exit(const std::string& task, Done done) {
-  const std::lock_guard lock{stops_mutex_};
-  stops_.emplace(task, std::move(done));
+void CrunExecutor::Core::answer_stops(const Container& container, const Result<ContainerInfo>& answer) {
+  for (const Done& done : std::exchange(*container.stops, {})) done(answer);
 }
 
 void CrunExecutor::Core::stop(const std::string& task, Done done) {
@@ -172,10 +114,7 @@ void CrunExecutor::Core::stop_now(const std::string& task, Done done) {
   const auto container = table_.get(task);
   if (!container) return done(ContainerInfo{});
   if (container->phase == Phase::ended || !container->start_error.empty()) return done(container->info());
-  {
-    const std::lock_guard lock{stops_mutex_};
-    stops_.emplace(task, std::move(done));
-  }
+  container->stops->push_back(std::move(done));
   if (container->phase == Phase::created) {  // nothing runs in it yet that could be asked
     signal_process(container->init, SIGKILL);
     return;
@@ -195,6 +134,21 @@ void CrunExecutor::Core::remove(const std::string& task, AnonymousVolumes volume
       ended ? WorkPool::Urgency::can_wait : WorkPool::Urgency::now);
 }
 
+void CrunExecutor::Core::remove_tasks() {
+  cancel_prepares();
+  std::vector<ContainerRecord> containers = table_.list();
+  std::erase_if(containers, is_standalone);
+  const auto left = std::make_shared<std::latch>(static_cast<std::ptrdiff_t>(containers.size()));
+  for (const ContainerRecord& container : containers)
+    remove(
+        container.task_id, AnonymousVolumes::removed, [left, id = container.id](const Result<ContainerInfo>& removed) {
+          if (!removed)
+            spdlog::warn("containers: cannot remove container container={:.12} error={:?}", id, removed.refusal().text);
+          left->count_down();
+        });
+  left->wait();
+}
+
 Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, AnonymousVolumes volumes) {
   auto container = table_.get(task);
   if (!container) return ContainerInfo{};
@@ -203,14 +157,14 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
     signal_process(container->init, SIGKILL);
     live_.go_on(*container);
     wait_for_end(*container);
-    settle(task, container->record.id);
+    settle(task, container->monitor);
   }
   forwarders_.end(task);
   take_down(*container);
   table_.erase(task);
   live_.forget_execs(container->record.id);
   attempts().forget(container_subject(container->record.id));
-  answer_stops(task, container->info());  // of one that could not be started nobody would tell
+  answer_stops(*container, container->info());
   return container->info();
 }
 
@@ -228,7 +182,7 @@ void CrunExecutor::Core::take_down(const Container& container) {
   crun_.remove(container.record.id);
   cgroups_of(container.record, cgroups_).remove(container.record.id);
   copier_.forget(container.dir);
-  volumes_.remove_user(container.record.id);
+  volumes_.unmount_unused(options_.claims->release(container.record.id));
   builder_.discard(container.dir, container.anonymous_volumes);
 }
 

@@ -15,16 +15,12 @@
 
 #include "events/base/files.h"
 #include "runtime/attempts/caught.h"
-#include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/copied_root.h"
 #include "runtime/containers/executor_core.h"
-#include "runtime/containers/files/root_fs.h"
-#include "runtime/containers/oci/etc_files.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/processes/listening.h"
 #include "runtime/containers/random_hex.h"
-#include "runtime/containers/standalone_containers.h"
 #include "runtime/containers/standalone_limits.h"
+#include "runtime/containers/standalone_spec.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
@@ -89,7 +85,7 @@ BundleSettings bundle_settings(const CrunExecutor::Options& options) {
 }  // namespace
 
 Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options options) {
-  CHECK(options.images != nullptr);
+  CHECK(options.images != nullptr && options.claims != nullptr);
   fill_programs(options);
   if (options.crun_path.empty()) return Refusal{Errc::fault, "crun is not on PATH: install package crun"};
   if (options.conmon_path.empty()) return Refusal{Errc::fault, "conmon is not on PATH: install package conmon"};
@@ -112,15 +108,17 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
     : options_{std::move(options)},
       cgroups_{std::move(cgroups)},
       runtime_namespace_{std::move(runtime_namespace)},
-      volumes_{options_.data_root + "/volumes"},
+      volumes_{options_.data_root + "/volumes", *options_.claims},
       builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_},
       crun_{options_.crun_path, options_.conmon_path, options_.exec_root + "/crun", *runtime_namespace_},
-      workers_{options_.workers},
-      pullers_{options_.pullers},
+      workers_{options_.workers, WorkPool::Stalls::replaced},
+      pullers_{options_.pullers, WorkPool::Stalls::replaced},
       lanes_{workers_},
       checks_{crun_, watcher_},
       live_{table_, cgroups_, crun_, watcher_, volumes_},
-      forwarders_{table_, options_.node_hostname, *options_.attempts} {}
+      forwarders_{table_, options_.node_hostname, *options_.attempts} {
+  prepares_.set_shared(std::make_shared<Prepares>());
+}
 
 CrunExecutor::Core::~Core() {
   lanes_.wait_until_idle();
@@ -129,37 +127,44 @@ CrunExecutor::Core::~Core() {
   lanes_.wait_until_idle();
   pullers_.close();
   workers_.close();
-  for (auto& [task, done] : stops_)
-    done(Refusal{Errc::unavailable, "the node is shutting down; the container keeps running"});
+  for (const Container& container : table_.all())
+    answer_stops(container, Refusal{Errc::unavailable, "the node is shutting down; the container keeps running"});
 }
 
 void CrunExecutor::Core::begin(Order order) {
   const auto task = order.request.task->id();
   if (!options_.defaults.log.name().empty() || options_.defaults.limit_logs) {
-    auto whole = std::make_shared<AssignedTask>(*order.request.task);
-    LogDriver& log = *whole->mutable_spec()->mutable_log_driver();
-    log = with_defaults(std::move(log), options_.defaults.log);
-    if (options_.defaults.limit_logs) log = with_size_limit(std::move(log));
-    order.request.task = std::move(whole);
+    edit_task(order.request, [&](AssignedTask& whole) {
+      LogDriver& log = *whole.mutable_spec()->mutable_log_driver();
+      log = with_defaults(std::move(log), options_.defaults.log);
+      if (options_.defaults.limit_logs) log = with_size_limit(std::move(log));
+    });
   }
   lanes_.post(task, [this, order = std::move(order)](Turn turn) { prepare_now(order, std::move(turn)); });
 }
 
 void CrunExecutor::Core::prepare(PrepareRequest request, Done done) {
-  begin({std::move(request), std::move(done), era_});
+  begin({std::move(request), std::move(done), prepares_.get()});
 }
 
 void CrunExecutor::Core::lay_out(PrepareRequest request, Done done) {
-  begin({std::move(request), std::move(done), era_, false});
+  begin({std::move(request), std::move(done), nullptr});
 }
 
 void CrunExecutor::Core::cancel_prepares() {
-  ++era_;
-  const std::unique_lock those_under_way_have_ended{making_};
+  const auto cancelled = prepares_.get();
+  prepares_.set_shared(std::make_shared<Prepares>());
+  cancelled->gate.close();
+}
+
+void CrunExecutor::Core::set_image_fallback(ImageFallback fetch) {
+  if (!fetch) return image_fallback_.set({});
+  image_fallback_.set(
+      [fetch = std::move(fetch)](const std::string& reference, Result<void>& fetched) { fetched = fetch(reference); });
 }
 
 Result<void> CrunExecutor::Core::admit(const AssignedTask& task) const {
-  if (is_standalone(task)) return {};
+  if (task.service_id().empty()) return {};
   return attempts().admit(start_subject(task, {}), "service " + task.service_name(), "starting its tasks");
 }
 
@@ -181,8 +186,8 @@ Result<void> CrunExecutor::Core::pull(const PrepareRequest& request) {
   const auto attempt = attempts().begin(pull_subject(*request.task), "pull");
   const auto pulled = options_.images->pull({reference, {}, std::move(*credentials)}, [](const nlohmann::json&) {});
   if (pulled) return {};
-  const std::shared_lock lock{fallback_mutex_};
-  const Result<void> fetched = image_fallback_ ? image_fallback_(reference) : Result<void>{pulled.refusal()};
+  Result<void> fetched = pulled.refusal();
+  image_fallback_(reference, fetched);
   if (fetched) return {};
   spdlog::error("containers: cannot pull image image={:?} error={:?} other_nodes={:?}", reference,
                 pulled.refusal().text, fetched.refusal().text);
@@ -205,23 +210,25 @@ void CrunExecutor::Core::pull_then_make(const Order& order) {
 
 Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::string& image_id) {
   const PrepareRequest& request = order.request;
-  if (is_standalone(*request.task))
-    if (auto there = caught([&] { return check_processors(*request.task); }); !there) return there.refusal();
+  if (request.standalone)
+    if (auto there = caught([&] { return check_processors(*request.standalone); }); !there) return there.refusal();
   if (auto may = admit(*request.task); !may) return may.refusal();
-  const std::shared_lock making{making_};
-  if (order.era != era_ && !is_standalone(*request.task))
+  const Gate::Pass pass = order.prepares ? order.prepares->gate.enter() : nullptr;
+  if (order.prepares && !pass)
     return Refusal{Errc::unavailable, "this node has left the swarm of task " + request.task->id()};
   Container container;
-  container.record.id = random_hex(64);
-  const auto held = options_.images->hold(image_id, container.record.id);  // until the container is in the table
-  const auto image = options_.images->find(image_id);
-  if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
+  container.record.id = request.container_id.empty() ? random_hex(64) : request.container_id;
   container.record.created = system_time();
   container.dir = containers_dir() + "/" + container.record.id;
-  if (::mkdir(container.dir.c_str(), 0700) != 0) {
-    return Refusal{Errc::fault, "cannot create " + container.dir + ": " + ::strerror(errno)};
+  options_.claims->use({NodeResource::Kind::image, image_id}, container.record.id);
+  const auto image = options_.images->find(image_id);
+  if (!image || ::mkdir(container.dir.c_str(), 0700) != 0) {
+    const std::string error = ::strerror(errno);
+    options_.claims->release(container.record.id);
+    if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
+    return Refusal{Errc::fault, "cannot create " + container.dir + ": " + error};
   }
-  auto made = make_in_place(request, *image, container, order.with_processes);
+  auto made = make_in_place(request, *image, container, !request.standalone);
   if (!made) take_down(container);
   return made;
 }
@@ -252,104 +259,6 @@ Result<ContainerInfo> CrunExecutor::Core::build_in_place(const PrepareRequest& r
   return container.info();
 }
 
-void CrunExecutor::Core::renew(PrepareRequest request, Done done) {
-  const auto task = request.task->id();
-  lanes_.post(task, [this, request = std::move(request), done = std::move(done)](const Turn&) {
-    done(caught([&] { return renew_now(request); }));
-  });
-}
-
-// Its volumes are by now named in the record, those without a name of their own, too.
-Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
-  const auto old = table_.get(request.task->id());
-  if (!old) return Refusal{Errc::not_found, "No such container: " + request.task->id()};
-  if (old->phase != Phase::ended) return old->info();
-  if (old->record.is_partial) return Refusal{Errc::conflict, old->record.set_aside};
-  const auto image = options_.images->find(old->record.image_id);
-  if (!image) return image.refusal();
-  auto task = std::make_shared<AssignedTask>(*request.task);
-  task->mutable_spec()->mutable_container()->mutable_mounts()->Assign(old->record.mounts.begin(),
-                                                                      old->record.mounts.end());
-  request.task = std::move(task);
-  crun_.remove(old->record.id);
-  cgroups_of(old->record, cgroups_).remove(old->record.id);
-  unmount_root(old->dir);
-  unmount_sources(old->dir);
-  ::unlink((old->dir + "/" + old->record.id).c_str());  // the exit code
-  Container container;
-  container.record.id = old->record.id;
-  container.record.created = old->record.created;
-  container.record.restart = old->record.restart;
-  container.record.log_path = old->record.log_path;
-  container.dir = old->dir;
-  auto made = make_in_place(request, *image, container, true);
-  if (!made) {
-    table_.put_loaded(*old);
-    return made;
-  }
-  container.anonymous_volumes = old->anonymous_volumes;
-  container.record.working_dir = old->record.working_dir;
-  if (old->record.shm_bytes == 0) {  // a container of an earlier release is shown as it was
-    container.record.shm_bytes = 0;
-    container.record.default_ulimits.clear();
-  }
-  if (!old->record.set_aside.empty()) attempts().forget(container_subject(old->record.id));
-  if (auto saved = save_task(container); !saved) return saved.refusal();
-  if (auto saved = table_.put(container); !saved) return saved.refusal();
-  update_links_to(container.record);
-  return made;
-}
-
-void CrunExecutor::Core::rewire(PrepareRequest request, Done done) {
-  const auto task = request.task->id();
-  lanes_.post(task, [this, request = std::move(request), done = std::move(done)](const Turn&) {
-    done(caught([&] { return rewire_now(request); }));
-  });
-}
-
-Result<ContainerInfo> CrunExecutor::Core::rewire_now(const PrepareRequest& request) {
-  auto container = table_.get(request.task->id());
-  if (!container) return Refusal{Errc::not_found, "No such container: " + request.task->id()};
-  PrepareRequest before;
-  before.task = container->record.task;
-  before.address = container->record.address;
-  if (auto changed = change_names(before, request, container->record.hostname, container->dir); !changed)
-    return changed.refusal();
-  container->record.task = request.task;
-  container->record.name = task_name(*request.task);
-  container->record.address = request.address;
-  if (auto written = write_resolv_conf(request, options_.defaults.dns, container->dir); !written)
-    return written.refusal();
-  if (auto saved = save_task(*container); !saved) return saved.refusal();
-  if (auto saved = table_.put(*container); !saved) return saved.refusal();
-  return container->info();
-}
-
-void CrunExecutor::Core::change(AssignedTask task, Done done) {
-  const std::string id = task.id();
-  lanes_.post(id, [this, task = std::move(task), done = std::move(done)](const Turn&) {
-    done(caught([&] { return change_now(task); }));
-  });
-}
-
-Result<ContainerInfo> CrunExecutor::Core::change_now(const AssignedTask& task) {
-  auto container = table_.get(task.id());
-  if (!container) return Refusal{Errc::not_found, "No such container: " + task.id()};
-  if (auto there = check_processors(task); !there) return there.refusal();
-  if (container->phase == Phase::running) {
-    const std::string file = container->dir + "/limits.json";
-    const std::string limits = changeable_limits(task, cgroups_.swap_accounting()).dump();
-    if (auto written = replace_file(file, limits, Flush::none); !written) return written.refusal();
-    if (auto told = crun_.update(container->record.id, file); !told) return told.refusal();
-    for (const std::string& controller : lifted_limits(task))
-      cgroups_of(container->record, cgroups_).lift_limit(container->record.id, controller);
-  }
-  container->record.task = std::make_shared<const AssignedTask>(task);
-  if (auto saved = save_task(*container); !saved) return saved.refusal();
-  if (auto saved = table_.put(*container); !saved) return saved.refusal();
-  return container->info();
-}
-
 Result<std::string> CrunExecutor::Core::open_output(const Container& container) {
   if (!container.log.spooled) return container.record.log_path;
   SpooledLog log = spooled_log_of(container);
@@ -372,14 +281,15 @@ void CrunExecutor::Core::create(Container& container) {
     break;
   }
   const auto& argv = container.record.argv;
-  const auto created = crun_.create({.id = container.record.id,
-                                     .bundle = container.dir,
-                                     .log_path = *output,
-                                     .log_size_max = container.log.monitor_bound(),
-                                     .tty = spec.tty(),
-                                     .in = spec.open_stdin(),
-                                     .in_once = is_stdin_once(*container.record.task) && !spec.tty(),
-                                     .program = argv.front()});
+  const auto created =
+      crun_.create({.id = container.record.id,
+                    .bundle = container.dir,
+                    .log_path = *output,
+                    .log_size_max = container.log.monitor_bound(),
+                    .tty = spec.tty(),
+                    .in = spec.open_stdin(),
+                    .in_once = container.record.standalone && container.record.standalone->stdin_once && !spec.tty(),
+                    .program = argv.front()});
   if (!created) {
     container.start_error = created.refusal().text;
     crun_.remove(container.record.id);
@@ -394,7 +304,7 @@ void CrunExecutor::Core::start(const std::string& task, Done done) {
   lanes_.post(task, [this, task, done = std::move(done)](const Turn&) {
     Result<ContainerInfo> started = caught([&] { return start_now(task); });
     const auto container = started ? table_.get(task) : std::nullopt;
-    if (!container || container->record.task->service_id().empty()) return done(std::move(started));
+    if (!container || is_standalone(container->record)) return done(std::move(started));
     const auto image = options_.images->find(container->record.image_id);
     const std::vector<std::string> exposed = image ? image->config.exposed_ports : std::vector<std::string>{};
     answer_when_listening({std::move(*started), container->init, ports_of(*container->record.task, exposed)}, done);
@@ -425,7 +335,9 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   }
   if (auto may = admit(*container->record.task); !may) return may.refusal();
   const auto attempt = attempts().begin(start_subject(*container->record.task, container->record.id), "start");
-  const auto starting = live_.starting(task);
+  std::promise<void> starting;  // its destructor makes the future ready
+  container->starting = starting.get_future();
+  table_.put_loaded(*container);
   auto why = container->start_error;
   if (why.empty()) {
     if (const auto started = crun_.start(container->record.id, container->dir, container->init); !started)

@@ -41,10 +41,11 @@ void CrunExecutor::Core::load(StoredContainers stored) {
     else if (container.record.set_aside.empty())
       stored.strays.push_back(container.dir);
     else {  // another container has its task
-      auto task = std::make_shared<AssignedTask>(*container.record.task);
+      auto task = std::make_shared<AssignedTask>(container.record.standalone ? stored_task(*container.record.standalone)
+                                                                             : *container.record.task);
       task->set_id(container.record.id);
       container.record.task_id = container.record.id;
-      container.record.task = std::move(task);
+      set_stored_task(container.record, task);
       container.record.is_partial = true;
       adopt(std::move(container));
     }
@@ -61,12 +62,11 @@ void CrunExecutor::Core::load(StoredContainers stored) {
 void CrunExecutor::Core::adopt(Container container) {
   ContainerRecord& record = container.record;
   for (const Mount& mount : record.mounts)
-    if (mount.type() == Mount::VOLUME) volumes_.add_user(mount.source(), record.id);
-  if (!record.set_aside.empty()) {
-    if (record.image_id.empty())
-      if (const auto image = options_.images->find(record.image)) record.image_id = image->id;
-    return table_.put_loaded(std::move(container));
-  }
+    if (mount.type() == Mount::VOLUME) volumes_.use(mount.source(), record.id);
+  if (record.image_id.empty())
+    if (const auto image = options_.images->find(record.image)) record.image_id = image->id;
+  options_.claims->use({NodeResource::Kind::image, record.image_id}, record.id);
+  if (!record.set_aside.empty()) return table_.put_loaded(std::move(container));
   const auto attempt = attempts().begin(container_subject(record.id), "adopt");
   const auto layers = options_.images->layers(record.image_id);
   if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
@@ -91,7 +91,13 @@ void CrunExecutor::Core::sweep_stray(const std::string& dir) {
 
 Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
   std::vector<FoundContainer> found;
-  for (auto& container : table_.all()) found.push_back(resume(std::move(container)));
+  for (Container& container : table_.all()) {
+    if (!is_standalone(container.record))
+      found.push_back(resume(std::move(container)));
+    else if (!has_resumed_standalone_)
+      resume(std::move(container));
+  }
+  has_resumed_standalone_ = true;
   return found;
 }
 
@@ -108,7 +114,7 @@ FoundContainer CrunExecutor::Core::resume(Container container) {
   const ContainerRecord& record = container.record;
   if (record.set_aside.empty()) {
     const auto attempt = attempts().begin(container_subject(record.id), "resume");
-    table_.paused_is(record.task_id, cgroups_of(record, cgroups_).is_frozen(record.id));
+    table_.set_paused(record.task_id, cgroups_of(record, cgroups_).is_frozen(record.id));
     if (record.started.ns != 0) forwarders_.begin(container);
   }
   return {TaskId{record.task_id}, container.info(),  container.phase == Phase::running,

@@ -18,6 +18,7 @@
 #include "events/base/clock.h"
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
+#include "events/proto/types.pb.h"
 #include "runtime/containers/files/file_changes.h"
 #include "runtime/containers/files/file_view.h"
 
@@ -32,6 +33,10 @@ struct StopOrder {
   int signal = 0;                          // 0: the spec's, else the image's, else SIGTERM
   std::optional<std::int64_t> grace_ms{};  // until it is killed; unset: the spec's, else ten seconds; below 0: never
 };
+
+inline std::int64_t stop_grace_ms(const ContainerSpec& spec) {
+  return spec.has_stop_grace_ns() ? spec.stop_grace_ns() / 1'000'000 : 10'000;
+}
 
 struct ExecRequest {
   std::vector<std::string> argv;

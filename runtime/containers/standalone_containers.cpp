@@ -1,13 +1,15 @@
 #include "runtime/containers/standalone_containers.h"
 
-#include <nlohmann/json.hpp>
-
-#include "runtime/containers/oci/run_options.h"
+#include <future>
 
 namespace skein {
 
-bool is_on_bridge(const AssignedTask& task) {
-  return is_on(task, kBridgeNetwork) || (task.networks().empty() && !run_options(task).contains("NetworkMode"));
+Result<ContainerOutcome> StandaloneContainers::run(const ContainerRecord& container, const ContainerCommand& command) {
+  const auto promise = std::make_shared<std::promise<Result<ContainerOutcome>>>();
+  std::future<Result<ContainerOutcome>> outcome = promise->get_future();
+  const auto pending =
+      submit(container, command, {[promise](Result<ContainerOutcome> done) { promise->set_value(std::move(done)); }});
+  return outcome.get();
 }
 
 }  // namespace skein

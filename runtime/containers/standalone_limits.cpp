@@ -46,10 +46,10 @@ bool has_all(const std::string& online, const std::string& wanted) {
 
 }  // namespace
 
-Result<void> check_processors(const AssignedTask& task) {
-  const nlohmann::json options = run_options(task);
+Result<void> check_processors(const StandaloneSpec& spec) {
+  const nlohmann::json& options = spec.options;
   const std::int64_t count = ::sysconf(_SC_NPROCESSORS_ONLN);
-  const std::int64_t nano_cpus = task.spec().resources().limits().nano_cpus();
+  const std::int64_t nano_cpus = spec.common.spec().resources().limits().nano_cpus();
   if (nano_cpus < 0 || nano_cpus > count * kNanoCpus)
     return Refusal{Errc::invalid, fmt::format("Range of CPUs is from 0.01 to {0}.00, as there are only {0} CPUs "
                                               "available",

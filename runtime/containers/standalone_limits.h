@@ -2,11 +2,11 @@
 // texts.
 #pragma once
 #include "events/base/result.h"
-#include "events/proto/session.pb.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
 // Refused: the node has not so many processors, or not those that are named.
-Result<void> check_processors(const AssignedTask& task);
+Result<void> check_processors(const StandaloneSpec& spec);
 
 }  // namespace skein

@@ -6,9 +6,9 @@
 #include <sys/mount.h>
 
 #include <cerrno>
-#include <thread>
 
 #include "events/base/unique_fd.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 namespace {
@@ -23,11 +23,11 @@ Result<UniqueFd> copy_of(const std::string& mount_namespace, const std::string& 
   if (!space) return not_mounted(path, errno);
   int error = 0;
   UniqueFd copy;
-  std::thread{[&] {
+  on_scratch_thread([&] {
     if (::unshare(CLONE_FS) == 0 && ::setns(space.get(), CLONE_NEWNS) == 0)
       copy = UniqueFd{::open_tree(AT_FDCWD, path.c_str(), OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_SYMLINK_NOFOLLOW)};
     error = errno;
-  }}.join();
+  });
   if (!copy) return not_mounted(path, error);
   return copy;
 }

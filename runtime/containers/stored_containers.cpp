@@ -12,7 +12,7 @@
 #include "events/base/files.h"
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/oci/templates.h"
-#include "runtime/containers/standalone_containers.h"
+#include "runtime/containers/standalone_spec.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
@@ -30,12 +30,19 @@ class ContainerFolder {
     is_avoided_ = ends >= Attempts::kEndsMax;
     if (!is_avoided_ && is_half_made_or_removed()) return std::nullopt;
     Result<Container> record = step("record", [&] { return load_record(dir_); });
-    const Result<AssignedTaskPtr> task = step("task", [&] { return load_task(dir_); });
+    ContainerRecord loaded;
+    const Result<AssignedTaskPtr> task = step("task", [&] {
+      Result<AssignedTaskPtr> stored = load_task(dir_);
+      if (stored) set_stored_task(loaded, *stored);
+      return stored;
+    });
     std::string why = record ? (task ? "" : task.refusal().text) : record.refusal().text;
     if (is_avoided_) why = fmt::format("the daemon ended {} times while taking it over or starting it", ends);
     const bool is_partial = !record || !task;
     Container container = record ? *std::move(record) : without_record(task ? task->get() : nullptr, volumes_root);
-    container.record.task = task ? *task : task_for(container.record);
+    if (!task) set_stored_task(loaded, task_for(container.record));
+    container.record.task = loaded.task;
+    container.record.standalone = loaded.standalone;
     container.record.is_partial = is_partial;
     if (why.empty() && shares_fault_of_service(**task)) {
       is_avoided_ = true;
@@ -148,7 +155,7 @@ class ContainerFolder {
 }  // namespace
 
 std::string start_subject(const AssignedTask& task, const std::string& container_id) {
-  if (is_standalone(task)) return container_subject(container_id);
+  if (task.service_id().empty()) return container_subject(container_id);
   return fmt::format("service {} {:x}", task.service_id(), std::hash<std::string>{}(task.spec().SerializeAsString()));
 }
 

@@ -14,6 +14,7 @@
 #include <sstream>
 #include <vector>
 
+#include "actors/node_actors.h"
 #include "netmesh/kernel/kernel_plane.h"
 #include "runtime/attempts/attempts.h"
 #include "runtime/containers/crun_executor.h"
@@ -36,10 +37,10 @@ struct Stopping {
   std::future<bool> ended;
 };
 
-Stopping stop(CrunExecutor& executor, const FoundContainer& container) {
+Stopping stop(CrunExecutor& executor, const ContainerRecord& container) {
   const auto ended = std::make_shared<std::promise<bool>>();
-  Stopping stopping{static_cast<pid_t>(container.info.pid), ended->get_future()};
-  executor.stop(container.task,
+  Stopping stopping{static_cast<pid_t>(container.pid), ended->get_future()};
+  executor.stop(TaskId{container.task_id},
                 [ended](const Result<ContainerInfo>& info) { ended->set_value(static_cast<bool>(info)); });
   return stopping;
 }
@@ -59,7 +60,9 @@ Result<void> end_containers(const DaemonConfig& config) {
   own_images.root = config.data_root + "/image";
   Result<std::unique_ptr<ImageStore>> images = ImageStore::open(std::move(own_images));
   if (!images) return images.refusal();
+  NodeActors actors;
   CrunExecutor::Options options;
+  options.claims = &actors.engine();
   options.data_root = config.data_root;
   options.exec_root = config.exec_root;
   options.cgroup_parent = config.cgroup_parent;
@@ -70,7 +73,7 @@ Result<void> end_containers(const DaemonConfig& config) {
   const Result<std::vector<FoundContainer>> found = (*executor)->recover();
   if (!found) return found.refusal();
   std::vector<Stopping> stops;
-  for (const FoundContainer& container : *found) stops.push_back(stop(**executor, container));
+  for (const ContainerRecord& container : (*executor)->directory().list()) stops.push_back(stop(**executor, container));
   const auto deadline = std::chrono::steady_clock::now() + kStopTimeout;
   const auto left = std::ranges::count_if(stops, [&](Stopping& each) { return !end(each, deadline); });
   if (left == 0) return {};

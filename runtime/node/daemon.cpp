@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "actors/node_actors.h"
 #include "events/store/disk_file.h"
 #include "netmesh/kernel/kernel_plane.h"
 #include "runtime/access/access_guard.h"
@@ -20,7 +20,10 @@
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/networks/node_plane.h"
+#include "runtime/containers/networks/own_networks.h"
 #include "runtime/containers/standalone/standalone_host.h"
+#include "runtime/containers/standalone/standalone_sandboxes.h"
+#include "runtime/containers/task_sandboxes.h"
 #include "runtime/control/control_server.h"
 #include "runtime/event_stream/stream_api.h"
 #include "runtime/http/listener.h"
@@ -32,7 +35,9 @@
 #include "runtime/node/config/container_settings.h"
 #include "runtime/node/config/network_settings.h"
 #include "runtime/node/config/reloadable.h"
+#include "runtime/node/daemon_files.h"
 #include "runtime/node/daemon_log.h"
+#include "runtime/node/daemon_signals.h"
 #include "runtime/node/host_facts.h"
 #include "runtime/node/metrics.h"
 #include "runtime/node/node_catalog.h"
@@ -50,63 +55,13 @@ namespace {
 
 constexpr std::chrono::seconds kPluginStart{30};  // as long as dockerd waits for a plugin that starts at the same time
 
-sigset_t awaited_signals() {
-  sigset_t set;
-  sigemptyset(&set);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&set, signal);
-  return set;
-}
-
-// Blocked in every thread that starts after this; taken by next_signal().
-void block_signals() {
-  const sigset_t set = awaited_signals();
-  pthread_sigmask(SIG_BLOCK, &set, nullptr);
-  ::signal(SIGPIPE, SIG_IGN);
-}
-
-// Calls `each_second` while it waits. Once a minute, unmaps the code that has been used since. An idle daemon then
-// needs little of it.
-int next_signal(const std::function<void()>& each_second) {
-  constexpr timespec kSecond{1, 0};
-  const sigset_t set = awaited_signals();
-  for (unsigned seconds = 1;; ++seconds) {
-    if (const int signal = ::sigtimedwait(&set, nullptr, &kSecond); signal > 0) return signal;
-    each_second();
-    if (seconds % 60 == 0) unmap_unused_code();
-  }
-}
-
-// A data root without an engine id is new, and gets this file. Others keep whole logs, which their users may count on.
-constexpr const char* kLimitLogsFile = "/limit-logs";
-
-// The engine's own id: made once, kept beside the data.
-Result<std::string> engine_id(const std::string& data_root, Rng& rng) {
-  const std::string path = data_root + "/engine-id";
-  std::string id;
-  if (std::ifstream{path} >> id) return id;
-  if (Result<void> marked = replace_file(data_root + kLimitLogsFile, ""); !marked) return marked.refusal();
-  id = random_id(rng);
-  if (Result<void> written = replace_file(path, id + "\n"); !written) return written.refusal();
-  return id;
-}
-
-// Where the embedded DNS servers of containers ask for other names: the node's resolv.conf, or one with --dns.
-Result<std::string> resolvers_file(const DaemonConfig& config) {
-  if (config.dns.empty()) return std::string{"/etc/resolv.conf"};
-  std::string text;
-  for (const std::string& server : config.dns) text += "nameserver " + server + "\n";
-  std::string path = config.exec_root + "/resolv.conf";
-  if (Result<void> written = replace_file(path, text); !written) return written.refusal();
-  return path;
-}
-
 bool has_processes_on_bridge(const ContainerDirectory& containers) {
   const std::vector<ContainerRecord> all = containers.list();
   return std::any_of(all.begin(), all.end(),
                      [](const ContainerRecord& one) { return one.prepared && is_on(*one.task, kBridgeNetwork); });
 }
 
-// The rooms in the order they open; destroyed in reverse.
+// Components, in the order in which they start. They are destroyed in reverse.
 class Daemon {
  public:
   explicit Daemon(const DaemonConfig& config)
@@ -118,11 +73,13 @@ class Daemon {
 
  private:
   Result<void> open_roots();
-  Result<void> open_rooms();
+  Result<void> open_components();
   Result<void> open_executor(const HostFacts& facts);
   Result<void> open_networks(const std::string& id);
+  void start_mesh(const std::string& id);
   Result<void> open_catalog(const HostFacts& facts);
   Result<void> take_access_settings(const DaemonConfig& config);
+  SwarmParts swarm_parts();
   Result<void> open_plugins();
   HttpServer::Options server_options(Answer answer);
   Result<void> open_sockets();
@@ -139,17 +96,22 @@ class Daemon {
   SystemRng rng_;
   RootLock data_lock_, exec_lock_;
   std::shared_ptr<Attempts> attempts_;
+  std::unique_ptr<NodeActors> actors_;
   std::unique_ptr<ImageStore> images_;
   std::unique_ptr<CrunExecutor> executor_;
   std::unique_ptr<KernelPlane> plane_;
   std::unique_ptr<NodeNetworks> networks_;
   std::unique_ptr<NodePlane> node_plane_;
+  std::shared_ptr<void> running_mesh_;  // stops the mesh actor before its plane is destroyed
+  std::unique_ptr<OwnNetworks> own_networks_;
   std::unique_ptr<NodeCatalog> catalog_;
+  std::shared_ptr<void> catalog_subscription_;
   std::unique_ptr<AccessLog> access_log_;
   std::unique_ptr<AccessGuard> guard_;
   std::unique_ptr<AuthorizationPlugins> plugins_;
+  std::unique_ptr<CurrentFacts> facts_;
   std::unique_ptr<SwarmNode> node_;
-  std::unique_ptr<StandaloneHost> plain_;
+  std::unique_ptr<StandaloneHost> standalone_;
   std::unique_ptr<EngineApi> api_;
   std::unique_ptr<StreamApi> stream_api_;
   std::shared_ptr<TlsContext> tls_;          // null: TCP sockets have none
@@ -191,6 +153,7 @@ Result<void> Daemon::open_executor(const HostFacts& facts) {
   containers.exec_root = config_.exec_root;
   containers.cgroup_parent = config_.cgroup_parent;
   containers.images = images_.get();
+  containers.claims = &actors_->engine();
   containers.attempts = attempts_;
   containers.node_hostname = facts.hostname;
   containers.defaults = std::move(*defaults);
@@ -230,6 +193,15 @@ Result<void> Daemon::open_networks(const std::string& id) {
   return {};
 }
 
+void Daemon::start_mesh(const std::string& id) {
+  const ContainerDirectory& containers = executor_->directory();
+  node_plane_ = std::make_unique<NodePlane>(*plane_, *networks_);
+  actors_->start_mesh({node_plane_.get(), standalone_sandboxes(containers), task_sandboxes(containers),
+                       [&containers] { return attached_containers(containers); }});
+  running_mesh_ = {actors_.get(), [](NodeActors* actors) { actors->stop_mesh(); }};
+  own_networks_ = std::make_unique<OwnNetworks>(id, *networks_, *node_plane_, *actors_);
+}
+
 // REQUIRES recovered containers.
 Result<void> Daemon::open_catalog(const HostFacts& facts) {
   if (!config_.catalog_addr.empty()) {
@@ -247,6 +219,23 @@ Result<void> Daemon::open_catalog(const HostFacts& facts) {
   return {};
 }
 
+SwarmParts Daemon::swarm_parts() {
+  const HeadSettings heads{std::chrono::seconds{config_.head_interval_s}, config_.head_file, config_.head_urls,
+                           config_.witness_keys};
+  return {{config_.data_root, config_.advertise_addr, std::chrono::seconds{config_.restart_grace_s}, heads},
+          [this] { return facts_->get(); },
+          describe_node,
+          *executor_,
+          *images_,
+          *actors_,
+          clock_,
+          [] { return std::make_unique<SystemRng>(); },
+          &Daemon::give_up,
+          catalog_.get(),
+          access_log_.get(),
+          [this](const std::string& from, NodeAccess access) { access_log_->note_stranger(from, std::move(access)); }};
+}
+
 // What is refused leaves rules and plugins as they are.
 Result<void> Daemon::take_access_settings(const DaemonConfig& config) {
   Result<AccessRules> rules = AccessRules{};
@@ -259,7 +248,7 @@ Result<void> Daemon::take_access_settings(const DaemonConfig& config) {
   return {};
 }
 
-Result<void> Daemon::open_rooms() {
+Result<void> Daemon::open_components() {
   Result<std::string> id = engine_id(config_.data_root, rng_);
   if (!id) return id.refusal();
   std::error_code ignored;
@@ -273,6 +262,7 @@ Result<void> Daemon::open_rooms() {
                                                                  .attempts = attempts_});
   if (!images) return images.refusal();
   images_ = std::move(*images);
+  actors_ = std::make_unique<NodeActors>();
   if (Result<void> opened = open_executor(facts); !opened) return opened;
   facts.cgroups = read_cgroup_support(config_.cgroup_parent);  // REQUIRES the parent, which the executor has made
   const std::string& namespaces = config_.cgroup_namespaces;
@@ -284,22 +274,17 @@ Result<void> Daemon::open_rooms() {
   const std::string& gateway = config_.host_gateway;
   executor_->gateways_are(!gateway.empty() || !bridge ? gateway : bridge->gateway,
                           gateway.empty() ? networks_->default_bridge().ipam(0).gateway() : gateway);
-  node_plane_ = std::make_unique<NodePlane>(*plane_, *networks_);
+  start_mesh(*id);
   facts.labels.push_back(std::string{"skein.balancer="} + plane_->balancer());  // for `info`, and for constraints
   if (Result<void> opened = open_catalog(facts); !opened) return opened;
   access_log_ = std::make_unique<AccessLog>(clock_);
   guard_ = std::make_unique<AccessGuard>(*access_log_);
   if (Result<void> taken = take_access_settings(config_); !taken) return taken;
-  Result<std::unique_ptr<SwarmNode>> node =
-      SwarmNode::open({config_, std::move(facts), *executor_, *images_, *node_plane_, *networks_, clock_,
-                       [] { return std::make_unique<SystemRng>(); }, std::move(*found), &Daemon::give_up,
-                       catalog_.get(), access_log_.get(),
-                       [this](const std::string& address, NodeAccess access) {
-                         access_log_->note_stranger(address, std::move(access));
-                       }});
+  facts_ = std::make_unique<CurrentFacts>(config_, std::move(facts));
+  Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(swarm_parts(), std::move(*found));
   if (!node) return node.refusal();
   node_ = std::move(*node);
-  plain_ = std::make_unique<StandaloneHost>(*executor_, *node_, *networks_);
+  standalone_ = std::make_unique<StandaloneHost>(*executor_, *actors_, *networks_);
   return {};
 }
 
@@ -327,10 +312,10 @@ HttpServer::Options Daemon::server_options(Answer answer) {
 
 Result<void> Daemon::open_sockets() {
   api_ = std::make_unique<EngineApi>(EngineApi::Options{
-      *images_, executor_->directory(), executor_->live(), executor_->volumes(), *plain_, *node_,
-      [this] { return node_->gateway(); }, clock_, rng_,
-      [this](const ContainerRecord* before, const ContainerRecord* after) { catalog_->changed(before, after); },
-      guard_->checks()});
+      *images_, executor_->directory(), executor_->live(), executor_->volumes(), *standalone_, actors_->engine(),
+      *own_networks_, *node_, [this] { return node_->gateway(); }, clock_, rng_, guard_->checks()});
+  catalog_subscription_ = executor_->directory().subscribe(
+      [this](const ContainerRecord* before, const ContainerRecord* after) { catalog_->changed(before, after); });
   catalog_->read_containers();
   stream_api_ = std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_});
   console_ = std::make_unique<Console>(
@@ -360,8 +345,8 @@ Result<void> Daemon::open_control() {
   Result<std::string> path = unix_path(config_.control);
   if (!path) return path.refusal();
   Result<std::unique_ptr<ControlServer>> control =
-      ControlServer::start({*path, [this] { return node_->gateway(); }, *node_, executor_->directory(), *server_, rng_,
-                            [this] { return node_->audit(); }, guard_->checks(),
+      ControlServer::start({*path, [this] { return node_->gateway(); }, *node_, *own_networks_, executor_->directory(),
+                            *server_, rng_, [this] { return node_->audit(); }, guard_->checks(),
                             [this](const Caller& caller, const Command& command, const Outcome& outcome) {
                               guard_->answered(caller, command, outcome);
                             }});
@@ -416,7 +401,7 @@ void Daemon::serve_remote_catalog() {
 
 Result<void> Daemon::start() {
   if (Result<void> ok = open_roots(); !ok) return ok;
-  if (Result<void> ok = open_rooms(); !ok) return ok;
+  if (Result<void> ok = open_components(); !ok) return ok;
   if (Result<void> ok = open_plugins(); !ok) return ok;
   if (Result<void> ok = open_sockets(); !ok) return ok;
   if (Result<void> ok = open_control(); !ok) return ok;
@@ -437,7 +422,7 @@ void Daemon::reload(const ReadConfig& read) {
   if (const Result<void> taken = now ? take_access_settings(*now) : now.refusal(); taken) {
     set_log_level(*now);
     images_->set_registries(registry_settings(*now));
-    node_->settings_are(*now);
+    facts_->set_settings(*now);
     const auto attributes = reload_attributes(*now);
     api_->tell_reload(attributes);
     spdlog::info("Reloaded configuration: {}", nlohmann::json(attributes).dump());
@@ -453,7 +438,7 @@ void Daemon::reload(const ReadConfig& read) {
 // Others change the machine's addresses and firewall rules while the daemon runs.
 void Daemon::follow_host() {
   node_->follow_address();
-  if (plane_->is_sweep_due()) node_->sweep_networks();
+  if (plane_->is_sweep_due()) actors_->apply_networks_soon();
 }
 
 void Daemon::stop() {
@@ -467,6 +452,7 @@ void Daemon::stop() {
   if (catalog_server_) catalog_server_->stop();
   if (plugins_) plugins_->stop();
   if (server_) server_->stop();
+  if (actors_) actors_->engine().close();  // its commands refer to the API
   if (access_log_) access_log_->stop();
   ::unlink(config_.pidfile.c_str());
 }

@@ -90,7 +90,7 @@ Result<std::unique_ptr<catalog::Catalog>> serve_catalog(const DaemonConfig& conf
   if (!config.catalog_dns.empty()) {
     const Result<int> streams = listen_on(config.catalog_dns);
     if (!streams) return streams.refusal();
-    const Result<int> datagrams = catalog::DnsSockets::datagrams_beside(*streams);
+    const Result<int> datagrams = mesh::dns_datagrams_beside(*streams);
     if (!datagrams) return datagrams.refusal();
     served->serve_dns(*datagrams, *streams);
     spdlog::info("catalog: listening dns={}", config.catalog_dns);
@@ -104,14 +104,14 @@ void NodeCatalog::changed(const ContainerRecord* before, const ContainerRecord* 
   const CatalogContainer now = after == nullptr ? CatalogContainer{} : catalog_entry(*after);
   const CatalogImage image = after == nullptr ? CatalogImage{} : image_entry(*after);
   const std::string& id = after == nullptr ? before->id : after->id;
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   follow(id, now);
   follow_image(id, image);
 }
 
 // changed() waits for the lock meanwhile, so what is read here is never older than what is known.
 void NodeCatalog::read_containers() {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   std::set<std::string> gone;
   for (const auto& [id, container] : own_) gone.insert(id);
   for (const auto& [id, image] : images_) gone.insert(id);
@@ -160,14 +160,14 @@ void NodeCatalog::follow_image(const std::string& id, const CatalogImage& now) {
 CatalogReport NodeCatalog::own_containers() const {
   CatalogReport report;
   report.set_complete(true);
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   for (const auto& [id, container] : own_) *report.add_containers() = container;
   for (const auto& [id, image] : images_) *report.add_images() = image;
   return report;
 }
 
 void NodeCatalog::report_to(Report report) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   report_ = std::move(report);
 }
 
@@ -182,13 +182,13 @@ void NodeCatalog::leader_lost() {
 }
 
 void NodeCatalog::joined(const std::string& node_id) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   alone_ = false;
   if (parts_.served) parts_.served->node_is(node_id);
 }
 
 void NodeCatalog::alone() {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   alone_ = true;
   show_own();
 }

@@ -8,13 +8,13 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/ports/catalog_feed.h"
 #include "runtime/catalog/catalog.h"
 #include "runtime/containers/container_directory.h"
 #include "runtime/node/daemon_config.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -40,18 +40,17 @@ class NodeCatalog final : public CatalogFeed {
   void report_to(Report report) override;
 
  private:
-  // All REQUIRE the mutex.
-  void follow(const std::string& id, const CatalogContainer& now);
-  void follow_image(const std::string& id, const CatalogImage& now);
-  void show_own();
+  void follow(const std::string& id, const CatalogContainer& now) REQUIRES(mutex_);
+  void follow_image(const std::string& id, const CatalogImage& now) REQUIRES(mutex_);
+  void show_own() REQUIRES(mutex_);
 
   const Parts parts_;
-  mutable std::mutex mutex_;                     // guards the rest
-  std::map<std::string, CatalogContainer> own_;  // by container id
-  std::map<std::string, CatalogImage> images_;   // likewise, of tasks
-  Report report_;
-  bool alone_ = false;
-  std::uint64_t index_ = 0;  // of the catalog while this node is not in a swarm
+  mutable Mutex mutex_;
+  std::map<std::string, CatalogContainer> own_ GUARDED_BY(mutex_);  // by container id
+  std::map<std::string, CatalogImage> images_ GUARDED_BY(mutex_);   // likewise, of tasks
+  Report report_ GUARDED_BY(mutex_);
+  bool alone_ GUARDED_BY(mutex_) = false;
+  std::uint64_t index_ GUARDED_BY(mutex_) = 0;  // of the catalog while this node is not in a swarm
 };
 
 // Has no services if the container does not run or publishes no port.

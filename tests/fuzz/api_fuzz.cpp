@@ -1,6 +1,5 @@
 // What clients of the engine API send.
 #include "events/base/check.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/service_spec_json.h"
 #include "runtime/api/query_time.h"
@@ -9,6 +8,7 @@
 #include "runtime/containers/oci/templates.h"
 #include "runtime/http/target.h"
 #include "runtime/http/web_socket.h"
+#include "runtime/query/filters.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace skein {

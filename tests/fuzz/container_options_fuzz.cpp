@@ -17,12 +17,12 @@
 namespace skein {
 namespace {
 
-ContainerRecord record_with(AssignedTask task) {
+ContainerRecord record_with(StandaloneSpec spec) {
   ContainerRecord container;
   container.id = std::string(64, 'a');
-  container.name = "one";
+  spec.name = "one";
   container.argv = {"sleep", std::string(100, '1')};
-  container.task = std::make_shared<const AssignedTask>(std::move(task));
+  set_spec(container, std::move(spec));
   return container;
 }
 
@@ -40,10 +40,11 @@ void create_from(const nlohmann::json& body) {
   ReadFault fault;
   StandaloneWanted wanted = standalone_from_json(JsonReader{body, "ContainerConfig", fault});
   if (!fault.result()) return;
-  set_run_options(wanted.task, wanted.options);
-  ContainerRecord container = record_with(std::move(wanted.task));
+  ContainerRecord container = record_with(spec_of_stored(stored_task(wanted.spec)));
+  CHECK(stored_task(spec_of_stored(stored_task(wanted.spec))).SerializeAsString() ==
+        stored_task(wanted.spec).SerializeAsString());
   if (const auto plan = plan_process(*container.task, {}, container.id, {})) container.env = plan->env;
-  (void)changeable_limits(*container.task, true);
+  (void)changeable_limits(*container.standalone, true);
   (void)dump(container_to_json(container, {}));
   write_a_log_line(container);
 }
@@ -69,7 +70,7 @@ SKEIN_FUZZ(container_options,
   const auto body = parse_json(text);
   if (!body) return;
   create_from(*body);
-  (void)updated_task(plain, *body, {});
+  (void)updated_spec(plain, *body, {});
 }
 // NOLINTEND(bugprone-suspicious-missing-comma)
 SKEIN_FUZZ_LARGE(container_options, fuzz::repeated("{{.Command}}"), "{{" + fuzz::repeated(" "),

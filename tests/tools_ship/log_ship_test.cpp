@@ -39,7 +39,7 @@ class LogShip : public ControlFixture {
     stop();  // and start again with the stream
     http_ = std::make_unique<HttpServer>(HttpServer::Options{.rules = {.answer = asker_.answer(), .headers = {}}});
     auto server = ControlServer::start(
-        {path_, [this] { return world_.gateway; }, world_.node, world_.containers, *http_, world_.rng});
+        {path_, [this] { return world_.gateway; }, world_.node, world_.node, world_.containers, *http_, world_.rng});
     CHECK(server);
     server_ = std::move(*server);
   }

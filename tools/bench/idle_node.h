@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/node_actors.h"
 #include "actors/node_system.h"
 #include "runtime/system/system_ports.h"
 
@@ -35,7 +36,8 @@ struct IdleNode {
     parts.node_id = "bench";
     parts.description.set_engine_version(SKEIN_VERSION);  // else the log is not packed
     parts.executor = &executor;
-    parts.plane = &plane;
+    actors.start_mesh({&plane});
+    parts.actors = &actors;
     parts.clock = &clock;
     parts.make_rng = [] { return std::make_unique<SystemRng>(); };
     parts.give_up = [](const Refusal&) { std::abort(); };
@@ -48,6 +50,7 @@ struct IdleNode {
   IdleExecutor executor;
   IdlePlane plane;
   SystemClock clock;
+  NodeActors actors;
   std::unique_ptr<NodeSystem> node;
   std::shared_ptr<Gateway> system;
 };

@@ -7,6 +7,7 @@
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/node_control.h"
 #include "runtime/containers/container_directory.h"
+#include "runtime/containers/local_networks.h"
 
 namespace skein {
 

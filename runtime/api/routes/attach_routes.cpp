@@ -2,9 +2,10 @@
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 
+#include <sys/epoll.h>
 #include <chrono>
-#include <thread>
 
+#include "runtime/api/routes/container_commands.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/log_frames.h"
 #include "runtime/api/streams/stream_pump.h"
@@ -13,13 +14,20 @@
 namespace skein {
 namespace {
 
+constexpr std::chrono::milliseconds kHeaderReadTime{100};
+constexpr std::chrono::seconds kEndTime{2};
+
 // Python's docker module loses what it reads together with the response's header. On a Unix socket, the kernel tells
-// whether the client has read the header.
+// whether the client has read the header; while it reports the reading, it still counts one byte.
 void wait_until_header_is_read(int client) {
-  constexpr int kTriesMax = 100;
-  int unread = 0;
-  for (int tries = 0; tries < kTriesMax && ::ioctl(client, SIOCOUTQ, &unread) == 0 && unread > 0; ++tries)
-    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  const auto deadline = std::chrono::steady_clock::now() + kHeaderReadTime;
+  const UniqueFd events{::epoll_create1(EPOLL_CLOEXEC)};
+  epoll_event read{.events = EPOLLOUT | EPOLLET, .data = {}};  // reported whenever the client has taken data
+  if (::epoll_ctl(events.get(), EPOLL_CTL_ADD, client, &read) != 0) return;
+  for (int unread = 0; ::ioctl(client, SIOCOUTQ, &unread) == 0 && unread > 1;) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+    if (left.count() <= 0 || ::epoll_wait(events.get(), &read, 1, static_cast<int>(left.count())) <= 0) return;
+  }
 }
 
 // Sends what the container has written so far, if requested, before the live streams.
@@ -59,20 +67,10 @@ class GoesWithInput final : public Duplex {
 bool run_attached(const ContainerRecord& container, ProcessStreams streams, const StreamPump::Options& wanted,
                   Duplex& client) {
   const bool typed = static_cast<bool>(streams.input);
-  if (!typed || is_stdin_once(*container.task)) return StreamPump{client, std::move(streams), wanted}.run();
+  if (!typed || (container.standalone && container.standalone->stdin_once))
+    return StreamPump{client, std::move(streams), wanted}.run();
   GoesWithInput going{client};
   return StreamPump{going, std::move(streams), wanted}.run();
-}
-
-// The client's next question is for the exit code, or it removes the container's networks.
-void wait_until_end_is_known(const ApiContext& context, const ContainerRecord& attached) {
-  constexpr int kLooksMax = 400;
-  for (int looks = 0; looks < kLooksMax; ++looks) {
-    const auto now = context.containers.find(attached.id);
-    if (!now || now->restart.waiting || now->restart.count != attached.restart.count) return;
-    if (now->finished.ns != 0 && !(is_standalone(*now) && now->prepared)) return;
-    std::this_thread::sleep_for(std::chrono::milliseconds{5});
-  }
 }
 
 // `raw`: both streams as one, without frames, as for a terminal.
@@ -91,18 +89,20 @@ Result<Response> attach(const ApiContext& context, const Request& request, bool 
                     [&context, container = *container, wanted, logs = query.flag("logs")](Duplex& client) {
                       if (logs) replay_log(context, container, wanted, client);
                     });
-  if (is_standalone(*container) && !context.plain.make_ready(*container))
+  if (is_standalone(*container) && !context.standalone.run(*container, {ContainerCommand::Kind::prepare}))
     return upgraded(request, raw, [](Duplex&) {});  // the call that starts it reports why it cannot run
+  // After the streams, the client asks for the exit code or removes the container's networks, so the end must be known.
+  const auto end = std::make_shared<const PendingCommand>(context, *container,
+                                                          ContainerCommand{ContainerCommand::Kind::wait_no_processes});
   auto streams = context.live.attach(container->id);
   if (!streams) return streams.refusal();
   if (!query.flag("stdin")) streams->input.reset();
   const auto kept = std::make_shared<ProcessStreams>(std::move(*streams));
   context.tell(*container, "attach");
   return upgraded(request, raw,
-                  [&context, container = *container, wanted, kept, logs = query.flag("logs")](Duplex& client) {
+                  [&context, container = *container, wanted, kept, end, logs = query.flag("logs")](Duplex& client) {
                     if (logs) replay_log(context, container, wanted, client);
-                    if (run_attached(container, std::move(*kept), wanted, client))
-                      wait_until_end_is_known(context, container);
+                    if (run_attached(container, std::move(*kept), wanted, client)) end->wait_for(kEndTime);
                   });
 }
 

@@ -6,7 +6,6 @@
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/build/image_builder.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
 #include "runtime/images/manifest.h"
@@ -31,7 +30,7 @@ Result<nlohmann::json> json_in(const Query& query, const char* key) {
 }
 
 // The options of RUN's containers, as for `docker run`.
-Result<AssignedTask> step_in(const ApiContext& context, const Query& query) {
+Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query) {
   nlohmann::json host = nlohmann::json::object();
   for (const auto& [key, field] :
        {std::pair{"memory", "Memory"}, std::pair{"memswap", "MemorySwap"}, std::pair{"cpushares", "CpuShares"},
@@ -53,8 +52,7 @@ Result<AssignedTask> step_in(const ApiContext& context, const Query& query) {
   ReadFault fault;
   StandaloneWanted wanted = standalone_from_json(JsonReader{config, "Build", fault}, context.node.facts().cgroups);
   if (auto fine = fault.result(); !fine) return fine.refusal();
-  set_run_options(wanted.task, wanted.options);
-  return std::move(wanted.task);
+  return std::move(wanted.spec);
 }
 
 using CredentialsOf = std::function<RegistryCredentials(const std::string& registry)>;
@@ -155,8 +153,8 @@ struct Building {
   bool quiet = false;
 
   Result<void> run(OutStream& out) {
-    const build::BuildPorts ports{context.images, context.containers, context.live, context.plain,
-                                  [this] { return context.random_id(); }};
+    const build::BuildPorts ports{context.images,     context.containers, context.live,
+                                  context.standalone, context.claims,     [this] { return context.random_id(); }};
     BuildLines lines{out, quiet};
     const std::vector<std::string> tags = options.tags;
     build::ImageBuilder builder{ports, std::move(options), files, lines.output()};

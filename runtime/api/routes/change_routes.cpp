@@ -18,7 +18,7 @@ namespace skein {
 namespace {
 
 Result<Response> diff(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = container_in_turn(context, request.capture("id"));
   if (!container) return container.refusal();
   const auto changes = context.live.changes(container->id);
   if (!changes) return changes.refusal();
@@ -29,7 +29,7 @@ Result<Response> diff(const ApiContext& context, const Request& request) {
 }
 
 Result<Response> export_files(const ApiContext& context, const Request& request) {
-  const auto container = context.containers.find(request.capture("id"));
+  const auto container = container_in_turn(context, request.capture("id"));
   if (!container) return container.refusal();
   auto files = context.live.root_files(container->id);
   if (!files) return files.refusal();
@@ -100,7 +100,7 @@ Result<Response> commit(const ApiContext& context, const Request& request) {
   const Query& query = request.target.query;
   const auto sent = sent_config(request);
   if (!sent) return sent.refusal();
-  const auto container = context.containers.find(query.get("container"));
+  const auto container = container_in_turn(context, query.get("container"));
   if (!container) return container.refusal();
   auto wanted = derived(context, *container, query, *sent);
   if (!wanted) return wanted.refusal();

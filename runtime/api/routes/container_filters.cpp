@@ -127,7 +127,7 @@ bool ContainerFilters::is_on_network(const ContainerRecord& container) const {
   if (!container.task) return false;
   const auto& all = container.task->networks();
   if (all.empty() && is_standalone(container))
-    return is_on_bridge(*container.task) && filters_.exact("network", kBridgeNetwork);
+    return is_on_bridge(container) && filters_.exact("network", kBridgeNetwork);
   return std::any_of(all.begin(), all.end(), [&](const TaskNetwork& network) {
     const auto known = networks_.find(network.network_id());
     return filters_.exact("network", network.network_id()) ||
@@ -155,7 +155,7 @@ bool ContainerFilters::has_port(const ContainerRecord& container) const {
       return true;
     if (covers(exposed_, port.target_port(), protocol)) return true;
   }
-  const nlohmann::json exposed = run_options(*container.task).value("ExposedPorts", nlohmann::json::object());
+  const nlohmann::json exposed = run_options(container).value("ExposedPorts", nlohmann::json::object());
   for (const auto& [port, unused] : exposed.items()) {
     std::uint32_t number = 0;
     std::string protocol;

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "runtime/api/api_context.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/json/containers/container_json.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 

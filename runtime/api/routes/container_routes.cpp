@@ -7,7 +7,7 @@
 #include "runtime/api/routes/container_rows.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
-#include "runtime/containers/standalone_links.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 namespace {
@@ -60,7 +60,7 @@ Json root_json(const std::string& dir) {
 }
 
 std::string cgroup_namespace(const ContainerRecord& container, const HostFacts& facts) {
-  const nlohmann::json options = container.task ? run_options(*container.task) : nlohmann::json::object();
+  const nlohmann::json& options = run_options(container);
   const bool must_share = !facts.cgroups.unified && options.value("Privileged", false);
   return options.value("CgroupnsMode", facts.private_cgroups && !must_share ? "private" : "host");
 }
@@ -95,8 +95,8 @@ Result<Response> inspect_container(const ApiContext& context, const Request& req
 Result<Response> inspect_link(const ApiContext& context, const Request& request) {
   const std::string name = request.capture("id"), alias = request.capture("alias");
   const auto container = context.containers.find(name);
-  if (container && is_standalone(*container) && is_on_bridge(*container->task))
-    for (const ContainerLink& link : links_of(*container->task))
+  if (container && is_on_bridge(*container))
+    for (const ContainerLink& link : container->standalone->links)
       if (link.alias == alias) return container_response(context, request, link.container);
   return Refusal{Errc::not_found, "No such container: " + name + "/" + alias};
 }

@@ -4,7 +4,7 @@
 
 #include "runtime/api/json/containers/container_json.h"
 #include "runtime/containers/standalone_containers.h"
-#include "runtime/containers/standalone_links.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
@@ -29,14 +29,14 @@ KnownNetwork known_network(const std::string& name, const std::string& shown_id,
 
 NetworkNames network_names(const ApiContext& context) {
   NetworkNames names;
-  for (const LocalNetwork& network : context.node.local_networks()) {
+  for (const LocalNetwork& network : context.networks.local_networks()) {
     KnownNetwork known = known_network(network.name, network.id, network.whole);
     if (known.gateway.empty()) known.gateway = network.gateway;
     names[network.whole.id().empty() ? network.name : network.whole.id()] = std::move(known);
   }
   const auto gateway = context.gateway();
   for (const NetworkPtr& network :
-       gateway ? read(*gateway, [](const View& view) { return view.networks(); }) : context.node.carried_networks())
+       gateway ? read(*gateway, [](const View& view) { return view.networks(); }) : context.networks.carried_networks())
     names[network->id()] = known_network(network->spec().name(), network->id(), *network);
   return names;
 }
@@ -59,8 +59,8 @@ void put_volume_paths(Json& container, const ApiContext& context) {
 LinkedNames linked_names(const ApiContext& context, const std::vector<ContainerRecord>& containers) {
   LinkedNames names;
   for (const ContainerRecord& container : containers) {
-    if (!is_standalone(container) || !is_on_bridge(*container.task)) continue;
-    for (const ContainerLink& link : links_of(*container.task))
+    if (!is_on_bridge(container)) continue;
+    for (const ContainerLink& link : container.standalone->links)
       if (const auto other = context.containers.find(link.container))
         names.emplace(other->id, "/" + container.name + "/" + link.alias);
   }

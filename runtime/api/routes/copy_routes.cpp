@@ -32,7 +32,9 @@ struct Asked {
 Result<Asked> asked(const ApiContext& context, const Request& request) {
   const std::string path = request.target.query.get("path");
   if (path.empty()) return Refusal{Errc::invalid, "missing path"};
-  auto files = context.live.files(request.capture("id"));
+  const auto container = container_in_turn(context, request.capture("id"));  // the view outlives the turn
+  if (!container) return container.refusal();
+  auto files = context.live.files(container->id);
   if (!files) return files.refusal();
   return Asked{std::move(*files), path};
 }

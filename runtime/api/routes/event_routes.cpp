@@ -4,11 +4,11 @@
 #include <deque>
 
 #include "events/views/log_times.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/event_narrator.h"
 #include "runtime/api/streams/node_notices.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {
@@ -16,8 +16,16 @@ namespace {
 constexpr std::chrono::milliseconds kEventsEvery{100};  // whether the client is still there, and at the clock
 constexpr std::chrono::milliseconds kNoWait{0};
 
-constexpr std::array kObjectTypes{"container", "network", "volume", "plugin", "daemon",
-                                  "node",      "service", "secret", "config"};
+// The node's own types, and each aggregate that has a table.
+const std::vector<const char*>& object_types() {
+  static const std::vector<const char*> types = [] {
+    std::vector<const char*> all{"container", "volume", "plugin", "daemon"};
+    for (const AggregateRow& row : aggregate_rows())
+      if (row.has_table()) all.push_back(row.name);
+    return all;
+  }();
+  return types;
+}
 
 struct EventQuestion {
   Filters filters;
@@ -26,9 +34,9 @@ struct EventQuestion {
 
 Result<EventQuestion> read_event_question(const Request& request) {
   const Query& query = request.target.query;
-  auto filters =
-      Filters::parse(query.get("filters"), {"type", "event", "container", "image", "network", "volume", "plugin",
-                                            "daemon", "label", "scope", "node", "service", "secret", "config"});
+  std::vector<std::string_view> keys{"type", "event", "image", "label", "scope"};
+  keys.insert(keys.end(), object_types().begin(), object_types().end());
+  auto filters = Filters::parse(query.get("filters"), keys);
   if (!filters) return filters.refusal();
   auto since = query_time(query.get("since"));
   if (!since) return since.refusal();
@@ -74,8 +82,8 @@ bool has_label(const Filters& filters, const Notice& notice) {
 
 bool wanted(const EventQuestion& question, const Notice& notice) {
   const Filters& filters = question.filters;
-  const bool objects = std::all_of(kObjectTypes.begin(), kObjectTypes.end(),
-                                   [&](const char* type) { return of_object(filters, type, notice); });
+  const bool objects =
+      std::ranges::all_of(object_types(), [&](const char* type) { return of_object(filters, type, notice); });
   return objects && of_image(filters, notice) && filters.exact("type", notice.type) &&
          is_event(filters, notice.action) && filters.exact("scope", notice.swarm ? "swarm" : "local") &&
          has_label(filters, notice) && (!question.since || notice.at_ns >= question.since->ns) &&

@@ -46,10 +46,17 @@ Result<Response> create_exec(const ApiContext& context, const Request& request) 
   return json_response(Json{{"Id", *id}}, 201);
 }
 
+// In the container's turn, so that no start, pause or removal is half done.
+Result<ProcessStreams> start_in_turn(const ApiContext& context, const ExecState& exec, bool attached,
+                                     TerminalSize size) {
+  const auto turn = container_in_turn(context, exec.container_id);
+  return context.live.start_exec(exec.id, attached, size);  // refuses it if the container is gone
+}
+
 // `raw`: the client takes what comes as a terminal's, whatever the exec has been made with.
 void run_exec(const ApiContext& context, const ExecState& exec, bool raw, TerminalSize size, Duplex& client) {
   const ExecRequest& request = exec.request;
-  auto streams = context.live.start_exec(exec.id, true, size);
+  auto streams = start_in_turn(context, exec, true, size);
   if (!streams) {  // Docker says it in the stream, too
     const std::string text = streams.refusal().text + "\r\n";
     client.write(raw ? text : stream_frame(false, text));
@@ -78,7 +85,7 @@ Result<Response> start_exec(const ApiContext& context, const Request& request) {
   if (const auto container = context.containers.find(exec->container_id))
     context.tell(*container, "exec_start: " + command_line(exec->request.argv), {{"execID", exec->id}});
   if (detach) {
-    auto started = context.live.start_exec(exec->id, false, size);
+    auto started = start_in_turn(context, *exec, false, size);
     if (!started) return started.refusal();
     return plain_response(200);
   }

@@ -6,10 +6,10 @@
 #include <set>
 
 #include "events/base/clock.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/layer_shares.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {
@@ -133,6 +133,21 @@ std::string user_of(const ApiContext& context, const std::string& image_id) {
   return {};
 }
 
+// Each image that the store asks about is locked until the removal is done, unless a container or a build uses it.
+// `is_kept` may give a further reason to keep one.
+Result<RemovedImage> remove_unused(const ApiContext& context, const std::string& reference, bool force,
+                                   const std::function<bool(const std::string& id)>& is_kept = {}) {
+  // One removal at a time: two would each wait for a lock of the other, the store's and an image's.
+  const ResourceLock removing = context.claims.lock({NodeResource::Kind::image, "removals"});
+  std::map<std::string, ResourceLock> locks;
+  return context.images.remove(reference, force, [&](const std::string& id) {
+    if (is_kept && is_kept(id)) return id;
+    if (std::string container = user_of(context, id); !container.empty()) return container;
+    if (!locks.contains(id)) locks[id] = context.claims.lock_unused({NodeResource::Kind::image, id});
+    return locks[id].held ? std::string{} : locks[id].users.front();
+  });
+}
+
 // Of the image `id`; what was deleted beside it are its layers.
 void put_removed(Json& out, const ApiContext& context, const std::string& id, const RemovedImage& removed) {
   for (const std::string& name : removed.untagged) {
@@ -147,8 +162,7 @@ void put_removed(Json& out, const ApiContext& context, const std::string& id, co
 
 Result<Response> remove_image(const ApiContext& context, const Request& request) {
   const auto image = context.images.find(request.capture("name"));
-  const auto removed = context.images.remove(request.capture("name"), request.target.query.flag("force"),
-                                             [&](const std::string& id) { return user_of(context, id); });
+  const auto removed = remove_unused(context, request.capture("name"), request.target.query.flag("force"));
   if (!removed) return removed.refusal();
   Json out = Json::array();
   put_removed(out, context, image ? image->id : std::string{}, *removed);
@@ -168,9 +182,8 @@ std::vector<std::string> spare_names(const ApiContext& context, const Image& ima
 }
 
 void prune_names(const ApiContext& context, const Request& request, const Image& image, Json& deleted) {
-  const auto user = [&](const std::string& id) { return user_of(context, id); };
   for (const std::string& name : spare_names(context, image))
-    if (const auto removed = context.images.remove(name, false, user)) {
+    if (const auto removed = remove_unused(context, name, false)) {
       put_removed(deleted, context, image.id, *removed);
       permit_of(request).note_pruned({"image", image.id, name, {}});
     }
@@ -196,10 +209,9 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
       prune_names(context, request, image, deleted);
       continue;
     }
-    const auto removed = context.images.remove(image.id, true, [&](const std::string& id) {
+    const auto removed = remove_unused(context, image.id, true, [&](const std::string& id) {
       const auto now = context.images.find(id);
-      const bool tagged_meanwhile = id == image.id && now && now->tags != image.tags;
-      return tagged_meanwhile ? id : user_of(context, id);  // any answer but an empty one keeps the image
+      return id == image.id && now && now->tags != image.tags;  // it was tagged meanwhile
     });
     if (!removed) continue;
     put_removed(deleted, context, image.id, *removed);

@@ -3,59 +3,45 @@
 #include <optional>
 
 #include "runtime/api/command_checks.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/json/containers/standalone_json.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/endpoint_options.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/query/network_filter.h"
 
 namespace skein {
 namespace {
 
-// A swarm-wide or a local network, with what filters ask of it.
-struct ShownNetwork {
-  std::string id, name, driver, scope;
-  Labels labels;
-  bool builtin = false;
+// A network of the swarm or of this node.
+struct ShownNetwork : NetworkSummary {
   NetworkPtr swarm;                   // nullptr: a local one
   std::optional<LocalNetwork> local;  // engaged: a local one
 };
 
-ShownNetwork shown(NetworkPtr network) {
-  const NetworkSpec& spec = network->spec();
-  return {network->id(), spec.name(),   spec.driver().empty() ? "overlay" : spec.driver(),
-          "swarm",       spec.labels(), network->predefined(),
-          network,       std::nullopt};
-}
+ShownNetwork shown(NetworkPtr network) { return {summary_of(*network), std::move(network), std::nullopt}; }
 
 ShownNetwork shown(const LocalNetwork& network) {
   const bool builtin = network.name == "bridge" || network.name == "host" || network.name == "none";
-  return {network.id, network.name, network.driver, "local", network.whole.spec().labels(), builtin, nullptr, network};
+  return {
+      {network.id, network.name, network.driver, "local", network.whole.spec().labels(), builtin}, nullptr, network};
 }
 
 // `gateway`: null on a worker, which knows those it takes part in.
 std::vector<ShownNetwork> swarm_networks(const ApiContext& context, Gateway* gateway) {
   std::vector<ShownNetwork> out;
   for (NetworkPtr& network :
-       gateway ? read(*gateway, [](const View& view) { return view.networks(); }) : context.node.carried_networks())
+       gateway ? read(*gateway, [](const View& view) { return view.networks(); }) : context.networks.carried_networks())
     out.push_back(shown(std::move(network)));
   return out;
 }
 
 std::vector<ShownNetwork> all_networks(const ApiContext& context, Gateway* gateway) {
   std::vector<ShownNetwork> out = swarm_networks(context, gateway);
-  for (const LocalNetwork& network : context.node.local_networks()) out.push_back(shown(network));
+  for (const LocalNetwork& network : context.networks.local_networks()) out.push_back(shown(network));
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return out;
-}
-
-bool wanted(const Filters& filters, const ShownNetwork& network) {
-  return filters.exact("driver", network.driver) && filters.matches("id", network.id) &&
-         filters.labels("label", network.labels) && filters.matches("name", network.name) &&
-         filters.exact("scope", network.scope) && filters.exact("type", network.builtin ? "builtin" : "custom");
 }
 
 // By what stands in the containers' records.
@@ -89,41 +75,20 @@ Json to_json(const ShownNetwork& network) {
 }
 
 Result<Response> list_networks(const ApiContext& context, const Request& request) {
-  auto filters = Filters::parse(request.target.query.get("filters"),
-                                {"driver", "id", "label", "name", "scope", "type", "dangling"});
-  if (!filters) return filters.refusal();
-  auto dangling = filters->flag("dangling", false);
-  if (!dangling) return dangling.refusal();
+  const auto filter = NetworkFilter::parse(request.target.query.get("filters"));
+  if (!filter) return filter.refusal();
   const auto gateway = context.gateway();
   Json out = Json::array();
-  for (const ShownNetwork& network : all_networks(context, gateway.get())) {
-    if (!wanted(*filters, network)) continue;
-    if (filters->has("dangling") && is_dangling(context, gateway.get(), network) != *dangling) continue;
-    out.push_back(to_json(network));
-  }
+  for (const ShownNetwork& network : all_networks(context, gateway.get()))
+    if (filter->matches(network, [&] { return is_dangling(context, gateway.get(), network); }))
+      out.push_back(to_json(network));
   return json_response(out);
-}
-
-// Full id, else exact name, else unique id prefix, over local and swarm networks.
-Result<ShownNetwork> find_network(const std::vector<ShownNetwork>& networks, const std::string& typed) {
-  for (const ShownNetwork& each : networks)
-    if (each.id == typed) return each;
-  for (const ShownNetwork& each : networks)
-    if (each.name == typed) return each;
-  std::vector<const ShownNetwork*> matches;
-  for (const ShownNetwork& each : networks)
-    if (each.id.starts_with(typed)) matches.push_back(&each);
-  if (matches.size() > 1)
-    return Refusal{Errc::invalid, "network " + typed + " is ambiguous (" + std::to_string(matches.size()) +
-                                      " matches found based on ID prefix)"};
-  if (matches.empty()) return Refusal{Errc::not_found, "network " + typed + " not found"};
-  return *matches.front();
 }
 
 // `--network host` asks with scope=swarm. Every node has these two of its own, so their id is their name everywhere.
 std::vector<ShownNetwork> swarm_scope(const ApiContext& context, Gateway* gateway) {
   std::vector<ShownNetwork> out = swarm_networks(context, gateway);
-  for (LocalNetwork network : context.node.local_networks()) {
+  for (LocalNetwork network : context.networks.local_networks()) {
     if (network.name != "host" && network.name != "bridge") continue;
     network.id = network.name;
     out.push_back(shown(network));
@@ -147,7 +112,7 @@ Result<Response> inspect_network(const ApiContext& context, const Request& reque
   // Of a network of the swarm that is not an overlay, only the node knows the subnet and the addresses.
   const bool is_in_log = network->swarm && gateway && network->driver == "overlay";
   if (network->swarm && !is_in_log)
-    for (const NetworkPtr& here : context.node.carried_networks())
+    for (const NetworkPtr& here : context.networks.carried_networks())
       if (here->id() == network->id) network->swarm = here;
   Json out = to_json(*network);
   out["Scope"] = network->scope;
@@ -214,7 +179,7 @@ Result<Response> create_local(const ApiContext& context, const JsonReader& from,
   if (const std::string driver = spec.ipam_driver(); !driver.empty() && driver != "default")
     from.complain("IPAM.Driver \"" + driver + "\" is not supported: the only driver is \"default\"");
   if (auto fine = fault.result(); !fine) return fine.refusal();
-  auto id = context.node.create_network(spec);
+  auto id = context.networks.create_network(spec);
   if (!id) return id.refusal();
   const std::string driver = spec.driver().empty() ? "bridge" : spec.driver();
   context.tell({"network", "create", *id, {{"name", spec.name()}, {"type", driver}}, false, context.clock.now().ns});
@@ -251,10 +216,11 @@ Result<Response> create_network(const ApiContext& context, const Request& reques
 Result<void> remove_local(const ApiContext& context, const ShownNetwork& network) {
   if (network.local->whole.id().empty() || network.builtin)
     return Refusal{Errc::forbidden, network.name + " is a pre-defined network and cannot be removed"};
-  if (has_container(context, network))
-    return Refusal{Errc::forbidden, "error while removing network: network " + network.name + " id " + network.id +
-                                        " has active endpoints"};
-  if (auto removed = context.node.remove_network(network.id); !removed) return removed;
+  const Refusal in_use{Errc::forbidden, "error while removing network: network " + network.name + " id " + network.id +
+                                            " has active endpoints"};
+  if (has_container(context, network)) return in_use;
+  if (auto removed = context.networks.remove_network(network.id); !removed)
+    return removed.refusal().code == Errc::in_use ? in_use : removed.refusal();
   context.tell({"network",
                 "destroy",
                 network.id,
@@ -302,7 +268,7 @@ Result<std::string> connectable_id(const ApiContext& context, const std::string&
 }
 
 struct Rewiring {
-  LockedContainer container;
+  ContainerTurn container;
   TaskNetwork network;  // by id, or as typed
   std::vector<TaskNetwork> others;
   bool connected = false;  // to `network`, now
@@ -321,7 +287,7 @@ Result<Rewiring> read_rewiring(const ApiContext& context, const Request& request
   if (auto fine = fault.result(); !fine) return fine.refusal();
   const auto id = connectable_id(context, request.capture("id"));
   if (!id) return id.refusal();
-  const auto container = locked_container(context, typed);
+  const auto container = container_in_turn(context, typed);
   if (!container) return container.refusal();
   if (auto may = permit_of(request).ask_about(object_of(*container)); !may) return may.refusal();
   if (auto may = may_rewire(*container); !may) return may.refusal();
@@ -329,7 +295,7 @@ Result<Rewiring> read_rewiring(const ApiContext& context, const Request& request
   out.network.set_network_id(*id);
   out.links = from.object("EndpointConfig").texts("Links");
   out.options = std::move(options);
-  if (container->task->networks().empty() && is_on_bridge(*container->task))
+  if (container->task->networks().empty() && is_on_bridge(*container))
     out.others.emplace_back().set_network_id(std::string{kBridgeNetwork});  // of an earlier release
   for (const TaskNetwork& network : container->task->networks()) {
     const auto own = connectable_id(context, network.network_id());  // before its first start it has the typed name
@@ -341,21 +307,15 @@ Result<Rewiring> read_rewiring(const ApiContext& context, const Request& request
   return out;
 }
 
-// Stores what is asked of the endpoint. Links are the container's, on whatever network.
-Result<void> set_endpoint(const ApiContext& context, Rewiring& wiring) {
-  AssignedTask task = *wiring.container.task;
-  const std::string& network = wiring.network.network_id();
-  if (wiring.links.empty() && endpoint_options(task, network) == wiring.options) return {};
-  nlohmann::json options = run_options(task);
-  for (const std::string& link : wiring.links) options["Links"].push_back(link);
-  set_run_options(task, options);
-  set_endpoint_options(task, network, wiring.options);
-  wiring.container.task = std::make_shared<const AssignedTask>(task);
-  return context.plain.change(wiring.container, std::move(task));
+// With `others` as its networks.
+StandaloneSpec rewired_spec(const Rewiring& wiring) {
+  StandaloneSpec spec = *wiring.container.standalone;
+  spec.common.mutable_networks()->Assign(wiring.others.begin(), wiring.others.end());
+  return spec;
 }
 
 std::string driver_of(const ApiContext& context, const std::string& id) {
-  for (const LocalNetwork& each : context.node.local_networks())
+  for (const LocalNetwork& each : context.networks.local_networks())
     if (each.id == id || each.whole.id() == id) return each.driver;
   return "overlay";
 }
@@ -380,9 +340,11 @@ Result<Response> connect(const ApiContext& context, const Request& request) {
   if (wish->connected && wish->container.running)
     return Refusal{Errc::forbidden, "endpoint with name " + wish->container.name + " already exists in network " +
                                         request.capture("id")};
-  if (auto set = set_endpoint(context, *wish); !set) return set.refusal();
-  wish->others.push_back(wish->network);
-  if (auto set = context.plain.set_networks(wish->container, wish->others); !set) return set.refusal();
+  StandaloneSpec spec = rewired_spec(*wish);
+  *spec.common.add_networks() = wish->network;
+  set_endpoint_options(spec, wish->network.network_id(), wish->options);
+  for (const std::string& link : wish->links) spec.links.push_back(ContainerLink::parse(link));  // on every network
+  if (auto set = context.standalone.set_networks(wish->container, std::move(spec)); !set) return set.refusal();
   tell_wiring(context, *wish, "connect", request.capture("id"));
   return plain_response(200);
 }
@@ -393,7 +355,7 @@ Result<Response> disconnect(const ApiContext& context, const Request& request) {
   if (!wish->connected)
     return Refusal{Errc::forbidden,
                    "container " + wish->container.id + " is not connected to network " + request.capture("id")};
-  if (auto set = context.plain.set_networks(wish->container, wish->others); !set) return set.refusal();
+  if (auto set = context.standalone.set_networks(wish->container, rewired_spec(*wish)); !set) return set.refusal();
   tell_wiring(context, *wish, "disconnect", request.capture("id"));
   return plain_response(200);
 }

@@ -84,8 +84,7 @@ NetworkUsers users_of(const View& view, const Network& network) {
 
 void add_container(Json& into, const std::string& network_id, const ContainerRecord& container) {
   if (!container.running) return;
-  const bool on_bridge =
-      container.task->networks().empty() && network_id == kBridgeNetwork && is_on_bridge(*container.task);
+  const bool on_bridge = container.task->networks().empty() && network_id == kBridgeNetwork && is_on_bridge(container);
   const std::string address = on_bridge ? container.address : address_on(*container.task, network_id);
   const bool has_none = (network_id == kHostNetwork || network_id == kNoNetwork) && is_on(*container.task, network_id);
   if (address.empty() && !has_none) return;

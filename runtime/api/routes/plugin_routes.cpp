@@ -1,5 +1,5 @@
-#include "runtime/api/filters.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {

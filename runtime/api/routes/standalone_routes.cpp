@@ -1,7 +1,6 @@
 // docker create, start and container prune: containers of this node alone. What else they have in common with tasks'
 // containers is in live_routes.cpp and exec_routes.cpp.
 #include "runtime/api/api_version.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/json/containers/standalone_json.h"
 #include "runtime/api/json/containers/standalone_ports.h"
 #include "runtime/api/json/containers/update_json.h"
@@ -12,8 +11,8 @@
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/logs/log_spool.h"
 #include "runtime/containers/oci/masked_paths.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/images/manifest.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {
@@ -27,10 +26,7 @@ bool is_name(const std::string& name) {
 
 Result<std::string> name_for(const ApiContext& context, std::string typed) {
   if (typed.starts_with('/')) typed.erase(0, 1);
-  if (typed.empty()) {
-    const std::lock_guard lock{context.rng_mutex};
-    return random_service_name(context.rng) + std::to_string(context.rng.below(1000));
-  }
+  if (typed.empty()) return random_service_name(context.rng) + std::to_string(context.rng.below(1000));
   if (is_name(typed)) return typed;
   return Refusal{Errc::invalid, "Invalid container name (" + typed + "), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed"};
 }
@@ -54,7 +50,7 @@ Result<StandaloneWanted> read_wanted(const ApiContext& context, const Request& r
   const HostFacts facts = context.node.facts();
   StandaloneWanted wanted = standalone_from_json(JsonReader{*body, "ContainerConfig", fault}, facts.cgroups);
   if (auto fine = fault.result(); !fine) return fine.refusal();
-  add_older_defaults(version_of(request), wanted.task, wanted.options);
+  add_older_defaults(version_of(request), wanted.spec.common, wanted.spec.options);
   return wanted;
 }
 
@@ -64,7 +60,7 @@ void add_texts(const std::vector<std::string>& texts, Texts& into) {
 
 // Docker's merge: the image's command goes with its entrypoint, and labels of `docker run` win.
 void add_of_image(const ImageConfig& image, StandaloneWanted& wanted) {
-  ContainerSpec& spec = *wanted.task.mutable_spec()->mutable_container();
+  ContainerSpec& spec = *wanted.spec.common.mutable_spec()->mutable_container();
   if (wanted.no_entrypoint && spec.args_size() > 0) {
     *spec.add_command() = spec.args(0);
     spec.mutable_args()->DeleteSubrange(0, 1);
@@ -83,41 +79,41 @@ void add_of_image(const ImageConfig& image, StandaloneWanted& wanted) {
 
 // What its image and the other containers of the node add to it.
 Result<void> complete(const ApiContext& context, const Image& image, StandaloneWanted& wanted) {
-  ContainerSpec& spec = *wanted.task.mutable_spec()->mutable_container();
+  ContainerSpec& spec = *wanted.spec.common.mutable_spec()->mutable_container();
   add_of_image(image.config, wanted);
-  for (const std::string& target : image.config.volumes) wanted.options["Volumes"][target] = nlohmann::json::object();
+  for (const std::string& target : image.config.volumes)
+    wanted.spec.options["Volumes"][target] = nlohmann::json::object();
   if (auto added = add_volumes_from(context.containers, wanted.volumes_from, spec); !added) return added;
   if (auto fine = check_links(context.containers, wanted.links); !fine) return fine;
-  if (auto fine = check_lenders(context.containers, wanted.options); !fine) return fine;
+  if (auto fine = check_lenders(context.containers, wanted.spec.options); !fine) return fine;
   expose_ports(image.config.exposed_ports, wanted);
   settle_ports(wanted);
-  if (!wanted.options.contains("MaskedPaths") && !wanted.options.value("Privileged", false))
-    wanted.options["MaskedPaths"] = masked_paths();
-  set_run_options(wanted.task, wanted.options);
+  if (!wanted.spec.options.contains("MaskedPaths") && !wanted.spec.options.value("Privileged", false))
+    wanted.spec.options["MaskedPaths"] = masked_paths();
   return {};
 }
 
 Result<Response> create_standalone(const ApiContext& context, const Request& request) {
   auto wanted = read_wanted(context, request);
   if (!wanted) return wanted.refusal();
-  const std::string& image = wanted->task.spec().container().image();
+  const std::string& image = wanted->spec.common.spec().container().image();
   const auto found = context.images.find(image);
   if (!found) return found.refusal();  // the client pulls it, then
   if (auto fits = fits_platform(*found, image, request.target.query.get("platform")); !fits) return fits.refusal();
   const auto name = name_for(context, request.target.query.get("name"));
   if (!name) return name.refusal();
   if (auto whole = complete(context, *found, *wanted); !whole) return whole.refusal();
-  const AccessObject made_one{"container", {}, *name, label_map(wanted->task.spec().container().labels())};
+  const AccessObject made_one{"container", {}, *name, label_map(wanted->spec.common.spec().container().labels())};
   if (auto may = permit_of(request).ask_about(made_one); !may) return may.refusal();
-  wanted->task.set_id(context.random_id());
-  wanted->task.set_service_name(*name);
-  const auto made = context.plain.create(std::move(wanted->task));
+  wanted->spec.common.set_id(context.random_id());
+  wanted->spec.name = *name;
+  const auto made = context.standalone.create(std::move(wanted->spec));
   if (!made) return made.refusal();
   return json_response(Json{{"Id", *made}, {"Warnings", wanted->warnings}}, 201);
 }
 
 Result<Response> rename_standalone(const ApiContext& context, const Request& request) {
-  const auto container = locked_container(context, request.capture("id"));
+  const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
   if (!is_standalone(*container))
     return Refusal{Errc::conflict, "container " + container->name + " belongs to a service, which sets its name"};
@@ -126,7 +122,7 @@ Result<Response> rename_standalone(const ApiContext& context, const Request& req
   if (!name) return name.refusal();
   if (*name == container->name)
     return Refusal{Errc::invalid, "Renaming a container with the same name as its current name"};
-  if (auto renamed = context.plain.rename(*container, *name); !renamed) return renamed.refusal();
+  if (auto renamed = context.standalone.rename(*container, *name); !renamed) return renamed.refusal();
   if (const auto now = context.containers.find(container->id))
     context.tell(*now, "rename", {{"oldName", "/" + container->name}});
   return plain_response(204);
@@ -135,29 +131,30 @@ Result<Response> rename_standalone(const ApiContext& context, const Request& req
 Result<Response> update_standalone(const ApiContext& context, const Request& request) {
   auto body = body_json(request);
   if (!body) return body.refusal();
-  const auto container = locked_container(context, request.capture("id"));
+  const auto container = container_in_turn(context, request.capture("id"));
   if (!container) return container.refusal();
   if (!is_standalone(*container))
     return Refusal{Errc::conflict, "container " + container->name +
                                        " belongs to a service, which sets its limits: use docker service update"};
   if (version_of(request) < ApiVersion{1, 40}) body->erase("PidsLimit");  // these clients always send it
-  auto update = updated_task(*container, *body, context.node.facts().cgroups);
+  auto update = updated_spec(*container, *body, context.node.facts().cgroups);
   if (!update) return update.refusal();
-  if (auto changed = context.plain.change(*container, std::move(update->task)); !changed)
+  if (auto changed = context.standalone.update(*container, std::move(update->spec)); !changed)
     return Refusal{changed.refusal().code, "Cannot update container " + container->id + ": " + changed.refusal().text};
   context.tell(*container, "update");
   return json_response(Json{{"Warnings", update->warnings}});
 }
 
 Result<Response> start_standalone(const ApiContext& context, const Request& request) {
-  const auto container = locked_container(context, request.capture("id"));
+  const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
-  if (container->running) return plain_response(304);
+  if (container->running && !is_standalone(*container)) return plain_response(304);
   if (!is_standalone(*container))
     return Refusal{Errc::conflict,
                    "container " + container->name + " belongs to a service, which replaces it; see docker service ps"};
-  if (auto started = context.plain.start(*container); !started) return started.refusal();
-  return plain_response(204);
+  const auto started = context.standalone.run(*container, {ContainerCommand::Kind::start});
+  if (!started) return started.refusal();
+  return plain_response(started->is_unchanged ? 304 : 204);
 }
 
 Result<Response> prune_standalones(const ApiContext& context, const Request& request) {
@@ -174,9 +171,8 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
     const AccessObject object = object_of(container);
     if (!permit_of(request).ask_to_prune("container rm", object)) continue;
     const std::uint64_t written = context.live.written_bytes(container.id) + log_disk_bytes(container.log_path);
-    const auto now = context.plain.lock(container);
-    if (!now || is_up(*now) || now->prepared) continue;  // prepared: `docker run` has attached, and starts it next
-    if (!context.plain.remove(*now)) continue;
+    const ResourceLock unused = context.claims.lock_unused({NodeResource::Kind::container, container.task_id});
+    if (!unused.held || !context.standalone.run(container, {ContainerCommand::Kind::prune})) continue;
     permit_of(request).note_pruned(object);
     deleted.push_back(container.id);
     freed += written;

@@ -1,12 +1,12 @@
 #include <map>
 
 #include "runtime/api/api_version.h"
-#include "runtime/api/filters.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/json/volume_json.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/random_hex.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "events/base/text_encoding.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/query_time.h"
 
@@ -22,15 +23,8 @@ std::string framed(Stream stream, std::string_view payload) {
 
 // Go's url.QueryEscape.
 std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (std::isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_' || c == '.' || c == '~')
-      out.push_back(c);
-    else if (c == ' ')
-      out.push_back('+');
-    else
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
+  std::string out = percent_encode(text, " ");
+  std::ranges::replace(out, ' ', '+');
   return out;
 }
 

@@ -10,9 +10,9 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <thread>
 
 #include "runtime/containers/files/root_fs.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 namespace {
@@ -97,14 +97,13 @@ Result<FileView> FileView::of_process(const ProcessName& process) {
 Result<FileView> FileView::of_layers(const std::string& dir, bool with_changes) {
   UniqueFd space, top;
   Result<void> mounted;
-  std::thread{[&] {  // it stays in the new namespace until it ends
+  on_scratch_thread([&] {  // it stays in the new namespace until it ends
     mounted = ::unshare(CLONE_FS | CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0
                   ? mount_layers(dir, with_changes)
                   : Result<void>{mount_fault("a view of " + dir)};
     space.reset(::open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
     top.reset(::open((dir + "/merged").c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  }}
-      .join();
+  });
   if (!mounted) return mounted.refusal();
   if (!space || !top) return mount_fault("a view of " + dir);
   return FileView{std::move(space), std::move(top)};
@@ -116,11 +115,10 @@ Result<FileView> FileView::of_root(const std::string& root, bool read_only, std:
   if (auto copied = copy_sources(mounts); !copied) return copied.refusal();
   UniqueFd space;
   Result<UniqueFd> top = UniqueFd{};
-  std::thread{[&] {  // it stays in the new namespace until it ends
+  on_scratch_thread([&] {  // it stays in the new namespace until it ends
     top = mount_all(root, read_only, mounts);
     if (top) space.reset(::open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
-  }}
-      .join();
+  });
   if (!top) return top.refusal();
   if (!space) return mount_fault("a view of " + root);
   return FileView{std::move(space), std::move(*top)};

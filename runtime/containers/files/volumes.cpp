@@ -36,6 +36,8 @@ bool is_name(const std::string& name) {
   return name.size() >= 2 && is_word(name.front()) && std::all_of(name.begin(), name.end(), allowed);
 }
 
+NodeResource volume_resource(const std::string& name) { return {NodeResource::Kind::volume, name}; }
+
 Refusal bad_name(const std::string& name) {
   if (name.size() == 1)
     return invalid("create " + name +
@@ -72,36 +74,27 @@ Result<void> write_volume(const Volume& volume, const std::string& dir) {
 
 }  // namespace
 
-Volumes::Volumes(std::string root) : root_{std::move(root)} {
+Volumes::Volumes(std::string root, ClaimRegistry& claims) : root_{std::move(root)}, claims_{claims} {
   for (const Volume& volume : list())
     if (!volume.options.empty()) mounts_.insert(volume.name);
 }
 
 std::vector<std::string> Volumes::names_of_mounts() const {
-  const std::lock_guard lock{users_mutex_};
+  const MutexLock lock{mutex_};
   return {mounts_.begin(), mounts_.end()};
 }
 
-void Volumes::on_change(OnChange told) {
-  const std::lock_guard lock{told_mutex_};
-  told_ = std::move(told);
-}
+void Volumes::on_change(OnChange told) { on_change_.set(std::move(told)); }
 
-void Volumes::tell(const std::string& name, bool made) {
-  const std::lock_guard lock{told_mutex_};
-  if (told_) told_(name, made);
-}
-
+// The first look needs no lock, which a mount of that volume may hold for long.
 Result<Volume> Volumes::create(Volume wanted) {
-  bool made = false;
-  auto volume = make(std::move(wanted), made);
-  if (made) tell(volume->name, true);
-  return volume;
+  if (!is_name(wanted.name)) return bad_name(wanted.name);
+  if (auto there = find(wanted.name); there && !there->options.empty()) return there;
+  const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
+  return make(std::move(wanted));
 }
 
-Result<Volume> Volumes::make(Volume wanted, bool& made) {
-  if (!is_name(wanted.name)) return bad_name(wanted.name);
-  const std::lock_guard lock{mutex_};
+Result<Volume> Volumes::make(Volume wanted) {
   if (auto there = find(wanted.name)) return there;
   if (auto fine = check_options(wanted); !fine) return fine.refusal();
   std::error_code error;
@@ -110,23 +103,25 @@ Result<Volume> Volumes::make(Volume wanted, bool& made) {
   wanted.created = system_time();
   if (auto written = write_volume(wanted, dir(wanted.name)); !written) return written.refusal();
   auto volume = find(wanted.name);
-  made = static_cast<bool>(volume);
-  if (made && !volume->options.empty()) {
-    const std::lock_guard names{users_mutex_};
+  if (!volume) return volume;
+  if (!volume->options.empty()) {
+    const MutexLock lock{mutex_};
     mounts_.insert(volume->name);
   }
+  on_change_(volume->name, true);
   return volume;
 }
 
+// Does not ask the server of a mounted volume, which may not answer.
 Result<Volume> Volumes::find(const std::string& name) const {
-  struct stat info = {};
+  struct statx info = {};
   const std::string data = dir(name) + "/_data";
-  if (!is_name(name) || ::stat(data.c_str(), &info) != 0)
+  if (!is_name(name) || ::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0)
     return Refusal{Errc::not_found, "get " + name + ": no such volume"};
   Volume volume{.name = name, .mountpoint = data, .options = {}, .labels = {}};
   const auto about = json_or_null(read_text(dir(name) + "/volume.json"), kStoredJson);
   if (!about.is_object()) {  // made before there was such a file
-    volume.created = {info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec};
+    volume.created = {info.stx_mtime.tv_sec * 1'000'000'000 + info.stx_mtime.tv_nsec};
     return volume;
   }
   volume.created = {about.value("created", std::int64_t{0})};
@@ -160,7 +155,9 @@ Result<std::string> Volumes::ensure(const Mount& mount, bool anonymous) {
   wanted.anonymous = anonymous;
   for (const auto& option : mount.volume_options()) wanted.options[option.key()] = option.value();
   for (const auto& label : mount.volume_labels()) wanted.labels[label.key()] = label.value();
-  const auto volume = create(std::move(wanted));
+  if (!is_name(wanted.name)) return bad_name(wanted.name);
+  const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
+  const auto volume = make(std::move(wanted));
   if (!volume) return volume.refusal();
   if (auto mounted = mount_if_needed(*volume); !mounted) return mounted.refusal();
   return volume->mountpoint;
@@ -169,7 +166,6 @@ Result<std::string> Volumes::ensure(const Mount& mount, bool anonymous) {
 bool Volumes::is_mounted(const std::string& name) const { return is_mount_point(dir(name) + "/_data"); }
 
 Result<void> Volumes::mount_if_needed(const Volume& volume) {
-  const std::lock_guard lock{mutex_};
   if (volume.options.empty() || is_mounted(volume.name)) return {};
   const auto mounted = mount_volume(volume.options, volume.mountpoint, dir(volume.name));
   if (mounted) return {};
@@ -181,34 +177,21 @@ void Volumes::unmount(const std::string& name) const {
   if (is_name(name) && is_mounted(name)) ::umount2((dir(name) + "/_data").c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
 }
 
-void Volumes::add_user(const std::string& name, const std::string& container) {
-  const std::lock_guard lock{users_mutex_};
-  users_[name].insert(container);
+void Volumes::use(const std::string& name, const std::string& container) {
+  claims_.use(volume_resource(name), container);
 }
 
-std::set<std::string> Volumes::users_of(const std::string& name) const {
-  const std::lock_guard lock{users_mutex_};
-  const auto found = users_.find(name);
-  return found == users_.end() ? std::set<std::string>{} : found->second;
-}
-
-void Volumes::remove_user(const std::string& container) {
-  std::vector<std::string> unused;
-  {
-    const std::lock_guard lock{users_mutex_};
-    for (auto& [name, users] : users_)
-      if (users.erase(container) > 0 && users.empty()) unused.push_back(name);
-    for (const std::string& name : unused) users_.erase(name);
-  }
-  for (const std::string& name : unused) {
-    const std::lock_guard lock{mutex_};
-    if (users_of(name).empty()) unmount(name);
+void Volumes::unmount_unused(const std::vector<NodeResource>& released) {
+  for (const NodeResource& each : released) {
+    if (each.kind != NodeResource::Kind::volume || !is_name(each.name) || !is_mounted(each.name)) continue;
+    if (const ResourceLock lock = claims_.lock_unused(each); lock.held) unmount(each.name);
   }
 }
 
 // Containers that have the volume already may put anything into it at any moment, links too.
-Result<void> Volumes::copy_up(const std::string& data_dir, const std::string& root, const std::string& target) {
-  const std::lock_guard lock{mutex_};
+Result<void> Volumes::copy_up(const std::string& name, const std::string& data_dir, const std::string& root,
+                              const std::string& target) {
+  const ResourceLock lock = claims_.lock(volume_resource(name));
   std::error_code error;
   if (!fs::is_empty(data_dir, error) || error) return {};
   const auto source = open_in_root(root, target, O_RDONLY | O_DIRECTORY);
@@ -223,23 +206,24 @@ Result<void> Volumes::copy_up(const std::string& data_dir, const std::string& ro
                  "cannot copy the image's " + target + " into volume " + data_dir + ": " + copied.refusal().text};
 }
 
-// A container that becomes a user after the check waits for mutex_ in ensure(), and then creates a new volume.
+// A container that becomes a user after the check waits for the end of the lock, and then creates a new volume.
 Result<void> Volumes::remove(const std::string& name) {
   const std::string removed = dir(kRemovedPrefix + random_hex(16));
   std::error_code error;
   {
-    const std::lock_guard lock{mutex_};
+    const ResourceLock lock = claims_.lock_unused(volume_resource(name));
     if (!is_name(name) || !fs::exists(dir(name), error))
       return Refusal{Errc::not_found, "get " + name + ": no such volume"};
-    if (const auto users = users_of(name); !users.empty())
-      return Refusal{Errc::conflict, fmt::format("remove {}: volume is in use - [{}]", name, fmt::join(users, ", "))};
+    if (!lock.held)
+      return Refusal{Errc::conflict,
+                     fmt::format("remove {}: volume is in use - [{}]", name, fmt::join(lock.users, ", "))};
     unmount(name);
     if (is_mounted(name)) return Refusal{Errc::fault, "remove " + name + ": cannot unmount " + dir(name) + "/_data"};
     fs::rename(dir(name), removed, error);
     if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
-    tell(name, false);
-    const std::lock_guard names{users_mutex_};
+    on_change_(name, false);
+    const MutexLock names{mutex_};
     mounts_.erase(name);
   }
   fs::remove_all(removed, error);

@@ -4,20 +4,23 @@
 // name, or with their container. With the options type, device and o a volume is a mount (tmpfs, nfs, a
 // disk), made when a container needs it and taken away when the last one has gone. Is not: volume plugins.
 // Invariants: a volume is filled by one thread only, and only while it is empty (moby: copy-up). A volume that has a
-// user is neither unmounted nor removed.
+// user is neither unmounted nor removed. Users and locks are those of the ClaimRegistry, so a mount that hangs delays
+// only the users of that volume.
 // Threads: any at once. Errors: Docker's texts: "get x: no such volume", "create x: ...". Source: moby volume/local.
 #pragma once
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "actors/ports/claim_registry.h"
 #include "events/base/clock.h"
 #include "events/base/result.h"
 #include "events/proto/types.pb.h"
+#include "runtime/system/callback_slot.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -30,7 +33,7 @@ struct Volume {
 
 class Volumes {
  public:
-  explicit Volumes(std::string root);
+  Volumes(std::string root, ClaimRegistry& claims);
 
   // What is there stays as it is. Refused: a bad name, an option the local driver does not know.
   Result<Volume> create(Volume wanted);
@@ -46,9 +49,9 @@ class Volumes {
   void finish_removals() const;
 
   // Call before ensure(), so that no removal comes between ensure() and the container's start.
-  void add_user(const std::string& name, const std::string& container);
-  // Of all its volumes. Those without another user are unmounted.
-  void remove_user(const std::string& container);
+  void use(const std::string& name, const std::string& container);
+  // Unmounts the volumes among the result of ClaimRegistry::release(), unless they have a user again.
+  void unmount_unused(const std::vector<NodeResource>& released);
 
   // The one listener hears of every volume that is made (or removed) from now on, on the thread that does it, and must
   // not block. With an empty one: once this returns, nobody is told any more.
@@ -60,24 +63,21 @@ class Volumes {
   Result<std::string> ensure(const Mount& mount, bool anonymous = false);
   bool is_mounted(const std::string& name) const;
   // Copies what `root` holds at `target` into the volume, if the volume is empty and there is such a directory.
-  Result<void> copy_up(const std::string& data_dir, const std::string& root, const std::string& target);
+  Result<void> copy_up(const std::string& name, const std::string& data_dir, const std::string& root,
+                       const std::string& target);
 
  private:
   std::string dir(const std::string& name) const { return root_ + "/" + name; }
+  // These three need the volume's lock.
+  Result<Volume> make(Volume wanted);
   Result<void> mount_if_needed(const Volume& volume);
-  Result<Volume> make(Volume wanted, bool& made);
-  std::set<std::string> users_of(const std::string& name) const;
-  void unmount(const std::string& name) const;  // REQUIRES mutex_
-  void tell(const std::string& name, bool made);
+  void unmount(const std::string& name) const;
 
   const std::string root_;
-  std::mutex mutex_;
-  // Not mutex_, which a slow mount holds: containers without volumes must not wait for that. Taken after mutex_.
-  mutable std::mutex users_mutex_;
-  std::map<std::string, std::set<std::string>> users_;  // ids of containers, by volume
-  std::set<std::string> mounts_;                        // guarded by users_mutex_, too
-  std::mutex told_mutex_;
-  OnChange told_;  // guarded by told_mutex_
+  ClaimRegistry& claims_;
+  CallbackSlot<const std::string&, bool> on_change_;
+  mutable Mutex mutex_;
+  std::set<std::string> mounts_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein

@@ -87,6 +87,7 @@ Result<std::unique_ptr<NodeNetworks>> NodeNetworks::open(Parts parts) {
   if (in && !kept.ParseFromIstream(&in))
     return Refusal{Errc::fault,
                    out->parts_.path + " is damaged: restore it, or remove it to delete the node's networks"};
+  const MutexLock lock{out->mutex_};
   out->networks_.assign(kept.networks().begin(), kept.networks().end());
   if (auto opened = out->open_default(); !opened) return opened.refusal();
   return out;
@@ -156,17 +157,17 @@ Result<Network> NodeNetworks::made(const NetworkSpec& spec, const std::string& i
 }
 
 std::vector<Network> NodeNetworks::all() const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   return networks_;
 }
 
 Network NodeNetworks::default_bridge() const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   return default_;
 }
 
 Result<Network> NodeNetworks::find(const std::string& typed) const {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (typed == kBridgeNetwork || typed == "default") return default_;
   for (const Network& each : networks_)
     if (each.id() == typed || (each.spec().name() == typed && is_network_of_node(each.id()))) return each;
@@ -190,7 +191,7 @@ Result<void> NodeNetworks::save(std::vector<Network> networks) {
 }
 
 Result<Network> NodeNetworks::create(const NetworkSpec& spec) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   if (std::any_of(networks_.begin(), networks_.end(),
                   [&](const Network& one) { return one.spec().name() == spec.name(); }))
     return Refusal{Errc::already_exists, "network with name " + spec.name() + " already exists"};
@@ -198,14 +199,14 @@ Result<Network> NodeNetworks::create(const NetworkSpec& spec) {
 }
 
 Result<Network> NodeNetworks::add_of_swarm(const Network& network) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto known = std::ranges::find(networks_, network.id(), &Network::id);
   return known != networks_.end() ? *known : add(network.spec(), network.id());
 }
 
 // If the file cannot be written, the next call tries again.
 void NodeNetworks::keep_of_swarm(const std::set<std::string>& ids) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto is_unused = [&ids](const Network& one) {
     return !is_network_of_node(one.id()) && !ids.contains(one.id());
   };
@@ -250,7 +251,7 @@ Result<Network> NodeNetworks::add(const NetworkSpec& spec, const std::string& id
 }
 
 Result<void> NodeNetworks::remove(const std::string& id) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto gone = std::ranges::find(networks_, id, &Network::id);
   if (gone == networks_.end()) return not_found(id);
   const std::string& name = gone->spec().name();

@@ -8,7 +8,6 @@
 #pragma once
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +16,7 @@
 #include "events/base/clock.h"
 #include "events/base/result.h"
 #include "events/proto/state.pb.h"
+#include "runtime/system/mutex.h"
 
 namespace skein {
 
@@ -48,18 +48,19 @@ class NodeNetworks {
  private:
   explicit NodeNetworks(Parts parts) : parts_{std::move(parts)} {}
   std::string default_interface(const Network* kept) const;  // `kept`: the bridge of an earlier start, if any
-  Result<void> open_default();
-  Result<void> change_default(const Network& old, const NetworkSpec& wanted);
-  Result<NetworkSpec> with_config(NetworkSpec spec) const;
-  Result<Network> add(const NetworkSpec& spec, const std::string& id);
-  Result<void> save(std::vector<Network> networks);
+  Result<void> open_default() REQUIRES(mutex_);
+  Result<void> change_default(const Network& old, const NetworkSpec& wanted) REQUIRES(mutex_);
+  Result<NetworkSpec> with_config(NetworkSpec spec) const REQUIRES(mutex_);
+  Result<Network> add(const NetworkSpec& spec, const std::string& id) REQUIRES(mutex_);
+  Result<void> save(std::vector<Network> networks) REQUIRES(mutex_);
   // `before`: the network that the new one replaces, if any.
-  Result<Network> made(const NetworkSpec& spec, const std::string& id, const Network* before = nullptr) const;
+  Result<Network> made(const NetworkSpec& spec, const std::string& id, const Network* before = nullptr) const
+      REQUIRES(mutex_);
 
   const Parts parts_;
-  mutable std::mutex mutex_;
-  std::vector<Network> networks_;  // sorted by id
-  Network default_;
+  mutable Mutex mutex_;
+  std::vector<Network> networks_ GUARDED_BY(mutex_);  // sorted by id
+  Network default_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein

@@ -1,6 +1,6 @@
 // NodePlane: the node's NetworkPlane: adds the node's own networks to those that a swarm needs.
 //
-// Callers (the mesh actor, or the node outside a swarm) pass sandboxes and the swarm's networks; the node's own
+// The mesh actor passes sandboxes and the swarm's networks; the node's own
 // networks are always added. A network of the swarm that is not an overlay is one of them while a sandbox is on it, and
 // its addresses are chosen here. They are stored with the containers, whose sandboxes have them after a restart.
 // Threads: as NetworkPlane.

@@ -1,20 +1,13 @@
-// The functions of SwarmNode for networks of this node only: lists them for `docker network`, creates and removes them.
-#include <net/if.h>
+#include "runtime/containers/networks/own_networks.h"
+
 #include <openssl/sha.h>
 #include <spdlog/spdlog.h>
 
-#include <thread>
-
 #include "events/base/text_encoding.h"
-#include "netmesh/plan/bridge_networks.h"
-#include "runtime/containers/standalone_containers.h"
-#include "runtime/swarm/swarm_node.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 namespace {
-
-constexpr int kBridgeLooks = 200;
-constexpr std::chrono::milliseconds kBridgeLookEvery{10};
 
 std::string hex_id(const std::string& text) {
   unsigned char digest[SHA256_DIGEST_LENGTH];
@@ -33,57 +26,45 @@ LocalNetwork shown(const Network& network, const std::string& id) {
 
 }  // namespace
 
-std::vector<LocalNetwork> SwarmNode::local_networks() const {
-  const std::string& id = parts_.facts.id;
+std::vector<LocalNetwork> OwnNetworks::local_networks() const {
+  const std::string& id = engine_id_;
   std::vector<LocalNetwork> networks = {{hex_id(id + "/host"), "host", "host", "", "", 0},
                                         {hex_id(id + "/none"), "none", "null", "", "", 0}};
-  const Network usual = parts_.networks.default_bridge();
+  const Network usual = networks_.default_bridge();
   networks.push_back(shown(usual, hex_id(id + "/bridge")));
-  for (const Network& network : parts_.networks.all())
+  for (const Network& network : networks_.all())
     if (network.id() != usual.id() && is_network_of_node(network.id()))
       networks.push_back(shown(network, network.id()));
-  const Result<BridgeInfo> bridge = parts_.plane.bridge();
-  if (bridge && membership())  // through which tasks reach other machines
+  const Result<BridgeInfo> bridge = plane_.bridge();
+  if (bridge && actors_.is_in_swarm())  // through which tasks reach other machines
     networks.push_back({hex_id(id + "/gwbridge"), bridge->name, "bridge", bridge->subnet, bridge->gateway, 0});
   return networks;
 }
 
-void SwarmNode::apply_networks() {
-  if (const auto here = membership()) return here->system().apply_networks();
-  if (Result<NetworkSeen> seen = parts_.plane.apply(standing()); !seen)
-    spdlog::warn("mesh: cannot change networks error={:?}", seen.refusal().text);
+void OwnNetworks::apply() {
+  if (const Result<void> applied = actors_.apply_networks(); !applied)
+    spdlog::warn("mesh: cannot change networks error={:?}", applied.refusal().text);
 }
 
-// In a swarm, the mesh's thread creates the bridge. This waits for it, because the caller may use the bridge at once.
-Result<std::string> SwarmNode::create_network(const NetworkSpec& spec) {
-  const std::lock_guard changing{changing_};
-  const Result<Network> made = parts_.networks.create(spec);
+Result<std::string> OwnNetworks::create_network(const NetworkSpec& spec) {
+  const Result<Network> made = networks_.create(spec);
   if (!made) return made.refusal();
-  apply_networks();
-  if (!mesh::is_bridge(*made) || is_config_only(*made)) return made->id();
-  const std::string link = mesh::bridge_link_of(*made);
-  for (int look = 0; look < kBridgeLooks && ::if_nametoindex(link.c_str()) == 0; ++look)
-    std::this_thread::sleep_for(kBridgeLookEvery);
+  apply();
   return made->id();
 }
 
-Result<void> SwarmNode::remove_network(const std::string& id) {
-  const std::lock_guard changing{changing_};
-  if (Result<void> removed = parts_.networks.remove(id); !removed) return removed;
-  apply_networks();
+Result<void> OwnNetworks::remove_network(const std::string& id) {
+  const ResourceLock lock = actors_.engine().lock_unused({NodeResource::Kind::network, id});
+  if (!lock.held) return Refusal{Errc::in_use, "network " + id + " has active endpoints"};
+  if (Result<void> removed = networks_.remove(id); !removed) return removed;
+  apply();
   return {};
 }
 
-std::vector<Network> SwarmNode::node_networks_of(const TaskId& container) const {
-  const auto here = membership();
-  return here ? here->system().node_networks_of(container) : std::vector<Network>{};
-}
-
-std::vector<NetworkPtr> SwarmNode::carried_networks() const {
-  const auto here = membership();
-  const std::shared_ptr<const NetworkState> state = here ? here->system().networks() : nullptr;
-  std::vector<NetworkPtr> carried;
-  for (Network& network : parts_.networks.all())
+std::vector<std::shared_ptr<const Network>> OwnNetworks::carried_networks() const {
+  const std::shared_ptr<const NetworkState> state = actors_.swarm_networks();
+  std::vector<std::shared_ptr<const Network>> carried;
+  for (Network& network : networks_.all())
     if (!is_network_of_node(network.id())) carried.push_back(std::make_shared<const Network>(std::move(network)));
   if (!state) return carried;
   for (const Network& network : state->networks()) carried.emplace_back(state, &network);

@@ -59,9 +59,9 @@ Result<std::string> AppArmor::profile_for(const Privileges& privileges) {
   const std::string& mode = privileges.apparmor_mode();
   if (mode == "disabled" || !exists(places_.kernel) || !exists(places_.parser)) return std::string{};
   if (mode == "custom") return privileges.apparmor_profile();
-  const std::lock_guard lock{loading_};
+  const auto load = [this] { return is_loaded(kDefaultProfile) ? Result<void>{} : load_default(); };
   if (!is_loaded(kDefaultProfile))
-    if (auto loaded = load_default(); !loaded) return loaded.refusal();
+    if (auto loaded = loader_.call(load); !loaded) return loaded.refusal();
   return std::string{kDefaultProfile};
 }
 

@@ -6,11 +6,11 @@
 // The Moby Authors, licensed under the Apache License, Version 2.0). Threads: any. Errors: fault, if the default cannot
 // be loaded.
 #pragma once
-#include <mutex>
 #include <string>
 
 #include "events/base/result.h"
 #include "events/proto/types.pb.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 
@@ -32,7 +32,7 @@ class AppArmor {
   Result<void> load_default() const;
 
   const Places places_;
-  std::mutex loading_;
+  WorkPool loader_{1};
 };
 
 }  // namespace skein

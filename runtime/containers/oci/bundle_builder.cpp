@@ -67,7 +67,8 @@ Result<void> BundleBuilder::make(const PrepareRequest& request, const Image& ima
   auto log = log_settings(spec.log_driver());
   if (!log) return log.refusal();
   container.log = *log;
-  auto process = plan_process(*request.task, image.config, container.record.id, settings_.node);
+  auto process = plan_process(*request.task, image.config, container.record.id, settings_.node,
+                              has_node_name(run_options(request)));
   if (!process) return process.refusal();
   add_missing(request.linked_env, process->env);
   container.stop_signal = signal_number(process->stop_signal);
@@ -111,25 +112,26 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
   add_home(process.env, user->home);
   const auto apparmor = apparmor_.profile_for(request.task->spec().container().privileges());
   if (!apparmor) return apparmor.refusal();
-  const nlohmann::json options = run_options(*request.task);
-  const std::string parent = cgroup_parent(*request.task);
+  const nlohmann::json& options = run_options(request);
+  const std::string parent = cgroup_parent(options);
   const Cgroups cgroups = cgroups_.with_parent(parent);
   if (auto ready = parent.empty() ? Result<void>{} : cgroups.prepare_parent(); !ready) return ready;
   const bool is_v2 = cgroups_.mode() == CgroupMode::v2;
   // With v1, a privileged container sees the groups of the node, as with Docker.
   const bool may_be_private = is_v2 || !options.value("Privileged", false);
-  auto config = oci_spec({.task = *request.task,
-                          .process = process,
-                          .user = *user,
-                          .mounts = mounts.oci,
-                          .root = root,
-                          .cgroups_path = cgroups.path_of(container.record.id),
-                          .netns_path = container.netns_for_crun,
-                          .apparmor_profile = *apparmor,
-                          .swap_accounting = cgroups_.swap_accounting(),
-                          .private_cgroups = may_be_private && settings_.defaults.private_cgroups.value_or(is_v2),
-                          .defaults = settings_.defaults,
-                          .annotations = swarm_labels(*request.task, settings_.node)});
+  auto config = oci_spec(
+      {.task = *request.task,
+       .process = process,
+       .user = *user,
+       .mounts = mounts.oci,
+       .root = root,
+       .cgroups_path = cgroups.path_of(container.record.id),
+       .netns_path = container.netns_for_crun,
+       .apparmor_profile = *apparmor,
+       .swap_accounting = cgroups_.swap_accounting(),
+       .private_cgroups = may_be_private && settings_.defaults.private_cgroups.value_or(is_v2),
+       .defaults = settings_.defaults,
+       .annotations = request.standalone ? std::vector<Label>{} : swarm_labels(*request.task, settings_.node)});
   if (!config) return config.refusal();
   if (auto applied = apply_run_options(options, cgroups_.swap_accounting(), *config); !applied) return applied;
   join_others(request, *config);
@@ -141,9 +143,10 @@ void BundleBuilder::fill_record(const PrepareRequest& request, const Image& imag
                                 Container& container) const {
   auto& record = container.record;
   const auto& spec = request.task->spec().container();
-  record.name = task_name(*request.task);
+  record.name = request.standalone ? request.standalone->name : task_name(*request.task);
   record.task_id = request.task->id();
-  record.task = without_secrets(*request.task);
+  record.task = request.standalone ? request.task : without_secrets(*request.task);
+  record.standalone = request.standalone;
   record.image = spec.image();
   record.image_id = image.id;
   record.argv = process.argv;

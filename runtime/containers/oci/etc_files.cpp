@@ -18,7 +18,7 @@
 #include "events/base/unique_fd.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
-#include "runtime/containers/standalone_links.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 namespace {
@@ -67,7 +67,7 @@ bool has_no_ipv6(const AssignedTask& task) {
 
 // A full name stands beside its first part.
 std::vector<std::string> own_lines(const PrepareRequest& request, const std::string& hostname) {
-  const std::string domain = run_options(*request.task).value("Domainname", "");
+  const std::string domain = run_options(request).value("Domainname", "");
   const std::string full = domain.empty() ? hostname : hostname + "." + domain;
   const auto dot = full.find('.');
   const std::string names = dot == std::string::npos ? full : full + " " + full.substr(0, dot);
@@ -174,10 +174,10 @@ Result<void> mount_files(const std::string& dir) {
 }
 
 // Of links that the container had before.
-std::set<std::string> removed_aliases(const AssignedTask& before, const AssignedTask& now) {
+std::set<std::string> removed_aliases(const PrepareRequest& before, const PrepareRequest& now) {
   std::set<std::string> aliases;
-  for (const ContainerLink& link : links_of(before)) aliases.insert(link.alias);
-  for (const ContainerLink& link : links_of(now)) aliases.erase(link.alias);
+  for (const ContainerLink& link : links_of(before.standalone.get())) aliases.insert(link.alias);
+  for (const ContainerLink& link : links_of(now.standalone.get())) aliases.erase(link.alias);
   return aliases;
 }
 
@@ -203,7 +203,7 @@ Result<void> write_etc_files(const PrepareRequest& request, const EtcFacts& fact
 Result<void> change_names(const PrepareRequest& before, const PrepareRequest& now, const std::string& hostname,
                           const std::string& dir) {
   const auto old = own_lines(before, hostname);
-  const auto unlinked = removed_aliases(*before.task, *now.task);
+  const auto unlinked = removed_aliases(before, now);
   std::istringstream lines{read_text(dir + "/hosts")};
   std::string text;
   for (std::string line; std::getline(lines, line);)

@@ -157,7 +157,7 @@ class Planner {
     switch (mount->type()) {
       case Mount::BIND: {
         follow_host(fs::path{input_.dir}.parent_path().parent_path(), *mount);
-        auto bind = bind_mount(*mount, is_writable_below(run_options(*input_.request.task), mount->target()));
+        auto bind = bind_mount(*mount, is_writable_below(run_options(input_.request), mount->target()));
         if (!bind) return bind.refusal();
         put(plan_.oci, std::move(*bind));
         break;
@@ -181,7 +181,7 @@ class Planner {
       mount.set_source(random_hex(64));
       plan_.anonymous_volumes.push_back(mount.source());
     }
-    volumes_.add_user(mount.source(), input_.container_id);
+    volumes_.use(mount.source(), input_.container_id);
     auto data = volumes_.ensure(mount, anonymous);
     if (!data) return data.refusal();
     if (!mount.volume_subpath().empty()) {
@@ -189,7 +189,7 @@ class Planner {
       if (!data) return data.refusal();
     }
     if (!mount.no_copy() && fs::is_directory(*data)) {
-      auto copied = volumes_.copy_up(*data, input_.dir + "/merged", mount.target());
+      auto copied = volumes_.copy_up(mount.source(), *data, input_.dir + "/merged", mount.target());
       if (!copied) return copied;
     }
     Options options{"rbind", "rprivate"};
@@ -247,8 +247,7 @@ class Planner {
   }
 
   Result<void> add_etc_files() {
-    const bool own = is_standalone(*input_.request.task);
-    const std::string& gateway = own ? input_.node.own_gateway : input_.node.task_gateway;
+    const std::string& gateway = input_.request.standalone ? input_.node.own_gateway : input_.node.task_gateway;
     const auto written =
         write_etc_files(input_.request, {input_.process.hostname, gateway, input_.defaults.dns}, input_.dir);
     if (!written) return written;

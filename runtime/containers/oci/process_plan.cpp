@@ -73,7 +73,7 @@ std::string plan_working_dir(const std::string& spec_dir, const std::string& ima
 }  // namespace
 
 Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& image, const std::string& container_id,
-                                 const NodeFacts& node) {
+                                 const NodeFacts& node, bool shares_uts) {
   const auto& spec = task.spec().container();
   ProcessPlan plan;
   plan.argv = plan_argv(spec, image);
@@ -81,7 +81,7 @@ Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& im
   TaskTemplates templates{task, node};
   const auto hostname = templates.expand(spec.hostname());
   if (!hostname) return hostname.refusal();
-  const bool nodes_own = is_on(task, kHostNetwork) || has_node_name(run_options(task));
+  const bool nodes_own = is_on(task, kHostNetwork) || shares_uts;
   plan.hostname = !hostname->empty() ? *hostname : nodes_own ? node.hostname : container_id.substr(0, 12);
   ProcessVariables env;
   env.set(kDefaultPath);

@@ -25,7 +25,7 @@ struct ProcessPlan {
 };
 
 Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& image, const std::string& container_id,
-                                 const NodeFacts& node);
+                                 const NodeFacts& node, bool shares_uts = false);
 // HOME, unless the environment has one.
 void add_home(std::vector<std::string>& env, const std::string& home);
 // Those whose names the environment does not have.

@@ -10,14 +10,11 @@
 #include "runtime/containers/oci/devices.h"
 #include "runtime/containers/oci/exec_process.h"
 #include "runtime/containers/oci/oci_spec.h"
-#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
 
 using nlohmann::json;
-
-constexpr const char* kMark = "host-config";
 
 struct Place {
   const char* option;
@@ -178,38 +175,9 @@ void put_rest(const json& options, json& config) {
   for (const auto& [key, value] : notes.items()) config["annotations"][key] = value;
 }
 
-// Who shows a container asks for its options several times in a row. So each thread keeps those that it parsed last.
-const json& parsed(const std::string& text) {
-  thread_local std::string last;
-  thread_local json options = json::object();
-  if (text != last) {
-    options = json_or_null(text, kStoredJson);
-    if (!options.is_object()) options = json::object();
-    last = text;
-  }
-  return options;
-}
-
 }  // namespace
 
-json run_options(const AssignedTask& task) {
-  if (!task.service_id().empty()) return json::object();
-  for (const Label& mark : task.service_labels())
-    if (mark.key() == kMark) return parsed(mark.value());
-  return json::object();
-}
-
-std::string cgroup_parent(const AssignedTask& task) { return text_of(run_options(task), "CgroupParent"); }
-
-void set_run_options(AssignedTask& task, const json& options) {
-  auto& marks = *task.mutable_service_labels();
-  marks.erase(std::remove_if(marks.begin(), marks.end(), [](const Label& each) { return each.key() == kMark; }),
-              marks.end());
-  if (options.empty()) return;
-  Label& mark = *marks.Add();
-  mark.set_key(kMark);
-  mark.set_value(options.dump());
-}
+std::string cgroup_parent(const json& options) { return text_of(options, "CgroupParent"); }
 
 bool is_writable_below(const json& options, const std::string& target) {
   const json targets = options.value("ReadOnlyNonRecursive", json::array());
@@ -218,10 +186,10 @@ bool is_writable_below(const json& options, const std::string& target) {
 
 bool has_node_name(const json& options) { return text_of(options, "UTSMode") == "host"; }
 
-json changeable_limits(const AssignedTask& task, bool swap_accounting) {
+json changeable_limits(const StandaloneSpec& spec, bool swap_accounting) {
   constexpr std::string_view kResources = "/linux/resources";
-  const json options = run_options(task);
-  json limits = oci_limits(task, swap_accounting);
+  const json& options = spec.options;
+  json limits = oci_limits(spec.common, swap_accounting);
   for (const auto& [option, pointer] : kPlaces)
     if (options.contains(option) && std::string_view{pointer}.starts_with(kResources))
       limits[json::json_pointer{pointer + kResources.size()}] = options[option];
@@ -230,10 +198,10 @@ json changeable_limits(const AssignedTask& task, bool swap_accounting) {
   return limits;
 }
 
-std::vector<std::string> lifted_limits(const AssignedTask& task) {
+std::vector<std::string> lifted_limits(const StandaloneSpec& spec) {
   std::vector<std::string> controllers;
-  if (has_no_quota(run_options(task))) controllers.emplace_back("cpu");
-  if (task.spec().resources().limits().pids() <= 0) controllers.emplace_back("pids");
+  if (has_no_quota(spec.options)) controllers.emplace_back("cpu");
+  if (spec.common.spec().resources().limits().pids() <= 0) controllers.emplace_back("pids");
   return controllers;
 }
 

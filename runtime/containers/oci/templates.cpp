@@ -63,7 +63,7 @@ go_template::Dialect service_dialect(const TemplateValue& labels, const Template
 }  // namespace
 
 std::string task_name(const AssignedTask& task) {
-  if (task.service_id().empty()) return task.service_name();  // standalone_containers.h
+  if (task.service_id().empty()) return task.service_name();  // as a standalone container is stored
   return task.service_name() + "." + slot_text(task) + "." + task.id();
 }
 

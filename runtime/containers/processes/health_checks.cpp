@@ -94,13 +94,13 @@ Result<HealthChecks::CheckPtr> HealthChecks::begin(const Container& container, c
 void HealthChecks::run(const Container& container, const std::vector<std::string>& argv, std::int64_t timeout_ms,
                        Done done) {
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     if (closed_) return done(kClosed, {});
     ++beginning_;
   }
   const auto begun = caught([&] { return begin(container, argv); });
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     --beginning_;
     none_left_.notify_all();
     if (begun) running_[(*begun)->crun.pid] = *begun;
@@ -113,7 +113,7 @@ void HealthChecks::run(const Container& container, const std::vector<std::string
 }
 
 void HealthChecks::run_out(const CheckPtr& check, int looks_left) {
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   const auto found = running_.find(check->crun.pid);
   if (found == running_.end() || found->second != check) return;
   check->out_of_time = true;
@@ -132,7 +132,7 @@ void HealthChecks::ended(const CheckPtr& check, const Done& done) {
   ::unlink(check->pid_file.c_str());
   bool closed = false;
   {
-    const std::lock_guard lock{mutex_};
+    const MutexLock lock{mutex_};
     closed = closed_;
   }
   if (check->out_of_time) {
@@ -147,19 +147,19 @@ void HealthChecks::ended(const CheckPtr& check, const Done& done) {
   } else {
     done(code, beginning_of(check->output));
   }
-  const std::lock_guard lock{mutex_};
+  const MutexLock lock{mutex_};
   running_.erase(check->crun.pid);
   none_left_.notify_all();
 }
 
 void HealthChecks::close() {
-  std::unique_lock lock{mutex_};
+  const MutexLock lock{mutex_};
   closed_ = true;
   for (int looks = 0; !running_.empty() || beginning_ > 0; ++looks) {
     for (const auto& [pid, check] : running_) {
       if (!check->kill() && looks > kLooksMax) signal_process(check->crun, SIGKILL);
     }
-    none_left_.wait_for(lock, std::chrono::milliseconds{kLookMs});
+    none_left_.wait_until(mutex_, std::chrono::steady_clock::now() + std::chrono::milliseconds{kLookMs});
   }
 }
 

@@ -6,16 +6,15 @@
 // Invariant: `done` is called exactly once for every run(), also when close() ends the check.
 // Threads: run from any; `done` runs on the watcher's thread. Errors: Docker's "Health check exceeded timeout (...)".
 #pragma once
-#include <condition_variable>
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "runtime/containers/container.h"
 #include "runtime/containers/processes/crun.h"
+#include "runtime/system/mutex.h"
 #include "runtime/system/watcher.h"
 
 namespace skein {
@@ -38,11 +37,11 @@ class HealthChecks {
 
   const Crun& crun_;
   Watcher& watcher_;
-  std::mutex mutex_;
-  std::condition_variable none_left_;
-  bool closed_ = false;
-  int beginning_ = 0;  // run() is between its first look and the entry in running_
-  std::map<pid_t, CheckPtr> running_;
+  Mutex mutex_;
+  CondVar none_left_;
+  bool closed_ GUARDED_BY(mutex_) = false;
+  int beginning_ GUARDED_BY(mutex_) = 0;  // run() is between its first look and the entry in running_
+  std::map<pid_t, CheckPtr> running_ GUARDED_BY(mutex_);
 };
 
 }  // namespace skein

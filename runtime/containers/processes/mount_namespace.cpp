@@ -9,7 +9,8 @@
 #include <cerrno>
 #include <fstream>
 #include <sstream>
-#include <thread>
+
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 namespace {
@@ -73,20 +74,13 @@ Result<std::unique_ptr<RuntimeNamespace>> RuntimeNamespace::open(CgroupMode mode
   return made;
 }
 
-RuntimeNamespace::Handle RuntimeNamespace::current() const {
-  const std::lock_guard lock{mutex_};
-  return current_;
-}
-
 Result<void> RuntimeNamespace::renew() {
   if (!needed_) return {};
   UniqueFd fd;
-  int error = 0;
-  std::thread{[&] { error = make_namespace(fd); }}.join();
+  const int error = on_scratch_thread([&] { return make_namespace(fd); });
   if (error != 0)
     return Refusal{Errc::fault, std::string{"cannot create a mount namespace for crun: "} + ::strerror(error)};
-  const std::lock_guard lock{mutex_};
-  current_ = std::make_shared<const UniqueFd>(std::move(fd));
+  current_.set(std::move(fd));
   return {};
 }
 

@@ -9,12 +9,12 @@
 // Threads: open, renew and fd at once; the caller keeps the shared_ptr while it spawns.
 #pragma once
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/processes/cgroups.h"
+#include "runtime/system/published.h"
 
 namespace skein {
 
@@ -24,15 +24,14 @@ class RuntimeNamespace {
 
   // `shared_dir` exists: the directory below which root file systems are mounted.
   static Result<std::unique_ptr<RuntimeNamespace>> open(CgroupMode mode, const std::string& shared_dir);
-  Handle current() const;
+  Handle current() const { return current_.get(); }
   Result<void> renew();
 
  private:
   explicit RuntimeNamespace(bool needed) : needed_{needed} {}
 
   const bool needed_;
-  mutable std::mutex mutex_;
-  Handle current_ = std::make_shared<const UniqueFd>();
+  Published<UniqueFd> current_{UniqueFd{}};
 };
 
 // The mount that an existing path lies on.

@@ -29,7 +29,7 @@ std::string variable_name(const std::string& alias) {
 // The first exposed port also has a variable without its number.
 void add_ports(const ContainerRecord& other, const std::string& name, const std::string& address,
                std::vector<std::string>& env) {
-  const nlohmann::json exposed = run_options(*other.task).value("ExposedPorts", nlohmann::json::object());
+  const nlohmann::json exposed = run_options(other).value("ExposedPorts", nlohmann::json::object());
   for (const auto& [port, unused] : exposed.items()) {
     const std::size_t slash = std::min(port.find('/'), port.size());
     const std::string number = port.substr(0, slash);
@@ -45,12 +45,11 @@ void add_ports(const ContainerRecord& other, const std::string& name, const std:
 
 }  // namespace
 
-Result<LinkOnBridge> link_on_bridge(const ContainerDirectory& containers, const std::string& link,
+Result<LinkOnBridge> link_on_bridge(const ContainerDirectory& containers, const ContainerLink& link,
                                     const std::string& from) {
-  const std::size_t colon = std::min(link.find(':'), link.size());
-  const auto other = containers.find(link.substr(0, colon));
-  if (!other) return Refusal{Errc::invalid, "could not get container for " + link.substr(0, colon)};
-  const std::string alias = colon + 1 < link.size() ? link.substr(colon + 1) : other->name;
+  const auto other = containers.find(link.container);
+  if (!other) return Refusal{Errc::invalid, "could not get container for " + link.container};
+  const std::string alias = link.typed.size() > link.container.size() + 1 ? link.alias : other->name;
   if (!other->running)
     return Refusal{Errc::conflict,
                    "Cannot link to a non running container: /" + other->name + " AS /" + from + "/" + alias};

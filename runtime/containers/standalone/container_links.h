@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "events/base/result.h"
-#include "runtime/containers/container_directory.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
@@ -15,8 +15,8 @@ struct LinkOnBridge {
   std::vector<std::string> env;  // "DB_PORT=tcp://172.17.0.2:5432"
 };
 
-// `link`: "container[:alias]"; `from`: the name of the container that gets the link.
-Result<LinkOnBridge> link_on_bridge(const ContainerDirectory& containers, const std::string& link,
+// `from`: the name of the container that gets the link.
+Result<LinkOnBridge> link_on_bridge(const ContainerDirectory& containers, const ContainerLink& link,
                                     const std::string& from);
 
 }  // namespace skein

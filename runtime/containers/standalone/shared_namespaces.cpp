@@ -9,7 +9,7 @@
 namespace skein {
 
 Result<void> share_namespaces(const ContainerDirectory& containers, PrepareRequest& request) {
-  const nlohmann::json options = run_options(*request.task);
+  const nlohmann::json& options = run_options(request);
   for (const auto& [option, kind] : {std::pair{"PidMode", "pid"}, std::pair{"IpcMode", "ipc"}}) {
     const std::string mode = options.value(option, std::string{});
     if (!mode.starts_with(kContainerNetwork)) continue;

@@ -4,17 +4,15 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "actors/plan/network/task_sandbox.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/networks/network_choice.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone/container_links.h"
-#include "runtime/containers/standalone/standing_sandboxes.h"
-#include "runtime/containers/standalone_containers.h"
-#include "runtime/swarm/swarm_node.h"
+#include "runtime/containers/standalone/standalone_sandboxes.h"
 
 namespace skein {
 namespace {
@@ -29,11 +27,11 @@ void bind_ports(const Network& network, AssignedTask& task) {
 }
 
 // From the network's name to its id.
-void move_endpoint_options(const std::string& typed, const std::string& id, AssignedTask& task) {
-  const nlohmann::json options = endpoint_options(task, typed);
+void move_endpoint_options(const std::string& typed, const std::string& id, StandaloneSpec& spec) {
+  const nlohmann::json options = endpoint_options(&spec, typed);
   if (typed == id || options.empty()) return;
-  set_endpoint_options(task, typed, {});
-  set_endpoint_options(task, id, options);
+  set_endpoint_options(spec, typed, {});
+  set_endpoint_options(spec, id, options);
 }
 
 // A worker does not know the ids of all networks, so a container can be connected to one twice, by name and by id.
@@ -46,8 +44,8 @@ void drop_repeated_networks(AssignedTask& task) {
 
 }  // namespace
 
-Result<void> StandaloneNetworking::resolve(AssignedTask& task) const {
-  for (TaskNetwork& each : *task.mutable_networks()) {
+Result<void> StandaloneNetworking::resolve(StandaloneSpec& spec) const {
+  for (TaskNetwork& each : *spec.common.mutable_networks()) {
     const std::string typed = each.network_id();
     if (typed == kHostNetwork || typed == kNoNetwork) continue;
     if (typed.starts_with(kContainerNetwork)) {
@@ -62,18 +60,19 @@ Result<void> StandaloneNetworking::resolve(AssignedTask& task) const {
       return Refusal{Errc::forbidden, "cannot create endpoint on configuration-only network"};
     if (!network || network->id() == typed) continue;
     each.set_network_id(network->id());
-    move_endpoint_options(typed, network->id(), task);
+    move_endpoint_options(typed, network->id(), spec);
   }
-  return check_endpoint_options(task);
+  return check_endpoint_options(spec);
 }
 
 // A container that is started again still has its addresses.
-Result<void> StandaloneNetworking::join_swarm(AssignedTask& task) {
-  const AttachedContainer wanted = attached_container(task);
+Result<void> StandaloneNetworking::join_swarm(StandaloneSpec& spec) {
+  AssignedTask& task = spec.common;
+  const AttachedContainer wanted = attached_container(spec);
   const auto& networks = wanted.networks();
   if (std::none_of(networks.begin(), networks.end(), [](const auto& one) { return one.addresses().empty(); }))
     return {};
-  const Result<std::vector<TaskNetwork>> joined = node_.join_networks(wanted);
+  const Result<std::vector<TaskNetwork>> joined = actors_.join_networks(wanted);
   if (!joined) return joined.refusal();
   auto next = joined->begin();
   for (TaskNetwork& each : *task.mutable_networks()) {
@@ -85,38 +84,35 @@ Result<void> StandaloneNetworking::join_swarm(AssignedTask& task) {
       given.set_mac(each.mac());
     }
     each = std::move(given);
-    move_endpoint_options(typed, each.network_id(), task);
+    move_endpoint_options(typed, each.network_id(), spec);
   }
   drop_repeated_networks(task);
-  const std::vector<Network> of_nodes = node_.node_networks_of(TaskId{task.id()});
+  const std::vector<Network> of_nodes = actors_.node_networks_of(TaskId{task.id()});
   task.mutable_node_networks()->Assign(of_nodes.begin(), of_nodes.end());
   return {};
 }
 
-// Stopped containers have no addresses.
-std::set<std::string> StandaloneNetworking::taken_on(const std::string& network_id, const std::string& but_by) const {
-  std::set<std::string> taken;
-  for (const ContainerRecord& container : executor_.directory().list()) {
-    if (!container.prepared || container.task_id == but_by) continue;
-    for (const TaskNetwork& network : container.task->networks())
-      if (network.network_id() == network_id)
-        for (const std::string& address : network.addresses()) taken.insert(without_length(address));
-  }
-  return taken;
-}
-
-Result<void> StandaloneNetworking::join_node(AssignedTask& task) {
-  if (is_on_bridge(task) && task.networks().empty()) task.add_networks()->set_network_id(std::string{kBridgeNetwork});
+Result<void> StandaloneNetworking::join_node(StandaloneSpec& spec, const std::string& container_id) {
+  AssignedTask& task = spec.common;
+  if (wants_bridge(spec) && task.networks().empty()) task.add_networks()->set_network_id(std::string{kBridgeNetwork});
+  std::vector<std::pair<TaskNetwork*, Network>> joined;
   for (TaskNetwork& each : *task.mutable_networks()) {
     if (!is_network_of_node(each.network_id())) continue;
-    const auto network = networks_.find(each.network_id());
+    if (each.network_id() != kBridgeNetwork)  // which is never removed
+      actors_.engine().use({NodeResource::Kind::network, each.network_id()}, container_id);
+    Result<Network> network = networks_.find(each.network_id());
     if (!network) return network.refusal();
-    if (auto chosen = choose_addresses(*network, taken_on(network->id(), task.id()), each); !chosen) return chosen;
     bind_ports(*network, task);
+    joined.emplace_back(&each, *std::move(network));
   }
+  const auto choose = [&](const TakenAddresses& taken) -> Result<std::vector<NetworkAddress>> {
+    for (const auto& [attachment, network] : joined)
+      if (auto chosen = choose_addresses(network, taken(network.id()), *attachment); !chosen) return chosen.refusal();
+    return node_addresses(spec);
+  };
+  if (Result<void> claimed = actors_.engine().claim_addresses(container_id, choose); !claimed) return claimed;
   if (task.endpoint().ports().empty() || has_bridge(task)) return {};
-  spdlog::warn("containers: published ports are ignored, use the container's own address container={:?}",
-               task.service_name());
+  spdlog::warn("containers: published ports are ignored, use the container's own address container={:?}", spec.name);
   task.mutable_endpoint()->clear_ports();
   return {};
 }
@@ -129,15 +125,15 @@ bool StandaloneNetworking::has_bridge(const AssignedTask& task) const {
   });
 }
 
-Result<PrepareRequest> StandaloneNetworking::join(AssignedTask task) {
-  if (Result<void> joined = join_swarm(task); !joined) return joined.refusal();
+Result<PrepareRequest> StandaloneNetworking::join(StandaloneSpec spec) {
+  if (Result<void> joined = join_swarm(spec); !joined) return joined.refusal();
   PrepareRequest request;
-  request.task = std::make_shared<const AssignedTask>(std::move(task));
+  set_spec(request, std::move(spec));
   return request;
 }
 
 // Also shares the owner's /etc/hosts, resolver settings and host name.
-Result<PrepareRequest> StandaloneNetworking::share(AssignedTask task, const std::string& owner) const {
+Result<PrepareRequest> StandaloneNetworking::share(StandaloneSpec spec, const std::string& owner) const {
   const auto other = executor_.directory().find(owner);
   if (!other || !other->running)
     return Refusal{Errc::conflict, "cannot join network of a non running container: " + owner};
@@ -147,15 +143,15 @@ Result<PrepareRequest> StandaloneNetworking::share(AssignedTask task, const std:
     request.hosts = read_in_root(files->path(), "/etc/hosts").value_or("");
     request.resolv_conf = read_in_root(files->path(), "/etc/resolv.conf").value_or("");
   }
-  task.mutable_spec()->mutable_container()->set_hostname(other->hostname);
-  request.task = std::make_shared<const AssignedTask>(std::move(task));
+  spec.common.mutable_spec()->mutable_container()->set_hostname(other->hostname);
+  set_spec(request, std::move(spec));
   return request;
 }
 
 Result<void> StandaloneNetworking::link(PrepareRequest& request) const {
-  if (!is_on_bridge(*request.task)) return {};
-  for (const std::string link : run_options(*request.task).value("Links", nlohmann::json::array())) {
-    const auto linked = link_on_bridge(executor_.directory(), link, request.task->service_name());
+  if (!wants_bridge(*request.standalone)) return {};
+  for (const ContainerLink& link : request.standalone->links) {
+    const auto linked = link_on_bridge(executor_.directory(), link, request.standalone->name);
     if (!linked) return linked.refusal();
     request.linked_hosts.push_back(linked->hosts_line);
     request.linked_env.insert(request.linked_env.end(), linked->env.begin(), linked->env.end());
@@ -163,18 +159,18 @@ Result<void> StandaloneNetworking::link(PrepareRequest& request) const {
   return {};
 }
 
-Result<PrepareRequest> StandaloneNetworking::attach(AssignedTask task) {
-  if (const std::string owner = network_owner(task); !owner.empty()) return share(std::move(task), owner);
+Result<PrepareRequest> StandaloneNetworking::attach(StandaloneSpec spec, const std::string& container_id) {
+  AssignedTask& task = spec.common;
+  if (const std::string owner = network_owner(task); !owner.empty()) return share(std::move(spec), owner);
   PrepareRequest request;
-  if (has_sandbox(task)) {
-    if (Result<void> joined = join_swarm(task); !joined) return joined.refusal();
-    if (Result<void> joined = join_node(task); !joined) return joined.refusal();
-    const auto container = executor_.directory().of_task(task.id());
-    const Result<SandboxSeen> sandbox = node_.attach(standalone_sandbox(task, container ? container->id : ""));
+  if (has_sandbox(spec)) {
+    if (Result<void> joined = join_swarm(spec); !joined) return joined.refusal();
+    if (Result<void> joined = join_node(spec, container_id); !joined) return joined.refusal();
+    const Result<SandboxSeen> sandbox = actors_.attach(standalone_sandbox(spec, container_id));
     if (!sandbox) return sandbox.refusal();
     if (!sandbox->refused.empty()) return Refusal{Errc::fault, sandbox->refused};
     if (static_cast<int>(sandbox->host_ports.size()) != task.endpoint().ports_size()) {
-      return Refusal{Errc::fault, "driver failed programming external connectivity on endpoint " + task.service_name() +
+      return Refusal{Errc::fault, "driver failed programming external connectivity on endpoint " + spec.name +
                                       ": the ports could not be published"};
     }
     task.mutable_endpoint()->mutable_ports()->Assign(sandbox->host_ports.begin(), sandbox->host_ports.end());
@@ -182,18 +178,32 @@ Result<PrepareRequest> StandaloneNetworking::attach(AssignedTask task) {
     request.netns_path = sandbox->netns_path;
     request.address = sandbox->address;
   }
-  request.task = std::make_shared<const AssignedTask>(std::move(task));
+  set_spec(request, std::move(spec));
   return request;
 }
 
-void StandaloneNetworking::leave(const AssignedTask& task) {
-  AttachedContainer left = attached_container(task);
+void StandaloneNetworking::claim_recorded(const ContainerRecord& container) {
+  if (!container.prepared) return;
+  std::vector<NetworkAddress> addresses = node_addresses(*container.standalone);
+  for (const NetworkAddress& address : addresses)
+    actors_.engine().use({NodeResource::Kind::network, address.network}, container.id);
+  actors_.engine().set_addresses(container.id, std::move(addresses));
+}
+
+// The sandbox goes first, so that the mesh never has two with one address.
+void StandaloneNetworking::release(const ContainerRecord& container) {
+  actors_.detach(TaskId{container.task_id});
+  actors_.engine().set_addresses(container.id, {});
+}
+
+void StandaloneNetworking::leave(const StandaloneSpec& spec) {
+  AttachedContainer left = attached_container(spec);
   if (left.networks().empty()) return;
   left.clear_networks();
-  if (const auto gone = node_.join_networks(left); !gone)
-    spdlog::warn("containers: cannot disconnect container from its networks container={:?} error={:?}",
-                 task.service_name(), gone.refusal().text);
-  node_.leave_networks(TaskId{task.id()});
+  if (const auto gone = actors_.join_networks(left); !gone)
+    spdlog::warn("containers: cannot disconnect container from its networks container={:?} error={:?}", spec.name,
+                 gone.refusal().text);
+  actors_.leave_networks(TaskId{spec.common.id()});
 }
 
 }  // namespace skein

@@ -1,45 +1,48 @@
 // StandaloneNetworking: connects a container of `docker run` to its network: a sandbox on networks of the node and of
 // the swarm, another container's sandbox, or the node's own network.
 //
-// Addresses on networks of the node are chosen here, from those that no running container has; the leader chooses those
-// on networks of the swarm. Threads: one call at a time. Errors: Docker's texts.
+// The engine actor gives out addresses on networks of the node; the leader gives out those on networks of the swarm.
+// A container has the former while it has processes, and the latter until it is removed.
+// Threads: any at once, for different containers. Calls block. Errors: Docker's texts.
 #pragma once
-#include <set>
 #include <string>
-#include <vector>
 
+#include "actors/node_actors.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/networks/node_networks.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
-class SwarmNode;
-
 class StandaloneNetworking {
  public:
-  StandaloneNetworking(CrunExecutor& executor, SwarmNode& node, NodeNetworks& networks)
-      : executor_{executor}, node_{node}, networks_{networks} {}
+  StandaloneNetworking(CrunExecutor& executor, NodeActors& actors, NodeNetworks& networks)
+      : executor_{executor}, actors_{actors}, networks_{networks} {}
 
   // Replaces names of the node's networks and of containers with ids. Other names are networks of the swarm.
-  Result<void> resolve(AssignedTask& task) const;
+  Result<void> resolve(StandaloneSpec& spec) const;
   // Joins networks of the swarm only, without creating a sandbox.
-  Result<PrepareRequest> join(AssignedTask task);
+  Result<PrepareRequest> join(StandaloneSpec spec);
   // Does everything that the container needs to start: with a sandbox of its own, or another container's.
-  Result<PrepareRequest> attach(AssignedTask task);
+  Result<PrepareRequest> attach(StandaloneSpec spec, const std::string& container_id);
   // To be called before its processes start. On the default bridge, which has no DNS names, the container gets the
   // names of those that it is linked to. Refused: one of them does not run.
   Result<void> link(PrepareRequest& request) const;
-  void leave(const AssignedTask& task);  // leaves the swarm's networks, once the leader has logged it
+  // Makes the engine's claims those of the record, after it was loaded or a change has ended.
+  void claim_recorded(const ContainerRecord& container);
+  // Gives up its sandbox and its addresses on networks of the node. Does not block.
+  void release(const ContainerRecord& container);
+  // Leaves the swarm's networks, and returns when the leader has logged that.
+  void leave(const StandaloneSpec& spec);
 
  private:
-  Result<void> join_swarm(AssignedTask& task);
-  Result<void> join_node(AssignedTask& task);
-  std::set<std::string> taken_on(const std::string& network_id, const std::string& but_by) const;
+  Result<void> join_swarm(StandaloneSpec& spec);
+  Result<void> join_node(StandaloneSpec& spec, const std::string& container_id);
   bool has_bridge(const AssignedTask& task) const;
-  Result<PrepareRequest> share(AssignedTask task, const std::string& owner) const;
+  Result<PrepareRequest> share(StandaloneSpec spec, const std::string& owner) const;
 
   CrunExecutor& executor_;
-  SwarmNode& node_;
+  NodeActors& actors_;
   NodeNetworks& networks_;
 };
 

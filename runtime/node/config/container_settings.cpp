@@ -5,6 +5,7 @@
 #include <charconv>
 #include <string_view>
 
+#include "events/base/sizes.h"
 #include "events/domain/ip_prefix.h"
 #include "runtime/containers/logs/log_settings.h"
 #include "runtime/node/daemon_config.h"

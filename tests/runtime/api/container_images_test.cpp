@@ -58,13 +58,13 @@ TEST_F(BuildRoutes, TakesAllThatIsSaid) {
   EXPECT_THAT(answer.body, HasSubstr("The command '/bin/sh -c x' returned a non-zero code: 3"));
   EXPECT_EQ(nlohmann::json::parse(answer.body.substr(answer.body.find("{\"error")))["errorDetail"]["code"], 3);
   ASSERT_FALSE(world_.plain.created.empty());
-  const AssignedTask& step = world_.plain.created.back();
+  const AssignedTask& step = world_.plain.created.back().common;
   EXPECT_THAT(step.spec().container().command(), ElementsAre("/bin/sh", "-c", "x"));
   EXPECT_THAT(step.spec().container().env(), ElementsAre("PATH=/bin", "A=b"));
   EXPECT_EQ(step.spec().container().hosts(0), "1.2.3.4 h");
   EXPECT_EQ(step.spec().resources().limits().memory_bytes(), 8388608);
   EXPECT_EQ(step.networks(0).network_id(), "host");
-  const auto options = run_options(step);
+  const auto options = world_.plain.created.back().options;
   EXPECT_EQ(options["CpuShares"], 7);
   EXPECT_EQ(options["CpusetCpus"], "0");
 }
@@ -92,8 +92,8 @@ TEST(ContainerImages, ACommitPausesUnlessItIsToldNotTo) {
   AssignedTask task;
   task.set_id("t1");
   task.set_service_name("busy");
-  const std::string id = *world.plain.create(task);
-  (void)world.plain.start(*world.containers.find("busy"));
+  const std::string id = *world.plain.create(spec_of_stored(task));
+  (void)world.plain.run(*world.containers.find("busy"), {ContainerCommand::Kind::start});
   EXPECT_EQ(
       world.ask("POST", "/commit?container=busy&repo=r&tag=t&changes=USER%20ana", R"({"Labels":{"a":"b"}})").status,
       201);

@@ -35,7 +35,7 @@ TEST(EngineFacts, TheRuntimeHasDockersNameAndItsOwnProgram) {
     const std::string body = R"({"Image":"bb:1","HostConfig":{"Runtime":")" + std::string{name} + R"("}})";
     const auto made = world.ask("POST", "/containers/create", body);
     ASSERT_EQ(made.status, 201) << made.body;
-    EXPECT_EQ(run_options(world.plain.created.back())["Runtime"], name);
+    EXPECT_EQ(world.plain.created.back().options["Runtime"], name);
   }
   const auto refused = world.ask("POST", "/containers/create", R"({"Image":"bb:1","HostConfig":{"Runtime":"runsc"}})");
   EXPECT_EQ(refused.status, 400);
@@ -63,11 +63,11 @@ TEST(EngineFacts, LimitsThatTheNodeLacksAreDiscardedWithAWarning) {
                           "Your kernel does not support cpuset or the cgroup is not mounted. Cpuset discarded.",
                           "Your kernel does not support PIDs limit capabilities or the cgroup is not mounted. "
                           "PIDs limit discarded."));
-  EXPECT_EQ(wanted.task.spec().resources().limits().memory_bytes(), 8388608);
-  EXPECT_EQ(wanted.task.spec().resources().limits().pids(), 0);
-  EXPECT_EQ(wanted.options["MemorySwap"], -1);
-  EXPECT_EQ(wanted.options["CpuShares"], 9);
-  EXPECT_FALSE(wanted.options.contains("CpusetCpus") || wanted.options.contains("CpusetMems"));
+  EXPECT_EQ(wanted.spec.common.spec().resources().limits().memory_bytes(), 8388608);
+  EXPECT_EQ(wanted.spec.common.spec().resources().limits().pids(), 0);
+  EXPECT_EQ(wanted.spec.options["MemorySwap"], -1);
+  EXPECT_EQ(wanted.spec.options["CpuShares"], 9);
+  EXPECT_FALSE(wanted.spec.options.contains("CpusetCpus") || wanted.spec.options.contains("CpusetMems"));
   EXPECT_THAT(wanted_on({}, kLimited).warnings, IsEmpty());
 }
 
@@ -75,8 +75,8 @@ TEST(EngineFacts, WithoutMemoryLimitsNothingIsLimited) {
   CgroupSupport none;
   none.memory = none.swap = none.oom_kill_disable = false;
   const StandaloneWanted wanted = wanted_on(none, R"({"Memory":8388608,"MemorySwap":9388608,"OomKillDisable":true})");
-  EXPECT_EQ(wanted.task.spec().resources().limits().memory_bytes(), 0);
-  EXPECT_FALSE(wanted.options.contains("MemorySwap") || wanted.options.contains("OomKillDisable"));
+  EXPECT_EQ(wanted.spec.common.spec().resources().limits().memory_bytes(), 0);
+  EXPECT_FALSE(wanted.spec.options.contains("MemorySwap") || wanted.spec.options.contains("OomKillDisable"));
   EXPECT_EQ(wanted.warnings.size(), 2U);
   EXPECT_THAT(wanted_on({}, R"({"OomKillDisable":true})").warnings,
               ElementsAre(HasSubstr("OOM killer is disabled for the container, but no memory limit is set")));
@@ -148,9 +148,9 @@ TEST(EndpointOptions, AreStoredWithTheContainerAndShown) {
 }
 
 TEST(EndpointOptions, TwoInterfacesCannotHaveOneName) {
-  AssignedTask task;
+  StandaloneSpec task;
   for (const char* network : {"a", "b"}) {
-    task.add_networks()->set_network_id(network);
+    task.common.add_networks()->set_network_id(network);
     set_endpoint_options(task, network, {{"DriverOpts", {{"com.docker.network.endpoint.ifname", "lan0"}}}});
   }
   EXPECT_FALSE(check_endpoint_options(task));

@@ -20,7 +20,8 @@ class EventsTest : public testing::Test {
     ContainerRecord container = container_of(kTask1, 1, 5 * kSecond);
     auto task = std::make_shared<AssignedTask>();
     task->set_id(kTask1);
-    container.task = task;
+    task->set_service_name(container.name);
+    set_stored_task(container, task);
     world.containers.containers = {container};
     path = "/containers/" + container.id;
     world.live.on_stop = [this](const std::string&) { end(); };
@@ -79,10 +80,10 @@ TEST_F(EventsTest, VolumesComeAreMountedAndGo) {
   world.containers.change(&before, &after);
   world.containers.containers.front() = after;
   end();
-  world.volumes.add_user("data", after.id);  // as the executor does
+  world.volumes.use("data", after.id);  // as the executor does
   world.ask("DELETE", "/volumes/data?force=1");
   EXPECT_THAT(told(R"({"type":["volume"]})", "destination"), ElementsAre("create", "mount /d", "unmount"));
-  world.volumes.remove_user(after.id);
+  world.claims.release(after.id);
   world.ask("DELETE", "/volumes/data");
   EXPECT_THAT(told(R"({"volume":["data"]})"), ElementsAre("create", "mount", "unmount", "destroy"));
   EXPECT_THAT(told(R"({"volume":["other"]})"), ElementsAre());

@@ -1,59 +1,69 @@
 // The made-up containers of `docker run`, of world.h.
+#include <deque>
+
+#include "actors/plan/container/container_lifecycle.h"
 #include "tests/runtime/api/world.h"
 
 namespace skein {
 
-Result<std::string> FakeStandalone::create(AssignedTask wanted) {
-  created.push_back(wanted);
+Result<std::string> FakeStandalone::create(StandaloneSpec spec) {
+  created.push_back(spec);
   ContainerRecord made;
   made.id = std::string(63, '0') + std::to_string(containers_.containers.size() % 10);
-  made.name = wanted.service_name();
-  made.task_id = wanted.id();
-  made.image = wanted.spec().container().image();
-  made.task = std::make_shared<const AssignedTask>(std::move(wanted));
+  made.task_id = spec.common.id();
+  made.image = spec.common.spec().container().image();
+  set_spec(made, std::move(spec));
   containers_.come(made, {});
   return made.id;
 }
-Result<void> FakeStandalone::start(const ContainerRecord& container) {
-  for (ContainerRecord& each : containers_.containers)
-    if (each.id == container.id) each.running = true;
-  return {};
+
+void FakeStandalone::carry_out(const ContainerRecord& container, const ContainerCommand& command,
+                               const ContainerStep& step) {
+  const auto found = std::ranges::find(containers_.containers, container.id, &ContainerRecord::id);
+  using Kind = ContainerStep::Kind;
+  if (step.kind == Kind::start) found->running = true;
+  if (step.kind == Kind::pause || step.kind == Kind::unpause) (void)live_.pause(container.id, step.kind == Kind::pause);
+  if (step.kind == Kind::signal && command.grace_ms != 0)
+    (void)live_.stop(container.id, {step.signal, command.grace_ms});
+  if (step.kind == Kind::signal && command.grace_ms == 0) (void)live_.signal(container.id, step.signal);
+  if (step.kind != Kind::remove) return;
+  if (step.with_volumes) volumes_removed_of += container.name + "\n";
+  containers_.containers.erase(found);
 }
-Result<void> FakeStandalone::change(const ContainerRecord& container, AssignedTask task) {
-  for (ContainerRecord& each : containers_.containers)
-    if (each.id == container.id) each.task = std::make_shared<const AssignedTask>(task);
-  return {};
-}
-Result<void> FakeStandalone::set_networks(const ContainerRecord& container, std::vector<TaskNetwork> networks) {
-  for (ContainerRecord& each : containers_.containers) {
-    if (each.id != container.id) continue;
-    auto task = std::make_shared<AssignedTask>(*each.task);
-    task->mutable_networks()->Assign(networks.begin(), networks.end());
-    each.task = std::move(task);
+
+// A real lifecycle runs each command to its end at once. Every wait ends with the exit code 3.
+std::shared_ptr<void> FakeStandalone::submit(const ContainerRecord& container, const ContainerCommand& command,
+                                             CommandCallbacks callbacks) {
+  using Lifecycle = plan::ContainerLifecycle;
+  if (command.is_wait()) return callbacks.done(ContainerOutcome{.exit_code = 3}), nullptr;
+  const bool was_running = containers_.find(container.id)->running;
+  Lifecycle lifecycle{
+      {container.task_id, container.id, {container.name}, was_running ? Processes::running : Processes::none}, false};
+  std::deque<Lifecycle::Effect> effects;
+  const auto add = [&](const Lifecycle::Effects& more) { effects.insert(effects.end(), more.begin(), more.end()); };
+  for (add(lifecycle.submit(1, command, 1)); !effects.empty(); effects.pop_front()) {
+    const Lifecycle::Effect& effect = effects.front();
+    if (const auto* answer = std::get_if<Lifecycle::Answer>(&effect)) callbacks.done(answer->outcome);
+    if (const auto* event = std::get_if<Lifecycle::Event>(&effect); event != nullptr && callbacks.event)
+      callbacks.event(event->event);
+    const auto* step = std::get_if<ContainerStep>(&effect);
+    if (step == nullptr) continue;
+    carry_out(container, command, *step);
+    add(lifecycle.step_done({}, 1));
+    if (step->kind == ContainerStep::Kind::signal) add(lifecycle.ended({}, 1));
   }
+  return nullptr;
+}
+
+Result<void> FakeStandalone::update(const ContainerTurn& container, StandaloneSpec spec) {
+  set_spec(*std::ranges::find(containers_.containers, container.id, &ContainerRecord::id), std::move(spec));
   return {};
 }
+
 Result<void> FakeStandalone::rename(const ContainerRecord& container, const std::string& name) {
-  for (ContainerRecord& each : containers_.containers) {
-    if (each.id != container.id) continue;
-    auto task = std::make_shared<AssignedTask>(*each.task);
-    task->set_service_name(each.name = name);
-    each.task = std::move(task);
-  }
-  return {};
-}
-Result<void> FakeStandalone::remove_with_volumes(const ContainerRecord& container) {
-  volumes_removed_of += container.name + "\n";
-  return remove(container);
-}
-Result<void> FakeStandalone::remove(const ContainerRecord& container) {
-  std::erase_if(containers_.containers, [&](const ContainerRecord& each) { return each.id == container.id; });
-  return {};
-}
-std::future<int> FakeStandalone::next_exit(const ContainerRecord&) {
-  std::promise<int> ended;
-  ended.set_value(3);
-  return ended.get_future();
+  StandaloneSpec spec = *container.standalone;
+  spec.name = name;
+  return update({container, {}}, std::move(spec));
 }
 
 }  // namespace skein

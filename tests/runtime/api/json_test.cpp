@@ -1,11 +1,12 @@
 #include <gtest/gtest.h>
 
-#include "runtime/api/filters.h"
+#include "events/base/duration.h"
 #include "runtime/api/json/cluster_json.h"
 #include "runtime/api/json/containers/container_json.h"
 #include "runtime/api/json/record_json.h"
 #include "runtime/api/query_time.h"
 #include "runtime/identity/certificate.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {

@@ -96,12 +96,12 @@ struct FullWorld : ApiWorld {
     guest.set_service_name("guest");
     guest.mutable_spec()->mutable_container()->set_image("bb:1");
     guest.add_networks()->set_network_id("networkidnetworkidnetwor1");
-    (void)plain.create(guest);
+    (void)plain.create(spec_of_stored(guest));
     guest.set_id("busytaskbusytaskbusytaskb1");
     guest.set_service_name("busy");
     guest.clear_networks();
-    containers.lines[*plain.create(guest)] = {{false, {}, "earlier\n"}};
-    (void)plain.start(*containers.find("busy"));
+    containers.lines[*plain.create(spec_of_stored(guest))] = {{false, {}, "earlier\n"}};
+    (void)plain.run(*containers.find("busy"), {ContainerCommand::Kind::start});
     live.on_stop = [this](const std::string& id) {
       for (ContainerRecord& each : containers.containers)
         if (each.id == id) each.running = false;

@@ -9,15 +9,14 @@
 namespace skein {
 namespace {
 
-Result<AssignedTask> read_plain(const char* host_config) {
+Result<StandaloneSpec> read_plain(const char* host_config) {
   const auto body = nlohmann::json::parse(std::string{R"({"Image":"bb:1","Cmd":["sh"],"ExposedPorts":{"53/udp":{}},)"} +
                                           R"("Volumes":{"/cache":{}},"HostConfig":)" + host_config + "}");
   ReadFault fault;
   StandaloneWanted wanted = standalone_from_json(JsonReader{body, "ContainerConfig", fault});
   if (auto fine = fault.result(); !fine) return fine.refusal();
   settle_ports(wanted);
-  set_run_options(wanted.task, wanted.options);
-  return std::move(wanted.task);
+  return std::move(wanted.spec);
 }
 
 std::string refused(const char* host_config) {
@@ -25,13 +24,22 @@ std::string refused(const char* host_config) {
   return task ? "" : task.refusal().text;
 }
 
+TEST(StandaloneContainer, BadRestartPoliciesAreRefusedInDockersWords) {
+  EXPECT_THAT(refused(R"({"RestartPolicy":{"Name":"sometimes"}})"), testing::HasSubstr("unknown policy 'sometimes'"));
+  EXPECT_THAT(refused(R"({"RestartPolicy":{"Name":"always","MaximumRetryCount":3}})"),
+              testing::EndsWith("invalid restart policy: maximum retry count can only be used with 'on-failure'"));
+  EXPECT_THAT(refused(R"({"RestartPolicy":{"Name":"always"},"AutoRemove":true})"),
+              testing::EndsWith("can't create 'AutoRemove' container with restart policy"));
+  EXPECT_EQ(refused(R"({"RestartPolicy":{"Name":"on-failure","MaximumRetryCount":3}})"), "");
+}
+
 TEST(StandaloneContainer, IsReadFromWhatRunSends) {
   const auto task = read_plain(R"({"AutoRemove":true,"NetworkMode":"bridge","RestartPolicy":{"Name":"no"},
       "Binds":["/a:/b:ro","data:/c"],"Memory":8388608,"ExtraHosts":["db:10.0.0.9"],"PublishAllPorts":true,
       "PortBindings":{"80/tcp":[{"HostIp":"","HostPort":"8080"}]}})");
   ASSERT_TRUE(task) << task.refusal().text;
-  const ContainerSpec& spec = task->spec().container();
-  EXPECT_EQ(task->desired(), TASK_REMOVE);
+  const ContainerSpec& spec = task->common.spec().container();
+  EXPECT_TRUE(task->auto_remove);
   EXPECT_EQ(spec.hosts(0), "10.0.0.9 db");
   ASSERT_EQ(spec.mounts_size(), 3);
   EXPECT_EQ(spec.mounts(0).type(), Mount::BIND);
@@ -40,11 +48,11 @@ TEST(StandaloneContainer, IsReadFromWhatRunSends) {
   EXPECT_EQ(spec.mounts(1).source(), "data");
   EXPECT_EQ(spec.mounts(1).type(), Mount::VOLUME);
   EXPECT_EQ(spec.mounts(2).target(), "/cache");
-  ASSERT_EQ(task->endpoint().ports_size(), 2);
-  EXPECT_EQ(task->endpoint().ports(0).published_port(), 8080U);
-  EXPECT_EQ(task->endpoint().ports(1).protocol(), PortConfig::UDP);
-  EXPECT_EQ(task->endpoint().ports(1).published_port(), 0U);
-  EXPECT_EQ(task->spec().resources().limits().memory_bytes(), 8388608);
+  ASSERT_EQ(task->common.endpoint().ports_size(), 2);
+  EXPECT_EQ(task->common.endpoint().ports(0).published_port(), 8080U);
+  EXPECT_EQ(task->common.endpoint().ports(1).protocol(), PortConfig::UDP);
+  EXPECT_EQ(task->common.endpoint().ports(1).published_port(), 0U);
+  EXPECT_EQ(task->common.spec().resources().limits().memory_bytes(), 8388608);
 }
 
 TEST(StandaloneContainer, WhatHasNoMeaningHereIsRefusedByName) {
@@ -65,7 +73,7 @@ TEST(StandaloneContainer, WhatHasNoMeaningHereIsRefusedByName) {
 TEST(StandaloneContainer, PortsAreOnTheAddressThatWasTyped) {
   const auto address = [](const std::string& typed) {
     const auto task = read_plain((R"({"PortBindings":{"80/tcp":[{"HostIp":")" + typed + R"("}]}})").c_str());
-    return task ? task->endpoint().ports(0).host_ip() : task.refusal().text;
+    return task ? task->common.endpoint().ports(0).host_ip() : task.refusal().text;
   };
   for (const char* typed : {"", "0.0.0.0", "127.0.0.1", "::", "::1"}) EXPECT_EQ(address(typed), typed);
   EXPECT_EQ(address("FD00:0:0::0005"), "fd00::5");
@@ -76,12 +84,12 @@ TEST(StandaloneContainer, ShortFormsOfMountsHaveTheirOptions) {
   const auto task = read_plain(R"({"Binds":["/a:/b:ro,rslave,z"],"Tmpfs":{"/t":"rw,noexec,size=64k,mode=1770"},
       "LogConfig":{"Type":"","Config":{"max-size":"1m"}}})");
   ASSERT_TRUE(task) << task.refusal().text;
-  const ContainerSpec& spec = task->spec().container();
+  const ContainerSpec& spec = task->common.spec().container();
   EXPECT_TRUE(spec.mounts(0).read_only());
   EXPECT_EQ(spec.mounts(0).propagation(), "rslave");
   EXPECT_EQ(spec.mounts(1).tmpfs_size_bytes(), 64 << 10);
   EXPECT_EQ(spec.mounts(1).tmpfs_mode(), 01770U);
-  EXPECT_EQ(task->spec().log_driver().options(0).value(), "1m") << "of whatever driver is the node's";
+  EXPECT_EQ(task->common.spec().log_driver().options(0).value(), "1m") << "of whatever driver is the node's";
   EXPECT_NE(refused(R"({"Binds":["/a:/b:r0"]})").find("invalid mode: r0"), std::string::npos);
   EXPECT_NE(refused(R"({"Tmpfs":{"/t":"exce"}})").find("tmpfs option \"exce\""), std::string::npos);
 }
@@ -90,7 +98,7 @@ TEST(StandaloneContainer, KeepsForTheRuntimeWhatWasAskedFor) {
   const auto task = read_plain(R"({"CpuShares":512,"Privileged":false,"PidMode":"host","MemorySwappiness":-1,
       "Devices":[{"PathOnHost":"/dev/x","PathInContainer":"","CgroupPermissions":""}],"ConsoleSize":[0,0]})");
   ASSERT_TRUE(task) << task.refusal().text;
-  EXPECT_EQ(run_options(*task), nlohmann::json::parse(R"({"CpuShares":512,"PidMode":"host","ExposedPorts":{"53/udp":{}},
+  EXPECT_EQ(task->options, nlohmann::json::parse(R"({"CpuShares":512,"PidMode":"host","ExposedPorts":{"53/udp":{}},
       "Devices":[{"PathOnHost":"/dev/x","PathInContainer":"/dev/x","CgroupPermissions":"rwm"}],
       "NetworkMode":"default","Volumes":{"/cache":{}}})"));
 }
@@ -128,15 +136,15 @@ TEST(StandaloneContainer, TheDefaultNetworkHasItsSettings) {
       "NetworkingConfig":{"EndpointsConfig":{"default":{"MacAddress":"02:00:00:00:00:07"}}}})");
   ReadFault fault;
   const StandaloneWanted wanted = standalone_from_json(JsonReader{body, "ContainerConfig", fault});
-  ASSERT_EQ(wanted.task.networks_size(), 1);
-  EXPECT_EQ(wanted.task.networks(0).mac(), "02:00:00:00:00:07");
+  ASSERT_EQ(wanted.spec.common.networks_size(), 1);
+  EXPECT_EQ(wanted.spec.common.networks(0).mac(), "02:00:00:00:00:07");
 }
 
 TEST(StandaloneContainer, APortIsChosenFromARange) {
   const auto task = read_plain(R"({"PortBindings":{"80/tcp":[{"HostPort":"8000-8002"}]}})");
   ASSERT_TRUE(task) << task.refusal().text;
-  EXPECT_EQ(task->endpoint().ports(0).published_port(), 0U);
-  EXPECT_EQ(task->endpoint().ports(0).name(), "8000-8002");
+  EXPECT_EQ(task->common.endpoint().ports(0).published_port(), 0U);
+  EXPECT_EQ(task->common.endpoint().ports(0).name(), "8000-8002");
 }
 
 // `docker run --volumes-from`, `-P` and `--link`.
@@ -161,7 +169,7 @@ TEST(StandaloneContainer, TakesFromItsImageAndFromOthers) {
   };
   EXPECT_EQ(linked(R"("Links":["db"],"NetworkMode":"back")").status, 201);
   EXPECT_EQ(linked(R"("Links":["db:store"])").status, 201);
-  EXPECT_EQ(run_options(world.plain.created.back())["Links"], nlohmann::json{"db:store"});
+  EXPECT_EQ(typed_links(&world.plain.created.back()), nlohmann::json{"db:store"});
   EXPECT_EQ(linked(R"("Links":["nosuch"])").status, 400);
   EXPECT_EQ(linked(R"("PidMode":"container:nosuch")").message(), "No such container: nosuch");
 }
@@ -199,7 +207,7 @@ TEST(StandaloneContainer, LivesByItsRoutes) {
   EXPECT_EQ(world.ask("POST", path + "/restart?t=-1&signal=QUIT").status, 204);
   ASSERT_EQ(world.live.stops.size(), 2U);
   EXPECT_EQ(world.live.stops[0].signal, 0) << "the container's own";
-  EXPECT_FALSE(world.live.stops[0].grace_ms);
+  EXPECT_EQ(world.live.stops[0].grace_ms, 10'000);
   EXPECT_EQ(world.live.stops[1].signal, 3);
   EXPECT_EQ(world.live.stops[1].grace_ms, -1000);
   EXPECT_EQ(world.ask("DELETE", path + "?force=1").status, 204);
@@ -241,7 +249,7 @@ TEST(StandaloneContainer, OlderClientsMeanWhatTheyDid) {
     const auto made = world.ask("POST", version + "/containers/create", R"({"Image":"bb:1","HostConfig":{
         "Binds":["/a:/b:ro","/c:/d"]}})");
     EXPECT_EQ(made.status, 201) << made.body;
-    return run_options(world.plain.created.back());
+    return world.plain.created.back().options;
   };
   EXPECT_EQ(options("/v1.39")["IpcMode"], "shareable");
   EXPECT_FALSE(options("/v1.40").contains("IpcMode"));

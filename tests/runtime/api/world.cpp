@@ -6,6 +6,7 @@
 #include <array>
 
 #include "tests/runtime/api/fake_inflow.h"
+#include "tests/runtime/api/fake_log_cursor.h"
 
 namespace skein {
 namespace {
@@ -369,9 +370,25 @@ std::vector<ContainerRecord> FakeContainers::list() const {
   return containers;
 }
 void FakeContainers::come(const ContainerRecord& container, std::vector<LogLine> its_lines) {
+  {
+    const std::lock_guard lock{mutex_};
+    containers.push_back(container);
+    lines[container.id] = std::move(its_lines);
+  }
+  change(nullptr, &container);
+}
+void FakeContainers::change(const ContainerRecord* before, const ContainerRecord* after) const {
+  std::unique_lock lock{mutex_};
+  const auto listeners = listeners_;
+  lock.unlock();
+  for (const auto& each : listeners)
+    if (const auto listener = each.lock()) (*listener)(before, after);
+}
+std::shared_ptr<void> FakeContainers::subscribe(OnChange listener) const {
   const std::lock_guard lock{mutex_};
-  containers.push_back(container);
-  lines[container.id] = std::move(its_lines);
+  auto added = std::make_shared<OnChange>(std::move(listener));
+  listeners_.push_back(added);
+  return added;
 }
 Result<ContainerRecord> FakeContainers::find(const std::string& typed) const {
   if (on_find && !on_find()) return Refusal{Errc::not_found, "No such container: " + typed};
@@ -379,24 +396,12 @@ Result<ContainerRecord> FakeContainers::find(const std::string& typed) const {
     if (container.id.starts_with(typed) || container.name == typed) return container;
   return Refusal{Errc::not_found, "No such container: " + typed};
 }
-Result<void> FakeContainers::logs(const std::string& id, const LogQuery& query,
-                                  const std::function<bool(const LogLine&)>& line, const std::function<bool()>&) const {
-  std::vector<LogLine> all;
-  {
-    const std::lock_guard lock{mutex_};
-    if (query.follow) asked += "follow " + id + "\n";
-    const auto it = lines.find(id);
-    if (it == lines.end()) return Refusal{Errc::unimplemented, "configured logging driver does not support reading"};
-    all = it->second;
-  }
-  const std::size_t skip =
-      query.tail && *query.tail < all.size() ? all.size() - static_cast<std::size_t>(*query.tail) : 0;
-  for (std::size_t i = skip; i < all.size(); ++i) {
-    const LogLine& each = all[i];
-    if (each.at < query.since || (query.until.ns != 0 && each.at > query.until)) continue;
-    if ((each.error_stream ? query.err : query.out) && !line(each)) return {};
-  }
-  return {};
+Result<std::unique_ptr<LogCursor>> FakeContainers::open_log(const std::string& id, const LogQuery& query) const {
+  const std::lock_guard lock{mutex_};
+  if (query.follow) asked += "follow " + id + "\n";
+  const auto it = lines.find(id);
+  if (it == lines.end()) return Refusal{Errc::unimplemented, "configured logging driver does not support reading"};
+  return std::unique_ptr<LogCursor>{std::make_unique<FakeLogCursor>(it->second, query)};
 }
 Result<ContainerRecord> FakeContainers::of_task(const std::string& task_id) const {
   for (const ContainerRecord& container : containers)
@@ -409,7 +414,9 @@ ApiWorld::ApiWorld()
            .containers = containers,
            .live = live,
            .volumes = volumes,
-           .plain = plain,
+           .standalone = plain,
+           .claims = claims,
+           .networks = node,
            .node = node,
            .gateway = [this]() -> std::shared_ptr<Gateway> { return gateway; },
            .clock = clock,

@@ -12,14 +12,17 @@
 #include <string>
 #include <vector>
 
+#include "actors/ports/container_driver.h"
 #include "events/base/rng.h"
 #include "runtime/api/engine_api.h"
 #include "runtime/api/node_control.h"
 #include "runtime/containers/files/volumes.h"
+#include "runtime/containers/local_networks.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/images/image_store.h"
 #include "tests/runtime/api/fake_live.h"
 #include "tests/runtime/http/raw_client.h"
+#include "tests/support/locked_claims.h"
 
 namespace skein {
 
@@ -66,7 +69,7 @@ class FakeGateway final : public Gateway {
   std::vector<RecordPtr> records_;
 };
 
-class FakeNode final : public NodeControl {
+class FakeNode final : public NodeControl, public LocalNetworks {
  public:
   Result<std::string> init(const SwarmInit& request, const Caller& caller) override;
   Result<void> join(const SwarmJoin& request, const Caller& caller) override;
@@ -124,13 +127,12 @@ class FakeContainers final : public ContainerDirectory {
  public:
   std::vector<ContainerRecord> list() const override;
   Result<ContainerRecord> find(const std::string& typed) const override;
-  Result<void> logs(const std::string& id, const LogQuery& query, const std::function<bool(const LogLine&)>& line,
-                    const std::function<bool()>& cancelled) const override;
+  Result<std::unique_ptr<LogCursor>> open_log(const std::string& id, const LogQuery& query) const override;
   Result<ContainerRecord> of_task(const std::string& task_id) const override;
-  void on_change(OnChange told) const override { told_ = std::move(told); }
+  std::shared_ptr<void> subscribe(OnChange listener) const override;
 
   // Tells of a change that shows nowhere else.
-  void change(const ContainerRecord* before, const ContainerRecord* after) const { told_(before, after); }
+  void change(const ContainerRecord* before, const ContainerRecord* after) const;
   // Adds one while calls run.
   void come(const ContainerRecord& container, std::vector<LogLine> its_lines);
 
@@ -141,28 +143,31 @@ class FakeContainers final : public ContainerDirectory {
 
  private:
   mutable std::mutex mutex_;
-  mutable OnChange told_;
+  mutable std::vector<std::weak_ptr<OnChange>> listeners_;
 };
 
 // Containers that exist as records beside those of tasks.
 class FakeStandalone final : public StandaloneContainers {
  public:
-  explicit FakeStandalone(FakeContainers& containers) : containers_{containers} {}
-  Result<std::string> create(AssignedTask wanted) override;
-  Result<void> make_ready(const ContainerRecord&) override { return {}; }
-  Result<void> start(const ContainerRecord& container) override;
-  Result<void> change(const ContainerRecord& container, AssignedTask task) override;
-  Result<void> set_networks(const ContainerRecord& container, std::vector<TaskNetwork> networks) override;
+  FakeStandalone(FakeContainers& containers, FakeLive& live) : containers_{containers}, live_{live} {}
+  Result<std::string> create(StandaloneSpec spec) override;
+  std::shared_ptr<void> submit(const ContainerRecord& container, const ContainerCommand& command,
+                               CommandCallbacks callbacks) override;
+  Result<ContainerTurn> take_turn(const ContainerRecord& container) override { return ContainerTurn{container, {}}; }
+  Result<void> update(const ContainerTurn& container, StandaloneSpec spec) override;
+  Result<void> set_networks(const ContainerTurn& container, StandaloneSpec spec) override {
+    return update(container, std::move(spec));
+  }
   Result<void> rename(const ContainerRecord& container, const std::string& name) override;
-  Result<void> remove(const ContainerRecord& container) override;
-  Result<void> remove_with_volumes(const ContainerRecord& container) override;
-  std::future<int> next_exit(const ContainerRecord& container) override;
 
   std::string volumes_removed_of;  // names, one a line
-  std::vector<AssignedTask> created;
+  std::vector<StandaloneSpec> created;
 
  private:
+  void carry_out(const ContainerRecord& container, const ContainerCommand& command, const ContainerStep& step);
+
   FakeContainers& containers_;
+  FakeLive& live_;
 };
 
 class FixedClock final : public Clock {
@@ -194,8 +199,9 @@ struct ApiWorld {
   FakeContainers containers;
   FakeLive live;
   TestDirectory folder;
-  Volumes volumes{folder.file("volumes")};
-  FakeStandalone plain{containers};
+  test::LockedClaims claims;
+  Volumes volumes{folder.file("volumes"), claims};
+  FakeStandalone plain{containers, live};
   FakeNode node;
   std::shared_ptr<FakeGateway> gateway;  // nullptr until found_swarm()
   EngineApi api;

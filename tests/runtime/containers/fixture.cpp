@@ -77,6 +77,7 @@ CrunExecutor::Options ExecutorTest::options() {
   options.exec_root = (root_ / "exec").string();
   options.cgroup_parent = cgroup_parent_;
   options.images = images_.get();
+  options.claims = &claims_;
   options.node_id = "node1id";
   options.node_hostname = "node1";
   options.workers = 8;
@@ -84,6 +85,7 @@ CrunExecutor::Options ExecutorTest::options() {
 }
 
 void ExecutorTest::open_executor() {
+  claims_.clear();
   auto opened = CrunExecutor::open(options());
   CHECK(static_cast<bool>(opened), opened ? "" : opened.refusal().text);
   executor_ = std::move(*opened);
@@ -160,6 +162,20 @@ ContainerExit ExecutorTest::run(const AssignedTask& task, std::vector<TaskFile> 
 std::string ExecutorTest::output_of(const AssignedTask& task, std::vector<TaskFile> files) {
   run(task, std::move(files));
   return log_of(task);
+}
+
+Result<ContainerInfo> ExecutorTest::prepare(const StandaloneSpec& spec) {
+  PrepareRequest request;
+  set_spec(request, spec);
+  auto made = call([&](Executor::Done done) { executor_->lay_out(request, std::move(done)); });
+  return made ? call([&](Executor::Done done) { executor_->renew(request, std::move(done)); }) : made;
+}
+
+std::string ExecutorTest::output_of(const StandaloneSpec& spec) {
+  auto started = prepare(spec);
+  if (started) started = start(spec.common);
+  CHECK(static_cast<bool>(started), started ? "" : started.refusal().text);
+  return log_of(spec.common, {.follow = true, .tail = {}, .since = {}, .until = {}});
 }
 
 std::string ExecutorTest::log_of(const AssignedTask& task, const LogQuery& query) const {

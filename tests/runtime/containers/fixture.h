@@ -17,7 +17,9 @@
 #include "events/base/check.h"
 #include "events/base/files.h"
 #include "runtime/containers/crun_executor.h"
+#include "runtime/containers/standalone_spec.h"
 #include "runtime/images/image_store.h"
+#include "tests/support/locked_claims.h"
 
 namespace skein {
 
@@ -69,6 +71,8 @@ class ExecutorTest : public ::testing::Test {
   ContainerExit run(const AssignedTask& task, std::vector<TaskFile> files = {});
   // Runs it and gives what it wrote, both streams.
   std::string output_of(const AssignedTask& task, std::vector<TaskFile> files = {});
+  std::string output_of(const StandaloneSpec& spec);
+  Result<ContainerInfo> prepare(const StandaloneSpec& spec);
   std::string log_of(const AssignedTask& task, const LogQuery& query = {}) const;
   ContainerRecord record(const AssignedTask& task) const;
   // Follows the log until `text` has come.
@@ -78,6 +82,7 @@ class ExecutorTest : public ::testing::Test {
   std::filesystem::path root_;
   std::string cgroup_parent_;
   std::unique_ptr<FakeImages> images_;
+  test::LockedClaims claims_;
   std::unique_ptr<CrunExecutor> executor_;
   std::mutex mutex_;
   std::condition_variable told_;

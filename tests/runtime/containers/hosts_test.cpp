@@ -75,20 +75,21 @@ TEST_F(HostsTest, AnotherNetworkChangesItsNamesAndNothingElse) {
       "grep -v ip6 /etc/hosts");
   task.mutable_spec()->mutable_container()->set_hostname("box.example");
   add_network(task, "a", {"10.0.1.5/24"});
-  ASSERT_TRUE(prepare(task));
+  task.clear_service_id();
+  StandaloneSpec spec = spec_of_stored(task);
+  ASSERT_TRUE(prepare(spec));
   ASSERT_TRUE(start(task));
   wait_for_output(task, "ready");
-  auto moved = std::make_shared<AssignedTask>(task);
-  moved->mutable_networks(0)->set_addresses(0, "10.0.9.9/24");
+  spec.common.mutable_networks(0)->set_addresses(0, "10.0.9.9/24");
   PrepareRequest request;
-  request.task = moved;
+  set_spec(request, spec);
   std::promise<void> done;
   executor_->rewire(request, [&](const Result<ContainerInfo>& info) {
     EXPECT_TRUE(info);
     done.set_value();
   });
   done.get_future().wait();
-  wait_exit(task);
+  log_of(task, {.follow = true, .tail = {}, .since = {}, .until = {}});  // until its end
   EXPECT_THAT(log_of(task), HasSubstr("192.0.2.1 mine\n10.0.9.9\tbox.example box\n"));
   EXPECT_THAT(log_of(task), Not(HasSubstr("10.0.1.5")));
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "events/base/sizes.h"
 #include "runtime/containers/logs/log_settings.h"
 #include "runtime/containers/oci/capabilities.h"
 #include "runtime/containers/oci/process_plan.h"
@@ -183,7 +184,8 @@ TEST(LogSettings, SizesHaveUnits) {
   EXPECT_EQ(*parse_size("5KB"), 5 << 10);
   EXPECT_EQ(*parse_size("7"), 7);
   EXPECT_EQ(*parse_size("1g"), 1 << 30);
-  for (const char* bad : {"", "m", "10x", "-1", "1.5.2m"}) EXPECT_FALSE(parse_size(bad)) << bad;
+  EXPECT_EQ(*parse_size("1.5m"), 3 << 19);
+  for (const char* bad : {"", "m", "10x", "-1", "1.5.2m", "9999999999t"}) EXPECT_FALSE(parse_size(bad)) << bad;
 }
 
 TEST(LogSettings, DefaultsOfTheNodeFillWhatIsNotSaid) {

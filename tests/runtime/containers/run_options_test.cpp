@@ -90,15 +90,18 @@ class RunOptionsTest : public ExecutorTest {
  protected:
   std::string said(const json& options, const std::string& script, bool read_only = false) {
     AssignedTask task = script_task(script);
-    task.clear_service_id();
-    set_run_options(task, options);
     if (const json tmpfs = options.value("Tmpfs", json::object()); !tmpfs.empty()) {
       Mount& mount = *task.mutable_spec()->mutable_container()->add_mounts();
       mount.set_type(Mount::TMPFS);
       mount.set_target(tmpfs.items().begin().key());
     }
     task.mutable_spec()->mutable_container()->set_read_only(read_only);
-    return output_of(task);
+    StandaloneSpec spec;
+    spec.name = task.id();
+    spec.common = task;
+    spec.common.clear_service_id();
+    spec.options = options;
+    return output_of(spec);
   }
 };
 

@@ -25,11 +25,11 @@ class VolumesTest : public ExecutorTest {
 };
 
 TEST_F(VolumesTest, KnowsWhichAreMountsAlsoAfterARestart) {
-  Volumes volumes{root_ / "some"};
+  Volumes volumes{root_ / "some", claims_};
   ASSERT_TRUE(volumes.create({.name = "folder", .options = {}}));
   ASSERT_TRUE(volumes.create({.name = "share", .options = {{"type", "nfs"}, {"device", ":/export"}}}));
   EXPECT_EQ(volumes.names_of_mounts(), std::vector<std::string>{"share"});
-  EXPECT_EQ(Volumes{root_ / "some"}.names_of_mounts(), std::vector<std::string>{"share"});
+  EXPECT_EQ(Volumes(root_ / "some", claims_).names_of_mounts(), std::vector<std::string>{"share"});
   ASSERT_TRUE(volumes.remove("share"));
   EXPECT_TRUE(volumes.names_of_mounts().empty());
 }
@@ -66,7 +66,7 @@ TEST_F(VolumesTest, RemovalLeavesTheMountedFilesAlsoBelowALinkedDataRoot) {
   fs::create_directory_symlink(root_ / "data", root_ / "link");
   fs::create_directories(root_ / "precious");
   std::ofstream{root_ / "precious/f"} << "rows";
-  Volumes volumes{root_ / "link/volumes"};
+  Volumes volumes{root_ / "link/volumes", claims_};
   ASSERT_TRUE(
       volumes.create({.name = "bound", .options = {{"type", "none"}, {"o", "bind"}, {"device", root_ / "precious"}}}));
   Mount mount;

@@ -37,6 +37,7 @@ void ControlFixture::start() {
                                         return served_;
                                       },
                                       .node = world_.node,
+                                      .networks = world_.node,
                                       .containers = world_.containers,
                                       .http = *http_,
                                       .rng = rng_});

@@ -108,6 +108,7 @@ TEST_F(Socket, OneThatSomebodyListensOnIsNotTaken) {
   auto second = ControlServer::start({.path = path_,
                                       .gateway = [] { return std::shared_ptr<Gateway>{}; },
                                       .node = world_.node,
+                                      .networks = world_.node,
                                       .containers = world_.containers,
                                       .http = *http_,
                                       .rng = world_.rng});
@@ -137,6 +138,7 @@ TEST_F(Socket, AnythingElseInItsPlaceIsLeftAlone) {
   auto server = ControlServer::start({.path = path_,
                                       .gateway = [] { return std::shared_ptr<Gateway>{}; },
                                       .node = world_.node,
+                                      .networks = world_.node,
                                       .containers = world_.containers,
                                       .http = http,
                                       .rng = world_.rng});

@@ -6,6 +6,7 @@
 
 #include "runtime/containers/files/volumes.h"
 #include "runtime/containers/live_containers.h"
+#include "runtime/containers/local_networks.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/images/image_store.h"
 
@@ -36,10 +37,7 @@ class NoContainers final : public ContainerDirectory {
  public:
   std::vector<ContainerRecord> list() const override { return {}; }
   Result<ContainerRecord> find(const std::string&) const override { return kRefused; }
-  Result<void> logs(const std::string&, const LogQuery&, const std::function<bool(const LogLine&)>&,
-                    const std::function<bool()>&) const override {
-    return kRefused;
-  }
+  Result<std::unique_ptr<LogCursor>> open_log(const std::string&, const LogQuery&) const override { return kRefused; }
   Result<ContainerRecord> of_task(const std::string&) const override { return kRefused; }
 };
 
@@ -62,15 +60,31 @@ class NoLife final : public LiveContainers {
 
 class NoStandalone final : public StandaloneContainers {
  public:
-  Result<std::string> create(AssignedTask) override { return kRefused; }
-  Result<void> make_ready(const ContainerRecord&) override { return kRefused; }
-  Result<void> start(const ContainerRecord&) override { return kRefused; }
-  Result<void> set_networks(const ContainerRecord&, std::vector<TaskNetwork>) override { return kRefused; }
-  Result<void> remove(const ContainerRecord&) override { return kRefused; }
-  std::future<int> next_exit(const ContainerRecord&) override { return {}; }
+  Result<std::string> create(StandaloneSpec) override { return kRefused; }
+  std::shared_ptr<void> submit(const ContainerRecord&, const ContainerCommand&, CommandCallbacks callbacks) override {
+    callbacks.done(kRefused);
+    return nullptr;
+  }
+  Result<ContainerTurn> take_turn(const ContainerRecord&) override { return kRefused; }
+  Result<void> update(const ContainerTurn&, StandaloneSpec) override { return kRefused; }
+  Result<void> set_networks(const ContainerTurn&, StandaloneSpec) override { return kRefused; }
+  Result<void> rename(const ContainerRecord&, const std::string&) override { return kRefused; }
 };
 
-class StandInNode final : public NodeControl {
+// There are no containers, so nothing has a user.
+class NoClaims final : public ClaimRegistry {
+ public:
+  void use(const NodeResource&, const std::string&) override {}
+  std::vector<NodeResource> release(const std::string&) override { return {}; }
+  ResourceLock lock(const NodeResource&) override { return {std::make_shared<bool>(), {}}; }
+  ResourceLock lock_unused(const NodeResource& resource) override { return lock(resource); }
+  Result<void> claim_name(const std::string&, const std::string&) override { return kRefused; }
+  void release_name(const std::string&, const std::string&) override {}
+  Result<void> claim_addresses(const std::string&, const AddressChooser&) override { return kRefused; }
+  void set_addresses(const std::string&, std::vector<NetworkAddress>) override {}
+};
+
+class StandInNode final : public NodeControl, public LocalNetworks {
  public:
   explicit StandInNode(std::string node_id) {
     state_.kind = LocalState::Kind::active;
@@ -100,14 +114,16 @@ struct StubMachine::Parts {
   NoImages images;
   NoContainers containers;
   NoLife live;
-  Volumes volumes{"/nonexistent"};
-  NoStandalone plain;
+  NoClaims claims;
+  Volumes volumes{"/nonexistent", claims};
+  NoStandalone standalone;
   StandInNode node;
 };
 
 StubMachine::StubMachine(const std::string& node_id) : parts_{std::make_unique<Parts>(node_id)} {}
 StubMachine::~StubMachine() = default;
 NodeControl& StubMachine::node() { return parts_->node; }
+const LocalNetworks& StubMachine::networks() const { return parts_->node; }
 const ContainerDirectory& StubMachine::containers() const { return parts_->containers; }
 
 EngineApi::Options StubMachine::options(std::function<std::shared_ptr<Gateway>()> gateway, const Clock& clock,
@@ -116,7 +132,9 @@ EngineApi::Options StubMachine::options(std::function<std::shared_ptr<Gateway>()
           parts_->containers,
           parts_->live,
           parts_->volumes,
-          parts_->plain,
+          parts_->standalone,
+          parts_->claims,
+          parts_->node,
           parts_->node,
           std::move(gateway),
           clock,

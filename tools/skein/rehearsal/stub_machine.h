@@ -18,6 +18,7 @@ class StubMachine {
   ~StubMachine();
 
   NodeControl& node();
+  const LocalNetworks& networks() const;
   const ContainerDirectory& containers() const;
   EngineApi::Options options(std::function<std::shared_ptr<Gateway>()> gateway, const Clock& clock, Rng& rng);
 

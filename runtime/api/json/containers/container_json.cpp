@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "events/base/clock.h"
+#include "events/base/duration.h"
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/containers/host_config_json.h"
 #include "runtime/api/json/enum_names.h"
@@ -59,7 +60,7 @@ bool is_short_anonymous(const Mount& mount, const nlohmann::json& options) {
 
 Json mounts_json(const ContainerRecord& container) {
   Json out = Json::array();
-  const nlohmann::json options = container.task ? run_options(*container.task) : nlohmann::json::object();
+  const nlohmann::json& options = run_options(container);
   for (const Mount& mount : container.mounts) {
     if (is_short_tmpfs(mount, options)) continue;
     Json each{{"Type", name_of(mount.type())}};
@@ -120,7 +121,7 @@ Json env_json(const ContainerRecord& container) {
 
 Json config_json(const ContainerRecord& container) {
   const ContainerSpec& spec = spec_of(container);
-  const nlohmann::json options = container.task ? run_options(*container.task) : nlohmann::json::object();
+  const nlohmann::json& options = run_options(container);
   Json out{{"Hostname", container.hostname},
            {"Domainname", options.value("Domainname", "")},
            {"User", container.user},
@@ -129,7 +130,7 @@ Json config_json(const ContainerRecord& container) {
            {"AttachStderr", options.value("AttachStderr", false)},
            {"Tty", container.tty},
            {"OpenStdin", spec.open_stdin()},
-           {"StdinOnce", container.task && is_stdin_once(*container.task)},
+           {"StdinOnce", container.standalone && container.standalone->stdin_once},
            {"Env", env_json(container)},
            {"Cmd", texts_json(spec.args())}};
   if (container.task && !container.task->networks().empty()) put(out, "MacAddress", container.task->networks(0).mac());
@@ -154,23 +155,6 @@ std::string command_line(const ContainerRecord& container) {
 }
 
 }  // namespace
-
-std::string human_duration(std::int64_t ns) {
-  const std::int64_t seconds = ns / kSecondNs;
-  const std::int64_t minutes = seconds / 60;
-  const std::int64_t hours = (ns + 1800 * kSecondNs) / (3600 * kSecondNs);  // rounded, as Docker does
-  if (seconds < 1) return "Less than a second";
-  if (seconds == 1) return "1 second";
-  if (seconds < 60) return fmt::format("{} seconds", seconds);
-  if (minutes == 1) return "About a minute";
-  if (minutes < 60) return fmt::format("{} minutes", minutes);
-  if (hours == 1) return "About an hour";
-  if (hours < 48) return fmt::format("{} hours", hours);
-  if (hours < 24 * 7 * 2) return fmt::format("{} days", hours / 24);
-  if (hours < 24 * 30 * 2) return fmt::format("{} weeks", hours / 24 / 7);
-  if (hours < 24 * 365 * 2) return fmt::format("{} months", hours / 24 / 30);
-  return fmt::format("{} years", hours / 24 / 365);
-}
 
 std::map<std::string, std::string> container_labels(const ContainerRecord& container) {
   std::map<std::string, std::string> labels;
@@ -197,7 +181,7 @@ std::string state_word(const ContainerRecord& container) {
 
 Json container_summary(const ContainerRecord& container, WallTime now, const NetworkNames& names) {
   Json host{{"NetworkMode", network_mode(container, names)}};
-  const nlohmann::json options = container.task ? run_options(*container.task) : nlohmann::json::object();
+  const nlohmann::json& options = run_options(container);
   if (options.contains("Annotations")) host["Annotations"] = options["Annotations"];
   return Json{{"Id", container.id},
               {"Names", Json::array({"/" + container.name})},

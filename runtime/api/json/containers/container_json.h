@@ -16,7 +16,5 @@ Json container_to_json(const ContainerRecord& container, const NetworkNames& nam
 std::map<std::string, std::string> container_labels(const ContainerRecord& container);
 std::string health_word(Health health);                    // "starting", "healthy", "unhealthy"
 std::string state_word(const ContainerRecord& container);  // "created", "running", "paused", "restarting", "exited"
-// "10 seconds", "About an hour": Docker's words for a span of time (go-units HumanDuration).
-std::string human_duration(std::int64_t ns);
 
 }  // namespace skein

@@ -45,7 +45,7 @@ Json host_ports(const ContainerRecord& container) {
 std::vector<std::string> only_exposed(const ContainerRecord& container) {
   std::vector<std::string> out;
   if (!container.task || !container.running) return out;
-  const nlohmann::json exposed = run_options(*container.task).value("ExposedPorts", nlohmann::json::object());
+  const nlohmann::json exposed = run_options(container).value("ExposedPorts", nlohmann::json::object());
   const Json published = host_ports(container);
   for (const auto& entry : exposed.items())
     if (std::none_of(published.begin(), published.end(),
@@ -90,7 +90,7 @@ Json chosen_addresses(const TaskNetwork& network, const Address& address) {
 // On the default bridge, links do not define names.
 Json links_json(const ContainerRecord& container, const TaskNetwork& network) {
   if (!is_standalone(container) || network.network_id() == kBridgeNetwork) return nullptr;
-  return run_options(*container.task).value("Links", nlohmann::json());
+  return typed_links(container.standalone.get());
 }
 
 // The names by which other containers on the network find it, in Docker's order and without duplicates.
@@ -134,7 +134,7 @@ Json endpoint_json(const ContainerRecord& container, TaskNetwork network, const 
            {"GlobalIPv6Address", six.ip},
            {"GlobalIPv6PrefixLen", six.prefix_length},
            {"DNSNames", dns_names(container, network)}};
-  put_endpoint_options(endpoint_options(*container.task, network.network_id()), out);
+  put_endpoint_options(endpoint_options(container.standalone.get(), network.network_id()), out);
   return out;
 }
 
@@ -171,7 +171,7 @@ std::string network_mode(const ContainerRecord& container, const NetworkNames& n
   if (!is_standalone(container)) return "default";
   const std::string owner = network_owner(*container.task);
   if (!owner.empty()) return std::string{kContainerNetwork} + owner;  // by id: it may get another name
-  const nlohmann::json options = run_options(*container.task);
+  const nlohmann::json& options = run_options(container);
   if (!options.contains("NetworkMode") && !container.task->networks().empty())  // of an earlier release
     return known(names, container.task->networks(0).network_id()).name;
   const std::string typed = options.value("NetworkMode", "default");
@@ -186,7 +186,7 @@ Json container_networks(const ContainerRecord& container, const NetworkNames& na
     const KnownNetwork of = known(names, network.network_id());
     out[of.name] = endpoint_json(container, network, of);
   }
-  if (!out.empty() || !is_standalone(container) || !is_on_bridge(*container.task)) return out;
+  if (!out.empty() || !is_on_bridge(container)) return out;
   TaskNetwork bridge;
   bridge.set_network_id(std::string{kBridgeNetwork});
   bridge.add_addresses(container.address);

@@ -38,28 +38,28 @@ void discard_options(const CgroupSupport& has, StandaloneWanted& wanted) {
        "Your kernel does not support IOPS Block write limit or the cgroup is not mounted. "
        "Block I/O IOPS write limit discarded."}};
   for (const auto& [option, possible, warning] : all) {
-    if (possible || wanted.options.erase(option) == 0) continue;
+    if (possible || wanted.spec.options.erase(option) == 0) continue;
     if (wanted.warnings.empty() || wanted.warnings.back() != warning) wanted.warnings.emplace_back(warning);
   }
 }
 
 void discard_memory(const CgroupSupport& has, StandaloneWanted& wanted) {
-  Resources& limits = *wanted.task.mutable_spec()->mutable_resources()->mutable_limits();
+  Resources& limits = *wanted.spec.common.mutable_spec()->mutable_resources()->mutable_limits();
   if (limits.memory_bytes() > 0 && !has.memory) {
     wanted.warnings.emplace_back(
         "Your kernel does not support memory limit capabilities or the cgroup is not mounted. Limitation discarded.");
     limits.clear_memory_bytes();
-    wanted.options.erase("MemorySwap");
+    wanted.spec.options.erase("MemorySwap");
   }
-  if (limits.memory_bytes() == 0 || has.swap || wanted.options.value("MemorySwap", std::int64_t{0}) == -1) return;
+  if (limits.memory_bytes() == 0 || has.swap || wanted.spec.options.value("MemorySwap", std::int64_t{0}) == -1) return;
   wanted.warnings.emplace_back(
       "Your kernel does not support swap limit capabilities or the cgroup is not mounted. "
       "Memory limited without swap.");
-  wanted.options["MemorySwap"] = -1;
+  wanted.spec.options["MemorySwap"] = -1;
 }
 
 void discard_processes(const CgroupSupport& has, StandaloneWanted& wanted) {
-  Resources& limits = *wanted.task.mutable_spec()->mutable_resources()->mutable_limits();
+  Resources& limits = *wanted.spec.common.mutable_spec()->mutable_resources()->mutable_limits();
   if (limits.pids() == 0 || has.pids) return;
   wanted.warnings.emplace_back(
       "Your kernel does not support PIDs limit capabilities or the cgroup is not mounted. PIDs limit discarded.");
@@ -72,8 +72,8 @@ void discard_limits(const CgroupSupport& has, StandaloneWanted& wanted) {
   discard_memory(has, wanted);
   discard_options(has, wanted);
   discard_processes(has, wanted);
-  const bool limited = wanted.task.spec().resources().limits().memory_bytes() > 0;
-  if (wanted.options.value("OomKillDisable", false) && !limited)
+  const bool limited = wanted.spec.common.spec().resources().limits().memory_bytes() > 0;
+  if (wanted.spec.options.value("OomKillDisable", false) && !limited)
     wanted.warnings.emplace_back(
         "OOM killer is disabled for the container, but no memory limit is set, this can result in the system running "
         "out of resources.");

@@ -8,7 +8,6 @@
 
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/oci/masked_paths.h"
 #include "runtime/containers/oci/mounts.h"
 #include "runtime/containers/oci/run_options.h"
@@ -92,9 +91,10 @@ void put_ulimits(const ContainerRecord& container, Json& into) {
     into["Ulimits"].push_back(Json{{"Name", limit.name()}, {"Hard", limit.hard()}, {"Soft", limit.soft()}});
 }
 
-void put_task(const AssignedTask& task, Json& into) {
+void put_task(const ContainerRecord& container, Json& into) {
+  const AssignedTask& task = *container.task;
   // A standalone container has the list of its creation among its options; one of release 0.1 or 0.2, in kDefaults.
-  if (!is_standalone(task)) into["MaskedPaths"] = masked_paths();
+  if (!is_standalone(container)) into["MaskedPaths"] = masked_paths();
   const LogDriver& log = task.spec().log_driver();
   into["LogConfig"] =
       Json{{"Type", log.name().empty() ? "json-file" : log.name()}, {"Config", labels_json(log.options())}};
@@ -103,7 +103,10 @@ void put_task(const AssignedTask& task, Json& into) {
   into["NanoCpus"] = limits.nano_cpus();
   if (limits.memory_bytes() > 0) into["MemorySwap"] = 2 * limits.memory_bytes();
   if (limits.pids() != 0) into["PidsLimit"] = limits.pids();
-  into["AutoRemove"] = is_standalone(task) && task.desired() == TASK_REMOVE;
+  if (const auto& spec = container.standalone) {
+    into["AutoRemove"] = spec->auto_remove;
+    into["RestartPolicy"] = Json{{"Name", spec->restart.name}, {"MaximumRetryCount", spec->restart.tries_max}};
+  }
   for (const PortConfig& port : task.endpoint().spec().ports()) {
     if (port.publish_mode() != PortConfig::HOST) continue;
     const std::string outside = port.published_port() == 0 ? port.name() : std::to_string(port.published_port());
@@ -113,9 +116,8 @@ void put_task(const AssignedTask& task, Json& into) {
 }
 
 // Options that belong to Config, NetworkSettings or a mount, or are shown in another form.
-constexpr std::string_view kElsewhere[] = {"NetworkMode", "Domainname",           "ExposedPorts",
-                                           "AttachStdin", "AttachStdout",         "AttachStderr",
-                                           "Volumes",     "ReadOnlyNonRecursive", kEndpointOptions};
+constexpr std::string_view kElsewhere[] = {"NetworkMode",  "Domainname",   "ExposedPorts", "AttachStdin",
+                                           "AttachStdout", "AttachStderr", "Volumes",      "ReadOnlyNonRecursive"};
 
 // Returned as they were sent.
 void put_options(const nlohmann::json& options, Json& into) {
@@ -124,14 +126,11 @@ void put_options(const nlohmann::json& options, Json& into) {
 }
 
 // "/db:/web/store". On networks with names of their own, an endpoint has the links.
-Json host_links(const ContainerRecord& container, const nlohmann::json& options, const std::string& network_mode) {
+Json host_links(const ContainerRecord& container, const std::string& network_mode) {
   if (network_mode != "default" && network_mode != kBridgeNetwork) return nullptr;
   Json out = nullptr;
-  for (const std::string link : options.value("Links", nlohmann::json::array())) {
-    const std::size_t colon = std::min(link.find(':'), link.size());
-    const std::string other = link.substr(0, colon), alias = colon == link.size() ? other : link.substr(colon + 1);
-    out.push_back("/" + other + ":/" + container.name + "/" + alias);
-  }
+  for (const ContainerLink& link : links_of(container.standalone.get()))
+    out.push_back("/" + link.container + ":/" + container.name + "/" + link.alias);
   return out;
 }
 
@@ -142,14 +141,14 @@ Json host_config_json(const ContainerRecord& container, const std::string& netwo
   out["NetworkMode"] = network_mode;
   out["Runtime"] = kDefaultRuntime;
   if (!container.task) return out;
-  put_task(*container.task, out);
+  put_task(container, out);
   put_ulimits(container, out);
   if (container.shm_bytes != 0) out["ShmSize"] = container.shm_bytes;
   put_process(container.task->spec().container(), out);
-  const nlohmann::json options = run_options(*container.task);
+  const nlohmann::json& options = run_options(container);
   put_mounts(container.task->spec().container(), options, out);
   put_options(options, out);
-  out["Links"] = host_links(container, options, network_mode);
+  out["Links"] = host_links(container, network_mode);
   return out;
 }
 

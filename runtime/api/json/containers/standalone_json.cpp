@@ -16,9 +16,7 @@
 #include "runtime/api/json/unsupported.h"
 #include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/logs/log_settings.h"
-#include "runtime/containers/restart_rule.h"
 #include "runtime/containers/runtime_names.h"
-#include "runtime/containers/standalone_containers.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
@@ -105,6 +103,18 @@ void refuse_mixed_networks(const JsonReader& host, std::vector<std::string> netw
   if (has_address) host.complain("user specified IP address is supported on user defined networks only");
 }
 
+Result<void> check_restart_rule(const RestartRule& rule, bool auto_remove) {
+  const auto bad_policy = [](const std::string& text) { return invalid("invalid restart policy: " + text); };
+  const std::string& name = rule.name;
+  if (rule.is_set() && name != "always" && name != "unless-stopped" && name != "on-failure")
+    return bad_policy("unknown policy '" + name + "'; use one of 'no', 'always', 'on-failure', or 'unless-stopped'");
+  if (rule.tries_max != 0 && name != "on-failure")
+    return bad_policy("maximum retry count can only be used with 'on-failure'");
+  if (rule.tries_max < 0) return bad_policy("maximum retry count cannot be negative");
+  if (rule.is_set() && auto_remove) return invalid("can't create 'AutoRemove' container with restart policy");
+  return {};
+}
+
 bool is_user_defined(const std::string& network) {
   return network != kBridgeNetwork && network != kHostNetwork && network != kNoNetwork;
 }
@@ -122,24 +132,24 @@ class Reading {
     out_.volumes_from = host_.texts("VolumesFrom");
     std::vector<std::string> volumes_from = out_.volumes_from;
     out_.links = host_.texts("Links");
-    out_.options = run_options_from_json(config_, host_);
-    if (!volumes_from.empty()) out_.options["VolumesFrom"] = std::move(volumes_from);
+    out_.spec.options.update(run_options_from_json(config_, host_));
+    if (!volumes_from.empty()) out_.spec.options["VolumesFrom"] = std::move(volumes_from);
     read_restart_policy();
     read_limits();
     read_network();
-    read_port_bindings(host_, *out_.task.mutable_endpoint());
+    read_port_bindings(host_, *out_.spec.common.mutable_endpoint());
     out_.publish_all = host_.flag("PublishAllPorts");
     if (out_.publish_all) {  // inspect shows these, without the ports that -P adds
       const nlohmann::json typed = json_or_null(host_.raw("PortBindings"));
-      out_.options["PortBindings"] = typed.is_object() ? typed : nlohmann::json::object();
+      out_.spec.options["PortBindings"] = typed.is_object() ? typed : nlohmann::json::object();
     }
     expose_ports(config_.keys("ExposedPorts"), out_);
-    out_.task.set_desired(host_.flag("AutoRemove") ? TASK_REMOVE : TASK_RUNNING);
+    out_.spec.auto_remove = host_.flag("AutoRemove");
     return std::move(out_);
   }
 
  private:
-  ContainerSpec& spec() { return *out_.task.mutable_spec()->mutable_container(); }
+  ContainerSpec& spec() { return *out_.spec.common.mutable_spec()->mutable_container(); }
 
   void refuse_unknown() {
     refuse_unsupported(host_, kUnsupported);
@@ -151,9 +161,9 @@ class Reading {
 
   void read_restart_policy() {
     const JsonReader policy = host_.object("RestartPolicy");
-    const RestartRule rule{policy.text("Name"), policy.integer("MaximumRetryCount")};
-    if (auto fine = check(rule, host_.flag("AutoRemove")); !fine) host_.complain(fine.refusal().text);
-    if (!rule.name.empty()) out_.options["RestartPolicy"] = to_json(rule);
+    out_.spec.restart = {policy.text("Name"), policy.integer("MaximumRetryCount")};
+    if (auto fine = check_restart_rule(out_.spec.restart, host_.flag("AutoRemove")); !fine)
+      host_.complain(fine.refusal().text);
   }
 
   void read_process() {
@@ -171,7 +181,7 @@ class Reading {
     spec().set_dir(config_.text("WorkingDir"));
     spec().set_tty(config_.flag("Tty"));
     spec().set_open_stdin(config_.flag("OpenStdin"));
-    if (config_.flag("StdinOnce")) out_.task.add_service_labels()->set_key(std::string{kStdinOnce});
+    out_.spec.stdin_once = config_.flag("StdinOnce");
     spec().set_stop_signal(config_.text("StopSignal"));
     if (config_.has("StopTimeout")) spec().set_stop_grace_ns(config_.integer("StopTimeout") * kSecondNs);
     if (config_.has("Healthcheck")) *spec().mutable_healthcheck() = health_from_json(config_.object("Healthcheck"));
@@ -194,7 +204,7 @@ class Reading {
     }
     for (const std::string& option : host_.texts("SecurityOpt")) read_security(option);
     const JsonReader log = host_.object("LogConfig");
-    LogDriver& driver = *out_.task.mutable_spec()->mutable_log_driver();
+    LogDriver& driver = *out_.spec.common.mutable_spec()->mutable_log_driver();
     driver.set_name(log.text("Type"));
     log.labels("Config", driver.mutable_options());
     if (auto fine = check_log_patterns(driver); !fine) host_.complain(fine.refusal().text);
@@ -225,7 +235,7 @@ class Reading {
   }
 
   void read_limits() {
-    Resources& limits = *out_.task.mutable_spec()->mutable_resources()->mutable_limits();
+    Resources& limits = *out_.spec.common.mutable_spec()->mutable_resources()->mutable_limits();
     limits.set_memory_bytes(host_.integer("Memory"));
     limits.set_nano_cpus(host_.integer("NanoCpus"));
     limits.set_pids(std::max<std::int64_t>(host_.integer("PidsLimit"), 0));
@@ -239,7 +249,7 @@ class Reading {
 
   void read_network() {
     const std::string typed = config_.flag("NetworkDisabled") ? "none" : host_.text("NetworkMode");
-    out_.options["NetworkMode"] = typed.empty() ? "default" : typed;
+    out_.spec.options["NetworkMode"] = typed.empty() ? "default" : typed;
     const std::string mode = typed.empty() || typed == "default" ? std::string{kBridgeNetwork} : typed;
     const JsonReader networking = config_.object("NetworkingConfig");
     const JsonReader endpoints = networking.object("EndpointsConfig");
@@ -252,24 +262,23 @@ class Reading {
       const bool is_default = name == kBridgeNetwork && !endpoints.has(name.c_str());  // as newer clients call it
       add_network(name, endpoints.object(is_default ? "default" : name.c_str()));
     }
-    const auto& joined = out_.task.networks();
+    const auto& joined = out_.spec.common.networks();
     refuse_mixed_networks(host_, names, std::any_of(joined.begin(), joined.end(), [](const TaskNetwork& each) {
                             return !is_user_defined(each.network_id()) && !each.chosen().empty();
                           }));
     for (const std::string& link : out_.links) add_link(link);
     const std::string mac = config_.text("MacAddress");
     if (!mac.empty() && !is_mac_address(mac)) config_.complain("invalid MacAddress: " + mac);
-    if (!mac.empty() && out_.task.networks(0).mac().empty()) out_.task.mutable_networks(0)->set_mac(mac);
+    if (!mac.empty() && out_.spec.common.networks(0).mac().empty()) out_.spec.common.mutable_networks(0)->set_mac(mac);
   }
   void add_network(const std::string& name, const JsonReader& endpoint) {
-    *out_.task.add_networks() = attachment_from_json(name, endpoint);
-    if (const nlohmann::json options = endpoint_options_from_json(endpoint); !options.empty())
-      out_.options[kEndpointOptions][name] = options;
+    *out_.spec.common.add_networks() = attachment_from_json(name, endpoint);
+    set_endpoint_options(out_.spec, name, endpoint_options_from_json(endpoint));
     for (const std::string& link : endpoint.texts("Links")) add_link(link);
   }
   void add_link(const std::string& link) {
-    nlohmann::json& all = out_.options["Links"];
-    if (std::find(all.begin(), all.end(), link) == all.end()) all.push_back(link);
+    std::vector<ContainerLink>& all = out_.spec.links;
+    if (std::ranges::find(all, link, &ContainerLink::typed) == all.end()) all.push_back(ContainerLink::parse(link));
   }
 
   const JsonReader config_, host_;

@@ -6,15 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "events/proto/session.pb.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/containers/processes/cgroup_support.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
 struct StandaloneWanted {
-  AssignedTask task;                      // without an id and a name
-  nlohmann::json options;                 // for set_run_options() (runtime/containers/oci/run_options.h)
+  StandaloneSpec spec;                    // without an id and a name
   std::vector<std::string> volumes_from;  // "container[:ro]": whose volumes it has, too
   std::vector<std::string> links;         // "container[:alias]" of others that must be there: HostConfig.Links
   bool no_entrypoint = false;             // the image's is not wanted, either

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "events/base/sizes.h"
 #include "events/domain/spec/container_spec.h"
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/unsupported.h"

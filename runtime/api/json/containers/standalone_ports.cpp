@@ -84,17 +84,17 @@ void read_port_bindings(const JsonReader& host, Endpoint& into) {
 }
 
 void expose_ports(const std::vector<std::string>& ports, StandaloneWanted& into) {
-  Endpoint& endpoint = *into.task.mutable_endpoint();
+  Endpoint& endpoint = *into.spec.common.mutable_endpoint();
   for (const std::string& typed : ports) {
-    into.options["ExposedPorts"][typed] = nlohmann::json::object();
+    into.spec.options["ExposedPorts"][typed] = nlohmann::json::object();
     const auto port = inner_port(typed);
     if (into.publish_all && port && !is_published(endpoint, *port)) *endpoint.add_ports() = *port;
   }
 }
 
 void settle_ports(StandaloneWanted& wanted) {
-  Endpoint& endpoint = *wanted.task.mutable_endpoint();
-  if (is_on(wanted.task, kHostNetwork) && !endpoint.ports().empty()) {
+  Endpoint& endpoint = *wanted.spec.common.mutable_endpoint();
+  if (is_on(wanted.spec.common, kHostNetwork) && !endpoint.ports().empty()) {
     endpoint.clear_ports();
     wanted.warnings.emplace_back("Published ports are discarded when using host network mode");
   }

@@ -6,8 +6,6 @@
 #include "runtime/api/json/containers/standalone_json.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
-#include "runtime/containers/oci/run_options.h"
-#include "runtime/containers/standalone_containers.h"
 
 namespace skein {
 namespace {
@@ -15,28 +13,29 @@ namespace {
 using nlohmann::json;
 
 // Fields of HostConfig that are stored among the run options.
-constexpr std::array kKept{"CpuShares",  "CpuPeriod",         "CpuQuota",   "CpusetCpus",
-                           "CpusetMems", "MemoryReservation", "MemorySwap", "RestartPolicy"};
+constexpr std::array kKept{"CpuShares",  "CpuPeriod",         "CpuQuota",  "CpusetCpus",
+                           "CpusetMems", "MemoryReservation", "MemorySwap"};
 
-json limits_of(const AssignedTask& task) {
-  const Resources& limits = task.spec().resources().limits();
+json limits_of(const StandaloneSpec& spec) {
+  const Resources& limits = spec.common.spec().resources().limits();
   json out = {{"Memory", limits.memory_bytes()}, {"NanoCpus", limits.nano_cpus()}, {"PidsLimit", limits.pids()}};
-  const json options = run_options(task);
+  out["RestartPolicy"] = {{"Name", spec.restart.name}, {"MaximumRetryCount", spec.restart.tries_max}};
+  const json& options = spec.options;
   for (const char* key : kKept)
     if (options.contains(key)) out[key] = options[key];
   return out;
 }
 
-Result<void> check_restart_policy(const AssignedTask& task, const json& body) {
+Result<void> check_restart_policy(const StandaloneSpec& spec, const json& body) {
   const json policy = body.value("RestartPolicy", json::object());
   const std::string name = policy.is_object() ? policy.value("Name", json{}).dump() : "";
-  if (task.desired() != TASK_REMOVE || name == "null" || name == R"("")" || name == R"("no")") return {};
+  if (!spec.auto_remove || name == "null" || name == R"("")" || name == R"("no")") return {};
   return Refusal{Errc::invalid, "Restart policy cannot be updated because AutoRemove is enabled for the container"};
 }
 
 // Refuses other fields by name, and says what to do instead.
 Result<void> check_changeable(const json& body) {
-  constexpr std::array kOthers{"Memory", "NanoCpus", "PidsLimit"};
+  constexpr std::array kOthers{"Memory", "NanoCpus", "PidsLimit", "RestartPolicy"};
   for (const auto& [key, value] : body.items()) {
     const auto is_key = [&name = key](const char* each) { return name == each; };
     if (asks_for_nothing(value) || std::any_of(kKept.begin(), kKept.end(), is_key) ||
@@ -58,8 +57,8 @@ Result<void> check_memory(const json& before, const json& after) {
 
 }  // namespace
 
-Result<ContainerUpdate> updated_task(const ContainerRecord& container, const json& body, const CgroupSupport& cgroups) {
-  const json before = limits_of(*container.task);
+Result<ContainerUpdate> updated_spec(const ContainerRecord& container, const json& body, const CgroupSupport& cgroups) {
+  const json before = limits_of(*container.standalone);
   json wanted = before;
   for (const auto& [key, value] : body.items())
     if (!asks_for_nothing(value) || (key == "PidsLimit" && !value.is_null())) wanted[key] = value;
@@ -68,24 +67,25 @@ Result<ContainerUpdate> updated_task(const ContainerRecord& container, const jso
   };
   if (auto fine = check_changeable(body); !fine) return fail(fine.refusal());
   if (auto fine = check_memory(before, wanted); !fine) return fail(fine.refusal());
-  if (auto fine = check_restart_policy(*container.task, body); !fine) return fail(fine.refusal());
-  wanted["AutoRemove"] = container.task->desired() == TASK_REMOVE;
+  if (auto fine = check_restart_policy(*container.standalone, body); !fine) return fail(fine.refusal());
+  wanted["AutoRemove"] = container.standalone->auto_remove;
   const json config = {{"HostConfig", wanted}};
   ReadFault fault;
   const StandaloneWanted read = standalone_from_json(JsonReader{config, "UpdateConfig", fault}, cgroups);
   if (auto fine = fault.result(); !fine) return fail(fine.refusal());
-  ContainerUpdate out{*container.task, read.warnings};
-  *out.task.mutable_spec()->mutable_resources() = read.task.spec().resources();
-  json options = run_options(*container.task);
+  ContainerUpdate out{*container.standalone, read.warnings};
+  *out.spec.common.mutable_spec()->mutable_resources() = read.spec.common.spec().resources();
+  out.spec.restart = read.spec.restart;
+  json& options = out.spec.options;
   for (const char* key : kKept) {
     options.erase(key);
-    if (read.options.contains(key)) options[key] = read.options[key];
+    if (read.spec.options.contains(key)) options[key] = read.spec.options[key];
   }
-  if (const std::int64_t pids = out.task.spec().resources().limits().pids(); pids == 0 && before["PidsLimit"] != 0)
+  if (const std::int64_t pids = out.spec.common.spec().resources().limits().pids();
+      pids == 0 && before["PidsLimit"] != 0)
     options["PidsLimit"] = 0;  // shown as such: the limit has been removed
   else if (pids != 0)
     options.erase("PidsLimit");
-  set_run_options(out.task, options);
   return out;
 }
 

@@ -4,16 +4,16 @@
 #include <vector>
 
 #include "runtime/api/json/json_out.h"
-#include "runtime/containers/container_directory.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 
 struct ContainerUpdate {
-  AssignedTask task;
+  StandaloneSpec spec;
   std::vector<std::string> warnings;
 };
 // `body`: Docker's Resources with a RestartPolicy. Fields that are missing, 0 or empty are not changed.
-Result<ContainerUpdate> updated_task(const ContainerRecord& container, const nlohmann::json& body,
+Result<ContainerUpdate> updated_spec(const ContainerRecord& container, const nlohmann::json& body,
                                      const CgroupSupport& cgroups);
 
 }  // namespace skein

@@ -1,0 +1,25 @@
+// What the mesh and the leader are told of standalone containers, derived from their specs. Threads: any.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "actors/ports/claim_registry.h"
+#include "actors/ports/network_plane.h"
+#include "runtime/containers/standalone_spec.h"
+
+namespace skein {
+
+// False for a container that shares the node's network or another container's.
+bool has_sandbox(const StandaloneSpec& spec);
+WantedSandbox standalone_sandbox(const StandaloneSpec& spec, const std::string& container_id);
+// Of the containers that have processes.
+std::vector<WantedSandbox> standalone_sandboxes(const ContainerDirectory& containers);
+
+// A container with its networks of the swarm, which may be none; and all containers that have some.
+AttachedContainer attached_container(const StandaloneSpec& spec);
+std::vector<AttachedContainer> attached_containers(const ContainerDirectory& containers);
+
+// Its addresses on the networks of this node.
+std::vector<NetworkAddress> node_addresses(const StandaloneSpec& spec);
+
+}  // namespace skein

@@ -1,0 +1,23 @@
+# In a copy of the lifecycle, `planted_fault` selects a fault. The linker takes the first definition.
+set(shipped ${PROJECT_SOURCE_DIR}/actors/plan/container/container_lifecycle.cpp)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${shipped})
+file(READ ${shipped} text)
+
+function(plant number sound broken)
+  string(FIND "${text}" "${sound}" at)
+  if(at EQUAL -1)
+    message(FATAL_ERROR "container_lifecycle.cpp does not contain: ${sound}")
+  endif()
+  string(REPLACE "${sound}" "(planted_fault == ${number} ? ${broken} : ${sound})" text "${text}")
+  set(text "${text}" PARENT_SCOPE)
+endfunction()
+plant(1 "saved_restart_ != facts_.restart" "saved_restart_.waiting != facts_.restart.waiting")
+plant(2 "facts_.has_finished" "false")
+plant(3 "unfinished_end_ && !has_turn_" "unfinished_end_ && !has_turn_ && ending_.size() < 2")
+plant(4 "has_turn_ || restart_at_ == 0" "restart_at_ == 0")
+set(planted ${CMAKE_CURRENT_BINARY_DIR}/planted_lifecycle.cpp)
+file(CONFIGURE OUTPUT ${planted} CONTENT "namespace skein { extern int planted_fault; }\n${text}" @ONLY)
+
+skein_test(sim_containers_test DEPS skein_actors skein_test_support TIMEOUT 600)
+target_sources(sim_containers_test PRIVATE ${planted})
+target_link_options(sim_containers_test PRIVATE -Wl,--allow-multiple-definition)
