@@ -138,6 +138,7 @@ class CrunExecutor::Core {
   WorkPool workers_;
   WorkPool pullers_;
   Lanes lanes_;
+  WorkPool port_checks_{1};  // looks whether started tasks listen, which reads large files of /proc
   Watcher watcher_;
   HealthChecks checks_;
   CrunLive live_;

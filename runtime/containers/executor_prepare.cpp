@@ -123,6 +123,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
 CrunExecutor::Core::~Core() {
   lanes_.wait_until_idle();
   checks_.close();
+  port_checks_.close();
   watcher_.close();  // from here on nothing posts
   lanes_.wait_until_idle();
   pullers_.close();
@@ -318,8 +319,9 @@ void CrunExecutor::Core::answer_when_listening(Started started, Done done) {
                      !listens_on_any(started.init.pid, started.ports);
   if (!waits) return done(std::move(started.info));
   const std::int64_t delay_ms = std::min(++started.looks, kListenPauseMsMax);
-  watcher_.after(
-      delay_ms, [this, started = std::move(started), done = std::move(done)] { answer_when_listening(started, done); });
+  port_checks_.post_after(
+      std::chrono::milliseconds{delay_ms},
+      [this, started = std::move(started), done = std::move(done)] { answer_when_listening(started, done); });
 }
 
 Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {

@@ -1,6 +1,7 @@
 // The executor's steps that only standalone containers have: new processes, another spec, the state of restarts.
 #include <spdlog/spdlog.h>
 #include <unistd.h>
+#include <csignal>
 
 #include "events/base/files.h"
 #include "runtime/attempts/caught.h"
@@ -55,8 +56,16 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
     container.record.default_ulimits.clear();
   }
   if (!old->record.set_aside.empty()) attempts().forget(container_subject(old->record.id));
-  if (auto saved = save_task(container); !saved) return saved.refusal();
-  if (auto saved = table_.put(container); !saved) return saved.refusal();
+  Result<void> saved = save_task(container);
+  if (saved) saved = table_.put(container);
+  if (!saved) {  // a refused container has no processes
+    signal_process(container.init, SIGKILL);
+    wait_for_end(container);
+    crun_.remove(container.record.id);
+    close_output(container);
+    (void)table_.put(*old);
+    return saved.refusal();
+  }
   update_links_to(container.record);
   return made;
 }

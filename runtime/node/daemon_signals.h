@@ -7,8 +7,8 @@ namespace skein {
 // Blocks them in this thread and in every thread that starts later, and ignores SIGPIPE.
 void block_signals();
 
-// Calls `each_second` while it waits. Once a minute it unmaps the code that has been used, of which an idle daemon needs
-// little.
+// Calls `each_second` while it waits. Once a minute it unmaps the code that has been used, of which an idle daemon
+// needs little.
 int next_signal(const std::function<void()>& each_second);
 
 }  // namespace skein

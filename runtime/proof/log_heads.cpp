@@ -91,6 +91,7 @@ void LogHeads::stop() {
 // ---- periodic heads ------------------------------------------------------------------------------------------------
 
 void LogHeads::run() {
+  const auto begun = std::chrono::steady_clock::now();
   background_.post_after(kLook, [this] { run(); });
   const std::shared_ptr<Gateway> manager = running_gateway();
   const Result<void> made = manager ? make_tree(*manager) : kNoManager;
@@ -100,7 +101,7 @@ void LogHeads::run() {
     progress_.set(std::move(progress));
   if (made && parts_.settings.interval.count() > 0 && std::chrono::steady_clock::now() >= head_due_) {
     look();
-    head_due_ = std::chrono::steady_clock::now() + parts_.settings.interval;
+    head_due_ = begun + parts_.settings.interval;
   }
   send_out();
 }
@@ -252,7 +253,11 @@ Result<LogHeads::Made> LogHeads::make_in_turn() {
   last_ = made;
   if (!parts_.settings.urls.empty()) {
     to_send_.set(made);
-    background_.post([this] { send_out(); });
+    if (!is_send_posted_.exchange(true))
+      background_.post([this] {
+        is_send_posted_ = false;
+        send_out();
+      });
   }
   return made;
 }

@@ -7,6 +7,7 @@
 // thread computes them at the lowest priority; until then nothing is signed. Exists while this node is a manager.
 // Threads: any, and two pools of its own. Errors: as LogAudit and HeadCosigner.
 #pragma once
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -124,6 +125,7 @@ class LogHeads final : public LogAudit, public HeadCosigner {
   // Used by jobs of background_ only.
   std::shared_ptr<const Made> sent_;  // all receivers have accepted it
   std::chrono::steady_clock::time_point head_due_;
+  std::atomic<bool> is_send_posted_{false};  // any thread: one job sends the newest of many heads
   HeadSender sender_;
   Watched<Progress> progress_;
 

@@ -82,12 +82,13 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
   }
 }
 
-Result<void> EffectRunner::read_folder(plan::EffectResult& result) const {
+Result<void> EffectRunner::read_folder(plan::EffectResult& result) {
   std::error_code ignored;
   std::filesystem::create_directories(parts_.settings.data_root, ignored);
   if (Result<void> read = store_in(result.file, read_node_file(node_file())); !read) return read;
   if (!result.file) return check_never_managed(parts_.dir());
   result.locked = KeyLock::is_locked(parts_.dir());
+  if (result.locked) found_.reset();  // tasks may end before the unlock
   return {};
 }
 

@@ -54,7 +54,7 @@ class EffectRunner {
   Result<void> change_agent(const plan::RoleEffect& effect, plan::EffectResult& result);
   Result<void> change_manager(const plan::RoleEffect& effect, plan::EffectResult& result);
 
-  Result<void> read_folder(plan::EffectResult& result) const;
+  Result<void> read_folder(plan::EffectResult& result);
   void remove_folder();
   Result<void> bootstrap(Kind kind, RequestArguments& arguments);
   Result<void> unpack(RequestArguments& arguments);

@@ -1,4 +1,5 @@
 // The functions of ContainerLifecycle that turn a command into steps, and complete it.
+#include <algorithm>
 #include <csignal>
 #include <utility>
 
@@ -7,7 +8,8 @@
 namespace skein::plan {
 namespace {
 
-constexpr std::int64_t kKillWaitMs = 10'000;  // Docker's
+constexpr std::int64_t kKillWaitMs = 10'000;                   // Docker's
+constexpr std::int64_t kWaitMaxMs = std::int64_t{1000} << 32;  // 136 years; a deadline in nanoseconds must not overflow
 
 }  // namespace
 
@@ -131,7 +133,7 @@ void ContainerLifecycle::complete(Operation operation, std::int64_t now) {
   } else if (operation.waits_for_end) {
     const std::int64_t wait_ms = kind == Kind::stop || kind == Kind::restart ? pending.command.grace_ms : kKillWaitMs;
     pending.has_waited = true;
-    pending.deadline = wait_ms < 0 ? 0 : now + wait_ms * 1'000'000;
+    pending.deadline = wait_ms < 0 ? 0 : now + std::min(wait_ms, kWaitMaxMs) * 1'000'000;
     ending_.push_back(pending);
     return;
   } else if (kind == Kind::turn) {

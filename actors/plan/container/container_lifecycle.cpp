@@ -30,7 +30,9 @@ ContainerLifecycle::Effects ContainerLifecycle::recover(std::int64_t now) {
 
 ContainerLifecycle::Effects ContainerLifecycle::submit(CommandNumber number, const ContainerCommand& command,
                                                        std::int64_t now) {
-  if (command.is_wait())
+  if (command.kind == Kind::wait_exit && unfinished_end_)
+    waits_after_end_.insert(number);
+  else if (command.is_wait())
     waits_[number] = command.kind;
   else
     queue_.push_back({number, command});
@@ -38,7 +40,8 @@ ContainerLifecycle::Effects ContainerLifecycle::submit(CommandNumber number, con
 }
 
 ContainerLifecycle::Effects ContainerLifecycle::cancel(CommandNumber number) {
-  if (waits_.erase(number) > 0) answer(number, Refusal{Errc::unavailable, "the wait was cancelled"});
+  if (waits_.erase(number) + waits_after_end_.erase(number) > 0)
+    answer(number, Refusal{Errc::unavailable, "the wait was cancelled"});
   return std::exchange(effects_, {});
 }
 
@@ -214,6 +217,7 @@ void ContainerLifecycle::finish_end(std::int64_t now) {
       answer(pending.number, ContainerOutcome{});
   }
   for (const Kind kind : {Kind::wait_stopped, Kind::wait_exit, Kind::wait_no_processes}) answer_waits(kind);
+  for (const CommandNumber number : std::exchange(waits_after_end_, {})) waits_[number] = Kind::wait_exit;
   if (facts_.policy.auto_remove && !facts_.is_set_aside && next.empty())
     next.push_back({0, {.kind = Kind::remove, .with_volumes = true}});
   queue_.insert(queue_.begin(), next.begin(), next.end());
@@ -264,6 +268,7 @@ void ContainerLifecycle::vanish() {
     else
       answer(pending.number, Refusal{Errc::not_found, "No such container: " + facts_.id});
   }
+  for (const CommandNumber number : std::exchange(waits_after_end_, {})) waits_[number] = Kind::wait_exit;
   for (const auto& [number, kind] : std::exchange(waits_, {}))
     answer(number, ContainerOutcome{.exit_code = facts_.exit_code});
 }

@@ -16,6 +16,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -119,8 +120,9 @@ class ContainerLifecycle {
   std::optional<ContainerStep> step_;
   std::optional<Operation> operation_;
   std::deque<Pending> queue_;
-  std::vector<Pending> ending_;          // commands that wait for the end
-  std::map<CommandNumber, Kind> waits_;  // wait_stopped and its kin
+  std::vector<Pending> ending_;              // commands that wait for the end
+  std::map<CommandNumber, Kind> waits_;      // wait_stopped and its kin
+  std::set<CommandNumber> waits_after_end_;  // for the exit that follows the unfinished end
   std::int64_t restart_at_ = 0, restart_delay_ms_ = 0;
   bool is_restart_counted_ = false;  // the pending one
   std::optional<HealthWatch> health_;

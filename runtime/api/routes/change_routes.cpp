@@ -17,10 +17,17 @@
 namespace skein {
 namespace {
 
+// Reading all files takes too long for a turn. A removal meanwhile has deleted some of them, and ends before this turn.
+Result<void> check_not_removed(const ApiContext& context, const std::string& id) {
+  const Result<ContainerTurn> turn = container_in_turn(context, id);
+  return turn ? Result<void>{} : turn.refusal();
+}
+
 Result<Response> diff(const ApiContext& context, const Request& request) {
-  const auto container = container_in_turn(context, request.capture("id"));
+  const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
   const auto changes = context.live.changes(container->id);
+  if (auto there = check_not_removed(context, container->id); !there) return there.refusal();
   if (!changes) return changes.refusal();
   Json out = changes->empty() ? Json(nullptr) : Json::array();
   for (const FileChange& each : *changes)
@@ -100,14 +107,20 @@ Result<Response> commit(const ApiContext& context, const Request& request) {
   const Query& query = request.target.query;
   const auto sent = sent_config(request);
   if (!sent) return sent.refusal();
-  const auto container = container_in_turn(context, query.get("container"));
+  auto container = container_in_turn(context, query.get("container"));
   if (!container) return container.refusal();
   auto wanted = derived(context, *container, query, *sent);
   if (!wanted) return wanted.refusal();
   const Pause pause{context.live, *container, !query.has("pause") || query.flag("pause")};
   auto layer = context.live.layer(container->id);
   if (!layer) return layer.refusal();
-  wanted->layer = std::move(*layer);
+  container->turn.reset();
+  wanted->layer = [&, source = *std::move(layer)](char* into, std::size_t size_max) -> Result<std::size_t> {
+    Result<std::size_t> count = source(into, size_max);
+    if (count && *count > 0) return count;
+    const Result<void> there = check_not_removed(context, container->id);
+    return there ? count : there.refusal();
+  };
   const auto id = context.images.derive(*wanted);
   if (!id) return id.refusal();
   context.tell(*container, "commit",

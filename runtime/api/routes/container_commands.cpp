@@ -4,7 +4,6 @@
 #include <csignal>
 #include <utility>
 
-#include "runtime/api/json/containers/container_json.h"
 #include "runtime/containers/oci/process_plan.h"
 
 namespace skein {
@@ -109,7 +108,6 @@ void PendingCommand::run_for_task(const ApiContext& context, const ContainerReco
   }
   if (!container.running) return reply_->set(ContainerOutcome{.is_unchanged = true});
   if (kind == CommandKind::remove) {  // its files are removed with its task
-    if (!command.force) return answer(not_removable(container.name, state_word(container)));
     notify_command(context, container, {CommandEvent::Kind::kill, SIGKILL});
     (void)context.live.signal(container.id, SIGKILL);  // refused: it has just ended
     return answer({});

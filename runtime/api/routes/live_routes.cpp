@@ -6,6 +6,7 @@
 #include <csignal>
 #include <optional>
 
+#include "runtime/api/json/containers/container_json.h"
 #include "runtime/api/json/containers/usage_json.h"
 #include "runtime/api/routes/container_commands.h"
 #include "runtime/api/routes/routes.h"
@@ -101,7 +102,8 @@ Result<Response> remove_live(const ApiContext& context, const Request& request) 
     return Refusal{Errc::conflict, "Conflict, cannot remove the default link name of the container"};
   const ContainerCommand command{
       .kind = LiveCommand::remove, .force = query.flag("force"), .with_volumes = query.flag("v")};
-  if (command.with_volumes && (command.force || !is_up(*container)))
+  if (is_up(*container) && !command.force) return not_removable(container->name, state_word(*container));
+  if (command.with_volumes)
     if (auto may = ask_about_anonymous_volumes(context, request, *container); !may) return may.refusal();
   return no_content(PendingCommand{context, *container, command}.wait());
 }

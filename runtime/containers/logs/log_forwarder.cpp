@@ -98,7 +98,8 @@ void LogForwarders::open(const Container& container) {
         attempts_.begin(container_subject(id), kForwardStep, start_subject(*container.record.task, id));
     LogSource source{container.record.log_path, [this, task = forwarder->task_id] { return table_.running(task); }};
     forwarder->sender = std::make_unique<LogSender>(destination, container, host_, std::move(source));
-    return Need::nothing;
+    // In the same job, so that the attempt does not include the wait for other containers' connections.
+    return forwarder->sender->step() == Need::connection ? forwarder->sender->connect() : Need::nothing;
   });
 }
 

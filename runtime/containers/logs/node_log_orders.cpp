@@ -105,6 +105,7 @@ struct NodeLogOrders::LogOrder {
   const Put put;
   std::int64_t credit = kLogWindow;
   LogCursor::Progress progress = LogCursor::Progress::more;
+  bool is_reading = false;  // a job of readers_ has `logs`, `messages` and `progress`
   bool has_turn = false, awaits_lines = false, awaits_timer = false;
   Watcher watcher;
 };
@@ -157,6 +158,7 @@ NodeLogOrders::NodeLogOrders(const ContainerDirectory& containers, ImageStore& i
 NodeLogOrders::~NodeLogOrders() {
   end_all();
   owner_.close();
+  readers_.close();
   image_senders_.close();
 }
 
@@ -164,7 +166,7 @@ void NodeLogOrders::read(const wire::LogOrder& order, Put put) {
   owner_.post([this, order, put = std::move(put)] {
     if (log_orders_.contains(order.id()) || image_orders_.contains(order.id())) return;
     if (!order.image().empty()) return begin_image(order, put);
-    log_orders_.emplace(order.id(), std::make_unique<LogOrder>(containers_, order, put));
+    log_orders_.emplace(order.id(), std::make_shared<LogOrder>(containers_, order, put));
     schedule(order.id());
   });
 }
@@ -207,9 +209,24 @@ void NodeLogOrders::schedule(const std::string& id) {
 void NodeLogOrders::take_turn(const std::string& id) {
   const auto found = log_orders_.find(id);
   if (found == log_orders_.end()) return;
+  const std::shared_ptr<LogOrder> order = found->second;
+  order->has_turn = false;
+  if (order->is_reading) return;
+  if (order->credit == 0 || order->messages.has_message()) return send_lines(id);
+  order->is_reading = true;
+  readers_.post([this, id, order] {  // finding the last lines of a large log takes long
+    order->read();
+    owner_.post([this, id, order] {
+      order->is_reading = false;
+      send_lines(id);
+    });
+  });
+}
+
+void NodeLogOrders::send_lines(const std::string& id) {
+  const auto found = log_orders_.find(id);
+  if (found == log_orders_.end() || found->second->is_reading) return;
   LogOrder& order = *found->second;
-  order.has_turn = false;
-  if (order.credit > 0 && !order.messages.has_message()) order.read();
   for (; order.credit > 0 && order.messages.has_message(); --order.credit) order.put(order.messages.pop());
   if (order.progress == LogCursor::Progress::ended && !order.messages.has_message())
     return (void)log_orders_.erase(found);

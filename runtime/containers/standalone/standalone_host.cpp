@@ -149,7 +149,9 @@ Result<void> StandaloneHost::rewire(const ContainerTurn& container, StandaloneSp
   Result<void> done = request
                           ? wait_for_executor([&](Executor::Done made) { executor_.rewire(*request, std::move(made)); })
                           : request.refusal();
-  if (const auto now = executor_.directory().of_task(container.task_id)) networking_.claim_recorded(*now);
+  const Result<ContainerRecord> now = executor_.directory().of_task(container.task_id);
+  if (now && !done) networking_.attach_recorded(*now);
+  if (now) networking_.claim_recorded(*now);
   return done;
 }
 
@@ -161,9 +163,11 @@ Result<void> StandaloneHost::rename(const ContainerRecord& container, const std:
   StandaloneSpec spec = *turn->standalone;
   spec.name = name;
   Result<void> renamed = rewire(*turn, std::move(spec));
-  engine_.release_name(renamed ? before : name, container.id);
+  const Result<ContainerRecord> now = executor_.directory().of_task(container.task_id);
+  const bool has_new_name = now && now->name == name;  // also if the record could not be saved
+  engine_.release_name(has_new_name ? before : name, container.id);
   turn->turn.reset();  // whoever holds two turns can deadlock
-  if (renamed) move_links(before, name);
+  if (has_new_name) move_links(before, name);
   return renamed;
 }
 

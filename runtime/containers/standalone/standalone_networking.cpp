@@ -190,6 +190,11 @@ void StandaloneNetworking::claim_recorded(const ContainerRecord& container) {
   actors_.engine().set_addresses(container.id, std::move(addresses));
 }
 
+void StandaloneNetworking::attach_recorded(const ContainerRecord& container) {
+  if (container.prepared && has_sandbox(*container.standalone))
+    (void)actors_.attach(standalone_sandbox(*container.standalone, container.id));  // the mesh logs what fails
+}
+
 // The sandbox goes first, so that the mesh never has two with one address.
 void StandaloneNetworking::release(const ContainerRecord& container) {
   actors_.detach(TaskId{container.task_id});

@@ -30,6 +30,8 @@ class StandaloneNetworking {
   Result<void> link(PrepareRequest& request) const;
   // Makes the engine's claims those of the record, after it was loaded or a change has ended.
   void claim_recorded(const ContainerRecord& container);
+  // Gives the mesh the sandbox of the record again, after a change was refused.
+  void attach_recorded(const ContainerRecord& container);
   // Gives up its sandbox and its addresses on networks of the node. Does not block.
   void release(const ContainerRecord& container);
   // Leaves the swarm's networks, and returns when the leader has logged that.

@@ -43,6 +43,14 @@ class RestartPolicyTest(OneNodeTest):
         self.node.docker("kill", "changed")
         self.assertEqual(self.state("changed"), "exited 0")
 
+    def test_a_huge_stop_timeout_does_not_kill_at_once(self):
+        script = "trap 'sleep 1; exit 7' TERM; echo ready; while :; do sleep 0.1; done"
+        self.node.docker("run", "-d", "--name", "patient", "--stop-timeout", "9223372036", SHELL, "sh", "-c", script)
+        self.addCleanup(lambda: self.node.docker("rm", "-f", "patient"))
+        wait_until(lambda: self.node.docker("logs", "patient") == "ready", "its trap is set")
+        self.node.docker("stop", "patient")
+        self.assertEqual(self.node.docker("wait", "patient"), "7")
+
     def test_a_policy_needs_a_container_that_stays(self):
         self.node.docker("run", "--rm", "--restart", "always", SHELL, "true", status=125)
 

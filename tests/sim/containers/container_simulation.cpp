@@ -146,6 +146,8 @@ void ContainerSimulation::check_answer(const Asked& asked, const Result<Containe
           "reported as removed, but it exists");
   if (kind == Kind::turn) promises_[key].has_turn = true;
   if (kind == Kind::wait_exit)
+    require(container.ends > asked.ends, key, "an earlier exit was reported as the next one");
+  if (kind == Kind::wait_exit)
     require(container.has_unfinished_end || container.facts.exit_code == outcome->exit_code, key, "a wrong exit code");
   if (kind == Kind::stop) {
     require(!runs, key, "reported as stopped, but it runs");

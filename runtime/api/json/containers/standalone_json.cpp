@@ -53,6 +53,7 @@ bool is_mac_address(const std::string& text) {
 
 // Options that exclude each other, and values that none can honour. Source: moby runconfig, daemon/container.go.
 
+constexpr std::int64_t kStopTimeoutMax = std::int64_t{1} << 32;  // seconds; more would overflow as nanoseconds
 constexpr std::int64_t kOomScoreMax = 1000;
 constexpr std::int64_t kHealthDurationMinNs = 1'000'000;  // 1 ms
 
@@ -183,7 +184,9 @@ class Reading {
     spec().set_open_stdin(config_.flag("OpenStdin"));
     out_.spec.stdin_once = config_.flag("StdinOnce");
     spec().set_stop_signal(config_.text("StopSignal"));
-    if (config_.has("StopTimeout")) spec().set_stop_grace_ns(config_.integer("StopTimeout") * kSecondNs);
+    if (config_.has("StopTimeout"))
+      spec().set_stop_grace_ns(std::clamp(config_.integer("StopTimeout"), -kStopTimeoutMax, kStopTimeoutMax) *
+                               kSecondNs);
     if (config_.has("Healthcheck")) *spec().mutable_healthcheck() = health_from_json(config_.object("Healthcheck"));
   }
 
