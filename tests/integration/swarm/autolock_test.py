@@ -36,3 +36,20 @@ class AutolockTest(unittest.TestCase):
             wait_until(lambda h=host: h.http("GET", "/v1.44/nodes")[0] == 200, "it has folded its log")
             self.assertNotIn("unlock key", host.log(host._log_from))
             self.assertEqual(self.key_size(host), 32)
+
+
+class LockedManagerTest(unittest.TestCase):
+    def test_a_task_that_ends_before_the_unlock_is_replaced(self):
+        with Lab() as lab:
+            manager = lab.swarm()[0]
+            manager.docker("swarm", "update", "--autolock=true")
+            key = manager.docker("swarm", "unlock-key", "-q")
+            manager.create("web", "--restart-delay", "0s")
+            manager.wait_running("web", 1)
+            first = manager.docker("ps", "-q")
+            wait_until(lambda: os.path.getsize(manager.data_root + "/swarm/data.key") == 60, "the key is locked")
+            self.assertEqual(manager.stop(), 0)
+            manager.start()
+            manager.docker("kill", first)
+            manager.docker("swarm", "unlock", typed=key + "\n")
+            wait_until(lambda: manager.docker("ps", "-q") not in ("", first), "another task runs")
