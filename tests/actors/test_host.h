@@ -73,7 +73,7 @@ class TestHost {
   FakePlane plane;
   std::vector<Refusal> given_up;
   NodeRole role = MANAGER;                     // by its certificate
-  Term certified_term;  // likewise
+  Term certified_term;                         // likewise
   std::optional<NodeRole> wished;              // by the leader; nothing: none has said so in this life
   std::vector<wire::ManagerAddress> managers;  // where to look for the leader
   // As ManagerParts has them; from the next start on.

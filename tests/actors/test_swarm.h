@@ -72,7 +72,7 @@ class TestSwarm {
   milliseconds now_{0};
   SwarmClock clock_{now_};
   std::vector<std::unique_ptr<TestHost>> hosts_;
-  std::uint64_t machines_ = 0;                                  // that there ever were
+  std::uint64_t machines_ = 0;  // that there ever were
   std::uint64_t commands_ = 0;
 };
 

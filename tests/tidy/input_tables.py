@@ -17,6 +17,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "actors/plan/node/role_manager.cpp": {"open_log": "it calls itself only with the result of an effect"},
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
     "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
+    "runtime/containers/executor_prepare.cpp": {"answer_when_listening": "it calls itself only from a later job"},
     "events/domain/payload_refs.cpp": {"learn collect": SCHEMA},
     "events/raft/candidate.cpp": {"stand count_vote": "one pre-vote, then one vote"},
     "events/store/lmdb/record_tree.cpp": {"range": "each call halves a range of 64-bit numbers"},

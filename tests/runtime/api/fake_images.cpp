@@ -15,9 +15,11 @@ Result<void> FakeImages::login(const std::string& registry, const RegistryCreden
 }
 
 Result<Image> FakeImages::find(const std::string& reference) const {
-  for (const Image& image : images)
+  for (const Image& image : images) {
+    if (reference.starts_with("sha256:") && image.id.starts_with(reference)) return image;
     for (const std::string& tag : image.tags)
       if (tag == reference) return image;
+  }
   return Refusal{Errc::not_found, "No such image: " + reference};
 }
 Result<nlohmann::json> FakeImages::history(const std::string&) const { return nlohmann::json::array(); }

@@ -58,7 +58,8 @@ struct FullWorld : ApiWorld {
     std::ostringstream all;
     all << answer.status << answer.content_type << answer.body << images.asked;
     for (const Command& command : gateway->commands) all << command.DebugString();
-    for (const ContainerRecord& container : containers.containers) all << container.task->DebugString();
+    for (const ContainerRecord& container : containers.containers)
+      all << (container.standalone ? stored_task(*container.standalone) : *container.task).DebugString();
     all << live.asked << containers.asked << plain.volumes_removed_of;
     for (const Volume& volume : volumes.list()) all << volume.name;
     return without_chance(all.str() + text_of(node.last_init) + text_of(node.last_join));

@@ -2,6 +2,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <fcntl.h>
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -315,29 +316,31 @@ TEST_F(ExecutorTest, ARecordWithoutItsTaskIsSweptUp) {
 
 // A daemon that is killed at any moment leaves containers that are found again or swept up, and nothing between.
 TEST_F(ExecutorTest, KilledDaemonLeavesNothingHalf) {
+  for (int n = 0; std::getenv(kParentsRoot) != nullptr; ++n) {  // this process is the daemon, until it is killed
+    const auto task = script_task("sleep 1000");
+    (void)!::write(3, "x", 1);
+    (void)prepare(task);
+    (void)start(task);
+    if (n % 3 == 2) (void)remove(task);
+  }
   SeededRng rng{20261120};
   for (int round = 0; round < 10; ++round) {
     drop_executor();
     std::array<int, 2> ends{};
-    ASSERT_EQ(::pipe(ends.data()), 0);
-    const pid_t daemon = ::fork();  // only this thread is left, so the child may do what it likes
-    if (daemon == 0) {
-      open_executor();
-      for (int n = 0;; ++n) {
-        const auto task = script_task("sleep 1000");
-        (void)!::write(ends[1], "x", 1);
-        (void)prepare(task);
-        (void)start(task);
-        if (n % 3 == 2) (void)remove(task);
-      }
-    }
+    ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC), 0);
+    ProcessSpec again;
+    again.argv = {fs::read_symlink("/proc/self/exe"), "--gtest_filter=ExecutorTest.KilledDaemonLeavesNothingHalf"};
+    again.extra_env = {kParentsRoot + ("=" + root_.string()), kParentsCgroup + ("=" + cgroup_parent_)};
+    again.sync_fd = ends[1];
+    const pid_t daemon = *spawn(again);
+    ::close(ends[1]);
     std::array<char, 16> steps;
     ASSERT_GT(::read(ends[0], steps.data(), 1 + rng.below(2)), 0);
     const auto until = std::chrono::steady_clock::now() + std::chrono::microseconds{rng.below(120'000)};
     while (std::chrono::steady_clock::now() < until) std::this_thread::yield();
     ::kill(daemon, SIGKILL);
     wait_for(daemon);
-    for (const int end : ends) ::close(end);
+    ::close(ends[0]);
     open_executor();
     std::set<std::string> known;
     const auto found = executor_->recover();

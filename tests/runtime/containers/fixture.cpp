@@ -17,6 +17,7 @@ FakeImages::FakeImages(const std::string& dir) : dir_{dir} {
   config.cmd = {"sh"};
   config.env = {"FROM_IMAGE=yes"};
   for (const char* name : {"/bin", "/etc", "/tmp", "/seed", "/run"}) fs::create_directories(dir + name);
+  if (fs::exists(dir + "/bin/busybox")) return;
   fs::copy_file("/bin/busybox", dir + "/bin/busybox");
   for (const char* applet :
        {"sh",   "sleep",  "cat",   "echo", "id",   "env",      "stat", "ls",   "grep", "head", "wc",    "mount",
@@ -53,9 +54,14 @@ Result<std::vector<std::string>> FakeImages::layers(const std::string& image_id)
 
 ExecutorTest::ExecutorTest() : cgroup_parent_{"/skein-test-" + random_hex(12)} {
   CHECK(::geteuid() == 0, "these tests make real containers: run them as root");
-  std::string pattern = (fs::temp_directory_path() / "skein-containers-XXXXXX").string();
-  CHECK(::mkdtemp(pattern.data()) != nullptr);
-  root_ = pattern;
+  if (const char* root = std::getenv(kParentsRoot)) {
+    root_ = root;
+    cgroup_parent_ = std::getenv(kParentsCgroup);
+  } else {
+    std::string pattern = (fs::temp_directory_path() / "skein-containers-XXXXXX").string();
+    CHECK(::mkdtemp(pattern.data()) != nullptr);
+    root_ = pattern;
+  }
   images_ = std::make_unique<FakeImages>((root_ / "image").string());
   open_executor();
 }

@@ -52,6 +52,10 @@ class FakeImages final : public ImageStore {
   std::string dir_;
 };
 
+// Variables by which a test gives its folders and its cgroup to a process that it starts.
+inline constexpr const char* kParentsRoot = "SKEIN_TEST_ROOT";
+inline constexpr const char* kParentsCgroup = "SKEIN_TEST_CGROUP";
+
 class ExecutorTest : public ::testing::Test {
  protected:
   ExecutorTest();

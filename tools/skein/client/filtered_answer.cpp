@@ -4,12 +4,12 @@
 #include <set>
 #include <utility>
 
+#include "events/base/text_encoding.h"
 #include "runtime/query/answer_objects.h"
 #include "runtime/query/network_filter.h"
 #include "runtime/query/object_filter.h"
 #include "runtime/query/task_filter.h"
 #include "tools/skein/client/engine_client.h"
-#include "events/base/text_encoding.h"
 
 namespace skein::cli {
 namespace {
