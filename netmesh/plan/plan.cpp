@@ -295,7 +295,9 @@ class Planning {
         continue;
       }
       for (const auto& [link, seen] : have.links) {
-        const bool ours = name == kNodeSpace || is_our_link_name(link);  // of the node's only ours are seen
+        const bool has_our_mac = seen.kind == "macvlan" && !address_of(seen.mac).none();  // a user has named it
+        const bool ours =
+            name == kNodeSpace || is_our_link_name(link) || has_our_mac;  // of the node's only ours are seen
         if (ours && !want->second.links.contains(link)) add(RemoveLink{name, link});
       }
     }

@@ -101,6 +101,7 @@ class EngineFactsTest(OneNodeTest):
             self.assertEqual((endpoint["DriverOpts"]["any"], endpoint["IPAMConfig"]["LinkLocalIPs"]),
                              ("x", ["169.254.9.9"]))
             self.node.docker("network", "disconnect", "own", "host7")
+            self.assertNotIn("lan7", self.node.docker("exec", "host7", "ip", "link"))
             self.node.docker("network", "connect", "--driver-opt", NAME + "=lan8", "own", "host7")
             self.assertIn("lan8", self.node.docker("exec", "host7", "ip", "link"))
             self.node.docker("restart", "-t", "0", "host7")
