@@ -6,6 +6,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <optional>
 #include <set>
 
 #include "actors/base/crash_loudly.h"
@@ -21,8 +22,8 @@ struct WaitingSandbox {
   TaskId task;
   SandboxUser user;
   bool for_sandbox = false;
-  int attempts = 0;
-  std::function<void(Result<SandboxSeen>)> done = {};  // of a standalone container, in place of `user`
+  std::optional<caf::actor_clock::time_point> deadline = {};  // set by the first apply that lacks a network
+  std::function<void(Result<SandboxSeen>)> done = {};         // of a standalone container, in place of `user`
 };
 
 struct MeshState {
@@ -67,7 +68,7 @@ void attach_standalone(MeshSelf self, const MeshAttachStandalone& message) {
   state.wanted[message.sandbox.task] = message.sandbox;
   state.standalone.insert(message.sandbox.task);
   want(self);
-  state.waiting.push_back({state.generation, message.sandbox.task, {}, true, 0, message.done});
+  state.waiting.push_back({state.generation, message.sandbox.task, {}, true, {}, message.done});
 }
 
 void detach(MeshSelf self, const MeshDetach& message) {
@@ -137,11 +138,13 @@ bool answer(MeshSelf self, WaitingSandbox& waiting, const Result<NetworkSeen>& s
     send_sandbox(self, waiting, Refusal{Errc::fault, sandbox->refused});
     return true;
   }
-  if (made && sandbox->missing.empty()) {
+  // Outside a swarm, and on a locked manager, no leader will send the missing networks; the container starts without.
+  if (made && (sandbox->missing.empty() || !self->state.args.is_in_swarm)) {
     send_sandbox(self, waiting, *sandbox);
     return true;
   }
-  if (made && ++waiting.attempts < kMeshPatience / kMeshRetry) return false;
+  if (!waiting.deadline) waiting.deadline = self->clock().now() + kMeshPatience - kMeshRetry;
+  if (made && self->clock().now() < *waiting.deadline) return false;
   std::string why = made ? "not attached to network " + sandbox->missing.front() : "cannot create the network sandbox";
   for (const std::string& problem : seen->problems) why += "; " + problem;
   send_sandbox(self, waiting, Refusal{Errc::fault, why});

@@ -34,6 +34,8 @@ ContainerLifecycle::Effects ContainerLifecycle::submit(CommandNumber number, con
     waits_after_end_.insert(number);
   else if (command.is_wait())
     waits_[number] = command.kind;
+  else if (command.kind == Kind::prune && step_ && step_->kind == ContainerStep::Kind::prepare)  // which may hang
+    answer(number, not_removable(facts_.policy.name, "starting"));
   else
     queue_.push_back({number, command});
   return advance(now);
@@ -255,7 +257,7 @@ void ContainerLifecycle::answer_waits(Kind kind) {
   });
 }
 
-// Commands that have waited for the end have reached their goal.
+// Commands that have waited for the end have reached their goal, except for a restart.
 void ContainerLifecycle::vanish() {
   health_.reset();
   if (operation_) answer(operation_->pending.number, operation_->outcome);
@@ -263,7 +265,7 @@ void ContainerLifecycle::vanish() {
   queue_.insert(queue_.end(), ending_.begin(), ending_.end());
   ending_.clear();
   for (const Pending& pending : std::exchange(queue_, {})) {
-    if (pending.has_waited)
+    if (pending.has_waited && pending.command.kind != Kind::restart)
       answer(pending.number, ContainerOutcome{});
     else
       answer(pending.number, Refusal{Errc::not_found, "No such container: " + facts_.id});

@@ -90,6 +90,7 @@ class HangingTest(unittest.TestCase):
         starts = [self.start_later(node, name) for name in names]
         wait_until(lambda: self.hung_threads(node) >= MORE_THAN_WORKERS, "all starts hang")
         self.assert_others_work(node)
+        self.assertEqual(node.http("POST", "/containers/prune")[1]["ContainersDeleted"], [])
         self.assertFalse(any(start.done() for start in starts))
         end()
         for start in starts:

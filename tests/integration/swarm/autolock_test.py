@@ -53,3 +53,17 @@ class LockedManagerTest(unittest.TestCase):
             manager.docker("kill", first)
             manager.docker("swarm", "unlock", typed=key + "\n")
             wait_until(lambda: manager.docker("ps", "-q") not in ("", first), "another task runs")
+
+    def test_a_container_of_an_overlay_network_starts_while_it_is_locked_and_after_it_has_left(self):
+        with Lab() as lab:
+            manager = lab.swarm()[0]
+            manager.docker("swarm", "update", "--autolock=true")
+            manager.docker("network", "create", "-d", "overlay", "--attachable", "wide")
+            manager.docker("run", "-d", "--name", "one", "--network", "wide", "skein/whoami:1")
+            wait_until(lambda: os.path.getsize(manager.data_root + "/swarm/data.key") == 60, "the key is locked")
+            self.assertEqual(manager.stop(), 0)
+            manager.start()
+            manager.docker("restart", "-t", "0", "one")
+            manager.docker("swarm", "leave", "--force")
+            manager.docker("restart", "-t", "0", "one")
+            self.assertEqual(manager.docker("inspect", "-f", "{{.State.Status}}", "one"), "running")
