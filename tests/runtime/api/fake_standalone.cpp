@@ -31,12 +31,15 @@ void FakeStandalone::carry_out(const ContainerRecord& container, const Container
   containers_.containers.erase(found);
 }
 
-// A real lifecycle runs each command to its end at once. Every wait ends with the exit code 3.
+// A real lifecycle runs each command to its end at once. A wait for an exit ends with the exit code 3.
 std::shared_ptr<void> FakeStandalone::submit(const ContainerRecord& container, const ContainerCommand& command,
                                              CommandCallbacks callbacks) {
   using Lifecycle = plan::ContainerLifecycle;
-  if (command.is_wait()) return callbacks.done(ContainerOutcome{.exit_code = 3}), nullptr;
   const bool was_running = containers_.find(container.id)->running;
+  if (command.is_wait() && (was_running || command.kind != ContainerCommand::Kind::wait_stopped)) {
+    callbacks.done(ContainerOutcome{.exit_code = 3});
+    return nullptr;
+  }
   Lifecycle lifecycle{
       {container.task_id, container.id, {container.name}, was_running ? Processes::running : Processes::none}, false};
   std::deque<Lifecycle::Effect> effects;

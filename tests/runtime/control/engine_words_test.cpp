@@ -1,6 +1,7 @@
 // Docker's words that skein answers by the engine API over the control socket: swarm, containers, images, volumes,
 // login.
 #include <gmock/gmock.h>
+
 #include <fstream>
 
 #include "tests/runtime/control/control_fixture.h"
