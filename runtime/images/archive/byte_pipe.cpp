@@ -34,7 +34,8 @@ class BytePipe {
     if (read_ == reading_.size()) {
       std::optional<std::string> next = blocks_.pop();
       if (!next) return outcome_ ? Result<std::size_t>{0} : outcome_.refusal();
-      reading_ = *std::move(next);
+      reading_.clear();
+      spare_.try_push(std::exchange(reading_, *std::move(next)));
       read_ = 0;
     }
     const std::size_t count = reading_.copy(into, size_max, read_);
@@ -45,6 +46,7 @@ class BytePipe {
  private:
   bool put(std::string_view bytes) {
     while (!bytes.empty()) {
+      if (filling_.capacity() < kBlockBytes) filling_ = spare_.try_pop().value_or(std::string{});
       filling_.reserve(kBlockBytes);
       const std::size_t count = std::min(bytes.size(), kBlockBytes - filling_.size());
       filling_.append(bytes.substr(0, count));
@@ -55,8 +57,9 @@ class BytePipe {
   }
 
   Queue<std::string> blocks_{kQueuedBlocks};
-  std::string filling_;   // the writer's
-  Result<void> outcome_;  // the writer's, until it closes the queue
+  Queue<std::string> spare_{kQueuedBlocks + 2};  // blocks that were read: a new one costs page faults
+  std::string filling_;                          // the writer's
+  Result<void> outcome_;                         // the writer's, until it closes the queue
   std::string reading_;
   std::size_t read_ = 0;
   std::jthread writer_;  // last: its destructor waits for the writer
