@@ -70,6 +70,7 @@ TEST_F(EngineWords, ImagesVolumesAndTheirSizes) {
 }
 
 TEST_F(EngineWords, PruneTakesAwayWhatNobodyUses) {
+  for (ContainerRecord& container : world_.containers.containers) container.image_id = world_.images.images.at(0).id;
   skein({"volume", "create", "data"});
   EXPECT_EQ(skein({"volume", "prune"}).out, "Total reclaimed space: 0B\n") << "it has a name";
   EXPECT_EQ(skein({"volume", "prune", "--all", "--filter", "label!=kept"}).out,
