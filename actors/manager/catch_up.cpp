@@ -23,6 +23,12 @@ bool CatchUp::take(const RaftMessage& message, const std::string& leader) {
     case RaftMessage::kHistoryPart:
       filler_.part(message.history_part());
       return true;
+    case RaftMessage::kBeginningAsk:
+      beginning_.asked(from, message.beginning_ask());
+      return true;
+    case RaftMessage::kBeginningPart:
+      beginning_.part(from, message.beginning_part());
+      return true;
     default:
       return false;
   }
@@ -32,6 +38,12 @@ void CatchUp::tick(const std::vector<std::string>& others) {
   sender_.tick();
   receiver_.tick();
   filler_.tick(others);
+  beginning_.tick(others);
+}
+
+void CatchUp::log_begins(const DroppedRecords& dropped, bool lacks_state) {
+  filler_.set_dropped(LogIndex{dropped.last_index()});
+  if (lacks_state) beginning_.fetch(dropped);
 }
 
 }  // namespace skein

@@ -8,7 +8,8 @@
 //                       <----------------------    SnapshotDone; what came since follows as ordinary appends
 //   any manager
 //                       <----------------------    HistoryAsk: the records that end where the log begins
-//   HistoryPart          ---------------------->   chained to what is there, put before it, until record 1
+//   HistoryPart          ---------------------->   chained to what is there, put before it, until the oldest
+//                                                record that is kept; then the state there (beginning_transfer.h)
 //
 // The messages travel as Raft's do, may be lost, and are never seen by Raft. Whoever lacks something asks, again if
 // need be, and has one question under way, so a transfer never crowds out appends. Nothing half done survives a crash:
@@ -24,6 +25,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/manager/beginning_transfer.h"
 #include "events/proto/raft.pb.h"
 #include "events/store/event_log.h"
 #include "events/views/view.h"
@@ -118,15 +120,18 @@ class HistoryFiller {
   void asked(const std::string& by, const HistoryAsk& ask);
   void part(const HistoryPart& part);
   void tick(const std::vector<std::string>& others);  // the other managers
+  void set_dropped(LogIndex last);                    // the records up to it are neither asked for nor handed out
   // Older records are missing here, and somebody may still have them.
-  bool filling() const { return log_.base().index != LogIndex{} && pause_ticks_ == 0; }
+  bool filling() const { return lacks_records() && pause_ticks_ == 0; }
 
  private:
+  bool lacks_records() const { return log_.base().index > dropped_; }
   void ask();
   void filled(const Result<void>& outcome);
 
   CatchUpHost& host_;
   const EventLog& log_;
+  LogIndex dropped_;
   std::size_t next_ = 0;      // whose turn it is to be asked
   bool asked_ = false;        // a question is under way
   bool busy_ = false;         // an answer is being written
@@ -136,20 +141,23 @@ class HistoryFiller {
   std::vector<std::string> others_;
 };
 
-// All three, for the log actor.
+// All of them, for the log actor.
 class CatchUp {
  public:
-  CatchUp(CatchUpHost& host, const EventLog& log) : sender_{host}, receiver_{host}, filler_{host, log} {}
+  CatchUp(CatchUpHost& host, const EventLog& log)
+      : sender_{host}, receiver_{host}, filler_{host, log}, beginning_{host} {}
   void wanted_by(const std::string& peer) { sender_.wanted_by(peer); }
   // True: the message was for these and not for Raft. `leader`: as Raft knows it.
   bool take(const RaftMessage& message, const std::string& leader);
   void tick(const std::vector<std::string>& others);
-  bool filling() const { return filler_.filling(); }
+  void log_begins(const DroppedRecords& dropped, bool lacks_state);
+  bool filling() const { return filler_.filling() || beginning_.fetching(); }
 
  private:
   SnapshotSender sender_;
   SnapshotReceiver receiver_;
   HistoryFiller filler_;
+  BeginningTransfer beginning_;
 };
 
 }  // namespace skein

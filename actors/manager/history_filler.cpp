@@ -15,10 +15,12 @@ constexpr unsigned kFillAgainTicks = 20;
 constexpr unsigned kPauseTicks = 600;
 
 // An empty part says that they are not here.
-HistoryPart look_up(const EventLog& log, std::uint64_t upto) {
+HistoryPart look_up(const EventLog& log, std::uint64_t after, std::uint64_t upto) {
   HistoryPart part;
   part.set_upto(upto);
-  const Result<HistoryPiece> piece = records_upto(log, LogIndex{upto}, {kRecordsAtOnce, kBytesAtOnce});
+  if (upto <= after) return part;
+  const Result<HistoryPiece> piece =
+      records_upto(log, LogIndex{upto}, {std::min(kRecordsAtOnce, upto - after), kBytesAtOnce});
   if (!piece) return part;
   part.set_before_term(piece->before.term.value());
   part.set_before_at_ns(piece->before.at_ns);
@@ -30,16 +32,17 @@ HistoryPart look_up(const EventLog& log, std::uint64_t upto) {
 }  // namespace
 
 void HistoryFiller::asked(const std::string& by, const HistoryAsk& ask) {
-  host_.beside([this, by, upto = ask.upto()](const EventLog& log) -> CatchUpHost::Then {
+  const std::uint64_t after = std::max(ask.after(), dropped_.value());
+  host_.beside([this, by, after, upto = ask.upto()](const EventLog& log) -> CatchUpHost::Then {
     auto body = std::make_shared<RaftMessage>();
-    *body->mutable_history_part() = look_up(log, upto);
+    *body->mutable_history_part() = look_up(log, after, upto);
     return [this, by, body] { host_.send(by, std::move(*body)); };
   });
 }
 
 void HistoryFiller::tick(const std::vector<std::string>& others) {
   others_ = others;
-  if (busy_ || others_.empty() || log_.base().index == LogIndex{}) return;
+  if (busy_ || others_.empty() || !lacks_records()) return;
   if (pause_ticks_ > 0) {
     --pause_ticks_;
   } else if (!asked_ || ++idle_ticks_ >= kFillAgainTicks) {
@@ -47,17 +50,24 @@ void HistoryFiller::tick(const std::vector<std::string>& others) {
   }
 }
 
+void HistoryFiller::set_dropped(LogIndex last) {
+  if (last > dropped_) pause_ticks_ = 0;
+  dropped_ = std::max(dropped_, last);
+}
+
 void HistoryFiller::ask() {
   asked_ = true;
   idle_ticks_ = 0;
   RaftMessage body;
   body.mutable_history_ask()->set_upto(log_.base().index.value());
+  body.mutable_history_ask()->set_after(dropped_.value());
   host_.send(others_[next_++ % others_.size()], std::move(body));
 }
 
 void HistoryFiller::part(const HistoryPart& part) {
   if (!asked_ || busy_ || part.upto() != log_.base().index.value()) return;
   asked_ = false;
+  if (!part.records().empty() && part.records(0).index() <= dropped_.value()) return;  // dropped since the question
   if (part.records().empty()) {
     if (++in_vain_ < others_.size()) return;
     in_vain_ = 0;
@@ -80,7 +90,7 @@ void HistoryFiller::filled(const Result<void>& outcome) {
   if (!outcome) {
     spdlog::error("log: cannot add older records error={:?}", outcome.refusal().text);
     pause_ticks_ = kPauseTicks;
-  } else if (log_.base().index == LogIndex{}) {
+  } else if (!lacks_records()) {
     spdlog::info("log: all older records received");
   } else {
     ask();

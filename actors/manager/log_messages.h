@@ -31,13 +31,17 @@ struct StandNow {  // the leader is gone: time to try for the lead
 struct DoneBeside {  // work on the disk's second thread: what follows here
   std::function<void()> then;
 };
+struct LogBegins {  // from the retention actor
+  DroppedRecords dropped;
+  bool lacks_state = false;  // the snapshot with which the log begins is to be fetched from another manager
+};
 struct AskBarrier {
   ReadQueue::Done done;  // called once, from any thread
 };
 
-using LogActor =
-    serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy), void(GroupPersisted), void(RaftTick),
-           void(PumpNow), void(FromPeers), void(PeerHungUp), void(StandNow), void(DoneBeside), void(AskBarrier)>;
+using LogActor = serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy), void(GroupPersisted),
+                        void(RaftTick), void(PumpNow), void(FromPeers), void(PeerHungUp), void(StandNow),
+                        void(DoneBeside), void(AskBarrier), void(LogBegins)>;
 
 }  // namespace skein
 
@@ -49,3 +53,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::PeerHungUp)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StandNow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::DoneBeside)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AskBarrier)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LogBegins)

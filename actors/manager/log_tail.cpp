@@ -12,6 +12,7 @@ Result<std::vector<RecordPtr>> StoredTail::next(std::chrono::milliseconds wait) 
   ReadBounds bounds;
   bounds.records_max = std::min<std::size_t>(bounds.records_max, committed.value() - next_.value() + 1);
   Result<std::vector<RecordPtr>> records = log_->read(next_, bounds);
+  if (!records && explain_) return explain_(next_, records.refusal());
   if (records && !records->empty()) next_ = LogIndex{records->back()->index() + 1};
   return records;
 }

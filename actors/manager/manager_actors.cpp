@@ -83,21 +83,27 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   handles.leadership = spawn_leadership(system, {args.node_id, handles.world, LeaderSeeker{args.session}, handles.table,
                                                  args.parts.restart_grace.count() * 1'000'000'000});
   group->read_past(args.parts.segments);
+  handles.eraser = spawn_eraser(system, {args.node_id, group->disk_.get(), args.parts.segments, handles.world});
   handles.view =
       spawn_view(system, {std::move(folded), args.node_id, group->disk_.get(), handles.signal.get(), handles.leadership,
                           args.give_up, args.parts.on_change, args.parts.on_state, args.parts.segments,
-                          [backfill = group->backfill_.get()](LogIndex upto) { backfill->want(upto); }, group->last_});
+                          [backfill = group->backfill_.get()](LogIndex upto) { backfill->want(upto); }, group->last_,
+                          group->start_retention(system, args)});
   handles.log_actor =
       spawn_log(system, {raft_config(args), std::move(*recovered), log.get(), group->disk_.get(), args.parts.peers,
                          args.managers ? std::make_shared<PeerTable>() : handles.table, handles.view, handles.world,
                          &owner->clock, log_level, args.parts.log_level, threads, args.give_up});
   handles.forwarder =
       spawn_forwarder(system, {args.node_id, handles.leadership, handles.view, args.parts.peers, handles.table});
+  caf::anon_send(handles.retention, LogActorKnown{handles.log_actor});
+  caf::anon_send(handles.eraser, EraserSources{handles.view, handles.forwarder});
   const auto ended = [latch = group->ended_] { latch->count_down(); };
   handles.log_actor->attach_functor(ended);
   handles.view->attach_functor(ended);
   handles.leadership->attach_functor(ended);
   handles.forwarder->attach_functor(ended);
+  handles.retention->attach_functor(ended);
+  handles.eraser->attach_functor(ended);
   return group;
 }
 
@@ -108,6 +114,20 @@ void ManagerActors::read_past(const std::shared_ptr<SegmentStore>& segments) {
   if (segments)
     backfill_ = std::make_unique<SegmentBackfill>(
         SegmentBackfill::Parts{handles_.log, segments, handles_.past, handles_.signal});
+}
+
+// Returns what the view actor calls to inform it. A rehearsal must not write the archive, so there it gets no cluster.
+std::function<void(const View&)> ManagerActors::start_retention(caf::actor_system& system, const ManagerArgs& args) {
+  const ManagerParts& parts = args.parts;
+  handles_.retention_parts = std::make_shared<const RetentionParts>(
+      RetentionParts{args.node_id, parts.retention, parts.log, parts.segments, handles_.past, parts.signed_sizes});
+  handles_.retention = spawn_retention(system, {handles_.retention_parts, disk_.get(), parts.archive_thread,
+                                                handles_.signal, handles_.table, handles_.world, handles_.leadership});
+  if (args.managers) return {};
+  return [retention = handles_.retention, eraser = handles_.eraser](const View& view) {
+    if (!view.erasures().records().empty()) caf::anon_send(eraser, LookForErasures{});
+    caf::anon_send(retention, ClusterFolded{view.cluster(), view.set_back()});
+  };
 }
 
 ManagerActors::~ManagerActors() {
@@ -136,6 +156,8 @@ void ManagerActors::hand_over() const {
 
 void ManagerActors::end() {
   handles_.signal->close();
+  caf::anon_send_exit(handles_.retention, caf::exit_reason::user_shutdown);
+  caf::anon_send_exit(handles_.eraser, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(handles_.forwarder, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(handles_.log_actor, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(handles_.view, caf::exit_reason::user_shutdown);

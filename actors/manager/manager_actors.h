@@ -1,6 +1,6 @@
 // ManagerActors: what runs on a node only while it is a manager, one of those that keep the log: log, view,
-// leadership and forwarder, with the disk thread under them. Made when the node becomes a manager, ended when it is one
-// no more.
+// leadership, forwarder, retention and eraser, with the disk thread under them. Made when the node becomes a manager,
+// ended when it is one no more.
 //
 // Runs on any actor system, so that tests put several on the fake scheduler. Threads: start() and stop() from one that
 // is no actor's. Errors: see start().
@@ -14,12 +14,14 @@
 #include "actors/base/node_messages.h"
 #include "actors/base/peer_table.h"
 #include "actors/base/view_messages.h"
+#include "actors/manager/eraser_actor.h"
 #include "actors/manager/forwarder_actor.h"
 #include "actors/manager/log_disk.h"
 #include "actors/manager/log_messages.h"
 #include "actors/manager/manager_parts.h"
 #include "actors/manager/past/past_reader.h"
 #include "actors/manager/past/segment_backfill.h"
+#include "actors/manager/retention/retention_actor.h"
 #include "events/raft/log_reader.h"
 
 namespace caf {
@@ -41,6 +43,9 @@ struct ManagerHandles {
   LeadershipActor leadership;
   SessionActor session;  // this node's own
   ForwarderActor forwarder;
+  RetentionActor retention;
+  EraserActor eraser;
+  std::shared_ptr<const RetentionParts> retention_parts;
 };
 
 struct ManagerArgs {
@@ -75,6 +80,7 @@ class ManagerActors {
  private:
   ManagerActors() = default;
   void read_past(const std::shared_ptr<SegmentStore>& segments);
+  std::function<void(const View&)> start_retention(caf::actor_system& system, const ManagerArgs& args);
 
   ManagerHandles handles_;
   std::unique_ptr<raft::StoredLog> reader_;
@@ -82,7 +88,7 @@ class ManagerActors {
   std::unique_ptr<SegmentBackfill> backfill_;
   LogIndex last_;                                                        // of the log when it started
   bool alone_ = true;                                                    // the only voter
-  std::shared_ptr<std::latch> ended_ = std::make_shared<std::latch>(4);  // one for each actor
+  std::shared_ptr<std::latch> ended_ = std::make_shared<std::latch>(6);  // one for each actor
 };
 
 }  // namespace skein

@@ -9,9 +9,12 @@
 #include "actors/manager/log_tail.h"
 #include "actors/manager/past/log_replay.h"
 #include "actors/manager/past/time_search.h"
+#include "events/domain/log_retention.h"
 
 namespace skein {
 namespace {
+
+constexpr int kReplayAttempts = 5;
 
 class Inflow final : public LogInflow {
  public:
@@ -39,7 +42,7 @@ class Inflow final : public LogInflow {
   const std::shared_ptr<LogLineQueue> inbox_ = std::make_shared<LogLineQueue>();
 };
 
-class ManagerGateway final : public Gateway {
+class ManagerGateway final : public Gateway, public std::enable_shared_from_this<ManagerGateway> {
  public:
   ManagerGateway(ManagerHandles manager, std::shared_ptr<const void> keep)
       : keep_{std::move(keep)}, manager_{std::move(manager)} {}
@@ -49,12 +52,13 @@ class ManagerGateway final : public Gateway {
   Result<void> barrier() override;
   void read(const std::function<void(const View&)>& reader) override;
   Result<void> read_at(Moment moment, const std::function<void(const View&)>& reader) override {
-    if (std::holds_alternative<LogIndex>(moment)) return manager_.past->read_at(moment, reader);
-    return manager_.past->read_at(moment, reader, set_back());
+    return read_past(moment, reader, PastTasks::included);
   }
-  Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) override {
-    return manager_.past->where(query, from);
+  Result<void> read_specs_at(Moment moment, const std::function<void(const View&)>& reader) override {
+    return read_past(moment, reader, PastTasks::omitted);
   }
+  Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) override;
+  LogStatus log_status() override;
   std::unique_ptr<LogTail> tail(LogIndex from) override;
   Result<RecordPtr> record(LogIndex index) override;
   Result<LogIndex> first_since(WallTime time) override;
@@ -76,6 +80,10 @@ class ManagerGateway final : public Gateway {
     read([&all](const View& view) { all = view.set_back(); });
     return all;
   }
+  ClusterPtr cluster_with_dropped();
+  Refusal explain(LogIndex record, const Refusal& why);
+  Result<void> read_past(Moment moment, const std::function<void(const View&)>& reader, PastTasks tasks);
+  Result<ReplayReport> replay_once(const LogWatch& watch);
 
   std::shared_ptr<const void> keep_;  // first: destroyed last
   ManagerHandles manager_;
@@ -138,8 +146,65 @@ void ManagerGateway::read(const std::function<void(const View&)>& reader) {
   if (!wait_for(std::move(done))) reader(View{});  // stopping: there is no state any more
 }
 
+// nullptr: no record was dropped.
+ClusterPtr ManagerGateway::cluster_with_dropped() {
+  ClusterPtr cluster;
+  read([&cluster](const View& view) { cluster = view.cluster(); });
+  return cluster && cluster->has_dropped() ? cluster : nullptr;
+}
+
+// Reads go to the log first, and ask the view actor only if they fail. So a manager serves what it has not dropped yet.
+Refusal ManagerGateway::explain(LogIndex record, const Refusal& why) {
+  const ClusterPtr cluster = why.code == Errc::not_found ? cluster_with_dropped() : nullptr;
+  if (!cluster) return why;
+  if (record.value() <= cluster->dropped().last_index()) return log_retention::refusal(*cluster);
+  return {Errc::not_found, "record " + std::to_string(record.value()) + " is not on this manager yet; try another one"};
+}
+
+Result<void> ManagerGateway::read_past(Moment moment, const std::function<void(const View&)>& reader, PastTasks tasks) {
+  const auto* index = std::get_if<LogIndex>(&moment);
+  Result<void> done = manager_.past->read_at(moment, reader, index ? std::vector<TimeSetBack>{} : set_back(), tasks);
+  const ClusterPtr cluster = done || done.refusal().code == Errc::fault ? nullptr : cluster_with_dropped();
+  if (!cluster) return done;
+  const DroppedRecords& dropped = cluster->dropped();
+  if (index ? index->value() < dropped.last_index() : std::get<WallTime>(moment).ns < dropped.last_at_ns())
+    return log_retention::refusal(*cluster);
+  if (index && done.refusal().code != Errc::not_found) return done;
+  return Refusal{Errc::not_found, "that moment is not on this manager yet; try another one"};
+}
+
+Result<std::vector<LogRange>> ManagerGateway::where(const TermQuery& query, LogIndex from) {
+  if (from == LogIndex{}) return manager_.past->where(query, first_index());
+  if (from < manager_.log->first())
+    if (const ClusterPtr cluster = cluster_with_dropped(); cluster && from.value() <= cluster->dropped().last_index())
+      return log_retention::refusal(*cluster);
+  return manager_.past->where(query, from);
+}
+
+LogStatus ManagerGateway::log_status() {
+  RetentionFacts facts;
+  read([&facts](const View& view) { facts = {view.cluster(), view.set_back(), view.index()}; });
+  facts.now = manager_.world->clock->now();
+  LogStatus status = log_status_of(*manager_.retention_parts, facts);
+  auto promise = std::make_shared<std::promise<RetentionTrouble>>();
+  std::future<RetentionTrouble> told = promise->get_future();
+  caf::anon_send(manager_.retention, AskRetention{[promise = std::move(promise)](const RetentionTrouble& trouble) {
+                   promise->set_value(trouble);
+                 }});
+  if (const std::optional<RetentionTrouble> trouble = wait_for(std::move(told)); trouble && !trouble->why.empty()) {
+    status.set_error(trouble->why);
+    status.set_error_since_ns(trouble->since.ns);
+  }
+  return status;
+}
+
 std::unique_ptr<LogTail> ManagerGateway::tail(LogIndex from) {
-  return std::make_unique<StoredTail>(manager_.log, manager_.signal, from);
+  const auto explained = [weak = weak_from_this()](LogIndex record, const Refusal& why) {
+    const std::shared_ptr<ManagerGateway> gateway = weak.lock();
+    return gateway ? gateway->explain(record, why) : why;
+  };
+  return std::make_unique<StoredTail>(manager_.log, manager_.signal, from == LogIndex{} ? first_index() : from,
+                                      explained);
 }
 
 Result<RecordPtr> ManagerGateway::record(LogIndex index) {
@@ -148,7 +213,7 @@ Result<RecordPtr> ManagerGateway::record(LogIndex index) {
     return Refusal{Errc::not_found, "the log has no record " + std::to_string(index.value()) + "; it goes from 1 to " +
                                         std::to_string(last.value())};
   Result<std::vector<RecordPtr>> records = manager_.log->read(index, {1, 1});
-  if (!records) return records.refusal();
+  if (!records) return explain(index, records.refusal());
   if (records->empty())
     return Refusal{Errc::not_found, "record " + std::to_string(index.value()) + " is not on this manager"};
   return records->front();
@@ -159,6 +224,8 @@ Result<LogIndex> ManagerGateway::first_since(WallTime time) {
   const Result<LogIndex> before =
       last_index_until(*manager_.log, set_back(), committed, WallTime{std::max<std::int64_t>(time.ns, 0) - 1});
   if (!before) return before;
+  if (const LogIndex base = manager_.log->base().index; *before < base && cluster_with_dropped())
+    return explain(base, {Errc::not_found, "older records are not on this manager"});
   return next(std::min(std::max(*before, manager_.log->base().index), committed));
 }
 
@@ -173,7 +240,16 @@ Result<std::uint64_t> ManagerGateway::verify(const LogWatch& watch) {
   return verify_chain(*manager_.log, manager_.signal->index(), watch);
 }
 
+// Begins again if the records were dropped while they were read.
 Result<ReplayReport> ManagerGateway::replay(const LogWatch& watch) {
+  for (int attempt = 1;; ++attempt) {
+    const LogIndex first = manager_.log->first();
+    Result<ReplayReport> report = replay_once(watch);
+    if (report || manager_.log->first() <= first || attempt == kReplayAttempts) return report;
+  }
+}
+
+Result<ReplayReport> ManagerGateway::replay_once(const LogWatch& watch) {
   ReplayReport report;
   std::size_t tasks = 0;
   read([&](const View& view) {
@@ -185,6 +261,8 @@ Result<ReplayReport> ManagerGateway::replay(const LogWatch& watch) {
   Result<Replayed> replayed =
       replay_all(*manager_.log, report.index, watch, plan_replay(*manager_.past, report.index, tasks));
   if (!replayed) return replayed.refusal();
+  if (replayed->lacks_values && replayed->digest != report.live_digest)
+    return Refusal{Errc::unavailable, "values were erased while the log was replayed; try again"};
   report.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   report.records = replayed->records;
   report.events = replayed->events;

@@ -5,7 +5,9 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
+#include "actors/manager/retention/retention_plan.h"
 #include "actors/ports/peer_wire.h"
 #include "events/store/event_log.h"
 #include "events/store/lmdb/segment_store.h"
@@ -31,6 +33,10 @@ struct ManagerParts {
   // Called with each change of the cluster and its nodes, in order, before a snapshot includes it. A restart repeats
   // some changes. Runs on an actor's thread, so it must return quickly.
   std::function<void(const Change&)> on_change = {};
+  RetentionRules retention = {};
+  // For the retention (retention/retention_actor.h); both may be empty. Neither is called after the actors have ended.
+  std::function<void(std::function<void()>)> archive_thread = {};
+  std::function<std::vector<std::uint64_t>()> signed_sizes = {};
 };
 
 }  // namespace skein

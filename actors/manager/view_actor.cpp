@@ -10,12 +10,14 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/fold_record.h"
 #include "actors/manager/log_packing.h"
 #include "actors/manager/past/segment_recorder.h"
 #include "actors/plan/network/freed_addresses.h"
+#include "events/domain/payload_refs.h"
 #include "events/store/log_time.h"
 #include "events/views/access_memory.h"
 #include "events/views/digest_ledger.h"
@@ -57,6 +59,8 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   for (RememberedCommand& report : self->state.accesses.all()) seed->commands.push_back(std::move(report));
   seed->removed_nodes = view.removed_nodes();
   seed->access_tokens = view.access_tokens();
+  for (const ServicePtr& service : seed->services)
+    if (const ServiceImages* images = view.images_of(service->id())) seed->service_images.push_back(*images);
   seed->log_level = view.log_level();
   seed->freed_addresses = std::make_shared<const std::vector<plan::FreedAddress>>(self->state.freed.lately());
   seed->read = [me = ViewActor{self}](auto reader) { caf::anon_send(me, ReadView{std::move(reader)}); };
@@ -158,6 +162,37 @@ void erase_payloads(ViewSelf self, const Record& record) {
   }
 }
 
+std::set<std::string> payloads_needed_by(const FrozenView& state) {
+  Snapshot snapshot;
+  CHECK(snapshot.ParseFromString(state.to_bytes()));
+  const std::vector<std::string> digests = payloads_in(snapshot);
+  return {digests.begin(), digests.end()};
+}
+
+// A manager that gets a snapshot never sees the records that have erased payloads while it was away.
+void erase_missed_payloads(ViewSelf self, const View& after) {
+  const View& before = *self->state.args.view;
+  if (before.index() == LogIndex{}) return;
+  const auto states = std::make_shared<const std::pair<FrozenView, FrozenView>>(before.frozen(), after.frozen());
+  self->state.args.disk->beside([states](EventLog& log) {
+    const std::set<std::string> needed = payloads_needed_by(states->second);
+    for (const std::string& digest : payloads_needed_by(states->first)) {
+      const Result<void> erased = needed.contains(digest) ? Result<void>{} : log.erase_payload(digest);
+      if (!erased && erased.refusal().code != Errc::not_found)
+        spdlog::error("log: cannot delete erased payload error={:?}", erased.refusal().text);
+    }
+  });
+}
+
+bool changes_cluster_or_clock(const FoldedRecord& folded) {
+  const auto is_cluster = [](const FoldedChange& each) { return each.change.kind == Aggregate::cluster; };
+  return steps_clock(*folded.record) || std::ranges::any_of(folded.changes, is_cluster);
+}
+
+void tell_of_cluster(ViewSelf self) {
+  if (self->state.args.on_cluster) self->state.args.on_cluster(*self->state.args.view);
+}
+
 void keep_promises(ViewSelf self) {
   auto& awaited = self->state.awaited;
   const auto end = awaited.upper_bound(self->state.args.view->index());
@@ -184,6 +219,7 @@ void tell_caught_up(ViewSelf self) {
 void on_committed(ViewSelf self, const Committed& batch) {
   ViewState& state = self->state;
   FoldedBatch out;
+  bool cluster_changed = false;
   for (const CommittedRecord& committed : *batch.records) {
     FoldedRecordPtr folded = fold_record(*state.args.view, committed.record);
     if (!note_digest(self, *committed.record, out)) return;
@@ -192,6 +228,8 @@ void on_committed(ViewSelf self, const Committed& batch) {
     if (committed.record->index() % kPackEvery == 0) pack_old_records(self);
     state.accesses.note(*committed.record);
     tell_of_nodes(self, *folded);
+    cluster_changed = cluster_changed || changes_cluster_or_clock(*folded) ||
+                      std::ranges::any_of(committed.record->events(), &Event::has_values_erased);
     for (const FoldedChange& change : folded->changes)
       state.freed.follow(change.change, committed.record->index(), committed.record->at_ns());
     if (steps_clock(*committed.record)) state.freed.restart(*state.args.view);
@@ -204,6 +242,7 @@ void on_committed(ViewSelf self, const Committed& batch) {
   }
   tell_caught_up(self);
   state.args.signal->announce(state.args.view->index());
+  if (cluster_changed) tell_of_cluster(self);
   if (!out.records.empty()) {
     out.message.records = std::make_shared<const std::vector<FoldedRecordPtr>>(std::move(out.records));
     self->send(state.args.leadership, std::move(out.message));
@@ -214,6 +253,7 @@ void on_committed(ViewSelf self, const Committed& batch) {
 
 void on_replaced(ViewSelf self, const StateReplaced& told) {
   ViewState& state = self->state;
+  erase_missed_payloads(self, *told.view);
   state.args.view = told.view;
   state.ledger = {};
   state.freed.restart(*told.view);
@@ -222,6 +262,7 @@ void on_replaced(ViewSelf self, const StateReplaced& told) {
   pack_old_records(self);  // those that other managers are about to send
   if (state.args.on_state) state.args.on_state(*told.view);
   state.args.signal->announce(told.view->index());
+  tell_of_cluster(self);
   keep_promises(self);
 }
 
@@ -243,6 +284,7 @@ ViewActor::behavior_type view_behavior(ViewSelf self, const ViewArgs& args) {
   self->state.freed.restart(*args.view);
   begin_segments(self);
   args.signal->announce(args.view->index());
+  tell_of_cluster(self);
   return {
       [self](const Committed& batch) { on_committed(self, batch); },
       [self](const StateReplaced& told) { on_replaced(self, told); },

@@ -14,7 +14,7 @@
 // restarts as  the newest snapshot, then the records after it
 // invariants   folds every record once and in order; a state digest that differs from the recorded one stops the node
 // also         erases the payloads that events say are erased; announces the folded index to tails (CommitSignal), and
-// has a snapshot saved every so many records
+// has a snapshot saved every so many records; tells the retention actor when the cluster has changed
 #pragma once
 #include <functional>
 #include <memory>
@@ -42,6 +42,8 @@ struct ViewArgs {
   std::shared_ptr<SegmentStore> segments{};            // null: none are stored
   std::function<void(LogIndex)> on_segments_missed{};  // those up to this one's end are made by others; may be empty
   LogIndex caught_up_at{};  // on_state is called when this index is folded: the log's last one at the start
+  // Called at the start, and after the cluster or the log's clock has changed or values were erased; may be empty.
+  std::function<void(const View&)> on_cluster{};
 };
 
 ViewActor spawn_view(caf::actor_system& system, ViewArgs args);

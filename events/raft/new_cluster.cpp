@@ -20,6 +20,7 @@ Result<LogIndex> Raft::epoch_began() const {
   if (role_ == Role::leader && term_start_ > LogIndex{1} && membership_.index() == term_start_) return term_start_;
   if (epoch_of(term()) == 0) return LogIndex{};
   const auto before = last_not_newer_than(log_, log_.last().index, Term{epoch_of(term()) << kEpochShift});
+  if (!before && before.refusal().code == Errc::not_found) return LogIndex{};  // old records are being dropped
   if (!before) return before.refusal();
   return before->index != LogIndex{} && before->term == Term{} ? LogIndex{} : next(before->index);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "events/base/check.h"
 
@@ -25,6 +26,10 @@ Digest node_hash(const Digest& left, const Digest& right) {
   return sha256({bytes.data(), bytes.size()});
 }
 
+RootHasher::RootHasher(std::uint64_t size, Digests subtrees) : size_{size}, complete_{std::move(subtrees)} {
+  CHECK(complete_.size() == static_cast<std::size_t>(std::popcount(size)));
+}
+
 void RootHasher::add(const Digest& leaf) {
   Digest hash = leaf;
   for (std::uint64_t subtrees = size_; (subtrees & 1) != 0; subtrees >>= 1) {
@@ -40,6 +45,12 @@ Digest RootHasher::root() const {
   Digest hash = complete_.back();
   for (std::size_t i = complete_.size() - 1; i-- > 0;) hash = node_hash(complete_[i], hash);
   return hash;
+}
+
+Digest root_over(std::span<const Digest> hashes) {
+  RootHasher hasher;
+  for (const Digest& hash : hashes) hasher.add(hash);
+  return hasher.root();
 }
 
 std::uint64_t left_leaves(std::uint64_t size) {

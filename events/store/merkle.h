@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -25,14 +26,23 @@ Digest node_hash(const Digest& left, const Digest& right);
 // Computes the root of leaves that are added in order. Needs memory for one hash for each bit of their number.
 class RootHasher {
  public:
+  RootHasher() = default;
+  // Continues after `size` leaves. REQUIRES one of `subtrees` for each bit of `size` that is set.
+  RootHasher(std::uint64_t size, Digests subtrees);
+
   void add(const Digest& leaf);
   std::uint64_t size() const { return size_; }
   Digest root() const;  // of no leaves: SHA-256 of nothing
+  const Digests& subtrees() const { return complete_; }
+  bool operator==(const RootHasher&) const = default;
 
  private:
   std::uint64_t size_ = 0;
   Digests complete_;  // roots of the complete subtrees, largest first
 };
+
+// Of leaves, or of the roots of consecutive subtrees that have the same size.
+Digest root_over(std::span<const Digest> hashes);
 
 // Returns the root over a range of leaves. Called only for subtrees: `begin` is a multiple of a power of two that is
 // not less than end - begin.

@@ -20,8 +20,10 @@ std::vector<LogIndex> superfluous_snapshots(const std::vector<LogIndex>& saved, 
 Result<void> drop_superfluous_snapshots(EventLog& log, std::uint64_t keep) {
   const Result<std::vector<LogIndex>> saved = log.snapshots();
   if (!saved) return saved.refusal();
-  for (const LogIndex index : superfluous_snapshots(*saved, keep))
+  for (const LogIndex index : superfluous_snapshots(*saved, keep)) {
+    if (index == saved->front() && log.base().index != LogIndex{}) continue;
     if (Result<void> dropped = log.drop_snapshot(index); !dropped) return dropped;
+  }
   return {};
 }
 

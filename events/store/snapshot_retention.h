@@ -15,6 +15,7 @@ namespace skein {
 
 // `saved`: ascending. The newest and the `keep` before it stay. Pure.
 std::vector<LogIndex> superfluous_snapshots(const std::vector<LogIndex>& saved, std::uint64_t keep);
+// Keeps the oldest one of a log that lacks its first records: it may be the beginning (log_beginning.h).
 Result<void> drop_superfluous_snapshots(EventLog& log, std::uint64_t keep);
 
 }  // namespace skein

@@ -52,7 +52,7 @@ struct Page {
 Result<Page> read_page(Gateway& gateway, const EventQuestion& question, std::uint64_t end) {
   const auto filter = RecordFilter::parse(question.filters);
   if (!filter) return filter.refusal();
-  const auto ranges = gateway.where(filter->terms(), LogIndex{1});
+  const auto ranges = gateway.where(filter->terms(), gateway.first_index());
   if (!ranges) return ranges.refusal();
   Page page;
   std::uint64_t looked_at = 0;
@@ -96,6 +96,8 @@ Json record_to_json(const Record& record, const EventNames& names) {
   put(out, "as", origin.acting_as());
   put(out, "kind", origin.command_kind());
   put(out, "cause", origin.cause_index());
+  if (origin.has_cause()) out["causeKind"] = Cause::Kind_Name(origin.cause().kind());
+  put(out, "revert", origin.revert_index());
   Json& events = out["events"] = Json::array();
   for (const Event& event : record.events()) {
     if (event.body_case() == Event::BODY_NOT_SET) continue;  // from a newer version

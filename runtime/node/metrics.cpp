@@ -44,6 +44,15 @@ void gauge_by_state(std::string& out, std::string_view name, std::string_view he
     fmt::format_to(std::back_inserter(out), "{}{{state=\"{}\"}} {}\n", name, state, number);
 }
 
+void log_gauges(std::string& out, const LogStatus& log) {
+  gauge(out, "skein_log_first_index", "Index of the oldest record on this manager", log.stored_first_index());
+  gauge(out, "skein_log_used_bytes", "Size of the log, its snapshots and stored states", log.used_bytes());
+  gauge(out, "skein_log_file_bytes", "Size of their files, with the free space in them", log.file_bytes());
+  gauge(out, "skein_log_growth_bytes", "Estimated growth of the log in 24 hours", log.bytes_per_day());
+  gauge(out, "skein_log_retention_failing", "Whether this manager fails to archive or drop old records",
+        log.error().empty() ? 0 : 1);
+}
+
 }  // namespace
 
 std::string metrics_text(Gateway* gateway) {
@@ -58,6 +67,7 @@ std::string metrics_text(Gateway* gateway) {
   for (const auto& [kind, objects] : numbers.objects)
     gauge(out, fmt::format("swarm_manager_{}_total", row_of(kind).plural), row_of(kind).title, objects);
   gauge(out, "skein_log_index", "Index of the last record applied to the state", numbers.index);
+  log_gauges(out, gateway->log_status());
   return out;
 }
 

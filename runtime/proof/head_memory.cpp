@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <sstream>
 #include <system_error>
 #include <utility>
 
@@ -19,6 +20,8 @@ namespace {
 
 constexpr std::uintmax_t kMemoryBytes = std::uintmax_t{1} << 20;
 constexpr std::size_t kNewestForClaims = 8;
+constexpr const char* kSizesFile = "/head-sizes";  // one number in each line
+constexpr std::size_t kSizesBytesMax = std::size_t{4} << 20;
 constexpr mode_t kReadableByAll = 0644;
 
 std::string path_in(const std::string& directory, std::uint64_t epoch) {
@@ -30,10 +33,17 @@ std::vector<SignedNote> notes_in(const std::string& path) {
   return notes ? *std::move(notes) : std::vector<SignedNote>{};
 }
 
+std::vector<std::uint64_t> sizes_of(const std::vector<SignedNote>& notes) {
+  std::vector<std::uint64_t> sizes;
+  for (const SignedNote& note : notes)
+    if (const auto checkpoint = Checkpoint::parse(note.text)) sizes.push_back(checkpoint->head.size);
+  return sizes;
+}
+
 }  // namespace
 
 HeadMemory::HeadMemory(const std::string& directory, std::uint64_t epoch)
-    : path_{path_in(directory, epoch)}, epoch_{epoch} {
+    : directory_{directory}, path_{path_in(directory, epoch)}, epoch_{epoch} {
   for (const SignedNote& note : notes_in(path_))
     if (const auto checkpoint = Checkpoint::parse(note.text)) heads_.push_back(checkpoint->head);
 }
@@ -50,7 +60,13 @@ Result<void> HeadMemory::drop_older_half() {
   const std::string all = read_text(path_);
   const std::size_t next = all.find("\nskein/", all.size() / 2);  // the start of a note
   if (next == all.npos) return {};
-  heads_.erase(heads_.begin(), heads_.begin() + static_cast<std::ptrdiff_t>(heads_.size() / 2));
+  const auto kept = heads_.begin() + static_cast<std::ptrdiff_t>(heads_.size() / 2);
+  std::string sizes = read_text(directory_ + kSizesFile);
+  if (sizes.size() > kSizesBytesMax) sizes.erase(0, sizes.find('\n', sizes.size() / 2));
+  if (const Result<std::vector<SignedNote>> older = SignedNote::parse_all(all.substr(0, next + 1)))
+    for (const std::uint64_t size : sizes_of(*older)) sizes += std::to_string(size) + "\n";
+  if (Result<void> noted = replace_file(directory_ + kSizesFile, sizes); !noted) return noted;
+  heads_.erase(heads_.begin(), kept);
   return replace_file(path_, std::string_view{all}.substr(next + 1));
 }
 
@@ -58,6 +74,17 @@ std::vector<std::uint64_t> HeadMemory::sizes_for_claims() const {
   std::vector<std::uint64_t> sizes;
   for (std::size_t back = 1; back <= heads_.size(); back += back < kNewestForClaims ? 1 : back)
     sizes.push_back(heads_[heads_.size() - back].size);
+  return sizes;
+}
+
+std::vector<std::uint64_t> signed_sizes_in(const std::string& directory) {
+  std::vector<std::uint64_t> sizes;
+  std::istringstream lines{read_text(directory + kSizesFile)};
+  for (std::uint64_t size = 0; lines >> size;) sizes.push_back(size);
+  std::error_code error;
+  for (std::filesystem::directory_iterator file{directory, error}, end; !error && file != end; file.increment(error))
+    if (file->path().stem() == "heads")
+      for (const std::uint64_t size : sizes_of(notes_in(file->path()))) sizes.push_back(size);
   return sizes;
 }
 

@@ -1,8 +1,9 @@
 // HeadMemory: the heads of the log that this manager has signed, in a file beside the log.
 //
 // The file contains signed notes, oldest first (events/proof/signed_note.h); when it exceeds a megabyte, the older half
-// is removed. Each epoch (events/base/epoch.h) has its own file, because a forced new cluster may lack records of the
-// previous one. Threads: one at a time. Errors: a file that cannot be read counts as empty.
+// is removed, and only their sizes stay, in the file head-sizes. Each epoch (events/base/epoch.h) has its own file of
+// notes, because a forced new cluster may lack records of the previous one.
+// Threads: one at a time. Errors: a file that cannot be read counts as empty.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -26,10 +27,13 @@ class HeadMemory {
  private:
   Result<void> drop_older_half();
 
-  const std::string path_;
+  const std::string directory_, path_;
   const std::uint64_t epoch_;
   std::vector<TreeHead> heads_;
 };
+
+// The sizes of the heads of all epochs, in no order. REQUIRES: no HeadMemory of `directory` adds one meanwhile.
+std::vector<std::uint64_t> signed_sizes_in(const std::string& directory);
 
 // Appends to a file that others may read, and that an operator can make append-only (chattr +a).
 Result<void> append_note(const std::string& path, const std::string& note);

@@ -9,11 +9,12 @@
 
 #include "events/base/epoch.h"
 #include "events/base/files.h"
-#include "events/proof/claim.h"
 #include "events/proof/witness_signatures.h"
 #include "runtime/proof/chain_check.h"
+#include "runtime/proof/dropped_heads.h"
 #include "runtime/proof/log_check.h"
 #include "runtime/proof/log_repair.h"
+#include "runtime/proof/stopped_log.h"
 #include "runtime/wire/heads/head_client.h"
 
 namespace skein {
@@ -70,7 +71,7 @@ LogHeads::LogHeads(Parts parts)
     : parts_{std::move(parts)},
       origin_{origin_of_log(parts_.cluster_id)},
       signer_{parts_.key.bytes()},
-      tree_{parts_.log, parts_.segments},
+      tree_{parts_.log, parts_.segments, leaves_from_archive(parts_.gateway)},
       sender_{parts_.settings.urls, witness_keys_in(parts_.settings),
               [this](std::uint64_t old, std::uint64_t size) { return tree_.consistency(old, size); }},
       progress_{Progress{.witnessed = read_text(parts_.directory + kWitnessedFile)}} {}
@@ -214,6 +215,7 @@ Result<void> LogHeads::check_memory(LogIndex committed) {
                                           std::to_string(last.size) + " records and has " +
                                           std::to_string(committed.value()) + " of them"};
   const Result<TreeHead> now = tree_.head(last.size);
+  if (!now && now.refusal().code == Errc::not_found) return {};  // its records were dropped while this one was away
   if (!now) return now.refusal();
   if (*now == last) return {};
   spdlog::error("heads: the event log was changed: its first {} records are not those that this manager signed",
@@ -331,7 +333,7 @@ Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
   if (!gateway) return kNoManager;
   if (Result<void> ready = wait_for_tree(kTreeWaitOfPeer); !ready) return ready.refusal();
   const LogIndex last{checkpoint->head.size};
-  const auto here = gateway->tail(last)->next(kCatchUp);
+  const auto here = gateway->tail(std::max(last, gateway->first_index()))->next(kCatchUp);
   if (!here) return here.refusal();
   if (here->empty()) return Refusal{Errc::unavailable, "the log of manager " + parts_.node_id + " lags behind"};
   if (Result<void> sound = check_unread(last); !sound) return sound.refusal();
@@ -363,14 +365,24 @@ Result<SignedLogHead> LogHeads::last_head() {
   return std::move(made->signed_head);
 }
 
+std::vector<std::uint64_t> LogHeads::signed_sizes() {
+  const MutexLock lock{memory_mutex_};
+  return signed_sizes_in(parts_.directory);
+}
+
 // ---- verifying -----------------------------------------------------------------------------------------------------
 
 Result<VerifiedLog> LogHeads::verify(bool deep, const LogWatch& watch) {
+  return repeat_if_dropped(*parts_.log, [&] { return verify_once(deep, watch); });
+}
+
+Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
   const Gate::Pass pass = gate_.enter();
   const std::shared_ptr<Gateway> gateway = running_gateway();
   if (!gateway) return kNoManager;
   if (Result<void> there = parts_.log->check_in_place(); !there) return there.refusal();
-  const LogIndex first = parts_.log->first(), last = committed(*gateway);
+  const LogIndex first = parts_.log->first(),
+                 last = std::max(committed(*gateway), last_signed_record(parts_.directory, *parts_.log));
   LogCheckOrder all = check_of(first, last);
   all.deep = deep;
   const Result<LogCheckReport> report = check_log(all, parts_.key, until_stopped(watch));
@@ -421,57 +433,6 @@ Result<std::uint64_t> LogHeads::repair(const LogWatch& watch) {
 }
 
 // ---- claims --------------------------------------------------------------------------------------------------------
-
-Result<std::string> LogHeads::digest_before(LogIndex index) const {
-  const LogPosition base = parts_.log->base();
-  if (base.index == prev(index)) return base.digest;
-  const auto before = parts_.log->read(prev(index), {1, 1});
-  if (!before) return before.refusal();
-  return before->front()->digest();
-}
-
-Result<ProvenRecord> LogHeads::prove_record(LogIndex index, std::uint64_t size) {
-  if (index == LogIndex{} || index.value() > size)
-    return Refusal{Errc::not_found, "there is no record " + std::to_string(index.value()) + " in the log"};
-  const auto record = parts_.log->read(index, {1, 1});
-  if (!record) return record.refusal();
-  const Result<std::string> previous = digest_before(index);
-  if (!previous) return previous.refusal();
-  const Result<Digests> path = tree_.inclusion(index, size);
-  if (!path) return path.refusal();
-  return proven_record(*record->front(), *previous, *path);
-}
-
-Result<Claim> LogHeads::claim_by(const Made& made, const std::vector<LogIndex>& records,
-                                 const std::vector<std::uint64_t>& older) {
-  Claim claim;
-  claim.set_version(kClaimVersion);
-  claim.set_checkpoint(made.signed_head.checkpoint);
-  claim.set_voters(made.signed_head.voters);
-  for (const std::string& manager : made.signed_head.managers) claim.add_managers(manager);
-  for (const LogIndex index : records) {
-    Result<ProvenRecord> proven = prove_record(index, made.head.size);
-    if (!proven) return proven.refusal();
-    *claim.add_records() = *std::move(proven);
-  }
-  std::vector<std::uint64_t> sizes = older;
-  {
-    const MutexLock lock{memory_mutex_};
-    const std::vector<std::uint64_t> own = memory_->sizes_for_claims();
-    sizes.insert(sizes.end(), own.begin(), own.end());
-  }
-  std::sort(sizes.begin(), sizes.end());
-  sizes.erase(std::unique(sizes.begin(), sizes.end()), sizes.end());
-  for (const std::uint64_t size : sizes) {
-    if (size == 0 || size >= made.head.size) continue;
-    const Result<Digests> path = tree_.consistency(size, made.head.size);
-    if (!path) return path.refusal();
-    OlderHead& head = *claim.add_older_heads();
-    head.set_size(size);
-    for (const Digest& hash : *path) head.add_path(hash.data(), hash.size());
-  }
-  return claim;
-}
 
 Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::vector<std::uint64_t>& older) {
   if (records.size() > kRecordsMax || older.size() > kOlderMax) return too_much();

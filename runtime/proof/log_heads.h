@@ -69,6 +69,7 @@ class LogHeads final : public LogAudit, public HeadCosigner {
   Result<Claim> prove_by_last_head(const std::vector<LogIndex>& records) override;
   Result<wire::Cosignature> cosign(const std::string& text) override;
   Result<HistoryPiece> copy(LogIndex upto) override;
+  std::vector<std::uint64_t> signed_sizes();  // of all heads that this manager has signed or confirmed
 
  private:
   struct Made {
@@ -91,6 +92,7 @@ class LogHeads final : public LogAudit, public HeadCosigner {
   void add_witnessed(Made& made, std::chrono::seconds wait_at_most);
   Result<void> make_tree(Gateway& gateway);
   Result<void> wait_for_tree(std::chrono::seconds at_most);
+  Result<VerifiedLog> verify_once(bool deep, const LogWatch& watch);
   Result<void> check_unread(LogIndex last);
   LogCheckOrder check_of(LogIndex first, LogIndex last) const;
   LogWatch until_stopped(const LogWatch& watch) const;

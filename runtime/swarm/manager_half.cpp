@@ -3,6 +3,8 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "actors/manager/restored_manager.h"
@@ -82,6 +84,8 @@ std::shared_ptr<SegmentStore> ManagerHalf::open_segments() const {
   Result<void> fit = segments ? (*segments)->keep_what_fits(*log_) : segments.refusal();
   if (fit) return std::move(*segments);
   spdlog::warn("history: cannot store past states, queries about the past take longer error={:?}", fit.refusal().text);
+  std::error_code ignored;
+  std::filesystem::remove_all(parts_.dir() + "/history", ignored);  // an erasure would not reach it
   return nullptr;
 }
 
@@ -151,6 +155,8 @@ Result<void> ManagerHalf::start(const NodeFile& file, plan::LogStart start) {
   manager.restart_grace = parts_.settings.restart_grace;
   manager.founding = start == plan::LogStart::found;
   manager.force_new_cluster = start == plan::LogStart::found_anew;
+  manager.archive_thread = [this](WorkPool::Job job) { archive_pool_.post(std::move(job)); };
+  manager.signed_sizes = [heads = heads_.get()] { return heads->signed_sizes(); };
   manager.on_state = [keys = keys_.get(), revocations = revocations_](const View& view) {
     keys->restart(view);
     revocations->restart(view);
@@ -170,6 +176,7 @@ void ManagerHalf::stop() {
   agent_.system().hand_over();
   if (server_) server_->stop();
   if (heads_) heads_->stop();
+  archive_pool_.close();
   agent_.system().stop_manager();
 }
 

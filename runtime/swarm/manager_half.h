@@ -12,6 +12,7 @@
 #include "runtime/proof/log_heads.h"
 #include "runtime/swarm/agent_half.h"
 #include "runtime/swarm/manager_keys.h"
+#include "runtime/system/work_pool.h"
 #include "runtime/wire/grpc_peer_wire.h"
 #include "runtime/wire/revocations.h"
 #include "runtime/wire/wire_server.h"
@@ -59,6 +60,7 @@ class ManagerHalf {
   const std::shared_ptr<Revocations> revocations_ = std::make_shared<Revocations>();
   std::unique_ptr<GrpcPeerWire> peers_;
   std::unique_ptr<WireServer> server_;
+  WorkPool archive_pool_{1};  // an archive on a slow file system must not delay the threads of the log
 };
 
 }  // namespace skein

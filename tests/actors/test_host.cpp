@@ -96,6 +96,8 @@ void TestHost::start_manager(plan::LogStart how) {
   args.parts.founding = how == plan::LogStart::found;
   args.parts.force_new_cluster = how == plan::LogStart::found_anew;
   args.parts.records_for_snapshot = records_for_snapshot;
+  args.parts.retention = retention;
+  args.parts.archive_thread = archive_thread;
   args.parts.log_level = log_level;
   args.parts.on_state = on_state;
   args.clock = &clock_;

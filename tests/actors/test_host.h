@@ -78,6 +78,8 @@ class TestHost {
   std::vector<wire::ManagerAddress> managers;  // where to look for the leader
   // As ManagerParts has them; from the next start on.
   std::uint64_t records_for_snapshot = 50'000;
+  RetentionRules retention;
+  std::function<void(std::function<void()>)> archive_thread;
   std::uint32_t log_level = kLogLevel;
   std::function<void(const View&)> on_state;
   // Of a restored manager; from the next start on. What other nodes reach, and as in SessionArgs.

@@ -57,7 +57,7 @@ WallTime TestSwarm::SwarmClock::now() const {
   return {1'700'000'000'000'000'000 + std::chrono::nanoseconds{passed_}.count()};
 }
 
-TestSwarm::TestSwarm(Plan plan) : net{plan.seed}, plan_{plan} {}
+TestSwarm::TestSwarm(Plan plan) : net{plan.seed}, plan_{std::move(plan)} {}
 
 TestSwarm::~TestSwarm() {
   for (const auto& host : hosts_) host->kill();
@@ -71,6 +71,7 @@ TestHost& TestSwarm::add() {
   TestHost& host =
       *hosts_.emplace_back(std::make_unique<TestHost>(TestHost::Parts{id, net, clock_, seed, plan_.any_order, find}));
   host.records_for_snapshot = plan_.records_for_snapshot;
+  if (plan_.prepare) plan_.prepare(host);
   return host;
 }
 

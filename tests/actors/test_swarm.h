@@ -22,6 +22,7 @@ class TestSwarm {
     std::uint64_t seed = 1;
     bool any_order = false;
     std::uint64_t records_for_snapshot = 50'000;  // as ManagerParts has it
+    std::function<void(TestHost&)> prepare = {};  // called for each new machine
   };
   explicit TestSwarm(Plan plan);
   TestSwarm() : TestSwarm(Plan{}) {}

@@ -29,11 +29,19 @@ Result<LogIndex> newest_snapshot(const EventLog& log, LogIndex index) {
   return after == all->begin() ? LogIndex{} : *std::prev(after);
 }
 
-Result<void> fold_up_to(const EventLog& log, LogIndex index, View& view) {
+Record without_tasks(Record record) {
+  auto& events = *record.mutable_events();
+  const auto is_of_task = [](const Event& event) { return aggregate_of(event) == Aggregate::task; };
+  events.erase(std::remove_if(events.begin(), events.end(), is_of_task), events.end());
+  return record;
+}
+
+Result<void> fold_up_to(const EventLog& log, LogIndex index, View& view, PastTasks tasks) {
   while (view.index() < index) {
     const auto records = next_records(log, view.index(), index);
     if (!records) return records.refusal();
-    for (const RecordPtr& record : *records) view.apply(*record);
+    for (const RecordPtr& record : *records)
+      tasks == PastTasks::included ? view.apply(*record) : view.apply(without_tasks(*record));
   }
   return {};
 }
@@ -62,7 +70,7 @@ Result<LogIndex> PastReader::index_of(const Moment& moment, const std::vector<Ti
 }
 
 // Returns the state before the first record, which is empty, if no state is stored.
-View PastReader::stored_state(LogIndex index) const {
+View PastReader::stored_state(LogIndex index, PastTasks tasks) const {
   if (!parts_.segments) return {};
   const auto states = parts_.segments->states(index);
   if (!states)
@@ -70,11 +78,14 @@ View PastReader::stored_state(LogIndex index) const {
   if (!states || states->empty()) return {};
   std::vector<StateDelta> deltas(states->size());
   for (std::size_t i = 0; i < deltas.size(); ++i) CHECK(deltas[i].ParseFromString((*states)[i]));
+  if (tasks == PastTasks::omitted)
+    for (StateDelta& delta : deltas) delta.clear_task_sizes();
   return View::from_deltas(deltas);
 }
 
-Result<View> PastReader::nearest_state(LogIndex index) const {
-  View stored = stored_state(index);
+Result<View> PastReader::nearest_state(LogIndex index, PastTasks tasks) const {
+  View stored = stored_state(index, tasks);
+  if (stored.index() < parts_.log->base().index) stored = View{};  // the records after it are missing
   const Result<LogIndex> snapshot_at = newest_snapshot(*parts_.log, index);
   if (!snapshot_at) return snapshot_at.refusal();
   if (snapshot_at->value() <= stored.index().value() + kSnapshotCost && stored.index() != LogIndex{}) return stored;
@@ -83,10 +94,17 @@ Result<View> PastReader::nearest_state(LogIndex index) const {
   return *snapshot ? View::from_snapshot(**snapshot) : std::move(stored);
 }
 
-Result<View> PastReader::view_at(LogIndex index) const {
-  Result<View> view = nearest_state(index);
+// The second attempt is for a state or records that were dropped while they were read.
+Result<View> PastReader::view_at(LogIndex index, PastTasks tasks) const {
+  Result<View> view = build_view(index, tasks);
+  if (view || index < parts_.log->base().index) return view;
+  return build_view(index, tasks);
+}
+
+Result<View> PastReader::build_view(LogIndex index, PastTasks tasks) const {
+  Result<View> view = nearest_state(index, tasks);
   if (!view) return view;
-  if (Result<void> folded = fold_up_to(*parts_.log, index, *view); !folded) return folded.refusal();
+  if (Result<void> folded = fold_up_to(*parts_.log, index, *view, tasks); !folded) return folded.refusal();
   return view;
 }
 
@@ -101,12 +119,12 @@ Result<std::vector<LogIndex>> PastReader::unstored_segments(LogIndex last) const
 }
 
 Result<void> PastReader::read_at(const Moment& moment, const std::function<void(const View&)>& reader,
-                                 const std::vector<TimeSetBack>& set_back) {
+                                 const std::vector<TimeSetBack>& set_back, PastTasks tasks) {
   const Result<LogIndex> index = index_of(moment, set_back);
   if (!index) return index.refusal();
   std::call_once(started_, [this] { threads_ = std::make_unique<Threads>(); });
   std::packaged_task<Result<void>()> job{[&]() -> Result<void> {
-    const Result<View> view = view_at(*index);
+    const Result<View> view = view_at(*index, tasks);
     if (!view) return view.refusal();
     reader(*view);
     return {};

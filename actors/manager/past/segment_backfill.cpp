@@ -10,6 +10,7 @@
 
 #include "actors/manager/fold_record.h"
 #include "actors/manager/past/next_records.h"
+#include "events/store/log_beginning.h"
 
 namespace skein {
 namespace {
@@ -61,18 +62,25 @@ void SegmentBackfill::fill_up_to(LogIndex upto) const {
                  filled.refusal().text);
 }
 
-// If the log does not begin with record 1, waits until other managers have sent the older records.
+// Waits until other managers have sent the older records, and the state before them if some were dropped.
 void SegmentBackfill::wait_for_older() const {
   const LogIndex never{std::numeric_limits<std::uint64_t>::max()};
-  while (!stopped() && parts_.log->first() > LogIndex{1}) parts_.signal->wait_past(never, kLookForOlder);
+  const auto is_complete = [&log = *parts_.log] {
+    const LogIndex base = log.base().index;
+    return base == segment_end(base) && beginning_of(log);
+  };
+  while (!stopped() && !is_complete()) parts_.signal->wait_past(never, kLookForOlder);
 }
 
 Result<void> SegmentBackfill::fill(LogIndex upto) const {
   while (!stopped()) {
     auto missing = parts_.segments->missing(upto);
     if (!missing) return missing.refusal();
+    const LogIndex base = parts_.log->base().index;
+    std::erase_if(*missing, [base](LogIndex end) { return end.value() - kSegmentRecords < base.value(); });
     if (missing->empty()) return {};
-    if (Result<void> done = fill_run(*missing); !done) return done;
+    // The records may be dropped while they are read.
+    if (Result<void> done = fill_run(*missing); !done && parts_.log->base().index == base) return done;
   }
   return {};
 }
@@ -82,7 +90,7 @@ Result<void> SegmentBackfill::fill_run(const std::vector<LogIndex>& missing) con
   const LogIndex before{missing.front().value() - kSegmentRecords};
   Result<View> view = before == LogIndex{} ? View{} : parts_.past->view_at(before);
   if (!view) return view.refusal();
-  SegmentRecorder recorder{before, before != LogIndex{}};
+  SegmentRecorder recorder{before, before > parts_.log->base().index};
   for (const LogIndex end : missing) {
     if (stopped() || end.value() != view->index().value() + kSegmentRecords) return {};
     if (Result<void> done = fill_segment(end, *view, recorder); !done) return done;

@@ -4,21 +4,25 @@
 #include <string>
 #include <utility>
 
+#include "events/store/dropped_tree.h"
+#include "events/store/log_beginning.h"
+
 namespace skein {
 namespace {
 
 constexpr std::size_t kRootsKept = 256;  // after a crash, at most this many are computed again
 
 Digest root_of(const Digests& leaves, std::uint64_t begin, std::uint64_t end) {
-  RootHasher hasher;
-  for (std::uint64_t at = begin; at < end; ++at) hasher.add(leaves[at]);
-  return hasher.root();
+  return root_over(std::span{leaves}.subspan(begin, end - begin));
 }
+
+std::uint64_t records_under(const DroppedTree& tree) { return tree.roots().size() / kDigestBytes * tree.span(); }
 
 }  // namespace
 
-RecordTree::RecordTree(std::shared_ptr<const EventLog> log, std::shared_ptr<SegmentStore> segments)
-    : log_{std::move(log)}, segments_{std::move(segments)} {}
+RecordTree::RecordTree(std::shared_ptr<const EventLog> log, std::shared_ptr<SegmentStore> segments,
+                       ArchivedLeaves archived)
+    : log_{std::move(log)}, segments_{std::move(segments)}, archived_{std::move(archived)} {}
 
 Result<TreeHead> RecordTree::head(std::uint64_t size) {
   const std::lock_guard lock{mutex_};
@@ -71,8 +75,31 @@ Result<Digest> RecordTree::whole_segments(std::uint64_t begin, std::uint64_t end
 
 Result<Digest> RecordTree::within_segment(std::uint64_t begin, std::uint64_t end) {
   const std::uint64_t first = begin / kSegmentRecords * kSegmentRecords;
-  if (auto read = read_leaves(begin / kSegmentRecords, end - first); !read) return read.refusal();
+  if (auto read = read_leaves(begin / kSegmentRecords, end - first); !read)
+    return first < log_->base().index.value() ? within_dropped(begin, end) : read.refusal();
   return root_of(leaves_.hashes, begin - first, end - first);
+}
+
+Result<Digest> RecordTree::within_dropped(std::uint64_t begin, std::uint64_t end) {
+  if (auto loaded = load_dropped(end); !loaded) return loaded.refusal();
+  if (const std::optional<Digest> kept = kept_root(dropped_, begin, end)) return *kept;
+  const std::uint64_t segment = begin / kSegmentRecords, first = segment * kSegmentRecords;
+  if (!archived_) return Refusal{Errc::not_found, "there is no archive"};
+  Result<Digests> leaves = archived_(LogIndex{first + 1}, span_roots(dropped_).at(segment));
+  if (!leaves) return leaves.refusal();
+  CHECK(leaves->size() == kSegmentRecords);
+  leaves_ = {segment, *std::move(leaves)};
+  return root_of(leaves_.hashes, begin - first, end - first);
+}
+
+Result<void> RecordTree::load_dropped(std::uint64_t records) {
+  if (records_under(dropped_) >= records) return {};
+  const Result<std::shared_ptr<const Snapshot>> beginning = beginning_of(*log_);
+  if (!beginning) return beginning.refusal();
+  if (!*beginning || (*beginning)->index() < records || (*beginning)->dropped_tree().span() != kSegmentRecords)
+    return Refusal{Errc::unavailable, "the hashes of the dropped records are not on this manager"};
+  dropped_ = (*beginning)->dropped_tree();
+  return {};
 }
 
 Result<void> RecordTree::read_leaves(std::uint64_t segment, std::uint64_t count) {
@@ -99,8 +126,20 @@ Result<void> RecordTree::add_segment() {
   return roots_.size() - stored_ < kRootsKept ? Result<void>{} : keep();
 }
 
-// The view actor stores new segments together with their roots, so most roots are in the store already.
+// The view actor stores new segments together with their roots, so most roots are in the store already. A manager that
+// has never had the dropped records, or has lost the store, takes their roots from the log's beginning.
 Result<void> RecordTree::load() {
+  if (auto loaded = load_stored(); !loaded) return loaded;
+  const std::uint64_t base = log_->base().index.value();
+  if (roots_.size() * kSegmentRecords >= base) return {};
+  if (auto loaded = load_dropped(base); !loaded)
+    return loaded.refusal().code == Errc::unavailable ? Result<void>{} : loaded;
+  const Digests dropped = span_roots(dropped_);
+  roots_.insert(roots_.end(), dropped.begin() + static_cast<std::ptrdiff_t>(roots_.size()), dropped.end());
+  return load_stored();
+}
+
+Result<void> RecordTree::load_stored() {
   if (!segments_) return {};
   if (auto kept = keep(); !kept) return kept;
   const Result<Digests> more = segments_->roots(roots_.size());

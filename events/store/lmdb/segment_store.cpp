@@ -7,6 +7,7 @@
 
 #include "events/proto/history.pb.h"
 #include "events/store/lmdb/compression.h"
+#include "events/store/lmdb/disk_usage.h"
 #include "events/store/lmdb/lmdb_codec.h"
 
 namespace skein {
@@ -14,7 +15,7 @@ namespace {
 
 // Change the name when the format changes: then a store with another format is treated as one that cannot be read.
 constexpr const char* kStates = "states 2";
-constexpr const char* kTerms = "terms 2";
+constexpr const char* kTerms = "terms 3";
 constexpr const char* kSections = "sections 1";
 constexpr const char* kRoots = "roots 1";
 constexpr std::size_t kRootsPerCommit = 1024;
@@ -108,7 +109,52 @@ Result<void> SegmentStore::put_section(LmdbTxn& txn, LogIndex last) {
 }
 
 Result<void> SegmentStore::put_state(LmdbTxn& txn, LogIndex last, char kind, std::string_view state) {
-  return put(txn, states_, kStates, last, packed_state(kind, state));
+  const std::optional<std::string> edited = edit_ ? edit_(last, state) : std::nullopt;
+  return put(txn, states_, kStates, last, packed_state(kind, edited ? std::string_view{*edited} : state));
+}
+
+Result<void> SegmentStore::edit_new_states(StateEdit edit) {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_write(txn); !begun) return begun;
+  edit_ = std::move(edit);
+  return {};
+}
+
+Result<LogIndex> SegmentStore::edit_states(LogIndex from, LogIndex end) {
+  constexpr std::size_t kBytesAtOnce = std::size_t{32} << 20;
+  LmdbTxn txn;
+  if (auto begun = env_->begin_write(txn); !begun) return begun.refusal();
+  for (std::size_t bytes = 0; from < end && bytes < kBytesAtOnce; from = next(from)) {
+    LmdbCursor cursor;
+    const IntegerKey first{from};
+    int code = cursor.open(txn, states_);
+    if (code == 0) code = cursor.seek(first.bytes(), MDB_SET_RANGE);
+    if (code != 0 && code != MDB_NOTFOUND) return env_->refusal(code);
+    from = code == 0 ? IntegerKey::parse(cursor.key()) : end;
+    if (from >= end) break;
+    const Result<StoredState> stored = unpacked(cursor.key(), cursor.value());
+    if (!stored) return stored.refusal();
+    bytes += stored->state.size();
+    if (const std::optional<std::string> edited = edit_(from, stored->state))
+      if (auto done = put(txn, states_, kStates, from, packed_state(stored->kind, *edited)); !done)
+        return done.refusal();
+  }
+  if (auto done = env_->commit(txn); !done) return done.refusal();
+  return from;
+}
+
+Result<void> SegmentStore::drop_states_before(LogIndex index) {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_write(txn); !begun) return begun;
+  for (const auto& [dbi, end] : {std::pair{states_, index}, std::pair{terms_, next(segment_end(index))}}) {
+    LmdbCursor cursor;
+    if (const int code = cursor.open(txn, dbi); code != 0) return env_->refusal(code);
+    int code = cursor.move(MDB_FIRST);
+    while (code == 0 && IntegerKey::parse(cursor.key()) < end)
+      if (code = cursor.del(); code == 0) code = cursor.move(MDB_FIRST);
+    if (code != 0 && code != MDB_NOTFOUND) return env_->refusal(code);
+  }
+  return env_->commit(txn);
 }
 
 Result<void> SegmentStore::put_root(LmdbTxn& txn, LogIndex last, const Digest& root) {
@@ -168,6 +214,33 @@ Result<void> SegmentStore::drop_after(LogIndex last) {
   }
   return env_->commit(txn);
 }
+
+Result<void> SegmentStore::begin_after(LogIndex last, std::string_view whole_state) {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_write(txn); !begun) return begun;
+  for (const MDB_dbi dbi : {states_, terms_, sections_}) {
+    LmdbCursor cursor;
+    if (const int code = cursor.open(txn, dbi); code != 0) return env_->refusal(code);
+    int code = cursor.move(MDB_FIRST);
+    while (code == 0 && IntegerKey::parse(cursor.key()) <= last)
+      if (code = cursor.del(); code == 0) code = cursor.move(MDB_FIRST);
+    if (code != 0 && code != MDB_NOTFOUND) return env_->refusal(code);
+  }
+  if (auto done = put_state(txn, last, kWhole, whole_state); !done) return done;
+  return env_->commit(txn);
+}
+
+// Only begin_after() stores a state at the end of a segment without its terms.
+Result<bool> SegmentStore::begins_after(LogIndex last) const {
+  LmdbTxn txn;
+  LmdbCursor states, terms;
+  if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();
+  if (states.open(txn, states_) != 0 || terms.open(txn, terms_) != 0) return env_->refusal(MDB_CORRUPTED);
+  return states.move(MDB_FIRST) == 0 && IntegerKey::parse(states.key()) == last &&
+         (terms.move(MDB_FIRST) != 0 || IntegerKey::parse(terms.key()) > last);
+}
+
+DiskUsage SegmentStore::usage() const { return usage_of(*env_); }
 
 // The digest of the newest segment's last record depends on all records before it, so comparing it is enough.
 Result<bool> SegmentStore::fits(const EventLog& log) const {

@@ -63,6 +63,12 @@ class SegmentStore {
   // Removes segments that do not belong to this log: those after its end, or all if the newest one does not match it.
   Result<void> keep_what_fits(const EventLog& log);
 
+  // For a log that begins after `last`: removes the segments up to it, except their roots, and stores `whole_state`,
+  // the state at `last`, which the changes after it need. One transaction.
+  Result<void> begin_after(LogIndex last, std::string_view whole_state);
+  Result<bool> begins_after(LogIndex last) const;
+  DiskUsage usage() const;
+
   // The states up to `last`, newest first, back to a whole one. States are changes to the one before, so those after a
   // missing one are skipped. Empty: no whole state is stored.
   Result<std::vector<std::string>> states(LogIndex last) const;
@@ -77,6 +83,14 @@ class SegmentStore {
   Result<Digests> roots(std::size_t passed) const;
   // Uses several short transactions. `first`: the last record of the segment to which the first root belongs.
   Result<void> put_roots(LogIndex first, const Digests& roots);
+
+  // For erasures (erasure_work.h). An edit returns the changed state, or nothing.
+  using StateEdit = std::function<std::optional<std::string>(LogIndex last, std::string_view state)>;
+  Result<void> edit_new_states(StateEdit edit);  // it is applied to every state that is stored afterwards
+  // Applies it to some of the stored states in [from, end), in one commit. Returns where to go on.
+  Result<LogIndex> edit_states(LogIndex from, LogIndex end);
+  Result<void> drop_states_before(LogIndex index);  // their segments count as missing
+  Result<void> scrub() { return env_->scrub(); }    // as EventLog::scrub
 
  private:
   SegmentStore(std::unique_ptr<LmdbEnv> env, const DataKey& key) : env_{std::move(env)}, sealer_{key} {}
@@ -99,6 +113,7 @@ class SegmentStore {
 
   std::unique_ptr<LmdbEnv> env_;
   Sealer sealer_;
+  StateEdit edit_;  // used only within write transactions, of which there is one at a time
   MDB_dbi states_ = 0, terms_ = 0, sections_ = 0, roots_ = 0;
 };
 

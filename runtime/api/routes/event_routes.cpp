@@ -138,7 +138,7 @@ struct Start {
 };
 
 // Where to begin and what to know there. `since` begins with the state of that moment; before the log's first record
-// there was none, so the replay begins at its start with an empty one.
+// there was none, so the replay begins at its start with an empty one. As with dockerd, dropped events are left out.
 Result<Start> begin(Gateway& gateway, const EventQuestion& question, const std::vector<TimeSetBack>& set_back) {
   Start start{EventNarrator{gateway.node_id()}, LogIndex{1}};
   const auto seed = [&](const View& view) {
@@ -150,9 +150,12 @@ Result<Start> begin(Gateway& gateway, const EventQuestion& question, const std::
     gateway.read(seed);
     return start;
   }
-  const auto first = gateway.record(LogIndex{1});
-  if (first && corrected_time(set_back, **first) >= *question.since) return start;
-  if (auto there = gateway.read_at(*question.since, seed); !there) return there.refusal();
+  const LogIndex oldest = gateway.first_index();
+  const auto first = gateway.record(oldest);
+  const bool from_oldest = first && corrected_time(set_back, **first) >= *question.since;
+  if (from_oldest && oldest == LogIndex{1}) return start;
+  if (auto there = gateway.read_at(from_oldest ? Moment{prev(oldest)} : Moment{*question.since}, seed); !there)
+    return there.refusal();
   return start;
 }
 

@@ -54,7 +54,7 @@ Result<LogStreamQuestion> read_log_stream_question(const Query& query) {
   LogStreamQuestion question;
   auto from = query.natural("from");
   if (!from) return from.refusal();
-  question.from = LogIndex{std::max<std::uint64_t>(1, from->value_or(1))};
+  question.from = LogIndex{from->value_or(0)};
   question.follow = query.flag("follow");
   for (const std::string& filter : query.all("filter")) {
     const std::size_t equals = filter.find('=');
@@ -71,7 +71,7 @@ Result<void> stream_records(Gateway& gateway, const LogStreamQuestion& question,
                             const std::function<bool(const Json&)>& line, const std::function<bool()>& gone) {
   // Without follow it ends where the log ended when it was asked for.
   const LogIndex end = read(gateway, [](const View& view) { return view.index(); });
-  LogIndex at = question.from;
+  LogIndex at = question.from == LogIndex{} ? gateway.first_index() : question.from;
   const auto tail = gateway.tail(at);
   while (!gone() && (question.follow || at <= end)) {
     auto records = tail->next(kRecordsEvery);

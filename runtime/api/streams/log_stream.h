@@ -15,7 +15,7 @@
 namespace skein {
 
 struct LogStreamQuestion {
-  LogIndex from{1};
+  LogIndex from;  // 0: the oldest record
   bool follow = false;
   std::map<std::string, std::set<std::string>> filters;
 };

@@ -57,6 +57,19 @@ void judge_set_aside(const Json& info, std::vector<Finding>& out) {
                      "see \"Set aside\" in docs/user/troubleshooting.md"});
 }
 
+void judge_log(const LogStatus& log, std::vector<Finding>& out) {
+  if (!log.error().empty())
+    out.push_back({true, "this manager cannot archive or drop old records: " + log.error(),
+                   "it keeps them, and its log grows",
+                   log.archive().empty() ? "skein log verify --deep"
+                                         : "make " + log.archive() + " a folder with free space on this machine"});
+  if (!log.held_by().empty())
+    out.push_back({false,
+                   "old records are kept for " + log.held_by(),
+                   "the log is older or larger than its retention allows",
+                   {}});
+}
+
 }  // namespace
 
 std::vector<Finding> node_findings(Session& session) {
@@ -75,6 +88,7 @@ std::vector<Finding> node_findings(Session& session) {
     if (warning.starts_with(kOriginalMachine)) out.push_back({true, "two swarms run the same services", warning, {}});
     if (!manages) judge_node_warnings(info->value("Name", std::string{}), warning, out);
   }
+  if (const Result<control::NodeStateReply> state = session.client->node_state()) judge_log(state->log(), out);
   if (!manages || !error.empty()) return out;
   control::Question question;
   question.set_kind(control::NODES);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "events/base/text_encoding.h"
+#include "tools/skein/format/log_status_text.h"
 #include "tools/skein/format/template.h"
 #include "tools/skein/format/text_format.h"
 
@@ -83,6 +84,7 @@ Printable swarm_text(const Json& info, const control::NodeStateReply& state) {
   Printable text = out.take();
   if (swarm.contains("Cluster")) text += cluster_text(info);
   if (state.manager()) text += log_text(state);
+  if (state.log().first_index() != 0) text += log_status_text(state.log());
   text += printable("  Node Address: {}\n", go_text(swarm.value("NodeAddr", Json(""))));
   if (!swarm.value("RemoteManagers", Json()).is_array()) return text;
   text += "  Manager Addresses:\n";

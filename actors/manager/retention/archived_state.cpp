@@ -1,0 +1,68 @@
+#include "actors/manager/retention/archived_state.h"
+
+#include <functional>
+#include <string_view>
+
+#include "events/domain/erased_values.h"
+#include "events/domain/settings.h"
+#include "events/store/hidden_values.h"
+
+namespace skein {
+namespace {
+
+void each_spec_in(Snapshot& state, const std::function<void(ServiceSpec&)>& visit) {
+  for (Service& service : *state.mutable_services()) {
+    if (service.has_spec()) visit(*service.mutable_spec());
+    if (service.has_previous_spec()) visit(*service.mutable_previous_spec());
+  }
+  for (SpecVersion& version : *state.mutable_specs())
+    if (version.has_spec()) visit(*version.mutable_spec());
+}
+
+void hide_in_cluster_spec(Snapshot& state, std::string_view key) {
+  if (!state.cluster().has_spec()) return;
+  Record record;
+  ClusterSpec& spec = *record.add_events()->mutable_cluster_spec_changed()->mutable_spec();
+  spec = state.cluster().spec();
+  hide_values(record, key);
+  *state.mutable_cluster()->mutable_spec() = spec;
+}
+
+void clear_commands_and_digest(Snapshot& state) {
+  state.clear_commands();
+  state.clear_command_fingerprints();
+  state.clear_state_digest();
+}
+
+// A variable without a name is a value as a whole, and is not recognised as one after it was erased.
+void mask_values(ServiceSpec& spec) {
+  spec.clear_erased_by();
+  hide_values(spec, {});
+  if (!spec.task().has_container()) return;
+  for (std::string& variable : *spec.mutable_task()->mutable_container()->mutable_env())
+    if (variable == kErasedValue) variable = "hidden";
+}
+
+}  // namespace
+
+std::string state_for_archive(const View& state, const Cluster& now, const EventLog& log) {
+  Snapshot snapshot = state.to_snapshot();
+  clear_commands_and_digest(snapshot);
+  if (settings::is_on(now.spec(), settings::kValuesHide) ||
+      settings::is_on(snapshot.cluster().spec(), settings::kValuesHide)) {
+    const Result<Payload> stored = now.value_key_payload().empty() ? Payload{} : log.payload(now.value_key_payload());
+    const std::string key = stored ? stored->data() : std::string{};
+    each_spec_in(snapshot, [&key](ServiceSpec& spec) { hide_values(spec, key); });
+    hide_in_cluster_spec(snapshot, key);
+  }
+  return snapshot.SerializeAsString();
+}
+
+std::string digest_without_values(Snapshot state) {
+  clear_commands_and_digest(state);
+  each_spec_in(state, mask_values);
+  hide_in_cluster_spec(state, {});
+  return View::from_snapshot(state).state_digest();
+}
+
+}  // namespace skein
