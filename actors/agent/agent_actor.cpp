@@ -94,6 +94,10 @@ void flush(AgentSelf self) {
   self->send(state.session, Reports{std::make_shared<const std::vector<TaskReport>>(std::exchange(state.pending, {}))});
 }
 
+bool has_run(const TaskStatus& status) {
+  return status.state() == TASK_RUNNING || status.state() == TASK_COMPLETE || status.state() == TASK_FAILED;
+}
+
 void on_report(AgentSelf self, const RunnerReport& report) {
   AgentState& state = self->state;
   for (const TaskStatus& status : report.statuses) {
@@ -101,6 +105,7 @@ void on_report(AgentSelf self, const RunnerReport& report) {
     told.set_task_id(report.task_id);
     *told.mutable_status() = status;
     if (status.state() == TASK_FAILED && report.failure) *told.mutable_failure() = *report.failure;
+    if (report.image && has_run(status)) *told.mutable_image() = *report.image;
     if (state.session) state.pending.push_back(told);  // else told when one opens
     state.newest[report.task_id] = std::move(told);
   }

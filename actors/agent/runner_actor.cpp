@@ -21,6 +21,7 @@ struct RunnerState {
   std::optional<plan::TaskProgress> progress;
   SandboxSeen sandbox;
   std::shared_ptr<const TaskFailureDescribed> failure;  // as seen at its container's end
+  std::shared_ptr<const ExactImage> image;              // of its container
   std::uint64_t generation = 0;
 };
 
@@ -104,7 +105,8 @@ void go_on(RunnerSelf self) {
   plan::ProgressOutput out = state.progress->take_output();
   const std::string& id = state.progress->task()->id();
   for (TaskStatus& status : out.reports) status.set_at_ns(state.args.world->clock->now().ns);
-  if (!out.reports.empty()) self->send(state.args.parent, RunnerReport{id, std::move(out.reports), state.failure});
+  if (!out.reports.empty())
+    self->send(state.args.parent, RunnerReport{id, std::move(out.reports), state.failure, state.image});
   if (out.health) state.args.executor->health_is(TaskId{id}, out.health->health, out.health->failing);
   for (const plan::Effect effect : out.effects) carry_out(self, effect);
   if (out.look_again_at_ns != 0) {
@@ -121,6 +123,7 @@ void on_answer(RunnerSelf self, const ContainerAnswer& answer) {
   plan::TaskProgress& progress = *self->state.progress;
   switch (answer.kind) {
     case ContainerAnswer::Kind::prepared:
+      if (answer.info) self->state.image = answer.info->image;
       progress.prepared(answer.info, now(self));
       break;
     case ContainerAnswer::Kind::started:
@@ -150,6 +153,7 @@ RunnerActor::behavior_type runner(RunnerSelf self, const RunnerArgs& args) {
   crash_loudly(self);
   self->state.args = args;
   if (args.found) self->state.failure = args.found->failure;
+  if (args.found) self->state.image = args.found->info.image;
   self->state.clock_offset_ns = args.world->clock->now().ns - args.world->clock->steady_ns();
   self->state.progress.emplace(args.task, args.found, now(self));
   go_on(self);

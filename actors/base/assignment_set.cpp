@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "actors/plan/service/assignment.h"
+#include "events/domain/file_versions.h"
+#include "events/domain/image_pins.h"
 #include "events/domain/task_state.h"
 
 namespace skein {
@@ -14,14 +16,14 @@ void add_files(const World& world, const TaskForNode& item, AssignedTask& assign
   const ContainerSpec& container = item.spec->spec().task().container();
   for (const auto& [file, secret] : item.files) {
     const auto& references = secret ? container.secrets() : container.configs();
-    Result<Payload> payload = world.payload(file->spec().payload());
-    if (!payload) {
-      spdlog::error("assignments: cannot read a secret or config task={} kind={} name={:?} error={:?}", item.task->id(),
-                    secret ? "secret" : "config", file->spec().name(), payload.refusal().text);
-      continue;
-    }
     for (const FileReference& reference : references) {
       if (reference.id() != file->id()) continue;
+      const Result<Payload> payload = world.payload(file_versions::content_of(*file, reference));
+      if (!payload) {
+        spdlog::error("assignments: cannot read a secret or config task={} kind={} name={:?} error={:?}",
+                      item.task->id(), secret ? "secret" : "config", file->spec().name(), payload.refusal().text);
+        continue;
+      }
       AssignedFile& added = *assigned.add_files();
       *added.mutable_reference() = reference;
       added.set_data(payload->data());
@@ -87,6 +89,9 @@ AssignedTask AssignmentSet::assigned(const TaskForNode& item) const {
   AssignedTask assigned = plan::assignment_of(*item.task, *item.spec);
   if (!assigned.spec().has_log_driver() && !default_log_.name().empty())
     *assigned.mutable_spec()->mutable_log_driver() = default_log_;
+  // Also a node of release 0.2, which knows no pins, then runs this image or none.
+  if (const ExactImage* pinned = image_pins::pinned(assigned.spec()))
+    assigned.mutable_spec()->mutable_container()->set_image(pinned->id());
   for (const NetworkPtr& network : item.node_networks) *assigned.add_node_networks() = *network;
   if (!is_runnable_desired(item.task->desired()) || is_terminal(item.task->status().state())) return assigned;
   add_files(*world_, item, assigned);

@@ -32,6 +32,7 @@ struct ContainerInfo {
   HealthConfig image_health = {};     // the image's own health check; empty: it has none
   std::optional<int> exit_code = {};  // once it has ended
   bool oom_killed = false;
+  std::shared_ptr<const ExactImage> image = {};  // from prepare() and recover(); null: unknown
 };
 
 struct ContainerExit {

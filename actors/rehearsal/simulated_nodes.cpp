@@ -75,6 +75,11 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
     auto answer = std::make_shared<wire::FromAgent>();
     if (message->has_networks() && !message->networks().more())
       answer->mutable_mesh_true()->set_index(message->networks().index());
+    if (!message->read_logs().images_asked().empty()) {
+      answer->mutable_log_lines()->set_order_id(message->read_logs().id());
+      answer->mutable_log_lines()->set_end(true);
+      answer->mutable_log_lines()->set_error("the nodes of a rehearsal have no images");
+    }
     for (const AssignedTask& task : message->assignments().update()) obey(task, *answer);
     if (answer->body_case() != wire::FromAgent::BODY_NOT_SET) say(std::move(answer));
   }
@@ -102,12 +107,16 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
 };
 
 SimulatedNodes::SimulatedNodes(const std::shared_ptr<ManagerEndpoint>& endpoint, const std::vector<NodePtr>& nodes,
-                               const Clock& clock) {
+                               const Clock& clock, Heartbeats heartbeats) {
   for (const NodePtr& node : nodes) {
     nodes_.push_back(std::make_shared<One>(node, clock, started_));
     nodes_.back()->attend(*endpoint, nodes_.back());
   }
-  hearts_ = std::jthread{[this](const std::stop_token& stop) { beat(stop); }};
+  if (heartbeats == Heartbeats::by_thread) hearts_ = std::jthread{[this](const std::stop_token& stop) { beat(stop); }};
+}
+
+void SimulatedNodes::send_heartbeats() {
+  for (const auto& node : nodes_) node->beat();
 }
 
 SimulatedNodes::~SimulatedNodes() {

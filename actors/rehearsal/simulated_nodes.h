@@ -19,14 +19,17 @@ namespace skein {
 
 class SimulatedNodes {
  public:
+  enum class Heartbeats : unsigned char { by_thread, by_caller };  // by_caller: for virtual time
+
   // They describe themselves as `nodes` says.
   SimulatedNodes(const std::shared_ptr<ManagerEndpoint>& endpoint, const std::vector<NodePtr>& nodes,
-                 const Clock& clock);
+                 const Clock& clock, Heartbeats heartbeats = Heartbeats::by_thread);
   ~SimulatedNodes();
   SimulatedNodes(const SimulatedNodes&) = delete;
   SimulatedNodes& operator=(const SimulatedNodes&) = delete;
 
   std::uint64_t started() const { return *started_; }  // tasks, so far
+  void send_heartbeats();                              // one of each node
 
  private:
   class One;

@@ -160,6 +160,8 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
     settle(task, container->monitor);
   }
   forwarders_.end(task);
+  if (!is_standalone(container->record) && container->record.task && container->record.started.ns != 0)
+    options_.images->note_task_use(container->record.image_id, container->record.task->service_name(), system_time());
   take_down(*container);
   table_.erase(task);
   live_.forget_execs(container->record.id);

@@ -9,7 +9,6 @@
 
 #include <cerrno>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
 
@@ -22,6 +21,7 @@
 #include "runtime/containers/standalone_limits.h"
 #include "runtime/containers/standalone_spec.h"
 #include "runtime/containers/system_time.h"
+#include "runtime/containers/task_images.h"
 
 namespace skein {
 namespace {
@@ -170,7 +170,8 @@ Result<void> CrunExecutor::Core::admit(const AssignedTask& task) const {
 }
 
 void CrunExecutor::Core::prepare_now(const Order& order, Turn turn) {
-  if (const auto there = table_.get(order.request.task->id())) return order.done(there->info());
+  if (const auto there = table_.get(order.request.task->id()))
+    return order.done(with_image(there->info(), there->record, *options_.images));
   const auto image = options_.images->find(order.request.task->spec().container().image());
   if (image) {
     attempts().forget(pull_subject(*order.request.task));
@@ -185,7 +186,7 @@ Result<void> CrunExecutor::Core::pull(const PrepareRequest& request) {
   auto credentials = parse_registry_auth(request.registry_auth);
   if (!credentials) return credentials.refusal();
   const auto attempt = attempts().begin(pull_subject(*request.task), "pull");
-  const auto pulled = options_.images->pull({reference, {}, std::move(*credentials)}, [](const nlohmann::json&) {});
+  const Result<void> pulled = pull_task_image(request.task->spec().container(), *credentials, *options_.images);
   if (pulled) return {};
   Result<void> fetched = pulled.refusal();
   image_fallback_(reference, fetched);
@@ -231,7 +232,7 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
   }
   auto made = make_in_place(request, *image, container, !request.standalone);
   if (!made) take_down(container);
-  return made;
+  return made && !request.standalone ? with_image(*std::move(made), container.record, *options_.images) : made;
 }
 
 Result<ContainerInfo> CrunExecutor::Core::make_in_place(const PrepareRequest& request, const Image& image,

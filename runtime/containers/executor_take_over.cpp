@@ -10,6 +10,7 @@
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/logs/log_rotation.h"
+#include "runtime/containers/task_images.h"
 
 namespace skein {
 namespace {
@@ -92,10 +93,13 @@ void CrunExecutor::Core::sweep_stray(const std::string& dir) {
 Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
   std::vector<FoundContainer> found;
   for (Container& container : table_.all()) {
-    if (!is_standalone(container.record))
-      found.push_back(resume(std::move(container)));
-    else if (!has_resumed_standalone_)
+    if (!is_standalone(container.record)) {
+      const ContainerRecord record = container.record;
+      FoundContainer& task = found.emplace_back(resume(std::move(container)));
+      task.info = with_image(std::move(task.info), record, *options_.images);
+    } else if (!has_resumed_standalone_) {
       resume(std::move(container));
+    }
   }
   has_resumed_standalone_ = true;
   return found;

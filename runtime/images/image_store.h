@@ -11,6 +11,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
@@ -19,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "events/base/clock.h"
 #include "events/base/result.h"
 #include "runtime/images/registry/registry_settings.h"
 
@@ -113,6 +115,19 @@ struct ImageImport {
   std::string platform;  // "linux/arm64"; empty: this machine's
 };
 
+// Which images prune is to keep.
+struct PruneRules {
+  std::int64_t keep_ns = 0;                   // after the last container of a task that had the image
+  std::map<std::string, std::string> tagged;  // a tag of the cluster, by the first 12 hex digits of an id that it needs
+};
+
+// An image that prune leaves alone, so that a revert can return to it.
+struct KeptImage {
+  std::string tag;      // of the cluster, whose moment needs it; or empty, and then
+  std::string service;  // that has run it here
+  WallTime until;       // with `service`
+};
+
 // A worker must prove that its image has the digest that a reference names.
 enum class ImageSender : unsigned char { manager, worker };
 
@@ -164,7 +179,7 @@ class ImageStore {
   // Chain ids of the layers that another node need not send.
   virtual std::vector<std::string> layers_here() const { return {}; }
   // Loads an archive that another node's send() has written, and makes `reference` find its image `id`. Other images
-  // and names in it are ignored. failed_precondition: the digest of the reference is not proved.
+  // and names in it are ignored. `reference` may be the id. failed_precondition: its digest is not proved.
   virtual Result<void> load_as(const std::string& /*reference*/, const std::string& /*id*/, const ByteSource&,
                                ImageSender) {
     return Refusal{Errc::unimplemented, "loading images of other nodes is not supported"};
@@ -172,6 +187,11 @@ class ImageStore {
   virtual Result<std::string> derive(const DerivedImage&) {  // image id
     return Refusal{Errc::unimplemented, "creating images is not supported"};
   }
+  // A container of a task that has run the image is removed. Failures are logged.
+  virtual void note_task_use(const std::string& /*id*/, const std::string& /*service*/, WallTime) {}
+  // What the leader says. It is stored, so that it also holds while no leader is in reach.
+  virtual void set_retention(const PruneRules&) {}
+  virtual std::map<std::string, KeptImage> kept(WallTime /*now*/) const { return {}; }  // by id
   // For pulls and pushes that begin from now on.
   virtual void set_registries(RegistrySettings) {}
   virtual Result<Distribution> distribution(const PullRequest& request) = 0;

@@ -20,6 +20,12 @@ std::vector<std::string> ignored_managers(const NodeFile& own) {
   return ids;
 }
 
+PruneRules prune_rules(const ImageRetention& retention) {
+  PruneRules rules{retention.keep_ns(), {}};
+  for (const TaggedImage& tagged : retention.tagged()) rules.tagged.emplace(tagged.image(), tagged.tag());
+  return rules;
+}
+
 }  // namespace
 
 // A manager's own key may be encrypted under its data key (runtime/identity/key_lock.h).
@@ -66,6 +72,8 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found) {
   node.on_news = [this](const wire::SwarmNews& news) {
     role_.input([&news](plan::RoleMachine& machine) { machine.hear(news); });
     renewal_.follow(news);
+    if (news.has_image_retention())
+      rules_writer_.post([this, rules = prune_rules(news.image_retention())] { parts_.images.set_retention(rules); });
   };
   node.give_up = parts_.give_up;
   system_ = NodeSystem::start(std::move(node));
@@ -93,6 +101,7 @@ void AgentHalf::stop_watches() {
   shared_images_->stop();
   restore_watch_.reset();
   describer_.close();
+  rules_writer_.close();
 }
 
 // The renewal may wait for the actors.

@@ -68,6 +68,7 @@ class AgentHalf {
   std::string disk_trouble_;  // used by jobs of describer_ only
   // Not the effects' thread, which hangs if the disk does. One job at a time, so the newest description is shown last.
   WorkPool describer_{1};
+  WorkPool rules_writer_{1};  // stores what prune is to keep, in the order of the news
   std::unique_ptr<DiskWatch> disk_watch_;
   std::unique_ptr<RestoreWatch> restore_watch_;
 };

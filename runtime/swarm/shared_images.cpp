@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "events/domain/image_pins.h"
+
 namespace skein {
 namespace {
 
@@ -25,7 +27,9 @@ bool runs_a_task_with(const View& view, const std::string& node_id, const std::s
   const std::vector<TaskPtr> tasks = view.tasks_on_node(node_id);
   return std::any_of(tasks.begin(), tasks.end(), [&](const TaskPtr& task) {
     const SpecPtr service = view.spec_of(*task);
-    return service && service->spec().task().container().image() == image;
+    if (!service) return false;
+    const ExactImage* pinned = image_pins::pinned(service->spec().task());
+    return image == (pinned != nullptr ? pinned->id() : service->spec().task().container().image());
   });
 }
 

@@ -22,7 +22,13 @@ void FakeExecutor::prepare(PrepareRequest request, Done done) {
   if (!missing_image.empty() && image == missing_image)
     return answer(std::move(done), Refusal{Errc::not_found, "No such image: " + image});
   containers[id] = {false, request.task, std::move(request.files), std::move(request.registry_auth)};
-  answer(std::move(done), info_of(id));
+  ContainerInfo info = info_of(id);
+  if (const auto named = image_ids.find(image); named != image_ids.end()) {
+    ExactImage exact;
+    exact.set_id(named->second);
+    info.image = containers[id].image = std::make_shared<const ExactImage>(std::move(exact));
+  }
+  answer(std::move(done), std::move(info));
 }
 
 void FakeExecutor::start(const TaskId& task, Done done) {
@@ -54,6 +60,7 @@ Result<std::vector<FoundContainer>> FakeExecutor::recover() {
     FoundContainer& one = found.emplace_back();
     one.task = TaskId{id};
     one.info = info_of(id);
+    one.info.image = container.image;
     one.running = container.running;
   }
   return found;

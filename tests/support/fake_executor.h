@@ -18,6 +18,7 @@ class FakeExecutor final : public Executor {
     AssignedTaskPtr task;  // nullptr: found
     std::vector<TaskFile> files;
     std::string registry_auth;
+    std::shared_ptr<const ExactImage> image = {};
   };
 
   void prepare(PrepareRequest request, Done done) override;
@@ -43,6 +44,7 @@ class FakeExecutor final : public Executor {
   void leave_behind(const std::string& task, bool running) { containers[task].running = running; }
 
   std::map<std::string, Container> containers;            // by task
+  std::map<std::string, std::string> image_ids;           // by name; for other images none is reported
   std::vector<std::string> calls;                         // "prepare t1", ...
   std::string refuse_prepare;                             // why; empty: it does not
   std::string missing_image;                              // refused as well: what needs this one

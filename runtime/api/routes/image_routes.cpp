@@ -1,15 +1,20 @@
 #include "runtime/api/json/image_json.h"
 
 #include <fnmatch.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "events/base/clock.h"
+#include "events/domain/image_pins.h"
+#include "events/domain/settings.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/layer_shares.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/query/filters.h"
+#include "runtime/query/recent_images.h"
 
 namespace skein {
 namespace {
@@ -189,6 +194,37 @@ void prune_names(const ApiContext& context, const Request& request, const Image&
     }
 }
 
+using KeptReasons = std::map<std::string, std::string>;  // by the first 12 hex digits of an image's id
+
+// The images that a revert may need. What a former swarm asked for does not count.
+Result<KeptReasons> kept_for_reverts(const ApiContext& context) {
+  KeptReasons reasons;
+  if (context.node.state().kind == LocalState::Kind::inactive) return reasons;
+  for (const auto& [id, why] : context.images.kept(context.clock.now()))
+    reasons[image_pins::short_image_id(id)] =
+        why.tag.empty() ? "service " + why.service + " ran it; until " + rfc3339(why.until) + " (images.keep)"
+                        : "tag " + why.tag + " needs it";
+  const std::shared_ptr<Gateway> gateway = context.gateway();
+  const ClusterPtr cluster = gateway ? read(*gateway, [](const View& view) { return view.cluster(); }) : nullptr;
+  const std::int64_t keep_ns = cluster ? settings::duration_ns(cluster->spec(), settings::kImagesKeep) : 0;
+  if (keep_ns == 0) return reasons;
+  const WallTime now = gateway->cluster_time().value_or(context.clock.now());
+  const auto used = images_used_since(*gateway, WallTime{now.ns - keep_ns});
+  if (!used)
+    return Refusal{used.refusal().code, "cannot tell which images to keep (images.keep): " + used.refusal().text +
+                                            "; \"docker rmi\" removes single images"};
+  const std::string period{settings::value_of(cluster->spec(), settings::kImagesKeep)};
+  for (const std::string& id : *used)
+    reasons.try_emplace(id, "a service has used it in the last " + period + " (images.keep)");
+  return reasons;
+}
+
+// Docker's client prints only what was removed, so the daemon's log has these too.
+Json kept_image_json(const Image& image, const std::string& reason) {
+  spdlog::info("images: prune keeps an image image={} reason={:?}", image.id, reason);
+  return Json{{"Id", image.id}, {"RepoTags", image.tags}, {"Size", image.size_bytes}, {"Reason", reason}};
+}
+
 // Images without a name, or with dangling=false all that no container has, and further names of the others.
 Result<Response> prune_images(const ApiContext& context, const Request& request) {
   auto filters = Filters::parse(request.target.query.get("filters"), {"dangling", "label", "label!", "until"});
@@ -198,18 +234,29 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   const auto until = pruned_until(*filters, context.clock.now());
   if (!until) return until.refusal();
   Json deleted = Json::array();
+  Json spared = Json::array();
   std::uint64_t freed = 0;
+  // In this order: an image is noted as used before its last container is gone.
+  std::set<std::string> used;
+  for (const ContainerRecord& container : context.containers.list()) used.insert(container.image_id);
+  const Result<KeptReasons> needed = kept_for_reverts(context);
+  if (!needed) return needed.refusal();
   for (const Image& image : context.images.list()) {
     const bool kept = image.intermediate || (*dangling && !image.tags.empty()) || created_ns(image) >= until->ns;
     if (kept || !filters->labels("label", labels_of(image))) continue;
-    const bool is_used = !user_of(context, image.id).empty();
+    const bool is_used = used.contains(image.id) || !user_of(context, image.id).empty();
     if (is_used && spare_names(context, image).empty()) continue;
     if (!permit_of(request).ask_to_prune("image rm", object_of(image))) continue;
     if (is_used) {
       prune_names(context, request, image, deleted);
       continue;
     }
+    if (const auto why = needed->find(image_pins::short_image_id(image.id)); why != needed->end()) {
+      spared.push_back(kept_image_json(image, why->second));
+      continue;
+    }
     const auto removed = remove_unused(context, image.id, true, [&](const std::string& id) {
+      if (needed->contains(image_pins::short_image_id(id))) return true;  // this one was built on it
       const auto now = context.images.find(id);
       return id == image.id && now && now->tags != image.tags;  // it was tagged meanwhile
     });
@@ -218,7 +265,9 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
     permit_of(request).note_pruned(object_of(image));
     if (!removed->deleted.empty()) freed += image.size_bytes;
   }
-  return json_response(Json{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}});
+  Json out{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}};
+  if (!spared.empty()) out["ImagesKept"] = std::move(spared);
+  return json_response(out);
 }
 
 Result<Response> distribution(const ApiContext& context, const Request& request) {

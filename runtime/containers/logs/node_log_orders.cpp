@@ -125,13 +125,19 @@ class NodeLogOrders::ImageOrder {
 
   void send(ImageStore& images) {
     if (credit_.is_closed()) return;
-    if (const Result<void> sent = caught([&] { return send_archive(images); }); !sent)
-      messages_.trouble(sent.refusal().text);
+    const auto answer = [&] { return order_.image().empty() ? list_images(images) : send_archive(images); };
+    if (const Result<void> sent = caught(answer); !sent) messages_.trouble(sent.refusal().text);
     messages_.end();
     (void)send_messages();
   }
 
  private:
+  Result<void> list_images(const ImageStore& images) {
+    for (int at = 0; at < order_.images_asked_size(); ++at)
+      if (const Result<Image> image = images.find(order_.images_asked(at)))
+        messages_.take(image->id, {false, WallTime{at}, image->digests.empty() ? "" : image->digests.front()});
+    return {};
+  }
   Result<void> send_archive(ImageStore& images) {
     const Result<Image> image = images.find(order_.image());
     if (!image) return image.refusal();
@@ -165,7 +171,7 @@ NodeLogOrders::~NodeLogOrders() {
 void NodeLogOrders::read(const wire::LogOrder& order, Put put) {
   owner_.post([this, order, put = std::move(put)] {
     if (log_orders_.contains(order.id()) || image_orders_.contains(order.id())) return;
-    if (!order.image().empty()) return begin_image(order, put);
+    if (!order.image().empty() || !order.images_asked().empty()) return begin_image(order, put);
     log_orders_.emplace(order.id(), std::make_shared<LogOrder>(containers_, order, put));
     schedule(order.id());
   });

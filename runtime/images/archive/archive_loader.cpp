@@ -84,12 +84,14 @@ Result<void> ArchiveLoader::load_sent(const ByteSource& upload, const Reference&
   auto config = archive->text(text_at(items->front(), "Config"));  // send() writes one image
   if (!config) return config.refusal();
   if (sha256_of(*config) != id)
-    return Refusal{Errc::fault, "the archive of image " + reference.familiar() + " contains another image"};
+    return Refusal{Errc::fault, "the archive of image " + (reference.path.empty() ? id : reference.familiar()) +
+                                    " contains another image"};
   NewImage image{*std::move(config), "", {}, {}};
-  if (reference.digest.empty())
+  if (!reference.digest.empty()) {
+    if (auto named = name_by_digest(*archive, reference, sender, image); !named) return named;
+  } else if (!reference.path.empty()) {
     image.names.push_back(reference.text());
-  else if (auto named = name_by_digest(*archive, reference, sender, image); !named)
-    return named;
+  }
   return add(*archive, std::move(image), texts_at(items->front(), "Layers"));
 }
 

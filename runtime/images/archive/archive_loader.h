@@ -21,7 +21,8 @@ class ArchiveLoader {
  public:
   ArchiveLoader(Content& content, const Progress& progress);
   Result<void> load(const ByteSource& upload);
-  // An archive of another node: adds only the image `id`, under no name but `reference` (ImageStore::load_as).
+  // An archive of another node: adds only the image `id`, under no name but `reference`, which may be empty
+  // (ImageStore::load_as).
   Result<void> load_sent(const ByteSource& upload, const Reference& reference, const std::string& id,
                          ImageSender sender);
 

@@ -91,6 +91,19 @@ LocalImageStore::LocalImageStore(Options options, std::unique_ptr<Content> conte
 
 void LocalImageStore::set_registries(RegistrySettings settings) { registries_.set(std::move(settings)); }
 
+void LocalImageStore::note_task_use(const std::string& id, const std::string& service, WallTime at) {
+  kept_.note_use(id, service, at);
+}
+
+void LocalImageStore::set_retention(const PruneRules& retention) { kept_.set_retention(retention); }
+
+std::map<std::string, KeptImage> LocalImageStore::kept(WallTime now) const {
+  const auto index = content_->index();
+  std::vector<std::string> ids;
+  for (const auto& [id, document] : index->documents) ids.push_back(id);
+  return kept_.among(ids, now);
+}
+
 std::map<std::string, LocalImageStore::Names> LocalImageStore::names_by_image(const References& references) {
   std::map<std::string, Names> all;
   for (const auto& [name, id] : references.names) all[id].tags.push_back(name);
@@ -212,7 +225,9 @@ Result<RemovedImage> LocalImageStore::remove_names(
 Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool force,
                                              const std::function<std::string(const std::string& image_id)>& in_use) {
   Result<RemovedImage> removed = remove_names(reference, force, in_use);
-  if (removed && !removed->deleted.empty()) content_->collect();
+  if (!removed || removed->deleted.empty()) return removed;
+  for (const std::string& id : removed->deleted) kept_.forget(id);
+  content_->collect();
   return removed;
 }
 
@@ -360,11 +375,13 @@ Result<void> LocalImageStore::write_archive(const std::vector<std::string>& refe
 
 Result<void> LocalImageStore::load_as(const std::string& reference, const std::string& id, const ByteSource& archive,
                                       ImageSender sender) {
-  const auto named = parse_tagged_reference(reference);
+  const bool by_id = is_sha256(reference);
+  if (by_id && reference != id) return Refusal{Errc::fault, "another image was sent in place of " + reference};
+  const auto named = by_id ? Result<Reference>{Reference{}} : parse_tagged_reference(reference);
   if (!named) return named.refusal();
   std::shared_ptr<void> attempt;  // a manager is asked during a pull, which its caller counts
   if (sender == ImageSender::worker) {
-    const std::string subject = "search " + named->text();
+    const std::string subject = "search " + (by_id ? id : named->text());
     if (auto may = content_->attempts().admit(subject, "image " + reference, "fetching it from a node"); !may)
       return may;
     attempt = content_->attempts().begin(subject, "load");

@@ -11,6 +11,7 @@
 #include "runtime/images/registry/registry_client.h"
 #include "runtime/images/registry/shared_pulls.h"
 #include "runtime/images/store/content.h"
+#include "runtime/images/store/kept_images.h"
 #include "runtime/system/mutex.h"
 #include "runtime/system/published.h"
 
@@ -39,6 +40,9 @@ class LocalImageStore final : public ImageStore {
   Result<void> load_as(const std::string& reference, const std::string& id, const ByteSource& archive,
                        ImageSender sender) override;
   Result<std::string> derive(const DerivedImage& wanted) override;
+  void note_task_use(const std::string& id, const std::string& service, WallTime at) override;
+  void set_retention(const PruneRules& retention) override;
+  std::map<std::string, KeptImage> kept(WallTime now) const override;
   void set_registries(RegistrySettings settings) override;
   Result<Distribution> distribution(const PullRequest& request) override;
   Result<void> login(const std::string& registry, const RegistryCredentials& credentials) override;
@@ -66,6 +70,7 @@ class LocalImageStore final : public ImageStore {
   Published<RegistrySettings> registries_;
   std::unique_ptr<Content> content_;
   SharedPulls pulls_;
+  const KeptImages kept_{options_.root + "/kept"};
 };
 
 }  // namespace skein::images

@@ -10,6 +10,7 @@
 #include "events/base/text_encoding.h"
 #include "tools/skein/client/image_pull.h"
 #include "tools/skein/commands/prune_command.h"
+#include "tools/skein/commands/tag_commands.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/inspect.h"
@@ -148,20 +149,20 @@ void add_import(CLI::App& parent, Session& session) {
   });
 }
 
+int tag_image(Session& session, const std::string& source, const std::string& target) {
+  const auto [name, tag] = split_tag(target);
+  const auto done = session.engine().post(fmt::format("/images/{}/tag?repo={}&tag={}", source, percent_encode(name),
+                                                      tag == "<none>" ? "" : percent_encode(tag)));
+  return done ? kDone : session.fail(done.refusal());
+}
+
 void add_tag(CLI::App& parent, Session& session) {
   CLI::App* command = parent.add_subcommand("tag", "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE");
   const auto names = std::make_shared<std::pair<std::string, std::string>>();
   command->add_option("source", names->first)->required();
   command->add_option("target", names->second)->required();
-  command->callback([=, &session] {
-    session.action = [=, &session] {
-      const auto [name, tag] = split_tag(names->second);
-      const auto done =
-          session.engine().post(fmt::format("/images/{}/tag?repo={}&tag={}", names->first, percent_encode(name),
-                                            tag == "<none>" ? "" : percent_encode(tag)));
-      return done ? kDone : session.fail(done.refusal());
-    };
-  });
+  command->callback(
+      [=, &session] { session.action = [=, &session] { return tag_image(session, names->first, names->second); }; });
 }
 
 int remove(Session& session, const std::vector<std::string>& names, bool force) {
@@ -226,7 +227,6 @@ void add_short_forms(CLI::App& parent, Session& session) {
   add_pull(parent, session);
   add_load(parent, session);
   add_import(parent, session);
-  add_tag(parent, session);
   add_history(parent, session);
 }
 
@@ -237,11 +237,13 @@ void add_image_commands(CLI::App& app, Session& session) {
   add_list(*image, session, "ls");
   add_remove(*image, session, "rm");
   add_short_forms(*image, session);
+  add_tag(*image, session);
   add_engine_inspect(*image, session, {{"/images/", "/json"}});
   add_prune_command(*image, session, "images");
   add_list(app, session, "images");
   add_remove(app, session, "rmi");
   add_short_forms(app, session);
+  add_tag_commands(app, session, tag_image);
 }
 
 }  // namespace skein::cli

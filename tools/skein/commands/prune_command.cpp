@@ -36,6 +36,15 @@ std::string name_of(const Json& gone) {
   return lower(gone.items().begin().key()) + ": " + go_text(gone.front());
 }
 
+void tell_kept_images(Session& session, const Json& kept) {
+  if (kept.empty()) return;
+  session.console.out << "Kept Images:\n";
+  for (const Json& image : kept)
+    session.console.out << "kept: " << image.value("Id", std::string{}) << ": " << image.value("Reason", std::string{})
+                        << '\n';
+  session.console.out << '\n';
+}
+
 // Says what has gone; how many bytes came free.
 Result<std::int64_t> prune(Session& session, const Prunable& what, const PruneFlags& flags) {
   auto typed = flags.filters;
@@ -45,6 +54,7 @@ Result<std::int64_t> prune(Session& session, const Prunable& what, const PruneFl
   const auto answer =
       session.engine().post("/" + std::string{what.path} + "/prune?filters=" + percent_encode(*filters));
   if (!answer) return answer.refusal();
+  tell_kept_images(session, answer->value("ImagesKept", Json::array()));
   const Json gone = answer->value(what.deleted, Json::array());
   if (gone.empty()) return answer->value("SpaceReclaimed", std::int64_t{0});
   session.console.out << "Deleted " << what.heading << ":\n";

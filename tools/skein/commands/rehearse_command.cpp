@@ -12,10 +12,10 @@
 #include <set>
 #include <thread>
 
-#include "events/domain/task_state.h"
-#include "events/domain/volume_homes.h"
 #include "runtime/system/process.h"
 #include "tools/skein/format/listing.h"
+#include "tools/skein/rehearsal/failure_command.h"
+#include "tools/skein/rehearsal/rehearsal_report.h"
 #include "tools/skein/rehearsal/rehearsal_socket.h"
 #include "tools/skein/rehearsal/rehearsal_space.h"
 #include "tools/skein/rehearsal/rehearsed_command.h"
@@ -24,74 +24,20 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::chrono::milliseconds kLook{100};
-constexpr int kQuietLooks = 15;  // nothing new for so long: it has come to rest
-constexpr int kLooksMax = 300;   // a roll-out may take an hour; nobody waits for that
 constexpr int kNoSuchCommand = 127;
 constexpr std::string_view kUnixScheme = "unix://";
 
-// What runs, by service, and what waits.
-struct Picture {
-  LogIndex index;
-  ClusterPtr cluster;
-  std::map<std::string, std::set<std::string>> running;       // task ids by service name
-  std::map<std::string, std::map<std::string, int>> waiting;  // how many by service name and reason
-};
-
-Picture picture_of(const RehearsalSocket& rehearsal) {
-  Picture picture;
-  rehearsal.read([&](const View& view) {
-    picture.index = view.index();
-    picture.cluster = view.cluster();
-    for (const TaskPtr& task : view.tasks()) {
-      if (!is_runnable_desired(task->desired())) continue;
-      const std::string& service = view.spec_of(*task)->spec().name();
-      if (task->status().state() == TASK_RUNNING) picture.running[service].insert(task->id());
-      if (task->status().state() == TASK_PENDING && !task->status().error().empty())
-        ++picture.waiting[service][task->status().error()];
-    }
-  });
-  return picture;
+RehearsalPicture at_rest(const Session& session, const RehearsalSocket& rehearsal) {
+  return picture_at_rest(session.console, [&rehearsal](const auto& reader) { rehearsal.read(reader); });
 }
 
-Picture at_rest(const Session& session, const RehearsalSocket& rehearsal) {
-  Picture last = picture_of(rehearsal);
-  int quiet = 0;
-  for (int looks = 0; quiet < kQuietLooks && looks < kLooksMax; ++looks) {
-    session.console.pause(kLook);
-    Picture now = picture_of(rehearsal);
-    quiet = now.index == last.index ? quiet + 1 : 0;
-    last = std::move(now);
-  }
-  return last;
-}
-
-std::size_t lacking(const std::set<std::string>& all, const std::set<std::string>& from) {
-  return static_cast<std::size_t>(std::ranges::count_if(all, [&](const auto& id) { return !from.contains(id); }));
-}
-
-// "web: 3 tasks start, 3 stop" and "web: 1 waits: no suitable node (...)".
-void tell(Session& session, Picture before, Picture after, bool client) {
-  Output& err = session.console.err;
-  std::set<std::string> services;
-  for (const auto& [name, tasks] : before.running) services.insert(name);
-  for (const auto& [name, tasks] : after.running) services.insert(name);
-  err << printable("\nRehearsed on a copy as of index {}; {}. {} records would be logged.\n", before.index.value(),
-                   client ? "nothing was changed"
-                          : "docker and skein commands changed nothing, but changes by other programs are real",
-                   after.index.value() - before.index.value());
-  for (const std::string& name : services) {
-    const std::size_t start = lacking(after.running[name], before.running[name]);
-    const std::size_t stop = lacking(before.running[name], after.running[name]);
-    if (start + stop > 0) err << printable("{}: {} tasks start, {} stop\n", name, start, stop);
-  }
-  for (const auto& [name, reasons] : after.waiting)
-    for (const auto& [reason, count] : reasons) err << printable("{}: {} wait: {}\n", name, count, reason);
-  for (const VolumeHome& was : before.cluster->volumes()) {
-    const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
-    if (!was.node_id().empty() && now != nullptr && now->node_id() != was.node_id())
-      err << printable("{}: the data of volume {} is left behind on {}\n", was.service(), was.volume(), was.hostname());
-  }
+void tell(Session& session, const RehearsalPicture& before, const RehearsalPicture& after, bool client) {
+  session.console.err << printable(
+      "\nRehearsed on a copy as of index {}; {}. {} records would be logged.\n", before.index.value(),
+      client ? "nothing was changed"
+             : "docker and skein commands changed nothing, but changes by other programs are real",
+      after.index.value() - before.index.value());
+  print_effects(session.console.err, effects_between(before, after));
 }
 
 struct Plan {
@@ -145,7 +91,7 @@ int rehearse(Session& session, const Plan& plan) {
     return kNoSuchCommand;
   }
   std::optional<ChildSignals> signals{*child};
-  const Picture before = at_rest(session, **copy);
+  const RehearsalPicture before = at_rest(session, **copy);
   (*copy)->begin();
   const int code = wait_for(*child);
   signals.reset();
@@ -156,7 +102,7 @@ int rehearse(Session& session, const Plan& plan) {
 
 int rehearse(Session& session, const ReadFlags& flags, std::vector<std::string> words) {
   control::Question moment;
-  if (auto put = flags.put_moment(moment, session.console); !put) return session.misuse(put.refusal().text);
+  if (auto put = flags.put_moment(moment, session); !put) return session.misuse(put.refusal().text);
   const std::string socket = std::filesystem::absolute(session.host.substr(kUnixScheme.size())).string();
   auto sockets = daemon_sockets();
   sockets.push_back(socket);
@@ -179,12 +125,27 @@ int rehearse(Session& session, const ReadFlags& flags, std::vector<std::string> 
 
 void add_rehearse_command(CLI::App& app, Session& session) {
   CLI::App* command =
-      app.add_subcommand("rehearse", "Run a docker or skein command, or a shell, on a copy of the cluster")
+      app.add_subcommand("rehearse", "Try a docker or skein command, a shell, or a failure on a copy of the cluster")
           ->prefix_command();
   const auto flags = std::make_shared<ReadFlags>();
+  const auto failing = std::make_shared<std::vector<std::string>>();
   flags->add_at(*command);
-  command->callback(
-      [=, &session] { session.action = [=, &session] { return rehearse(session, *flags, command->remaining()); }; });
+  command
+      ->add_option("--fail", *failing,
+                   "Report what happens if these nodes fail: a node, node.labels.KEY==VALUE, or each")
+      ->allow_extra_args(false);
+  command->add_option("--format", flags->format, "Format of the report of --fail: json");
+  command->callback([=, &session] {
+    session.action = [=, &session] {
+      std::vector<std::string> words = command->remaining();
+      if (!failing->empty() && !words.empty())
+        return session.misuse("--fail takes no command; give --fail once for each node, not \"" + words.front() + "\"");
+      if (!failing->empty()) return rehearse_failures(session, *flags, *failing);
+      if (!flags->format.empty())
+        return session.misuse("--format needs --fail; flags of the command go after its name");
+      return rehearse(session, *flags, std::move(words));
+    };
+  });
 }
 
 }  // namespace skein::cli

@@ -3,8 +3,10 @@
 // It runs the leader's code (actors/rehearsal/rehearsal.h), so it refuses what the cluster would refuse. It lacks the
 // content of secrets and configs. Threads: one. Errors: the cluster's.
 #pragma once
+#include <functional>
 #include <memory>
 
+#include "events/views/view.h"
 #include "tools/skein/client/cluster_access.h"
 
 namespace skein::cli {
@@ -14,10 +16,19 @@ class ClusterCopy {
   // Copies the current state. Refused: this node is not a manager.
   static Result<std::unique_ptr<ClusterCopy>> take(Session& session);
   ~ClusterCopy();
-  ClusterAccess access() const;
+  ClusterAccess access() const;  // asks the real cluster whether data equals a content; the session must still exist
+  // Asks nothing, so no difference is logged. Data counts as new if the cluster takes new versions, else as unchanged.
+  ClusterAccess access_without_comparing() const;
+  void read(const std::function<void(const View&)>& reader) const;
+  struct Source {
+    LogIndex index;
+    WallTime time;
+  };
+  const Source& taken_at() const;  // the last record of the real cluster that it has
 
  private:
   struct State;
+  ClusterAccess access(bool compares) const;
   explicit ClusterCopy(std::unique_ptr<State> state);
   std::unique_ptr<State> state_;
 };

@@ -12,6 +12,7 @@
 #include "runtime/http/server.h"
 #include "runtime/system/system_ports.h"
 #include "tools/skein/client/engine_client.h"
+#include "tools/skein/rehearsal/real_contents.h"
 #include "tools/skein/rehearsal/stub_machine.h"
 
 namespace skein::cli {
@@ -71,13 +72,17 @@ Result<void> RehearsalSocket::Open::open(const Options& options) {
     beginning.wait();
     return copy;
   };
-  api_ = std::make_unique<EngineApi>(machine_.options(gateway, clock_, rng_));
+  EngineApi::Options engine = machine_.options(gateway, clock_, rng_);
+  engine.checks.command = [this, compare = compare_at(real_)](const Caller&, const Command& command, Gateway&) {
+    return rehearsal_->learn_contents(command, compare);
+  };
+  api_ = std::make_unique<EngineApi>(engine);
   HttpServer::Options http;
   http.rules.answer = [this](Request& request) { return answer(request); };
   http.rules.headers = api_->headers();
   http_ = std::make_unique<HttpServer>(std::move(http));
-  auto control = ControlServer::start(
-      {options.path, gateway, machine_.node(), machine_.networks(), machine_.containers(), *http_, rng_});
+  auto control = ControlServer::start({options.path, gateway, machine_.node(), machine_.networks(),
+                                       machine_.containers(), *http_, rng_, nullptr, engine.checks});
   if (!control) return control.refusal();
   control_ = std::move(*control);
   return {};

@@ -1,0 +1,36 @@
+// Asks the nodes of a swarm which images they have at this moment. The questions go through the leader, like logs.
+//
+// Threads: any but an actor's; blocks until all nodes have answered, or for kImagePlacesWait.
+#pragma once
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "actors/ports/gateway.h"
+
+namespace skein {
+
+inline constexpr std::chrono::seconds kImagePlacesWait{5};
+inline constexpr std::size_t kImagesAskedMax = 1000;
+
+struct ImagePlace {
+  std::string node_id;
+  std::string image_id;
+  bool from_registry = false;  // the node knows a digest of it at a registry
+  bool supplies = true;        // other nodes can get it from this one
+};
+
+struct ImagePlaces {
+  std::map<std::string, std::vector<ImagePlace>> of;  // by what was asked; an entry for each, sorted by node
+  std::vector<std::string> silent;                    // ids of nodes that are down, run release 0.2 or did not answer
+};
+
+// `references`: names or ids of images. Refused: there are more than kImagesAskedMax.
+Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references);
+
+// Whether the node answers such questions, and reports the images of its tasks: releases after 0.2 do.
+bool knows_exact_images(const Node& node);
+
+}  // namespace skein
