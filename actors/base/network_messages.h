@@ -20,6 +20,7 @@ struct AssignOnNetworks {
   std::string node_id;
   std::vector<GenericResource> generic;
   PlacementSource source;
+  Origin origin;  // of the assignment
 };
 
 // Virtual addresses for what `spec` makes of the service. They stay its own until the log shows otherwise, or

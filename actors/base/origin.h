@@ -1,12 +1,15 @@
 // Origin: who and why, for the records that decisions become.
 #pragma once
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "actors/base/messages.h"
+#include "actors/plan/service/grounds.h"
 
 namespace skein {
 
-// Of a command from outside.
+// Of a command from outside. `node_id`: this manager.
 inline Origin origin_of(const Submit& submit, const std::string& node_id) {
   Origin origin;
   const bool logs_access = submit.command->has_log_access();  // which is remembered as no command
@@ -14,8 +17,11 @@ inline Origin origin_of(const Submit& submit, const std::string& node_id) {
   origin.set_via(submit.caller.via);
   origin.set_reason(submit.caller.reason);
   origin.set_acting_as(submit.caller.acting_as);
-  origin.set_node_id(logs_access ? submit.command->log_access().node_id() : node_id);
+  const std::string& given_on = submit.caller.node_id.empty() ? node_id : submit.caller.node_id;
+  origin.set_node_id(logs_access ? submit.command->log_access().node_id() : given_on);
   if (!logs_access) origin.set_command_id(submit.command->id());
+  if (!submit.fingerprint.empty()) origin.set_command_fingerprint(submit.fingerprint);
+  if (submit.of_revert) origin.MergeFrom(*submit.of_revert);
   const auto* kind = Command::descriptor()->FindFieldByNumber(submit.command->body_case());
   if (kind != nullptr) origin.set_command_kind(kind->message_type()->name());
   return origin;
@@ -28,6 +34,18 @@ inline Origin own_origin(std::string via, const std::string& node_id, std::uint6
   origin.set_via(std::move(via));
   origin.set_node_id(node_id);
   origin.set_cause_index(cause);
+  return origin;
+}
+
+// Of a decision about a task or a service.
+inline Origin own_origin(std::string via, const std::string& node_id, const plan::Grounds& grounds) {
+  Origin origin = own_origin(std::move(via), node_id, grounds.index);
+  Cause& cause = *origin.mutable_cause();
+  cause.set_kind(grounds.kind);
+  cause.set_object(grounds.object);
+  if (grounds.index != 0) return origin;
+  cause.set_revision(grounds.revision);
+  cause.set_position(grounds.position);
   return origin;
 }
 

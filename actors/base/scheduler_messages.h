@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/base/messages.h"
+#include "actors/plan/service/grounds.h"
 
 namespace skein {
 
@@ -19,6 +20,7 @@ struct NoAddress {
 struct LookAtStartOrder {};
 struct StartOrderSeen {
   std::map<std::pair<std::string, std::uint64_t>, std::string> waits_for;  // by service and spec version; "": nothing
+  std::map<std::pair<std::string, std::uint64_t>, plan::Grounds> came_up;  // for those that wait for nothing
 };
 struct ClusterChanged {
   ClusterPtr cluster;

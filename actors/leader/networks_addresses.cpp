@@ -18,12 +18,9 @@ namespace {
 constexpr std::chrono::milliseconds kLookAtLeases{500};
 
 void ask_task(Self self, const Task& task, std::function<Result<Decision>(const Task&, const DecideContext&)> decide,
-              Reply reply) {
+              const Origin& origin, Reply reply) {
   self->send(self->state.args.tasks,
-             AskTask{task.service_id(),
-                     task.id(),
-                     {std::move(decide), own_origin("scheduler", self->state.args.node_id, task.revision()),
-                      std::move(reply)}});
+             AskTask{task.service_id(), task.id(), {std::move(decide), origin, std::move(reply)}});
 }
 
 Result<void> give_node_address(Self self, const Node& node) {
@@ -69,7 +66,7 @@ void assign(Self self, const AssignOnNetworks& request) {
     ask_task(
         self, *request.task,
         [why = given.refusal().text](const Task& task, const DecideContext&) { return task::hold_back(task, why); },
-        {});
+        own_origin("scheduler", state.args.node_id, plan::next_step(request.task->revision())), {});
     state.refused = request.source;
     return self->send(request.source, NoAddress{id});
   }
@@ -77,6 +74,7 @@ void assign(Self self, const AssignOnNetworks& request) {
       self, *request.task,
       [node = NodeId{request.node_id}, networks = plan::with_addresses(attached, *given), generic = request.generic](
           const Task& task, const DecideContext&) { return task::assign(task, node, networks, generic); },
+      request.origin,
       [me = NetworksActor{self}, id](const Outcome& outcome) {
         if (outcome.code() != 0) caf::anon_send(me, EndpointUnused{id});
       });

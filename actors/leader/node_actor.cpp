@@ -61,10 +61,12 @@ void end_if_removed(Self self) {
   if (self->state.removed && self->state.writer->idle() && !self->state.passivation.has_waiting()) self->quit();
 }
 
-void on_removed(Self self) {
+void on_removed(Self self, std::uint64_t index) {
   hang_up(self, {Errc::removed, "this node was removed from the swarm"});
   self->send(self->state.args.watch, NodeStands{node_of(self).id(), {}, 0, {}});
-  with_tasks(self, [self] { give_up_tasks(self, "node was removed from the swarm"); });
+  with_tasks(self, [self, index] {
+    give_up_tasks(self, "node was removed from the swarm", {Cause::NODE_REMOVED, node_of(self).id(), index});
+  });
   auto gone = std::make_shared<Node>();  // what is still asked of it is refused: not found
   gone->set_id(node_of(self).id());
   self->state.writer->changed(std::move(gone));
@@ -75,27 +77,30 @@ void on_removed(Self self) {
 // It may have less than before. Looked at again a moment later, for what was placed here before the scheduler knew.
 void make_room(Self self, bool again) {
   const NodeState& state = self->state;
+  const plan::Grounds grounds{Cause::NODE_RESOURCES, node_of(self).id(), state.resources_index,
+                              node_of(self).revision()};
   for (const std::string& id : plan::to_evict(state.writer->state(), state.assigned->all())) {
     const Task& task = *state.assigned->find(id)->task;
     self->send(state.args.router,
                AskTask{task.service_id(),
                        id,
                        {[](const Task& now, const DecideContext&) { return task::evict(now, plan::kLacksResources); },
-                        own_origin("orchestrator", node_of(self).id(), node_of(self).revision()),
+                        own_origin("orchestrator", node_of(self).id(), grounds),
                         {}}});
   }
   if (again) self->delayed_send(self, kPlacedMeanwhile, MakeRoom{});
 }
 
 void on_node(Self self, const StateChanged<Node>& changed) {
-  if (changed.removed) return on_removed(self);
+  if (changed.removed) return on_removed(self, changed.index);
   const NodePtr before = self->state.writer->state();
   self->state.writer->changed(changed.state);
   tell_news(self);
   arm(self);
   stand(self);
-  if (!same(before->description().resources(), changed.state->description().resources()) ||
-      before->spec().availability() != changed.state->spec().availability())
+  const bool has_other_resources = !same(before->description().resources(), changed.state->description().resources());
+  if (has_other_resources) self->state.resources_index = changed.state->revision();
+  if (has_other_resources || before->spec().availability() != changed.state->spec().availability())
     with_tasks(self, [self] { make_room(self, true); });
 }
 

@@ -88,13 +88,13 @@ void conclude(Self self, const plan::NewStatus& verdict) {
   settle_status(self);
 }
 
-void give_up_tasks(Self self, const char* why) {
+void give_up_tasks(Self self, const char* why, const plan::Grounds& grounds) {
   for (const TaskPtr& task : self->state.assigned->not_ended()) {
     self->send(self->state.args.router,
                AskTask{task->service_id(),
                        task->id(),
                        {[why](const Task& now, const DecideContext& at) { return task::orphan(now, why, at); },
-                        own_origin("session", node_of(self).id(), task->revision()),
+                        own_origin("session", node_of(self).id(), grounds),
                         {}}});
   }
 }
@@ -167,7 +167,10 @@ void look(Self self, LookAtNode look) {
     conclude(self, *verdict);
   } else if (const std::int64_t due = give_up_at_ns(self); due != 0 && due <= steady_ns(self)) {
     state.gave_up_ns = steady_ns(self);
-    with_tasks(self, [self] { give_up_tasks(self, "node was down for 24 hours"); });
+    with_tasks(self, [self] {
+      give_up_tasks(self, "node was down for 24 hours",
+                    {Cause::NODE_DOWN, node_of(self).id(), 0, node_of(self).revision()});
+    });
   }
   arm(self);
 }

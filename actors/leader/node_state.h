@@ -24,6 +24,7 @@
 #include "actors/leader/node_budget.h"
 #include "actors/leader/spend_budget.h"
 #include "actors/plan/node/node_warnings.h"
+#include "actors/plan/service/grounds.h"
 
 namespace skein::node_actor {
 
@@ -54,8 +55,9 @@ struct NodeState {
   NodeBudget budget;
   bool budget_armed = false;
   bool flush_queued = false;
-  Passivation passivation;      // releases its tasks
-  bool has_live_tasks = false;  // valid while it is passive
+  Passivation passivation;            // releases its tasks
+  bool has_live_tasks = false;        // valid while it is passive
+  std::uint64_t resources_index = 0;  // of the record that last changed its resources; 0: not in this term
   bool removed = false;
   std::uint64_t timer = 0;      // number of the current timer; older ones are ignored
   std::int64_t look_at_ns = 0;  // when it fires; 0: none is armed
@@ -90,7 +92,7 @@ void decide_self(Self self, DecideNode decide, const std::string& principal, Rep
 // Writes the current status to the log if it differs, and retries if the log refuses it.
 void settle_status(Self self);
 void conclude(Self self, const plan::NewStatus& verdict);
-void give_up_tasks(Self self, const char* why);
+void give_up_tasks(Self self, const char* why, const plan::Grounds& grounds);
 
 plan::LivenessRules rules_of(const NodeArgs& args);
 void arm(Self self);

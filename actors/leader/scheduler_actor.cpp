@@ -11,6 +11,7 @@
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/place_with_volumes.h"
 #include "actors/plan/service/start_order.h"
+#include "actors/plan/service/wait_causes.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
 #include "events/domain/task_state.h"
@@ -27,6 +28,8 @@ struct SchedulerState {
   SchedulerArgs args;
   plan::Placer placer;
   plan::VolumeLedger volumes{[this](std::string_view id) { return placer.node(id); }};
+  plan::WaitCauses causes;
+  std::shared_ptr<const NodeTable> nodes;
   std::string cluster_id;
   bool logs_homes = false;  // a proposal is under way, or a timer for the next one is armed
   std::map<std::string, plan::WaitingTask, std::less<>> fresh;        // not yet tried
@@ -86,6 +89,7 @@ void on_cluster(SchedulerSelf self, const ClusterPtr& cluster) {
   if (!cluster) return;
   self->state.cluster_id = cluster->id();
   self->state.volumes.cluster_is(cluster);
+  self->state.causes.cluster_changed(*cluster);
   queue_again(self);
 }
 
@@ -105,11 +109,14 @@ bool has_begun(const Task& task) {
 void on_task(SchedulerSelf self, const TaskChanged& changed) {
   SchedulerState& state = self->state;
   const Task& task = *changed.task;
+  const Node* held_on = state.held.empty() ? nullptr : state.placer.node_of(task.id());
   if (changed.removed) {
     state.placer.task_gone(task.id());
   } else {
     state.placer.task_is(task, changed.spec);
   }
+  if (held_on != nullptr && !state.placer.has_placed(task.id()))
+    state.causes.room_freed(held_on->id(), changed.spec, task.revision());
   if (!changed.removed && waits(task)) {
     const auto held = state.held.find(task.id());
     if (held != state.held.end()) {
@@ -128,13 +135,16 @@ void on_task(SchedulerSelf self, const TaskChanged& changed) {
   state.held.erase(task.id());
   state.on_networks.erase(task.id());
   state.early.erase(task.id());
+  state.causes.forget(task.id());
   if (changed.removed || task.status().state() >= TASK_RUNNING) queue_order(self);  // what others wait for may be up
   if (changed.removed || task.status().state() > TASK_RUNNING) queue_again(self);   // it may have made room
 }
 
 void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
   SchedulerState& state = self->state;
-  if (const NodePtr node = changed.nodes->find(changed.changed)) {
+  const NodePtr node = changed.nodes->find(changed.changed);
+  state.causes.node_changed(std::exchange(state.nodes, changed.nodes)->find(changed.changed), node);
+  if (node) {
     state.placer.upsert_node(node);
   } else {
     state.placer.remove_node(changed.changed);
@@ -143,25 +153,33 @@ void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
   queue_again(self);
 }
 
-void ask(SchedulerSelf self, const plan::WaitingTask& waiting,
+void ask(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Grounds& grounds,
          std::function<Result<Decision>(const Task&, const DecideContext&)> decide) {
-  self->send(
-      self->state.args.router,
-      AskTask{waiting.task->service_id(),
-              waiting.task->id(),
-              {std::move(decide), own_origin("scheduler", self->state.args.node_id, waiting.task->revision()), {}}});
+  self->send(self->state.args.router,
+             AskTask{waiting.task->service_id(),
+                     waiting.task->id(),
+                     {std::move(decide), own_origin("scheduler", self->state.args.node_id, grounds), {}}});
+}
+
+void hold_back(SchedulerSelf self, const plan::WaitingTask& waiting, const std::string& reason) {
+  ask(self, waiting, plan::next_step(waiting.task->revision()),
+      [reason](const Task& task, const DecideContext&) { return task::hold_back(task, reason); });
 }
 
 void assign(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Placed& placed) {
   SchedulerState& state = self->state;
+  const plan::Grounds grounds = state.causes.of(waiting, placed.node_id);
+  state.causes.forget(placed.task_id);
   if (plan::needs_networks(waiting.spec->spec())) {
     state.on_networks[placed.task_id] = waiting;
-    return self->send(state.args.networks, AssignOnNetworks{waiting.task, waiting.spec, placed.node_id, placed.generic,
-                                                            PlacementSource{self}});
+    return self->send(state.args.networks,
+                      AssignOnNetworks{waiting.task, waiting.spec, placed.node_id, placed.generic,
+                                       PlacementSource{self}, own_origin("scheduler", state.args.node_id, grounds)});
   }
-  ask(self, waiting, [node = NodeId{placed.node_id}, items = placed.generic](const Task& task, const DecideContext&) {
-    return task::assign(task, node, {}, items);
-  });
+  ask(self, waiting, grounds,
+      [node = NodeId{placed.node_id}, items = placed.generic](const Task& task, const DecideContext&) {
+        return task::assign(task, node, {}, items);
+      });
 }
 
 void on_no_address(SchedulerSelf self, const NoAddress& message) {
@@ -173,13 +191,13 @@ void on_no_address(SchedulerSelf self, const NoAddress& message) {
   state.on_networks.erase(waiting);
 }
 
-void carry_out(SchedulerSelf self, const plan::Placements& placements) {
+void carry_out(SchedulerSelf self, const plan::Placements& placements, bool follow_volumes) {
   SchedulerState& state = self->state;
   for (const plan::Placed& placed : placements.placed) assign(self, state.fresh.at(placed.task_id), placed);
   for (const plan::HeldBack& held : placements.held_back) {
     const plan::WaitingTask& waiting = state.fresh.at(held.task_id);
-    ask(self, waiting,
-        [reason = held.reason](const Task& task, const DecideContext&) { return task::hold_back(task, reason); });
+    hold_back(self, waiting, held.reason);
+    state.causes.held_back(held.task_id, follow_volumes);
     state.held[held.task_id] = waiting;
   }
 }
@@ -194,8 +212,9 @@ void place(SchedulerSelf self, const PlaceNow& now) {
   plan::Placements with_volumes;  // first, because they have no choice
   for (const auto& [id, waiting] : state.fresh)
     if (!plan::place_with_volumes(waiting, state.volumes, state.placer, time, with_volumes)) batch.push_back(waiting);
-  carry_out(self, with_volumes);
-  carry_out(self, state.placer.place(batch, time));
+  carry_out(self, with_volumes, true);
+  carry_out(self, state.placer.place(batch, time), false);
+  if (now.again) state.causes.all_tried();
   state.fresh.clear();
   log_homes(self);
 }
@@ -209,7 +228,10 @@ void look_at_start_order(SchedulerSelf self) {
     specs[{waiting.spec->service_id(), waiting.spec->version()}] = waiting.spec;
   self->state.read([specs = std::move(specs), me = SchedulerActor{self}](const View& view) {
     StartOrderSeen seen;
-    for (const auto& [key, spec] : specs) seen.waits_for[key] = plan::waits_for(view, spec->spec());
+    for (const auto& [key, spec] : specs) {
+      const std::string& reason = seen.waits_for[key] = plan::waits_for(view, spec->spec());
+      if (reason.empty()) seen.came_up[key] = plan::last_to_come_up(view, spec->spec());
+    }
     caf::anon_send(me, std::move(seen));
   });
 }
@@ -221,11 +243,11 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
     const auto answer = seen.waits_for.find({waiting.spec->service_id(), waiting.spec->version()});
     const bool free = answer != seen.waits_for.end() && answer->second.empty();
     if (free) {
+      if (plan::waited_for_service(*waiting.task)) state.causes.released(at->first, seen.came_up.at(answer->first));
       state.fresh.insert(*at);
       queue_place(self);
     } else if (answer != seen.waits_for.end()) {
-      ask(self, waiting,
-          [reason = answer->second](const Task& task, const DecideContext&) { return task::hold_back(task, reason); });
+      hold_back(self, waiting, answer->second);
     }
     at = free ? state.early.erase(at) : std::next(at);
   }
@@ -234,6 +256,7 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
 void start(SchedulerSelf self, const SchedulerArgs& args) {
   SchedulerState& state = self->state;
   state.args = args;
+  state.nodes = std::make_shared<const NodeTable>(args.seed->nodes);
   on_cluster(self, args.seed->cluster);
   for (const NodePtr& node : args.seed->nodes) {
     state.placer.upsert_node(node);

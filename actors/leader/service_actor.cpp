@@ -8,13 +8,17 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <optional>
+#include <utility>
 
 #include "actors/base/aggregate_pool.h"
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
 #include "actors/base/passivation.h"
+#include "actors/plan/service/cause_memory.h"
 #include "actors/plan/service/reconcile.h"
+#include "actors/plan/service/roll_out.h"
+#include "actors/plan/service/task_batches.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
@@ -22,7 +26,6 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kTasksPerRecord = 1000;
 constexpr std::size_t kSpareTasks = 256;
 constexpr std::int64_t kRefusedWait_ns = 1'000'000'000;
 
@@ -46,10 +49,15 @@ struct ServiceState {
   Passivation passivation;                          // of its tasks
   std::optional<std::vector<std::uint64_t>> homes;  // where its tasks are: hashes of node ids, sorted; unset: not known
   std::uint64_t generation = 0;                     // of the timer
-  std::uint64_t cause = 0;                          // index of the newest record taken in
+  bool has_timer = false;                           // the last plan has left something for later
+  plan::CauseMemory memory;
 };
 
 using ServiceSelf = ServiceActor::stateful_pointer<ServiceState>;
+
+Origin origin_for(ServiceSelf self, const plan::Grounds& grounds) {
+  return own_origin("orchestrator", self->state.args.node_id, grounds);
+}
 
 void queue_reconcile(ServiceSelf self) {
   if (self->state.reconcile_queued) return;
@@ -124,6 +132,7 @@ void passivate_if_quiet(ServiceSelf self, const PassivateIfQuiet& quiet) {
   if (std::any_of(state.tasks.begin(), state.tasks.end(), unsettled)) return;  // the look after their change asks again
   homes(state);
   state.tasks.clear();
+  if (!state.has_timer && !plan::is_rolling(*state.writer->state())) state.memory.clear();
   state.streams->drop_spares();
   state.passivation.passivate();
 }
@@ -158,17 +167,15 @@ void desire(ServiceSelf self, const plan::DesiredChange& change) {
            {[change](const Task& task, const DecideContext&) {
               return change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why);
             },
-            own_origin("orchestrator", self->state.args.node_id, self->state.cause),
+            origin_for(self, change.grounds),
             {}});
 }
 
 // ---- the service itself --------------------------------------------------------------------------------------------
 
-void ask_self(ServiceSelf self, std::function<Result<Decision>(const Service&, const DecideContext&)> decide,
-              Reply reply) {
-  self->state.writer->take(
-      self, Ask<Service>{std::move(decide), own_origin("orchestrator", self->state.args.node_id, self->state.cause),
-                         std::move(reply)});
+void ask_self(ServiceSelf self, const plan::Grounds& grounds,
+              std::function<Result<Decision>(const Service&, const DecideContext&)> decide, Reply reply) {
+  self->state.writer->take(self, Ask<Service>{std::move(decide), origin_for(self, grounds), std::move(reply)});
 }
 
 TaskCreated created(const Service& service, const plan::NewTask& task) {
@@ -186,32 +193,33 @@ TaskCreated created(const Service& service, const plan::NewTask& task) {
 }
 
 // One record of new tasks. Decided on the spec they were planned for, or not at all.
-void create_tasks(ServiceSelf self, std::vector<plan::NewTask> new_tasks) {
+void create_tasks(ServiceSelf self, plan::TaskBatch batch) {
   ++self->state.creations_under_way;
   const std::uint64_t version = self->state.writer->state()->spec_version();
   const std::uint64_t run = self->state.writer->state()->job_status().iteration();  // of a job
-  auto decide = [new_tasks = std::move(new_tasks), version, run](const Service& service,
-                                                                 const DecideContext& context) -> Result<Decision> {
+  auto decide = [new_tasks = std::move(batch.tasks), version, run](const Service& service,
+                                                                   const DecideContext& context) -> Result<Decision> {
     Decision decision;
     if (service.spec_version() != version || service.job_status().iteration() != run) return decision;
     for (const plan::NewTask& task : new_tasks)
       decision.events.push_back(task::created(TaskId{random_id(context.rng)}, created(service, task)));
     return decision;
   };
-  ask_self(self, std::move(decide), [self](const Outcome& outcome) {  // answered on this actor's own thread
-    --self->state.creations_under_way;
-    look_after(self, outcome);
-  });
+  ask_self(self, batch.grounds, std::move(decide),
+           [self](const Outcome& outcome) {  // answered on this actor's own thread
+             --self->state.creations_under_way;
+             look_after(self, outcome);
+           });
 }
 
-void log_progress(ServiceSelf self, const UpdateStatus& status) {
+void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grounds& grounds) {
   self->state.progress_under_way = true;
   const std::uint64_t version = self->state.writer->state()->spec_version();
   auto decide = [status, version](const Service& service, const DecideContext&) -> Result<Decision> {
     if (service.spec_version() != version) return Decision{};  // it tells of a spec that is not the newest any more
     return service::progress(service, status);
   };
-  ask_self(self, std::move(decide), [self](const Outcome& outcome) {
+  ask_self(self, grounds, std::move(decide), [self](const Outcome& outcome) {
     if (outcome.code() != 0)
       spdlog::warn("services: cannot record update progress, retrying service={} error={:?}", self->state.args.id,
                    outcome.text());
@@ -221,12 +229,12 @@ void log_progress(ServiceSelf self, const UpdateStatus& status) {
 }
 
 // The previous spec may want other ports and addresses than the one that failed: those leadership chooses.
-void roll_back(ServiceSelf self, const UpdateStatus& status) {
+void roll_back(ServiceSelf self, const UpdateStatus& status, const plan::Grounds& grounds) {
   ServiceState& state = self->state;
   state.progress_under_way = true;
   const auto reply = [me = ServiceActor{self}](const Outcome& outcome) { caf::anon_send(me, RollBackEnded{outcome}); };
-  self->send(state.args.parent,
-             RollBack{state.args.id, state.writer->state()->spec_version(), status.message(), state.cause, reply});
+  self->send(state.args.parent, RollBack{state.args.id, state.writer->state()->spec_version(), status.message(),
+                                         origin_for(self, grounds), reply});
 }
 
 bool passes(const Outcome& outcome) {
@@ -241,7 +249,7 @@ void on_rolled_back(ServiceSelf self, const Outcome& outcome) {
   UpdateStatus status = self->state.writer->state()->update_status();
   status.set_state(UpdateStatus::PAUSED);
   status.set_message("update paused because it cannot be rolled back: " + outcome.text());
-  log_progress(self, status);
+  log_progress(self, status, plan::next_step(self->state.writer->state()->revision()));
 }
 
 // A job whose time has come.
@@ -249,7 +257,8 @@ void run_on_schedule(ServiceSelf self, std::int64_t due_at_ns) {
   if (due_at_ns == 0 || self->state.progress_under_way) return;
   self->state.progress_under_way = true;
   ask_self(
-      self, [due_at_ns](const Service& job, const DecideContext&) { return service::run_on_schedule(job, due_at_ns); },
+      self, {Cause::SCHEDULE},
+      [due_at_ns](const Service& job, const DecideContext&) { return service::run_on_schedule(job, due_at_ns); },
       [self](const Outcome& outcome) {
         self->state.progress_under_way = false;
         look_after(self, outcome);
@@ -268,18 +277,15 @@ plan::ReconcileInput look(ServiceSelf self) {
       (service::is_global(input.service->spec()) || service::is_rebalanced(input.service->spec())))
     state.args.nodes->each([&](const NodePtr& node) { input.nodes.push_back(node.get()); });
   input.now_ns = state.args.world->clock->now().ns;
+  input.memory = &state.memory;
   return input;
 }
 
 void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
-  for (std::size_t at = 0; at < plan.new_tasks.size(); at += kTasksPerRecord) {
-    const auto first = plan.new_tasks.begin() + static_cast<std::ptrdiff_t>(at);
-    const auto count = std::min(kTasksPerRecord, plan.new_tasks.size() - at);
-    create_tasks(self, {first, first + static_cast<std::ptrdiff_t>(count)});
-  }
+  for (plan::TaskBatch& batch : plan::in_batches(std::move(plan.new_tasks))) create_tasks(self, std::move(batch));
   for (const plan::DesiredChange& change : plan.desired_changes) desire(self, change);
   if (plan.progress && !self->state.progress_under_way)
-    plan.roll_back ? roll_back(self, *plan.progress) : log_progress(self, *plan.progress);
+    (plan.roll_back ? roll_back : log_progress)(self, *plan.progress, plan.progress_grounds);
   run_on_schedule(self, plan.job_due_at_ns);
   arm(self, plan.look_again_at_ns);
 }
@@ -294,6 +300,7 @@ void reconcile(ServiceSelf self, const ReconcileNow& now) {
   if (state.creations_under_way > 0 || state.progress_under_way) return;  // its end asks for another look
   plan::ReconcilePlan plan = plan::reconcile(look(self));
   state.calm = plan.calm;
+  state.has_timer = plan.look_again_at_ns != 0;
   if (plan.new_tasks.empty() && plan.desired_changes.empty() && !plan.progress && plan.look_again_at_ns == 0)
     queue_passivation(self);
   carry_out(self, std::move(plan));
@@ -304,15 +311,16 @@ void reconcile(ServiceSelf self, const ReconcileNow& now) {
 void on_task(ServiceSelf self, const TaskChanged& changed) {
   ServiceState& state = self->state;
   const Task& task = *changed.task;
-  state.cause = std::max(state.cause, task.revision());
   const auto known = state.tasks.find(task.id());
   if (known != state.tasks.end() && known->second.task->revision() > task.revision()) return;  // read since
   const bool came_up = known != state.tasks.end() && !changed.removed && plan::only_came_up(*known->second.task, task);
   if (known == state.tasks.end() || known->second.task->node_id() != task.node_id()) state.homes.reset();
   if (changed.removed) {
+    state.memory.task_removed(task.id());
     state.tasks.erase(task.id());
     state.asked_for.erase(task.id());
   } else {
+    state.memory.task_changed(known == state.tasks.end() ? nullptr : known->second.task.get(), task);
     state.tasks[task.id()] = {changed.task, changed.spec};
     if (const auto asked = state.asked_for.find(task.id());
         asked != state.asked_for.end() && task.desired() >= asked->second)
@@ -330,10 +338,20 @@ ServicePtr gone(const std::string& id) {
 }
 
 void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
-  self->state.cause = std::max(self->state.cause, changed.state->revision());
+  if (changed.removed)
+    self->state.memory.service_removed(changed.index);
+  else
+    self->state.memory.service_changed(self->state.writer->state(), changed.state->revision());
   self->state.removed = changed.removed;
   self->state.writer->changed(changed.removed ? gone(changed.state->id()) : changed.state);
   queue_reconcile(self);
+}
+
+void on_nodes(ServiceSelf self, const NodesChanged& changed) {
+  const std::shared_ptr<const NodeTable> before = std::exchange(self->state.args.nodes, changed.nodes);
+  if (!concerned(self, changed)) return;
+  self->state.memory.node_changed(changed.changed, before->find(changed.changed), changed.index);
+  with_tasks(self, [self] { queue_reconcile(self); });
 }
 
 void start(ServiceSelf self, const ServiceArgs& args) {
@@ -343,11 +361,8 @@ void start(ServiceSelf self, const ServiceArgs& args) {
   const ServicePtr service = args.service ? args.service : gone(args.id);
   state.writer.emplace(args.log, args.world, service);
   state.streams.emplace(*self, AggregateArgs{args.log, args.world, PassivationSink{self}}, kSpareTasks);
-  state.cause = service->revision();
-  for (const auto& [task, spec] : args.tasks) {
-    state.tasks[task->id()] = {task, spec};
-    state.cause = std::max(state.cause, task->revision());
-  }
+  if (args.is_new) state.memory.service_changed(nullptr, service->revision());
+  for (const auto& [task, spec] : args.tasks) state.tasks[task->id()] = {task, spec};
   state.args.tasks.clear();
   queue_reconcile(self);
 }
@@ -359,10 +374,7 @@ ServiceActor::behavior_type service_behavior(ServiceSelf self, const ServiceArgs
       [self](const Ask<Service>& ask) { self->state.writer->take(self, ask); },
       [self](const StateChanged<Service>& changed) { on_service(self, changed); },
       [self](const TaskChanged& changed) { with_tasks(self, [self, changed] { on_task(self, changed); }); },
-      [self](const NodesChanged& changed) {
-        self->state.args.nodes = changed.nodes;
-        if (concerned(self, changed)) with_tasks(self, [self] { queue_reconcile(self); });
-      },
+      [self](const NodesChanged& changed) { on_nodes(self, changed); },
       [self](const AskTask& ask) { with_tasks(self, [self, ask] { ask_task(self, ask.task_id, ask.ask); }); },
       [self](const ReconcileNow& now) {
         const bool outdated = now.generation != 0 && now.generation != self->state.generation;

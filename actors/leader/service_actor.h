@@ -47,6 +47,7 @@ struct ServiceArgs {
   ServiceParent parent;
   std::string node_id;                                         // this manager's
   std::function<void(std::function<void(const View&)>)> read;  // LeaderSeed's
+  bool is_new = false;                                         // `service` is as its first record has made it
 };
 
 ServiceActor spawn_service(caf::local_actor& parent, ServiceArgs args);

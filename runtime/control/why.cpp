@@ -2,91 +2,26 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <utility>
 
-#include "runtime/api/json/service_json.h"
 #include "runtime/control/last_seen.h"
+#include "runtime/control/why_story.h"
 
 namespace skein {
 namespace {
 
-constexpr int kOtherEventsShown = 3;           // of a record none of whose events are about the object
-constexpr std::uint64_t kNearby = 2'048;       // records read around a moment at which a task changed
-constexpr std::size_t kWaitingTasksShown = 3;  // of a service, with the reason why they have no node
+constexpr int kOtherEventsShown = 3;      // of a record none of whose events are about the object
+constexpr std::uint64_t kNearby = 2'048;  // records read around a moment at which an object changed
 
-// What of the object tells where to look.
-struct Subject {
-  std::string id, name;
-  std::int64_t created_at_ns = 0;
-  std::int64_t started_at_ns = 0;    // of a task: when it ran; 0: never
-  std::vector<std::uint64_t> known;  // records that are part of the answer
-  std::uint64_t last = 0;            // the last that changed it
-  bool whole_life = false;           // every record about it, from its creation on
-  std::set<std::string> related;     // ids whose events matter
-};
+using FindSubject = std::function<Result<WhySubject>(const View&)>;
 
-Result<Subject> task_subject(const View& view, const std::string& typed) {
-  const auto task = view.find_task(typed);
-  if (!task) return task.refusal();
-  const Task& t = **task;
-  const SpecPtr spec = view.spec_of(t);
-  Subject subject{.id = t.id(),
-                  .name = task_name(t, spec ? spec->spec().name() : t.service_id()),
-                  .created_at_ns = t.created_at_ns(),
-                  .started_at_ns = t.running_since_ns(),
-                  .known = {t.spec_version(), t.revision()},
-                  .last = t.revision(),
-                  .whole_life = true,
-                  .related = {t.id(), t.service_id()}};
-  if (!t.replaces().empty()) subject.related.insert(t.replaces());
-  return subject;
-}
-
-Result<Subject> service_subject(const View& view, const std::string& typed) {
-  const auto service = view.find_service(typed);
-  if (!service) return service.refusal();
-  const Service& s = **service;
-  Subject subject{.id = s.id(),
-                  .name = s.spec().name(),
-                  .created_at_ns = s.created_at_ns(),
-                  .known = {s.spec_version(), s.revision()},
-                  .last = s.revision(),
-                  .whole_life = false,
-                  .related = {s.id()}};
-  for (const TaskPtr& task : view.tasks_on_node({})) {
-    const bool waits = task->status().state() == TASK_PENDING && !task->status().error().empty();
-    if (task->service_id() != s.id() || !waits) continue;
-    subject.known.push_back(task->revision());
-    subject.related.insert(task->id());
-    if (subject.related.size() > kWaitingTasksShown) break;
-  }
-  return subject;
-}
-
-Result<Subject> node_subject(const View& view, const std::string& typed) {
-  const auto node = view.find_node(typed);
-  if (!node) return node.refusal();
-  const Node& n = **node;
-  return Subject{.id = n.id(),
-                 .name = n.description().hostname(),
-                 .created_at_ns = n.created_at_ns(),
-                 .known = {n.revision()},
-                 .last = n.revision(),
-                 .whole_life = false,
-                 .related = {n.id()}};
-}
-
-Result<Subject> subject_in(const View& view, control::Kind kind, const std::string& typed) {
-  if (kind == control::TASKS) return task_subject(view, typed);
-  if (kind == control::SERVICES) return service_subject(view, typed);
-  if (kind == control::NODES) return node_subject(view, typed);
-  return Refusal{Errc::invalid, "why needs a task, a service or a node"};
-}
-
-Result<Subject> find_subject(Gateway& gateway, control::Kind kind, const std::string& typed, std::optional<Moment> at) {
-  Result<Subject> found = Refusal{Errc::fault, "cannot read the state"};
-  const auto reader = [&](const View& view) { found = subject_in(view, kind, typed); };
+// `index` is set to that of the state, if it can be read.
+Result<WhySubject> find_subject(Gateway& gateway, std::optional<Moment> at, const FindSubject& find, LogIndex& index) {
+  Result<WhySubject> found = Refusal{Errc::fault, "cannot read the state"};
+  const auto reader = [&](const View& view) {
+    index = view.index();
+    found = find(view);
+  };
   if (!at)
     gateway.read(reader);
   else if (auto read = gateway.read_at(*at, reader); !read)
@@ -94,106 +29,70 @@ Result<Subject> find_subject(Gateway& gateway, control::Kind kind, const std::st
   return found;
 }
 
-// What is gone from the cluster: as it was just before it went, and how it went.
-Result<Subject> find_gone(Gateway& gateway, control::Kind kind, const std::string& typed,
-                          const std::function<bool()>& gone) {
-  const auto removal = removal_of(gateway, kind, typed, gone);
-  if (!removal) return removal.refusal();
-  if (removal->value() == 0) return Refusal{Errc::not_found, ""};
-  auto subject = find_subject(gateway, kind, typed, Moment{prev(*removal)});
-  if (!subject) return subject.refusal();
-  subject->known.push_back(removal->value());
-  subject->last = removal->value();
-  return subject;
+bool may_be_removed(const Result<WhySubject>& subject, LogIndex index) {
+  return !subject && subject.refusal().code == Errc::not_found && index != LogIndex{};
 }
 
-bool is_about(const Record& record, const std::string& id) {
-  return std::any_of(record.events().begin(), record.events().end(), [&](const Event& e) { return e.id() == id; });
+WhyLife life_of_task(LogFacts& facts, const WhySubject& subject, std::uint64_t created) {
+  const std::uint64_t last = subject.last;
+  if (last - created <= 3 * kNearby) return {facts.records_about(subject.id, created, last)};
+  WhyLife life{{}, false};
+  const std::int64_t started_ns = std::max(subject.task.task->running_since_ns(), subject.created_at_ns);
+  const std::uint64_t start = std::min(facts.first_since(started_ns), last);
+  std::uint64_t unread = created;
+  for (const std::uint64_t from : {created, start - std::min(start, kNearby / 2), last - kNearby}) {
+    const std::uint64_t end = std::min(last, from + kNearby);
+    for (RecordPtr& record : facts.records_about(subject.id, std::max(unread, from), end))
+      life.records.push_back(std::move(record));
+    unread = std::max(unread, end + 1);
+  }
+  return life;
 }
 
-class Chain {
+WhyLife life_of(LogFacts& facts, const WhySubject& subject) {
+  if (subject.id.empty()) return {};
+  const std::uint64_t created = std::min(facts.first_since(subject.created_at_ns), subject.last);
+  if (subject.kind == Aggregate::task) return life_of_task(facts, subject, created);
+  const auto creates = [&](const RecordPtr& record) {
+    const Event* event = record ? first_event_of(*record, subject.id) : nullptr;
+    return event != nullptr && creates_object(*event);
+  };
+  // Usually `created` is the creation, so one record is enough instead of a batch.
+  if (const RecordPtr record = facts.record(created); creates(record)) return {{record}};
+  for (const RecordPtr& record : facts.records_about(subject.id, created, std::min(subject.last, created + kNearby)))
+    if (creates(record)) return {{record}};
+  return {};
+}
+
+class WhyChain {
  public:
-  Chain(Gateway& gateway, const Subject& subject, const std::function<bool()>& gone)
-      : gateway_{gateway}, subject_{subject}, gone_{gone} {}
+  WhyChain(LogFacts& facts, const WhySubject& subject) : facts_{facts}, subject_{subject} {}
 
-  Result<void> collect() {
-    const auto created = first_since(subject_.created_at_ns);
-    if (!created) return created.refusal();
-    if (auto lived = take_life(*created); !lived) return lived;
-    for (const std::uint64_t index : subject_.known)
-      if (auto taken = take_with_causes(index); !taken) return taken;
-    return {};
+  void add(std::uint64_t index) { add(facts_.record(index)); }
+  void add(RecordPtr record) {
+    while (record && records_.emplace(record->index(), record).second) {
+      // The cause_index of a revert is the moment that it returns to, not a record that led to it.
+      const Origin& origin = record->origin();
+      const std::uint64_t cause = origin.revert_index() != 0 ? origin.revert_index() : origin.cause_index();
+      const bool begins_revert = !record->events().empty() && record->events(0).has_revert_begun();
+      if (begins_revert || cause == 0 || cause >= record->index() || records_.contains(cause)) return;
+      if (records_.size() >= kStepsMax) {
+        cut_short_ = true;
+        return;
+      }
+      record = facts_.record(cause);
+    }
   }
 
-  Reasons reasons() {
-    Reasons out{subject_.id, subject_.name, {}, cut_short_};
-    for (auto& [index, record] : records_) out.steps.push_back(step_of(*record));
-    const std::size_t too_many = out.steps.size() - std::min(out.steps.size(), kStepsMax);
-    out.cut_short = out.cut_short || too_many > 0;
-    out.steps.erase(out.steps.begin(), out.steps.begin() + static_cast<std::ptrdiff_t>(too_many));
+  Reasons reasons() const {
+    const std::size_t too_many = records_.size() - std::min(records_.size(), kStepsMax);
+    Reasons out{subject_.id, subject_.name, {}, cut_short_ || too_many > 0 || facts_.met_dropped_records()};
+    for (auto at = std::next(records_.begin(), static_cast<std::ptrdiff_t>(too_many)); at != records_.end(); ++at)
+      out.steps.push_back(step_of(*at->second));
     return out;
   }
 
  private:
-  Result<std::uint64_t> first_since(std::int64_t at_ns) {
-    const Result<LogIndex> first = gateway_.first_since(WallTime{at_ns});
-    return first ? Result<std::uint64_t>{std::min(first->value(), subject_.last)} : first.refusal();
-  }
-
-  Result<void> take_life(std::uint64_t created) {
-    const std::uint64_t last = subject_.last;
-    if (!subject_.whole_life)  // usually `created` is the creation, so one record is enough instead of a batch
-      if (const auto record = gateway_.record(LogIndex{created}); record && is_about(**record, subject_.id))
-        return take_with_causes(*record);
-    if (!subject_.whole_life || last - std::min(last, created) <= 3 * kNearby) return take_between(created, last);
-    const auto start = first_since(std::max(subject_.started_at_ns, subject_.created_at_ns));
-    if (!start) return start.refusal();
-    for (const std::uint64_t from : {created, *start - std::min(*start, kNearby / 2), last - kNearby})
-      if (auto taken = take_between(std::max(created, from), std::min(last, from + kNearby)); !taken) return taken;
-    return {};
-  }
-
-  // What is about the object; of one whose whole life is not wanted, the first.
-  Result<void> take_between(std::uint64_t from, std::uint64_t last) {
-    const auto tail = gateway_.tail(LogIndex{from});
-    for (std::uint64_t at = from; at <= last && !gone_();) {
-      const auto batch = tail->next(std::chrono::milliseconds{0});
-      if (!batch) return batch.refusal();
-      if (batch->empty()) return {};
-      for (const RecordPtr& record : *batch) {
-        at = record->index() + 1;
-        if (record->index() > last) return {};
-        if (!is_about(*record, subject_.id)) continue;
-        if (auto taken = take_with_causes(record); !taken) return taken;
-        if (!subject_.whole_life) return {};
-      }
-    }
-    return {};
-  }
-
-  Result<void> take_with_causes(std::uint64_t index) {
-    if (index == 0 || records_.contains(index)) return {};
-    auto record = gateway_.record(LogIndex{index});
-    if (!record) return record.refusal();
-    return take_with_causes(*record);
-  }
-
-  Result<void> take_with_causes(RecordPtr record) {
-    while (!gone_()) {
-      if (!records_.emplace(record->index(), record).second) return {};
-      const std::uint64_t cause = record->origin().cause_index();
-      if (cause == 0 || cause >= record->index() || records_.contains(cause)) return {};
-      if (records_.size() >= kStepsMax) {
-        cut_short_ = true;
-        return {};
-      }
-      auto before = gateway_.record(LogIndex{cause});
-      if (!before) return before.refusal();
-      record = *before;
-    }
-    return {};
-  }
-
   control::WhyStep step_of(const Record& record) const {
     control::WhyStep step;
     Record& out = *step.mutable_record();
@@ -210,28 +109,64 @@ class Chain {
     return step;
   }
 
-  Gateway& gateway_;
-  const Subject& subject_;
-  const std::function<bool()>& gone_;
+  LogFacts& facts_;
+  const WhySubject& subject_;
   std::map<std::uint64_t, RecordPtr> records_;
   bool cut_short_ = false;
 };
+
+Result<Reasons> explain_subject(Gateway& gateway, const WhySubject& subject, const std::function<bool()>& gone) {
+  LogFacts facts{gateway, subject.index, gone};
+  const WhyLife life = life_of(facts, subject);
+  Narrator narrator{facts};
+  narrator.set_subject(subject.id);
+  std::string sentence = (subject.kind == Aggregate::task ? task_story : object_story)(narrator, subject, life);
+  // The chain may reach dropped records that the sentence does not need.
+  control::Explanation explanation = narrator.finish(std::move(sentence));
+  WhyChain chain{facts, subject};
+  for (const std::uint64_t index : narrator.causes()) chain.add(index);
+  for (const RecordPtr& record : life.records) chain.add(record);
+  for (const std::vector<std::uint64_t>* indexes : {&subject.known, &subject.removals})
+    for (std::size_t at = 0; at < std::min(indexes->size(), kStepsMax + 1); ++at) chain.add((*indexes)[at]);
+  if (const std::optional<Refusal>& failure = facts.failure()) return *failure;
+  Reasons reasons = chain.reasons();
+  reasons.explanation = std::move(explanation);
+  return reasons;
+}
 
 }  // namespace
 
 Result<Reasons> why(Gateway& gateway, control::Kind kind, const std::string& typed, std::optional<Moment> at,
                     const std::function<bool()>& gone) {
-  auto subject = find_subject(gateway, kind, typed, at);
-  if (!subject && !at && subject.refusal().code == Errc::not_found) {
-    auto former = find_gone(gateway, kind, typed, gone);
-    // One that never was is told as not found, in the words of the present.
-    if (!former && former.refusal().code != Errc::not_found) return former.refusal();
-    if (former) subject = std::move(former);
+  const FindSubject find = [&](const View& view) { return subject_in(view, kind, typed); };
+  LogIndex index, before;
+  Result<WhySubject> subject = find_subject(gateway, at, find, index);
+  if (may_be_removed(subject, index)) {
+    const Result<LogIndex> removal = removal_of(gateway, kind, typed, index, gone);
+    if (!removal) return removal.refusal();
+    if (removal->value() == 0) return subject.refusal();
+    subject = find_subject(gateway, Moment{prev(*removal)}, find, before);
+    if (!subject) return subject.refusal();
+    subject->index = index.value();
+    subject->last = removal->value();
+    subject->removals = {removal->value()};
   }
   if (!subject) return subject.refusal();
-  Chain chain{gateway, *subject, gone};
-  if (auto collected = chain.collect(); !collected) return collected.refusal();
-  return chain.reasons();
+  return explain_subject(gateway, *subject, gone);
+}
+
+Result<Reasons> why_stack(Gateway& gateway, const std::string& name, std::optional<Moment> at,
+                          const std::function<bool()>& gone) {
+  LogIndex index;
+  Result<WhySubject> stack = find_subject(
+      gateway, at, [&](const View& view) { return stack_in_view(view, name); }, index);
+  if (may_be_removed(stack, index)) {
+    Result<std::vector<std::uint64_t>> removals = removals_in_stack(gateway, name, index, gone);
+    if (!removals) return removals.refusal();
+    if (!removals->empty()) stack = WhySubject{.name = name, .index = index.value(), .removals = *std::move(removals)};
+  }
+  if (!stack) return stack.refusal();
+  return explain_subject(gateway, *stack, gone);
 }
 
 }  // namespace skein

@@ -171,9 +171,9 @@ grpc::ServerUnaryReactor* LeaderService::Submit(grpc::CallbackServerContext* con
   } else if (!endpoint) {
     answer(kNoManager);
   } else {
-    endpoint->take_forwarded(request->command(),
-                             {request->principal(), request->via(), request->reason(), request->acting_as()},
-                             [answer](const Outcome& outcome) { answer(outcome); });
+    Caller user{request->principal(), request->via(), request->reason(), request->acting_as()};
+    user.node_id = caller->node_id;
+    endpoint->take_forwarded(request->command(), user, [answer](const Outcome& outcome) { answer(outcome); });
   }
   return call;
 }

@@ -66,9 +66,11 @@ class FakeNet::Peers final : public PeerWire {
       const std::string to = question->second.from;
       net->post({from, to, [net, id, outcome](ManagerEndpoint*) { net->answer(id, outcome); }, lost});
     };
-    const auto arrive = [net = &net_, id, command, caller, take_back](ManagerEndpoint* endpoint) {
+    Caller user = caller;
+    user.node_id = node_;  // as the leader reads it from the certificate
+    const auto arrive = [net = &net_, id, command, user, take_back](ManagerEndpoint* endpoint) {
       if (endpoint == nullptr) return net->answer(id, refusal_of(command.id(), Errc::unavailable, "nobody answers"));
-      endpoint->take_forwarded(command, caller, take_back);
+      endpoint->take_forwarded(command, user, take_back);
     };
     net_.post({node_, leader, arrive, lost});
   }

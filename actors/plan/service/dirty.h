@@ -18,6 +18,8 @@ class Dirty {
   Dirty(const Service& service, FindNode find_node);
 
   bool operator()(const TaskWithSpec& entry) const;
+  // True if only the constraints differ, so that the task's node decides.
+  bool depends_on_node(const TaskWithSpec& entry) const { return judge(*entry.spec) == Verdict::placement; }
   // Does the node meet the constraints of the service as it is now?
   bool fits(const Node& node) const { return constraints_.satisfied_by(node); }
 

@@ -20,10 +20,11 @@ namespace {
 
 constexpr const char* kDoesNotMeetConstraints = "assigned node no longer meets constraints";  // Docker's words
 
-ReconcilePlan remove_all(const ReconcileInput& input) {
+ReconcilePlan remove_all(const ReconcileInput& input, const Grounds& grounds) {
   ReconcilePlan plan;
   for (const TaskWithSpec& entry : input.tasks)
-    if (entry.task->desired() < TASK_REMOVE) plan.desired_changes.push_back({entry.task->id(), TASK_REMOVE, {}});
+    if (entry.task->desired() < TASK_REMOVE)
+      plan.desired_changes.push_back({entry.task->id(), TASK_REMOVE, {}, grounds});
   return plan;
 }
 
@@ -31,8 +32,8 @@ ReconcilePlan remove_all(const ReconcileInput& input) {
 
 ReconcilePlan Reconciler::run() {
   for (Slot& slot : slots_) mend(slot);
-  if (cron_ && in_.service->job_status().iteration() == 0) {
-    // Created, but not yet due.
+  if ((cron_ && in_.service->job_status().iteration() == 0) || in_.service->job_status().skipped()) {
+    // Created, but not yet due; or a revert has set its spec.
   } else if (service::is_global(spec_)) {
     fit_nodes();
   } else {
@@ -47,16 +48,21 @@ ReconcilePlan Reconciler::run() {
   return std::move(plan_);
 }
 
-void Reconciler::desire(const Task& task, TaskState desired, const char* why) {
-  if (task.desired() < desired) plan_.desired_changes.push_back({task.id(), desired, why});
+void Reconciler::desire(const Task& task, TaskState desired, const Grounds& grounds, const char* why) {
+  if (task.desired() < desired) plan_.desired_changes.push_back({task.id(), desired, why, grounds});
 }
 
 void Reconciler::look_again(std::int64_t at_ns) {
   if (at_ns != 0 && (plan_.look_again_at_ns == 0 || at_ns < plan_.look_again_at_ns)) plan_.look_again_at_ns = at_ns;
 }
 
-void Reconciler::create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, std::string replaces) {
-  plan_.new_tasks.push_back({key, desired, not_before_ns, std::move(replaces)});
+void Reconciler::create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, const Task* replaces,
+                        Grounds grounds) {
+  const std::string& object = grounds.object;
+  const bool implied =
+      object == key.node || (replaces != nullptr && (object == replaces->id() || object == replaces->node_id()));
+  plan_.new_tasks.push_back(
+      {key, desired, not_before_ns, replaces == nullptr ? "" : replaces->id(), std::move(grounds), implied});
   new_keys_.insert(key);
 }
 
@@ -72,7 +78,7 @@ void Reconciler::let_go_of_earlier_runs() {
       of_this_run_.push_back(entry);
     } else {
       const bool show = cron_ && ended(*entry.task);  // finished runs stay visible as the job's history
-      desire(*entry.task, show ? TASK_SHUTDOWN : TASK_REMOVE);
+      desire(*entry.task, show ? TASK_SHUTDOWN : TASK_REMOVE, because(Cause::JOB_RUN));
     }
   }
 }
@@ -116,7 +122,7 @@ void Reconciler::mend(Slot& slot) {
     if (!replaced && too_early(slot, entry)) return;
     if (!replaced && replace(slot, entry)) return;
     if (replaced && may_come_back(slot, entry)) continue;
-    desire(task, TASK_SHUTDOWN, displaced(entry) ? kDoesNotMeetConstraints : "");
+    desire(task, TASK_SHUTDOWN, why_lost(entry), displaced(entry) ? kDoesNotMeetConstraints : "");
   }
 }
 
@@ -166,11 +172,11 @@ bool Reconciler::displaced(const TaskWithSpec& entry) const {
 
 bool Reconciler::replace(const Slot& slot, const TaskWithSpec& entry) {
   const Task& task = *entry.task;
-  if (!may_restart(*in_.service, slot, task, in_.now_ns)) return false;
+  if (in_.service->job_status().skipped() || !may_restart(*in_.service, slot, task, in_.now_ns)) return false;
   const bool at_once = astray(entry);  // the node is the cause, not the task: no delay
   if (!replicated() && (at_once || !node_fits(slot.key.node))) return false;  // global: if the node fits
   const std::int64_t delay = at_once ? 0 : restart_delay_ns(spec_);
-  create(slot.key, TASK_READY, in_.now_ns + delay, task.id());
+  create(slot.key, TASK_READY, in_.now_ns + delay, &task, why_lost(entry));
   return true;
 }
 
@@ -181,6 +187,7 @@ void Reconciler::roll() {
   const RollOut out = roll_out(
       *in_.service, kept, [this](const TaskWithSpec& b) { return dirty_(b); }, in_.now_ns);
   plan_.progress = out.status;
+  if (out.status) plan_.progress_grounds = why_progress(out);
   plan_.roll_back = out.roll_back;
   look_again(out.look_again_at_ns);
   const bool start_first = policy_of(*in_.service).order() == UpdateConfig::START_FIRST;
@@ -198,7 +205,8 @@ bool Reconciler::deserted(const Slot& slot) const {
 
 void Reconciler::renew(const Slot& slot, bool start_first) {
   if (is_new(slot.key)) return;  // its restart gets the new spec anyway
-  create(slot.key, start_first ? TASK_RUNNING : TASK_READY, 0, best_of(slot, true)->task->id());
+  const TaskWithSpec& old = *best_of(slot, true);
+  create(slot.key, start_first ? TASK_RUNNING : TASK_READY, 0, old.task, why_outdated(old));
 }
 
 void Reconciler::rebalance() {
@@ -210,7 +218,7 @@ void Reconciler::rebalance() {
     if (node_fits(node->id())) homes.push_back(node);
   const Move move = choose_move(*in_.service, slots_, homes, in_.now_ns);
   look_again(move.look_again_at_ns);
-  if (move.task != nullptr) create(move.slot, TASK_RUNNING, 0, move.task->id());
+  if (move.task != nullptr) create(move.slot, TASK_RUNNING, 0, move.task, {Cause::REBALANCE});
 }
 
 // Leaves one task in the slot, and promotes the one that is held back when its time has come.
@@ -223,7 +231,7 @@ void Reconciler::settle(const Slot& slot) {
   for (const TaskWithSpec& entry : slot.tasks) {
     if (entry.task == best->task || !live(*entry.task) || astray(entry)) continue;
     if (outlived(entry, *best)) {
-      desire(*entry.task, TASK_SHUTDOWN);
+      desire(*entry.task, TASK_SHUTDOWN, why_outlived(entry, *best));
     } else if (entry.task->id() == best->task->replaces()) {
       first_in_line = false;
     }
@@ -291,12 +299,14 @@ std::uint64_t Reconciler::live_on(const std::string& node) {
 
 void Reconciler::promote(const Slot& slot, const Task& held) {
   const Promotion verdict = (owns_volumes_ ? promotion_with_volumes : promotion)(slot, held, find_node_, in_.now_ns);
-  if (verdict.now) desire(held, up());
+  if (verdict.now) desire(held, up(), next_step(held.revision()));
   look_again(verdict.look_again_at_ns);
 }
 
 ReconcilePlan reconcile(const ReconcileInput& input) {
-  return input.service == nullptr ? remove_all(input) : Reconciler{input}.run();
+  const CauseMemory none;
+  const CauseMemory& memory = input.memory == nullptr ? none : *input.memory;
+  return input.service == nullptr ? remove_all(input, memory.of_removal()) : Reconciler{input, memory}.run();
 }
 
 bool only_came_up(const Task& before, const Task& now) {

@@ -14,20 +14,26 @@
 #include <string>
 #include <vector>
 
+#include "actors/plan/service/grounds.h"
 #include "actors/plan/service/slots.h"
 
 namespace skein::plan {
+
+class CauseMemory;
 
 struct NewTask {
   SlotKey key;
   TaskState desired = TASK_RUNNING;
   std::int64_t start_not_before_ns = 0;
   std::string replaces;
+  Grounds grounds = {};
+  bool implies_cause = false;  // the object of `grounds` is its node, its predecessor, or the node of that one
 };
 struct DesiredChange {
   std::string task_id;
   TaskState desired = TASK_SHUTDOWN;
   std::string why;  // for people, of an eviction; else empty
+  Grounds grounds = {};
 };
 
 struct ReconcileInput {
@@ -36,12 +42,14 @@ struct ReconcileInput {
   FindNode find_node;
   std::vector<const Node*> nodes;  // all, in id order; read for global and rebalanced services only
   std::int64_t now_ns = 0;
+  const CauseMemory* memory = nullptr;  // only for the grounds; it changes no decision
 };
 
 struct ReconcilePlan {
   std::vector<NewTask> new_tasks;
   std::vector<DesiredChange> desired_changes;
   std::optional<UpdateStatus> progress;
+  Grounds progress_grounds;
   bool roll_back = false;
   std::int64_t job_due_at_ns = 0;     // set: a job's schedule says that it runs once more
   std::int64_t look_again_at_ns = 0;  // 0: only when something changes

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <limits>
 #include <tuple>
+#include <utility>
 
 #include "actors/plan/service/reconciler.h"
 
@@ -33,7 +34,7 @@ void Reconciler::fit_replicas() {
   std::vector<Slot*> counted;
   for (Slot& slot : slots_)
     if (counts(slot)) counted.push_back(&slot);
-  if (counted.size() < replicas) add_slots(std::min(replicas - counted.size(), room_for_new(counted)));
+  if (counted.size() < replicas) add_slots(counted.size(), std::min(replicas - counted.size(), room_for_new(counted)));
   if (counted.size() > replicas) drop_slots(counted, counted.size() - replicas);
   if (!job()) forget_dead_slots();
 }
@@ -41,7 +42,7 @@ void Reconciler::fit_replicas() {
 // Removes slots that are no longer needed and whose tasks ended under an older spec.
 void Reconciler::forget_dead_slots() {
   for (Slot& slot : slots_)
-    if (!counts(slot)) remove_slot(slot);
+    if (!counts(slot)) remove_slot(slot, {});
 }
 
 // How many slots may be added now: a job limits how many of its tasks run at the same time.
@@ -53,24 +54,28 @@ std::uint64_t Reconciler::room_for_new(const std::vector<Slot*>& counted) const 
   return at_once > busy ? at_once - busy : 0;
 }
 
-// Uses the lowest free numbers. Those of jobs begin at 0, as the client's progress bars expect.
-void Reconciler::add_slots(std::uint64_t missing) {
-  auto taken = [&](std::uint64_t n) {
-    const Slot* slot = find_slot({n, {}});
-    return slot != nullptr && counts(*slot);
-  };
-  std::vector<SlotKey> keys;
-  for (std::uint64_t number = job() ? 0 : 1; keys.size() < missing; ++number)
-    if (!taken(number)) keys.push_back({number, {}});
-  for (const SlotKey& key : keys) fill(key);
+// Slots that have lost their task come first, so that the new task is in the slot that has its cause. Then it uses the
+// lowest free numbers. Those of jobs begin at 0, as the client's progress bars expect.
+void Reconciler::add_slots(std::uint64_t filled, std::uint64_t missing) {
+  const std::uint64_t wanted = filled + missing;
+  for (const Slot& slot : slots_) {
+    if (filled == wanted || counts(slot) || last_holder(slot) == nullptr) continue;
+    fill(slot.key, why_vacant(slot));
+    ++filled;
+  }
+  for (std::uint64_t number = job() ? 0 : 1; filled < wanted; ++number) {
+    const Slot* slot = find_slot({number, {}});
+    if (slot != nullptr && counts(*slot)) continue;
+    ++filled;
+    fill({number, {}}, job() ? because(Cause::JOB_RUN) : memory_.of_service(Cause::SCALED_UP, *in_.service, filled));
+  }
 }
 
 // The previous task may still be stopping; then the new one is held back, so that a slot never runs two tasks.
-void Reconciler::fill(const SlotKey& key) {
+void Reconciler::fill(const SlotKey& key, Grounds grounds) {
   const Slot* slot = find_slot(key);
   const Task* leaving = slot == nullptr ? nullptr : still_there(*slot);
-  if (leaving == nullptr) return create(key, up(), 0, {});
-  create(key, TASK_READY, 0, leaving->id());
+  create(key, leaving == nullptr ? up() : TASK_READY, 0, leaving, std::move(grounds));
 }
 
 const Task* Reconciler::still_there(const Slot& slot) const {
@@ -84,28 +89,31 @@ const Task* Reconciler::still_there(const Slot& slot) const {
 // Removes slots without a running task first, then high numbers on the nodes with most tasks of this service. If slots
 // own volumes, it removes the highest numbers: those that were added last, and are added first.
 void Reconciler::drop_slots(const std::vector<Slot*>& counted, std::size_t surplus) {
+  auto drop = [this, position = counted.size()](Slot& slot) mutable {
+    remove_slot(slot, memory_.of_service(Cause::SCALED_DOWN, *in_.service, position--));
+  };
   if (owns_volumes_) {
-    for (std::size_t at = counted.size() - surplus; at < counted.size(); ++at) remove_slot(*counted[at]);
+    for (std::size_t at = counted.size(); at > counted.size() - surplus; --at) drop(*counted[at - 1]);
     return;
   }
   std::map<std::string, std::vector<Slot*>> by_node;  // running slots, in slot order
   std::vector<Slot*> idle;
   for (Slot* slot : counted) (runs(*slot) ? by_node[node_of(*slot)] : idle).push_back(slot);
-  for (; surplus > 0 && !idle.empty(); --surplus, idle.pop_back()) remove_slot(*idle.back());
+  for (; surplus > 0 && !idle.empty(); --surplus, idle.pop_back()) drop(*idle.back());
   std::set<std::tuple<std::size_t, std::uint64_t, std::string>> fullest;
   for (const auto& [node, slots] : by_node) fullest.insert({slots.size(), slots.back()->key.slot, node});
   for (; surplus > 0; --surplus) {
     const std::string node = std::get<2>(*fullest.rbegin());
     fullest.erase(std::prev(fullest.end()));
     std::vector<Slot*>& slots = by_node[node];
-    remove_slot(*slots.back());
+    drop(*slots.back());
     slots.pop_back();
     if (!slots.empty()) fullest.insert({slots.size(), slots.back()->key.slot, node});
   }
 }
 
-void Reconciler::remove_slot(Slot& slot) {
-  for (const TaskWithSpec& entry : slot.tasks) desire(*entry.task, TASK_REMOVE);
+void Reconciler::remove_slot(Slot& slot, const Grounds& grounds) {
+  for (const TaskWithSpec& entry : slot.tasks) desire(*entry.task, TASK_REMOVE, grounds);
   if (new_keys_.erase(slot.key) > 0)
     std::erase_if(plan_.new_tasks, [&](const NewTask& b) { return b.key == slot.key; });
   slot.tasks.clear();  // so the roll-out ignores the slot
@@ -136,7 +144,7 @@ void Reconciler::fit_nodes() {
     const SlotKey key{0, node->id()};
     const Slot* slot = find_slot(key);
     const bool there = is_new(key) || (slot != nullptr && counts(*slot));
-    if (!there && node_fits(node->id())) fill(key);
+    if (!there && node_fits(node->id())) fill(key, why_wanted_on(node->id(), slot));
   }
 }
 
@@ -144,7 +152,8 @@ void Reconciler::fit_nodes() {
 void Reconciler::leave_node(Slot& slot) {
   const bool keep =
       std::any_of(slot.tasks.begin(), slot.tasks.end(), [&](const TaskWithSpec& b) { return done(*b.task); });
-  if (!keep) remove_slot(slot);
+  const Cause::Kind kind = find_node_(slot.key.node) == nullptr ? Cause::NODE_REMOVED : Cause::NODE_EXCLUDED;
+  if (!keep) remove_slot(slot, because(kind, slot.key.node));
 }
 
 }  // namespace skein::plan

@@ -2,6 +2,7 @@
 //
 //   reconcile.cpp        replaces tasks that ended or are outdated; leaves one task in each slot
 //   reconcile_slots.cpp  which slots the service needs: by number, or by node
+//   reconcile_causes.cpp the grounds of each decision
 // Included by these files only. Pure; holds references to its input.
 #pragma once
 #include <cstdint>
@@ -9,13 +10,16 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/plan/placement/place_filter.h"
+#include "actors/plan/service/cause_memory.h"
 #include "actors/plan/service/dirty.h"
 #include "actors/plan/service/failover.h"
 #include "actors/plan/service/reconcile.h"
 #include "actors/plan/service/restart.h"
+#include "actors/plan/service/roll_out.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/cron.h"
 #include "events/domain/spec/owned_volumes.h"
@@ -23,10 +27,14 @@
 
 namespace skein::plan {
 
+// The task whose end or move has left the slot empty; nullptr if the slot was removed. REQUIRES that it is empty.
+const Task* last_holder(const Slot& slot);
+
 class Reconciler {
  public:
-  explicit Reconciler(const ReconcileInput& input)
+  Reconciler(const ReconcileInput& input, const CauseMemory& memory)
       : in_{input},
+        memory_{memory},
         spec_{input.service->spec()},
         failover_{spec_, input.find_node, input.now_ns},
         find_node_{[this](std::string_view id) { return failover_.find(id); }},
@@ -45,10 +53,10 @@ class Reconciler {
   // The desired state of a task that is to run.
   TaskState up() const { return job() ? TASK_COMPLETE : TASK_RUNNING; }
 
-  void desire(const Task& task, TaskState desired, const char* why = "");
+  void desire(const Task& task, TaskState desired, const Grounds& grounds, const char* why = "");
   void look_again(std::int64_t at_ns);
   bool is_new(const SlotKey& key) const { return new_keys_.contains(key); }
-  void create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, std::string replaces);
+  void create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, const Task* replaces, Grounds grounds);
   const Slot* find_slot(const SlotKey& key) const;
   void let_go_of_earlier_runs();
   bool is_calm() const;
@@ -72,12 +80,12 @@ class Reconciler {
   std::uint64_t slots_wanted() const;
   void forget_dead_slots();
   std::uint64_t room_for_new(const std::vector<Slot*>& counted) const;
-  void add_slots(std::uint64_t missing);
-  void fill(const SlotKey& key);
+  void add_slots(std::uint64_t filled, std::uint64_t missing);
+  void fill(const SlotKey& key, Grounds grounds);
   const Task* still_there(const Slot& slot) const;
 
   void drop_slots(const std::vector<Slot*>& counted, std::size_t surplus);
-  void remove_slot(Slot& slot);
+  void remove_slot(Slot& slot, const Grounds& grounds);
   static bool runs(const Slot& slot);
   static std::string node_of(const Slot& slot);
 
@@ -101,7 +109,17 @@ class Reconciler {
   std::uint64_t live_on(const std::string& node);
   void promote(const Slot& slot, const Task& held);
 
+  const Grounds& because(Cause::Kind kind, const std::string& node = {});
+  Grounds why_lost(const TaskWithSpec& entry);  // REQUIRES that it has ended or is astray
+  Grounds why_outdated(const TaskWithSpec& entry);
+  Grounds why_outlived(const TaskWithSpec& other, const TaskWithSpec& best);
+  Grounds why_vacant(const Slot& slot);
+  Grounds why_wanted_on(const std::string& node, const Slot* slot);
+  Grounds why_progress(const RollOut& out);
+
   const ReconcileInput& in_;
+  const CauseMemory& memory_;
+  std::map<std::pair<Cause::Kind, std::string>, Grounds> grounds_;  // by because()
   const ServiceSpec& spec_;
   FailoverView failover_;
   FindNode find_node_;  // by failover_

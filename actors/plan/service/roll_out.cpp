@@ -93,6 +93,7 @@ bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, 
     ++failed;
   }
   if (last == nullptr || failed / all <= policy.max_failure_ratio()) return false;
+  out.failed = last;
   const std::string why = fmt::format("due to failure or early termination of task {}", last->id());
   if (policy.failure_action() == UpdateConfig::ROLLBACK && !rolling_back(service) && service.has_previous_spec()) {
     out.roll_back = true;

@@ -19,6 +19,7 @@ struct RollOut {
   std::vector<const Slot*> replace;    // to be given a new task now
   std::optional<UpdateStatus> status;  // to be logged, when it changed
   bool roll_back = false;              // the failure action asks for the previous spec
+  const Task* failed = nullptr;        // the task because of which it is paused or rolled back
   std::int64_t look_again_at_ns = 0;   // 0: nothing to wait for but events
 };
 

@@ -9,6 +9,8 @@
 namespace skein::plan {
 namespace {
 
+constexpr const char* kWaitsForService = "waits for service ";
+
 ServicePtr find(const View& view, const ServiceSpec& of, const std::string& name) {
   ServicePtr in_its_stack = view.service_named(service::stack_prefix(of) + name);
   return in_its_stack ? in_its_stack : view.service_named(name);
@@ -24,6 +26,8 @@ std::uint64_t wanted(const ServiceSpec& spec, std::uint64_t there) {
 
 bool is_up(const Service& service, const std::vector<TaskPtr>& tasks) {
   const bool job = service::is_job(service.spec());
+  if (service.job_status().skipped())
+    return std::ranges::none_of(tasks, [](const TaskPtr& task) { return is_live(*task); });
   std::uint64_t good = 0;
   std::uint64_t there = 0;
   for (const TaskPtr& task : tasks) {
@@ -38,10 +42,29 @@ bool is_up(const Service& service, const std::vector<TaskPtr>& tasks) {
 std::string waits_for(const View& view, const ServiceSpec& spec) {
   for (const std::string& name : service::depends_on(spec)) {
     const ServicePtr other = find(view, spec, name);
-    if (!other) return "waits for service " + name + ", which does not exist";
-    if (!is_up(*other, view.tasks_of_service(other->id()))) return "waits for service " + name;
+    if (!other) return kWaitsForService + name + ", which does not exist";
+    if (!is_up(*other, view.tasks_of_service(other->id()))) return kWaitsForService + name;
   }
   return {};
+}
+
+bool waited_for_service(const Task& task) { return task.status().error().starts_with(kWaitsForService); }
+
+Grounds last_to_come_up(const View& view, const ServiceSpec& spec) {
+  Grounds last{Cause::DEPENDENCY_UP};
+  for (const std::string& name : service::depends_on(spec)) {
+    const ServicePtr other = find(view, spec, name);
+    const TaskState up = service::is_job(other->spec()) ? TASK_COMPLETE : TASK_RUNNING;
+    std::uint64_t newest = 0;
+    for (const TaskPtr& task : view.tasks_of_service(other->id()))
+      if (is_runnable_desired(task->desired()) && task->status().state() == up)
+        newest = std::max(newest, task->revision());
+    // After an update it may be up because it needs fewer tasks.
+    const Grounds grounds{Cause::DEPENDENCY_UP, other->id(), newest > other->spec_version() ? newest : 0,
+                          other->spec_version()};
+    if (grounds.latest_onset() > last.latest_onset()) last = grounds;
+  }
+  return last;
 }
 
 }  // namespace skein::plan

@@ -6,6 +6,7 @@
 #pragma once
 #include <string>
 
+#include "actors/plan/service/grounds.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
@@ -15,5 +16,11 @@ bool is_up(const Service& service, const std::vector<TaskPtr>& tasks);
 
 // "waits for service db": the first of them that is not up or not there. Empty: nothing to wait for.
 std::string waits_for(const View& view, const ServiceSpec& spec);
+
+// True if the log has such a reason for the task.
+bool waited_for_service(const Task& task);
+
+// The service that came up last, and the record of its last task. REQUIRES that there is nothing to wait for.
+Grounds last_to_come_up(const View& view, const ServiceSpec& spec);
 
 }  // namespace skein::plan

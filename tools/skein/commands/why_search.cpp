@@ -1,5 +1,6 @@
 #include "tools/skein/commands/why_search.h"
 
+#include <algorithm>
 #include <array>
 #include <ostream>
 
@@ -9,58 +10,85 @@ namespace skein::cli {
 namespace {
 
 constexpr std::array kExplained{control::SERVICES, control::NODES, control::TASKS};
+constexpr const char* kRefusedBefore03 = "why needs a task, a service or a node";
+constexpr std::array kExplainedSince03{control::SECRETS, control::CONFIGS, control::NETWORKS};
+// A stack is first, because it may exist.
+constexpr std::array kSearchedInLog{kWhyOfStack,      control::SERVICES, control::NODES,   control::TASKS,
+                                    control::SECRETS, control::CONFIGS,  control::NETWORKS};
+
+// As lists call it, or as explanations do: by the host name of its node if its service is global, and "job.0".
+bool is_called(const control::Answer& answer, const Task& task, const std::string& typed) {
+  if (task_label(answer, task) == typed) return true;
+  const std::string place = typed.substr(typed.find('.') + 1);
+  const auto is_its_node = [&](const Node& node) {
+    return node.id() == task.node_id() && node.description().hostname() == place;
+  };
+  return task.slot() == 0 && (place == "0" || std::ranges::any_of(answer.nodes(), is_its_node));
+}
 
 // The newest task that lists show under this name: "web.1".
-std::string task_called(Session& session, const control::WhyRequest& request) {
+std::string task_called(Session& session, const control::WhyRequest& request, std::size_t dot) {
   const std::string& typed = request.typed();
   control::Question question;
   question.set_kind(control::TASKS);
-  question.add_of_service(typed.substr(0, typed.rfind('.')));
+  question.add_of_service(typed.substr(0, dot));
   if (request.has_at()) *question.mutable_at() = request.at();
   const auto answer = session.ask(question);
   const Task* newest = nullptr;
   if (answer)
     for (const Task& task : answer->tasks())
-      if (task_label(*answer, task) == typed && (!newest || task.created_at_ns() > newest->created_at_ns()))
+      if (is_called(*answer, task, typed) && (!newest || task.created_at_ns() > newest->created_at_ns()))
         newest = &task;
   return newest ? newest->id() : "";
 }
 
 // The same for a service that was removed, at the moment before its removal.
-std::string former_task_called(Session& session, control::WhyRequest request) {
+std::string former_task_called(Session& session, control::WhyRequest request, std::size_t dot) {
   const std::string name = request.typed();
-  if (request.has_at() || name.find('.') == std::string::npos) return "";
   request.set_kind(control::SERVICES);
-  request.set_typed(name.substr(0, name.rfind('.')));
+  request.set_typed(name.substr(0, dot));
   const auto service = session.client->why(request);
   if (!service || service->steps.empty()) return "";
   request.set_typed(name);
   request.mutable_at()->set_index(service->steps.back().record().index() - 1);
-  return task_called(session, request);
+  return task_called(session, request, dot);
 }
 
 Result<WhyReport> explain_as(Session& session, control::WhyRequest& request, control::Kind kind) {
   request.set_kind(kind);
+  request.set_stack(kind == kWhyOfStack);
   return session.client->why(request);
+}
+
+Result<bool> is_listed(Session& session, const control::WhyRequest& request, control::Kind kind) {
+  control::Question question;
+  question.set_kind(kind);
+  question.add_typed(request.typed());
+  if (request.has_at()) *question.mutable_at() = request.at();
+  const auto answer = session.ask(question);
+  if (!answer) return answer.refusal();
+  return answer->missing().empty();
 }
 
 // Existing objects are found in the lists; false: the log has to be searched.
 Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::optional<control::Kind> wanted) {
   for (const control::Kind kind : kExplained) {
     if (wanted && *wanted != kind) continue;
-    control::Question question;
-    question.set_kind(kind);
-    question.add_typed(request.typed());
-    if (request.has_at()) *question.mutable_at() = request.at();
-    const auto answer = session.ask(question);
-    if (!answer) return answer.refusal();
-    if (!answer->missing().empty()) continue;
+    const Result<bool> listed = is_listed(session, request, kind);
+    if (listed && !*listed) continue;
+    request.set_kind(kind);
+    return listed;
+  }
+  for (const control::Kind kind : kExplainedSince03) {
+    const Result<bool> listed = wanted ? Result<bool>{false} : is_listed(session, request, kind);
+    if (!listed || !*listed) continue;  // the user may not be allowed to list them
     request.set_kind(kind);
     return true;
   }
-  if (wanted.value_or(control::TASKS) != control::TASKS) return false;
-  std::string task = task_called(session, request);
-  if (task.empty()) task = former_task_called(session, request);
+  const std::size_t dot = request.typed().find('.');  // the name of a service has none
+  if (dot == std::string::npos) return false;
+  std::string task = task_called(session, request, dot);
+  if (task.empty()) task = former_task_called(session, request, dot);
   if (task.empty()) return false;
   request.set_kind(control::TASKS);
   request.set_typed(task);
@@ -70,16 +98,23 @@ Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::
 }  // namespace
 
 Result<WhyReport> ask_why(Session& session, control::WhyRequest request, std::optional<control::Kind> wanted) {
-  if (wanted && wanted != control::TASKS) return explain_as(session, request, *wanted);  // no other names to look for
+  if (wanted && wanted != control::TASKS) {  // no other names to look for
+    Result<WhyReport> report = explain_as(session, request, *wanted);
+    if (report || report.refusal().text != kRefusedBefore03) return report;
+    return Refusal{Errc::unimplemented,
+                   "this daemon is of a release before 0.3, and explains only tasks, services and nodes"};
+  }
   const auto there = find_in_lists(session, request, wanted);
   if (!there) return there.refusal();
   if (*there) return session.client->why(request);
-  if (session.console.terminal)
-    session.console.err << request.typed() << " does not exist now; searching the log for it ..." << std::endl;
   Result<WhyReport> report = Refusal{};
-  for (const control::Kind kind : kExplained) {
+  for (const control::Kind kind : kSearchedInLog) {
     if (wanted && *wanted != kind) continue;
+    if (session.console.terminal && kind == wanted.value_or(control::SERVICES))
+      session.console.err << request.typed() << " does not exist now; searching the log for it ..." << std::endl;
     report = explain_as(session, request, kind);
+    const bool is_newer_kind = std::ranges::find(kExplained, kind) == kExplained.end();
+    if (!report && is_newer_kind && report.refusal().text == kRefusedBefore03) continue;
     if (report || report.refusal().code != Errc::not_found) return report;
   }
   return wanted ? report : Refusal{Errc::not_found, "no such task, service or node: " + request.typed()};

@@ -7,7 +7,10 @@
 
 namespace skein::cli {
 
-// `wanted`: a service, a node or a task; nullopt: any kind with this name. Existing objects are found at once, removed
+// A stack has no kind of its own, and the cluster cannot be explained.
+inline constexpr control::Kind kWhyOfStack = control::CLUSTER;
+
+// `wanted`: nullopt for any kind with this name. Existing objects are found at once, removed
 // ones by searching the log.
 Result<WhyReport> ask_why(Session& session, control::WhyRequest request, std::optional<control::Kind> wanted);
 
