@@ -1,10 +1,21 @@
 #include "events/views/command_memory.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "events/views/aggregates.h"
 
 namespace skein {
+namespace {
+
+DigestSum digest_of_command(const RememberedCommand& command) {
+  if (command.fingerprint().empty()) return DigestSum::of(DigestKind::command, command);
+  RememberedCommand covered = command;
+  covered.clear_fingerprint();
+  return DigestSum::of(DigestKind::command, covered);
+}
+
+}  // namespace
 
 std::optional<RememberedCommand> CommandMemory::command_of(const Record& record) {
   if (record.origin().command_id().empty()) return std::nullopt;
@@ -12,6 +23,7 @@ std::optional<RememberedCommand> CommandMemory::command_of(const Record& record)
   command.set_command_id(record.origin().command_id());
   command.set_index(record.index());
   if (record.events_size() > 0) command.set_object_id(record.events(0).id());
+  if (!record.origin().command_fingerprint().empty()) command.set_fingerprint(record.origin().command_fingerprint());
   return command;
 }
 
@@ -25,16 +37,34 @@ void CommandMemory::note(RememberedCommand command) {
 
 void CommandMemory::restore(const RememberedCommand& command) { remember(command); }
 
+void CommandMemory::restore(const Snapshot& snapshot) {
+  for (int i = 0; i < snapshot.commands_size(); ++i) {
+    RememberedCommand command = snapshot.commands(i);
+    if (i < snapshot.command_fingerprints_size()) command.set_fingerprint(snapshot.command_fingerprints(i));
+    remember(std::move(command));
+  }
+}
+
+void CommandMemory::write_to(Snapshot& snapshot) const {
+  const auto has_fingerprint = [](const RememberedCommand& command) { return !command.fingerprint().empty(); };
+  const bool any = std::ranges::any_of(commands_, has_fingerprint);
+  for (const RememberedCommand& command : commands_) {
+    RememberedCommand& written = *snapshot.add_commands() = command;
+    written.clear_fingerprint();
+    if (any) snapshot.add_command_fingerprints(command.fingerprint());
+  }
+}
+
 void CommandMemory::remember(RememberedCommand command) {
   if (commands_.size() == kRemembered) forget_oldest();
-  sum_ += DigestSum::of(DigestKind::command, command);
+  sum_ += digest_of_command(command);
   const RememberedCommand& kept = commands_.emplace_back(std::move(command));
   by_id_.emplace(kept.command_id(), &kept);
 }
 
 void CommandMemory::forget_oldest() {
   const RememberedCommand& oldest = commands_.front();
-  sum_ -= DigestSum::of(DigestKind::command, oldest);
+  sum_ -= digest_of_command(oldest);
   by_id_.erase(oldest.command_id());
   commands_.pop_front();
 }

@@ -2,6 +2,7 @@
 // it did the first time. First in, first out by log index, therefore the same on every manager.
 //
 // A command that was refused or changed nothing left no record and is not here.
+// Fingerprints are not part of the digest, and have a list of their own in snapshots: managers of 0.2 do not keep them.
 #pragma once
 #include <cstddef>
 #include <deque>
@@ -25,6 +26,8 @@ class CommandMemory {
   void note(const Record& record);
   void note(RememberedCommand command);
   void restore(const RememberedCommand& command);
+  void restore(const Snapshot& snapshot);
+  void write_to(Snapshot& snapshot) const;
 
   const RememberedCommand* find(std::string_view command_id) const;       // nullptr: new, or too long ago
   const std::deque<RememberedCommand>& all() const { return commands_; }  // by index
