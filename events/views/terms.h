@@ -19,8 +19,8 @@ using Term32 = std::uint32_t;
 // Ids can be searched by a prefix of at least this length.
 inline constexpr std::size_t kIdPrefix = 4;
 
-// `key` is a filter of `skein log tail`, `value` what an event or its record has there. The keys "id*", "service*" and
-// "node*" stand for the first kIdPrefix characters of an id.
+// `key` is a filter of `skein log tail`, `value` what an event or its record has there. The keys that end with "*",
+// such as "id*", stand for the first kIdPrefix characters of an id.
 Term32 term_of(std::string_view key, std::string_view value);
 Term32 type_term(int event_kind);  // Event::body_case()
 Term32 aggregate_term(Aggregate kind);

@@ -4,42 +4,67 @@
 #include <array>
 #include <string_view>
 
+#include "events/base/ascii.h"
+#include "events/base/ids.h"
+#include "events/base/nearest_word.h"
+#include "events/views/event_targets.h"
 #include "runtime/api/json/record_json.h"
 
 namespace skein {
+
+// Those from `service` on need a seed.
+enum class RecordFilter::Key : unsigned char {
+  type,
+  aggregate,
+  id,
+  principal,
+  via,
+  command,
+  kind,
+  reason,
+  by,
+  service,
+  node,
+  secret,
+  stack,
+  object
+};
+
 namespace {
 
-constexpr std::array kKeys{"type",    "aggregate", "id",     "principal", "via",
-                           "command", "kind",      "reason", "service",   "node"};
-constexpr std::size_t kPrefixMin = kIdPrefix;  // shorter ones would rather be a name
+// In the order of Key.
+constexpr std::array<std::string_view, 14> kFilterKeys{"type",    "aggregate", "id",     "principal", "via",
+                                                       "command", "kind",      "reason", "by",        "service",
+                                                       "node",    "secret",    "stack",  "object"};
+constexpr std::string_view kActingAs = " as ";
 
 bool is_type(const std::string& type, const std::string& pattern) {
   if (pattern.ends_with('*')) return type.starts_with(std::string_view{pattern}.substr(0, pattern.size() - 1));
   return type == pattern;
 }
 
-bool any(const std::set<std::string>& values, const auto& holds) {
-  return std::any_of(values.begin(), values.end(), holds);
+bool any(const FilterValues& values, const auto& holds) { return std::ranges::any_of(values, holds); }
+
+bool is_principal(const Origin& origin, const FilterValues& values) {
+  if (values.contains(origin.principal()) || values.contains(person_of(origin.principal()))) return true;
+  return !origin.acting_as().empty() &&
+         values.contains(origin.principal() + std::string{kActingAs} + origin.acting_as());
 }
 
-// An aggregate as a user may have typed it.
-bool is_called(const std::string& id, const std::string& name, const std::set<std::string>& values) {
-  return any(values, [&](const std::string& value) {
-    return value == id || value == name || (value.size() >= kPrefixMin && id.starts_with(value));
-  });
+bool is_via(const Origin& origin, const FilterValues& values) {
+  if (values.contains(origin.via())) return true;
+  const std::string program = program_of(origin.via());
+  return any(values, [&](const std::string& value) { return lower_case(value) == program; });
 }
 
-std::string named(const std::map<std::string, std::string>& names, const std::string& id) {
-  const auto found = names.find(id);
-  return found == names.end() ? std::string{} : found->second;
+bool is_command(const std::string& id, const std::string& typed) {
+  return id == typed || (typed.size() >= kIdPrefix && id.starts_with(typed) && is_object_id(id));
 }
 
-bool has_origin(const Origin& origin, const std::string& key, const std::set<std::string>& values) {
-  if (key == "principal") return values.contains(origin.principal());
-  if (key == "via") return values.contains(origin.via());
-  if (key == "command") return values.contains(origin.command_id());
-  if (key == "reason") return values.contains(origin.reason());
-  return values.contains(origin.command_kind());
+bool is_event_id(const std::string& id, const std::string& typed) {
+  constexpr std::size_t kShortestId = 25;  // shorter ones are names, which match only as they are printed
+  if (typed.size() < kIdPrefix || !id.starts_with(typed)) return id == typed;
+  return id == typed || id.size() >= kShortestId || typed.size() == kPrintedIdSize;
 }
 
 // Of all types that the pattern may mean.
@@ -58,12 +83,22 @@ std::vector<Term32> aggregate_terms(const std::string& name) {
   return {aggregate_term(row->kind)};
 }
 
+void add_id_terms(const std::string& key, const std::string& value, std::vector<Term32>& terms) {
+  terms.push_back(term_of(key, value));
+  if (value.size() >= kIdPrefix) terms.push_back(term_of(key + "*", value.substr(0, kIdPrefix)));
+}
+
+// As SegmentRecorder makes them.
 std::vector<Term32> terms_for(const std::string& key, const std::string& value) {
   if (key == "type") return type_terms(value);
   if (key == "aggregate") return aggregate_terms(value);
-  std::vector<Term32> terms{term_of(key, value)};
-  const bool by_prefix = (key == "service" || key == "node") && value.size() >= kPrefixMin;
-  if (by_prefix) terms.push_back(term_of(key + "*", value.substr(0, kIdPrefix)));
+  if (key == "via") return {term_of(key, value), term_of(key, lower_case(value))};
+  if (key == "principal") return {term_of(key, value), term_of(key, value.substr(0, value.rfind(kActingAs)))};
+  if (key == "kind" || key == "reason" || key == "by" || key == "stack") return {term_of(key, value)};
+  std::vector<Term32> terms;
+  add_id_terms(key, value, terms);
+  if (key == "object")
+    for (const char* other : {"id", "service", "node", "secret"}) add_id_terms(other, value, terms);
   return terms;
 }
 
@@ -72,9 +107,11 @@ std::vector<Term32> terms_for(const std::string& key, const std::string& value) 
 TermQuery RecordFilter::terms() const {
   TermQuery query;
   for (const auto& [key, values] : wanted_) {
+    if (key == Key::reason && values.contains("")) continue;  // there is no term for the lack of one
+    const std::string name{kFilterKeys.at(static_cast<std::size_t>(key))};
     std::vector<Term32>& group = query.emplace_back();
     for (const std::string& value : values)
-      for (const Term32 term : terms_for(key, value)) group.push_back(term);
+      for (const Term32 term : terms_for(name, value)) group.push_back(term);
   }
   return query;
 }
@@ -83,10 +120,20 @@ Result<RecordFilter> RecordFilter::parse(const std::vector<std::string>& filters
   RecordFilter out;
   for (const std::string& filter : filters) {
     const std::size_t equals = filter.find('=');
-    const std::string key = filter.substr(0, equals);
-    const bool known = std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
-    if (!known || equals == std::string::npos) return Refusal{Errc::invalid, "invalid filter '" + filter + "'"};
-    out.wanted_[key].insert(filter.substr(equals + 1));
+    const std::string name = filter.substr(0, equals);
+    const auto* const found = std::ranges::find(kFilterKeys, name);
+    if (found == kFilterKeys.end()) {
+      const bool means_person = name == "user" || name == "person" || name == "who";
+      return invalid("invalid filter '" + filter + "'" +
+                     did_you_mean(means_person ? "principal" : name, {kFilterKeys.begin(), kFilterKeys.end()}));
+    }
+    if (equals == std::string::npos) return invalid("invalid filter '" + filter + "'");
+    const auto key = static_cast<Key>(found - kFilterKeys.begin());
+    const std::string value = filter.substr(equals + 1);
+    if (key == Key::by && value != kByPeople)
+      return invalid("invalid filter '" + filter + "': use by=people, or principal= with the name of a person");
+    out.wanted_[key].insert(value);
+    out.needs_seed_ = out.needs_seed_ || key >= Key::service;
   }
   return out;
 }
@@ -94,81 +141,56 @@ Result<RecordFilter> RecordFilter::parse(const std::vector<std::string>& filters
 std::string RecordFilter::text() const {
   std::string out;
   for (const auto& [key, values] : wanted_)
-    for (const std::string& value : values) out.append(key).append("=").append(value).push_back('\0');
+    for (const std::string& value : values)
+      out.append(kFilterKeys.at(static_cast<std::size_t>(key))).append("=").append(value).push_back('\0');
   return out;
 }
 
-void RecordFilter::seed(const View& view) {
-  tasks_.clear();
-  services_.clear();
-  hostnames_.clear();
-  for (const ServicePtr& service : view.services()) services_[service->id()] = service->spec().name();
-  for (const NodePtr& node : view.nodes()) hostnames_[node->id()] = node->description().hostname();
-  for (const TaskPtr& task : view.tasks()) tasks_[task->id()] = {task->service_id(), task->node_id()};
-}
-
-void RecordFilter::learn(const Event& event) {
-  switch (event.body_case()) {
-    case Event::kServiceCreated:
-      services_[event.id()] = event.service_created().spec().name();
-      break;
-    case Event::kNodeJoined:
-      hostnames_[event.id()] = event.node_joined().description().hostname();
-      break;
-    case Event::kNodeDescribed:
-      hostnames_[event.id()] = event.node_described().description().hostname();
-      break;
-    case Event::kTaskCreated:
-      tasks_[event.id()] = {event.task_created().service_id(), event.task_created().node_id()};
-      break;
-    case Event::kTaskAssigned:
-      tasks_[event.id()].node_id = event.task_assigned().node_id();
-      break;
-    case Event::kTaskReaped:
-      reaped_.push_back(event.id());
-      break;
-    default:
-      break;
+bool RecordFilter::holds(Key key, const FilterValues& values, const Origin& origin, const Event& event) const {
+  const auto has_id = [&](const std::string& value) { return is_event_id(event.id(), value); };
+  const bool known = event.body_case() != Event::BODY_NOT_SET;
+  switch (key) {
+    case Key::type:
+      return any(values, [&](const std::string& value) { return is_type(event_type(event), value); });
+    case Key::aggregate:
+      return known && values.contains(aggregate_name(aggregate_of(event)));
+    case Key::id:
+      return any(values, has_id);
+    case Key::principal:
+      return is_principal(origin, values);
+    case Key::via:
+      return is_via(origin, values);
+    case Key::command:
+      return any(values, [&](const std::string& value) { return is_command(origin.command_id(), value); });
+    case Key::kind:
+      return values.contains(origin.command_kind());
+    case Key::reason:
+      return values.contains(origin.reason());
+    case Key::by:
+      return is_done_by_person(origin, event);
+    case Key::service:
+      return known && objects_.is_of_service(event, values);
+    case Key::node:
+      return known && objects_.is_of_node(origin, event, values);
+    case Key::secret:
+      return known && objects_.is_of_secret(event, values);
+    case Key::stack:
+      return known && objects_.is_of_stack(event, values);
+    case Key::object:
+      return any(values, has_id) || (known && objects_.is_of_object(event, values));
   }
-}
-
-bool RecordFilter::is_of_service(const Event& event, const std::set<std::string>& values) const {
-  const Aggregate kind = aggregate_of(event);
-  if (kind == Aggregate::service) return is_called(event.id(), named(services_, event.id()), values);
-  const auto task = kind == Aggregate::task ? tasks_.find(event.id()) : tasks_.end();
-  if (task == tasks_.end()) return false;
-  return is_called(task->second.service_id, named(services_, task->second.service_id), values);
-}
-
-bool RecordFilter::is_of_node(const Event& event, const std::set<std::string>& values) const {
-  const Aggregate kind = aggregate_of(event);
-  if (kind == Aggregate::node) return is_called(event.id(), named(hostnames_, event.id()), values);
-  const auto task = kind == Aggregate::task ? tasks_.find(event.id()) : tasks_.end();
-  if (task == tasks_.end() || task->second.node_id.empty()) return false;
-  return is_called(task->second.node_id, named(hostnames_, task->second.node_id), values);
-}
-
-bool RecordFilter::holds(const Record& record, const Event& event) const {
-  return std::all_of(wanted_.begin(), wanted_.end(), [&](const auto& filter) {
-    const auto& [key, values] = filter;
-    if (key == "type") return any(values, [&](const auto& value) { return is_type(event_type(event), value); });
-    if (key == "id") return values.contains(event.id());
-    if (key != "aggregate" && key != "service" && key != "node") return has_origin(record.origin(), key, values);
-    if (event.body_case() == Event::BODY_NOT_SET) return false;
-    if (key == "aggregate") return values.contains(aggregate_name(aggregate_of(event)));
-    return key == "service" ? is_of_service(event, values) : is_of_node(event, values);
-  });
+  return false;
 }
 
 std::vector<int> RecordFilter::events_of(const Record& record) {
   std::vector<int> picked;
-  const bool learns = needs_seed();
   for (int i = 0; i < record.events_size(); ++i) {
-    if (learns) learn(record.events(i));
-    if (holds(record, record.events(i))) picked.push_back(i);
+    const Event& event = record.events(i);
+    if (needs_seed_) objects_.learn(record.index(), event);
+    const auto passes = [&](const auto& filter) { return holds(filter.first, filter.second, record.origin(), event); };
+    if (std::ranges::all_of(wanted_, passes)) picked.push_back(i);
   }
-  for (const std::string& id : reaped_) tasks_.erase(id);
-  reaped_.clear();
+  if (needs_seed_) objects_.end_record();
   return picked;
 }
 

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "runtime/control/filter_check.h"
 #include "runtime/control/record_filter.h"
 
 namespace skein {
@@ -86,9 +87,11 @@ Result<bool> stream_range(Gateway& gateway, RecordFilter& filter, LogRange range
 }  // namespace
 
 Result<void> stream_batches(Gateway& gateway, const control::SubscribeRequest& request, const RecordSink& sink) {
+  if (request.check_filters())
+    return check_filters(gateway, {request.filter().begin(), request.filter().end()}, sink.gone);
   auto filter = RecordFilter::parse({request.filter().begin(), request.filter().end()});
   if (!filter) return filter.refusal();
-  const std::uint64_t from = std::max<std::uint64_t>(1, request.from());
+  const std::uint64_t from = request.from() == 0 ? gateway.first_index().value() : request.from();
   LogIndex last = request.follow() ? kOpenEnd : end_of(gateway);
   if (request.records_max() != 0) last = std::min(last, LogIndex{from + request.records_max() - 1});
   const auto ranges = gateway.where(filter->terms(), LogIndex{from});

@@ -1,13 +1,12 @@
 #include "runtime/event_stream/event_filters.h"
 
 #include <fmt/format.h>
-#include <pwd.h>
 
 #include <algorithm>
-#include <array>
 
 #include "events/base/ascii.h"
-#include "events/proto/record.pb.h"
+#include "events/base/nearest_word.h"
+#include "runtime/control/filter_check.h"
 
 namespace skein {
 namespace {
@@ -21,27 +20,16 @@ Result<std::string> event_type_of(const std::string& typed) {
     return any ? lower_case(type).starts_with(wanted) : lower_case(type) == wanted;
   });
   if (found != types.end()) return any ? found->substr(0, wanted.size()) + "*" : *found;
-  return Refusal{Errc::invalid, fmt::format("unknown event type \"{}\"", typed)};
+  return invalid(fmt::format("unknown event type \"{}\"{}", typed, did_you_mean(typed, types)));
 }
 
-// "root" -> "root (uid 0)"; "": this machine has no such user.
-std::string principal_named(const std::string& name) {
-  std::array<char, 4096> room;
-  passwd entry{};
-  passwd* found = nullptr;
-  ::getpwnam_r(name.c_str(), &entry, room.data(), room.size(), &found);
-  return found == nullptr ? "" : fmt::format("{} (uid {})", name, found->pw_uid);
+std::string command_kind_of(const std::string& typed) {
+  for (const std::string& kind : command_kinds())
+    if (lower_case(kind) == lower_case(typed)) return kind;
+  return typed;
 }
 
 }  // namespace
-
-std::vector<std::string> event_types() {
-  std::vector<std::string> out;
-  const google::protobuf::OneofDescriptor* body = Event::descriptor()->FindOneofByName("body");
-  out.reserve(static_cast<std::size_t>(body->field_count()));
-  for (int i = 0; i < body->field_count(); ++i) out.push_back(body->field(i)->message_type()->name());
-  return out;
-}
 
 Result<std::vector<std::string>> event_filters(const std::vector<std::string>& typed) {
   std::vector<std::string> out;
@@ -57,8 +45,7 @@ Result<std::vector<std::string>> event_filters(const std::vector<std::string>& t
       value = std::move(*type);
     }
     if (key == "aggregate") value = lower_case(value);
-    if (key == "principal")
-      if (const std::string user = principal_named(value); !user.empty()) out.push_back("principal=" + user);
+    if (key == "kind") value = command_kind_of(value);
     out.push_back(key + "=" + value);
   }
   return out;

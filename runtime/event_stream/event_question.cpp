@@ -7,6 +7,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "events/domain/tags.h"
 #include "runtime/api/query_time.h"
 #include "runtime/event_stream/event_filters.h"
 #include "runtime/event_stream/moment.h"
@@ -15,8 +16,8 @@ namespace skein {
 namespace {
 
 constexpr std::uint64_t kHeartbeatMax = 3600;
-constexpr std::array<std::string_view, 8> kParameters{"from",   "to",     "after",     "last",
-                                                      "follow", "filter", "heartbeat", "format"};
+constexpr std::array<std::string_view, 9> kParameters{"from",   "to",        "after",  "last",  "follow",
+                                                      "filter", "heartbeat", "format", "strict"};
 
 // Refuses unknown parameters: a misspelt one would otherwise be ignored, and the answer would be wrong.
 Result<void> check_parameters(std::string_view target) {
@@ -32,11 +33,13 @@ Result<void> check_parameters(std::string_view target) {
   return {};
 }
 
-Result<std::optional<Moment>> moment_in(const Query& query, const char* key, WallTime now, Future future) {
+Result<std::optional<Moment>> moment_in(const Query& query, const char* key, WallTime now, Bound bound,
+                                        const Cluster& cluster) {
   const std::string text = query.get(key);
   if (text.empty()) return std::optional<Moment>{};
-  const auto moment = parse_moment(text, now, future);
+  const auto moment = parse_moment(text, now, bound);
   if (moment) return std::optional{*moment};
+  if (const Tag* tag = tags::find(cluster, text)) return std::optional{moment_of_tag(*tag, bound)};
   if (const auto time = time_before(text, now)) return std::optional<Moment>{*time};  // the Engine API's other forms
   return Refusal{Errc::invalid, fmt::format("{}: {}", key, moment.refusal().text)};
 }
@@ -77,13 +80,15 @@ Result<void> read_numbers(const Query& query, StreamQuestion& into) {
 
 }  // namespace
 
-Result<StreamQuestion> read_stream_question(const Request& request, WallTime now) {
+Result<StreamQuestion> read_stream_question(const Request& request, WallTime now, const Cluster& cluster) {
   const Query& query = request.target.query;
   if (auto known = check_parameters(request.target.text); !known) return known.refusal();
   auto filter = filter_in(query);
   if (!filter) return filter.refusal();
   StreamQuestion question{.filter = std::move(*filter), .follow = query.flag("follow")};
-  const auto from = moment_in(query, "from", now, Future::refused), to = moment_in(query, "to", now, Future::allowed);
+  if (query.flag("strict")) question.checked_filters = *event_filters(query.all("filter"));
+  const auto from = moment_in(query, "from", now, Bound::from, cluster);
+  const auto to = moment_in(query, "to", now, Bound::to, cluster);
   if (!from || !to) return from ? to.refusal() : from.refusal();
   question.from = *from;
   question.to = *to;

@@ -1,10 +1,11 @@
 // The query and headers of a request to /skein/v2/log.
 //
-//   from, to     a record's index, a time (RFC 3339, Unix seconds) or an age ("10m"); both are inclusive
+//   from, to     a record's index, a time (RFC 3339, Unix seconds), an age ("10m") or a tag; both are inclusive
 //   after        a position (log_line.h) after which to begin. Browsers send it in the header Last-Event-ID
 //   last         only the newest N of the selected events
 //   follow       wait for new events
 //   filter       key=value, repeated (event_filters.h)
+//   strict       refuse filters that match nothing (runtime/control/filter_check.h)
 //   heartbeat    seconds without output after which a bookmark is sent; one is also sent when a follower begins, and at
 //                the end of an answer
 //   format       json, sse, cloudevents. "Accept: text/event-stream" selects sse
@@ -12,7 +13,9 @@
 #pragma once
 #include <chrono>
 #include <optional>
+#include <string>
 #include <variant>
+#include <vector>
 
 #include "actors/ports/gateway.h"
 #include "runtime/control/record_filter.h"
@@ -30,8 +33,10 @@ struct StreamQuestion {
   bool follow = false;
   std::chrono::seconds heartbeat{0};  // 0: none
   LineFormat format = LineFormat::json;
+  std::vector<std::string> checked_filters{};  // all of them with `strict`, else none
 };
-// invalid: a parameter is unknown or has an invalid value.
-Result<StreamQuestion> read_stream_question(const Request& request, WallTime now);
+// invalid: a parameter is unknown or has an invalid value. `cluster` has the tags.
+Result<StreamQuestion> read_stream_question(const Request& request, WallTime now,
+                                            const Cluster& cluster = Cluster::default_instance());
 
 }  // namespace skein

@@ -29,7 +29,9 @@ EventStream::EventStream(StreamQuestion question, Ports ports, std::string sourc
 Result<void> EventStream::find_bounds() {
   Gateway& gateway = *ports_.gateway;
   const LogIndex end = read(gateway, [](const View& view) { return view.index(); });
-  const auto from = index_from(gateway, question_.from.value_or(LogIndex{1}));
+  const bool resumes = EventPosition{1, 0} < question_.after;  // then dropped records are a gap, which is refused
+  const bool from_start = !question_.from || *question_.from == Moment{LogIndex{}};
+  const auto from = index_from(gateway, from_start ? (resumes ? LogIndex{1} : gateway.first_index()) : *question_.from);
   if (!from) return from.refusal();
   question_.after = std::max({question_.after, EventPosition{from->value(), 0}, EventPosition{1, 0}});
   at_ = LogIndex{question_.after.index};

@@ -70,12 +70,24 @@ std::optional<std::int64_t> parse_age(std::string_view text) {
   return total < static_cast<double>(kSecondsMax * kSecondNs) ? std::optional{std::llround(total)} : std::nullopt;
 }
 
+// The nanoseconds that the last digit of seconds with this fraction stands for.
+std::int64_t last_digit_ns(const std::string& fraction) {
+  std::int64_t ns = kSecondNs;
+  for (std::size_t digit = 0; digit < fraction.size(); ++digit) ns /= 10;
+  return ns;
+}
+
+struct TimeSpan {
+  WallTime first;
+  std::int64_t ns = 1;
+};
+
 // A date, a time of day, or both, in the local zone or a given one.
 class CalendarTime {
  public:
   static std::optional<CalendarTime> parse(const std::string& text) {
-    static const RE2 kForm{R"((?:(?:(\d{4})-)?(\d\d?)-(\d\d?)|(today|yesterday|tomorrow))?[ t]*)"
-                           R"((?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? *(z|utc|[-+]\d\d:?\d\d)?)"};
+    static const RE2 kForm{R"((?:(?:(\d{4})-)?(\d\d?)-(\d\d?)|(today|yesterday|tomorrow))?([ t]*))"
+                           R"((?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? *(?:(z|utc|[-+]\d\d:?\d\d)(?: utc)?)?)"};
     CalendarTime out;
     std::array<re2::StringPiece, kParts> found;
     if (!kForm.Match(text, 0, text.size(), RE2::ANCHOR_BOTH, found.data(), kParts)) return {};
@@ -85,12 +97,12 @@ class CalendarTime {
   }
 
   // Missing parts are taken from today, or from the most recent day or year for which the moment is in the past.
-  std::optional<WallTime> before(WallTime now, Future future) const {
+  std::optional<TimeSpan> before(WallTime now, Bound bound) const {
     std::tm date = date_of(now);
     const std::tm wanted = date;
     std::int64_t seconds = seconds_of(date);
     if (has(kMonth) && (date.tm_mon != wanted.tm_mon || date.tm_mday != wanted.tm_mday)) return {};
-    if (future == Future::refused && seconds > now.ns / kSecondNs) {
+    if (bound != Bound::to && seconds > now.ns / kSecondNs) {
       date = wanted;
       if (!has_day()) --date.tm_mday;
       if (has(kMonth) && !has(kYear)) --date.tm_year;
@@ -98,11 +110,24 @@ class CalendarTime {
     }
     if (seconds < 0 || seconds > kSecondsMax) return {};
     const std::string fraction = parts_[kFraction] + "000000000";
-    return WallTime{seconds * kSecondNs + std::stoll(fraction.substr(0, 9))};
+    const bool is_cut = has(kFraction) || (has(kSeconds) && parts_[kBetween] != "t");
+    return TimeSpan{WallTime{seconds * kSecondNs + std::stoll(fraction.substr(0, 9))},
+                    is_cut ? last_digit_ns(parts_[kFraction]) : 1};
   }
 
  private:
-  enum Part : std::size_t { kYear = 1, kMonth, kMonthDay, kWord, kHours, kMinutes, kSeconds, kFraction, kZone };
+  enum Part : std::size_t {
+    kYear = 1,
+    kMonth,
+    kMonthDay,
+    kWord,
+    kBetween,
+    kHours,
+    kMinutes,
+    kSeconds,
+    kFraction,
+    kZone
+  };
   static constexpr std::size_t kParts = kZone + 1;
 
   bool has(Part part) const { return !parts_[part].empty(); }
@@ -150,13 +175,13 @@ std::optional<WallTime> parse_seconds(const std::string& text) {
   return WallTime{std::min(seconds, kSecondsMax) * kSecondNs + std::stoll(fraction.substr(0, 9))};
 }
 
-std::optional<WallTime> parse_time(const std::string& text, WallTime now, Future future) {
+std::optional<TimeSpan> parse_time(const std::string& text, WallTime now, Bound bound) {
   if (text.empty() || text.size() > kSizeMax) return {};
-  if (text == "now") return now;
-  if (const auto age = parse_age(text)) return WallTime{now.ns - *age};
-  if (const auto time = parse_seconds(text)) return time;
+  if (text == "now") return TimeSpan{now};
+  if (const auto age = parse_age(text)) return TimeSpan{WallTime{now.ns - *age}};
+  if (const auto time = parse_seconds(text)) return TimeSpan{*time};
   const auto calendar = CalendarTime::parse(text);
-  return calendar ? calendar->before(now, future) : std::nullopt;
+  return calendar ? calendar->before(now, bound) : std::nullopt;
 }
 
 std::optional<LogIndex> parse_index(const std::string& text) {
@@ -174,24 +199,36 @@ std::string to_the_second(WallTime time) { return rfc3339(time).substr(0, 19) + 
 
 }  // namespace
 
-Result<Moment> parse_moment(const std::string& typed, WallTime now, Future future) {
+Result<Moment> parse_moment(const std::string& typed, WallTime now, Bound bound) {
   if (const auto index = parse_index(typed)) return Moment{*index};
-  const auto time = parse_time(lower_case(typed), now, future);
+  const auto time = parse_time(lower_case(typed), now, bound);
   if (!time)
     return refused(typed,
                    "is not a time: use 10m (ago), \"yesterday 14:00\", \"2026-12-22 00:10\" (local time), an RFC 3339 "
                    "time or a log index");
-  if (time->ns > now.ns && future == Future::refused)
+  if (time->first > now && bound != Bound::to)
     return refused(typed, "is in the future: the time is " + to_the_second(now));
-  return Moment{*time};
+  if (bound == Bound::from) return Moment{time->first};
+  const WallTime last{time->first.ns + time->ns - 1};
+  return Moment{bound == Bound::at ? std::min(last, now) : last};
+}
+
+Moment moment_of_tag(const Tag& tag, Bound bound) { return LogIndex{tag.index() + (bound == Bound::from ? 1 : 0)}; }
+
+bool is_index_or_time(const std::string& typed) {
+  constexpr WallTime kAnyDay{static_cast<std::int64_t>(kIndexes) * kSecondNs};
+  const std::string text = lower_case(typed);
+  return parse_index(text) || parse_time(text, kAnyDay, Bound::to) ||
+         (text.size() <= kSizeMax && CalendarTime::parse(text));  // 02-29 is a day of some years
 }
 
 Result<std::int64_t> parse_lifetime(const std::string& typed, WallTime now) {
   const std::string text = lower_case(typed);
-  const auto end = parse_time(text, now, Future::allowed);
+  const auto end = parse_time(text, now, Bound::to);
   if (!end) return refused(typed, "is not a duration or a time: use 30d, 12h or \"2027-01-31 18:00\" (local time)");
   const bool is_duration = parse_age(text) && !text.ends_with(" ago");
-  const std::int64_t seconds = (is_duration ? now.ns - end->ns : std::max(end->ns, now.ns) - now.ns) / kSecondNs;
+  const std::int64_t end_ns = end->first.ns;
+  const std::int64_t seconds = (is_duration ? now.ns - end_ns : std::max(end_ns, now.ns) - now.ns) / kSecondNs;
   if (seconds < 1) return refused(typed, "is not in the future: the time is " + to_the_second(now));
   return seconds;
 }

@@ -2,6 +2,7 @@
 
 #include "runtime/api/api_context.h"
 #include "runtime/api/reader_gateway.h"
+#include "runtime/control/filter_check.h"
 #include "runtime/event_stream/event_stream.h"
 #include "runtime/event_stream/log_schema.h"
 
@@ -41,11 +42,17 @@ void StreamApi::add_to(Router& router) const { router.add(routes(), *this); }
 Result<Response> StreamApi::stream(const StreamApi& api, const Request& request) {
   const std::shared_ptr<Gateway> gateway = api.options_.gateway();
   if (!gateway) return Refusal{Errc::unavailable, "This node is not a swarm manager, and only managers have the log."};
-  auto question = read_stream_question(request, api.options_.clock.now());
-  if (!question) return question.refusal();
   // The answer must include every change that was confirmed before this request. A follower gets them in any case.
-  if (!question->follow)
-    if (auto fresh = gateway->barrier(); !fresh) return fresh.refusal();
+  const Result<void> fresh = request.target.query.flag("follow") ? Result<void>{} : gateway->barrier();
+  const ClusterPtr cluster = read(*gateway, [](const View& view) { return view.cluster(); });
+  auto question =
+      read_stream_question(request, api.options_.clock.now(), cluster ? *cluster : Cluster::default_instance());
+  if (!question) return question.refusal();
+  if (!fresh) return fresh.refusal();
+  const auto gone = [&] { return api.options_.gateway() != gateway; };
+  const auto& checked = question->checked_filters;
+  if (auto valid = question->follow ? check_filter_forms(checked) : check_filters(*gateway, checked, gone); !valid)
+    return valid.refusal();
   Response response = head_of_stream(*question);
   response.stream = [&api, gateway, question = *question, hides = is_reader(request)](OutStream& out) {
     const std::string source = cluster_uri(*gateway);

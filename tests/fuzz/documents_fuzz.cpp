@@ -6,6 +6,7 @@
 #include "runtime/build/build_context.h"
 #include "runtime/build/change_variables.h"
 #include "runtime/catalog/request_reader.h"
+#include "runtime/control/filter_check.h"
 #include "runtime/event_stream/event_question.h"
 #include "runtime/event_stream/moment.h"
 #include "runtime/images/config_changes.h"
@@ -55,13 +56,15 @@ void read_as_registry_answer(const std::string& text) {
 }
 
 void read_as_question(const std::string& text) {
-  (void)parse_moment(text, kDocumentsNow);
+  for (const Bound bound : {Bound::from, Bound::at, Bound::to}) (void)parse_moment(text, kDocumentsNow, bound);
+  (void)is_index_or_time(text);
   (void)parse_lifetime(text, kDocumentsNow);
   auto target = parse_target("/?" + text);
   if (!target) return;
   Request request;
   request.target = std::move(*target);
   (void)read_stream_question(request, kDocumentsNow);
+  (void)check_filter_forms(request.target.query.all("filter"));
 }
 
 void read_as_requests(std::string_view text) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/proto/history.pb.h"
+#include "events/views/event_targets.h"
 
 namespace skein {
 namespace {
@@ -32,20 +33,87 @@ void SegmentRecorder::add_node_of(const Task& task, const View& view) {
   add_object("node", task.node_id(), node ? node->description().hostname() : "");
 }
 
-void SegmentRecorder::note_record(const Record& record) {
-  tree_.add(leaf_hash(record.digest()));
-  const Origin& origin = record.origin();
+void SegmentRecorder::add_named(Aggregate kind, const std::string& id, const std::string& name) {
+  const bool has_key = kind == Aggregate::service || kind == Aggregate::node || kind == Aggregate::secret;
+  add_object(has_key ? aggregate_name(kind) : "object", id, name);
+}
+
+void SegmentRecorder::add_stack(const Labels& labels) {
+  if (const std::string_view stack = stack_in(labels); !stack.empty()) add("stack", stack);
+}
+
+void SegmentRecorder::add_spec(const ServiceSpec& spec) {
+  add_stack(spec.labels());
+  for (const FileReference& secret : spec.task().container().secrets())
+    add_object("secret", secret.id(), secret.name());
+}
+
+void SegmentRecorder::add_service_of(const Task& task, const SpecPtr& spec, const View& view) {
+  if (spec && !specs_.insert(spec).second) return;
+  const ServicePtr service = spec ? nullptr : view.service(task.service_id());
+  const ServiceSpec& known = spec ? spec->spec() : service ? service->spec() : ServiceSpec::default_instance();
+  add_object("service", task.service_id(), known.name());
+  add_spec(known);
+}
+
+void SegmentRecorder::add_state(const Object& object) {
+  add_named(object.kind(), object.id(), object.name());
+  add_stack(object.labels());
+  if (const ServicePtr service = object.as<Service>()) {
+    add_spec(service->spec());
+    add_spec(service->previous_spec());  // what an update has taken away
+  }
+}
+
+void SegmentRecorder::note_access(const Origin& origin, const Event& event, const View& view) {
+  if (const Object node = view.object(Aggregate::node, origin.node_id())) add_state(node);
+  add_object("node", origin.node_id(), "");
+  if (!event.has_access_logged()) return;
+  if (const TaskPtr task = view.task(event.id())) return add_service_of(*task, view.spec_of(*task), view);
+  const AccessTarget target = target_of_access(event);
+  if (target.kind == Aggregate::unknown) return;
+  add(aggregate_name(target.kind), target.typed);
+  if (const Result<Object> object = view.find(target.kind, target.typed)) add_state(*object);
+}
+
+// Of an event that changes no object.
+void SegmentRecorder::note_subject(const std::string& id, const View& view) {
+  if (const TaskPtr task = view.task(id)) {
+    add_service_of(*task, view.spec_of(*task), view);
+    add_node_of(*task, view);
+  }
+  for (const Aggregate kind : {Aggregate::service, Aggregate::node})
+    if (const Object object = view.object(kind, id)) add_state(object);
+}
+
+void SegmentRecorder::note_origin(const Origin& origin) {
   add("principal", origin.principal());
+  add("principal", person_of(origin.principal()));
   add("via", origin.via());
+  add("via", program_of(origin.via()));
   add("command", origin.command_id());
+  if (!origin.command_id().empty()) add("command*", std::string_view{origin.command_id()}.substr(0, kIdPrefix));
   add("kind", origin.command_kind());
   if (!origin.reason().empty()) add("reason", origin.reason());
+}
+
+void SegmentRecorder::note_record(const Record& record, const View& view) {
+  tree_.add(leaf_hash(record.digest()));
+  note_origin(record.origin());
   for (const Event& event : record.events()) {
     terms_.insert(type_term(event.body_case()));
     // An unknown event was ignorable, so it changes no object. A release that knows it searches for it under `log`.
     const Aggregate kind = aggregate_of(event);
     terms_.insert(aggregate_term(kind == Aggregate::unknown ? Aggregate::log : kind));
     add_object("id", event.id(), event.id());
+    if (const std::string_view name = name_in(event); !name.empty()) add("object", name);
+    if (is_done_by_person(record.origin(), event)) add("by", kByPeople);
+    if (is_access(event))
+      note_access(record.origin(), event, view);
+    else if (kind == Aggregate::log && !event.id().empty())
+      note_subject(event.id(), view);
+    for (const ContentsDropped::Version& version : event.contents_dropped().versions())
+      add_named(version.secret() ? Aggregate::secret : Aggregate::config, version.file_id(), version.name());
   }
 }
 
@@ -53,12 +121,10 @@ void SegmentRecorder::note_change(const FoldedChange& folded, const View& view) 
   const Change& change = folded.change;
   if (change.kind != Aggregate::log) changed_.note(change.kind, change.id);
   if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
-    add_object("service", (*task)->service_id(), folded.spec ? folded.spec->spec().name() : "");
+    add_service_of(**task, folded.spec, view);
     add_node_of(**task, view);
-  } else if (const auto* service = std::get_if<ServicePtr>(&change.state)) {
-    add_object("service", (*service)->id(), (*service)->spec().name());
-  } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
-    add_object("node", (*node)->id(), (*node)->description().hostname());
+  } else if (const Object object{change.kind, change.state}; object && row_of(change.kind).has_table()) {
+    add_state(object);
   }
 }
 
@@ -84,12 +150,13 @@ Segment SegmentRecorder::cut(const View& view) {
   changed_.clear();
   terms_.clear();
   nodes_.clear();
+  specs_.clear();
   return segment;
 }
 
 std::optional<Segment> SegmentRecorder::take(const FoldedRecord& folded, const View& view) {
   if (recording_) {
-    note_record(*folded.record);
+    note_record(*folded.record, view);
     for (const FoldedChange& change : folded.changes) note_change(change, view);
   }
   if (view.index() != segment_end(view.index())) {

@@ -1,5 +1,7 @@
 // SegmentRecorder: makes the segments for the segment store while records are folded.
 //
+// The terms of a segment must include those of every filter that one of its events passes
+// (runtime/control/record_filter.h). If more are added, the store's database of terms needs a new name.
 // Recording begins with the first record of a segment; earlier records only update the position. Costs less than a
 // microsecond for each record, and for each step one copy of the states that it changed.
 // Threads: one, the owner of the View.
@@ -31,7 +33,15 @@ class SegmentRecorder {
   void add(std::string_view key, std::string_view value) { terms_.insert(term_of(key, value)); }
   void add_object(std::string_view key, const std::string& id, const std::string& name);
   void add_node_of(const Task& task, const View& view);
-  void note_record(const Record& record);
+  void add_named(Aggregate kind, const std::string& id, const std::string& name);
+  void add_stack(const Labels& labels);
+  void add_spec(const ServiceSpec& spec);
+  void add_service_of(const Task& task, const SpecPtr& spec, const View& view);
+  void add_state(const Object& object);
+  void note_access(const Origin& origin, const Event& event, const View& view);
+  void note_subject(const std::string& id, const View& view);
+  void note_origin(const Origin& origin);
+  void note_record(const Record& record, const View& view);
   void note_change(const FoldedChange& folded, const View& view);
   void take_step(const View& view);
   Segment cut(const View& view);
@@ -40,6 +50,7 @@ class SegmentRecorder {
   std::vector<Step> steps_;
   std::unordered_set<Term32> terms_;
   std::unordered_set<std::string> nodes_;  // whose names are among the terms
+  std::unordered_set<SpecPtr> specs_;      // of tasks, likewise
   RootHasher tree_;                        // over the segment's records
   bool recording_;                         // all records since the start of the segment were seen
   bool needs_whole_;

@@ -21,8 +21,8 @@ class MomentTime : public testing::Test {
     ::tzset();
   }
   // In UTC, to the second or as far as there is a fraction.
-  std::string at(const std::string& typed, Future future = Future::refused) const {
-    const auto moment = parse_moment(typed, kNow, future);
+  std::string at(const std::string& typed, Bound bound = Bound::from) const {
+    const auto moment = parse_moment(typed, kNow, bound);
     if (!moment) return moment.refusal().text;
     if (const auto* index = std::get_if<LogIndex>(&*moment)) return "index " + std::to_string(index->value());
     std::string text = rfc3339(std::get<WallTime>(*moment)).substr(0, 29);
@@ -60,10 +60,28 @@ TEST_F(MomentTime, WhatLogTailPrintsIsRead) {
   EXPECT_EQ(at("12-22 00:10:05Z"), "2026-12-22T00:10:05");
 }
 
+TEST_F(MomentTime, APrintedTimeIncludesAllThatIsPrintedSo) {
+  for (const Bound bound : {Bound::at, Bound::to}) {
+    EXPECT_EQ(at("2026-12-22 00:10:05.082Z", bound), "2026-12-22T00:10:05.082999999");
+    EXPECT_EQ(at("12-22 00:10:05Z", bound), "2026-12-22T00:10:05.999999999");
+    EXPECT_EQ(at("2026-12-22 00:10:05.08 +0000 utc", bound), "2026-12-22T00:10:05.089999999");
+    EXPECT_EQ(at("2026-12-22T00:10:05.000000123Z", bound), "2026-12-22T00:10:05.000000123");
+    EXPECT_EQ(at("2026-12-22T00:10:05Z", bound), "2026-12-22T00:10:05");
+    EXPECT_EQ(at("01:10", bound), "2026-12-22T00:10:00");
+  }
+  EXPECT_EQ(at("12-22 00:30:00Z", Bound::at), "2026-12-22T00:30:00") << "the rest of that second is still to come";
+}
+
+TEST_F(MomentTime, OtherWordsAreLeftToTags) {
+  for (const char* typed : {"12", "now", "Today", "10m", "02-29", "2999-01-01"})
+    EXPECT_TRUE(is_index_or_time(typed)) << typed;
+  for (const char* typed : {"", "before-upgrade", "v1.2", "t"}) EXPECT_FALSE(is_index_or_time(typed)) << typed;
+}
+
 TEST_F(MomentTime, WhatIsLeftOutMakesAPastMoment) {
   EXPECT_EQ(at("23:00"), "2026-12-21T22:00:00");
   EXPECT_EQ(at("12-24 08:00"), "2025-12-24T07:00:00");
-  EXPECT_EQ(at("23:00", Future::allowed), "2026-12-22T22:00:00");
+  EXPECT_EQ(at("23:00", Bound::to), "2026-12-22T22:00:00");
 }
 
 TEST_F(MomentTime, NumbersAreIndexesUntilTheyAreSecondsAsDockerTakesThem) {
@@ -78,7 +96,7 @@ TEST_F(MomentTime, WhatIsNoneIsRefused) {
     EXPECT_THAT(at(typed), HasSubstr("is not a time: use 10m (ago)")) << typed;
   EXPECT_THAT(at(std::string(100'000, '1')), HasSubstr("1…\" is not a time"));
   EXPECT_EQ(at("2027-01-01"), "\"2027-01-01\" is in the future: the time is 2026-12-22T00:30:00Z");
-  EXPECT_EQ(at("2027-01-01", Future::allowed), "2026-12-31T23:00:00");
+  EXPECT_EQ(at("2027-01-01", Bound::to), "2026-12-31T23:00:00");
 }
 
 TEST_F(MomentTime, ALifetimeIsADurationOrTheTimeOfItsEnd) {
