@@ -7,8 +7,8 @@
 #include <ostream>
 #include <regex>
 
-#include "runtime/event_stream/moment.h"
 #include "tools/skein/client/cluster_access.h"
+#include "tools/skein/client/log_position.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -61,7 +61,7 @@ void add_text_option(CLI::App& command, const char* name, std::optional<std::str
 
 void ReadFlags::add_at(CLI::App& command) {
   add_text_option(command, "--at", at,
-                  "Show the cluster at a time in the past: 10m (ago), \"yesterday 14:00\", a log index ...");
+                  "Show the cluster at a time in the past: 10m (ago), \"yesterday 14:00\", a log index, a tag");
 }
 
 void ReadFlags::add_output(CLI::App& command) {
@@ -85,15 +85,12 @@ void TimeRange::add(CLI::App& command, const char* what) {
   add_text_option(command, "--until", until, help("before"));
 }
 
-Result<void> ReadFlags::put_moment(control::Question& question, const Terminal& console) const {
+Result<void> ReadFlags::put_moment(control::Question& question, Session& session) const {
   if (!at) return {};
   if (at->empty()) return Refusal{Errc::invalid, "--at needs a time or a log index"};
-  const auto moment = parse_moment(*at, console.now());
+  const auto moment = state_moment(session, *at);
   if (!moment) return moment.refusal();
-  if (const auto* index = std::get_if<LogIndex>(&*moment))
-    question.mutable_at()->set_index(index->value());
-  else
-    question.mutable_at()->set_time_ns(std::get<WallTime>(*moment).ns);
+  *question.mutable_at() = *moment;
   return {};
 }
 

@@ -91,12 +91,25 @@ std::vector<std::string> flags_of(const CLI::App& command) {
   return out;
 }
 
+// `ps`, `images`, and the `ls` and `inspect` of what is not in the event log.
+bool reads_this_node(const CLI::App& command) {
+  const std::string& name = command.get_name();
+  const bool reads = name == "ls" || name == "ps" || name == "inspect" || name == "images";
+  const CLI::App* group = command.get_parent();
+  if (!reads || group == nullptr) return false;
+  const std::string& kind = group->get_name();
+  return group->get_parent() == nullptr || kind == "container" || kind == "image" || kind == "volume";
+}
+
 // Names the flag without its value.
 std::string words_of_extras(const CLI::App& command) {
   const auto words = command.remaining();
   const auto flag = std::ranges::find_if(words, [](const std::string& word) { return word.starts_with('-'); });
   if (flag == words.end()) return "unexpected argument: " + (words.empty() ? "" : words.front());
   const std::string name = flag->substr(0, flag->find('='));
+  if (name == "--at" && reads_this_node(command))
+    return "--at needs the event log, which has the objects of the cluster, but not the containers, images and volumes "
+           "of a node; \"skein log report --object NAME\" shows what people did to them";
   return "unknown flag: " + name + suggestion(name, flags_of(command));
 }
 
@@ -185,7 +198,8 @@ int report(const CLI::App& app, const CLI::ParseError& error, Terminal& console)
     console.out << (version ? printable("{}\n", std::string{error.what()}) : help_of(command));
     return kDone;
   }
-  if (group && words.empty() && command.get_subcommands().empty()) {  // a group without a command, as in docker
+  const bool lacks_command = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
+  if (group && lacks_command && words.empty() && command.get_subcommands().empty()) {  // as in docker
     console.err << help_of(command);
     return kDone;
   }

@@ -2,14 +2,25 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <tuple>
 #include <vector>
 
+#include "events/base/nearest_word.h"
+#include "events/domain/log_retention.h"
+#include "events/domain/tags.h"
 #include "events/views/log_times.h"
+#include "runtime/control/command_search.h"
 
 namespace skein::cli {
 namespace {
+
+Result<control::Answer> cluster_answer(Session& session) {
+  control::Question question;
+  question.set_kind(control::CLUSTER);
+  return session.ask(question);
+}
 
 // The time of the record at `index`, or of the next one that exists; nullopt: the log ends before it.
 Result<std::optional<WallTime>> time_at(Session& session, const control::NodeStateReply& state, std::uint64_t index) {
@@ -26,12 +37,55 @@ Result<std::optional<WallTime>> time_at(Session& session, const control::NodeSta
   return time;
 }
 
+// Records before the oldest one may be of this time, too.
+Result<void> check_not_dropped(Session& session, WallTime time) {
+  const auto answer = cluster_answer(session);
+  if (!answer) return answer.refusal();
+  if (time.ns > answer->cluster().dropped().last_at_ns()) return {};
+  return log_retention::refusal(answer->cluster());
+}
+
 }  // namespace
+
+Result<Moment> moment_typed(Session& session, const std::string& typed, Bound bound) {
+  Result<Moment> moment = parse_moment(typed, session.console.now(), bound);
+  if (moment || is_index_or_time(typed) || !tags::check_name(typed)) return moment;
+  const auto answer = cluster_answer(session);
+  if (!answer) return moment;  // a worker has no tags
+  if (const Tag* tag = tags::find(answer->cluster(), typed)) return moment_of_tag(*tag, bound);
+  std::vector<std::string> names;
+  for (const Tag& tag : answer->cluster().tags()) names.push_back(tag.name());
+  if (names.empty()) return moment;
+  return invalid(moment.refusal().text + "; there is no tag of this name either" + did_you_mean(typed, names));
+}
+
+Result<control::Moment> state_moment(Session& session, const std::string& typed) {
+  const auto moment = moment_typed(session, typed, Bound::at);
+  if (!moment) return moment.refusal();
+  control::Moment out;
+  if (const auto* index = std::get_if<LogIndex>(&*moment))
+    out.set_index(index->value());
+  else
+    out.set_time_ns(std::get<WallTime>(*moment).ns);
+  return out;
+}
+
+Result<Record> command_record(Session& session, const std::string& typed) {
+  return find_command(
+      [&session](const auto& request, const auto& take) { return session.client->subscribe(request, take); }, typed);
+}
+
+std::uint64_t oldest_index(const control::NodeStateReply& state) {
+  return std::max<std::uint64_t>(1, state.log().first_index());
+}
 
 Result<LogIndex> first_record_since(Session& session, WallTime time) {
   const auto state = session.client->node_state();
   if (!state) return state.refusal();
-  std::uint64_t low = 1, high = state->index() + 1;
+  const std::uint64_t oldest = oldest_index(*state);
+  if (oldest > 1)
+    if (auto kept = check_not_dropped(session, time); !kept) return kept.refusal();
+  std::uint64_t low = oldest, high = state->index() + 1;
   while (low < high) {
     const std::uint64_t middle = low + (high - low) / 2;
     const auto at = time_at(session, *state, middle);
@@ -44,8 +98,29 @@ Result<LogIndex> first_record_since(Session& session, WallTime time) {
   return LogIndex{low};
 }
 
-Result<WallTime> time_typed(Session& session, const std::string& typed, Future future) {
-  const auto moment = parse_moment(typed, session.console.now(), future);
+Result<LogIndex> first_index_typed(Session& session, const std::string& typed) {
+  const auto moment = moment_typed(session, typed, Bound::from);
+  if (!moment) return moment.refusal();
+  if (const auto* index = std::get_if<LogIndex>(&*moment)) return *index;
+  return first_record_since(session, std::get<WallTime>(*moment));
+}
+
+Result<LogIndex> end_index_typed(Session& session, const std::string& typed) {
+  const auto moment = moment_typed(session, typed, Bound::to);
+  if (!moment) return moment.refusal();
+  if (const auto* index = std::get_if<LogIndex>(&*moment)) return next(*index);
+  return first_record_since(session, WallTime{std::get<WallTime>(*moment).ns + 1});
+}
+
+Result<std::string> moment_for_stream(Session& session, const std::string& typed, Bound bound) {
+  const auto moment = moment_typed(session, typed, bound);
+  if (!moment) return moment.refusal();
+  const auto* index = std::get_if<LogIndex>(&*moment);
+  return index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment));
+}
+
+Result<WallTime> time_typed(Session& session, const std::string& typed, Bound bound) {
+  const auto moment = moment_typed(session, typed, is_index_or_time(typed) ? bound : Bound::at);  // a tag's own record
   if (!moment) return moment.refusal();
   if (const auto* time = std::get_if<WallTime>(&*moment)) return *time;
   const LogIndex index = std::get<LogIndex>(*moment);
@@ -60,10 +135,10 @@ Result<WallTime> time_typed(Session& session, const std::string& typed, Future f
 
 Result<std::string> time_range(Session& session, const TimeRange& typed) {
   std::string out;
-  for (const auto& [name, text, future] :
-       {std::tuple{"since", &typed.since, Future::refused}, std::tuple{"until", &typed.until, Future::allowed}}) {
+  for (const auto& [name, text, bound] :
+       {std::tuple{"since", &typed.since, Bound::from}, std::tuple{"until", &typed.until, Bound::to}}) {
     if (!*text) continue;
-    const auto time = time_typed(session, **text, future);
+    const auto time = time_typed(session, **text, bound);
     if (!time) return time.refusal();
     out += fmt::format("&{}={}.{:09}", name, time->ns / kSecondNs, time->ns % kSecondNs);
   }

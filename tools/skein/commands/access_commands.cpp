@@ -6,6 +6,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "runtime/api/json/json_out.h"
 #include "runtime/event_stream/moment.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
@@ -40,10 +41,25 @@ void add_create_access(CLI::App& parent, Session& session) {
   });
 }
 
+// In the form of the engine API.
+Result<Json> tokens_at(Session& session, const control::Moment& moment) {
+  const auto state = session.client->copy_state(moment);
+  if (!state) return state.refusal();
+  Json out = Json::array();
+  for (const AccessToken& token : state->access_tokens()) {
+    out.push_back(
+        {{"Name", token.name()}, {"CreatedAt", time_json(token.created_at_ns())}, {"CreatedBy", token.created_by()}});
+    if (token.expires_at_ns() != 0) out.back()["ExpiresAt"] = time_json(token.expires_at_ns());
+  }
+  return out;
+}
+
 int list_access(Session& session, const ReadFlags& flags) {
   const auto options = flags.listing();
   if (!options) return session.complain(options.refusal().text);
-  const auto answer = session.engine().get("/skein/v1/access");
+  control::Question question;
+  if (auto put = flags.put_moment(question, session); !put) return session.misuse(put.refusal().text);
+  const auto answer = flags.at ? tokens_at(session, question.at()) : session.engine().get("/skein/v1/access");
   if (!answer) return session.fail(answer.refusal());
   Listing out{{{"NAME", "Name"}, {"CREATED", "CreatedAt"}, {"CREATED BY", "CreatedBy"}, {"EXPIRES", "ExpiresAt"}}};
   for (const Json& token : *answer)
@@ -82,6 +98,7 @@ void add_access_commands(CLI::App& app, Session& session) {
   const auto flags = std::make_shared<ReadFlags>();
   list->add_option("--format", flags->format, "Format output: table, json or a Go template");
   list->add_flag("-q,--quiet", flags->quiet, "Only display names");
+  flags->add_at(*list);
   list->callback([=, &session] { session.action = [=, &session] { return list_access(session, *flags); }; });
   add_remove_access(*access, session);
 }

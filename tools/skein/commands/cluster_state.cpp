@@ -23,7 +23,7 @@ int list_of_cluster(Session& session, const ReadFlags& flags, const std::functio
   if (!options) return session.complain(options.refusal().text);
   control::Question question;
   question.set_kind(control::CLUSTER);
-  if (auto put = flags.put_moment(question, session.console); !put) return session.misuse(put.refusal().text);
+  if (auto put = flags.put_moment(question, session); !put) return session.misuse(put.refusal().text);
   const auto answer = session.ask(question);
   if (!answer) return session.fail(answer.refusal());
   return session.show(rows(answer->cluster()), *options);
@@ -44,9 +44,10 @@ std::vector<Finding> setting_findings(Session& session) {
   std::vector<Finding> findings;
   if (!answer || !answer->has_cluster()) return findings;
   for (const settings::Setting& setting : settings::all())
-    if (!settings::is_on(answer->cluster().spec(), setting.name))
+    if (!setting.recommended.empty() && !settings::is_on(answer->cluster().spec(), setting.name))
       findings.push_back({false, fmt::format("The cluster's setting {} is off.", setting.name),
-                          std::string{setting.risk}, fmt::format("skein setting set {} on", setting.name)});
+                          std::string{setting.risk},
+                          fmt::format("skein setting set {} {}", setting.name, setting.recommended)});
   return findings;
 }
 

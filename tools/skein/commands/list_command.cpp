@@ -14,7 +14,7 @@ namespace {
 int list(Session& session, control::Question question, const ReadFlags& flags, const Rows& rows) {
   const auto options = flags.listing();
   if (!options) return session.complain(options.refusal().text);
-  if (auto put = flags.put_moment(question, session.console); !put) return session.misuse(put.refusal().text);
+  if (auto put = flags.put_moment(question, session); !put) return session.misuse(put.refusal().text);
   const auto filters = filters_json(flags.filters);
   if (!filters) return session.misuse(filters.refusal().text);
   const auto answer = ask_filtered(session, question, *filters);

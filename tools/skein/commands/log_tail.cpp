@@ -7,9 +7,11 @@
 
 #include "events/base/text_encoding.h"
 #include "runtime/api/json/record_json.h"
+#include "tools/skein/client/checked_filters.h"
 #include "tools/skein/client/event_names.h"
 #include "tools/skein/client/log_position.h"
-#include "tools/skein/flags/log_filters.h"
+#include "tools/skein/client/updated_fields.h"
+#include "tools/skein/format/change_text.h"
 #include "tools/skein/format/record_text.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/ship/log_follower.h"
@@ -29,11 +31,13 @@ class Printer {
   Printer(Session& session, const LogTailFlags& flags, Format format)
       : console_{session.console},
         names_{session},
+        fields_{session},
         json_{format == Format::json},
         short_{session.console.terminal && flags.format.empty()} {}
 
   void print(const Records& records) {
     if (short_) names_.look_at(records);
+    if (!json_) fields_.look_at(records);
     for (const Record& record : records) print(record);
     if (!records.empty()) last_ = {records.rbegin()->index(), hex(records.rbegin()->digest())};
     console_.out.flush();
@@ -44,11 +48,12 @@ class Printer {
   void print(const Record& record) {
     if (json_) return print_events(console_, record);
     if (!short_ && std::ranges::any_of(record.events(), is_removal)) names_.look_at(one(record));
-    for (const Event& event : record.events())
-      console_.out << (short_
-                           ? short_event_text(console_, record, event, {names_.of(event), names_.of(record.origin())})
-                           : event_text(console_, record, event, is_removal(event) ? names_.of(event) : ""))
-                   << '\n';
+    for (const Event& event : record.events()) {
+      const Printable line =
+          short_ ? short_event_text(console_, record, event, {names_.of(event), names_.of(record.origin())})
+                 : event_text(console_, record, event, is_removal(event) ? names_.of(event) : "");
+      console_.out << with_changed_fields(console_, line, fields_.of(record, event)) << '\n';
+    }
   }
   static Records one(const Record& record) {
     Records out;
@@ -58,6 +63,7 @@ class Printer {
 
   Terminal& console_;
   EventNames names_;
+  UpdatedFields fields_;
   const bool json_, short_;
   LogMark last_;
 };
@@ -91,31 +97,27 @@ Result<void> print_from(Session& session, control::SubscribeRequest& request, Pr
   return done;
 }
 
-// The first index to print: the later one of both flags.
+// The first index to print: the later one of both flags. 0: the oldest record.
 Result<std::uint64_t> first_index(Session& session, const LogTailFlags& flags) {
-  std::uint64_t first = 1;
+  std::uint64_t first = 0;
   for (const auto& typed : {flags.from, flags.since}) {
     if (!typed) continue;
-    const auto moment = parse_moment(*typed, session.console.now());
-    if (!moment) return moment.refusal();
-    const auto* index = std::get_if<LogIndex>(&*moment);
-    const auto found = index ? Result<LogIndex>{*index} : first_record_since(session, std::get<WallTime>(*moment));
+    const auto found = first_index_typed(session, *typed);
     if (!found) return found.refusal();
     first = std::max(first, found->value());
   }
   return first;
 }
 
-// The index after the last one to print, of the records that the log has.
-Result<std::uint64_t> end_index(Session& session, const LogTailFlags& flags) {
+// The index after the last one to print, of the records that the log has. `request` gets a definite beginning.
+Result<std::uint64_t> end_index(Session& session, const LogTailFlags& flags, control::SubscribeRequest& request) {
   const auto state = session.client->node_state();
   if (!state) return state.refusal();
+  if (request.from() == 0) request.set_from(oldest_index(*state));
   if (!flags.to) return state->index() + 1;
-  const auto moment = parse_moment(*flags.to, session.console.now(), Future::allowed);
-  if (!moment) return moment.refusal();
-  if (const auto* index = std::get_if<LogIndex>(&*moment)) return std::min(index->value(), state->index()) + 1;
-  const auto after = first_record_since(session, WallTime{std::get<WallTime>(*moment).ns + 1});
-  return after ? Result<std::uint64_t>{after->value()} : after.refusal();
+  const auto end = end_index_typed(session, *flags.to);
+  if (!end) return end.refusal();
+  return std::min(end->value(), state->index() + 1);
 }
 
 // Keeps the last `count` events. Each event becomes a record of its own.
@@ -124,6 +126,7 @@ void keep_last(Records& events, const Records& more, std::uint64_t count) {
     for (const Event& event : record.events()) {
       Record& one = *events.Add();
       one.set_index(record.index());
+      one.set_term(record.term());
       one.set_at_ns(record.at_ns());
       one.set_digest(record.digest());
       *one.mutable_origin() = record.origin();
@@ -170,7 +173,7 @@ Result<std::optional<std::uint64_t>> wanted_events(const Session& session, const
 
 Result<control::SubscribeRequest> request_of(Session& session, const LogTailFlags& flags) {
   control::SubscribeRequest request;
-  const auto filters = log_filters(flags.filters);
+  const auto filters = checked_filters(session, flags.filters, flags.follow);
   if (!filters) return filters.refusal();
   request.mutable_filter()->Assign(filters->begin(), filters->end());
   const auto first = first_index(session, flags);
@@ -196,7 +199,7 @@ int tail_log(Session& session, const LogTailFlags& flags) {
   auto request = request_of(session, flags);
   if (!request) return session.refuse(request.refusal());
   Printer printer{session, flags, *format};
-  const auto end = *count || flags.to ? end_index(session, flags) : Result<std::uint64_t>{0};
+  const auto end = *count || flags.to ? end_index(session, flags, *request) : Result<std::uint64_t>{0};
   if (!end) return session.refuse(end.refusal());
   if (flags.to && *end <= request->from()) return kDone;
   if (flags.to) request->set_records_max(*end - request->from());

@@ -41,7 +41,7 @@ Result<control::LogsRequest> request_of(Session& session, const LogFlags& flags)
     request.set_since_ns(since->ns);
   }
   if (flags.time.until) {
-    const auto until = time_typed(session, *flags.time.until, Future::allowed);
+    const auto until = time_typed(session, *flags.time.until, Bound::to);
     if (!until) return until.refusal();
     request.set_until_ns(until->ns);
   }

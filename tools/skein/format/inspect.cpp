@@ -1,8 +1,11 @@
 #include "tools/skein/format/inspect.h"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <ostream>
+#include <utility>
 
+#include "events/views/aggregates.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -13,6 +16,13 @@ void print_array(Terminal& console, const std::vector<Json>& objects) {
   Json all = Json::array();
   for (const Json& object : objects) all.push_back(object);
   console.out << Printable::json(go_escaped(all.dump(4, ' ', false, Json::error_handler_t::replace))) << '\n';
+}
+
+void warn_of_lost_data(Session& session, const Inspector& inspector, const control::Answer& answer) {
+  if (!inspector.with_data) return;
+  for (const File& file : answer.files())
+    if (std::ranges::find(answer.data(), file.id(), &control::ConfigData::config_id) == answer.data().end())
+      session.console.err << "WARNING: the data that " << file.spec().name() << " had then has been destroyed\n";
 }
 
 }  // namespace
@@ -37,9 +47,10 @@ int inspect(Session& session, const InspectFlags& flags, const Inspector& inspec
   question.set_kind(inspector.kind);
   question.set_with_data(inspector.with_data);
   for (const std::string& name : flags.names) question.add_typed(name);
-  if (auto put = flags.read.put_moment(question, session.console); !put) return session.misuse(put.refusal().text);
+  if (auto put = flags.read.put_moment(question, session); !put) return session.misuse(put.refusal().text);
   const auto answer = session.ask(question);
   if (!answer) return session.fail(answer.refusal());
+  warn_of_lost_data(session, inspector, *answer);
   int code = kDone;
   if (flags.pretty && inspector.pretty)
     session.console.out << inspector.pretty(*answer);
@@ -80,6 +91,51 @@ int inspect_by_engine(Session& session, const InspectFlags& flags, const std::ve
   return refusals.empty() ? code : kFailed;
 }
 
+// Adds the object that has this name at the question's moment, in the order of `paths`. False: there is none.
+Result<bool> add_past_object(Session& session, control::Question& question, const std::vector<InspectPath>& paths,
+                             std::vector<Json>& into) {
+  for (const InspectPath& path : paths) {
+    const AggregateRow* row = aggregate_with_plural(path.kind());
+    const auto is_of_kind = [&](const auto& each) { return row != nullptr && each->kind == row->listed_as; };
+    const auto found = std::ranges::find_if(session.inspectors, is_of_kind);
+    if (found == session.inspectors.end()) continue;
+    const Inspector& inspector = **found;
+    question.set_kind(inspector.kind);
+    question.set_with_data(inspector.with_data);
+    const auto answer = session.ask(question);
+    if (!answer) return answer.refusal();
+    question.mutable_at()->set_index(answer->index());
+    if (!answer->missing().empty()) {
+      const auto code = static_cast<Errc>(answer->missing(0).code());
+      if (code == Errc::not_found) continue;
+      return Refusal{code, answer->missing(0).text()};
+    }
+    warn_of_lost_data(session, inspector, *answer);
+    for (Json& object : inspector.json(*answer)) into.push_back(std::move(object));
+    return true;
+  }
+  return false;
+}
+
+int inspect_past(Session& session, const InspectFlags& flags, const std::vector<InspectPath>& paths) {
+  control::Question question;
+  if (auto put = flags.read.put_moment(question, session); !put) return session.misuse(put.refusal().text);
+  std::vector<Json> objects;
+  std::vector<std::string> missing;
+  for (const std::string& name : flags.names) {
+    question.clear_typed();
+    question.add_typed(name);
+    const Result<bool> found = add_past_object(session, question, paths, objects);
+    if (!found) return session.fail(found.refusal());
+    if (!*found) missing.push_back(name);
+  }
+  int code = print_objects(session, objects, flags.read.format);
+  for (const std::string& name : missing)
+    code = session.complain("Error: No such object: " + name +
+                            " (at that moment; containers, images and volumes of a node are not in the event log)");
+  return code;
+}
+
 }  // namespace
 
 void add_engine_inspect(CLI::App& parent, Session& session, const std::vector<InspectPath>& paths) {
@@ -87,11 +143,16 @@ void add_engine_inspect(CLI::App& parent, Session& session, const std::vector<In
   const auto flags = std::make_shared<InspectFlags>();
   command->add_option(paths.size() == 1 ? paths.front().kind() : "objects", flags->names)->required();
   command->add_option("-f,--format", flags->read.format, "Format output: json or a Go template");
-  command->callback(
-      [=, &session] { session.action = [=, &session] { return inspect_by_engine(session, *flags, paths); }; });
+  if (paths.size() > 1) flags->read.add_at(*command);
+  command->callback([=, &session] {
+    session.action = [=, &session] {
+      return flags->read.at ? inspect_past(session, *flags, paths) : inspect_by_engine(session, *flags, paths);
+    };
+  });
 }
 
 void add_inspect(CLI::App& parent, Session& session, const Inspector& inspector) {
+  session.inspectors.push_back(std::make_shared<const Inspector>(inspector));
   CLI::App* command = parent.add_subcommand("inspect", "Display detailed information");
   const auto flags = std::make_shared<InspectFlags>();
   command->add_option(lower(control::Kind_Name(inspector.kind)), flags->names)->required();

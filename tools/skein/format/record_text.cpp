@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "events/views/event_targets.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
 #include "tools/skein/format/rows.h"
@@ -12,6 +13,10 @@ namespace {
 
 Style event_style(const Event& event) {
   return event.body_case() == Event::kTaskObserved ? style_of(event.task_observed().status().state()) : Style::plain;
+}
+
+std::string command_text(const Origin& origin) {
+  return origin.command_id().empty() ? "" : " (command " + short_command_id(origin.command_id()) + ")";
 }
 
 std::string reason_of(const Origin& origin) {
@@ -46,9 +51,10 @@ std::string who(const Origin& origin) {
 Printable event_text(const Terminal& console, const Record& record, const Event& event, const std::string& name) {
   const std::string type = event_type(event);
   const std::string told = what_happened(event), text = told.empty() ? name : told;
-  const std::string line = fmt::format(
-      "{:>8}  {}  {:<28}  {:<20}  {:<12}  {}", record.index(), time_text(record.at_ns()), who(record.origin()),
-      type.empty() ? "(unknown)" : type, short_id(event.id()), text + reason_of(record.origin()));
+  const std::string line =
+      fmt::format("{:>8}  {}  {:<28}  {:<20}  {:<12}  {}", record.index(), time_text(record.at_ns()),
+                  who(record.origin()) + command_text(record.origin()), type.empty() ? "(unknown)" : type,
+                  short_id(event.id()), text + reason_of(record.origin()));
   return dressed(console, event_style(event), cut(console, line.substr(0, line.find_last_not_of(' ') + 1)));
 }
 
@@ -58,9 +64,11 @@ Printable short_event_text(const Terminal& console, const Record& record, const 
   std::string text = what_happened(event);
   if (text == name) text.clear();
   if (text.starts_with(name + ": ")) text.erase(0, name.size() + 2);
-  const std::string line = fmt::format("{:>6} {} {}Z {}{}{}{}", record.index(), time.substr(5, 5), time.substr(11, 8),
+  const std::string& id = record.origin().command_id();
+  const std::string command = id.empty() ? "" : " [" + short_command_id(id, kShortestIdSize) + "]";
+  const std::string line = fmt::format("{:>6} {} {}Z {}{}{}{}{}", record.index(), time.substr(5, 5), time.substr(11, 8),
                                        type.empty() ? "(unknown)" : type, name.empty() ? "" : " " + name,
-                                       by.empty() ? "" : " by " + by, text.empty() ? "" : ": " + text);
+                                       by.empty() ? "" : " by " + by, command, text.empty() ? "" : ": " + text);
   return dressed(console, event_style(event), cut(console, line));
 }
 

@@ -8,11 +8,11 @@
 
 namespace skein::cli {
 
-// "       7  2026-01-02 12:10:01.082Z  root (uid 0) via docker/28.2.2  ServiceCreated  abcdef  web: image bb:1"
+// "       7  2026-01-02 12:10:01.082Z  root (uid 0) via docker/28.2.2 (command 3kf9a2x1m0qz)  ServiceCreated  ..."
 // `name`: of what the event is about, where the event does not tell.
 Printable event_text(const Terminal& console, const Record& record, const Event& event, const std::string& name);
 // For a terminal: 80 columns tell what happened to what and by whom:
-// "     7 01-02 12:10:01Z ServiceCreated web by root: image bb:1"
+// "     7 01-02 12:10:01Z ServiceCreated web by root [3kf9a2x1]: image bb:1"
 struct EventParties {
   std::string name, by;
 };

@@ -4,34 +4,33 @@
 
 #include <tuple>
 
-#include "runtime/event_stream/moment.h"
-#include "tools/skein/flags/log_filters.h"
+#include "tools/skein/client/checked_filters.h"
+#include "tools/skein/client/log_position.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/ship/log_follower.h"
 
 namespace skein::cli {
 namespace {
 
-Result<void> add_bounds(const Session& session, const LogTailFlags& flags, LogFollower::Options& into) {
+Result<void> add_bounds(Session& session, const LogTailFlags& flags, LogFollower::Options& into) {
   if (flags.from && flags.since) return Refusal{Errc::invalid, "give --from or --since, not both"};
-  for (const auto& [name, typed, future] : {std::tuple{"from", flags.from ? flags.from : flags.since, Future::refused},
-                                            std::tuple{"to", flags.to, Future::allowed}}) {
+  for (const auto& [name, typed, bound] : {std::tuple{"from", flags.from ? flags.from : flags.since, Bound::from},
+                                           std::tuple{"to", flags.to, Bound::to}}) {
     if (!typed) continue;
-    const auto moment = parse_moment(*typed, session.console.now(), future);
+    const auto moment = moment_for_stream(session, *typed, bound);
     if (!moment) return moment.refusal();
-    const auto* index = std::get_if<LogIndex>(&*moment);
-    into.query.emplace_back(name, index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment)));
+    into.query.emplace_back(name, *moment);
   }
   return {};
 }
 
-Result<LogFollower::Options> question_of(const Session& session, const LogTailFlags& flags) {
+Result<LogFollower::Options> question_of(Session& session, const LogTailFlags& flags) {
   LogFollower::Options options{.query = {{"format", flags.format == "cloudevents" ? "cloudevents" : "json"}},
                                .after = {}};
   options.follow = flags.follow;
   if (flags.follow) options.query.emplace_back("heartbeat", "10");
   if (auto added = add_bounds(session, flags, options); !added) return added.refusal();
-  const auto filters = log_filters(flags.filters);
+  const auto filters = checked_filters(session, flags.filters, flags.follow);
   if (!filters) return filters.refusal();
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
   if (!flags.last || flags.last == "all") return options;

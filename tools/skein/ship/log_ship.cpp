@@ -99,10 +99,9 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
   continue_after_sink(sink, options);
   if (!options.after.empty() || !flags.from) return options;
-  const auto moment = parse_moment(*flags.from, session.console.now());
+  const auto moment = moment_for_stream(session, *flags.from, Bound::from);
   if (!moment) return moment.refusal();
-  const auto* index = std::get_if<LogIndex>(&*moment);
-  options.query.emplace_back("from", index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment)));
+  options.query.emplace_back("from", *moment);
   return options;
 }
 
@@ -144,7 +143,8 @@ void add_ship_command(CLI::App& log, Session& session) {
                    "nats://HOST:PORT/SUBJECT")
       ->required();
   command->add_option("--cursor", flags->cursor, "File that stores how far it came (default in /var/lib/skein-ship)");
-  add_text_option(*command, "--from", flags->from, "Where the first run begins: an index or a moment (default 1)");
+  add_text_option(*command, "--from", flags->from,
+                  "Where the first run begins: an index or a moment (default: oldest)");
   command->add_option("--filter", flags->filters, "As of log tail")->allow_extra_args(false);
   command->add_option("--format", flags->format, "json or cloudevents");
   command->add_flag("--once", flags->once, "End when all existing events were sent");
