@@ -33,9 +33,10 @@ def folder_bytes(path: str) -> int:
     return int(subprocess.run(["du", "-s", "-B1", path], capture_output=True, text=True, check=True).stdout.split()[0])
 
 
-def timed(node: lab.Daemon, *command: str, status: int = 0) -> float:
+def timed(node: lab.Daemon, *command: str, status: int | None = 0) -> float:
     began = time.monotonic()
     node.skein(*command, status=status)
+    assert status is not None or "Error" not in node.stderr, node.stderr
     return time.monotonic() - began
 
 
@@ -119,6 +120,24 @@ def ask(node: lab.Daemon, records: int) -> None:
            [first_line(node, "log", "tail", "--from", "1", "--filter", "type=NodeRemoved") for _ in range(20)])
 
 
+def compare(node: lab.Daemon, records: int) -> None:
+    chance = random.Random(2)
+    spans = [["--from", str(first), "--to", str(last)]
+             for first, last in (sorted(chance.sample(range(1000, records), 2)) for _ in range(50))]
+    spread("diff of two random moments", [timed(node, "diff", *span, status=None) for span in spans])
+    spread("diff of two random moments, one service",
+           [timed(node, "diff", *span, "--service", "service7", status=None) for span in spans])
+    spread("diff from the first record to a random one",
+           [timed(node, "diff", "--from", "1", *span[2:], status=2) for span in spans[:20]])
+    spread("diff --complete, nearly the whole log",
+           [timed(node, "diff", "--from", "1000", "--to", str(records - 1), "--complete", status=2) for _ in range(3)])
+    spread("plan of a revert to a random moment",
+           [timed(node, "revert", "--plan", "--to", span[1]) for span in spans])
+    spread("plan of a revert to a random moment, one service",
+           [timed(node, "revert", "--plan", "--to", span[1], "--service", "service7") for span in spans])
+    spread("service history", [timed(node, "service", "history", "service7") for _ in range(20)])
+
+
 def main() -> None:
     records = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000_000
     with lab.Lab() as place:
@@ -132,6 +151,7 @@ def main() -> None:
         print("started in %.1f s" % (time.monotonic() - began), flush=True)
         wait_for_history(node, records)
         ask(node, records)
+        compare(node, records)
         print("memory after the questions: %d MiB" % memory_mib(node))
         print("SHA-256 of as many bytes as the records have, on one core: %.1f s" % hashing_seconds(size), flush=True)
         for command in ("verify", "replay"):

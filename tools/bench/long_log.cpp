@@ -3,8 +3,9 @@
 // usage: long_log SWARM_FOLDER RECORDS [SERVICES TASKS NODES]     prints the size of the records, uncompressed
 //
 // The records describe 50 services with 20 tasks each on 20 nodes. Tasks fail one after the other and are replaced,
-// with one record for each step. Each slot keeps its last five tasks, so the state has about 5,000. At the end
-// everything is removed, so that a manager that starts with this log has no work to do.
+// with one record for each step. Each slot keeps its last five tasks, so the state has about 5,000. After each
+// 10,000 records a service gets another image and, every third time, one more variable. At the end everything is
+// removed, so that a manager that starts with this log has no work to do.
 //
 // With a number of services, of tasks for each and of nodes, each task runs from the beginning, and nothing is removed.
 // Start the manager with a long --node-comeback then: the nodes do not exist.
@@ -26,6 +27,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kTasksKept = 5;
+constexpr std::uint64_t kRecordsBetweenUpdates = 10'000;
 constexpr std::int64_t kBetweenRecords_ns = 10'000;
 
 struct Size {
@@ -97,6 +99,7 @@ class FailingCluster {
       for (Slot& slot : slots_) start(slot, "");
   }
   void replace_any() {
+    if (!size_.stays && writer_.next_index() / kRecordsBetweenUpdates > updates_) update_any();
     Slot& slot = slots_[rng_.below(slots_.size())];
     const std::string failed = slot.tasks.empty() ? "" : slot.tasks.back();
     if (!failed.empty()) observe(failed, TASK_FAILED);
@@ -146,6 +149,18 @@ class FailingCluster {
     spec.mutable_task()->mutable_container()->set_image("registry.example/team/application:1.4.2");
     for (std::uint64_t slot = 1; slot <= size_.tasks; ++slot)
       slots_.push_back({event.id(), writer_.next_index(), slot});
+    specs_.push_back(spec);
+    writer_.write("orchestrator", {std::move(event)});
+  }
+  void update_any() {
+    const std::uint64_t service = rng_.below(specs_.size());
+    ContainerSpec& container = *specs_[service].mutable_task()->mutable_container();
+    container.set_image(fmt::format("registry.example/team/application:2.{}", ++updates_));
+    if (updates_ % 3 == 0) container.add_env(fmt::format("FEATURE_{}=on", updates_));
+    for (std::uint64_t slot = 0; slot < size_.tasks; ++slot)
+      slots_[service * size_.tasks + slot].spec_version = writer_.next_index();
+    Event event = about(slots_[service * size_.tasks].service_id);
+    *event.mutable_service_updated()->mutable_spec() = specs_[service];
     writer_.write("orchestrator", {std::move(event)});
   }
   void observe(const std::string& task, TaskState state) {
@@ -177,7 +192,9 @@ class FailingCluster {
   const Size size_;
   SeededRng rng_{1};
   std::vector<std::string> nodes_;
-  std::vector<Slot> slots_;
+  std::vector<ServiceSpec> specs_;
+  std::vector<Slot> slots_;  // service by service
+  std::uint64_t updates_ = 0;
 };
 
 Result<void> write(const std::string& folder, std::uint64_t records, const Size& size) {

@@ -1,44 +1,75 @@
-// The differences between two moments.
-import { Fragment, Trouble, atQuery, h, imageName, setQuery, timeText, useData, useMemo } from "./base.js";
+// The differences between two moments: of the specs, as the daemon compares them, and of what the cluster observes.
+import { Fragment, Link, Trouble, atQuery, h, setQuery, timeText, useData, useMemo } from "./base.js";
 
-const PARTS = {
-  services: (one) => ({ image: imageName(one.image), replicas: `${one.running}/${one.desired}`, mode: one.mode, ports: one.ports.map((port) => port.published).join(", ") }),
-  nodes: (one) => ({ state: one.state, availability: one.availability, role: one.role, version: one.version }),
-  networks: (one) => ({ subnets: (one.subnets || []).join(", ") }),
+const OBSERVED = {
+  services: (one) => ({ "running replicas": `${one.running}/${one.desired}`, "published ports": one.ports.map((port) => port.published).join(", ") }),
+  nodes: (one) => ({ state: one.state, role: one.role, version: one.version }),
 };
-// Objects in the other lists (secrets, configs) can only be added and removed.
-const partsOf = (cluster) => [...Object.entries(PARTS), ...cluster.lists.map((part) => [part, () => ({})])];
+const RESTARTS = { all: "restarts tasks", misplaced: "restarts tasks on nodes that do not match" };
 
-function differences(before, after, facts) {
-  const old = new Map(before.map((each) => [each.id, each]));
-  const out = [];
-  for (const each of after) {
-    const was = old.get(each.id);
-    old.delete(each.id);
-    if (!was) { out.push({ id: each.id, name: each.name, how: "added", text: "" }); continue; }
-    const [a, b] = [facts(was), facts(each)];
-    const changed = Object.keys(b).filter((key) => a[key] !== b[key]).map((key) => `${key} ${a[key] || "none"} → ${b[key] || "none"}`);
-    if (changed.length) out.push({ id: each.id, name: each.name, how: "changed", text: changed.join(", ") });
-  }
-  for (const was of old.values()) out.push({ id: was.id, name: was.name, how: "removed", text: "" });
-  return out;
+function observedChanges(before, after) {
+  return Object.entries(OBSERVED).flatMap(([part, facts]) => {
+    const old = new Map(before[part].map((each) => [each.id, each]));
+    return after[part].filter((each) => old.has(each.id)).flatMap((each) => {
+      const [a, b] = [facts(old.get(each.id)), facts(each)];
+      return Object.keys(b).filter((key) => a[key] !== b[key])
+        .map((key) => ({ name: each.name, text: `${key} ${a[key] || "none"} → ${b[key] || "none"}` }));
+    });
+  });
+}
+
+function valuesText({ before, after, note }) {
+  if (note) return note;
+  if (before === undefined) return "added" + (after && ": " + after);
+  if (after === undefined) return "removed" + (before && ": " + before);
+  return `${before || '""'} → ${after || '""'}`;
+}
+
+function Authors({ of }) {
+  return of.map((by) => h("div", { key: by.index }, h(Link, { to: "events", more: { record: by.index } },
+    `${by.principal}, ${timeText(by.time)}` + (by.reason ? ` (${by.reason})` : ""))));
+}
+
+function objectRows(object) {
+  const how = object.change === "created" ? "added" : object.change;
+  const row = (key, cells, by) => h("tr", { key: object.id + key },
+    h("td", { className: how }, how), h("td", null, object.name), ...cells.map((text) => h("td", null, text)),
+    h("td", null, h(Authors, { of: by || [] })));
+  const whole = how !== "changed" || object.values_erased
+    ? [row("", ["", object.values_erased ? "values were erased, and are not compared" : "", ""], object.by && [object.by])] : [];
+  return [...whole, ...object.fields.map((field, i) =>
+    row("/" + i, [field.field, valuesText(field), RESTARTS[field.restarts] || ""], field.by))];
+}
+
+function Section({ title, rows }) {
+  return h(Fragment, null, h("h2", null, title), h("div", { className: "wide" }, h("table", null, h("tbody", null, rows))));
 }
 
 export function Compare({ cluster, query }) {
   const from = query.get("from");
-  const earlier = useData(from && "data/cluster" + atQuery(from));
-  const parts = useMemo(() => (earlier.data ? partsOf(cluster).map(([part, facts]) =>
-    [part, differences(earlier.data[part], cluster[part], facts)]).filter(([, found]) => found.length) : []), [earlier.data, cluster]);
+  const other = useData(from && "data/cluster" + atQuery(from));
+  const [before, after] = other.data && other.data.index > cluster.index ? [cluster, other.data] : [other.data, cluster];
+  const specs = useData(from && before && `data/compare?from=${before.index}&at=${after.index}`);
+  const error = other.error || specs.error;
+  const ready = from && !error && specs.data;
+  const observed = useMemo(() => (before ? observedChanges(before, after) : []), [before, after]);
+  const objects = ready ? specs.data.objects : [];
   const pick = (event) => { if (event.target.value) setQuery({ from: new Date(event.target.value).toISOString() }); };
   return h(Fragment, null, h("h1", null, "Compare two moments"),
     h("div", { className: "bar" },
       h("label", null, "Earlier moment ", h("input", { type: "datetime-local", step: 1, onChange: pick })),
-      h("button", { onClick: () => setQuery({ from: cluster.time }) }, "Use the moment shown"),
-      from && h("span", null, timeText(from) + " → " + timeText(cluster.time))),
-    h(Trouble, { error: earlier.error }),
+      h("button", { onClick: () => setQuery({ from: cluster.index }) }, "Use the moment shown"),
+      ready && h("span", null, timeText(specs.data.from.time) + " → " + timeText(specs.data.to.time))),
+    h(Trouble, { error }),
     !from && h("p", { className: "quiet" }, "Choose the earlier moment, then move the slider to the later one."),
-    earlier.data && !parts.length && h("p", { className: "quiet" }, "There are no differences."),
-    parts.map(([part, found]) => h(Fragment, { key: part }, h("h2", null, part[0].toUpperCase() + part.slice(1)),
-      h("div", { className: "wide" }, h("table", null, h("tbody", null, found.map((each) => h("tr", { key: each.id },
-        h("td", { className: each.how }, each.how), h("td", null, each.name), h("td", null, each.text)))))))));
+    ready && !objects.length && !observed.length && h("p", { className: "quiet" }, "There are no differences."),
+    [...new Set(objects.map((each) => each.kind))].map((kind) => h(Section, {
+      key: kind, title: kind[0].toUpperCase() + kind.slice(1) + (kind === "cluster" ? "" : "s"),
+      rows: objects.filter((each) => each.kind === kind).flatMap(objectRows),
+    })),
+    ready && specs.data.search_limited && h("p", { className: "quiet" },
+      `Some authors are missing. This command finds all: skein diff --complete --from ${specs.data.from.index} --to ${specs.data.to.index}`),
+    ready && observed.length > 0 && h(Section, {
+      title: "Observed state", rows: observed.map((each, i) => h("tr", { key: i }, h("td", null, each.name), h("td", null, each.text))),
+    }));
 }

@@ -41,7 +41,7 @@ class ConsoleTest(unittest.TestCase):
         self.browser.click("Tasks")
         self.shows("web.2")
         self.browser.click("web.2")
-        self.shows("Why task web.2", "UpdateService", "root (uid 0)")
+        self.shows("Why task web.2", "because root scaled web to 2", "UpdateService", "root (uid 0)")
         self.browser.open(f"http://{ADDRESS}/#/events")
         self.shows("root (uid 0)", "UpdateService", "replicas 2")
         self.assertEqual(self.browser.complaints(), [])
@@ -101,6 +101,18 @@ class ConsoleTest(unittest.TestCase):
         self.node.docker("config", "create", "new-config", "/etc/hostname")
         self.node.docker("service", "update", "--detach", "--replicas", "3", "web")
         self.shows("added", "new-config", "replicas", "→ 3/3")
+        self.assertEqual(self.browser.complaints(), [])
+
+    def test_every_field_is_compared_and_a_reader_sees_no_values(self):
+        self.node.create("idle", "--replicas", "0", "--env", "PASSWORD=s3cret-1")
+        self.addCleanup(self.node.docker, "service", "rm", "idle")
+        created = self.node.skein("service", "history", "idle", "--format", "{{.Index}}")
+        self.browser.open(f"http://{ADDRESS}/#/compare?from={created}")
+        self.shows("Compare two moments")
+        self.node.docker("service", "update", "--detach", "--cap-add", "SYS_ADMIN", "--env-add", "PASSWORD=s3cret-2",
+                         "--label-add", "note=<i>text</i>", "idle")
+        self.shows("cap_add[CAP_SYS_ADMIN]", "restarts tasks", "root (uid 0)", "env[PASSWORD]", "<i>text</i>")
+        self.assertNotIn("s3cret", self.browser.text())
         self.assertEqual(self.browser.complaints(), [])
 
     def test_keys_open_pages(self):
