@@ -11,6 +11,10 @@
 
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/image_pin.h"
+#include "tools/skein/client/log_position.h"
+#include "tools/skein/commands/change_commands.h"
+#include "tools/skein/commands/stack_lists.h"
+#include "tools/skein/commands/stack_plan.h"
 #include "tools/skein/compose/compose_file.h"
 #include "tools/skein/compose/compose_service.h"
 #include "tools/skein/compose/compose_variables.h"
@@ -26,16 +30,22 @@
 namespace skein::cli {
 namespace {
 
+constexpr std::uint32_t kCheckedRemovalLevel = 2;  // of the log: every manager checks RemoveService.expected_revision
+
 struct DeployFlags {
   std::vector<std::string> files;
   std::string name, resolve_image = "always";
   bool prune = false, registry_auth = false, quiet = false, detach = true;
+  bool plan = false, show_values = false;
+  std::string format;
+  std::optional<std::string> unchanged_since;
 };
 
 // Texts of ours stand alone, the cluster's are told to be.
 int refuse_stack(Session& session, const Refusal& refusal) {
-  return refusal.code == Errc::invalid || refusal.code == Errc::not_found ? session.complain(refusal.text)
-                                                                          : session.fail(refusal);
+  const bool ours =
+      refusal.code == Errc::invalid || refusal.code == Errc::not_found || refusal.code == Errc::out_of_sequence;
+  return ours ? session.complain(refusal.text) : session.fail(refusal);
 }
 
 // An image that is the same in the file as before stays what it was pinned to, unless the registry is to be asked
@@ -62,23 +72,50 @@ Result<void> pin_images(Session& session, const DeployFlags& flags, StackParts& 
   return {};
 }
 
-Result<void> try_on_copy(Session& session, const StackParts& parts) {
+Result<void> try_on_copy(Session& session, const StackParts& parts, const StackObjects* checked) {
   const auto copy = ClusterCopy::take(session);
   if (!copy) return copy.refusal();
   const auto nobody = [](const std::string&) {};
-  return StackDeployment{parts, (*copy)->access(), {nobody, nobody}}.run();
+  return StackDeployment{parts, (*copy)->access_without_comparing(), {nobody, nobody}, checked}.run();
 }
 
-int deploy(Session& session, const DeployFlags& flags, StackParts parts) {
+Result<StackObjects> check_unchanged(Session& session, const StackParts& parts, const std::string& typed) {
+  const auto since = state_moment(session, typed);
+  if (!since) return since.refusal();
+  auto objects = objects_unchanged_since(parts, access_of(session), *since);
+  if (!objects) return objects;
+  const control::Answer& services = objects->at(control::SERVICES);
+  if (services_to_prune(parts, services).empty()) return objects;
+  control::DiffRequest present;  // its answer has the level that all managers can read
+  present.mutable_from()->set_index(services.index());
+  *present.mutable_to() = present.from();
+  const auto state = session.client->diff(present);
+  if (!state && state.refusal().code != Errc::unimplemented) return state.refusal();
+  if (state && state->log_level() >= kCheckedRemovalLevel) return objects;
+  return Refusal{Errc::invalid,
+                 "--if-unchanged-since can remove services only when all managers run Skein 0.3 or later"};
+}
+
+int deploy(Session& session, const DeployFlags& flags, StackParts parts, const StackObjects* checked) {
   if (auto same = check_contents(parts, access_of(session)); !same) return refuse_stack(session, same.refusal());
   if (auto pinned = pin_images(session, flags, parts); !pinned) return refuse_stack(session, pinned.refusal());
-  if (auto possible = try_on_copy(session, parts); !possible) return refuse_stack(session, possible.refusal());
+  if (flags.plan) {
+    const auto differs = print_stack_plan(session, parts, checked, {*parse_format(flags.format), flags.show_values});
+    return !differs ? refuse_stack(session, differs.refusal()) : *differs ? kDiffers : kDone;
+  }
+  if (auto possible = try_on_copy(session, parts, checked); !possible) return refuse_stack(session, possible.refusal());
   Terminal& console = session.console;
   StackDeployment deployment{parts,
                              access_of(session),
                              {[&console](const std::string& text) { console.out << text << std::endl; },
-                              [&console](const std::string& text) { console.err << text << '\n'; }}};
-  if (auto done = deployment.run(); !done) return refuse_stack(session, done.refusal());
+                              [&console](const std::string& text) { console.err << text << '\n'; }},
+                             checked};
+  if (auto done = deployment.run(); !done) {
+    const int code = refuse_stack(session, done.refusal());
+    if (done.refusal().code == Errc::out_of_sequence)
+      console.err << "It was changed during the deployment, which has stopped there; the steps before it are done.\n";
+    return code;
+  }
   int code = kDone;
   if (!flags.detach)
     for (const auto& [id, name] : deployment.changed()) code = std::max(code, converge(session, id, name, flags.quiet));
@@ -97,6 +134,9 @@ int deploy(Session& session, const DeployFlags& flags) {
     return session.complain("invalid stack name: " + in_quotes(flags.name));
   if (flags.resolve_image != "always" && flags.resolve_image != "changed" && flags.resolve_image != "never")
     return session.complain("Invalid option " + flags.resolve_image + " for flag --resolve-image");
+  if (!flags.plan && (flags.show_values || !flags.format.empty()))
+    return session.misuse("--format and --show-values need --plan");
+  if (const auto format = parse_format(flags.format); !format) return session.misuse(format.refusal().text);
   const auto file = load(session, flags.files);
   if (!file) return session.complain(file.refusal().text);
   if (!file->unsupported.empty()) {
@@ -108,7 +148,10 @@ int deploy(Session& session, const DeployFlags& flags) {
   auto parts = stack_parts({flags.name, file->document});
   if (!parts) return session.complain(parts.refusal().text);
   parts->prune = flags.prune;
-  return deploy(session, flags, *std::move(parts));
+  if (!flags.unchanged_since) return deploy(session, flags, *std::move(parts), nullptr);
+  const auto checked = check_unchanged(session, *parts, *flags.unchanged_since);
+  if (!checked) return refuse_stack(session, checked.refusal());
+  return deploy(session, flags, *std::move(parts), &*checked);
 }
 
 void add_deploy(CLI::App& stack, Session& session) {
@@ -123,62 +166,13 @@ void add_deploy(CLI::App& stack, Session& session) {
                       "Query the registry to resolve image digest and supported platforms (always, changed, never)");
   command->add_flag("-d,--detach", flags->detach, "Exit immediately instead of waiting for the services to converge");
   command->add_flag("-q,--quiet", flags->quiet, "Suppress progress output");
+  command->add_flag("--plan", flags->plan, "Show what would change, and change nothing (status 2 if anything would)");
+  command->add_option("--format", flags->format, "Format of the plan: table or json");
+  command->add_flag("--show-values", flags->show_values, kShowValuesHelp);
+  add_text_option(*command, "--if-unchanged-since", flags->unchanged_since,
+                  "Refuse if an object of the stack was changed after this log index, such as that of a plan");
   command->add_option("stack", flags->name)->required();
   command->callback([=, &session] { session.action = [=, &session] { return deploy(session, *flags); }; });
-}
-
-int list(Session& session, const std::string& format) {
-  const auto options = parse_listing(format, false);
-  if (!options) return session.complain(options.refusal().text);
-  const auto services = all_of(access_of(session), control::SERVICES);
-  if (!services) return session.fail(services.refusal());
-  std::map<std::string, int> counts;
-  for (const Service& service : services->services())
-    if (const std::string name = stack_of(service.spec().labels()); !name.empty()) ++counts[name];
-  Listing out{{{"NAME", "Name"}, {"SERVICES", "Services"}}};
-  std::vector<std::string> names;
-  for (const auto& [name, count] : counts) names.push_back(name);
-  std::sort(names.begin(), names.end(), natural_less);
-  for (const std::string& name : names) out.add({name, std::to_string(counts[name])});
-  return session.show(out, *options);
-}
-
-// `ps` and `services`: the lists of services' own commands, with what belongs to one stack.
-struct PartFlags {
-  ReadFlags read;
-  std::string name;
-};
-
-int part(Session& session, const PartFlags& flags, control::Kind kind) {
-  const auto options = flags.read.listing();
-  if (!options) return session.complain(options.refusal().text);
-  const auto services = all_of(access_of(session), control::SERVICES);
-  if (!services) return session.fail(services.refusal());
-  control::Question question;
-  question.set_kind(kind);
-  for (const Service& service : services->services())
-    if (stack_of(service.spec().labels()) == flags.name)
-      *(kind == control::TASKS ? question.add_of_service() : question.add_typed()) = service.id();
-  if (kind == control::TASKS && question.of_service().empty())
-    return session.complain("nothing found in stack: " + flags.name);
-  if (kind == control::SERVICES && question.typed().empty()) {
-    session.console.err << "Nothing found in stack: " << flags.name << '\n';
-    return kDone;
-  }
-  const auto answer = session.ask(question);
-  if (!answer) return session.fail(answer.refusal());
-  const RowOptions rows{session.console.now(), flags.read.no_trunc};
-  return session.show(kind == control::TASKS ? task_rows(*answer, rows) : service_rows(*answer), *options);
-}
-
-void add_part(CLI::App& stack, Session& session, const char* name, const char* help, control::Kind kind) {
-  CLI::App* command = stack.add_subcommand(name, help);
-  const auto flags = std::make_shared<PartFlags>();
-  command->add_option("--format", flags->read.format, "Format output: table, json or a Go template");
-  command->add_flag("-q,--quiet", flags->read.quiet, "Only display IDs");
-  command->add_flag("--no-trunc", flags->read.no_trunc, "Do not truncate output");
-  command->add_option("stack", flags->name)->required();
-  command->callback([=, &session] { session.action = [=, &session] { return part(session, *flags, kind); }; });
 }
 
 // Removes a stack's objects kind by kind; one that fails does not keep the others.
@@ -267,12 +261,7 @@ void add_config(CLI::App& stack, Session& session) {
 void add_stack_commands(CLI::App& app, Session& session) {
   CLI::App* stack = app.add_subcommand("stack", "Manage Swarm stacks")->require_subcommand(1);
   add_deploy(*stack, session);
-  CLI::App* ls = stack->add_subcommand("ls", "List stacks");
-  const auto format = std::make_shared<std::string>();
-  ls->add_option("--format", *format, "Format output: table, json or a Go template");
-  ls->callback([=, &session] { session.action = [=, &session] { return list(session, *format); }; });
-  add_part(*stack, session, "ps", "List the tasks in the stack", control::TASKS);
-  add_part(*stack, session, "services", "List the services in the stack", control::SERVICES);
+  add_stack_lists(*stack, session);
   add_remove_stack(*stack, session);
   add_config(*stack, session);
 }

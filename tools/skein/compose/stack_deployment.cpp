@@ -1,7 +1,10 @@
 #include "tools/skein/compose/stack_deployment.h"
 
-#include <algorithm>
+#include <fmt/format.h>
 
+#include <set>
+
+#include "events/domain/settings.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/compose/compose_service.h"
 
@@ -16,16 +19,17 @@ const File* find_file(const control::Answer& there, const std::string& name) {
   return nullptr;
 }
 
-// Only the labels of secrets and configs can be changed.
-Command relabel(const File& file, bool secret, const FileSpec& spec, const std::string* data) {
+// Other data makes a new version, unless `compares`: then the command changes nothing, and is refused if it differs.
+Command relabel(const File& file, const StackFile& wanted, bool compares) {
   Command command;
   const auto fill = [&](auto* into) {
     into->set_expected_revision(file.revision());
-    *into->mutable_spec() = spec;
-    into->set_has_data(data != nullptr);
-    if (data != nullptr) into->set_data(*data);
+    *into->mutable_spec() = compares ? file.spec() : wanted.spec;
+    into->set_has_data(true);
+    into->set_data(wanted.data);
+    if (compares) into->set_compare_with(file.spec().payload());
   };
-  if (secret) {
+  if (wanted.secret) {
     fill(command.mutable_relabel_secret());
     command.mutable_relabel_secret()->set_secret_id(file.id());
   } else {
@@ -45,6 +49,48 @@ Command creation(const StackFile& file) {
   return command;
 }
 
+// The id of an object, and the index of the last record in which it was changed on purpose.
+using ObjectVersions = std::map<std::string, std::pair<std::string, std::uint64_t>>;  // by name
+
+ObjectVersions versions_in(const control::Answer& answer) {
+  ObjectVersions all;
+  for (const Service& each : answer.services())
+    all[each.spec().name()] = {each.id(),
+                               each.user_spec_version() != 0 ? each.user_spec_version() : each.spec_version()};
+  for (const Network& each : answer.networks()) all[each.spec().name()] = {each.id(), each.revision()};
+  for (const File& each : answer.files()) all[each.spec().name()] = {each.id(), each.revision()};
+  return all;
+}
+
+std::set<std::string> names_in_stack(const StackParts& parts, control::Kind kind) {
+  std::set<std::string> names;
+  if (kind == control::NETWORKS) {
+    names.insert(parts.external_networks.begin(), parts.external_networks.end());
+    for (const NetworkSpec& network : parts.networks) names.insert(network.name());
+    return names;
+  }
+  for (const StackService& service : parts.services) {
+    const ContainerSpec& container = service.spec.task().container();
+    if (kind == control::SERVICES) {
+      names.insert(service.spec.name());
+      continue;
+    }
+    for (const FileReference& file : kind == control::SECRETS ? container.secrets() : container.configs())
+      names.insert(file.name());
+  }
+  for (const StackFile& file : parts.files)
+    if (kind == (file.secret ? control::SECRETS : control::CONFIGS)) names.insert(file.spec.name());
+  return names;
+}
+
+// What has happened to the object with this name; empty: nothing.
+std::string change_between(ObjectVersions& then, ObjectVersions& now, const std::string& name) {
+  const auto &was = then[name], &is = now[name];
+  if (was == is) return "";
+  if (is.first.empty()) return "removed";
+  return was.first == is.first ? "changed" : "created";
+}
+
 }  // namespace
 
 std::string stack_of(const google::protobuf::RepeatedPtrField<Label>& labels) {
@@ -54,29 +100,71 @@ std::string stack_of(const google::protobuf::RepeatedPtrField<Label>& labels) {
 }
 
 Result<void> check_contents(const StackParts& parts, const ClusterAccess& cluster) {
+  const auto swarm = all_of(cluster, control::CLUSTER);
+  if (!swarm) return swarm.refusal();
+  if (settings::is_on(swarm->cluster().spec(), settings::kSecretsVersions)) return {};
   for (const bool secret : {true, false}) {
     const auto there = all_of(cluster, secret ? control::SECRETS : control::CONFIGS);
     if (!there) return there.refusal();
     for (const StackFile& file : parts.files) {
       const File* before = file.secret == secret ? find_file(*there, file.spec.name()) : nullptr;
       if (before == nullptr) continue;
-      // Sends the current labels and the content: the cluster compares the content, and changes nothing.
-      const auto same = cluster.submit(relabel(*before, secret, before->spec(), &file.data));
+      const auto same = cluster.submit(relabel(*before, file, true));
       if (!same && same.refusal().code != Errc::invalid) return same.refusal();
       const std::string name = std::string{word_for(secret)} + " " + file.spec.name();
       if (!same)
         return Refusal{Errc::invalid,
                        name + " exists with other content, which cannot be changed (" + same.refusal().text +
-                           "): use another name for the new one, for example \"name: " + file.spec.name() + "_2\""};
+                           "): use another name for the new one, for example \"name: " + file.spec.name() +
+                           "_2\", or turn the setting secrets.versions on"};
     }
   }
   return {};
 }
 
-StackDeployment::StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell)
-    : parts_{parts}, cluster_{std::move(cluster)}, tell_{std::move(tell)} {}
+std::vector<const Service*> services_to_prune(const StackParts& parts, const control::Answer& services) {
+  std::vector<const Service*> pruned;
+  const std::set<std::string> kept = names_in_stack(parts, control::SERVICES);
+  for (const Service& service : services.services())
+    if (parts.prune && stack_of(service.spec().labels()) == parts.name && !kept.contains(service.spec().name()))
+      pruned.push_back(&service);
+  return pruned;
+}
 
-Result<control::Answer> StackDeployment::all(control::Kind kind) const { return all_of(cluster_, kind); }
+Result<StackObjects> objects_unchanged_since(const StackParts& parts, const ClusterAccess& cluster,
+                                             const control::Moment& since) {
+  StackObjects present;
+  for (const auto& [kind, word] : {std::pair{control::SERVICES, "service"}, std::pair{control::NETWORKS, "network"},
+                                   std::pair{control::SECRETS, "secret"}, std::pair{control::CONFIGS, "config"}}) {
+    control::Question question;
+    question.set_kind(kind);
+    *question.mutable_at() = since;
+    const auto then = cluster.ask(question);
+    if (!then) return then.refusal();
+    auto now = all_of(cluster, kind);
+    if (!now) return now.refusal();
+    std::set<std::string> names = names_in_stack(parts, kind);
+    for (const control::Answer* state : {&*then, &std::as_const(*now)})
+      for (const Service* service : services_to_prune(parts, *state)) names.insert(service->spec().name());
+    ObjectVersions earlier = versions_in(*then), later = versions_in(*now);
+    for (const std::string& name : names)
+      if (const std::string change = change_between(earlier, later, name); !change.empty())
+        return Refusal{Errc::out_of_sequence,
+                       fmt::format("{0} {1} was {2} after index {3}, so nothing was deployed; see \"skein diff --from "
+                                   "{3}\", and make a new plan",
+                                   word, name, change, then->index())};
+    present[kind] = *std::move(now);
+  }
+  return present;
+}
+
+StackDeployment::StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell, const StackObjects* checked)
+    : parts_{parts}, cluster_{std::move(cluster)}, tell_{std::move(tell)}, checked_{checked} {}
+
+Result<control::Answer> StackDeployment::all(control::Kind kind) const {
+  if (checked_ != nullptr) return checked_->at(kind);
+  return all_of(cluster_, kind);
+}
 
 Result<Outcome> StackDeployment::submit(Command command, const std::string& told) {
   if (!told.empty()) tell_.change(told);
@@ -105,13 +193,13 @@ Result<void> StackDeployment::run() {
 Result<void> StackDeployment::prune() {
   const auto services = all(control::SERVICES);
   if (!services) return services.refusal();
-  for (const Service& service : services->services()) {
-    const std::string& name = service.spec().name();
-    const auto is_named = [&](const StackService& each) { return each.spec.name() == name; };
-    if (stack_of(service.spec().labels()) != parts_.name || std::ranges::any_of(parts_.services, is_named)) continue;
+  for (const Service* service : services_to_prune(parts_, *services)) {
+    const std::string& name = service->spec().name();
     Command command;
-    command.mutable_remove_service()->set_service_id(service.id());
-    if (auto gone = submit(std::move(command), "Removing service " + name); !gone) return gone.refusal();
+    command.mutable_remove_service()->set_service_id(service->id());
+    if (checked_ != nullptr) command.mutable_remove_service()->set_expected_revision(service->revision());
+    if (auto gone = submit(std::move(command), "Removing service " + name); !gone)
+      return Refusal{gone.refusal().code, "service " + name + ": " + gone.refusal().text};
   }
   return {};
 }
@@ -142,9 +230,12 @@ Result<void> StackDeployment::put_files(bool secrets) {
   for (const StackFile& file : parts_.files) {
     if (file.secret != secrets) continue;
     const File* before = find_file(*there, file.spec.name());
-    const auto done = before != nullptr ? submit(relabel(*before, secrets, file.spec, nullptr), "")
+    const auto done = before != nullptr ? submit(relabel(*before, file, false), "")
                                         : submit(creation(file),
                                                  std::string{"Creating "} + word_for(secrets) + " " + file.spec.name());
+    if (!done && before != nullptr)
+      return Refusal{done.refusal().code,
+                     fmt::format("{} {}: {}", word_for(secrets), file.spec.name(), done.refusal().text)};
     if (!done) return done.refusal();
   }
   return {};

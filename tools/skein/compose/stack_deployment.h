@@ -35,8 +35,17 @@ struct StackParts {
 
 std::string stack_of(const google::protobuf::RepeatedPtrField<Label>& labels);  // empty: none
 
-// Compares existing secrets and configs with those of the stack. invalid: the content differs; it cannot be changed.
+// Compares existing secrets and configs with those of the stack, and changes nothing. invalid: the content differs, and
+// the setting secrets.versions is off.
 Result<void> check_contents(const StackParts& parts, const ClusterAccess& cluster);
+
+using StackObjects = std::map<control::Kind, control::Answer>;  // all services, networks, secrets and configs
+
+// The present objects, if none that the deployment changes or uses was created, changed or removed after `since`.
+// Refused (out_of_sequence): one was; the text names it.
+Result<StackObjects> objects_unchanged_since(const StackParts& parts, const ClusterAccess& cluster,
+                                             const control::Moment& since);
+std::vector<const Service*> services_to_prune(const StackParts& parts, const control::Answer& services);
 
 class StackDeployment {
  public:
@@ -44,7 +53,8 @@ class StackDeployment {
   struct Tell {
     std::function<void(const std::string&)> change, warning;
   };
-  StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell);
+  // With `checked`, which outlives it, the leader refuses each command whose object is not as in `checked` any more.
+  StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell, const StackObjects* checked = nullptr);
 
   Result<void> run();
   const std::vector<std::pair<std::string, std::string>>& changed() const { return changed_; }  // services: id, name
@@ -60,6 +70,7 @@ class StackDeployment {
   const StackParts& parts_;
   const ClusterAccess cluster_;
   const Tell tell_;
+  const StackObjects* const checked_;
   std::vector<std::pair<std::string, std::string>> changed_;
 };
 

@@ -1,0 +1,101 @@
+#include "tools/skein/rehearsal/rehearsal_report.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "actors/rehearsal/rehearsal.h"
+#include "events/domain/service_dirty.h"
+#include "events/domain/task_state.h"
+#include "events/domain/volume_homes.h"
+
+namespace skein::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kPictureEvery{100}, kRehearsalQuiet{1500};
+constexpr int kPicturesMax = 300;
+
+void count_outdated(const View& view, const Service& service, RehearsalPicture& picture) {
+  const UpdateStatus::State state = service.update_status().state();
+  if (state != UpdateStatus::UPDATING && state != UpdateStatus::ROLLBACK_STARTED) return;
+  std::map<std::uint64_t, std::size_t> running;  // by the version of their spec
+  for (const TaskPtr& task : view.tasks_of_service(service.id()))
+    if (is_runnable_desired(task->desired()) && task->status().state() == TASK_RUNNING) ++running[task->spec_version()];
+  for (const auto& [version, tasks] : running) {
+    const SpecPtr spec = view.spec(service.id(), version);
+    if (tasks_dirty(*spec, service) && !only_placement_differs(*spec, service))
+      picture.outdated[service.spec().name()] += tasks;
+  }
+}
+
+RehearsalPicture take_picture(const ReadCopy& read) {
+  RehearsalPicture picture;
+  read([&](const View& view) {
+    picture.index = view.index();
+    picture.cluster = view.cluster();
+    for (const TaskPtr& task : view.tasks()) {
+      if (!is_runnable_desired(task->desired())) continue;
+      const std::string& service = view.spec_of(*task)->spec().name();
+      if (task->status().state() == TASK_RUNNING) picture.running[service].insert(task->id());
+      if (task->status().state() == TASK_PENDING && !task->status().error().empty())
+        ++picture.waiting[service][task->status().error()];
+    }
+    for (const ServicePtr& service : view.services()) count_outdated(view, *service, picture);
+  });
+  return picture;
+}
+
+std::size_t count_lacking(const std::set<std::string>& all, const std::set<std::string>& from) {
+  return static_cast<std::size_t>(std::ranges::count_if(all, [&](const auto& id) { return !from.contains(id); }));
+}
+
+}  // namespace
+
+RehearsalPicture picture_at_rest(const Terminal& console, const ReadCopy& read) {
+  const auto newest = [&read] {
+    LogIndex index;
+    read([&index](const View& view) { index = view.index(); });
+    return index;
+  };
+  LogIndex last = newest();
+  for (int looks = 0, unchanged = 0; unchanged * kPictureEvery < kRehearsalQuiet && looks < kPicturesMax; ++looks) {
+    console.pause(kPictureEvery);
+    const LogIndex now = newest();
+    unchanged = now == std::exchange(last, now) ? unchanged + 1 : 0;
+    if (unchanged * kPictureEvery >= kRehearsalQuiet)
+      read([&unchanged](const View& view) { unchanged = has_pending_refresh(view) ? 0 : unchanged; });
+  }
+  return take_picture(read);
+}
+
+RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after) {
+  RehearsalEffects effects;
+  std::set<std::string> services;
+  for (const auto& [name, tasks] : before.running) services.insert(name);
+  for (const auto& [name, tasks] : after.running) services.insert(name);
+  for (const std::string& name : services) {
+    const RehearsalEffects::Tasks tasks{count_lacking(after.running[name], before.running[name]),
+                                        count_lacking(before.running[name], after.running[name]), after.outdated[name]};
+    if (tasks.start + tasks.stop > 0 || tasks.later > before.outdated[name]) effects.tasks[name] = tasks;
+  }
+  effects.waiting = std::move(after.waiting);
+  for (const VolumeHome& was : before.cluster->volumes()) {
+    const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
+    if (!was.node_id().empty() && now != nullptr && now->node_id() != was.node_id()) effects.left_behind.push_back(was);
+  }
+  return effects;
+}
+
+void print_effects(Output& out, const RehearsalEffects& effects) {
+  for (const auto& [name, tasks] : effects.tasks) {
+    out << printable("{}: {} tasks start, {} stop", name, tasks.start, tasks.stop);
+    if (tasks.later > 0) out << printable("; the rollout has {} more to replace", tasks.later);
+    out << '\n';
+  }
+  for (const auto& [name, reasons] : effects.waiting)
+    for (const auto& [reason, count] : reasons) out << printable("{}: {} wait: {}\n", name, count, reason);
+  for (const VolumeHome& was : effects.left_behind)
+    out << printable("{}: the data of volume {} is left behind on {}\n", was.service(), was.volume(), was.hostname());
+}
+
+}  // namespace skein::cli

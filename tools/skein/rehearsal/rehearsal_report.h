@@ -1,0 +1,41 @@
+// What a rehearsal did to the tasks and volumes of its copy, for `skein rehearse` and `stack deploy --plan`.
+// Threads: one.
+#pragma once
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "events/views/view.h"
+#include "tools/skein/format/terminal.h"
+
+namespace skein::cli {
+
+// Keys are the names of services.
+struct RehearsalPicture {
+  LogIndex index;
+  ClusterPtr cluster;
+  std::map<std::string, std::set<std::string>> running;       // task ids
+  std::map<std::string, std::map<std::string, int>> waiting;  // how many for each reason
+  std::map<std::string, std::size_t> outdated;                // running tasks that a rollout has yet to replace
+};
+
+// Waits until the copy has logged nothing for 1.5 s, but at most 30 s: a rollout may take an hour.
+using ReadCopy = std::function<void(const std::function<void(const View&)>&)>;
+RehearsalPicture picture_at_rest(const Terminal& console, const ReadCopy& read);
+
+struct RehearsalEffects {
+  struct Tasks {
+    std::size_t start = 0, stop = 0, later = 0;  // `later`: replaced after the rehearsal has ended
+  };
+  std::map<std::string, Tasks> tasks;  // only of services with any
+  std::map<std::string, std::map<std::string, int>> waiting;
+  std::vector<VolumeHome> left_behind;
+};
+RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after);
+// "web: 3 tasks start, 3 stop" and "web: 1 wait: no suitable node (...)".
+void print_effects(Output& out, const RehearsalEffects& effects);
+
+}  // namespace skein::cli
