@@ -130,9 +130,12 @@ Result<void> Admission::claim_name(const std::string& command, Aggregate kind, c
                                                          aggregate_name(kind), name)};
 }
 
-Result<Endpoint> Admission::claim_ports(const std::string& service_id, const ServiceSpec& spec) {
+Result<Endpoint> Admission::claim_ports(const std::string& service_id, const ServiceSpec& spec,
+                                        const Command* command) {
   const ServicePtr now = service(service_id);
-  Result<Endpoint> endpoint = ports_.resolve(service_id, spec.endpoint(), now ? now->endpoint() : Endpoint{});
+  Endpoint preferred = command != nullptr ? plan::preferred_ports(*command) : Endpoint{};
+  if (now) preferred.MergeFrom(now->endpoint());
+  Result<Endpoint> endpoint = ports_.resolve(service_id, spec.endpoint(), preferred);
   if (!endpoint) return endpoint;
   endpoint->clear_virtual_ips();
   claimed_ports_[service_id] = {spec.name(), *endpoint};
@@ -185,6 +188,22 @@ std::shared_ptr<const Command> Admission::with_network_ids(std::shared_ptr<const
   return named;
 }
 
+Result<std::shared_ptr<const Command>> Admission::with_contents(std::shared_ptr<const Command> command,
+                                                                const Service& before) const {
+  const bool creates = command->has_create_service();
+  const ServiceSpec& asked = creates ? command->create_service().spec() : command->update_service().spec();
+  if (command->update_service().rollback() || !file_versions::has_references(asked)) return command;
+  auto pinned = std::make_shared<Command>(*command);
+  ServiceSpec& spec =
+      creates ? *pinned->mutable_create_service()->mutable_spec() : *pinned->mutable_update_service()->mutable_spec();
+  if (!cluster_ || !(command->create_service().keeps_contents() || command->update_service().keeps_contents())) {
+    file_versions::pin(spec, before, file_finder());
+  } else if (auto kept = file_versions::keep_pins(spec, *cluster_, file_finder()); !kept) {
+    return kept.refusal();
+  }
+  return std::shared_ptr<const Command>{std::move(pinned)};
+}
+
 Result<void> Admission::check_files(const google::protobuf::RepeatedPtrField<FileReference>& files,
                                     Aggregate kind) const {
   std::vector<std::string> missing;
@@ -210,7 +229,8 @@ Result<void> Admission::check_references(const ServiceSpec& spec) const {
   if (plan::publishes_by_ingress(spec.endpoint()) && ingress_id().empty())
     return Refusal{Errc::failed_precondition, "service needs ingress network, but no ingress network is present"};
   if (Result<void> ok = check_files(spec.task().container().secrets(), Aggregate::secret); !ok) return ok;
-  return check_files(spec.task().container().configs(), Aggregate::config);
+  if (Result<void> ok = check_files(spec.task().container().configs(), Aggregate::config); !ok) return ok;
+  return cluster_ ? file_versions::check_pins(spec, *cluster_, file_finder()) : Result<void>{};
 }
 
 Result<void> Admission::check_replicas(const std::string& service_id, const ServiceSpec& spec) const {
@@ -273,6 +293,12 @@ std::vector<std::string> Admission::services_using(Aggregate kind, const std::st
 ServicePtr Admission::service(std::string_view id) const { return find_or_null(services_, id); }
 NetworkPtr Admission::network(std::string_view id) const { return find_or_null(networks_, id); }
 FilePtr Admission::file(Aggregate kind, std::string_view id) const { return object(kind, id).as<File>(); }
+
+file_versions::FindFile Admission::file_finder() const {
+  return [this](bool secret, const std::string& id) {
+    return file(secret ? Aggregate::secret : Aggregate::config, id).get();
+  };
+}
 
 Object Admission::object(Aggregate kind, std::string_view id) const {
   if (kind == Aggregate::network) return {kind, network(id)};

@@ -14,7 +14,9 @@
 
 #include "actors/base/messages.h"
 #include "actors/leader/claims.h"
+#include "actors/leader/content_gate.h"
 #include "actors/plan/network/port_table.h"
+#include "events/domain/file_versions.h"
 #include "events/domain/network.h"
 
 namespace skein {
@@ -37,21 +39,30 @@ class Admission {
   FilePtr file(Aggregate kind, std::string_view id) const;   // a secret or a config
   Object object(Aggregate kind, std::string_view id) const;  // a network, or of a generic kind; empty: there is none
 
+  const std::map<std::string, ServicePtr, std::less<>>& services() const { return services_; }  // by id
+  file_versions::FindFile file_finder() const;  // its results are valid until the next change
+
   // ---- names ----
   // The name is the command's until it has ended. Refused: "name conflicts with an existing object: ...".
   Result<void> claim_name(const std::string& command, Aggregate kind, const std::string& name);
   Claims& claims() { return claims_; }
+  ContentGate& content_gate() { return content_gate_; }
 
   // ---- services ----
   // The command with its service's networks named by id, as the log names them. Unknown names stay.
   std::shared_ptr<const Command> with_network_ids(std::shared_ptr<const Command> command) const;
+  // The command with the contents of its service's secrets and configs pinned (events/domain/file_versions.h).
+  // `before`: the service that it updates. Refused: it keeps a content that was destroyed.
+  Result<std::shared_ptr<const Command>> with_contents(std::shared_ptr<const Command> command,
+                                                       const Service& before) const;
   // Do all networks, secrets and configs exist that `spec` refers to? Networks may be named by id or name.
   Result<void> check_references(const ServiceSpec& spec) const;
   // Would all services together ask for too many tasks if `service_id` (empty: a new one) had `spec`? Services that are
   // being created are not counted: the limit stops a mistake, it does not share out a resource.
   Result<void> check_replicas(const std::string& service_id, const ServiceSpec& spec) const;
   // The endpoint of `spec` without virtual IPs. Its ports stay the service's until settle_ports().
-  Result<Endpoint> claim_ports(const std::string& service_id, const ServiceSpec& spec);
+  // `command` may be null; its preferred ports are taken if they are free.
+  Result<Endpoint> claim_ports(const std::string& service_id, const ServiceSpec& spec, const Command* command);
   void settle_ports(const std::string& service_id);  // the log shows what came of it
 
   // ---- networks, secrets, configs ----
@@ -94,6 +105,7 @@ class Admission {
   plan::PortTable ports_;
   std::map<std::string, std::pair<std::string, Endpoint>> claimed_ports_;  // by service: its name, what it may get
   Claims claims_;
+  ContentGate content_gate_;
 };
 
 }  // namespace skein

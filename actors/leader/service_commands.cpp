@@ -6,6 +6,8 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/origin.h"
 #include "actors/plan/network/attachments.h"
+#include "events/domain/file_versions.h"
+#include "events/domain/kept_contents.h"
 #include "events/domain/service.h"
 
 namespace skein {
@@ -13,6 +15,11 @@ namespace {
 
 bool wants_virtual_ips(const ServiceSpec& spec) {
   return spec.endpoint().mode() != EndpointSpec::DNSRR && plan::needs_networks(spec);
+}
+
+Result<Decision> followed_by(Result<Decision> decision, const std::vector<Event>& events) {
+  if (decision && !decision->empty()) decision->events.insert(decision->events.end(), events.begin(), events.end());
+  return decision;
 }
 
 }  // namespace
@@ -25,6 +32,7 @@ struct ServiceCommands::NextSpec {
   std::function<Result<Decision>(const Service&, const Endpoint&, const DecideContext&)> decide;
   Origin origin;
   Reply reply;
+  const Command* asked = nullptr;  // valid during set_spec(); null: no user has sent one
 };
 
 // ---- one update at a time ------------------------------------------------------------------------------------------
@@ -54,6 +62,58 @@ void ServiceCommands::ended(const Outcome& outcome) {
   next();
 }
 
+// For a command that no user has sent. It has an id, so that its claims are released like those of any other command.
+Reply ServiceCommands::ending(const std::string& command, Reply inner) const {
+  return [self = parts_.self, term = parts_.log.term, command, inner = std::move(inner)](const Outcome& outcome) {
+    Outcome ended = outcome;
+    ended.set_command_id(command);
+    caf::anon_send(self, CommandEnded{term, std::move(ended)});
+    inner(outcome);
+  };
+}
+
+// ---- contents of secrets and configs -------------------------------------------------------------------------------
+
+// Runs `act` when the contents that `spec` may name cannot change until the command has ended.
+void ServiceCommands::with_contents(const ServiceSpec& spec, const std::string& command, const Reply& reply,
+                                    std::function<void()> act) {
+  if (!file_versions::has_references(spec)) return act();
+  admission_.content_gate().enter(command, ContentGate::Use::shared,
+                                  [command, reply, act = std::move(act)](const Result<void>& may) {
+                                    may ? act() : reply(refused(command, may.refusal()));
+                                  });
+}
+
+std::vector<Event> ServiceCommands::released(const std::string& service_id, const ServiceSpec& next) const {
+  const ServicePtr service = admission_.service(service_id);
+  if (!service || !admission_.cluster() || admission_.cluster()->kept().empty()) return {};
+  return kept_contents::released(*admission_.cluster(), service->spec(), next, admission_.file_finder());
+}
+
+void ServiceCommands::refresh(const std::string& service_id, const Reply& reply) {
+  const std::string command = "refresh " + service_id;
+  in_turn(service_id, command, [this, service_id, command, end = ending(command, reply)] {
+    const ServicePtr service = admission_.service(service_id);
+    with_contents(service ? service->spec() : ServiceSpec::default_instance(), command, end,
+                  [this, service_id, end] { begin_refresh(service_id, end); });
+  });
+}
+
+void ServiceCommands::begin_refresh(const std::string& service_id, const Reply& reply) {
+  const ServicePtr service = admission_.service(service_id);
+  const std::uint64_t cause = service ? file_versions::due_since(*service, admission_.file_finder()) : 0;
+  if (cause == 0) return reply(accepted({}, 0, service_id));
+  auto pinned = std::make_shared<ServiceSpec>(service->spec());
+  file_versions::pin(*pinned, *service, admission_.file_finder());
+  const auto decide = [pinned, version = service->spec_version(), events = released(service_id, *pinned)](
+                          const Service& now, const DecideContext&) -> Result<Decision> {
+    if (now.spec_version() != version) return Decision{};
+    return followed_by(service::refresh(now, *pinned), events);
+  };
+  parts_.ask(
+      {service_id, Ask<Service>{decide, own_origin("versions", parts_.node_id, cause), reply}, Aggregate::service});
+}
+
 // ---- virtual IPs ---------------------------------------------------------------------------------------------------
 
 // The networks actor adds virtual IPs to `endpoint`. `user` is called on that actor's thread.
@@ -70,8 +130,15 @@ void ServiceCommands::add_virtual_ips(const std::string& service_id, const std::
 
 // ---- create --------------------------------------------------------------------------------------------------------
 
-void ServiceCommands::create(Submit submit) {
-  submit.command = admission_.with_network_ids(submit.command);
+void ServiceCommands::create(const Submit& submit) {
+  with_contents(submit.command->create_service().spec(), submit.command->id(), submit.reply,
+                [this, submit] { begin_creation(submit); });
+}
+
+void ServiceCommands::begin_creation(Submit submit) {
+  const auto pinned = admission_.with_contents(admission_.with_network_ids(submit.command), Service{});
+  if (!pinned) return submit.reply(refused(submit.command->id(), pinned.refusal()));
+  submit.command = *pinned;
   const std::string& command = submit.command->id();
   const std::shared_ptr<const ServiceSpec> spec{submit.command, &submit.command->create_service().spec()};
   Result<void> admitted = admission_.check_references(*spec);
@@ -81,7 +148,7 @@ void ServiceCommands::create(Submit submit) {
   const NewService service{submit, creator_.new_id()};
   service_of_[command] = service.id;
   admission_.claims().refer(command, spec);
-  const Result<Endpoint> endpoint = admission_.claim_ports(service.id, *spec);
+  const Result<Endpoint> endpoint = admission_.claim_ports(service.id, *spec, submit.command.get());
   if (!endpoint) return submit.reply(refused(command, endpoint.refusal()));
   if (!wants_virtual_ips(*spec)) return propose(service, *endpoint);
   new_services_[command] = service;
@@ -109,15 +176,21 @@ void ServiceCommands::propose(const NewService& service, const Endpoint& endpoin
 // ---- update, roll back and remove ----------------------------------------------------------------------------------
 
 void ServiceCommands::update(const Submit& submit) {
-  in_turn(submit.command->update_service().service_id(), submit.command->id(),
-          [this, submit] { begin_update(submit); });
+  in_turn(submit.command->update_service().service_id(), submit.command->id(), [this, submit] {
+    const UpdateService& command = submit.command->update_service();
+    const ServicePtr service = admission_.service(command.service_id());
+    with_contents(service::target_spec(service ? *service : Service::default_instance(), command), submit.command->id(),
+                  submit.reply, [this, submit] { begin_update(submit); });
+  });
 }
 
 void ServiceCommands::begin_update(Submit submit) {
-  submit.command = admission_.with_network_ids(submit.command);
-  const std::string& id = submit.command->update_service().service_id();
+  const std::string id = submit.command->update_service().service_id();
   const ServicePtr service = admission_.service(id);
   if (!service) return submit.reply(refused(submit.command->id(), {Errc::not_found, "service " + id + " not found"}));
+  const auto pinned = admission_.with_contents(admission_.with_network_ids(submit.command), *service);
+  if (!pinned) return submit.reply(refused(submit.command->id(), pinned.refusal()));
+  submit.command = *pinned;
   const ServiceSpec& wanted = service::target_spec(*service, submit.command->update_service());
   if (Result<void> ok = admission_.check_replicas(id, wanted); !ok)
     return submit.reply(refused(submit.command->id(), ok.refusal()));
@@ -126,34 +199,33 @@ void ServiceCommands::begin_update(Submit submit) {
     return service::decide(now, kept->update_service(), endpoint, context);
   };
   const auto owner = std::make_shared<std::pair<ServicePtr, std::shared_ptr<const Command>>>(service, submit.command);
-  set_spec({id, {owner, &wanted}, submit.command->id(), decide, origin_of(submit, parts_.node_id), submit.reply});
+  set_spec({id,
+            {owner, &wanted},
+            submit.command->id(),
+            decide,
+            origin_of(submit, parts_.node_id),
+            submit.reply,
+            submit.command.get()});
 }
 
-// No user sent this command. It has an id, so that its claims are released like those of any other command.
 void ServiceCommands::roll_back(const RollBack& request) {
   const std::string command = "roll back " + request.service_id;
-  const Reply reply = [self = parts_.self, term = parts_.log.term, command,
-                       inner = request.reply](const Outcome& outcome) {
-    Outcome ended = outcome;
-    ended.set_command_id(command);
-    caf::anon_send(self, CommandEnded{term, std::move(ended)});
-    inner(outcome);
-  };
-  in_turn(request.service_id, command, [this, request, command, reply] {
+  in_turn(request.service_id, command, [this, request, command, reply = ending(command, request.reply)] {
     const ServicePtr service = admission_.service(request.service_id);
-    if (!service || service->spec_version() != request.spec_version) return reply(accepted({}, 0, request.service_id));
-    const auto decide = [request](const Service& now, const Endpoint& endpoint,
-                                  const DecideContext& context) -> Result<Decision> {
-      if (now.spec_version() != request.spec_version) return Decision{};
-      return service::roll_back_automatically(now, endpoint, request.why, context);
-    };
-    set_spec({request.service_id,
-              {service, &service->previous_spec()},
-              command,
-              decide,
-              own_origin("orchestrator", parts_.node_id, request.cause),
-              reply});
+    with_contents(service ? service->previous_spec() : ServiceSpec::default_instance(), command, reply,
+                  [this, request, command, reply] { begin_roll_back(request, command, reply); });
   });
+}
+
+void ServiceCommands::begin_roll_back(const RollBack& request, const std::string& command, const Reply& reply) {
+  const ServicePtr service = admission_.service(request.service_id);
+  if (!service || service->spec_version() != request.spec_version) return reply(accepted({}, 0, request.service_id));
+  const auto decide = [request](const Service& now, const Endpoint& endpoint,
+                                const DecideContext& context) -> Result<Decision> {
+    if (now.spec_version() != request.spec_version) return Decision{};
+    return service::roll_back_automatically(now, endpoint, request.why, context);
+  };
+  set_spec({request.service_id, {service, &service->previous_spec()}, command, decide, request.origin, reply});
 }
 
 void ServiceCommands::set_spec(const NextSpec& next) {
@@ -162,12 +234,13 @@ void ServiceCommands::set_spec(const NextSpec& next) {
   const ServiceActor actor = parts_.service_actor(next.service_id);
   if (!actor) return refuse({Errc::not_found, "service " + next.service_id + " not found"});
   admission_.claims().refer(next.command, next.spec);
-  const Result<Endpoint> chosen = admission_.claim_ports(next.service_id, *next.spec);
+  const Result<Endpoint> chosen = admission_.claim_ports(next.service_id, *next.spec, next.asked);
   if (!chosen) return refuse(chosen.refusal());
-  const auto ask = [actor, next](const Result<Endpoint>& endpoint) {
+  const auto ask = [actor, next, events = released(next.service_id, *next.spec)](const Result<Endpoint>& endpoint) {
     if (!endpoint) return next.reply(refused(next.origin.command_id(), endpoint.refusal()));
-    const auto decide = [decide = next.decide, endpoint = *endpoint](const Service& now, const DecideContext& context) {
-      return decide(now, endpoint, context);
+    const auto decide = [decide = next.decide, endpoint = *endpoint, events](const Service& now,
+                                                                             const DecideContext& context) {
+      return followed_by(decide(now, endpoint, context), events);
     };
     caf::anon_send(actor, Ask<Service>{decide, next.origin, next.reply});
   };
@@ -175,8 +248,9 @@ void ServiceCommands::set_spec(const NextSpec& next) {
 }
 
 void ServiceCommands::remove(const Submit& submit) {
-  const auto decide = [kept = submit.command](const Service& now, const DecideContext& context) {
-    return service::decide(now, kept->remove_service(), context);
+  const auto decide = [kept = submit.command, events = released(submit.command->remove_service().service_id(), {})](
+                          const Service& now, const DecideContext& context) {
+    return followed_by(service::decide(now, kept->remove_service(), context), events);
   };
   parts_.ask({submit.command->remove_service().service_id(),
               Ask<Service>{decide, origin_of(submit, parts_.node_id), submit.reply}, Aggregate::service});

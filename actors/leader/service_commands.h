@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/leader/admission.h"
 #include "actors/leader/command_parts.h"
@@ -21,10 +22,12 @@ class ServiceCommands {
   ServiceCommands(const CommandParts& parts, Admission& admission, ObjectCreator& creator)
       : parts_{parts}, admission_{admission}, creator_{creator} {}
 
-  void create(Submit submit);
+  void create(const Submit& submit);
   void update(const Submit& submit);
   void roll_back(const RollBack& request);
   void remove(const Submit& submit);
+  // Updates the service if one of its secrets or configs is due (events/domain/file_versions.h).
+  void refresh(const std::string& service_id, const Reply& reply);
 
   void endpoint_chosen(const EndpointChosen& chosen);
   void ended(const Outcome& outcome);  // of any command
@@ -40,7 +43,14 @@ class ServiceCommands {
   using EndpointUser = std::function<void(const Result<Endpoint>&)>;
 
   void in_turn(const std::string& service_id, const std::string& command, std::function<void()> act);
+  void with_contents(const ServiceSpec& spec, const std::string& command, const Reply& reply,
+                     std::function<void()> act);
+  Reply ending(const std::string& command, Reply inner) const;
+  void begin_creation(Submit submit);
   void begin_update(Submit submit);
+  void begin_roll_back(const RollBack& request, const std::string& command, const Reply& reply);
+  void begin_refresh(const std::string& service_id, const Reply& reply);
+  std::vector<Event> released(const std::string& service_id, const ServiceSpec& next) const;
   void set_spec(const NextSpec& next);
   void add_virtual_ips(const std::string& service_id, const std::shared_ptr<const ServiceSpec>& spec,
                        const Endpoint& endpoint, const EndpointUser& user);

@@ -1,10 +1,12 @@
 #include "actors/rehearsal/rehearsal.h"
 
 #include <algorithm>
+#include <atomic>
 #include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -12,7 +14,10 @@
 #include "actors/manager/local_endpoint.h"
 #include "actors/manager/manager_actors.h"
 #include "actors/manager/manager_gateway.h"
+#include "actors/rehearsal/copied_manager.h"
 #include "actors/rehearsal/simulated_nodes.h"
+#include "events/domain/file.h"
+#include "events/domain/file_versions.h"
 #include "events/store/memory_log.h"
 
 namespace skein {
@@ -30,12 +35,41 @@ class CopiedLog final : public MemoryLog {
   }
   Result<Payload> payload(const std::string& digest) const override {
     if (Result<Payload> own = MemoryLog::payload(digest)) return own;
+    const std::shared_ptr<const Learned> learned = learned_.load();
+    const auto known = learned->find(digest);
     Payload stand_in;
     stand_in.set_digest(digest);
-    stand_in.set_data(Rehearsal::kNotCopied);
+    stand_in.set_data(known != learned->end() ? *known->second : Rehearsal::kNotCopied);
     return stand_in;
   }
+  bool has(const std::string& digest) const { return learned_.load()->contains(digest) || MemoryLog::payload(digest); }
+  // The salt is unknown, so this is no payload that the log would accept.
+  void learn(const std::string& digest, const std::string& data) {
+    std::shared_ptr<const Learned> before = learned_.load();
+    std::shared_ptr<Learned> after;
+    do {
+      after = std::make_shared<Learned>(*before);
+      after->emplace(digest, std::make_shared<const std::string>(data));
+    } while (!learned_.compare_exchange_strong(before, after));
+  }
+
+ private:
+  using Learned = std::map<std::string, std::shared_ptr<const std::string>>;  // data by digest
+  std::atomic<std::shared_ptr<const Learned>> learned_{std::make_shared<const Learned>()};
 };
+
+// The contents that the copy's leader will compare the data of an update with, except for those of another size.
+std::vector<std::string> contents_to_learn(const View& view, const File& file, const file::Update& update) {
+  if (!update.compare_with.empty()) return {update.compare_with};
+  const std::vector<ServicePtr> all = view.services();
+  std::vector<const Service*> services;
+  services.reserve(all.size());
+  for (const ServicePtr& service : all) services.push_back(service.get());
+  const std::size_t size = update.relabel.data->size();
+  std::vector<std::string> contents = file_versions::comparable(*view.cluster(), file, services, size);
+  if (file.spec().payload_size() != size) contents.erase(contents.begin());
+  return contents;
+}
 
 // This manager has no agent of its own: all nodes are simulated alike.
 SessionActor::behavior_type no_session(SessionActor::pointer /*self*/) {
@@ -46,27 +80,39 @@ SessionActor::behavior_type no_session(SessionActor::pointer /*self*/) {
           [](const ReportAccesses&) {}};
 }
 
-PeersPtr managers_in(const View& view, const std::string& leader) {
+PeersPtr managers_in(const Snapshot& state, const std::string& leader) {
   auto now = std::make_shared<PeersNow>();
-  now->term = next(view.term());
+  now->term = next(Term{state.term()});
   now->leader = leader;
-  for (const NodePtr& node : view.nodes())
-    if (node->role() == MANAGER) now->peers.push_back({node->id(), node->manager().addr(), true, true, true});
+  for (const Node& node : state.nodes())
+    if (node.role() == MANAGER) now->peers.push_back({node.id(), node.manager().addr(), true, true, true});
   return now;
-}
-
-std::vector<NodePtr> nodes_up(const View& view) {
-  std::vector<NodePtr> nodes = view.nodes();
-  std::erase_if(nodes, [](const NodePtr& node) { return node->status().state() != NodeStatus::READY; });
-  return nodes;
 }
 
 }  // namespace
 
+std::shared_ptr<EventLog> copied_log(const Snapshot& state) { return std::make_shared<CopiedLog>(state); }
+
+ManagerArgs copied_manager(caf::actor_system& system, const Snapshot& state, const std::string& node_id) {
+  ManagerArgs manager;
+  manager.node_id = node_id;
+  manager.parts.force_new_cluster = true;  // this log has one copy; `managers` keeps the others in their place
+  manager.managers = managers_in(state, node_id);
+  manager.session = system.spawn(no_session);
+  return manager;
+}
+
+std::vector<NodePtr> ready_nodes(const Snapshot& state) {
+  std::vector<NodePtr> nodes;
+  for (const Node& node : state.nodes())
+    if (node.status().state() == NodeStatus::READY) nodes.push_back(std::make_shared<const Node>(node));
+  return nodes;
+}
+
 class Rehearsal::Impl {
  public:
-  Impl(Args args, const View& view) : args_{std::move(args)} {
-    on_own_thread([&] { start(view); });
+  explicit Impl(Args args) : args_{std::move(args)} {
+    on_own_thread([&] { start(); });
   }
   ~Impl() {
     nodes_.reset();
@@ -75,11 +121,13 @@ class Rehearsal::Impl {
     if (manager_) manager_->wait_ended();
   }
   std::shared_ptr<Gateway> gateway() const { return gateway_; }
+  CopiedLog& log() const { return *log_; }
 
  private:
-  void start(const View& view);
+  void start();
 
   const Args args_;
+  const std::shared_ptr<CopiedLog> log_ = std::make_shared<CopiedLog>(*args_.state);
   SystemConfig config_;
   caf::actor_system system_{config_};
   SessionActor session_;
@@ -88,22 +136,19 @@ class Rehearsal::Impl {
   std::shared_ptr<Gateway> gateway_;
 };
 
-void Rehearsal::Impl::start(const View& view) {
-  session_ = system_.spawn(no_session);
-  ManagerArgs manager;
-  manager.node_id = args_.node_id;
-  manager.parts.log = std::make_shared<CopiedLog>(*args_.state);
-  manager.parts.force_new_cluster = true;  // this log has one copy; `managers` keeps the others in their place
-  manager.managers = managers_in(view, args_.node_id);
+void Rehearsal::Impl::start() {
+  ManagerArgs manager = copied_manager(system_, *args_.state, args_.node_id);
+  session_ = manager.session;
+  manager.parts.log = log_;
   manager.clock = args_.clock;
   manager.make_rng = args_.make_rng;
-  manager.session = session_;
   manager.give_up = args_.give_up;
   Result<std::unique_ptr<ManagerActors>> group = ManagerActors::start(system_, std::move(manager));
   CHECK(group, "cannot read the rehearsal's log");
   manager_ = std::move(*group);
   manager_->wait_until_folded();
-  nodes_ = std::make_unique<SimulatedNodes>(make_endpoint(manager_->handles(), nullptr), nodes_up(view), *args_.clock);
+  nodes_ = std::make_unique<SimulatedNodes>(make_endpoint(manager_->handles(), nullptr), ready_nodes(*args_.state),
+                                            *args_.clock);
   gateway_ = make_gateway(manager_->handles(), nullptr);
 }
 
@@ -111,12 +156,43 @@ Rehearsal::Rehearsal(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Rehearsal::~Rehearsal() = default;
 std::shared_ptr<Gateway> Rehearsal::gateway() const { return impl_->gateway(); }
 
+Result<void> Rehearsal::learn_contents(const Command& command, const Compare& compare) const {
+  if (!command.relabel_secret().has_data() && !command.relabel_config().has_data()) return {};
+  const file::Update update = file::update_in(command);
+  FilePtr file;
+  std::vector<std::string> contents;
+  gateway()->read([&](const View& view) {
+    file = view.object(aggregate_of(command), update.id).as<File>();
+    if (file && view.cluster()) contents = contents_to_learn(view, *file, update);
+  });
+  for (const std::string& content : contents) {
+    if (impl_->log().has(content)) {
+      if (file::same_data(impl_->log().payload(content)->data(), *update.relabel.data)) break;
+      continue;
+    }
+    const Result<bool> same = compare(command.has_relabel_secret(), *file, content, *update.relabel.data);
+    if (!same) return same.refusal();
+    if (!*same) continue;
+    impl_->log().learn(content, *update.relabel.data);
+    break;
+  }
+  return {};
+}
+
+bool has_pending_refresh(const View& view) {
+  const file_versions::FindFile find = [&view](bool secret, const std::string& id) {
+    return (secret ? view.secret(id) : view.config(id)).get();
+  };
+  return std::ranges::any_of(view.services(),
+                             [&](const ServicePtr& service) { return file_versions::due_since(*service, find) != 0; });
+}
+
 Result<std::unique_ptr<Rehearsal>> Rehearsal::start(Args args) {
   const View view = View::from_snapshot(*args.state);
   const NodePtr leader = view.node(args.node_id);
   if (!leader || leader->role() != MANAGER)
     return Refusal{Errc::failed_precondition, "node " + args.node_id + " was not a manager at that time"};
-  return std::unique_ptr<Rehearsal>{new Rehearsal{std::make_unique<Impl>(std::move(args), view)}};
+  return std::unique_ptr<Rehearsal>{new Rehearsal{std::make_unique<Impl>(std::move(args))}};
 }
 
 }  // namespace skein

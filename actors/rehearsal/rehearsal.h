@@ -3,7 +3,7 @@
 //
 // Is: the decisions, plans and places that the real cluster would come to. Is not: containers, images, kernels; every
 // task starts at once and stays well. Nodes that were down stay down; managers stay who they are. Payloads are not
-// copied: secrets have no business here, and configs show kNotCopied.
+// copied: secrets have no business here, and configs show kNotCopied. See learn_contents().
 // Threads: made and destroyed by one that is no actor's. Errors: see start().
 #pragma once
 #include <functional>
@@ -36,10 +36,20 @@ class Rehearsal {
 
   std::shared_ptr<Gateway> gateway() const;
 
+  // Asks the real cluster whether `data` equals the content with this digest of a secret or config.
+  using Compare =
+      std::function<Result<bool>(bool secret, const File& file, const std::string& content, const std::string& data)>;
+  // To be called before `command` is submitted, on any thread that may block. If it updates a file with data that
+  // equals a content which was not copied, the copy has that content from then on. Refused: what `compare` says.
+  Result<void> learn_contents(const Command& command, const Compare& compare) const;
+
  private:
   class Impl;
   explicit Rehearsal(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };
+
+// The leader is about to update a service for a new version of a secret or config: the copy is not at rest yet.
+bool has_pending_refresh(const View& view);
 
 }  // namespace skein

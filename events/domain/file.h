@@ -1,7 +1,8 @@
 // What secrets and configs share: a small named file handed to tasks. Only limits, texts and events differ, by kind.
 //
-// Data never changes after creation and never lies in the log: it is a detached payload, erased with the file.
-// Messages never contain data. Invariants and refusals: see secret.h and config.h, which are all that others include.
+// Data never lies in the log: it is a detached payload. Other data is a new version (file_versions.h); the old one is
+// erased, or kept for a while (kept_contents.h).
+// Messages never contain data. Invariants and refusals: see secret.h and config.h.
 // Source: swarmkit manager/controlapi/secret.go and config.go; swarm-features section 15. Pure: any thread.
 #pragma once
 #include <cstddef>
@@ -16,6 +17,7 @@
 namespace skein::file {
 
 using Labels = google::protobuf::RepeatedPtrField<Label>;
+using Ids = google::protobuf::RepeatedPtrField<std::string>;
 
 struct Kind {
   std::string_view word;       // "secret", "config": as refusals say it
@@ -24,15 +26,38 @@ struct Kind {
   FileSpec& (*created)(Event&);
   Labels& (*relabelled)(Event&);
   void (*removed)(Event&);
+  Ids& (*inherits)(Event&);  // of the event that `created` makes
+  ContentReplaced& (*replaced)(Event&);
+  ContentReissued& (*reissued)(Event&);
+  bool secret;
 };
 
 inline constexpr std::size_t kNameBytesMax = 64;
+inline constexpr int kInheritsMax = 64;  // FileVersions.inherits; the oldest are forgotten
 
 struct Relabel {
   std::uint64_t expected_revision;
   const FileSpec& spec;
   const std::string* data;  // nullptr: not given
+  bool alone = false;       // see ContentReplaced
 };
+
+// What RelabelSecret and RelabelConfig have in common. Refers to the command.
+struct Update {
+  const std::string& id;
+  Relabel relabel;
+  const std::string& compare_with;
+};
+Update update_in(const Command& command);  // REQUIRES: it is one of these two
+
+// What an update with data depends on, besides the file.
+struct UpdateFacts {
+  const Cluster& cluster;
+  std::string same_as;  // the content that equals the data: the current one, or one that a service uses; empty: none
+  bool has_held_service{};  // a service that a reissue would reach was rolled back from the current content
+};
+
+bool same_data(const std::string& a, const std::string& b);  // in constant time for a given size
 
 bool is_name(std::string_view name);
 
@@ -44,6 +69,21 @@ Result<Decision> decide_relabel(const Kind& kind, const File& state, const Relab
 // Refused: not found; services use it, which are named.
 Result<Decision> decide_remove(const Kind& kind, const File& state, const std::vector<std::string>& services);
 
+// With the setting secrets.versions. REQUIRES relabel.data.
+// Refused: not found; name, driver or template driver differ; revision moved on; labels; size of the data.
+Result<Decision> decide_update(const Kind& kind, const File& state, const Relabel& relabel, const UpdateFacts& facts,
+                               Rng& rng);
+// As decide_remove(), but the content is kept if the settings say so, or if a kept version has it, too.
+Result<Decision> decide_remove(const Kind& kind, const File& state, const std::vector<std::string>& services,
+                               const Cluster& cluster);
+// Creates the file with a kept content, or makes that the content of an existing one. REQUIRES state.id preset.
+// Refused: as a creation or an update; no kept version of this kind and name has the content.
+Result<Decision> decide_restore(const Kind& kind, const File& state, const FileSpec& spec, const std::string& content,
+                                const Cluster& cluster);
+
+void inherit(File& state, const Ids& ids);
+void replace(File& state, const ContentReplaced& replaced, const RecordHead& head);
+void reissue(File& state, const ContentReissued& reissued, const RecordHead& head);
 void create(File& state, const std::string& id, const FileSpec& spec, const RecordHead& head);
 void relabel(File& state, const Labels& labels, const RecordHead& head);
 

@@ -30,7 +30,7 @@ class Paths {
  private:
   const std::vector<const FieldDescriptor*>& learn(const Descriptor* type) {
     const auto [at, is_new] = fields_.try_emplace(type);
-    if (!is_new || type == PayloadErased::descriptor()) return at->second;
+    if (!is_new || type == PayloadErased::descriptor() || type == ContentKept::descriptor()) return at->second;
     for (int i = 0; i < type->field_count(); ++i) {
       const FieldDescriptor* field = type->field(i);
       if (is_reference(*field) || (field->message_type() != nullptr && !learn(field->message_type()).empty()))

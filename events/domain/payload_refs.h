@@ -1,7 +1,8 @@
 // Which detached payloads a record refers to: what must travel with it when it goes to another manager.
 //
 // A reference is a `bytes` field named `payload` or ending in `_payload`, wherever it stands in an event; so a new one
-// is found without anybody thinking of it here. PayloadErased names one that is not wanted any more. Pure; any thread.
+// is found without anybody thinking of it here. PayloadErased names one that is not wanted any more, and
+// ContentKept one that has come with an earlier record or the snapshot. Pure; any thread.
 #pragma once
 #include <string>
 #include <vector>

@@ -14,9 +14,15 @@ constexpr file::Kind kSecretKind{
     .created = [](Event& event) -> FileSpec& { return *event.mutable_secret_created()->mutable_spec(); },
     .relabelled = [](Event& event) -> file::Labels& { return *event.mutable_secret_relabelled()->mutable_labels(); },
     .removed = [](Event& event) { event.mutable_secret_removed(); },
+    .inherits = [](Event& event) -> file::Ids& { return *event.mutable_secret_created()->mutable_inherits(); },
+    .replaced = [](Event& event) -> ContentReplaced& { return *event.mutable_secret_replaced()->mutable_content(); },
+    .reissued = [](Event& event) -> ContentReissued& { return *event.mutable_secret_reissued()->mutable_content(); },
+    .secret = true,
 };
 
 }  // namespace
+
+const file::Kind& kind() { return kSecretKind; }
 
 Result<Decision> decide(const File& state, const CreateSecret& command, const DecideContext& context) {
   return file::decide_create(kSecretKind, state, command.spec(), command.data(), context.rng);
@@ -35,9 +41,14 @@ Result<Decision> decide(const File& state, const RemoveSecret&, const std::vecto
 void evolve(File& state, const Event& event, const RecordHead& head) {
   switch (event.body_case()) {
     case Event::kSecretCreated:
+      file::inherit(state, event.secret_created().inherits());
       return file::create(state, event.id(), event.secret_created().spec(), head);
     case Event::kSecretRelabelled:
       return file::relabel(state, event.secret_relabelled().labels(), head);
+    case Event::kSecretReplaced:
+      return file::replace(state, event.secret_replaced().content(), head);
+    case Event::kSecretReissued:
+      return file::reissue(state, event.secret_reissued().content(), head);
     case Event::kSecretRemoved:
       return stamp_changed(state, head);
     default:

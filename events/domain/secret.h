@@ -5,8 +5,15 @@
 //   RelabelSecret -> SecretRelabelled | (nothing)      refused: revision moved on, name or data differs
 //   RemoveSecret  -> SecretRemoved, PayloadErased      refused: a service still uses it
 //
+// With the settings secrets.versions and secrets.keep, by the functions of file.h for kind():
+//
+//   RelabelSecret -> SecretReplaced, ContentKept       the data differs
+//                 -> SecretReissued                    it does not, and a service was rolled back from it
+//   RemoveSecret  -> SecretRemoved, ContentKept
+//   RestoreSecret -> SecretCreated | SecretReplaced, ContentKept      refused: the content was destroyed
+//
 // Not here: unique names (the admission), delivery to nodes (the node's actor), templates (the runner).
-// Invariants: data never changes after creation; it is detached, so the log holds a salted digest only.
+// Invariants: the data of a version never changes; it is detached, so the log holds a salted digest only.
 // Source: swarmkit manager/controlapi/secret.go, swarm-features section 15. Pure: any thread, no clock, no I/O.
 #pragma once
 #include <cstddef>
@@ -14,12 +21,15 @@
 #include <vector>
 
 #include "events/domain/decision.h"
+#include "events/domain/file.h"
 #include "events/proto/commands.pb.h"
 #include "events/proto/state.pb.h"
 
 namespace skein::secret {
 
 inline constexpr std::size_t kDataBytesEnd = 512'000;  // data is smaller than this
+
+const file::Kind& kind();
 
 // REQUIRES state.id preset.
 Result<Decision> decide(const File& state, const CreateSecret& command, const DecideContext& context);

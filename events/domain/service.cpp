@@ -3,6 +3,8 @@
 #include <set>
 #include <utility>
 
+#include "events/domain/image_pins.h"
+#include "events/domain/erased_values.h"
 #include "events/domain/sequence.h"
 #include "events/domain/spec/service_spec.h"
 #include "events/domain/spec/skein_labels.h"
@@ -42,6 +44,11 @@ Result<void> check_kept(const ServiceSpec& now, const ServiceSpec& wanted) {
   return {};
 }
 
+// A client cannot see pins, so it has missed nothing if only they have changed.
+std::uint64_t set_by_user_at(const Service& state) {
+  return state.user_spec_version() != 0 ? state.user_spec_version() : state.spec_version();
+}
+
 // The credential an update without one goes on with.
 const std::string& inherited_auth(const Service& state, const UpdateService& command) {
   return auth_of(command.auth_from() == UpdateService::PREVIOUS_SPEC ? state.previous_spec() : state.spec());
@@ -57,9 +64,11 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
                         const DecideContext& context) {
   ServiceSpec wanted = command.spec();
   fill_mode(wanted);
+  image_pins::drop_outdated(wanted);
+  if (auto whole = check_not_erased(wanted); !whole) return whole.refusal();
   if (auto kept = check_kept(state.spec(), wanted); !kept) return kept.refusal();
   if (command.auth_from() == UpdateService::PREVIOUS_SPEC && !state.has_previous_spec()) return no_previous(state);
-  if (auto in_sequence = check_sequence(command.expected_revision(), state.spec_version(), state.revision());
+  if (auto in_sequence = check_sequence(command.expected_revision(), set_by_user_at(state), state.revision());
       !in_sequence)
     return in_sequence.refusal();
   Decision decision;
@@ -73,7 +82,8 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
   Event event = event_for(state.id());
   event.mutable_service_updated()->set_keeps_previous(keeps_previous);
   const bool forced = wanted.task().force_update() > state.spec().task().force_update();
-  event.mutable_service_updated()->set_keeps_run(cron_of(wanted) && !forced);
+  event.mutable_service_updated()->set_keeps_run(command.skips_run() ? is_job(wanted) : cron_of(wanted) && !forced);
+  event.mutable_service_updated()->set_skips_run(command.skips_run() && is_job(wanted) && !cron_of(wanted));
   *event.mutable_service_updated()->mutable_spec() = std::move(wanted);
   *event.mutable_service_updated()->mutable_endpoint() = endpoint;
   decision.events.push_back(std::move(event));
@@ -110,6 +120,7 @@ Result<Decision> roll_back(const Service& state, const UpdateService& command, c
       !in_sequence)
     return in_sequence.refusal();
   Decision decision;
+  if (auto whole = check_not_erased(state.previous_spec()); !whole) return whole.refusal();
   decision.events.push_back(rolled_back(state, endpoint, false));
   if (!is_job(state.spec()))
     decision.events.push_back(progressed(state, rollback_started(context.now.ns, "manually requested rollback")));
@@ -120,6 +131,7 @@ void run_job_again(Service& state, const RecordHead& head) {
   if (!is_job(state.spec())) return;
   JobStatus& job = *state.mutable_job_status();
   job.set_iteration(job.iteration() + 1);
+  job.clear_skipped();
   job.set_last_execution_ns(head.at_ns);
 }
 
@@ -128,9 +140,11 @@ void fold(Service& state, const ServiceCreated& created, const RecordHead& head)
   *state.mutable_endpoint() = created.endpoint();
   state.set_spec_version(head.index);
   if (is_job(created.spec())) state.mutable_job_status()->set_last_execution_ns(head.at_ns);
+  if (created.skips_run()) state.mutable_job_status()->set_skipped(true);
 }
 
 void fold(Service& state, const ServiceUpdated& updated, const RecordHead& head) {
+  state.set_user_spec_version(updated.refreshes() ? set_by_user_at(state) : 0);
   if (!updated.keeps_previous()) {
     state.mutable_previous_spec()->Swap(state.mutable_spec());
     state.set_previous_spec_version(state.spec_version());
@@ -140,9 +154,11 @@ void fold(Service& state, const ServiceUpdated& updated, const RecordHead& head)
   state.set_spec_version(head.index);
   state.clear_update_status();
   if (!updated.keeps_run()) run_job_again(state, head);
+  if (updated.skips_run()) state.mutable_job_status()->set_skipped(true);
 }
 
 void fold(Service& state, const ServiceRolledBack& rolled, const RecordHead& head) {
+  state.clear_user_spec_version();
   state.mutable_previous_spec()->Swap(state.mutable_spec());
   state.set_previous_spec_version(state.spec_version());
   state.set_spec_version(head.index);
@@ -179,6 +195,8 @@ Result<Decision> decide(const Service& state, const CreateService& command, cons
   ServiceSpec wanted = command.spec();
   fill_mode(wanted);
   if (auto valid = validate(wanted); !valid) return valid.refusal();
+  image_pins::drop_outdated(wanted);
+  if (auto whole = check_not_erased(wanted); !whole) return whole.refusal();
   if (state.revision() != 0) {
     return Refusal{Errc::already_exists,
                    "name conflicts with an existing object: service " + wanted.name() + " already exists"};
@@ -187,6 +205,7 @@ Result<Decision> decide(const Service& state, const CreateService& command, cons
   const bool brings_auth = !command.registry_auth().empty();
   set_auth(wanted, brings_auth ? detach_into(decision, command.registry_auth(), context.rng) : std::string{});
   Event event = event_for(state.id());
+  event.mutable_service_created()->set_skips_run(command.skips_run() && is_job(wanted) && !cron_of(wanted));
   *event.mutable_service_created()->mutable_spec() = std::move(wanted);
   *event.mutable_service_created()->mutable_endpoint() = endpoint;
   decision.events.push_back(std::move(event));
@@ -206,6 +225,10 @@ Result<Decision> decide(const Service& state, const UpdateService& command, cons
 
 Result<Decision> decide(const Service& state, const RemoveService& command, const DecideContext&) {
   if (state.revision() == 0) return not_found(state, command.service_id());
+  if (command.expected_revision() != 0)
+    if (auto in_sequence = check_sequence(command.expected_revision(), set_by_user_at(state), state.revision());
+        !in_sequence)
+      return in_sequence.refusal();
   Decision decision;
   Event event = event_for(state.id());
   event.mutable_service_removed();
@@ -226,11 +249,25 @@ Result<Decision> roll_back_automatically(const Service& state, const Endpoint& e
                                          const DecideContext& context) {
   if (state.revision() == 0) return not_found(state, state.id());
   if (!state.has_previous_spec()) return no_previous(state);
+  if (auto whole = check_not_erased(state.previous_spec()); !whole) return whole.refusal();
   const std::int64_t began = state.update_status().started_at_ns();
   Decision decision;
   decision.events.push_back(rolled_back(state, endpoint, true));
   decision.events.push_back(progressed(state, rollback_started(began != 0 ? began : context.now.ns, message)));
   if (auth_of(state.spec()) != auth_of(state.previous_spec())) erase_payload(auth_of(state.spec()), decision);
+  return decision;
+}
+
+Result<Decision> refresh(const Service& state, const ServiceSpec& pinned) {
+  if (state.revision() == 0) return not_found(state, state.id());
+  Decision decision;
+  if (same(pinned, state.spec())) return decision;
+  ServiceUpdated& updated = *decision.events.emplace_back(event_for(state.id())).mutable_service_updated();
+  *updated.mutable_spec() = pinned;
+  *updated.mutable_endpoint() = state.endpoint();
+  updated.set_keeps_run(is_job(pinned));
+  updated.set_refreshes(true);
+  if (auth_of(state.previous_spec()) != auth_of(pinned)) erase_payload(auth_of(state.previous_spec()), decision);
   return decision;
 }
 

@@ -5,6 +5,7 @@
 //   RemoveService -> ServiceRemoved
 //   (roll-out)    ServiceUpdateProgressed | ServiceRolledBack{automatic}
 //   (schedule)    ServiceJobDue
+//   (new content) ServiceUpdated{refreshes}
 //
 // The caller hands in the Endpoint: the spec's ports with numbers chosen and conflicts refused, and the virtual
 // addresses. target_spec() says which spec it must be resolved for.
@@ -15,6 +16,7 @@
 // that there is still something to roll back to (Docker overwrites it).
 // A user's rollback swaps spec and previous spec, so two of them cancel out; an automatic one forgets the failed spec.
 // A job runs again whenever its spec is set; one that has a schedule only if the update is forced.
+// With `skips_run`, as in a revert, no job runs.
 // Registry credentials are detached payloads; a spec that arrives cannot name one. They are erased when no spec of
 // the service names them any more.
 // Not here: unique names and ports (the admission), roll-out (actors/plan), references to secrets, configs and networks
@@ -53,6 +55,10 @@ Result<Decision> progress(const Service& state, const UpdateStatus& status);
 // The roll-out failed and its action is rollback. Refused: there is no previous spec.
 Result<Decision> roll_back_automatically(const Service& state, const Endpoint& endpoint, const std::string& message,
                                          const DecideContext& context);
+
+// `pinned` is the service's spec with other contents of secrets and configs (file_versions.h). A job does not run
+// again, and an update that was prepared before is still in sequence.
+Result<Decision> refresh(const Service& state, const ServiceSpec& pinned);
 
 // It is time for a job that runs by a schedule. Nothing if it has run since.
 Result<Decision> run_on_schedule(const Service& state, std::int64_t due_at_ns);

@@ -171,11 +171,21 @@ Result<void> AccessGuard::check_call(const Caller& caller, const Operation& oper
   return may;
 }
 
+Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
+  Result<void> may = check(caller, action_of(command), [&] {
+    return read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
+  });
+  const std::string_view also = action_on_kept_versions(command);
+  if (!may || also.empty()) return may;
+  for (const LabelMap& labels : read(gateway, [&](const View& view) { return labels_of_kept_versions(command, view); }))
+    for (const std::string_view action : {action_of(command), also})
+      if (may = check(caller, action, [&] { return labels; }); !may) return may;
+  return may;
+}
+
 AccessChecks AccessGuard::checks() {
   return {[this](const Caller& caller, const Command& command, Gateway& gateway) {
-            return check(caller, action_of(command), [&] {
-              return read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
-            });
+            return check_command(caller, command, gateway);
           },
           [this](const Caller& caller, const Operation& operation, const AccessObject& object) {
             return check_call(caller, operation, object);

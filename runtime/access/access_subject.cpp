@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "events/domain/kept_contents.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
@@ -127,6 +128,26 @@ std::string subject_name(const Command& command) {
   }
   const bool is_text = field != nullptr && field->type() == google::protobuf::FieldDescriptor::TYPE_STRING;
   return is_text && !field->is_repeated() ? message->GetReflection()->GetString(*message, field) : std::string{};
+}
+
+std::string_view action_on_kept_versions(const Command& command) {
+  if (command.has_purge_secret()) return "secret rm";
+  if (command.has_purge_config()) return "config rm";
+  if (command.has_restore_secret()) return "secret update";
+  return command.has_restore_config() ? "config update" : "";
+}
+
+std::vector<LabelMap> labels_of_kept_versions(const Command& command, const View& view) {
+  std::vector<LabelMap> all;
+  if (!view.cluster()) return all;
+  for (const KeptContent* version : kept_contents::concerned_by(*view.cluster(), command))
+    add_labels(version->labels(), all.emplace_back());
+  // This manager may not have folded the removal yet.
+  if (const FilePtr file = view.secret_named(command.restore_secret().spec().name()))
+    add_labels_of(file, all.emplace_back());
+  if (const FilePtr file = view.config_named(command.restore_config().spec().name()))
+    add_labels_of(file, all.emplace_back());
+  return all;
 }
 
 LabelMap labels_for_rules(const Command& command, const View& view) {

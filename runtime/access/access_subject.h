@@ -2,6 +2,8 @@
 // the values of variables, nor the arguments of a command. Any thread.
 #pragma once
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "events/proto/access.pb.h"
 #include "events/proto/commands.pb.h"
@@ -28,5 +30,8 @@ NodeAccess access_to(const ContainerRecord& container);
 std::string subject_name(const Command& command);
 // Of a command: those that it gives to its object, and those that the object has.
 LabelMap labels_for_rules(const Command& command, const View& view);
+// A command that restores or purges kept versions needs its own action and this one, for the labels of each version.
+std::string_view action_on_kept_versions(const Command& command);  // empty: it is no such command
+std::vector<LabelMap> labels_of_kept_versions(const Command& command, const View& view);
 
 }  // namespace skein

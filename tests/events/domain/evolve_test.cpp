@@ -7,6 +7,7 @@
 
 #include "events/domain/cluster.h"
 #include "events/domain/config.h"
+#include "events/domain/kept_contents.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
 #include "events/domain/secret.h"
@@ -38,7 +39,12 @@ void expect_total(int first, int end, Evolve evolve) {
     for (const Event& event : own) {
       State state;
       evolve(state, before, {6, 60});
+      const std::uint64_t revision = state.revision();
       evolve(state, event, {7, 70});
+      if (kept_contents::is_about_kept(event)) {  // the actors of files and services write these, too
+        EXPECT_EQ(state.revision(), revision);
+        continue;
+      }
       EXPECT_EQ(state.revision(), 7u);
       EXPECT_EQ(state.updated_at_ns(), 70);
     }

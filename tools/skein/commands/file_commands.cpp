@@ -1,4 +1,4 @@
-// secret and config: ls, inspect, create, rm.
+// secret and config: ls, inspect, create, update, rm.
 #include <CLI/CLI.hpp>
 #include <fstream>
 #include <iterator>
@@ -7,7 +7,9 @@
 #include <ostream>
 #include <utility>
 
+#include "events/domain/file_versions.h"
 #include "tools/skein/commands/aggregate_commands.h"
+#include "tools/skein/commands/file_version_commands.h"
 #include "tools/skein/commands/list_command.h"
 #include "tools/skein/commands/removal.h"
 #include "tools/skein/flags/labels.h"
@@ -94,6 +96,61 @@ int create(Session& session, const CreateFlags& flags, bool secret) {
   return kDone;
 }
 
+Command replacement_of(const File& file, const std::string& data, bool secret) {
+  Command command;
+  const auto fill = [&](auto& body) {
+    body.set_expected_revision(file.revision());
+    *body.mutable_spec() = file.spec();
+    body.set_has_data(true);
+    body.set_data(data);
+    body.set_alone(true);
+  };
+  if (secret) {
+    fill(*command.mutable_relabel_secret());
+    command.mutable_relabel_secret()->set_secret_id(file.id());
+  } else {
+    fill(*command.mutable_relabel_config());
+    command.mutable_relabel_config()->set_config_id(file.id());
+  }
+  return command;
+}
+
+int replace_content(Session& session, const CreateFlags& flags, bool secret) {
+  const auto data = read_content(session, flags.file);
+  if (!data) return session.complain(data.refusal().text);
+  control::Question question;
+  question.set_kind(secret ? control::SECRETS : control::CONFIGS);
+  question.add_typed(flags.name);
+  const auto before = session.ask(question);
+  if (!before) return session.fail(before.refusal());
+  if (report_missing(session, *before)) return kFailed;
+  const File& file = before->files(0);
+  const auto outcome = session.client->submit(replacement_of(file, *data, secret));
+  if (!outcome && outcome.refusal().text == "only updates to Labels are allowed")
+    return session.complain(outcome.refusal().text + ": other content needs the setting secrets.versions");
+  if (!outcome) return session.fail(outcome.refusal());
+  if (outcome->index() == 0) {
+    session.console.out << printable("{}: unchanged\n", file.spec().name());
+    return kDone;
+  }
+  question.set_typed(0, file.id());
+  const auto after = session.ask(question);
+  if (!after) return session.fail(after.refusal());
+  for (const File& changed : after->files())
+    session.console.out << printable("{}: version {}\n", file.spec().name(), file_versions::number_of(changed));
+  return kDone;
+}
+
+void add_replace(CLI::App& parent, Session& session, bool secret) {
+  CLI::App* command = parent.add_subcommand(
+      "update", "Make a file, or standard input with -, the new version of a " + parent.get_name());
+  const auto flags = std::make_shared<CreateFlags>();
+  command->add_option("name", flags->name)->required();
+  command->add_option("file", flags->file)->required();
+  command->callback(
+      [=, &session] { session.action = [=, &session] { return replace_content(session, *flags, secret); }; });
+}
+
 Command removal_of(const File& file, bool secret) {
   Command command;
   if (secret)
@@ -134,7 +191,9 @@ void add_kind(CLI::App& app, Session& session, bool secret) {
               {secret ? control::SECRETS : control::CONFIGS, secret ? secret_json : config_json,
                secret ? pretty_secrets : pretty_configs, !secret});
   add_create(*kind, session, secret);
+  add_replace(*kind, session, secret);
   add_remove(*kind, session, secret);
+  add_file_version_commands(*kind, session, secret);
 }
 
 }  // namespace

@@ -1,0 +1,245 @@
+#include "tools/skein/commands/file_version_commands.h"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <ostream>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "events/domain/file_versions.h"
+#include "events/domain/kept_contents.h"
+#include "events/domain/settings.h"
+#include "events/domain/task_state.h"
+#include "tools/skein/format/record_text.h"
+
+namespace skein::cli {
+namespace {
+
+// The secrets or the configs, and the cluster with the kept versions.
+class FileInventory {
+ public:
+  static Result<FileInventory> read(Session& session, control::Question question, bool secret) {
+    question.set_kind(control::CLUSTER);
+    auto cluster = session.ask(question);
+    if (!cluster) return cluster.refusal();
+    question.set_kind(secret ? control::SECRETS : control::CONFIGS);
+    auto files = session.ask(question);
+    if (!files) return files.refusal();
+    return FileInventory{secret, *std::move(cluster), *std::move(files)};
+  }
+
+  bool is_secret() const { return secret_; }
+  const Cluster& cluster() const { return cluster_.cluster(); }
+  kept_contents::Versions kept(const std::string& name) const { return kept_contents::named(cluster(), secret_, name); }
+  const File* with_id(const std::string& id) const { return find_in(by_id_, id); }
+  const File* named(const std::string& name) const { return find_in(by_name_, name); }
+
+  // The names of all files and kept versions, or those that `typed` has as names or ids. Refused: one is unknown.
+  Result<std::set<std::string>> names(const std::vector<std::string>& typed) const {
+    std::set<std::string> all;
+    for (const File& file : files_.files()) all.insert(file.spec().name());
+    for (const KeptContent& version : cluster().kept())
+      if (version.secret() == secret_) all.insert(version.name());
+    if (typed.empty()) return all;
+    std::set<std::string> chosen;
+    for (const std::string& each : typed) {
+      const File* file = all.contains(each) ? nullptr : with_id(each);
+      if (file == nullptr && !all.contains(each))
+        return Refusal{Errc::not_found, fmt::format("{} {} not found, and no version of it is kept",
+                                                    secret_ ? "secret" : "config", each)};
+      chosen.insert(file != nullptr ? file->spec().name() : each);
+    }
+    return chosen;
+  }
+
+ private:
+  using Places = std::map<std::string, int>;  // in files_
+
+  FileInventory(bool secret, control::Answer cluster, control::Answer files)
+      : secret_{secret}, cluster_{std::move(cluster)}, files_{std::move(files)} {
+    for (int i = 0; i < files_.files_size(); ++i)
+      by_id_[files_.files(i).id()] = by_name_[files_.files(i).spec().name()] = i;
+  }
+  const File* find_in(const Places& places, const std::string& key) const {
+    const auto place = places.find(key);
+    return place == places.end() ? nullptr : &files_.files(place->second);
+  }
+
+  bool secret_;
+  control::Answer cluster_, files_;
+  Places by_id_, by_name_;
+};
+
+// ---- versions ------------------------------------------------------------------------------------------------------
+
+// By content and by service name: how the service uses it, such as " (rollback)"; empty if by its spec.
+using UsersByContent = std::map<std::string, std::map<std::string, const char*>>;
+
+// True: the spec refers to a file that has had other contents.
+bool note_users(const FileInventory& inventory, const ServiceSpec& spec, const char* how, UsersByContent& users) {
+  bool has_versions = false;
+  file_versions::each_reference(spec, [&](const FileReference& reference, bool /*secret*/) {
+    const File* file = inventory.with_id(reference.id());
+    if (file == nullptr) return;
+    users[file_versions::content_of(*file, reference)].emplace(spec.name(), how);
+    has_versions = has_versions || file->has_versions();
+  });
+  return has_versions;
+}
+
+Result<UsersByContent> users_of_contents(Session& session, control::Question question, const FileInventory& inventory) {
+  question.set_kind(control::SERVICES);
+  const auto services = session.ask(question);
+  if (!services) return services.refusal();
+  UsersByContent users;
+  UsersByContent for_rollback;
+  for (const Service& service : services->services()) {
+    const bool in_spec = note_users(inventory, service.spec(), "", users);
+    if (note_users(inventory, service.previous_spec(), " (rollback)", for_rollback) || in_spec)
+      question.add_of_service(service.id());
+  }
+  question.set_kind(control::TASKS);
+  const auto tasks = question.of_service().empty() ? control::Answer{} : session.ask(question);
+  if (!tasks) return tasks.refusal();
+  std::set<std::pair<std::string, std::uint64_t>> live;
+  for (const Task& task : tasks->tasks())
+    if (is_live(task)) live.emplace(task.service_id(), task.spec_version());
+  for (const SpecVersion& spec : tasks->specs())
+    if (live.contains({spec.service_id(), spec.version()})) note_users(inventory, spec.spec(), " (tasks)", users);
+  for (auto& [content, names] : for_rollback) users[content].merge(names);
+  return users;
+}
+
+std::string users_text(const UsersByContent& users, const std::string& content) {
+  std::string text;
+  if (const auto its = users.find(content); its != users.end())
+    for (const auto& [name, how] : its->second) text += (text.empty() ? "" : ", ") + name + how;
+  return text;
+}
+
+std::string kept_text(const Cluster& cluster, const KeptContent& version, bool is_used) {
+  if (const std::string tag = kept_contents::tag_of(cluster, version); !tag.empty()) return "by tag " + tag;
+  if (is_used) return "while in use";
+  return "until " + time_text(version.until_ns() + settings::duration_ns(cluster.spec(), settings::kSecretsKeep));
+}
+
+void add_version_rows(const FileInventory& inventory, const std::string& name, const UsersByContent& users,
+                      Listing& out) {
+  const File* file = inventory.named(name);
+  kept_contents::Versions kept = inventory.kept(name);
+  std::ranges::stable_sort(kept, {}, [](const KeptContent* version) { return version->since_ns(); });
+  for (const KeptContent* version : kept) {
+    const bool is_current = file != nullptr && file->spec().payload() == version->payload();
+    const std::string used_by = is_current ? "" : users_text(users, version->payload());
+    out.add({name, std::to_string(version->number()), inventory.with_id(version->file_id()) ? "replaced" : "removed",
+             time_text(version->since_ns()), used_by, kept_text(inventory.cluster(), *version, !used_by.empty()),
+             version->file_id()});
+  }
+  if (file == nullptr) return;
+  const std::int64_t since_ns = file->versions().since_ns() != 0 ? file->versions().since_ns() : file->created_at_ns();
+  out.add({name, std::to_string(file_versions::number_of(*file)), "current", time_text(since_ns),
+           users_text(users, file->spec().payload()), "", file->id()});
+}
+
+struct VersionsFlags {
+  ReadFlags read;
+  std::vector<std::string> names;
+};
+
+int list_file_versions(Session& session, const VersionsFlags& flags, bool secret) {
+  const auto options = flags.read.listing();
+  if (!options) return session.complain(options.refusal().text);
+  control::Question question;
+  if (auto put = flags.read.put_moment(question, session); !put) return session.refuse(put.refusal());
+  const auto inventory = FileInventory::read(session, question, secret);
+  if (!inventory) return session.fail(inventory.refusal());
+  const auto names = inventory->names(flags.names);
+  if (!names) return session.complain(names.refusal().text);
+  const auto users = users_of_contents(session, question, *inventory);
+  if (!users) return session.fail(users.refusal());
+  Listing out{{{"NAME", "Name"},
+               {"VERSION", "Version"},
+               {"STATE", "State"},
+               {"CREATED", "CreatedAt"},
+               {"USED BY", "UsedBy"},
+               {"KEPT", "Kept"},
+               {nullptr, "ID"}}};
+  for (const std::string& name : *names) add_version_rows(*inventory, name, *users, out);
+  return session.show(out, *options);
+}
+
+// ---- purge ---------------------------------------------------------------------------------------------------------
+
+struct PurgeFlags {
+  std::vector<std::string> names;
+  bool all = false;
+};
+
+Command purge_command(const FileInventory& inventory, const std::string& name) {
+  const File* file = inventory.named(name);
+  const std::string id = file != nullptr ? file->id() : "";
+  Command command;
+  if (inventory.is_secret()) {
+    command.mutable_purge_secret()->set_name(name);
+    command.mutable_purge_secret()->set_secret_id(id);
+  } else {
+    command.mutable_purge_config()->set_name(name);
+    command.mutable_purge_config()->set_config_id(id);
+  }
+  return command;
+}
+
+// Fails if a version remains, so that a script does not take a leaked secret for destroyed.
+int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
+  if (flags.all == !flags.names.empty()) return session.misuse("give either names or --all");
+  const auto inventory = FileInventory::read(session, {}, secret);
+  if (!inventory) return session.fail(inventory.refusal());
+  const auto names = inventory->names(flags.names);
+  if (!names) return session.complain(names.refusal().text);
+  int code = kDone;
+  for (const std::string& name : *names) {
+    if (inventory->kept(name).empty()) {
+      if (!flags.all) session.console.out << printable("{}: no old versions are kept\n", name);
+      continue;
+    }
+    const auto outcome = session.client->submit(purge_command(*inventory, name));
+    if (!outcome) {
+      code = session.fail(outcome.refusal());
+      continue;
+    }
+    if (outcome->warnings().empty()) {
+      session.console.out << printable("{}: all old versions were destroyed\n", name);
+    } else if (outcome->index() != 0) {
+      session.console.out << printable("{}: the old versions that are not in use were destroyed\n", name);
+    }
+    for (const std::string& remains : outcome->warnings()) code = session.complain(remains);
+  }
+  return code;
+}
+
+}  // namespace
+
+void add_file_version_commands(CLI::App& parent, Session& session, bool secret) {
+  const std::string& word = parent.get_name();
+  CLI::App* versions = parent.add_subcommand("versions", "List the current and the kept versions of " + word + "s");
+  const auto listing = std::make_shared<VersionsFlags>();
+  versions->add_option("--format", listing->read.format, "Format output: table, json or a Go template");
+  listing->read.add_at(*versions);
+  versions->add_option(word + "s", listing->names, "Names, also of removed ones; all if none is given");
+  versions->callback(
+      [=, &session] { session.action = [=, &session] { return list_file_versions(session, *listing, secret); }; });
+
+  CLI::App* purge = parent.add_subcommand("purge", "Destroy the replaced and removed versions of " + word + "s");
+  const auto purging = std::make_shared<PurgeFlags>();
+  purge->add_flag("-a,--all", purging->all, "Of all " + word + "s");
+  purge->add_option(word + "s", purging->names, "Names, also of removed ones");
+  purge->callback([=, &session] { session.action = [=, &session] { return purge_files(session, *purging, secret); }; });
+}
+
+}  // namespace skein::cli
