@@ -78,15 +78,13 @@ class WhyTest(unittest.TestCase):
     def test_a_new_content_of_a_secret_and_a_revert_are_named(self) -> None:
         node = self.leader
         with tempfile.TemporaryDirectory() as folder:
-            for name, text in (("stack.yml", STACK), ("pw", "first")):
+            for name, text in (("stack.yml", STACK), ("pw", "first"), ("next", "second")):
                 with open(os.path.join(folder, name), "w", encoding="ascii") as file:
                     file.write(text)
             node.docker("stack", "deploy", "--detach", "--resolve-image", "never", "-c", folder + "/stack.yml", "shop")
-        self.says("stack shop runs 1 of 1 services", "shop")
-        self.says("it is used by shop_web", "network", "shop_default")
-        secret = node.get("/secrets/shop_pw")
-        node.http("POST", "/secrets/%s/update?version=%d" % (secret["ID"], secret["Version"]["Index"]),
-                  dict(secret["Spec"], Data="c2Vjb25k"))
+            self.says("stack shop runs 1 of 1 services", "shop")
+            self.says("it is used by shop_web", "network", "shop_default")
+            node.skein("secret", "update", "shop_pw", folder + "/next")
         self.says("because root replaced the content of secret shop_pw", "shop_web.1")
         self.says("stack shop runs 1 of 1 services", "shop")
         index = str(json.loads(node.skein("log", "tail", "--last", "1", "--format", "json"))["index"])
