@@ -1,4 +1,6 @@
 // A file of the log's archive, which may have been anywhere since a manager wrote it.
+#include <google/protobuf/stubs/logging.h>
+
 #include "events/base/check.h"
 #include "events/store/archive/archive_file.h"
 #include "events/store/lmdb/compression.h"
@@ -53,6 +55,7 @@ std::string sample_header() {
 }
 
 SKEIN_FUZZ(log_archive, sample_archive(), sample_header(), sample_frame(), compressed_frame(sample_frame())) {
+  const google::protobuf::LogSilencer silence;  // about texts that are not UTF-8
   static const std::string header = sample_header(), frame = compressed_frame(sample_frame());
   decode_any_archive(input);
   decode_with_checksums(input, frame);

@@ -9,6 +9,7 @@
 
 #include "actors/manager/past/log_replay.h"
 #include "actors/manager/retention/archive_replay.h"
+#include "events/domain/erasure.h"
 #include "events/store/history_piece.h"
 #include "events/store/log_beginning.h"
 #include "events/views/digest_sum.h"
@@ -165,6 +166,35 @@ TEST_F(RetainingSwarm, AManagerWhoseArchiveFailsKeepsItsRecordsAndSaysSo) {
   expect_true_archive(**ArchivedLog::open(folder_of(failing)));
   expect_true_past(failing);
   expect_true_past(newcomer);
+}
+
+TEST_F(RetainingSwarm, AManagerFinishesAnErasureOnlyAfterItHasDroppedTheRecordsWithTheValues) {
+  TestHost& failing = follower();
+  fs::remove(folder_of(failing));
+  turn_on();
+  write(100);
+  wait_until_dropped({&leader()});
+  const Service service = (*beginning_of(*leader().log))->services(0);
+  Command remove, erase;
+  remove.mutable_remove_service()->set_service_id(service.id());
+  ASSERT_EQ(swarm.done(leader(), remove).code(), 0U);
+  erase.mutable_erase_values()->set_service_id(service.id());
+  erase.mutable_erase_values()->mutable_erased()->add_versions(service.spec_version());
+  ASSERT_EQ(swarm.done(leader(), erase).code(), 0U);
+  const auto has_finished = [this](const TestHost& host) {
+    note_committed();
+    return erasure::finished_on(truth.erasures(), host.id()) != 0;
+  };
+  swarm.pass(5s);
+  EXPECT_TRUE(has_finished(leader()));
+  EXPECT_FALSE(has_finished(failing));
+  fs::create_directory(folder_of(failing));
+  swarm.pass_until("it has finished", [&] { return has_finished(failing); }, 90s);
+  const std::shared_ptr<const Snapshot> beginning = *beginning_of(*failing.log);
+  ASSERT_TRUE(beginning);
+  const ServicePtr kept = View::from_snapshot(*beginning).service(service.id());
+  ASSERT_TRUE(kept);
+  EXPECT_THAT(kept->SerializeAsString(), testing::Not(HasSubstr("swordfish")));
 }
 
 TEST_F(RetainingSwarm, ALeaderWhoseArchiveFailsDecidesNothing) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/manager/log_tail.h"
+#include "actors/base/commit_signal.h"
 #include "actors/manager/past/past_reader.h"
 #include "actors/manager/past/time_search.h"
 #include "actors/ports/refused_outcome.h"
@@ -25,17 +25,35 @@ class NoLogLines final : public LogInflow {
   void on_arrival(std::function<void()> arrived) override { arrived(); }
 };
 
+// Takes the rest of a file at once, because each read verifies the whole file.
+class ArchiveTail final : public LogTail {
+ public:
+  ArchiveTail(std::shared_ptr<const ArchivedLog> archive, LogIndex from) : archive_{std::move(archive)}, next_{from} {}
+  Result<std::vector<RecordPtr>> next(std::chrono::milliseconds wait) override {
+    Result<std::vector<RecordPtr>> records = archive_->read(next_, {.records_max = kSegmentRecords});
+    if (records && records->empty()) never_.wait_past({}, wait);
+    if (records && !records->empty()) next_ = LogIndex{records->back()->index() + 1};
+    return records;
+  }
+
+ private:
+  const std::shared_ptr<const ArchivedLog> archive_;
+  const CommitSignal never_{};  // a follower waits as on an idle log
+  LogIndex next_;
+};
+
 class ArchiveGateway final : public Gateway {
  public:
   explicit ArchiveGateway(const std::shared_ptr<const ArchivedLog>& archive)
-      : archive_{archive}, past_{{archive, nullptr, [last = archive->last()] { return last; }}} {
-    signal_->announce(archive_->last());
-  }
+      : archive_{archive}, past_{{archive, nullptr, [last = archive->last()] { return last; }}} {}
   Result<void> fold_to_end() {
     Result<View> view = past_.view_at(archive_->last());
     if (!view) return view.refusal();
     end_ = *std::move(view);
     set_back_ = end_.set_back();
+    for (const NodePtr& node : end_.nodes())
+      if (node->has_manager())
+        managers_.push_back({node->id(), node->manager().addr(), false, node->manager().reachable()});
     return {};
   }
 
@@ -47,7 +65,7 @@ class ArchiveGateway final : public Gateway {
   LogIndex first_index() override { return archive_->first(); }
   LogStatus log_status() override;
   std::unique_ptr<LogTail> tail(LogIndex from) override {
-    return std::make_unique<StoredTail>(archive_, signal_, from == LogIndex{} ? first_index() : from);
+    return std::make_unique<ArchiveTail>(archive_, from == LogIndex{} ? first_index() : from);
   }
   Result<std::vector<LogRange>> where(const TermQuery& /*query*/, LogIndex from) override {
     return std::vector<LogRange>{{from == LogIndex{} ? first_index() : from, kOpenEnd}};
@@ -66,16 +84,16 @@ class ArchiveGateway final : public Gateway {
   std::unique_ptr<LogInflow> read_logs(wire::LogOrder /*order*/) override { return std::make_unique<NoLogLines>(); }
   std::string node_id() const override { return "archive"; }
   std::string leader_id() const override { return {}; }
-  std::vector<ManagerSeen> managers() const override { return {}; }
+  std::vector<ManagerSeen> managers() const override { return managers_; }
 
  private:
   Result<LogIndex> index_of(const Moment& moment) const;
 
   const std::shared_ptr<const ArchivedLog> archive_;
-  const std::shared_ptr<CommitSignal> signal_ = std::make_shared<CommitSignal>();
   PastReader past_;
   View end_;  // after fold_to_end(), used by jobs of reader_ only
   std::vector<TimeSetBack> set_back_;
+  std::vector<ManagerSeen> managers_;  // as the log has them
   WorkPool reader_{1};
 };
 
