@@ -467,6 +467,7 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
         done.then();
         pump(self);
       },
+      [self](const LogBegins& told) { self->state.catch_up->log_begins(told.dropped, told.lacks_state); },
       [self](const AskBarrier& ask) {
         self->state.reads.add(ask.done);
         pump_soon(self);

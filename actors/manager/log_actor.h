@@ -6,6 +6,7 @@
 //              HandOver          the lead is to go to another manager, for this one stops or is demoted
 //              ValuePolicy       whether records hide the values that may be passwords (value_hider.h)
 //              AskBarrier        who is answered once all that was acknowledged before is folded here
+//              LogBegins         from the retention actor: which records were dropped, for catching up
 //              GroupPersisted    from the disk: the group handed to it is durable (or could not be written)
 //              FromPeers         from the wire: what other managers' Rafts say
 //              PeerHungUp        from the wire: the connection of another manager broke

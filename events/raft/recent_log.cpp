@@ -85,6 +85,7 @@ void RecentLog::append(RecordPtr record) {
   const std::uint64_t before = window_.empty() ? bytes_before_window_ : window_.back().bytes_upto;
   last_ = position_of(*record);
   const std::uint64_t size = record->ByteSizeLong();
+  if (record->events_size() > 0 && record->events(0).has_values_erased()) erasure_ = last_.index;
   window_.push_back({std::move(record), before + size});
 }
 
@@ -130,7 +131,8 @@ void RecentLog::saved() {
 void RecentLog::forget(LogIndex upto) {
   upto = std::min(upto, persisted_);
   while (!window_.empty() && window_.front().record->index() <= upto.value() &&
-         window_.back().bytes_upto - bytes_before_window_ > cache_bytes_max_) {
+         (window_.back().bytes_upto - bytes_before_window_ > cache_bytes_max_ ||
+          (erasure_ <= upto && next(base_.index) < erasure_))) {
     base_ = position_of(*window_.front().record);
     bytes_before_window_ = window_.front().bytes_upto;
     window_.pop_front();

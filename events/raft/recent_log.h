@@ -66,6 +66,7 @@ class RecentLog {
   LogIndex persisted_;
   LogIndex under_way_;  // end of the group under way, lowered by truncation
   LogIndex taken_;
+  LogIndex erasure_;  // the last record with ValuesErased: those before it are not kept, because they have the values
   std::optional<LogPosition> restart_after_;
   std::optional<LogIndex> truncate_from_;  // the disk holds records from here on that are no longer ours
 };

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "events/base/check.h"
+#include "events/domain/erased_values.h"
 #include "events/store/hidden_values.h"
 
 namespace skein {
@@ -64,10 +65,15 @@ bool has_hidden_field(std::string_view canonical) {
 }
 
 // The commitment covers every stored byte, so a changed value breaks the chain.
-std::string public_bytes(Record record, std::string_view canonical) {
+void make_public(Record& record, std::string_view canonical) {
   replace_by_logged_digests(record);
   record.mutable_hidden()->Clear();
   record.mutable_hidden()->set_commitment(std::string{view(sha256(canonical))});
+}
+
+std::string public_bytes(Record record, std::string_view canonical) {
+  if (!is_erased(record)) make_public(record, canonical);
+  record.mutable_hidden()->clear_erased_by();
   record.clear_digest();
   std::string bytes;
   serialise(record, bytes);
@@ -117,6 +123,25 @@ Digest record_digest(std::string_view previous, std::string_view canonical) {
     if (Record record; record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size())))
       return sha256(previous, public_bytes(std::move(record), canonical));
   return sha256(previous, canonical);
+}
+
+Result<Record> erased_form(const Record& record, LogIndex by) {
+  if (!record.has_hidden())
+    return Refusal{Errc::fault, "record " + std::to_string(record.index()) + " has no public form"};
+  Record erased = record;
+  if (is_erased(record)) return erased;
+  std::string canonical;
+  append_canonical(record, canonical);
+  make_public(erased, canonical);
+  erased.mutable_hidden()->set_erased_by(by.value());
+  return erased;
+}
+
+LogIndex erased_by(std::string_view canonical) {
+  if (!has_hidden_field(canonical)) return {};
+  Record record;
+  const bool parsed = record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size()));
+  return LogIndex{parsed ? record.hidden().erased_by() : 0};
 }
 
 const std::string& chain_start() {

@@ -31,6 +31,12 @@ std::string hashed_bytes(const Record& record);
 // The digest of the record with these canonical bytes, which may be damaged.
 Digest record_digest(std::string_view previous, std::string_view canonical);
 
+// `record` in its public form, to be stored in its place: it has the same digest. An erased record stays as it is.
+// Refused (fault): it has no hidden values.
+Result<Record> erased_form(const Record& record, LogIndex by);
+// The erasure to which the record with these canonical bytes refers; 0: it is not erased.
+LogIndex erased_by(std::string_view canonical);
+
 // Events refer to a detached payload by SHA-256(salt || data).
 std::string payload_digest(std::string_view salt, std::string_view data);
 

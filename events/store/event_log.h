@@ -64,6 +64,17 @@ struct ReadBounds {
   std::size_t bytes_max = 4 * 1024 * 1024;  // at least one record is returned whatever its size
 };
 
+struct DiskUsage {
+  std::uint64_t used_bytes = 0;
+  std::uint64_t file_bytes = 0;  // with the free space in the files
+};
+
+// How far a manager has carried out the erasures of its log (erasure_work.h).
+struct ErasureMark {
+  LogIndex upto = {};           // 0 again when older records come from elsewhere, because they may have their values
+  std::uint64_t additions = 0;  // how often that has happened since the log was opened
+};
+
 inline constexpr std::uint64_t kPackedAtOnce = 8192;  // records, at most, by one call of EventLog::pack
 
 class EventLog {
@@ -97,7 +108,7 @@ class EventLog {
   virtual Result<Payload> payload(const std::string& digest) const = 0;  // not_found: erased, or not here yet
   virtual Result<void> erase_payload(const std::string& digest) = 0;  // destroys data and key; the chain still verifies
 
-  // `bytes`: the Snapshot at `index`, serialised. Keeps earlier ones.
+  // `bytes`: the Snapshot at `index`, serialised. Keeps earlier ones; replaces one at `index` atomically.
   virtual Result<void> save_snapshot(LogIndex index, std::string_view bytes) = 0;
   // The newest snapshot at or before `index`; nullptr if there is none.
   virtual Result<std::shared_ptr<const Snapshot>> snapshot_before(LogIndex index) const = 0;
@@ -116,9 +127,22 @@ class EventLog {
   // as before, but releases before 0.2 cannot open the log afterwards. May run beside append.
   virtual Result<void> pack(LogIndex /*upto*/) { return {}; }
 
+  // Replaces these records, in rising order, by their public form (chain.h), all or none. Skips those before first().
+  // These five may run beside append.
+  virtual Result<void> erase_records(std::span<const LogIndex> /*records*/, LogIndex /*by*/) {
+    return Refusal{Errc::unimplemented, "this log cannot be changed"};
+  }
+  // Overwrites what the files still hold of replaced or dropped data. Its time grows with their size. Refused:
+  // unavailable, a reader is in the way; try again.
+  virtual Result<void> scrub() { return {}; }
+  virtual Result<ErasureMark> erasure_mark() const { return ErasureMark{}; }
+  virtual Result<void> note_erased(const ErasureMark& /*mark*/) { return {}; }  // ignored if `additions` is outdated
+  virtual Result<void> forget_erased() { return {}; }  // resets the mark, after an old snapshot came from elsewhere
+
   // Whether the files of this log are still those it has open and hold what it needs: one may be deleted, replaced or
   // overwritten while the log is in use. Errc::fault names the file and what to do.
   virtual Result<void> verify_files() const { return {}; }
+  virtual DiskUsage usage() const { return {}; }
 
   // What is durable may not lie yet where it is to stay. Asked after an append, by whoever appended; true: call
   // settle() soon, on a thread beside. An append does it by itself, and takes longer, if nobody does.

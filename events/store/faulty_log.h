@@ -71,6 +71,13 @@ class FaultyLog final : public EventLog {
   Result<void> drop_snapshot(LogIndex index) override;
   Result<void> fill_before(const LogPosition& before, const std::vector<RecordPtr>& records) override;
   Result<void> drop_before(LogIndex first) override;
+  Result<void> erase_records(std::span<const LogIndex> records, LogIndex by) override {
+    return inner_->erase_records(records, by);
+  }
+  Result<void> forget_erased() override { return inner_->forget_erased(); }
+  Result<void> scrub() override { return inner_->scrub(); }
+  Result<ErasureMark> erasure_mark() const override { return inner_->erasure_mark(); }
+  Result<void> note_erased(const ErasureMark& mark) override { return inner_->note_erased(mark); }
 
  private:
   // How to take one group back.

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <array>
-#include <functional>
 #include <span>
 #include <string>
 
 #include "events/base/check.h"
 #include "events/base/text_encoding.h"
+#include "events/domain/erased_values.h"
 
 namespace skein {
 namespace {
@@ -17,46 +17,8 @@ namespace {
 constexpr std::size_t kValueDigestBytes = 8;
 constexpr std::size_t kValueSaltBytes = 16;
 
-// The value is `text` from `from` on. Values with different owners or names have different digests.
-struct ValuePlace {
-  std::string_view owner, name;
-  std::string& text;
-  std::size_t from = 0;
-};
-using ValueVisitor = std::function<void(const ValuePlace&)>;
-
-void visit_options(google::protobuf::RepeatedPtrField<Label>& options, std::string_view owner,
-                   const ValueVisitor& visit) {
-  for (Label& option : options) visit({owner, option.key(), *option.mutable_value()});
-}
-
-// A mistyped one, such as "PASSWORD: secret", is a value as a whole.
-void visit_variable(std::string& entry, std::string_view owner, const ValueVisitor& visit) {
-  const std::string_view name = std::string_view{entry}.substr(0, entry.find('='));
-  if (name.find_first_of(" \t:@/") != std::string_view::npos)
-    visit({owner, {}, entry});
-  else if (name.size() < entry.size())
-    visit({owner, name, entry, name.size() + 1});
-}
-
-void visit_container(ContainerSpec& spec, std::string_view owner, const ValueVisitor& visit) {
-  for (std::string& word : *spec.mutable_command()) visit({owner, {}, word});
-  for (std::string& word : *spec.mutable_args()) visit({owner, {}, word});
-  for (std::string& entry : *spec.mutable_env()) visit_variable(entry, owner, visit);
-  for (Mount& mount : *spec.mutable_mounts()) visit_options(*mount.mutable_volume_options(), owner, visit);
-  for (int word = 1; word < spec.healthcheck().test_size(); ++word)  // the first is CMD, CMD-SHELL or NONE
-    visit({owner, {}, *spec.mutable_healthcheck()->mutable_test(word)});
-}
-
-// The checks keep absent messages absent: setting one would change the bytes of the record.
-void visit_service(ServiceSpec& spec, const ValueVisitor& visit) {
-  if (spec.task().has_container()) visit_container(*spec.mutable_task()->mutable_container(), spec.name(), visit);
-  if (spec.task().has_log_driver())
-    visit_options(*spec.mutable_task()->mutable_log_driver()->mutable_options(), spec.name(), visit);
-}
-
 void visit_cluster(ClusterSpec& spec, const ValueVisitor& visit) {
-  if (spec.has_default_log_driver()) visit_options(*spec.mutable_default_log_driver()->mutable_options(), {}, visit);
+  if (spec.has_default_log_driver()) visit_values(*spec.mutable_default_log_driver()->mutable_options(), {}, visit);
 }
 
 void visit_failure(TaskFailureDescribed& failure, const ValueVisitor& visit) {
@@ -65,8 +27,8 @@ void visit_failure(TaskFailureDescribed& failure, const ValueVisitor& visit) {
 }
 
 void visit_event(Event& event, const ValueVisitor& visit) {
-  if (event.service_created().has_spec()) visit_service(*event.mutable_service_created()->mutable_spec(), visit);
-  if (event.service_updated().has_spec()) visit_service(*event.mutable_service_updated()->mutable_spec(), visit);
+  if (event.service_created().has_spec()) visit_values(*event.mutable_service_created()->mutable_spec(), visit);
+  if (event.service_updated().has_spec()) visit_values(*event.mutable_service_updated()->mutable_spec(), visit);
   if (event.cluster_founded().has_spec()) visit_cluster(*event.mutable_cluster_founded()->mutable_spec(), visit);
   if (event.cluster_spec_changed().has_spec())
     visit_cluster(*event.mutable_cluster_spec_changed()->mutable_spec(), visit);
@@ -75,16 +37,6 @@ void visit_event(Event& event, const ValueVisitor& visit) {
 
 void visit_record(Record& record, const ValueVisitor& visit) {
   for (Event& event : *record.mutable_events()) visit_event(event, visit);
-}
-
-bool has_values(const Event& event) {
-  if (!event.has_service_created() && !event.has_service_updated() && !event.has_cluster_founded() &&
-      !event.has_cluster_spec_changed() && !event.has_task_failure_described())
-    return false;
-  bool found = false;
-  Event copy = event;
-  visit_event(copy, [&found](const ValuePlace&) { found = true; });
-  return found;
 }
 
 std::string value_digest(const ValuePlace& place, std::string_view key) {
@@ -106,16 +58,29 @@ ValueVisitor hiding_with(std::string_view key) {
 
 }  // namespace
 
+bool has_values(const Event& event) {
+  if (!event.has_service_created() && !event.has_service_updated() && !event.has_cluster_founded() &&
+      !event.has_cluster_spec_changed() && !event.has_task_failure_described())
+    return false;
+  bool found = false;
+  Event copy = event;
+  visit_event(copy, [&found](const ValuePlace&) { found = true; });
+  return found;
+}
+
 bool has_values(const Record& record) {
   return std::ranges::any_of(record.events(), [](const Event& event) { return has_values(event); });
 }
 
 void hide_values(Record& record, std::string_view key) {
+  if (is_erased(record)) return;
   record.clear_hidden();
   visit_record(record, hiding_with(key));
 }
 
-void hide_values(ServiceSpec& spec, std::string_view key) { visit_service(spec, hiding_with(key)); }
+void hide_values(ServiceSpec& spec, std::string_view key) {
+  if (!has_erased_values(spec)) visit_values(spec, hiding_with(key));
+}
 
 void add_value_digests(Record& record, std::string_view key, Rng& rng) {
   HiddenValues& hidden = *record.mutable_hidden();

@@ -22,9 +22,10 @@ namespace skein {
 inline constexpr std::uint32_t kHiddenValuesLevel = 2;  // log_level.h
 inline constexpr std::size_t kValueKeyBytes = 32;
 
+bool has_values(const Event& event);
 bool has_values(const Record& record);
 
-// For readers. With an empty key, each value becomes the word "hidden".
+// For readers. With an empty key, each value becomes the word "hidden". What is erased stays as it is.
 void hide_values(Record& record, std::string_view key);
 void hide_values(ServiceSpec& spec, std::string_view key);
 

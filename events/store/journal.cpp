@@ -28,12 +28,27 @@ Refusal damaged(const std::string& path, const std::string& what) {
 Result<std::unique_ptr<Journal>> Journal::create(const std::string& path, const Sealer& sealer, std::uint64_t last) {
   auto file = DiskFile::open(path, O_RDWR | O_CREAT);
   if (!file) return file.refusal();
+  std::unique_ptr<Journal> journal{new Journal{std::move(*file), sealer, last}};
+  if (auto cleared = journal->clear(); !cleared) return cleared.refusal();
+  if (auto synced = sync_directory_of(path); !synced) return synced.refusal();
+  return journal;
+}
+
+Result<void> Journal::clear() {
+  CHECK(used() == 0);
+  std::string{}.swap(buffer_);
   const std::string zeros(std::size_t{1} << 20, '\0');
   for (std::size_t at = 0; at < kBytes; at += zeros.size())
-    if (auto written = file->write_at(at, zeros); !written) return written.refusal();
-  if (auto synced = file->sync(); !synced) return synced.refusal();
-  if (auto synced = sync_directory_of(path); !synced) return synced.refusal();
-  return std::unique_ptr<Journal>{new Journal{std::move(*file), sealer, last}};
+    if (auto written = file_.write_at(at, zeros); !written) return written;
+  return file_.sync();
+}
+
+Result<std::vector<std::string>> Journal::read(const std::string& path, const Sealer& sealer, std::uint64_t last) {
+  auto file = DiskFile::open(path, O_RDONLY);
+  if (!file) return damaged(path, file.refusal().text);
+  std::vector<std::string> found;
+  if (auto recovered = Journal{std::move(*file), sealer, last}.recover(found); !recovered) return recovered.refusal();
+  return found;
 }
 
 Result<std::unique_ptr<Journal>> Journal::open(const std::string& path, const Sealer& sealer, std::uint64_t last,
@@ -42,6 +57,8 @@ Result<std::unique_ptr<Journal>> Journal::open(const std::string& path, const Se
   if (!file) return damaged(path, file.refusal().text);
   std::unique_ptr<Journal> journal{new Journal{std::move(*file), sealer, last}};
   if (auto recovered = journal->recover(found); !recovered) return recovered.refusal();
+  // A process that was killed may have written what it did not flush.
+  if (auto synced = journal->file_.sync(); !synced) return synced.refusal();
   return journal;
 }
 
@@ -63,7 +80,7 @@ Result<void> Journal::recover(std::vector<std::string>& found) {
     mark_.number = there;
     found.push_back(std::move(text));
   }
-  return file_.sync();  // a process that was killed may have written what it did not flush
+  return {};
 }
 
 // False: no entry begins here, or an old one, or a torn one.

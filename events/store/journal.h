@@ -42,6 +42,9 @@ class Journal {
   static Result<std::unique_ptr<Journal>> open(const std::string& path, const Sealer& sealer, std::uint64_t last,
                                                std::vector<std::string>& found);
 
+  // The contents of the entries after `last`, without changing the file.
+  static Result<std::vector<std::string>> read(const std::string& path, const Sealer& sealer, std::uint64_t last);
+
   bool has_room(std::size_t content) const;       // always, once everything is released
   Result<void> append(std::string_view content);  // durable on return. REQUIRES has_room, at most kContentMax
   Mark mark() const { return mark_; }
@@ -49,6 +52,7 @@ class Journal {
   std::size_t used() const { return mark_.end - released_; }  // bytes
 
   void release(const Mark& upto) { released_ = upto.end; }
+  Result<void> clear();  // overwrites the old entries with zeros. REQUIRES: all are released
   Result<void> check_in_place() const { return file_.check_in_place(); }
 
  private:

@@ -41,6 +41,24 @@ Result<std::unique_ptr<JournaledLog>> JournaledLog::open(const LmdbLog::Options&
   return log;
 }
 
+Result<std::unique_ptr<const JournaledLog>> JournaledLog::open_stopped(LmdbLog::Options options) {
+  options.stopped = true;
+  const auto known = options.position_file.empty() ? std::nullopt : PositionFile::read(options.position_file);
+  if (auto there = check_log_is_there(options, known); !there) return there.refusal();
+  auto store = LmdbLog::open_to_read(options);
+  if (!store) return store.refusal();
+  const JournalMark mark = (*store)->journal();
+  const auto entries = mark.in_use ? Journal::read(options.directory + "/journal", (*store)->sealer(), mark.taken_up)
+                                   : std::vector<std::string>{};
+  if (!entries) return entries.refusal();
+  auto pending = recover(**store, *entries);
+  if (!pending) return pending.refusal();
+  std::unique_ptr<JournaledLog> log{new JournaledLog{std::move(*store), nullptr, std::move(*pending)}};
+  log->refused_ = true;
+  if (auto whole = check_log_is_whole(*log, options, known); !whole) return whole.refusal();
+  return std::unique_ptr<const JournaledLog>{std::move(log)};
+}
+
 Result<void> JournaledLog::begin(const LmdbLog::Options& options, const std::optional<KnownPosition>& known,
                                  bool recovered) {
   if (recovered)
@@ -167,6 +185,23 @@ bool JournaledLog::unsettled() const { return journal_->used() >= kSettleBytes; 
 Result<void> JournaledLog::drop_before(LogIndex first) {
   if (auto up = take_up(); !up) return up;
   return store_->drop_before(first);
+}
+
+// The erasure itself goes into the store first, so that a reader of the store alone finds it.
+Result<void> JournaledLog::erase_records(std::span<const LogIndex> records, LogIndex by) {
+  if (auto up = store_->last() < by ? take_up() : Result<void>{}; !up) return up;
+  return store_->erase_records(records, by);
+}
+
+// The store first: it refuses as long as a backup reads it, and appends wait while the journal is cleared.
+Result<void> JournaledLog::scrub() {
+  if (auto scrubbed = store_->scrub(); !scrubbed) return scrubbed;
+  const std::lock_guard writing{writing_};
+  if (halted_) return *halted_;
+  if (auto up = take_up(); !up) return up;
+  if (journal_->used() > 0) return Refusal{Errc::unavailable, "the journal is in use"};
+  std::string{}.swap(content_);
+  return journal_->clear();
 }
 
 Result<void> JournaledLog::verify_files() const {

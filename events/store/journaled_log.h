@@ -31,6 +31,9 @@ namespace skein {
 class JournaledLog final : public EventLog {
  public:
   static Result<std::unique_ptr<JournaledLog>> open(const LmdbLog::Options& options);
+  // The files of a stopped manager, or a copy, with the same checks, and without creating or changing any file. Only
+  // the functions of EventLog that read may be called. May end this process (lmdb_env.h).
+  static Result<std::unique_ptr<const JournaledLog>> open_stopped(LmdbLog::Options options);
   ~JournaledLog() override { close(); }
 
   LogIndex first() const override { return store_->first(); }
@@ -62,7 +65,14 @@ class JournaledLog final : public EventLog {
   Result<void> replace(const HistoryPiece& piece) { return store_->replace(piece); }  // as LmdbLog
   Result<void> drop_before(LogIndex first) override;
   Result<void> pack(LogIndex upto) override { return store_->pack(upto); }
+  Result<void> erase_records(std::span<const LogIndex> records, LogIndex by) override;
+  Result<void> scrub() override;
+  Result<ErasureMark> erasure_mark() const override { return store_->erasure_mark(); }
+  Result<void> note_erased(const ErasureMark& mark) override { return store_->note_erased(mark); }
+  Result<void> forget_erased() override { return store_->forget_erased(); }
+  const LmdbLog& store() const { return *store_; }
   Result<void> verify_files() const override;
+  DiskUsage usage() const override { return store_->usage(); }
   Result<void> check_in_place() const;  // the part of it that reads nothing which LMDB has written
   void forget_ended_readers() const { store_->forget_ended_readers(); }
 
@@ -101,7 +111,7 @@ class JournaledLog final : public EventLog {
   std::string content_;                     // guarded by writing_
   std::optional<Refusal> halted_;           // likewise; why nothing can be appended any more
   std::optional<PositionFile> position_;    // likewise
-  bool refused_ = false;                    // while it was opened: what lies on the disk stays as it is
+  bool refused_ = false;                    // while it was opened, or only read: what lies on the disk stays as it is
   std::mutex moving_;                       // held while what is pending goes into the store; taken before mutex_
 
   mutable std::mutex mutex_;  // for moments only; guards what follows

@@ -29,10 +29,11 @@ SealedPlace slot_place(const std::string& digest) { return {"payload.keys", dige
 
 }  // namespace
 
-Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used) {
-  auto file = DiskFile::open(path, O_RDWR | O_CREAT);
+Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used,
+                                bool read_only) {
+  auto file = DiskFile::open(path, read_only ? O_RDONLY : O_RDWR | O_CREAT);
   if (!file) return file.refusal();
-  if (auto synced = sync_directory_of(path); !synced) return synced.refusal();
+  if (auto synced = read_only ? Result<void>{} : sync_directory_of(path); !synced) return synced.refusal();
   const auto size = file->size();
   if (!size) return size.refusal();
   KeySlots slots{std::move(*file), sealer};

@@ -28,7 +28,8 @@ namespace skein {
 class KeySlots {
  public:
   // `used`: the slots LMDB refers to. `sealer` must outlive this.
-  static Result<KeySlots> open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used);
+  static Result<KeySlots> open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used,
+                               bool read_only = false);
 
   // Takes a free slot for `key`, bound to `digest`. Durable only after sync().
   Result<std::uint32_t> put(const std::string& digest, const DataKey& key);

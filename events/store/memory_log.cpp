@@ -50,6 +50,7 @@ Result<void> MemoryLog::append(const AppendGroup& group) {
   const Lock lock{mutex_};
   if (group.restart_after) {
     base_ = *group.restart_after;
+    erased_ = {{}, erased_.additions + 1};
     records_.clear();
   }
   if (group.truncate_from) truncate(*group.truncate_from);
@@ -148,6 +149,7 @@ Result<void> MemoryLog::fill_before(const LogPosition& before, const std::vector
   if (auto fits = check_fill(base_, before, records); !fits) return fits;
   records_.insert(records_.begin(), records.begin(), records.end());
   base_ = before;
+  erased_ = {{}, erased_.additions + 1};
   return {};
 }
 
@@ -158,6 +160,38 @@ Result<void> MemoryLog::drop_before(LogIndex first) {
     base_ = position_of(*records_.front());
     records_.pop_front();
   }
+  return {};
+}
+
+Result<void> MemoryLog::erase_records(std::span<const LogIndex> records, LogIndex by) {
+  const Lock lock{mutex_};
+  std::map<std::size_t, RecordPtr> erased;
+  for (const LogIndex index : records) {
+    if (index <= base_.index) continue;
+    const std::size_t place = index.value() - next(base_.index).value();
+    if (place >= records_.size()) return Refusal{Errc::fault, "no record " + std::to_string(index.value())};
+    Result<Record> form = erased_form(*records_[place], by);
+    if (!form) return form.refusal();
+    erased[place] = std::make_shared<const Record>(*std::move(form));
+  }
+  for (auto& [place, record] : erased) records_[place] = std::move(record);
+  return {};
+}
+
+Result<ErasureMark> MemoryLog::erasure_mark() const {
+  const Lock lock{mutex_};
+  return erased_;
+}
+
+Result<void> MemoryLog::forget_erased() {
+  const Lock lock{mutex_};
+  erased_ = {{}, erased_.additions + 1};
+  return {};
+}
+
+Result<void> MemoryLog::note_erased(const ErasureMark& mark) {
+  const Lock lock{mutex_};
+  if (mark.additions == erased_.additions) erased_ = mark;
   return {};
 }
 

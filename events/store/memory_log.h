@@ -36,6 +36,10 @@ class MemoryLog : public EventLog {
   Result<void> drop_snapshot(LogIndex index) override;
   Result<void> fill_before(const LogPosition& before, const std::vector<RecordPtr>& records) override;
   Result<void> drop_before(LogIndex first) override;
+  Result<void> erase_records(std::span<const LogIndex> records, LogIndex by) override;
+  Result<ErasureMark> erasure_mark() const override;
+  Result<void> note_erased(const ErasureMark& mark) override;
+  Result<void> forget_erased() override;
 
  private:
   LogPosition position() const;  // of the last record, or base_
@@ -46,6 +50,7 @@ class MemoryLog : public EventLog {
   LogPosition base_;
   std::deque<RecordPtr> records_;  // record i lies at i - base_.index - 1
   HardState hard_state_;
+  ErasureMark erased_;
   std::map<std::string, Payload> payloads_;
   std::map<LogIndex, std::shared_ptr<const Snapshot>> snapshots_;
 };

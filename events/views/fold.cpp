@@ -1,17 +1,29 @@
 #include "events/views/fold.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "events/base/check.h"
 #include "events/domain/access.h"
 #include "events/domain/cluster.h"
+#include "events/domain/erased_values.h"
+#include "events/domain/erasure.h"
 #include "events/domain/task.h"
 
 namespace skein {
 
+namespace {
+
+std::optional<Record> as_folded(const Record& record, const Upcasters& upcasters) {
+  std::optional<Record> lifted = upcasters.lift(record);
+  return is_erased(record) ? with_erased_specs(lifted ? *lifted : record) : std::move(lifted);
+}
+
+}  // namespace
+
 Fold::Fold(ViewTables& tables, const Record& record, const Upcasters& upcasters)
     : tables_{tables},
-      lifted_{upcasters.lift(record)},
+      lifted_{as_folded(record, upcasters)},
       record_{lifted_ ? *lifted_ : record},
       head_{record.index(), record.at_ns()} {
   CHECK(record.index() == tables.index + 1, "records must be folded one after the other");
@@ -66,10 +78,28 @@ Change& Fold::change_of(Aggregate kind, const std::string& id) {
 // What the log says of itself, and what stands beside the state, changes no aggregate; a step of the clock does.
 void Fold::fold_log(const Event& event) {
   if (event.has_clock_stepped()) fold_clock_step(event.clock_stepped());
+  if (event.has_values_erased()) fold_erasure(event);
+  if (event.has_values_erased() || event.has_erasure_finished()) erasure::evolve(tables_.erasures, event, head_);
   if (event.has_log_level_raised()) tables_.log_level = event.log_level_raised().level();
   if (event.has_membership_changed())
     tables_.managers = {event.membership_changed().peers().begin(), event.membership_changed().peers().end()};
   access::evolve(tables_.access_tokens, event);
+  if (const ServicePtr service = event.has_image_ran() ? tables_.services().get(event.id()) : nullptr) {
+    tables_.images.note(event, head_.index, tables_.specs);
+    change_of(Aggregate::service, event.id()).state = service;  // unchanged, but stored states have its images with it
+  }
+}
+
+// The service keeps its revision: nothing that a user has set changes.
+void Fold::fold_erasure(const Event& event) {
+  const ValuesErased& erased = event.values_erased();
+  tables_.specs.erase_values(event.id(), erased, head_.index);
+  auto& services = std::get<AggregateTable<Service>>(tables_.of(Aggregate::service).states);
+  if (!services.contains(event.id())) return;
+  Service& service = services.edit(event.id());
+  if (service.has_previous_spec() && std::ranges::binary_search(erased.versions(), service.previous_spec_version()))
+    erase_values(*service.mutable_previous_spec(), head_.index);
+  change_of(Aggregate::service, event.id()).state = services.get(event.id());
 }
 
 void Fold::fold_cluster(const Event& event) {
@@ -112,6 +142,7 @@ void Fold::fold_object(Aggregate kind, const Event& event) {
 }
 
 void Fold::fold_node(const Event& event) {
+  if (event.has_node_removed()) erasure::evolve(tables_.erasures, event, head_);
   if (event.has_node_removed() && tables_.nodes().contains(event.id()))
     tables_.removals.note(event.id(), record_.at_ns());
   fold_object(Aggregate::node, event);
@@ -124,6 +155,7 @@ void Fold::fold_service(const Event& event) {
     tables_.specs.service_is(*after);
   } else if (was_there) {
     tables_.specs.service_gone(event.id());
+    tables_.images.service_gone(event.id());
   }
 }
 

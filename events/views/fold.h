@@ -25,6 +25,7 @@ class Fold {
  private:
   void fold(Aggregate kind, const Event& event);
   void fold_log(const Event& event);
+  void fold_erasure(const Event& event);
   void fold_clock_step(const ClockStepped& stepped);  // REQUIRES: the only event of its record
   void fold_node(const Event& event);
   void fold_cluster(const Event& event);
@@ -37,7 +38,7 @@ class Fold {
   Change& change_of(Aggregate kind, const std::string& id);
 
   ViewTables& tables_;
-  const std::optional<Record> lifted_;  // if it holds old kinds
+  const std::optional<Record> lifted_;  // if it holds old kinds, or is erased
   const Record& record_;
   RecordHead head_;
   std::vector<Change> changes_;

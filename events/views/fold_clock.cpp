@@ -104,6 +104,10 @@ class ClockStep {
   template <class State>
   void move_periods(State& /*has_none*/) const {}
 
+  void move_periods(Cluster& cluster) const {
+    for (KeptContent& version : *cluster.mutable_kept()) version.set_until_ns(moved_mark(version.until_ns()));
+  }
+
   void move_periods(Node& node) const {
     node.set_down_since_ns(moved_mark(node.down_since_ns()));
     if (goes_back()) node.set_readmit_until_ns(moved_mark(node.readmit_until_ns()));

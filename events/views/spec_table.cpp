@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/domain/erased_values.h"
 #include "events/views/aggregates.h"
 
 namespace skein {
@@ -74,14 +75,30 @@ void SpecTable::drop_unnamed(const std::string& service_id) {
   ServiceSpecs& specs = at->second;
   std::erase_if(specs.versions, [&](const auto& entry) {
     const bool named = entry.second.uses > 0 || entry.first == specs.current || entry.first == specs.previous;
-    if (!named) sum_ -= entry.second.counted;
+    if (!named) take_out(entry.second);
     return !named;
   });
   if (specs.versions.empty()) services_.erase(at);
 }
 
-void SpecTable::put(Version& version, SpecVersion spec) {
+void SpecTable::take_out(const Version& version) {
   sum_ -= version.counted;
+  if (version.spec && has_erased_values(version.spec->spec()))
+    erased_by_.erase(erased_by_.find(version.spec->spec().erased_by()));
+}
+
+void SpecTable::erase_values(const std::string& service_id, const ValuesErased& erased, std::uint64_t by) {
+  const auto service = services_.find(service_id);
+  if (service == services_.end()) return;
+  for (auto& [number, version] : service->second.versions) {
+    if (!std::ranges::binary_search(erased.versions(), number)) continue;
+    if (SpecVersion spec = *version.spec; skein::erase_values(*spec.mutable_spec(), by)) put(version, std::move(spec));
+  }
+}
+
+void SpecTable::put(Version& version, SpecVersion spec) {
+  take_out(version);
+  if (has_erased_values(spec.spec())) erased_by_.insert(spec.spec().erased_by());
   version.counted = DigestSum::of(DigestKind::spec, spec);
   sum_ += version.counted;
   version.spec = std::make_shared<const SpecVersion>(std::move(spec));

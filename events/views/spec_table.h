@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,9 @@ class SpecTable {
   void tasks_born(std::string_view service_id, std::uint64_t version, std::uint64_t count);
   void task_gone(const Task& task);
   void drop_unnamed();  // at the end of a record
+
+  void erase_values(const std::string& service_id, const ValuesErased& erased, std::uint64_t by);
+  std::uint64_t last_erasure() const { return erased_by_.empty() ? 0 : *erased_by_.rbegin(); }  // of these specs
 
   void restore(const SpecVersion& spec);  // from a snapshot, before services and tasks
 
@@ -46,11 +50,13 @@ class SpecTable {
     std::uint64_t previous = 0;
   };
   void put(Version& version, SpecVersion spec);
+  void take_out(const Version& version);  // of the sum and of erased_by_
   void drop_unnamed(const std::string& service_id);
 
   StringMap<ServiceSpecs> services_;
   std::vector<std::string> to_check_;  // services that may have let go of a version
   DigestSum sum_;
+  std::multiset<std::uint64_t> erased_by_;  // of the specs that have one
 };
 
 }  // namespace skein

@@ -56,7 +56,9 @@ class ChainCheck {
     while (from <= last) {
       if (reading_.begins) reading_.begins(LogIndex{from});
       const std::uint64_t count = std::min<std::uint64_t>(reading_.records_at_once, last - from + 1);
-      const auto verified = log_.verify(LogIndex{from}, {static_cast<std::size_t>(count)});
+      const ReadBounds bounds{static_cast<std::size_t>(count)};
+      const auto verified =
+          reading_.verify ? reading_.verify(LogIndex{from}, bounds) : log_.verify(LogIndex{from}, bounds);
       if (!verified) return verified.refusal();
       if (*verified == 0) return Refusal{Errc::fault, "the log ends before index " + std::to_string(last)};
       if (reading_.ends) reading_.ends(*verified);

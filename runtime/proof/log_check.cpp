@@ -37,7 +37,8 @@ std::vector<std::string> arguments_of(const LogCheckOrder& order, const char* ta
           std::to_string(order.first.value()),
           std::to_string(order.last.value()),
           task,
-          std::to_string(order.records_at_once)};
+          std::to_string(order.records_at_once),
+          order.stopped ? "stopped" : "running"};
 }
 
 // Takes "progress DONE TOTAL STAGE" lines out of the output, and passes them on. An incomplete line stays.
@@ -92,6 +93,13 @@ Result<std::string> ask_process(const LogCheckOrder& order, const char* task, co
 
 // Copies of records cannot replace a page of the database. A manager that is promoted gets the whole log from others.
 Refusal damaged(const LogCheckOrder& order, const std::string& what) {
+  if (order.stopped)
+    return {Errc::fault,
+            "the event log in " + order.directory + " is damaged at " + what +
+                ": the database cannot be read there. For a new copy of the whole log, type \"docker node demote " +
+                order.node_id + "\" and \"docker node rm --force " + order.node_id +
+                "\" on another manager, remove swarm and swarm.position from this data root, start skeind, and join "
+                "the swarm again. If there is no other manager, restore a backup"};
   return {Errc::fault,
           "the event log in " + order.directory + " is damaged at " + what +
               ": the database cannot be read there. For a new copy of the whole log, type \"docker node demote " +
@@ -112,7 +120,7 @@ Refusal refusal_in(std::istream& words) {
 
 }  // namespace
 
-// The result is "good LAST PAYLOADS SNAPSHOTS", "bad ERRC TEXT", or, from a signal handler, "crash PART INDEX".
+// The result is "good LAST PAYLOADS SNAPSHOTS RECORDS", "bad ERRC TEXT", or, from a signal handler, "crash PART INDEX".
 Result<LogCheckReport> check_log(const LogCheckOrder& order, const DataKey& key, const LogWatch& watch) {
   const Result<std::string> said = ask_process(order, order.deep ? "deep" : "records", key, watch);
   if (!said) return said.refusal();
@@ -122,17 +130,18 @@ Result<LogCheckReport> check_log(const LogCheckOrder& order, const DataKey& key,
   words >> verdict;
   if (verdict == "good") {
     LogCheckReport report;
-    words >> last >> report.payloads >> report.snapshots;
+    words >> last >> report.payloads >> report.snapshots >> report.records;
     report.last = LogIndex{last};
     return report;
   }
   if (verdict == "bad") return refusal_in(words);
   words >> text >> last;
   if (verdict != "crash") return damaged(order, "an unknown place");
+  if (text == "start") return damaged(order, "its first or last pages");
   if (text != "record") return damaged(order, text == "snapshot" ? "a snapshot" : "a payload");
   if (order.records_at_once > 1) {  // the damaged one is among those that were read together
     const LogCheckOrder closer{order.directory, LogIndex{last}, LogIndex{last + kPieceRecords - 1}, false, 1,
-                               order.node_id};
+                               order.node_id,   order.stopped};
     if (auto found = check_log(closer, key, {.stopped = watch.stopped}); !found) return found;
   }
   return damaged(order, "record " + std::to_string(last));
@@ -149,7 +158,7 @@ Result<std::vector<ChainRange>> find_damage(const LogCheckOrder& order, const Da
   std::uint64_t first = 0, last = 0;
   if (verdict != "damage") {
     words >> part >> last;
-    return damaged(order, "record " + std::to_string(last));
+    return damaged(order, part == "record" ? "record " + std::to_string(last) : "its first or last pages");
   }
   std::vector<ChainRange> ranges;
   while (words >> first >> last) ranges.push_back({LogIndex{first}, LogIndex{last}});

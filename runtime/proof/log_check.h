@@ -2,7 +2,7 @@
 //
 // LMDB has no checksums for its pages, and reading a damaged page can crash the process. So the daemon that serves the
 // log starts a second skeind, which only reads (LmdbLog::open_to_read), and is not affected if that one crashes. The
-// data key is passed through a pipe. Records that are only in the journal are not checked. Threads: any; calls block
+// data key is passed through a pipe. It leaves out the journal of a running daemon. Threads: any; calls block
 // until all is read. If the caller's watch stops a call, its process is killed. Errors: fault, naming the damaged
 // record or other part; unavailable: stopped.
 #pragma once
@@ -19,7 +19,7 @@
 
 namespace skein {
 
-inline constexpr const char* kCheckLogWord = "check-log";  // skeind's first argument, for the second process
+inline constexpr const char* kCheckLogWord = "check-log";  // the first argument of the second process
 
 struct LogCheckOrder {
   std::string directory;  // of the log
@@ -27,10 +27,11 @@ struct LogCheckOrder {
   bool deep = false;      // also payloads, and snapshots, which must match the folded records
   std::size_t records_at_once = 4096;
   std::string node_id = {};  // of this manager: errors name the commands that bring it back
+  bool stopped = false;      // no daemon has the log open: the journal and the position file are checked, too
 };
 struct LogCheckReport {
   LogIndex last;  // the last record that was read
-  std::uint64_t payloads = 0, snapshots = 0;
+  std::uint64_t payloads = 0, snapshots = 0, records = 0;
 };
 
 Result<LogCheckReport> check_log(const LogCheckOrder& order, const DataKey& key, const LogWatch& watch);

@@ -9,20 +9,25 @@
 #include <atomic>
 #include <csignal>
 #include <cstring>
+#include <memory>
 #include <optional>
 #include <string_view>
 
 #include "actors/ports/log_watch.h"
 #include "events/base/check.h"
+#include "events/domain/erased_values.h"
+#include "events/store/erasure_cover.h"
+#include "events/store/journaled_log.h"
 #include "events/store/lmdb/lmdb_log.h"
-#include "events/views/digest_ledger.h"
 #include "runtime/proof/chain_check.h"
 #include "runtime/proof/log_check.h"
+#include "runtime/proof/snapshot_check.h"
+#include "runtime/proof/stopped_log.h"
 
 namespace skein {
 namespace {
 
-constexpr std::size_t kArguments = 5;
+constexpr std::size_t kArguments = 6;
 constexpr std::uint64_t kRangesMax = 10'000;
 
 // What this thread is reading, for the signal handler.
@@ -73,65 +78,6 @@ std::optional<DataKey> read_key() {
   return DataKey::from_bytes({bytes.data(), bytes.size()});
 }
 
-// Folds the records, and compares the state with that of each snapshot.
-class SnapshotCheck {
- public:
-  SnapshotCheck(const EventLog& log, LogMeter& meter) : log_{log}, meter_{meter} {}
-
-  Result<std::uint64_t> run(LogIndex last) {
-    const auto snapshots = log_.snapshots();
-    if (!snapshots) return snapshots.refusal();
-    folds_ = log_.base().index == LogIndex{};
-    meter_.begin("snapshots", last.value());
-    for (const LogIndex index : *snapshots) {
-      if (index > last) break;
-      if (Result<void> same = compare(index); !same) return same.refusal();
-    }
-    if (Result<void> folded = fold_to(last); !folded) return folded.refusal();
-    return checked_;
-  }
-
- private:
-  Result<void> compare(LogIndex index) {
-    if (Result<void> folded = fold_to(index); !folded) return folded;
-    read_now("snapshot", index);
-    const auto snapshot = log_.snapshot_before(index);
-    if (!snapshot) return snapshot.refusal();
-    if (!*snapshot || (*snapshot)->index() != index.value()) return {};  // removed in the meantime
-    ++checked_;
-    View stored = View::from_snapshot(**snapshot);
-    if (folds_ && stored.state_digest() != view_.state_digest())
-      return Refusal{Errc::fault, "the snapshot at " + std::to_string(index.value()) +
-                                      " is not the state that the records before it give: it was changed"};
-    if (!folds_) meter_.add(index.value());
-    if (!folds_) view_ = std::move(stored);  // older records are missing, so folding begins here
-    folds_ = true;
-    return {};
-  }
-  Result<void> fold_to(LogIndex index) {
-    while (folds_ && view_.index() < index) {
-      const LogIndex from = next(view_.index());
-      read_now("record", from);
-      const auto records = log_.read(from, {std::min<std::size_t>(1024, index.value() - view_.index().value())});
-      if (!records) return records.refusal();
-      if (records->empty()) return Refusal{Errc::fault, "the log ends before index " + std::to_string(index.value())};
-      for (const RecordPtr& record : *records) {
-        view_.apply(*record);
-        if (const auto noted = ledger_.note(view_, *record); !noted) return noted.refusal();
-      }
-      meter_.add(records->size());
-    }
-    return {};
-  }
-
-  const EventLog& log_;
-  LogMeter& meter_;
-  View view_;
-  DigestLedger ledger_;
-  bool folds_ = true;
-  std::uint64_t checked_ = 0;
-};
-
 Result<std::uint64_t> check_payloads(const LmdbLog& log, LogMeter& meter) {
   return log.verify_payloads([&meter](std::uint64_t done, std::uint64_t total) {
     if (done == 0) meter.begin("payloads", total);
@@ -139,36 +85,65 @@ Result<std::uint64_t> check_payloads(const LmdbLog& log, LogMeter& meter) {
   });
 }
 
-Result<LogCheckReport> read_log(const LogCheckOrder& order, const DataKey& key, LogMeter& meter) {
-  LmdbLog::Options options;
-  options.directory = order.directory;
-  options.data_key = key;
-  const auto log = LmdbLog::open_to_read(options);
-  if (!log) return log.refusal();
-  LogCheckReport report{std::min(order.last, (*log)->last())};
-  const LogIndex first = std::max(order.first, (*log)->first());
-  meter.begin("records", report.last < first ? 0 : report.last.value() - prev(first).value());
+Result<std::size_t> verify_journaled(const EventLog& log, LogIndex from, ReadBounds bounds) {
+  const auto records = log.read(from, bounds);
+  if (!records) return records.refusal();
+  ErasureCover cover{log};
+  for (const RecordPtr& record : *records)
+    if (is_erased(*record))
+      if (auto named = cover.check_record(LogIndex{record->index()}, LogIndex{record->hidden().erased_by()}); !named)
+        return named.refusal();
+  return records->size();
+}
+
+// `log` is `store`, or has the records of the journal after it.
+Result<LogCheckReport> check_all(const EventLog& log, const LmdbLog& store, const LogCheckOrder& order,
+                                 LogMeter& meter) {
+  LogCheckReport report{std::min(order.last, log.last())};
+  const LogIndex first = std::max(order.first, log.first());
+  report.records = report.last < first ? 0 : report.last.value() - prev(first).value();
+  meter.begin("records", report.records);
+  const auto verify = [&](LogIndex from, ReadBounds bounds) {
+    return from <= store.last() ? store.verify_erased_too(from, bounds, log) : verify_journaled(log, from, bounds);
+  };
   const ChainReading reading{order.records_at_once, [](LogIndex from) { read_now("record", from); },
-                             [&meter](std::uint64_t records) { meter.add(records); }};
-  if (const auto read = verify_range(**log, {first, report.last}, reading); !read) return read.refusal();
+                             [&meter](std::uint64_t records) { meter.add(records); }, verify};
+  if (const auto read = verify_range(log, {first, report.last}, reading); !read) return read.refusal();
   read_now("payload", {});
-  if (const Result<void> keys = (*log)->verify_keys(); !keys) return keys.refusal();
+  if (const Result<void> keys = store.verify_keys(); !keys) return keys.refusal();
+  if (order.stopped && !order.deep) {  // the daemon starts from the newest snapshot
+    read_now("snapshot", log.last());
+    if (const auto newest = log.snapshot_before(log.last()); !newest) return newest.refusal();
+  }
   if (!order.deep) return report;
-  const Result<std::uint64_t> payloads = check_payloads(**log, meter);
+  const Result<std::uint64_t> payloads = check_payloads(store, meter);
   if (!payloads) return payloads.refusal();
-  const Result<std::uint64_t> snapshots = SnapshotCheck{**log, meter}.run(report.last);
+  const Result<std::uint64_t> snapshots = check_snapshots(log, report.last, meter, read_now);
   if (!snapshots) return snapshots.refusal();
   report.payloads = *payloads;
   report.snapshots = *snapshots;
   return report;
 }
 
+Result<std::unique_ptr<LmdbLog>> open_store(const LogCheckOrder& order, const DataKey& key, bool for_repair) {
+  LmdbLog::Options options = stopped_log_options(order.directory, key);
+  options.stopped = order.stopped;
+  options.for_repair = for_repair;
+  return LmdbLog::open_to_read(options);
+}
+
+Result<LogCheckReport> read_log(const LogCheckOrder& order, const DataKey& key, LogMeter& meter) {
+  if (order.stopped) {
+    const auto log = JournaledLog::open_stopped(stopped_log_options(order.directory, key));
+    return log ? check_all(**log, (*log)->store(), order, meter) : log.refusal();
+  }
+  const auto store = open_store(order, key, false);
+  return store ? check_all(**store, **store, order, meter) : store.refusal();
+}
+
 // Ranges that are few: a log with more of them is worth no repair.
 Result<std::string> list_damage(const LogCheckOrder& order, const DataKey& key, LogMeter& meter) {
-  LmdbLog::Options options;
-  options.directory = order.directory;
-  options.data_key = key;
-  const auto log = LmdbLog::open_to_read(options);
+  const auto log = open_store(order, key, true);
   if (!log) return log.refusal();
   std::string list = "damage";
   std::uint64_t ranges = 0;
@@ -201,7 +176,7 @@ std::string answer(const LogCheckOrder& order, const std::string& task, const Da
   const Result<LogCheckReport> report = read_log(order, key, meter);
   if (!report) return bad(report.refusal());
   return "good " + std::to_string(report->last.value()) + " " + std::to_string(report->payloads) + " " +
-         std::to_string(report->snapshots);
+         std::to_string(report->snapshots) + " " + std::to_string(report->records);
 }
 
 }  // namespace
@@ -210,8 +185,13 @@ int run_log_check(const std::vector<std::string>& arguments) {
   const std::optional<DataKey> key = arguments.size() == kArguments ? read_key() : std::nullopt;
   if (!key) return 1;
   prepare_for_a_crash();
-  const LogCheckOrder order{arguments[0], LogIndex{std::stoull(arguments[1])}, LogIndex{std::stoull(arguments[2])},
-                            arguments[3] == "deep", std::stoull(arguments[4])};
+  const LogCheckOrder order{arguments[0],
+                            LogIndex{std::stoull(arguments[1])},
+                            LogIndex{std::stoull(arguments[2])},
+                            arguments[3] == "deep",
+                            std::stoull(arguments[4]),
+                            {},
+                            arguments[5] == "stopped"};
   const std::string said = answer(order, arguments[3], *key);
   say(said + "\n");
   return said.starts_with("bad") ? 1 : 0;

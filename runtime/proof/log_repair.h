@@ -18,9 +18,13 @@ namespace skein {
 
 // Some of the records that end with `upto`, from another manager.
 using CopySource = std::function<Result<HistoryPiece>(LogIndex upto)>;
+using ReplaceRecords = std::function<Result<void>(const HistoryPiece&)>;  // as LmdbLog::replace
 
 // How many records were replaced.
 Result<std::uint64_t> repair_log(JournaledLog& log, const std::vector<ChainRange>& damaged, const CopySource& copies,
                                  const LogWatch& watch = {});
+// The same without a line in the daemon's log.
+Result<std::uint64_t> replace_records(const ReplaceRecords& replace, const std::vector<ChainRange>& damaged,
+                                      const CopySource& copies, const LogWatch& watch);
 
 }  // namespace skein

@@ -12,13 +12,13 @@ BIG, SUBTREE = 0x01, 0x02
 
 
 def flip_value(path, database, number):
-    """Flips one bit in the middle of the value of integer key `number` of `database`."""
+    """Flips one bit in the middle of the value of integer key `number` of `database`; None: of its first key."""
     with open(path, "r+b") as file:
         data = file.read()
         root = _main_root(data)
         record = _find(data, root, lambda key: key == database)
         tree = struct.unpack_from("<Q", data, record[0] + 40)[0]
-        start, size = _find(data, tree, lambda key: struct.unpack("<Q", key)[0] == number)
+        start, size = _find(data, tree, lambda key: number is None or struct.unpack("<Q", key)[0] == number)
         file.seek(start + size // 2)
         file.write(bytes([data[start + size // 2] ^ 0x10]))
 

@@ -2,6 +2,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "runtime/proof/log_check.h"
 #include "tools/skein/cli.h"
 
 namespace {
@@ -16,6 +17,8 @@ void follow_docker_host(std::string_view program) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 1 && std::string_view{argv[1]} == skein::kCheckLogWord)  // started by `log verify --data-root`
+    return skein::run_log_check({argv + 2, argv + argc});
   follow_docker_host(argv[0]);
   return skein::cli::run({argv + 1, argv + argc}, skein::cli::process_terminal());
 }

@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <atomic>
 #include <thread>
+#include <utility>
 
 #include "actors/manager/past/next_records.h"
 #include "actors/manager/past/past_reader.h"
 #include "actors/manager/past/replay_total.h"
+#include "events/store/erasure_cover.h"
+#include "events/store/log_beginning.h"
 
 namespace skein {
 namespace {
@@ -19,11 +22,19 @@ constexpr std::size_t kTasksInAllViews = 400'000;
 
 class Replay {
  public:
-  Replay(const EventLog& log, LogIndex last, const LogWatch& watch, const ReplayPlan& plan)
-      : log_{log}, last_{last}, plan_{plan}, meter_{watch} {}
+  Replay(const EventLog& log, View beginning, LogIndex last, const LogWatch& watch, ReplayPlan plan)
+      : log_{log},
+        first_{beginning.index()},
+        beginning_{std::move(beginning)},
+        last_{last},
+        plan_{std::move(plan)},
+        meter_{watch},
+        total_{beginning_} {
+    std::erase_if(plan_.cuts, [this](LogIndex cut) { return cut <= first_; });
+  }
 
   Result<Replayed> run() {
-    meter_.begin("records", last_.value());
+    meter_.begin("records", last_.value() - first_.value());
     std::vector<std::thread> others;
     for (std::size_t i = 1; i < std::min<std::size_t>(plan_.threads, plan_.cuts.size() + 1); ++i)
       others.emplace_back([this] { work(); });
@@ -35,12 +46,11 @@ class Replay {
  private:
   void work() {
     for (std::size_t range = next_range_++; range <= plan_.cuts.size() && !total_.failed(); range = next_range_++)
-      fold_range(range == 0 ? LogIndex{} : plan_.cuts[range - 1],
-                 range < plan_.cuts.size() ? plan_.cuts[range] : last_);
+      fold_range(range == 0 ? first_ : plan_.cuts[range - 1], range < plan_.cuts.size() ? plan_.cuts[range] : last_);
   }
 
   void fold_range(LogIndex after, LogIndex end) {
-    Result<View> view = after == LogIndex{} ? View{} : plan_.view_at(after);
+    Result<View> view = after == first_ ? Result<View>{std::move(beginning_)} : plan_.view_at(after);
     if (!view) return total_.add(after, view.refusal());
     while (view->index() < end && !total_.failed()) {
       const LogIndex before = view->index();
@@ -50,6 +60,10 @@ class Replay {
 
   Result<ReplayedPart> fold_part(View& view, LogIndex end) {
     ReplayedPart part{view};
+    ErasureCover cover{log_};
+    for (const ErasedEarly& spec : part.first_state().erased_early())
+      if (auto named = cover.check_spec(view.index(), spec.service_id, spec.version, LogIndex{spec.by}); !named)
+        return named.refusal();
     while (view.index() < end) {
       const auto records = next_records(log_, view.index(), end);
       if (!records) return records.refusal();
@@ -61,8 +75,10 @@ class Replay {
   }
 
   const EventLog& log_;
+  const LogIndex first_;
+  View beginning_;  // the state at first_, until its range takes it
   const LogIndex last_;
-  const ReplayPlan& plan_;
+  ReplayPlan plan_;
   LogMeter meter_;
   std::atomic<std::size_t> next_range_ = 0;
   ReplayTotal total_;
@@ -83,10 +99,11 @@ ReplayPlan plan_replay(const PastReader& past, LogIndex last, std::size_t tasks)
 }
 
 Result<Replayed> replay_all(const EventLog& log, LogIndex last, const LogWatch& watch, const ReplayPlan& plan) {
-  if (log.base().index != LogIndex{})
-    return Refusal{Errc::unavailable, "the records before index " + std::to_string(log.first().value()) +
-                                          " are not on this manager yet; try another manager"};
-  return Replay{log, last, watch, plan}.run();
+  const Result<std::shared_ptr<const Snapshot>> stored = beginning_of(log);
+  if (!stored) return stored.refusal();
+  View beginning = *stored ? View::from_snapshot(**stored) : View{};
+  if (beginning.index() > last) return Refusal{Errc::unavailable, "records were dropped meanwhile; try again"};
+  return Replay{log, std::move(beginning), last, watch, plan}.run();
 }
 
 }  // namespace skein

@@ -1,7 +1,7 @@
 // Replay: computes the digest of the state from the whole log, and compares it with the digests recorded on the way.
 //
 // Several threads fold ranges of the log, each from a stored state of the past. Such a state is not trusted: its digest
-// must equal the one with which the range before it ends. So the result is that of one fold from the first record.
+// must equal the one with which the range before it ends. So the result is that of one fold from the beginning.
 // Threads: any; blocks. Errors: fault (damage, or a state that differs), unavailable (stopped, or records are missing).
 #pragma once
 #include <cstddef>
@@ -30,6 +30,7 @@ ReplayPlan plan_replay(const PastReader& past, LogIndex last, std::size_t tasks)
 struct Replayed {
   std::uint64_t records = 0, events = 0;
   std::string digest;
+  bool lacks_values = false;  // a record after `last` erases some, so the digest is not the one that `last` had
 };
 Result<Replayed> replay_all(const EventLog& log, LogIndex last, const LogWatch& watch = {},
                             const ReplayPlan& plan = {});

@@ -12,7 +12,19 @@ void ReplayedPart::fold(View& view, const Record& record) {
   if (auto command = CommandMemory::command_of(record)) steps_.emplace_back(*std::move(command));
   for (const Event& event : record.events())
     if (event.has_state_digest_recorded()) steps_.emplace_back(event.state_digest_recorded());
-  if (record.index() % kDigestEvery == 0) steps_.emplace_back(digest_of(view));
+  if (record.index() % kDigestEvery == 0 && !view.lacks_values()) steps_.emplace_back(digest_of(view));
+}
+
+void ReplayedPart::end(const View& view) {
+  after_ = digest_of(view);
+  last_state_ = StateSummary::of(view);
+}
+
+ReplayTotal::ReplayTotal(const View& beginning)
+    : beginning_{beginning.index()},
+      reached_{ReplayedPart::digest_of(beginning)},
+      reached_state_{StateSummary::of(beginning)} {
+  for (const RememberedCommand& command : beginning.remembered_commands()) commands_.restore(command);
 }
 
 void ReplayTotal::add(LogIndex before, Result<ReplayedPart> part) {
@@ -29,7 +41,7 @@ bool ReplayTotal::failed() const {
 }
 
 Result<void> ReplayTotal::take(ReplayedPart& part) {
-  if (part.before_.without_commands != reached_.without_commands)
+  if (!part.first_state_.agrees_with(reached_state_))
     return Refusal{
         Errc::fault,
         fmt::format(
@@ -39,6 +51,7 @@ Result<void> ReplayTotal::take(ReplayedPart& part) {
   for (ReplayedPart::Step& step : part.steps_)
     if (Result<void> taken = take(step); !taken) return taken;
   reached_ = part.after_;
+  reached_state_ = std::move(part.last_state_);
   events_ += part.events_;
   return {};
 }
@@ -56,7 +69,8 @@ std::string ReplayTotal::with_commands(DigestSum sum) const { return (sum += com
 
 Result<Replayed> ReplayTotal::result() const {
   if (refusal_) return *refusal_;
-  return Replayed{reached_.index.value(), events_, with_commands(reached_.without_commands)};
+  return Replayed{reached_.index.value() - beginning_.value(), events_, with_commands(reached_.without_commands),
+                  !reached_state_.erased_early().empty()};
 }
 
 }  // namespace skein

@@ -14,15 +14,17 @@
 #include "events/views/command_memory.h"
 #include "events/views/digest_ledger.h"
 #include "events/views/digest_sum.h"
+#include "events/views/state_summary.h"
 
 namespace skein {
 
 // Threads: one.
 class ReplayedPart {
  public:
-  explicit ReplayedPart(const View& before) : before_{digest_of(before)} {}
+  explicit ReplayedPart(const View& before) : first_state_{StateSummary::of(before)} {}
   void fold(View& view, const Record& record);
-  void end(const View& view) { after_ = digest_of(view); }
+  void end(const View& view);
+  const StateSummary& first_state() const { return first_state_; }
 
  private:
   friend class ReplayTotal;
@@ -33,7 +35,8 @@ class ReplayedPart {
   using Step = std::variant<RememberedCommand, StateDigestRecorded, OwnDigest>;
   static OwnDigest digest_of(const View& view) { return {view.index(), view.digest_without_commands()}; }
 
-  OwnDigest before_, after_;
+  OwnDigest after_;
+  StateSummary first_state_, last_state_;
   std::vector<Step> steps_;  // in the order of the log
   std::uint64_t events_ = 0;
 };
@@ -41,6 +44,7 @@ class ReplayedPart {
 // Threads: any.
 class ReplayTotal {
  public:
+  explicit ReplayTotal(const View& beginning);  // the state before the first record, with its commands
   // Waits until the parts up to `before` were added, so the refusal that counts is the first in the log.
   void add(LogIndex before, Result<ReplayedPart> part);
   bool failed() const;
@@ -54,7 +58,9 @@ class ReplayTotal {
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable added_;
   std::optional<Refusal> refusal_;
-  ReplayedPart::OwnDigest reached_ = ReplayedPart::digest_of(View{});
+  const LogIndex beginning_;
+  ReplayedPart::OwnDigest reached_;
+  StateSummary reached_state_;
   std::uint64_t events_ = 0;
   CommandMemory commands_;
   DigestLedger ledger_;

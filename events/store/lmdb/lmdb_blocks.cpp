@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
 #include <utility>
 
 #include "events/base/check.h"
@@ -16,12 +17,26 @@ constexpr std::size_t kCachedBytesMax = 2 * kBlockBytesMax;
 
 }  // namespace
 
+std::string offline_repair_command(const LmdbEnv& env) {
+  std::filesystem::path root = std::filesystem::path{env.directory()}.parent_path();
+  if (root.filename() == "swarm" && root.has_parent_path()) root = root.parent_path();
+  return "\"skein log verify --repair --data-root " + root.string() + "\"";
+}
+
 Refusal damaged_record(const LmdbEnv& env, LogIndex index, std::string_view what) {
+  const std::string offline = offline_repair_command(env);
+  const std::string advice =
+      env.in_service()
+          ? fmt::format(
+                "\"skein log verify --repair\" gets it from another manager, and so does {} while skeind is "
+                "stopped",
+                offline)
+          : offline + " gets it from another manager";
   return {Errc::fault,
-          fmt::format("the event log in {} is damaged at record {}: {}; \"skein log verify --repair\" gets it from "
-                      "another manager. Without one, restore a backup, or remove this manager from the swarm and join "
-                      "it again",
-                      env.directory(), index.value(), what)};
+          fmt::format("the event log in {} is damaged at record {}: {}; {}. Without one, add \"--from\" and the folder "
+                      "of an unpacked backup, or restore a backup, or remove this manager from the swarm and join it "
+                      "again",
+                      env.directory(), index.value(), what, advice)};
 }
 
 Result<LmdbBlocks::Extent> LmdbBlocks::extent(const LmdbTxn& txn) const {
@@ -80,6 +95,11 @@ std::shared_ptr<const RecordBlock> LmdbBlocks::unpacked(std::string_view packed)
   lock.lock();
   if (block->bytes() <= kCachedBytesMax) cache_.at(next_slot_++ % kCachedBlocks) = block;
   return block;
+}
+
+void LmdbBlocks::forget() const {
+  const std::lock_guard lock{mutex_};
+  cache_ = {};
 }
 
 Result<std::shared_ptr<const RecordBlock>> LmdbBlocks::containing(const LmdbTxn& txn, LogIndex index) const {

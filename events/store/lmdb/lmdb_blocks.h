@@ -18,6 +18,8 @@
 
 namespace skein {
 
+// The command that repairs the log in `env` without a daemon, in quotes.
+std::string offline_repair_command(const LmdbEnv& env);
 // The refusal for damage at a record of the log in `env`; it says what to do.
 Refusal damaged_record(const LmdbEnv& env, LogIndex index, std::string_view what);
 
@@ -44,6 +46,8 @@ class LmdbBlocks {
   // Removes the records from `first` to `last`, which must be within the extent. The other records of a block that is
   // partly in the range are kept, unless the block is damaged.
   Result<void> remove(LmdbTxn& txn, LogIndex first, LogIndex last);
+
+  void forget() const;  // the blocks that are kept in memory
 
  private:
   struct Stored {

@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "events/base/check.h"
+#include "events/store/lmdb/page_scrub.h"
 
 namespace skein {
 namespace {
@@ -66,6 +67,11 @@ Refusal lmdb_refusal(int code, const std::string& directory) {
     return {Errc::fault, log + " is damaged (" + mdb_strerror(code) +
                              "); restore it from a backup, or remove this manager from the swarm and join it again"};
   return {Errc::fault, log + ": " + mdb_strerror(code)};
+}
+
+LmdbUse::LmdbUse(std::atomic<int>& users) : users_{users} {
+  for (int now = users; now < 0 || !users.compare_exchange_weak(now, now + 1); now = users)
+    if (now < 0) users.wait(now);
 }
 
 LmdbTxn::~LmdbTxn() {
@@ -124,14 +130,60 @@ Result<std::unique_ptr<LmdbEnv>> LmdbEnv::open_to_read(const std::string& direct
   auto lock = DiskFile::open(directory + "/owner.lock", O_RDONLY);
   if (!lock) return lock.refusal();
   std::unique_ptr<LmdbEnv> env{new LmdbEnv{directory, std::move(*lock)}};
-  env->read_only_ = true;
+  env->read_only_ = env->in_service_ = true;
   if (auto opened = env->open_map(map_bytes_for(directory, map_bytes), MDB_RDONLY); !opened) return opened.refusal();
   return env;
 }
 
+Result<std::unique_ptr<LmdbEnv>> LmdbEnv::open_stopped(const std::string& directory, std::size_t map_bytes) {
+  auto data = DiskFile::open(directory + "/data.mdb", O_RDONLY);
+  if (!data) return data.refusal();
+  std::unique_ptr<LmdbEnv> env{new LmdbEnv{directory, std::move(*data)}};
+  env->read_only_ = true;
+  if (auto opened = env->open_map(map_bytes_for(directory, map_bytes), MDB_RDONLY | MDB_NOLOCK); !opened)
+    return opened.refusal();
+  return env;
+}
+
 void LmdbEnv::forget_ended_readers() const {
+  const LmdbUse use{users_};
   int ended = 0;
-  mdb_reader_check(env_, &ended);
+  if (env_ != nullptr) mdb_reader_check(env_, &ended);
+}
+
+Refusal LmdbEnv::is_being_read() const { return {Errc::unavailable, directory_ + " is being read or copied"}; }
+
+// LMDB reuses the memory of written pages without clearing it, and would write old values to the file again with it.
+// Only closing the environment frees that memory.
+Result<void> LmdbEnv::scrub() {
+  if (auto there = check_in_place(); !there) return there;
+  if (const int code = lost_track_; code != 0) return refusal(code);
+  if (int none = 0; !users_.compare_exchange_strong(none, -1)) return is_being_read();
+  const Result<void> opened = open_again();
+  users_ = 0;
+  users_.notify_all();
+  return opened ? scrub_pages(*this, *data_) : opened;
+}
+
+Result<void> LmdbEnv::open_again() {
+  if (env_ != nullptr) mdb_env_close(std::exchange(env_, nullptr));
+  Result<void> opened = open_map(map_bytes_, 0);
+  if (opened) opened = open_known_databases();
+  if (!opened && env_ != nullptr) mdb_env_close(std::exchange(env_, nullptr));
+  return opened;
+}
+
+// LMDB numbers them in the order in which they are opened.
+Result<void> LmdbEnv::open_known_databases() {
+  LmdbTxn txn;
+  int code = mdb_txn_begin(env_, nullptr, MDB_RDONLY, &txn.txn_);
+  for (const auto& [name, before] : databases_) {
+    MDB_dbi dbi = 0;
+    if (code == 0) code = mdb_dbi_open(txn.raw(), name.c_str(), 0, &dbi);
+    CHECK(code != 0 || dbi == before);
+  }
+  if (code == 0) code = mdb_txn_commit(std::exchange(txn.txn_, nullptr));
+  return code == 0 ? Result<void>{} : refusal(code);
 }
 
 // A machine that limits address space gets a smaller map: half as often as it takes.
@@ -142,6 +194,7 @@ Result<void> LmdbEnv::open_map(std::size_t map_bytes, unsigned flags) {
     CHECK(mdb_env_set_maxreaders(env_, kReadersMax) == 0);
     CHECK(mdb_env_set_maxdbs(env_, kDatabasesMax) == 0);
     const int code = mdb_env_open(env_, directory_.c_str(), MDB_NOTLS | flags, 0600);
+    map_bytes_ = map_bytes;
     if (code == 0) return {};
     mdb_env_close(std::exchange(env_, nullptr));
     if (code != ENOMEM || map_bytes / 2 < kMapBytesMin) return refusal(code);
@@ -193,6 +246,8 @@ LmdbEnv::~LmdbEnv() {
 
 Result<void> LmdbEnv::begin(LmdbTxn& txn, unsigned flags) const {
   CHECK(txn.txn_ == nullptr);
+  txn.use_.emplace(users_);
+  if (env_ == nullptr) return refusal(EBADF);
   if (const int code = mdb_txn_begin(env_, nullptr, flags, &txn.txn_); code != 0) return refusal(code);
   return {};
 }
@@ -203,6 +258,8 @@ Result<void> LmdbEnv::copy_to(const std::string& directory) const {
   if (auto made = make_directory(directory); !made) return made;
   auto file = DiskFile::open(directory + "/data.mdb", O_WRONLY | O_CREAT | O_EXCL);
   if (!file) return file.refusal();
+  const LmdbUse use{users_};
+  if (env_ == nullptr) return refusal(EBADF);
   if (const int code = mdb_env_copyfd2(env_, file->fd(), MDB_CP_COMPACT); code != 0)
     return lmdb_refusal(code, directory);
   return file->sync();
@@ -210,7 +267,7 @@ Result<void> LmdbEnv::copy_to(const std::string& directory) const {
 
 Result<void> LmdbEnv::check_in_place() const {
   if (auto lock = lock_.check_in_place(); !lock) return lock;
-  return data_->check_in_place();
+  return data_ ? data_->check_in_place() : Result<void>{};
 }
 
 Result<void> LmdbEnv::begin_read(LmdbTxn& txn) const { return begin(txn, MDB_RDONLY); }
@@ -235,6 +292,7 @@ bool LmdbEnv::short_of_room() const {
 
 Result<void> LmdbEnv::commit(LmdbTxn& txn) {
   const int code = mdb_txn_commit(std::exchange(txn.txn_, nullptr));
+  txn.use_.reset();
   if (code == 0) return {};
   if (code == EIO && short_of_room()) return refusal(ENOSPC);
   if (code == EIO || code == MDB_PANIC) lost_track_ = code;
@@ -245,6 +303,7 @@ Result<MDB_dbi> LmdbEnv::database(LmdbTxn& txn, const char* name, unsigned flags
   MDB_dbi dbi = 0;
   const int code = mdb_dbi_open(txn.raw(), name, flags | (fresh_ ? MDB_CREATE : 0), &dbi);
   if (code != 0) return refusal(code == MDB_NOTFOUND ? MDB_CORRUPTED : code);
+  databases_.emplace_back(name, dbi);
   return dbi;
 }
 

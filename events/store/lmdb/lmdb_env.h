@@ -13,6 +13,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "events/base/result.h"
 #include "events/store/disk_file.h"
@@ -23,6 +25,18 @@ namespace skein {
 Refusal lmdb_refusal(int code, const std::string& directory);
 inline std::string_view view(const MDB_val& value) { return {static_cast<const char*>(value.mv_data), value.mv_size}; }
 inline MDB_val lmdb_value(std::string_view bytes) { return {bytes.size(), const_cast<char*>(bytes.data())}; }
+
+// Counts one user of an environment, which is not opened again meanwhile (LmdbEnv::scrub).
+class LmdbUse {
+ public:
+  explicit LmdbUse(std::atomic<int>& users);  // waits while it is being opened again
+  LmdbUse(const LmdbUse&) = delete;
+  LmdbUse& operator=(const LmdbUse&) = delete;
+  ~LmdbUse() { --users_; }
+
+ private:
+  std::atomic<int>& users_;
+};
 
 class LmdbTxn {
  public:
@@ -42,6 +56,7 @@ class LmdbTxn {
  private:
   friend class LmdbEnv;
   MDB_txn* txn_ = nullptr;
+  std::optional<LmdbUse> use_;
 };
 
 class LmdbCursor {
@@ -72,14 +87,18 @@ class LmdbEnv {
   // Beside the process that has it open; only reads. Its file is not checked first, so what is damaged in LMDB's own
   // pages may end this process: for one that may end.
   static Result<std::unique_ptr<LmdbEnv>> open_to_read(const std::string& directory, std::size_t map_bytes);
+  // The same for files that no process has open, such as a copy. Creates and changes no file, and takes no lock.
+  static Result<std::unique_ptr<LmdbEnv>> open_stopped(const std::string& directory, std::size_t map_bytes);
   LmdbEnv(const LmdbEnv&) = delete;
   LmdbEnv& operator=(const LmdbEnv&) = delete;
   ~LmdbEnv();
 
-  MDB_env* raw() const { return env_; }
   const std::string& directory() const { return directory_; }
   bool fresh() const { return fresh_; }  // nothing was ever committed before this open
   bool read_only() const { return read_only_; }
+  // Whether a daemon may be working with it; messages about damage advise other commands then.
+  bool in_service() const { return in_service_; }
+  void set_in_service() { in_service_ = true; }
   // Made in a fresh environment; in any other, one that is missing is damage. The handle is good once `txn` commits.
   Result<MDB_dbi> database(LmdbTxn& txn, const char* name, unsigned flags) const;
   // Refuses if walking over `dbi` does not meet as many entries as it says it has.
@@ -98,6 +117,10 @@ class LmdbEnv {
   // As of the last commit, without pages that are free. Makes `directory`, which must not exist. Writers go on.
   Result<void> copy_to(const std::string& directory) const;
 
+  // Leaves no replaced or deleted data in the file (page_scrub.h). Call it without a transaction. Refused: as there.
+  Result<void> scrub();
+  Refusal is_being_read() const;
+
   Refusal refusal(int code) const { return lmdb_refusal(code, directory_); }
 
  private:
@@ -105,6 +128,8 @@ class LmdbEnv {
   Result<void> begin(LmdbTxn& txn, unsigned flags) const;
   Result<void> open_map(std::size_t map_bytes, unsigned flags);
   Result<void> check_size();
+  Result<void> open_again();
+  Result<void> open_known_databases();
   bool short_of_room() const;
   std::uint64_t free_pages_from(std::uint64_t first) const;
 
@@ -114,7 +139,11 @@ class LmdbEnv {
   MDB_env* env_ = nullptr;
   bool fresh_ = false;
   bool read_only_ = false;
-  std::atomic<int> lost_track_ = 0;  // the code of the flush that failed
+  bool in_service_ = false;
+  std::size_t map_bytes_ = 0;
+  mutable std::vector<std::pair<std::string, MDB_dbi>> databases_;  // in the order in which they were opened
+  mutable std::atomic<int> users_ = 0;                              // negative while env_ is opened again
+  std::atomic<int> lost_track_ = 0;                                 // the code of the flush that failed
 };
 
 }  // namespace skein

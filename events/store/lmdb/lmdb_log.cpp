@@ -67,18 +67,21 @@ Result<std::unique_ptr<LmdbLog>> LmdbLog::open(const Options& options) {
   if (!key) return key.refusal();
   std::unique_ptr<LmdbLog> log{new LmdbLog{std::move(*env), *key}};
   if (auto opened = log->open_databases(); !opened) return opened.refusal();
-  if (auto loaded = log->load_tip(); !loaded) return loaded.refusal();
+  if (auto loaded = log->load_tip(options.for_repair); !loaded) return loaded.refusal();
+  if (options.for_repair) return log;
   if (auto sound = log->check_tail(); !sound) return sound.refusal();
+  log->env_->set_in_service();
   return log;
 }
 
-Result<std::unique_ptr<const LmdbLog>> LmdbLog::open_to_read(const Options& options) {
-  auto env = LmdbEnv::open_to_read(options.directory, options.map_bytes);
+Result<std::unique_ptr<LmdbLog>> LmdbLog::open_to_read(const Options& options) {
+  auto env = options.stopped ? LmdbEnv::open_stopped(options.directory, options.map_bytes)
+                             : LmdbEnv::open_to_read(options.directory, options.map_bytes);
   if (!env) return env.refusal();
   std::unique_ptr<LmdbLog> log{new LmdbLog{std::move(*env), *options.data_key}};
   if (auto opened = log->open_databases(); !opened) return opened.refusal();
-  if (auto loaded = log->load_tip(); !loaded) return loaded.refusal();
-  return std::unique_ptr<const LmdbLog>{std::move(log)};
+  if (auto loaded = log->load_tip(options.for_repair); !loaded) return loaded.refusal();
+  return log;
 }
 
 // In a fresh directory everything is made in one commit, so that later whatever is missing was lost.
@@ -136,12 +139,14 @@ Result<void> LmdbLog::put_format(LmdbTxn& txn) {
   return {};
 }
 
-Result<void> LmdbLog::load_tip() {
+Result<void> LmdbLog::load_tip(bool for_repair) {
   LmdbTxn txn;
   if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();
   auto base = records_->base(txn);
   if (!base) return base.refusal();
   auto last = records_->last(txn);
+  if (!last && for_repair)
+    if (const Result<LogIndex> index = records_->last_index(txn)) last = LogPosition{*index, Term{}, 0, {}};
   if (!last) return last.refusal();
   auto hard_state = load_hard_state(txn);
   if (!hard_state) return hard_state.refusal();
@@ -223,7 +228,10 @@ Result<void> LmdbLog::write(const AppendGroup& group, const JournalMark& journal
     if (auto put = put_journal(txn, journal); !put) return put;
     after.journal = journal;
   }
-  return finish(txn, std::move(after));
+  if (!group.restart_after) return finish(txn, std::move(after));
+  if (auto done = commit_older(txn); !done) return done;
+  show(std::move(after));
+  return {};
 }
 
 Result<void> LmdbLog::write_records(LmdbTxn& txn, const AppendGroup& group, Tip& after) {
@@ -266,9 +274,19 @@ Result<void> LmdbLog::note_format(LmdbTxn& txn, const JournalMark& journal) {
 
 Result<void> LmdbLog::finish(LmdbTxn& txn, Tip after) {
   if (auto done = env_->commit(txn); !done) return done;
+  show(std::move(after));
+  return {};
+}
+
+void LmdbLog::show(Tip after) {
   const std::lock_guard lock{tip_mutex_};
   tip_ = std::move(after);
-  return {};
+}
+
+void LmdbLog::set_last(LogPosition last) {
+  const std::lock_guard lock{tip_mutex_};
+  CHECK(last.index == tip_.last.index);
+  tip_.last = std::move(last);
 }
 
 Result<std::vector<RecordPtr>> LmdbLog::read(LogIndex from, ReadBounds bounds) const {
@@ -343,7 +361,9 @@ Result<void> LmdbLog::fill_before(const LogPosition& before, const std::vector<R
   if (auto put = note_format(txn, after.journal); !put) return put;
   if (auto set = records_->set_base(txn, before); !set) return set;
   after.base = before;
-  return finish(txn, std::move(after));
+  if (auto done = commit_older(txn); !done) return done;
+  show(std::move(after));
+  return {};
 }
 
 Result<void> LmdbLog::replace(const HistoryPiece& piece) {
@@ -358,7 +378,7 @@ Result<void> LmdbLog::replace(const HistoryPiece& piece) {
   if (end.index == now.last.index ? end != now.last : !records_->leads_to_next(txn, end))
     return Refusal{Errc::invalid, "these records are not those that the event log had"};
   if (auto put = records_->put_older(txn, piece.before, piece.records); !put) return put;
-  return env_->commit(txn);
+  return commit_older(txn);
 }
 
 Result<std::vector<PackedBlock>> LmdbLog::make_blocks(LogIndex upto) const {

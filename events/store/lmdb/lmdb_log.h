@@ -21,6 +21,7 @@
 #include "events/store/data_key.h"
 #include "events/store/event_log.h"
 #include "events/store/history_piece.h"
+#include "events/store/lmdb/disk_usage.h"
 #include "events/store/lmdb/lmdb_env.h"
 #include "events/store/lmdb/lmdb_payloads.h"
 #include "events/store/lmdb/lmdb_records.h"
@@ -46,11 +47,13 @@ class LmdbLog final : public EventLog {
     // Read and written by the log with a journal. Outside `directory`, so that it tells what that one has lost.
     std::string position_file = {};  // empty: there is none
     std::string owner = {};          // of this log, for the position file
+    bool stopped = false;            // for open_to_read(): no process has it open, and no file is created or changed
+    bool for_repair = false;         // opens although its last records are damaged; nothing may be appended then
   };
   static Result<std::unique_ptr<LmdbLog>> open(const Options& options);
   // Beside the process that has it open, as of now; lacks what is in the journal alone. REQUIRES options.data_key. May
   // end this process (lmdb_env.h).
-  static Result<std::unique_ptr<const LmdbLog>> open_to_read(const Options& options);
+  static Result<std::unique_ptr<LmdbLog>> open_to_read(const Options& options);
 
   LogIndex first() const override;
   LogIndex last() const override;
@@ -79,7 +82,17 @@ class LmdbLog final : public EventLog {
   Result<void> replace(const HistoryPiece& piece);
   Result<void> drop_before(LogIndex first) override;
   Result<void> pack(LogIndex upto) override;
+  Result<void> erase_records(std::span<const LogIndex> records, LogIndex by) override;
+  Result<ErasureMark> erasure_mark() const override;
+  Result<void> note_erased(const ErasureMark& mark) override;
+  Result<void> forget_erased() override;
+  Result<void> scrub() override;
+  // As verify(); an erased record must also be named by its erasure in `whole`: this log, or one with its journal.
+  Result<std::size_t> verify_erased_too(LogIndex from, ReadBounds bounds, const EventLog& whole) const;
+  // With for_repair: the position of a damaged last record, from a source that the caller has verified.
+  void set_last(LogPosition last);
   Result<void> verify_files() const override;
+  DiskUsage usage() const override { return usage_of(*env_); }
   Result<void> check_in_place() const;  // the part of it that reads no page
   Result<void> verify_keys() const { return payloads_->verify_keys(); }
   // How many there are. `counted` is called before each of them.
@@ -113,7 +126,7 @@ class LmdbLog final : public EventLog {
   Result<JournalMark> load_journal(const LmdbTxn& txn) const;
   Result<void> found(LmdbTxn& txn);
   Result<void> open_beside(MDB_dbi payloads, MDB_dbi snapshots);
-  Result<void> load_tip();
+  Result<void> load_tip(bool for_repair);
   Result<HardState> load_hard_state(const LmdbTxn& txn) const;
   Result<void> check_tail() const;
 
@@ -124,6 +137,8 @@ class LmdbLog final : public EventLog {
   Result<void> put_journal(LmdbTxn& txn, const JournalMark& journal);
   Result<void> note_format(LmdbTxn& txn, const JournalMark& journal);
   Result<void> finish(LmdbTxn& txn, Tip after);  // commits, then shows `after` to readers
+  void show(Tip after);
+  Result<void> commit_older(LmdbTxn& txn);  // of records from elsewhere: resets the erasure mark
   Result<LogPosition> drop_some(LogIndex first);
   Result<std::vector<PackedBlock>> make_blocks(LogIndex upto) const;
 
@@ -135,7 +150,8 @@ class LmdbLog final : public EventLog {
   std::unique_ptr<LmdbPayloads> payloads_;
   std::unique_ptr<LmdbSnapshots> snapshots_;
 
-  std::atomic<LogIndex> packs_upto_;  // of the last call of pack()
+  std::atomic<LogIndex> packs_upto_;          // of the last call of pack()
+  std::atomic<std::uint64_t> additions_ = 0;  // see ErasureMark
   mutable std::mutex tip_mutex_;
   Tip tip_;
   std::mutex writing_;

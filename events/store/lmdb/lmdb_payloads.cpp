@@ -25,7 +25,7 @@ Result<std::unique_ptr<LmdbPayloads>> LmdbPayloads::open(LmdbEnv& env, const Sea
   std::set<std::uint32_t> used;
   for (const Stored& one : *all)
     if (!used.insert(one.slot).second) return payloads->damaged();
-  auto slots = KeySlots::open(env.directory() + "/payload.keys", sealer, used);
+  auto slots = KeySlots::open(env.directory() + "/payload.keys", sealer, used, env.read_only());
   if (!slots) return slots.refusal();
   payloads->slots_.emplace(std::move(*slots));
   if (env.read_only()) return payloads;

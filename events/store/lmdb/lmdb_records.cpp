@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/domain/erased_values.h"
 #include "events/store/append_rules.h"
 #include "events/store/chain.h"
 #include "events/store/event_kinds.h"
@@ -88,21 +89,26 @@ Result<void> LmdbRecords::set_base(LmdbTxn& txn, const LogPosition& base) {
 }
 
 Result<LogPosition> LmdbRecords::last(const LmdbTxn& txn) const {
+  const Result<LogIndex> index = last_index(txn);
+  return index ? position(txn, *index) : index.refusal();
+}
+
+Result<LogIndex> LmdbRecords::last_index(const LmdbTxn& txn) const {
   LmdbCursor cursor;
   MDB_stat stat{};
   if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
   if (const int code = mdb_stat(txn.raw(), log_, &stat); code != 0) return env_.refusal(code);
   const auto start = base(txn);
-  if (!start) return start;
+  if (!start) return start.refusal();
   const int code = cursor.move(MDB_LAST);
   if (code != 0 && code != MDB_NOTFOUND) return env_.refusal(code);
-  if (code == MDB_NOTFOUND) return stat.ms_entries == 0 ? start : env_.refusal(MDB_CORRUPTED);
+  if (code == MDB_NOTFOUND) return stat.ms_entries == 0 ? Result<LogIndex>{start->index} : env_.refusal(MDB_CORRUPTED);
   const LogIndex index = IntegerKey::parse(cursor.key());
   const auto packed = blocks_.extent(txn);
   if (!packed) return packed.refusal();
   if (index.value() + packed->blocks != std::max(start->index, packed->last).value() + stat.ms_entries)
     return damaged(index, "records before it are missing");
-  return position(txn, index);
+  return index;
 }
 
 Result<LogPosition> LmdbRecords::position(const LmdbTxn& txn, LogIndex index) const {
@@ -311,6 +317,64 @@ Result<void> LmdbRecords::write(LmdbTxn& txn, LogIndex index, const std::string&
   if (code != 0) return env_.refusal(code);
   sealer_.seal({"log", key.bytes()}, plain, room);
   return {};
+}
+
+Result<void> LmdbRecords::erase(LmdbTxn& txn, std::span<const LogIndex> records, LogIndex by) {
+  const auto start = base(txn);
+  if (!start) return start.refusal();
+  const auto packed = blocks_.extent(txn);
+  if (!packed) return packed.refusal();
+  records = {std::ranges::upper_bound(records, start->index), records.end()};
+  while (!records.empty() && records.front() <= packed->last) {
+    const Result<std::size_t> done = erase_in_block(txn, records, by);
+    if (!done) return done.refusal();
+    records = records.subspan(*done);
+    if (auto noted = blocks_.note_extent(txn, packed->last); !noted) return noted;  // a block may have become two
+  }
+  for (const LogIndex index : records)
+    if (auto done = erase_single(txn, index, by); !done) return done;
+  return {};
+}
+
+Result<void> LmdbRecords::erase_single(LmdbTxn& txn, LogIndex index, LogIndex by) {
+  const auto before = position(txn, prev(index));
+  if (!before) return before.refusal();
+  const auto stored = read(txn, index, {1, 1});
+  if (!stored) return stored.refusal();
+  if (stored->empty()) return damaged(index, "it is missing");
+  if (is_erased(*stored->front())) return {};
+  const Result<Record> erased = erased_form(*stored->front(), by);
+  if (!erased) return erased.refusal();
+  std::string plain;
+  encode_record(*erased, plain);
+  if (!is_chained_to(before->digest, plain)) return damaged(index, "its public form has another digest");
+  return write(txn, index, plain, 0);
+}
+
+Result<std::size_t> LmdbRecords::erase_in_block(LmdbTxn& txn, std::span<const LogIndex> records, LogIndex by) {
+  const auto found = blocks_.containing(txn, records.front());
+  if (!found) return found.refusal();
+  const RecordBlock& block = **found;
+  records = {records.begin(), std::ranges::upper_bound(records, block.last())};
+  const auto has_values = [&](LogIndex index) { return erased_by(block.canonical(index)) == LogIndex{}; };
+  if (std::ranges::none_of(records, has_values)) return records.size();
+  BlockPacker packer{block.digest(prev(block.first()))};
+  for (LogIndex index = block.first(); index <= block.last(); index = next(index)) {
+    if (!std::ranges::binary_search(records, index)) {
+      packer.add(index, block.digest(index), block.canonical(index));
+      continue;
+    }
+    Record record;
+    if (!parse_record(index, block.digest(index), block.canonical(index), record))
+      return damaged(index, "the hash chain is broken");
+    const Result<Record> erased = erased_form(record, by);
+    if (!erased) return erased.refusal();
+    packer.add(*erased);
+  }
+  const auto blocks = std::move(packer).finish();
+  if (!blocks) return damaged(records.front(), "its public form has another digest");
+  if (auto put = blocks_.put(txn, *blocks); !put) return put.refusal();
+  return records.size();
 }
 
 Result<void> LmdbRecords::drop_from(LmdbTxn& txn, LogIndex from) {

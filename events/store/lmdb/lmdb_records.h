@@ -30,11 +30,15 @@ class LmdbRecords {
   Result<void> set_base(LmdbTxn& txn, const LogPosition& base);
   // Of the last record, or the base. Refuses a log with indexes missing.
   Result<LogPosition> last(const LmdbTxn& txn) const;
+  Result<LogIndex> last_index(const LmdbTxn& txn) const;  // also if that record is damaged
   Result<LogPosition> position(const LmdbTxn& txn, LogIndex index) const;
 
   Result<std::vector<RecordPtr>> read(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;
   Result<std::size_t> verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;  // without parsing them
   Result<LogIndex> index_at(const LmdbTxn& txn, std::int64_t at_ns) const;
+  // Unseals records, verifies their chain and returns their number. `visit` gets each, unless it is empty.
+  using Visit = std::function<Result<void>(LogIndex, std::string_view digest, std::string_view canonical)>;
+  Result<std::size_t> walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const;
 
   // CHECKs that it follows `last`. `scratch` is reused between calls.
   Result<void> put(LmdbTxn& txn, const LogPosition& last, const Record& record, std::string& scratch);
@@ -44,6 +48,8 @@ class LmdbRecords {
                          bool first_blocks = false);
   // Whether the record after `last` is chained to it, which proves that `last` is what the log had there.
   bool leads_to_next(const LmdbTxn& txn, const LogPosition& last) const;
+  Result<void> erase(LmdbTxn& txn, std::span<const LogIndex> records, LogIndex by);  // as EventLog::erase_records
+  void forget_blocks() const { blocks_.forget(); }
   Result<void> drop_from(LmdbTxn& txn, LogIndex from);
   Result<void> drop_all(LmdbTxn& txn);
   Result<void> drop_range(LmdbTxn& txn, LogIndex from, LogIndex end);  // [from, end); `from` is the first record
@@ -57,13 +63,13 @@ class LmdbRecords {
   Refusal damaged(LogIndex index, const char* what) const { return damaged_record(env_, index, what); }
 
  private:
-  using Visit = std::function<Result<void>(LogIndex, std::string_view digest, std::string_view canonical)>;
   class Walk;
 
   Result<void> write(LmdbTxn& txn, LogIndex index, const std::string& plain, unsigned flags);
   Result<LogPosition> position_outside(const LmdbTxn& txn, LogIndex index) const;
-  // These unseal records, verify their chain and return their number. `visit` gets each, unless it is empty.
-  Result<std::size_t> walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const;
+  Result<void> erase_single(LmdbTxn& txn, LogIndex index, LogIndex by);
+  // In the block that has the first of `records`. Returns how many of them it has.
+  Result<std::size_t> erase_in_block(LmdbTxn& txn, std::span<const LogIndex> records, LogIndex by);
   Result<std::size_t> walk_after(const LmdbTxn& txn, const LogPosition& before, ReadBounds bounds,
                                  const Visit& visit) const;
   Result<void> walk_blocks(const LmdbTxn& txn, LogIndex last, Walk& walk) const;

@@ -5,6 +5,7 @@
 
 #include "events/base/check.h"
 #include "events/store/chain.h"
+#include "events/store/lmdb/lmdb_blocks.h"
 #include "events/store/lmdb/lmdb_codec.h"
 
 namespace skein {
@@ -41,8 +42,8 @@ Result<std::unique_ptr<LmdbSnapshots>> LmdbSnapshots::open(LmdbEnv& env, const S
 
 Refusal LmdbSnapshots::damaged(LogIndex index) const {
   return {Errc::fault, "the event log in " + env_.directory() + " is damaged: snapshot at " +
-                           std::to_string(index.value()) +
-                           " cannot be verified; an earlier snapshot can be used instead"};
+                           std::to_string(index.value()) + " cannot be verified; while skeind is stopped, " +
+                           offline_repair_command(env_) + " removes it, and an earlier one is used instead"};
 }
 
 Result<std::vector<LogIndex>> LmdbSnapshots::indexes(bool whole) const {
@@ -105,11 +106,25 @@ Result<void> LmdbSnapshots::put_chunks(LogIndex index, std::string_view bytes) {
 Result<void> LmdbSnapshots::save(LogIndex index, std::string_view bytes) {
   CHECK(bytes.size() <= INT_MAX, "a snapshot must stay below 2 GiB");
   const std::lock_guard saving{saving_};
+  const auto whole = list();
+  if (!whole) return whole.refusal();
+  if (std::ranges::binary_search(*whole, index)) return replace(index, bytes);
   if (auto dropped = drop_locked(index); !dropped) return dropped;
   auto put = put_chunks(index, bytes);
   if (put) put = put_head(index, Head::of(bytes).serialise());
   if (!put) (void)drop_locked(index);  // gives the room back; if even that fails, the next start clears it
   return put;
+}
+
+// In one commit: it may be the only state onto which the log's records can be folded.
+Result<void> LmdbSnapshots::replace(LogIndex index, std::string_view bytes) {
+  LmdbTxn txn;
+  if (auto begun = env_.begin_write(txn); !begun) return begun;
+  int code = delete_chunks(txn, index);
+  if (code == 0) code = put_chunk(txn, index, 0, Head::of(bytes).serialise());
+  for (std::uint32_t number = 1; code == 0 && !bytes.empty(); bytes.remove_prefix(std::min(kChunkBytes, bytes.size())))
+    code = put_chunk(txn, index, number++, bytes.substr(0, kChunkBytes));
+  return code == 0 ? env_.commit(txn) : env_.refusal(code);
 }
 
 Result<void> LmdbSnapshots::put_head(LogIndex index, std::string_view head) {
@@ -124,28 +139,29 @@ Result<void> LmdbSnapshots::drop(LogIndex index) {
   return drop_locked(index);
 }
 
-// From chunk 0 up, in one commit: deleting only touches the pages that hold keys.
+int LmdbSnapshots::delete_chunks(LmdbTxn& txn, LogIndex index) const {
+  LmdbCursor cursor;
+  if (const int code = cursor.open(txn, dbi_); code != 0) return code;
+  const ChunkKey from{index, 0};
+  int code = cursor.seek(from.bytes(), MDB_SET_RANGE);
+  while (code == 0 && ChunkKey::index_of(cursor.key()) == index) {
+    if (code = cursor.del(); code == 0) code = cursor.seek(from.bytes(), MDB_SET_RANGE);
+  }
+  return code == MDB_NOTFOUND ? 0 : code;
+}
+
+// In one commit: deleting only touches the pages that hold keys.
 Result<void> LmdbSnapshots::drop_locked(LogIndex index) {
   LmdbTxn txn;
   if (auto begun = env_.begin_write(txn); !begun) return begun.refusal();
-  {
-    LmdbCursor cursor;
-    if (const int code = cursor.open(txn, dbi_); code != 0) return env_.refusal(code);
-    const ChunkKey from{index, 0};
-    int code = cursor.seek(from.bytes(), MDB_SET_RANGE);
-    while (code == 0 && ChunkKey::index_of(cursor.key()) == index) {
-      if (code = cursor.del(); code == 0) code = cursor.seek(from.bytes(), MDB_SET_RANGE);
-    }
-    if (code != 0 && code != MDB_NOTFOUND) return env_.refusal(code);
-  }
-  return env_.commit(txn);
+  const int code = delete_chunks(txn, index);
+  return code == 0 ? env_.commit(txn) : env_.refusal(code);
 }
 
-Result<std::optional<std::string>> LmdbSnapshots::chunk(LogIndex index, std::uint32_t number) const {
+Result<std::optional<std::string>> LmdbSnapshots::chunk(const LmdbTxn& txn, LogIndex index,
+                                                        std::uint32_t number) const {
   const ChunkKey key{index, number};
-  LmdbTxn txn;
   std::optional<std::string_view> sealed;
-  if (auto begun = env_.begin_read(txn); !begun) return begun.refusal();
   if (const int code = txn.get(dbi_, key.bytes(), sealed); code != 0) return env_.refusal(code);
   if (!sealed) return std::optional<std::string>{};
   std::string plain;
@@ -154,14 +170,16 @@ Result<std::optional<std::string>> LmdbSnapshots::chunk(LogIndex index, std::uin
 }
 
 Result<std::shared_ptr<const Snapshot>> LmdbSnapshots::load(LogIndex index) const {
-  const auto first = chunk(index, 0);
+  LmdbTxn txn;
+  if (auto begun = env_.begin_read(txn); !begun) return begun.refusal();
+  const auto first = chunk(txn, index, 0);
   if (!first) return first.refusal();
   const auto head = *first ? Head::parse(**first) : std::nullopt;
   if (!head || head->bytes > INT_MAX) return damaged(index);
   std::string bytes;
   bytes.reserve(head->bytes);
   for (std::uint32_t number = 1; number <= head->chunks; ++number) {
-    const auto part = chunk(index, number);
+    const auto part = chunk(txn, index, number);
     if (!part) return part.refusal();
     if (!*part) return damaged(index);
     bytes += **part;

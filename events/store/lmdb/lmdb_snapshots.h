@@ -3,7 +3,7 @@
 // A snapshot is cut into sealed chunks (key: index, chunk number) written over several commits, so that one of hundreds
 // of MiB neither holds up appends nor needs as much free memory again; chunk 0 is written last, holds size, count and
 // SHA-256 of the whole, and makes it exist. What a crash left without a chunk 0 is cleared at the next start.
-// Reading takes a short transaction per chunk. Threads: one saver or dropper at a time (it may be another thread than
+// One that exists is replaced in one commit. Threads: one saver or dropper at a time (it may be another thread than
 // the one that appends), any number of readers. Errors: Errc::fault.
 #pragma once
 #include <cstdint>
@@ -37,7 +37,9 @@ class LmdbSnapshots {
   Result<std::vector<LogIndex>> indexes(bool whole) const;  // of whole snapshots, or of those without a chunk 0
   Result<void> clear_unfinished();
   Result<void> drop_locked(LogIndex index);
-  Result<std::optional<std::string>> chunk(LogIndex index, std::uint32_t number) const;
+  Result<std::optional<std::string>> chunk(const LmdbTxn& txn, LogIndex index, std::uint32_t number) const;
+  Result<void> replace(LogIndex index, std::string_view bytes);
+  int delete_chunks(LmdbTxn& txn, LogIndex index) const;
   Result<std::shared_ptr<const Snapshot>> load(LogIndex index) const;
   Result<void> put_chunks(LogIndex index, std::string_view bytes);
   Result<void> put_head(LogIndex index, std::string_view head);

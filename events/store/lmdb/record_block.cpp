@@ -58,7 +58,7 @@ std::optional<RecordBlock> RecordBlock::unpack(std::string_view packed) {
   const std::optional<LogPosition> end = end_of_block(packed);
   RecordBlock block;
   if (!end || !decompress(packed.substr(kBlockHeadBytes), block.records_)) return std::nullopt;
-  block.head_ = packed.substr(0, kBlockHeadBytes);
+  block.packed_ = packed;
   block.first_ = LogIndex{decode_u64(packed.substr(kFirstIndexAt))};
   std::copy_n(packed.begin() + kDigestBeforeAt, kDigestBytes, block.digests_.emplace_back().begin());
   if (!block.find_records() || block.last() != end->index || block.digest(end->index) != end->digest)

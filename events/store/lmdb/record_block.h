@@ -56,7 +56,7 @@ class RecordBlock {
   LogIndex first() const { return first_; }
   LogIndex last() const { return LogIndex{first_.value() + ends_.size() - 1}; }
   std::size_t bytes() const { return records_.size(); }
-  bool is_unpacked_from(std::string_view packed) const { return packed.starts_with(head_); }
+  bool is_unpacked_from(std::string_view packed) const { return packed == packed_; }
 
   // REQUIRES: the record is in the block. digest() also knows the one before the first.
   std::string_view canonical(LogIndex index) const;
@@ -65,7 +65,7 @@ class RecordBlock {
  private:
   bool find_records();
 
-  std::string head_;
+  std::string packed_;  // whole, because an erasure changes the records of a block but not its head
   LogIndex first_;
   std::string records_;            // for each its size, then its canonical bytes
   std::vector<std::size_t> ends_;  // of each in records_

@@ -4,6 +4,7 @@
 // The time is that of the current stage, estimated from its speed so far. The beginning of the first stage is not
 // shown, so that nothing flickers if all is read at once. Threads: one.
 #pragma once
+#include <functional>
 #include <optional>
 
 #include "actors/ports/log_watch.h"
@@ -27,5 +28,14 @@ class LogProgressLine {
   StatusLine line_;
   std::optional<Seen> first_;  // of this stage
 };
+
+// What `call` returns. If the user has a terminal, it shows meanwhile the progress that `call` reports.
+template <class Call>
+auto with_log_progress(Terminal& console, const Call& call) {
+  using Show = std::function<void(const LogProgress&)>;
+  if (!console.err_terminal) return call(Show{});
+  LogProgressLine line{console};
+  return call(Show{[&line](const LogProgress& now) { line.show(now); }});
+}
 
 }  // namespace skein::cli

@@ -1,0 +1,129 @@
+#include "events/store/erasure_work.h"
+
+#include <algorithm>
+#include <optional>
+#include <span>
+
+#include "events/base/check.h"
+#include "events/domain/erased_values.h"
+#include "events/proto/history.pb.h"
+
+namespace skein {
+namespace {
+
+constexpr std::size_t kErasedInOneCommit = 64;  // each may be in a block of its own, and appends wait for the commit
+
+// State: Snapshot or StateDelta. Returns whether it has changed.
+template <class State>
+bool erase_versions_in(State& state, const ErasedVersions& versions) {
+  bool changed = false;
+  const auto erase = [&](ServiceSpec& spec, const std::string& service_id, std::uint64_t version) {
+    if (const auto found = versions.find({service_id, version}); found != versions.end())
+      changed |= erase_values(spec, found->second);
+  };
+  for (Service& service : *state.mutable_services()) {
+    erase(*service.mutable_spec(), service.id(), service.spec_version());
+    if (service.has_previous_spec())
+      erase(*service.mutable_previous_spec(), service.id(), service.previous_spec_version());
+  }
+  for (SpecVersion& spec : *state.mutable_specs()) erase(*spec.mutable_spec(), spec.service_id(), spec.version());
+  return changed;
+}
+
+SegmentStore::StateEdit erasing_edit(ErasedVersions versions, LogIndex last_erasure) {
+  return [versions = std::move(versions), last_erasure](LogIndex index, std::string_view bytes) {
+    StateDelta delta;
+    const bool changed = index < last_erasure && delta.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) &&
+                         erase_versions_in(delta, versions);
+    return changed ? std::optional{delta.SerializeAsString()} : std::nullopt;
+  };
+}
+
+}  // namespace
+
+void ErasureWork::begin(std::vector<LogIndex> erasures) {
+  CHECK(!erasures.empty());
+  erasures_ = std::move(erasures);
+  stage_ = Stage::records;
+  taken_ = 0;
+  records_.clear();
+  erases_specs_ = false;
+  unknown_ = next_ = {};
+}
+
+Result<void> ErasureWork::step() {
+  CHECK(!done());
+  if (stage_ == Stage::records) return erase_records();
+  if (stage_ == Stage::snapshots) return erase_in_next_snapshot();
+  if (stage_ == Stage::states) return erase_in_next_states();
+  if (stage_ == Stage::scrub_log) return go_on(log_.scrub(), segments_ != nullptr ? Stage::scrub_states : Stage::done);
+  return go_on(segments_->scrub(), Stage::done);
+}
+
+Result<void> ErasureWork::go_on(const Result<void>& outcome, Stage next_stage) {
+  if (!outcome) return outcome;
+  stage_ = next_stage;
+  next_ = {};
+  return {};
+}
+
+Result<void> ErasureWork::erase_records() {
+  if (records_.empty() && taken_ < erasures_.size()) return take_next_erasure();
+  if (records_.empty()) return go_on({}, erases_specs_ || unknown_ != LogIndex{} ? Stage::snapshots : Stage::scrub_log);
+  const std::size_t count = std::min(records_.size(), kErasedInOneCommit);
+  if (auto erased = log_.erase_records(std::span{records_}.last(count), erasures_[taken_ - 1]); !erased) return erased;
+  records_.resize(records_.size() - count);
+  return {};
+}
+
+Result<void> ErasureWork::take_next_erasure() {
+  const LogIndex index = erasures_[taken_];
+  const Result<std::vector<RecordPtr>> read = log_.read(index, {1, 1});
+  if (!read && read.refusal().code != Errc::not_found) return read.refusal();
+  if (read && read->empty())
+    return Refusal{Errc::unavailable, "record " + std::to_string(index.value()) + " is not stored yet"};
+  ++taken_;
+  if (!read) {
+    unknown_ = index;
+    return {};
+  }
+  for (const Event& event : read->front()->events()) {
+    for (const std::uint64_t record : event.values_erased().records()) records_.emplace_back(record);
+    for (const std::uint64_t version : event.values_erased().versions()) {
+      std::uint64_t& by = versions_.try_emplace({event.id(), version}, index.value()).first->second;
+      by = std::min(by, index.value());
+      erases_specs_ = true;
+    }
+  }
+  return {};
+}
+
+// A snapshot before an unknown erasure is also before the log's base, so no record can be folded onto it.
+Result<void> ErasureWork::erase_in_next_snapshot() {
+  const Result<std::vector<LogIndex>> all = log_.snapshots();
+  if (!all) return all.refusal();
+  const auto found = std::ranges::lower_bound(*all, next_);
+  if (found == all->end() || *found >= erasures_.back()) {
+    if (segments_ == nullptr) return go_on({}, Stage::scrub_log);
+    if (auto set = segments_->edit_new_states(erasing_edit(versions_, erasures_.back())); !set) return set;
+    return go_on(segments_->drop_states_before(unknown_), Stage::states);
+  }
+  if (*found < unknown_) return log_.drop_snapshot(*found);
+  const Result<std::shared_ptr<const Snapshot>> stored = log_.snapshot_before(*found);
+  if (!stored) return stored.refusal();
+  if (Snapshot snapshot = *stored ? **stored : Snapshot{}; erase_versions_in(snapshot, versions_)) {
+    snapshot.clear_state_digest();  // it covered the values
+    if (auto saved = save_snapshot(log_, snapshot); !saved) return saved;
+  }
+  next_ = next(*found);
+  return {};
+}
+
+Result<void> ErasureWork::erase_in_next_states() {
+  const Result<LogIndex> reached = segments_->edit_states(next_, erasures_.back());
+  if (!reached) return reached.refusal();
+  next_ = *reached;
+  return next_ < erasures_.back() ? Result<void>{} : go_on({}, Stage::scrub_log);
+}
+
+}  // namespace skein

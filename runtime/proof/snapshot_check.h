@@ -1,0 +1,20 @@
+// Folds the records of a log, and compares the state with each snapshot and with the digests that the leader logged.
+//
+// If older records are missing, folding begins at the oldest snapshot that the records continue.
+// Threads: any; blocks. Errors: fault, naming the snapshot or record; those of ErasureCover.
+#pragma once
+#include <cstdint>
+#include <functional>
+
+#include "actors/ports/log_watch.h"
+#include "events/store/event_log.h"
+
+namespace skein {
+
+// Is called before each read, with "record" or "snapshot".
+using ReadsPart = std::function<void(const char* part, LogIndex index)>;
+
+// Returns the number of snapshots that were checked.
+Result<std::uint64_t> check_snapshots(const EventLog& log, LogIndex last, LogMeter& meter, const ReadsPart& reads);
+
+}  // namespace skein
