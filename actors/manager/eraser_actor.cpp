@@ -8,7 +8,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <chrono>
-#include <optional>
+#include <memory>
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
@@ -27,7 +27,7 @@ class EraserSteps {
   explicit EraserSteps(std::shared_ptr<SegmentStore> segments) : segments_{std::move(segments)} {}
 
   EraserStepEnded take(EventLog& log, const ErasuresRead& read) {
-    if (!work_) work_.emplace(log, segments_.get());
+    if (!work_) work_ = std::make_unique<ErasureWork>(log, segments_.get());
     if (work_->done()) return begin(log, read);
     Result<void> done = work_->step();
     if (done && work_->done()) done = log.note_erased(goal_);
@@ -59,7 +59,7 @@ class EraserSteps {
   }
 
   const std::shared_ptr<SegmentStore> segments_;
-  std::optional<ErasureWork> work_;
+  std::unique_ptr<ErasureWork> work_;
   ErasureMark goal_;
   LogIndex base_;         // of the log at the last look
   LogIndex begun_early_;  // the last erasure that was begun while records were still to be dropped

@@ -83,7 +83,7 @@ Result<void> StoppedLog::lock_files() {
   const std::string path = folder_ + "/log/owner.lock";
   if (!stopped_file_exists(path)) return {};
   Result<DiskFile> file = DiskFile::open(path, O_RDONLY);
-  const Result<void> held = file ? file->try_lock() : file.refusal();
+  Result<void> held = file ? file->try_lock() : file.refusal();
   if (!held && held.refusal().code == Errc::conflict)
     return Refusal{Errc::conflict, "the event log in " + folder_ +
                                        "/log is in use: stop its skeind first, or check it through the daemon with "
@@ -120,9 +120,8 @@ Result<std::uint64_t> StoppedLog::compare_with_signed_head() const {
   const std::shared_ptr<const EventLog> log = std::move(*opened);
   const std::optional<TreeHead> head = newest_signed_head(folder_, *log);
   if (!head || head->size <= log->base().index.value()) return 0;
-  const Refusal changed{Errc::conflict, "the event log in " + folder_ + "/log was changed: its first " +
-                                            std::to_string(head->size) +
-                                            " records are not those that this manager signed"};
+  Refusal changed{Errc::conflict, "the event log in " + folder_ + "/log was changed: its first " +
+                                      std::to_string(head->size) + " records are not those that this manager signed"};
   if (head->size > log->last().value()) return changed;
   const Result<TreeHead> now = RecordTree{log, nullptr}.head(head->size);
   if (!now) return now.refusal().code == Errc::unavailable ? Result<std::uint64_t>{0} : now.refusal();

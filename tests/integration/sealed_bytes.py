@@ -11,7 +11,8 @@ from collections.abc import Iterator
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 PAGE = 4096
-NODE = re.compile(rb"(?=(..)\x00\x00\x00\x00([\x08\x0c])\x00)", re.DOTALL)  # size, flags, size of the key
+# The end of a node's header: the size of the key, after the value's size (4) and the flags (2).
+NODE = re.compile(rb"[\x08\x0c](?<=..\x00\x00\x00\x00.)\x00", re.DOTALL)
 ZSTD = ctypes.CDLL("libzstd.so.1")
 ZSTD.ZSTD_findFrameCompressedSize.restype = ZSTD.ZSTD_decompress.restype = ctypes.c_ssize_t
 UNPACKED = ctypes.create_string_buffer(64 << 20)
@@ -19,8 +20,8 @@ UNPACKED = ctypes.create_string_buffer(64 << 20)
 
 def _sealed_values(data: bytes) -> Iterator[bytes]:
     for node in NODE.finditer(data):
-        start = node.start() + 8 + node.group(2)[0]
-        yield data[start:start + int.from_bytes(node.group(1), "little")]
+        start = node.end() + data[node.start()]
+        yield data[start:start + int.from_bytes(data[node.start() - 6:node.start() - 4], "little")]
     for start in range(0, len(data), PAGE):
         if data[start:start + 8] == b"skein j\n":
             yield data[start + 20:start + 20 + int.from_bytes(data[start + 16:start + 20], "little")]

@@ -178,7 +178,7 @@ class PageScrub {
     const auto free = free_pages(reading, oldest);
     if (!free) return free.refusal();
     const Result<std::uint64_t> size = data_.size();
-    if (!size) return size;
+    if (!size) return size.refusal();
     std::size_t count = 0;
     for (auto page = std::ranges::lower_bound(*free, from); page != free->end(); ++page) {
       if (count++ == kFreePagesAtOnce) return *page;

@@ -67,9 +67,10 @@ void print_service_erasure(Terminal& console, const ServiceErasure& service) {
        "erase " + erase_count(service.in_use(), "spec") + " of tasks that have not ended" +
            erase_list(service.running_tasks(), kEraseIdChars) + "; try again when they have, or their node is removed");
   line(service.not_hidden() > 0, "CANNOT",
-       fmt::format("erase {} written by release 0.2 or with values.hide off (the last is {}): proofs cover their "
-                   "values. Only a retention (log.keep-age, log.keep-size) removes them",
-                   erase_count(service.not_hidden(), "record"), service.last_not_hidden()));
+       fmt::format(
+           "erase {} written before all managers ran 0.3, or with values.hide off (the last is {}): proofs cover their "
+           "values. Only a retention (log.keep-age, log.keep-size) removes them",
+           erase_count(service.not_hidden(), "record"), service.last_not_hidden()));
 }
 
 bool has_finished_erasing(const ManagerErasure& manager, std::uint64_t erasure) {
