@@ -1,0 +1,223 @@
+#include "runtime/control/revert/revert_moment.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "actors/plan/revert/revert_plan.h"
+#include "events/domain/revert.h"
+#include "events/views/event_targets.h"
+#include "runtime/control/command_search.h"
+#include "runtime/control/revert/user_commands.h"
+
+namespace skein {
+namespace {
+
+constexpr int kBetterMomentTries = 3;        // in each direction
+constexpr std::size_t kUpdatesFollowed = 8;  // services whose update is looked up, for one moment
+
+std::string author_text(const Origin& origin) {
+  return fmt::format("{} via {}{}", origin.principal(), origin.via(),
+                     origin.reason().empty() ? "" : " (" + origin.reason() + ")");
+}
+
+std::string burst_text(std::span<const plan::UserCommand> burst) {
+  const Origin& origin = burst.front().origin;
+  if (origin.revert_index() != 0)
+    return fmt::format("the revert {} by {}", short_command_id(origin.revert_id()), author_text(origin));
+  return fmt::format("{} command{} by {}", burst.size(), burst.size() == 1 ? "" : "s", author_text(origin));
+}
+
+Result<RecordPtr> end_of_revert(Gateway& gateway, std::uint64_t begun, std::uint64_t last) {
+  return first_record_with(
+      gateway, {{type_term(Event::kRevertEnded)}}, {LogIndex{begun}, LogIndex{last}}, kSearchedSegmentsMax,
+      [](const Record& record) { return std::ranges::any_of(record.events(), &Event::has_revert_ended); });
+}
+
+Result<void> add_objects_of(Gateway& gateway, const Record& record, std::set<plan::ObjectName>& objects) {
+  std::vector<const Event*> changes;
+  for (const Event& event : record.events()) {
+    const Aggregate kind = aggregate_of(event);
+    if (event.has_cluster_founded()) return {};
+    if (event.has_node_spec_changed()) objects.emplace(kind, event.id());
+    if (const std::string* name = created_name(event))
+      objects.emplace(kind, *name);
+    else if (row_of(kind).is_named())
+      changes.push_back(&event);
+  }
+  if (changes.empty()) return {};
+  return gateway.read_specs_at(LogIndex{record.index() - 1}, [&](const View& view) {
+    for (const Event* event : changes)
+      if (const Object object = view.object(aggregate_of(*event), event->id()))
+        objects.emplace(object.kind(), object.name());
+  });
+}
+
+// Why a moment is not a good one.
+struct BadMoment {
+  std::string text;
+  std::uint64_t before = 0;  // an earlier moment without this fault
+  std::uint64_t after = 0;   // a later one; 0: there is none
+};
+using MomentVerdict = Result<std::optional<BadMoment>>;
+
+class MomentJudge {
+ public:
+  MomentJudge(Gateway& gateway, const plan::RevertScope& scope, std::uint64_t last)
+      : gateway_{gateway}, scope_{scope}, last_{last} {}
+
+  MomentVerdict judge(const plan::RevertState& state) const {
+    MomentVerdict verdict = within_revert(state);
+    if (verdict && !*verdict) verdict = within_failed_update(state);
+    return verdict && !*verdict ? within_burst(state) : verdict;
+  }
+
+  // Adds the first good moment from `index` on, in one direction.
+  Result<void> offer(std::uint64_t index, bool earlier, RevertPlan& plan) const {
+    for (int tries = 0; tries < kBetterMomentTries && index != 0 && next(LogIndex{index}) >= gateway_.first_index();
+         ++tries) {
+      plan::RevertState state;
+      const auto read =
+          gateway_.read_specs_at(LogIndex{index}, [&](const View& view) { state = plan::revert_state_of(view); });
+      if (!read) return read;
+      const MomentVerdict verdict = judge(state);
+      if (!verdict) return verdict.refusal();
+      if (!*verdict) {
+        OfferedMoment& offered = *plan.add_offered();
+        offered.set_index(index);
+        offered.set_at_ns(state.at_ns);
+        offered.set_text(earlier ? "before it" : "after it");
+        return {};
+      }
+      index = earlier ? (*verdict)->before : (*verdict)->after;
+    }
+    return {};
+  }
+
+ private:
+  MomentVerdict within_revert(const plan::RevertState& state) const {
+    if (!state.cluster->has_revert()) return std::optional<BadMoment>{};
+    const RevertUnderWay& revert = state.cluster->revert();
+    const Result<RecordPtr> end = end_of_revert(gateway_, state.index, last_);
+    if (!end) return end.refusal();
+    return std::optional{BadMoment{"This moment lies within the revert " + short_command_id(revert.id()) + ".",
+                                   revert.index() - 1, *end ? (*end)->index() : 0}};
+  }
+
+  // The record with which the update of `service` has failed after `state`; nullptr if it has not.
+  Result<RecordPtr> failure_of_update(const Service& service, std::uint64_t after) const {
+    bool failed = false;
+    const auto decides = [&](const Event& event) {
+      if (event.id() != service.id()) return false;
+      const UpdateStatus::State state = event.service_update_progressed().status().state();
+      failed = state == UpdateStatus::PAUSED || event.service_rolled_back().automatic();
+      return failed || state == UpdateStatus::COMPLETED || event.has_service_updated() ||
+             event.has_service_rolled_back() || event.has_service_removed();
+    };
+    const TermQuery terms{{term_of("id", service.id())},
+                          {type_term(Event::kServiceUpdateProgressed), type_term(Event::kServiceUpdated),
+                           type_term(Event::kServiceRolledBack), type_term(Event::kServiceRemoved)}};
+    Result<RecordPtr> found =
+        first_record_with(gateway_, terms, {LogIndex{after + 1}, LogIndex{last_}}, kNearbySegmentsMax,
+                          [&](const Record& record) { return std::ranges::any_of(record.events(), decides); });
+    return !found || failed ? found : RecordPtr{};
+  }
+
+  MomentVerdict within_failed_update(const plan::RevertState& state) const {
+    std::size_t followed = 0;
+    for (const auto& [name, service] : state.services) {
+      if (!service->has_previous_spec() || !scope_.has({Aggregate::service, name}, service->spec().labels())) continue;
+      const UpdateStatus::State status = service->update_status().state();
+      const bool is_new = status == UpdateStatus::NONE && state.at_ns - service->updated_at_ns() < kSecondNs;
+      Result<RecordPtr> failure = RecordPtr{};
+      if ((status == UpdateStatus::UPDATING || is_new) && ++followed <= kUpdatesFollowed)
+        failure = failure_of_update(*service, state.index);
+      if (!failure) return failure.refusal();
+      if (!*failure && status != UpdateStatus::PAUSED) continue;
+      const bool rolled_back = *failure && std::ranges::any_of((*failure)->events(), &Event::has_service_rolled_back);
+      return std::optional{BadMoment{"This moment lies within an update of service " + name + " that failed.",
+                                     service->spec_version() - 1, rolled_back ? (*failure)->index() : 0}};
+    }
+    return std::optional<BadMoment>{};
+  }
+
+  MomentVerdict within_burst(const plan::RevertState& state) const {
+    const auto later = commands_after(gateway_, scope_, state.index, state.at_ns, last_);
+    if (!later) return later.refusal();
+    if (later->empty()) return std::optional<BadMoment>{};
+    auto all = commands_until(gateway_, scope_, state.index, later->front().at_ns);
+    if (!all) return all.refusal();
+    all->insert(all->end(), later->begin(), later->end());
+    for (const std::span<const plan::UserCommand> burst : plan::bursts_of(*all))
+      if (burst.front().index <= state.index && state.index < burst.back().index)
+        return std::optional{
+            BadMoment{"This moment lies within a deployment or another series of changes: " + burst_text(burst) + ".",
+                      burst.front().index - 1, burst.back().index}};
+    return std::optional<BadMoment>{};
+  }
+
+  Gateway& gateway_;
+  const plan::RevertScope& scope_;
+  const std::uint64_t last_;
+};
+
+}  // namespace
+
+Result<UndoneCommands> last_burst(Gateway& gateway, const plan::RevertScope& scope, std::uint64_t last) {
+  const auto commands = commands_until(gateway, scope, last, std::nullopt);
+  if (!commands) return commands.refusal();
+  const std::vector<std::span<const plan::UserCommand>> bursts = plan::bursts_of(*commands);
+  for (auto burst = bursts.rbegin(); burst != bursts.rend(); ++burst) {
+    if (std::ranges::none_of(*burst, &plan::UserCommand::has_effect)) continue;
+    const std::uint64_t begun = burst->front().origin.revert_index();
+    return UndoneCommands{(begun != 0 ? begun : burst->front().index) - 1, burst->back().index, burst_text(*burst)};
+  }
+  return Refusal{Errc::not_found,
+                 fmt::format("found no change of {} in the log; check the name, or give a moment with --to",
+                             scope.stack.empty() ? "service " + scope.service : "stack " + scope.stack)};
+}
+
+Result<UndoneCommands> command_to_undo(Gateway& gateway, const std::string& typed, std::uint64_t last) {
+  const Result<RecordPtr> found = find_command(gateway, typed);
+  if (!found) return found.refusal();
+  const Record& record = **found;
+  const Origin& origin = record.origin();
+  const auto begun = std::ranges::find_if(record.events(), &Event::has_revert_begun);
+  const bool is_revert = begun != record.events().end();
+  UndoneCommands undone{record.index() - 1, record.index(),
+                        fmt::format("the {} {} by {}", is_revert ? "revert" : origin.command_kind(),
+                                    short_command_id(origin.command_id()), author_text(origin)),
+                        origin.command_id()};
+  if (is_revert) {
+    const Result<RecordPtr> end = end_of_revert(gateway, record.index(), last);
+    if (!end) return end.refusal();
+    RevertUnderWay under_way;
+    under_way.set_id(origin.command_id());
+    if (!*end) return revert::under_way(under_way);
+    undone.after = (*end)->index();
+    for (const RevertPart& part : begun->revert_begun().intent().parts())
+      undone.objects.insert(plan::name_of_part(part));
+  } else if (const Result<void> added = add_objects_of(gateway, record, undone.objects); !added) {
+    return added.refusal();
+  }
+  if (!undone.objects.empty()) return undone;
+  return invalid("cannot revert " + undone.text +
+                 ": a revert changes only services, networks, secrets, configs, and labels and availability of nodes");
+}
+
+Result<void> offer_better_moments(Gateway& gateway, const plan::RevertScope& scope, const plan::RevertState& past,
+                                  std::uint64_t last, RevertPlan& plan) {
+  const MomentJudge judge{gateway, scope, last};
+  const MomentVerdict verdict = judge.judge(past);
+  if (!verdict) return verdict.refusal();
+  if (!*verdict) return {};
+  plan.add_warnings((*verdict)->text);
+  if (Result<void> offered = judge.offer((*verdict)->before, true, plan); !offered) return offered;
+  return judge.offer((*verdict)->after, false, plan);
+}
+
+}  // namespace skein

@@ -1,0 +1,160 @@
+"""`skein revert` with three managers and real containers. The docker client says what there is, before and after."""
+import json
+import os
+import signal
+import subprocess
+import unittest
+
+from lab import Lab, binary, wait_until
+
+STACK = """version: "3.8"
+services:
+  web:
+    image: shop/web:live
+    ports: [{target: 80}]
+    configs: [page]
+    deploy: {replicas: 2}
+  db:
+    image: skein/whoami:1
+    environment: {PASSWORD: swordfish}
+    secrets: [key]
+    volumes: ["data:/data"]
+    stop_signal: SIGWINCH
+    stop_grace_period: 3s
+    deploy: {labels: {tier: prod}, placement: {constraints: [node.hostname==node3]}}
+secrets: {key: {file: ./key}}
+configs: {page: {file: ./page}}
+volumes: {data: {}}
+"""
+
+
+class RevertTest(unittest.TestCase):
+    def setUp(self):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+
+    @staticmethod
+    def write(node, name, text):
+        with open(os.path.join(node.home, name), "w", encoding="utf-8") as file:
+            file.write(text)
+        return file.name
+
+    def deploy(self, node, key, stack=STACK):
+        self.write(node, "key", key)
+        self.write(node, "page", "a page")
+        node.docker("stack", "deploy", "--resolve-image", "never", "-c", self.write(node, "shop.yaml", stack), "shop")
+
+    @staticmethod
+    def specs(node):
+        """Those of all objects, and the published ports, with names in place of ids."""
+        objects = [each for kind in ("services", "networks", "secrets", "configs") for each in node.get("/" + kind)
+                   if each.get("Scope") != "local"]
+        text = json.dumps(sorted(json.dumps(
+            [each.get("Spec") or [each["Name"], each["Labels"]], each.get("Endpoint", {}).get("Ports")], sort_keys=True)
+            for each in objects))
+        for each in objects:
+            text = text.replace(each.get("ID") or each["Id"], each.get("Name") or each["Spec"]["Name"])
+        return json.loads(text)
+
+    @staticmethod
+    def key_in_container(node, client):
+        status = client.wait_running("shop_db", 1)[0]["Status"]["ContainerStatus"]
+        pid = node.docker("inspect", "--format", "{{.State.Pid}}", status["ContainerID"])
+        with open("/proc/%s/root/run/secrets/key" % pid, encoding="utf-8") as file:
+            return file.read()
+
+    @staticmethod
+    def version(node):
+        port = node.get("/services/shop_web")["Endpoint"]["Ports"][0]["PublishedPort"]
+        page = wait_until(lambda: node.curl("http://127.0.0.1:%d/" % port)[1], "an answer of shop_web")
+        return next(line for line in page.splitlines() if line.startswith("Version"))
+
+    def test_a_removed_stack_comes_back_while_the_leader_is_killed(self):
+        hosts = leader, asked, third = self.lab.swarm(managers=3)
+        for host in hosts:
+            host.docker("tag", "skein/whoami:1", "shop/web:live")
+        self.deploy(asked, "first key")
+        asked.wait_running("shop_web", 2)
+        old_task = asked.wait_running("shop_db", 1)[0]
+        before = self.specs(asked)
+        for host in hosts:
+            host.docker("tag", "skein/whoami:2", "shop/web:live")
+        asked.docker("stack", "rm", "shop")
+        with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % asked.exec_root, "--reason", "oops",
+                               "revert", "--stack", "shop", "--yes", "--format", "json"], stdout=subprocess.PIPE,
+                              stderr=subprocess.DEVNULL, text=True) as revert:
+            wait_until(lambda: asked.skein("log", "tail", "--filter", "type=RevertBegun"), "the revert begins")
+            leader.kill()
+            leader.start()
+            done = json.loads(revert.communicate(timeout=60)[0])
+        self.assertEqual((revert.returncode, done["steps"], done["steps_done"]), (0, 5, 5), done)
+        self.assertEqual(self.specs(asked), before)
+        self.assertEqual(self.key_in_container(third, asked), "first key")
+        self.assertFalse(os.path.exists("/proc/%d" % old_task["Status"]["ContainerStatus"]["PID"]))
+        asked.wait_running("shop_web", 2)
+        self.assertEqual(self.version(asked), "Version: 1", "the image that ran, although its name has moved")
+        self.assertIn("revert", asked.skein("why", "shop_db.1").splitlines()[0])
+
+        self.assertIn("Nothing to change.", third.skein("revert", "--stack", "shop", "--to", str(done["to"]["index"])))
+        third.skein("revert", "--command", done["revert"][:12], "--yes")
+        self.assertEqual(third.docker("stack", "ls", "--format", "{{.Name}}"), "")
+        for host in hosts:
+            self.assertIn("the chain is intact", host.skein("log", "verify", "--deep"))
+            self.assertNotIn("swordfish", host.log())
+
+    def test_a_deployment_is_undone_unless_something_is_in_the_way(self):
+        node = self.lab.daemon("node3", ["--hostname", "node3"])
+        node.flags += ["--access-rules", self.write(node, "rules.json", '{"rules": []}')]
+        node.start().swarm().docker("tag", "skein/whoami:2", "shop/web:live")
+        stack = STACK.replace("3s", "0s")
+        self.deploy(node, "first key", stack)
+        self.assertEqual((self.key_in_container(node, node), self.version(node)), ("first key", "Version: 2"))
+        before = self.specs(node)
+        self.deploy(node, "second key", stack.replace("swordfish", "marlin").replace("replicas: 2", "replicas: 1"))
+        after = self.specs(node)
+
+        plan = node.skein("revert", "--stack", "shop", "--plan")
+        self.assertRegex(plan, r"update secret shop_key\n  content: replaced\nupdate service shop_db\n")
+        self.assertRegex(plan, r"env\[PASSWORD\]: .*restarts tasks")
+        self.assertIn("replicas: 1 -> 2", plan)
+        self.assertNotIn("swordfish", plan)
+        self.assertIn("swordfish", node.skein("revert", "--stack", "shop", "--plan", "--show-values"))
+        asked = subprocess.run([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, "revert", "--stack",
+                                "shop"], input="\n", capture_output=True, text=True, check=False, timeout=60)
+        self.assertEqual((asked.returncode, asked.stdout.splitlines()[-1]), (1, "Revert? [y/N] "))
+        for words in ([], ["--stack", ""], ["--stack", "shop", "--service", "x"], ["--to", "soon"], ["--to", "99999"],
+                      ["--command", "nonesuch"], ["--stack", "shop", "--format", "json"], ["--cancel", "--to", "5"]):
+            node.skein("revert", *words, status=125)
+        node.skein("rehearse", binary("skein"), "revert", "--stack", "shop", "--yes", status=None)
+        self.assertIn("a rehearsal has no history", node.stderr)
+        for denied in ("service update", "revert"):
+            self.set_rules(node, [{"deny": [denied], "labels": ["tier=prod"]}])
+            node.skein("revert", "--stack", "shop", "--yes", status=1)
+            self.assertIn('does not let root do "%s"' % denied, node.stderr)
+        self.set_rules(node, [])
+        self.assertEqual(self.specs(node), after)
+
+        node.skein("revert", "--stack", "shop", "--yes")
+        self.assertEqual(self.specs(node), before)
+        wait_until(lambda: [task for task in node.tasks("shop_db") if "swordfish" in json.dumps(task)], "the old spec")
+        self.assertEqual(self.key_in_container(node, node), "first key")
+
+        node.skein("log", "erase", "--service", "shop_db", "--yes")
+        node.skein("revert", "--stack", "shop", "--yes", status=1)
+        self.assertRegex(node.stderr, "cannot update service shop_db: .*erased")
+
+        node.docker("service", "rm", "shop_web")
+        wait_until(lambda: "shop_web" not in node.docker("ps", "-a"), "its containers are gone")
+        node.docker("rmi", "shop/web:live", "skein/whoami:2")
+        node.docker("tag", "skein/whoami:1", "shop/web:live")
+        node.skein("revert", "--service", "shop_web", "--yes", status=1)
+        self.assertIn("no node has the image shop/web:live", node.stderr)
+        node.skein("revert", "--service", "shop_web", "--yes", "--current-images")
+        self.assertEqual(self.version(node), "Version: 1")
+
+    def set_rules(self, node, rules):
+        """A further rule shows when the daemon has read them."""
+        mark = "rules %d" % len(json.dumps(rules))
+        self.write(node, "rules.json", json.dumps({"rules": rules + [{"deny": ["config rm"], "message": mark}]}))
+        node.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: mark in str(node.http("DELETE", "/configs/none")), "the daemon has read its rules")

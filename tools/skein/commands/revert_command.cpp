@@ -1,0 +1,187 @@
+// revert: shows the plan that the daemon makes, asks, and follows the revert (docs/user/undo.md).
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <istream>
+#include <memory>
+#include <optional>
+#include <ostream>
+#include <utility>
+#include <vector>
+
+#include "events/views/event_targets.h"
+#include "tools/skein/client/converge.h"
+#include "tools/skein/client/log_position.h"
+#include "tools/skein/commands/cluster_state.h"
+#include "tools/skein/format/revert_text.h"
+#include "tools/skein/format/text_format.h"
+#include "tools/skein/rehearsal/rehearsed_command.h"
+#include "tools/skein/session.h"
+
+namespace skein::cli {
+namespace {
+
+struct RevertFlags {
+  std::optional<std::string> to, stack, service, command;
+  std::string format;
+  bool nodes = false, current_images = false, current_secrets = false, show_values = false;
+  bool plan = false, yes = false, cancel = false, detach = true;
+};
+
+// All replies of one call.
+struct RevertReport {
+  RevertPlan plan;
+  std::string id;  // empty: it has not begun
+  std::vector<RevertProgress> done;
+  std::optional<RevertEnded> ended;
+};
+
+Result<RevertRequest> revert_request(Session& session, const RevertFlags& flags) {
+  if (flags.stack == "" || flags.service == "" || flags.command == "")
+    return invalid("--stack, --service and --command need a value");
+  if (!flags.to && !flags.stack && !flags.service && !flags.command)
+    return invalid("say what to revert: --stack NAME, --service NAME, --command ID, or the cluster --to MOMENT");
+  RevertRequest request;
+  if (flags.to) {
+    const Result<control::Moment> moment = state_moment(session, *flags.to);
+    if (!moment) return moment.refusal();
+    moment->has_index() ? request.set_to_index(moment->index()) : request.set_to_ns(moment->time_ns());
+  }
+  request.set_stack(flags.stack.value_or(""));
+  request.set_service(flags.service.value_or(""));
+  request.set_command(flags.command.value_or(""));
+  request.set_nodes(flags.nodes);
+  request.set_current_images(flags.current_images);
+  request.set_current_secrets(flags.current_secrets);
+  request.set_show_values(flags.show_values);
+  return request;
+}
+
+Result<void> call_revert(Session& session, const RevertRequest& request, RevertReport& report) {
+  return session.client->revert(request, [&](const RevertReply& reply) {
+    report.plan.MergeFrom(reply.plan());
+    if (!reply.revert_id().empty()) report.id = reply.revert_id();
+    if (reply.has_ended()) report.ended = reply.ended();
+    if (reply.progress().index() != 0)
+      report.done.push_back(reply.progress());
+    else if (reply.has_progress())
+      session.console.err << capitalised(reply.progress().text()) << " ..." << std::endl;
+    return true;
+  });
+}
+
+void print_revert_json(Session& session, const RevertPlan& plan, const RevertReport& report) {
+  Json out = revert_plan_json(plan);
+  put(out, "revert", report.id);
+  if (report.ended) {
+    out["steps_done"] = report.ended->steps_done();
+    put(out, "failure", report.ended->failure());
+  }
+  session.console.out << Printable::json(dump(out)) << '\n';
+}
+
+int show_revert_refusals(Session& session, const RevertPlan& plan) {
+  session.console.err << "The revert is refused, and nothing was changed:\n";
+  for (const std::string& refusal : plan.refusals()) session.console.err << "  " << refusal << '\n';
+  return kFailed;
+}
+
+bool is_revert_confirmed(Terminal& console) {
+  console.out << "Revert? [y/N] " << std::flush;
+  std::string answer;
+  std::getline(console.in, answer);
+  if (!console.terminal) console.out << '\n';
+  return lower(answer) == "y" || lower(answer) == "yes";
+}
+
+int show_revert_failure(Session& session, const RevertReport& report) {
+  Terminal& console = session.console;
+  console.err << printable("The revert has stopped: {}\n", report.ended->failure());
+  if (report.ended->steps_done() == 0) return session.complain("Nothing was changed.");
+  for (const RevertProgress& step : report.done) console.err << printable("  done: {}\n", step.text());
+  return session.complain(
+      printable("Revert --to {} again to do the rest, or undo what was done: skein revert --command {}",
+                report.plan.to_index(), short_command_id(report.id)));
+}
+
+int carry_out_revert(Session& session, const RevertFlags& flags, RevertRequest request, const RevertPlan& plan) {
+  const bool json = flags.format == "json";
+  if (request.command().empty()) request.set_to_index(plan.to_index());
+  request.set_confirmed(plan.digest());
+  RevertReport report;
+  const Result<void> called = call_revert(session, request, report);
+  if (json) print_revert_json(session, report.id.empty() && !report.plan.digest().empty() ? report.plan : plan, report);
+  if (!report.plan.refusals().empty()) return show_revert_refusals(session, report.plan);
+  if (!report.ended) {
+    if (!called) session.fail(called.refusal());
+    if (report.id.empty()) return kFailed;
+    return session.complain(
+        printable("The revert {} goes on; its end is shown by: skein log tail --filter 'type=Revert*'",
+                  short_command_id(report.id)));
+  }
+  if (!report.ended->failure().empty()) return show_revert_failure(session, report);
+  if (!json)
+    session.console.out << printable("Reverted in {} step{}. To undo this: skein revert --command {}\n", plan.steps(),
+                                     plan.steps() == 1 ? "" : "s", short_command_id(report.id))
+                        << std::flush;
+  int code = kDone;
+  for (const RevertProgress& step : report.done)
+    if (!flags.detach && !step.service_id().empty())
+      code = std::max(code, converge(session, step.service_id(), step.name(), json));
+  return code;
+}
+
+int cancel_revert(Session& session) {
+  Command command;
+  command.mutable_cancel_revert();
+  if (const auto done = submit_to_newer_leader(session, std::move(command)); !done) return session.fail(done.refusal());
+  session.console.out << "The revert was cancelled. The steps that it has done stay.\n";
+  return kDone;
+}
+
+int run_revert(Session& session, const RevertFlags& flags) {
+  if (!session.console.environment(kRehearsalVariable).empty())
+    return session.complain("a rehearsal has no history to revert to; \"skein revert --plan\" shows what would change");
+  if (flags.cancel) return cancel_revert(session);
+  const bool json = flags.format == "json";
+  if (!json && !flags.format.empty() && flags.format != "table")
+    return session.misuse("--format must be table or json");
+  if (json && !flags.plan && !flags.yes) return session.misuse("--format json needs --plan or --yes");
+  const Result<RevertRequest> request = revert_request(session, flags);
+  if (!request) return session.refuse(request.refusal());
+  RevertReport planned;
+  if (const Result<void> called = call_revert(session, *request, planned); !called)
+    return session.refuse(called.refusal());
+  const RevertPlan& plan = planned.plan;
+  const bool goes_on = !flags.plan && plan.refusals().empty() && plan.steps() > 0;
+  if (!json) print_revert_plan(session.console, *request, plan);
+  if (json && !goes_on) print_revert_json(session, plan, {});
+  if (!plan.refusals().empty()) return show_revert_refusals(session, plan);
+  if (!goes_on) return kDone;
+  if (!flags.yes && !is_revert_confirmed(session.console))
+    return session.complain("Nothing was changed. With --yes, it does not ask.");
+  return carry_out_revert(session, flags, *request, plan);
+}
+
+}  // namespace
+
+void add_revert_command(CLI::App& app, Session& session) {
+  CLI::App* command = app.add_subcommand("revert", "Return a stack, a service or the cluster to an earlier moment");
+  const auto flags = std::make_shared<RevertFlags>();
+  add_text_option(*command, "--to", flags->to, "An index, a time or a tag (default: before the last changes)");
+  add_text_option(*command, "--stack", flags->stack, "Only this stack");
+  add_text_option(*command, "--service", flags->service, "Only this service");
+  add_text_option(*command, "--command", flags->command, "Undo one command or revert, by its id");
+  command->add_flag("--nodes", flags->nodes, "Also revert labels and availability of nodes");
+  command->add_flag("--current-images", flags->current_images, "Use what the names of images mean at present");
+  command->add_flag("--current-secrets", flags->current_secrets, "Keep the present content of secrets and configs");
+  command->add_flag("--show-values", flags->show_values, "Show variables and arguments in the plan");
+  CLI::Option* plan = command->add_flag("--plan", flags->plan, "Only show the plan");
+  command->add_flag("-y,--yes", flags->yes, "Do not ask for confirmation")->excludes(plan);
+  command->add_flag("-d,--detach", flags->detach, "Exit without waiting for the services to converge (default true)");
+  command->add_option("--format", flags->format, "Format output: table or json");
+  CLI::Option* cancel = command->add_flag("--cancel", flags->cancel, "End the revert that is under way");
+  for (const char* other : {"--to", "--stack", "--service", "--command", "--nodes", "--plan"}) cancel->excludes(other);
+  command->callback([=, &session] { session.action = [=, &session] { return run_revert(session, *flags); }; });
+}
+
+}  // namespace skein::cli
