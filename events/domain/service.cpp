@@ -3,8 +3,8 @@
 #include <set>
 #include <utility>
 
-#include "events/domain/image_pins.h"
 #include "events/domain/erased_values.h"
+#include "events/domain/image_pins.h"
 #include "events/domain/sequence.h"
 #include "events/domain/spec/service_spec.h"
 #include "events/domain/spec/skein_labels.h"
