@@ -59,8 +59,7 @@ int list_moment_tags(Session& session, const ReadFlags& flags) {
                  {"CREATED BY", "CreatedBy"}}};
     for (const Tag* tag : in_order)
       out.add({tag->name(), std::to_string(tag->index()), rfc3339(WallTime{tag->at_ns()}),
-               std::to_string(tag->images_size()), rfc3339(WallTime{tag->created_at_ns() / kSecondNs * kSecondNs}),
-               tag->created_by()});
+               std::to_string(tag->images_size()), rfc3339(WallTime{tag->created_at_ns()}), tag->created_by()});
     return out;
   });
 }
