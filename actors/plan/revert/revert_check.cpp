@@ -220,7 +220,7 @@ Result<void> RevertTrial::change_file(const RevertStep& step) {
 
 Result<void> RevertTrial::take(const RevertStep& step) {
   const Command& command = step.command();
-  const Result<void> taken = [&]() -> Result<void> {
+  Result<void> taken = [&]() -> Result<void> {
     switch (command.body_case()) {
       case Command::kCreateService:
         return put_service(step, command.create_service());

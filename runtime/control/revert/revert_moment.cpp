@@ -81,7 +81,7 @@ class MomentJudge {
     for (int tries = 0; tries < kBetterMomentTries && index != 0 && next(LogIndex{index}) >= gateway_.first_index();
          ++tries) {
       plan::RevertState state;
-      const auto read =
+      auto read =
           gateway_.read_specs_at(LogIndex{index}, [&](const View& view) { state = plan::revert_state_of(view); });
       if (!read) return read;
       const MomentVerdict verdict = judge(state);

@@ -38,7 +38,7 @@ TermQuery terms_of_commands(const plan::RevertScope& scope) {
 
 // The parts of `range` that may have these terms, in order; none is longer than a segment.
 Result<std::vector<LogRange>> parts_to_search(Gateway& gateway, const TermQuery& terms, LogRange range) {
-  const Result<std::vector<LogRange>> ranges = gateway.where(terms, std::max(range.first, gateway.first_index()));
+  Result<std::vector<LogRange>> ranges = gateway.where(terms, std::max(range.first, gateway.first_index()));
   if (!ranges) return ranges;
   std::vector<LogRange> parts;
   for (const LogRange& found : *ranges)

@@ -125,7 +125,7 @@ class RevertTest(unittest.TestCase):
         for words in ([], ["--stack", ""], ["--stack", "shop", "--service", "x"], ["--to", "soon"], ["--to", "99999"],
                       ["--command", "nonesuch"], ["--stack", "shop", "--format", "json"], ["--cancel", "--to", "5"]):
             node.skein("revert", *words, status=125)
-        node.skein("rehearse", binary("skein"), "revert", "--stack", "shop", "--yes", status=None)
+        node.skein("rehearse", "--", binary("skein"), "revert", "--stack", "shop", "--yes", status=None)
         self.assertIn("a rehearsal has no history", node.stderr)
         for denied in ("service update", "revert"):
             self.set_rules(node, [{"deny": [denied], "labels": ["tier=prod"]}])
