@@ -63,12 +63,13 @@ ContainerLifecycle::Effects ContainerLifecycle::end_turn(std::optional<Container
 
 ContainerLifecycle::Effects ContainerLifecycle::ended(const ContainerEnd& end, std::int64_t now) {
   if (facts_.processes == Processes::none) return {};
-  unfinished_end_ = std::exchange(facts_.processes, Processes::none);
+  const bool was_running = std::exchange(facts_.processes, Processes::none) == Processes::running;
+  unfinished_end_ = true;
   facts_.exit_code = end.exit_code;
   facts_.ran_ns = end.ran_ns;
   facts_.paused = false;
   saved_restart_.waiting = end.is_shown_restarting;
-  if (unfinished_end_ == Processes::running)
+  if (was_running)
     facts_.restart.waiting = !facts_.is_set_aside && facts_.policy.restart.restarts(facts_.restart, end.exit_code);
   health_.reset();
   return advance(now);
@@ -120,7 +121,7 @@ ContainerLifecycle::Effects ContainerLifecycle::advance(std::int64_t now) {
       break;
     }
   }
-  if (is_gone_) vanish();
+  if (is_gone_) answer_after_removal();
   if (!unfinished_end_ && !is_up() && !saved_restart_.waiting) answer_waits(Kind::wait_stopped);
   if (!unfinished_end_ && facts_.processes == Processes::none) answer_waits(Kind::wait_no_processes);
   return std::exchange(effects_, {});
@@ -206,7 +207,7 @@ void ContainerLifecycle::apply_result(const ContainerStep& step, const StepResul
 
 // A removal goes before a restart, and both before the commands that have not begun.
 void ContainerLifecycle::finish_end(std::int64_t now) {
-  unfinished_end_.reset();
+  unfinished_end_ = false;
   std::deque<Pending> next;
   for (const Pending& pending : std::exchange(ending_, {})) {
     const Kind kind = pending.command.kind;
@@ -258,7 +259,7 @@ void ContainerLifecycle::answer_waits(Kind kind) {
 }
 
 // Commands that have waited for the end have reached their goal, except for a restart.
-void ContainerLifecycle::vanish() {
+void ContainerLifecycle::answer_after_removal() {
   health_.reset();
   if (operation_) answer(operation_->pending.number, operation_->outcome);
   operation_.reset();

@@ -95,7 +95,7 @@ class ContainerLifecycle {
   void cancel_restart(bool stopped_by_hand);
   void watch_health(std::int64_t now);
   void answer_waits(Kind kind);
-  void vanish();
+  void answer_after_removal();
 
   // container_commands.cpp: what each command does
   Operation plan(const Pending& pending);
@@ -116,7 +116,7 @@ class ContainerLifecycle {
   RestartState saved_restart_;  // as the executor has it
   bool has_turn_ = false;       // a caller has it
   bool is_gone_ = false;
-  std::optional<Processes> unfinished_end_;  // what has ended, until the step `finish` is done
+  bool unfinished_end_ = false;  // the processes have ended, and the step `finish` is not done yet
   std::optional<ContainerStep> step_;
   std::optional<Operation> operation_;
   std::deque<Pending> queue_;

@@ -40,10 +40,15 @@ bool has_reached(CommandKind kind, const ContainerRecord& before, const Containe
 // Only the first answer counts.
 struct PendingCommand::Reply {
   void set(Result<ContainerOutcome> outcome) {
-    if (is_set.exchange(true)) return;
+    if (claim()) deliver(std::move(outcome));
+  }
+  bool claim() { return !is_claimed.exchange(true); }
+  void deliver(Result<ContainerOutcome> outcome) {  // after claim()
+    is_set = true;
     promise.set_value(std::move(outcome));
     wakeup.signal();
   }
+  std::atomic<bool> is_claimed{false};
   std::atomic<bool> is_set{false};
   std::promise<Result<ContainerOutcome>> promise;
   Wakeup wakeup;
@@ -76,10 +81,10 @@ void PendingCommand::watch_task(const ApiContext& context, const ContainerRecord
                                 const ContainerCommand& command) {
   const auto look = [&context, container, kind = command.kind, reply = reply_](const ContainerRecord* last,
                                                                                const ContainerRecord* now) {
-    if (reply->is_set || !has_reached(kind, container, now)) return;
+    if (!has_reached(kind, container, now) || !reply->claim()) return;
     if (kind == CommandKind::stop || kind == CommandKind::restart)
       notify_command(context, container, {CommandEvent::Kind::stop});
-    reply->set(ContainerOutcome{.exit_code = (now != nullptr ? now : last)->exit_code});
+    reply->deliver(ContainerOutcome{.exit_code = (now != nullptr ? now : last)->exit_code});
   };
   subscription_ = context.containers.subscribe([look, id = container.id](const auto* before, const auto* after) {
     if ((after != nullptr ? after : before)->id == id) look(before, after);
