@@ -1,7 +1,7 @@
 # The CLI in three layers: what all tools share, a library for each tool, and the commands. The program is one line.
 skein_sources(sources)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
-set(shared_pattern "/skein/(client/[^/]+|flags/[^/]+|format/[^/]+|session[.]cpp)$")
+set(shared_pattern "/skein/(client/[^/]+|flags/[^/]+|format/[^/]+|session[.]cpp|usage[.]cpp)$")
 set(base_sources ${sources})
 list(FILTER base_sources INCLUDE REGEX ${shared_pattern})
 list(FILTER sources EXCLUDE REGEX ${shared_pattern})
@@ -20,7 +20,7 @@ foreach(folder IN ITEMS lazy_curl compose machine migrate rehearsal ship)
 endforeach()
 skein_cli_layer(skein_cli ${sources})
 target_link_libraries(skein_cli PUBLIC skein_compose skein_machine skein_migrate skein_cli_rehearsal skein_ship
-  skein_proof skein_wire)
+  skein_proof skein_log_proof skein_wire)
 
 add_executable(skein main.cpp)
 target_compile_options(skein PRIVATE ${skein_options})

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <fstream>
 #include <map>
 
@@ -47,7 +48,8 @@ class DamageTest : public testing::Test {
   Outcome look() const {
     const pid_t pid = fork();
     if (pid == 0) {
-      close(STDERR_FILENO);  // LMDB's last words
+      close(STDERR_FILENO);                                                         // LMDB's last words
+      for (const int expected : {SIGSEGV, SIGBUS}) std::signal(expected, SIG_DFL);  // a sanitizer would report them
       _exit(compare());
     }
     int status = 0;

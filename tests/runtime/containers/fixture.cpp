@@ -13,7 +13,7 @@
 namespace skein {
 namespace fs = std::filesystem;
 
-FakeImages::FakeImages(const std::string& dir) : dir_{dir} {
+FolderImages::FolderImages(const std::string& dir) : dir_{dir} {
   config.cmd = {"sh"};
   config.env = {"FROM_IMAGE=yes"};
   for (const char* name : {"/bin", "/etc", "/tmp", "/seed", "/run"}) fs::create_directories(dir + name);
@@ -29,7 +29,7 @@ FakeImages::FakeImages(const std::string& dir) : dir_{dir} {
   std::ofstream{dir + "/seed/grain"} << "from the image\n";
 }
 
-Image FakeImages::image() const {
+Image FolderImages::image() const {
   Image image;
   image.id = "sha256:" + std::string(64, 'b');
   image.tags = {"bb:1"};
@@ -37,17 +37,17 @@ Image FakeImages::image() const {
   return image;
 }
 
-Result<Image> FakeImages::find(const std::string& reference) const {
+Result<Image> FolderImages::find(const std::string& reference) const {
   if (reference == "bb:1" || reference == image().id) return image();
   return Refusal{Errc::not_found, "No such image: " + reference};
 }
 
-Result<std::string> FakeImages::pull(const PullRequest& request, const Progress&) {
+Result<std::string> FolderImages::pull(const PullRequest& request, const Progress&) {
   pulled = request.reference;
   return Refusal{Errc::not_found, "pull access denied"};
 }
 
-Result<std::vector<std::string>> FakeImages::layers(const std::string& image_id) const {
+Result<std::vector<std::string>> FolderImages::layers(const std::string& image_id) const {
   if (image_id != image().id) return Refusal{Errc::fault, "no layers of " + image_id};
   return std::vector<std::string>{dir_};
 }
@@ -62,7 +62,7 @@ ExecutorTest::ExecutorTest() : cgroup_parent_{"/skein-test-" + random_hex(12)} {
     CHECK(::mkdtemp(pattern.data()) != nullptr);
     root_ = pattern;
   }
-  images_ = std::make_unique<FakeImages>((root_ / "image").string());
+  images_ = std::make_unique<FolderImages>((root_ / "image").string());
   open_executor();
 }
 

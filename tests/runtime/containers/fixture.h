@@ -24,9 +24,9 @@
 namespace skein {
 
 // One image, "bb:1": busybox with its applets, /etc/passwd, /etc/group and a directory for volumes to copy up.
-class FakeImages final : public ImageStore {
+class FolderImages final : public ImageStore {
  public:
-  explicit FakeImages(const std::string& dir);
+  explicit FolderImages(const std::string& dir);
   ImageConfig config;
   std::string pulled;  // the last reference that was asked for
 
@@ -85,7 +85,7 @@ class ExecutorTest : public ::testing::Test {
 
   std::filesystem::path root_;
   std::string cgroup_parent_;
-  std::unique_ptr<FakeImages> images_;
+  std::unique_ptr<FolderImages> images_;
   test::LockedClaims claims_;
   std::unique_ptr<CrunExecutor> executor_;
   std::mutex mutex_;
