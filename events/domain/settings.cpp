@@ -5,13 +5,29 @@
 #include <string>
 #include <utility>
 
+#include "events/base/ascii.h"
+#include "events/base/duration.h"
+#include "events/base/sizes.h"
+
 namespace skein::settings {
 namespace {
 
+constexpr std::size_t kFolderBytesMax = 1024;
+constexpr std::int64_t kDurationNsMax = std::int64_t{100} * 366 * 86'400 * 1'000'000'000;  // can be added to a time
+
 constexpr std::array kSettings{
-    Setting{kValuesHide, "readers see digests instead of variables and arguments",
+    Setting{kImagesKeep, Kind::duration, "7d", "prune keeps an image for this long after a service has run it",
+            "After an image prune, a revert cannot bring back the image that a service ran."},
+    Setting{kLogArchive, Kind::folder, "", "records are written to this folder before they are dropped", ""},
+    Setting{kLogKeepAge, Kind::duration, "", "records that are older are dropped", ""},
+    Setting{kLogKeepSize, Kind::size, "", "the oldest records are dropped while the log is larger", ""},
+    Setting{kSecretsKeep, Kind::duration, "7d", "replaced and removed secrets and configs are kept for this long",
+            "A revert cannot bring back a stack whose secrets or configs were removed."},
+    Setting{kSecretsVersions, Kind::toggle, "on", "other content makes a new version of a secret or config",
+            "A stack cannot be deployed again after the file of a secret or config has changed."},
+    Setting{kValuesHide, Kind::toggle, "on", "readers see digests instead of variables and arguments",
             "Auditors, tokens, the console, claims and shipped events show the passwords in variables and arguments."},
-    Setting{kVolumesWait, "a task waits for the node that has its volume",
+    Setting{kVolumesWait, Kind::toggle, "on", "a task waits for the node that has its volume",
             "If that node is down, drained or full, a database starts on another one with an empty or stale volume."},
 };
 
@@ -33,27 +49,70 @@ Refusal no_such_setting(const std::string& name) {
   return {Errc::invalid, std::move(text)};
 }
 
+bool is_folder(std::string_view path) {
+  return path.starts_with('/') && path.size() <= kFolderBytesMax &&
+         std::ranges::none_of(path, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
+}
+
+// A number without a unit is refused: "30" could be meant as days or gigabytes, and would drop the whole log.
+Result<void> check_value(const Setting& setting, const std::string& value) {
+  const auto wrong = [&](const char* expected) {
+    return Refusal{Errc::invalid,
+                   std::string{setting.name} + " must be " + expected + " or off, not \"" + value + "\""};
+  };
+  if (value == kOff) return {};
+  switch (setting.kind) {
+    case Kind::toggle:
+      if (value != "on") return wrong("on");
+      break;
+    case Kind::duration:
+      if (const auto ns = parse_duration(value); !ns || *ns <= 0 || *ns > kDurationNsMax)
+        return wrong("a time of at most 100 years, such as 12h or 7d,");
+      break;
+    case Kind::size:
+      if (const auto bytes = parse_size(value); !bytes || *bytes <= 0 || is_digit(value.back()))
+        return wrong("a size with its unit, such as 500MiB or 10GiB,");
+      break;
+    case Kind::folder:
+      if (!is_folder(value)) return wrong("an absolute path of at most 1024 bytes");
+      break;
+  }
+  return {};
+}
+
 }  // namespace
 
 std::span<const Setting> all() { return kSettings; }
 
-bool is_on(const ClusterSpec& spec, std::string_view name) {
-  return std::ranges::any_of(spec.settings(),
-                             [&](const Label& entry) { return entry.key() == name && entry.value() == "on"; });
+std::string_view value_of(const ClusterSpec& spec, std::string_view name) {
+  const auto entry = std::ranges::find_if(spec.settings(), [&](const Label& each) { return each.key() == name; });
+  return entry == spec.settings().end() ? kOff : std::string_view{entry->value()};
+}
+
+bool is_on(const ClusterSpec& spec, std::string_view name) { return value_of(spec, name) != kOff; }
+
+std::int64_t duration_ns(const ClusterSpec& spec, std::string_view name) {
+  const auto ns = parse_duration(value_of(spec, name));
+  return ns ? *ns : 0;
+}
+
+std::int64_t size_bytes(const ClusterSpec& spec, std::string_view name) {
+  const auto bytes = parse_size(value_of(spec, name));
+  return bytes ? *bytes : 0;
 }
 
 void set_recommended(ClusterSpec& spec) {
   spec.clear_settings();
-  for (const Setting& setting : kSettings) put(spec, setting.name, "on");
+  for (const Setting& setting : kSettings)
+    if (!setting.recommended.empty()) put(spec, setting.name, setting.recommended);
 }
 
 Result<Decision> decide(const Cluster& state, const ChangeSetting& command) {
-  if (std::ranges::find(kSettings, command.name(), &Setting::name) == kSettings.end())
-    return no_such_setting(command.name());
-  if (command.value() != "on" && command.value() != "off")
-    return Refusal{Errc::invalid, command.name() + " must be on or off, not \"" + command.value() + "\""};
+  const auto* setting = std::ranges::find(kSettings, command.name(), &Setting::name);
+  if (setting == kSettings.end()) return no_such_setting(command.name());
+  if (auto valid = check_value(*setting, command.value()); !valid) return valid.refusal();
   Decision decision;
-  if (is_on(state.spec(), command.name()) == (command.value() == "on")) return decision;
+  if (value_of(state.spec(), command.name()) == command.value()) return decision;
   Event event = event_for(state.id());
   event.mutable_setting_changed()->set_name(command.name());
   event.mutable_setting_changed()->set_value(command.value());

@@ -5,6 +5,7 @@
 // A new cluster is founded with the recommended values. A cluster from before a setting existed has no entry for it,
 // and behaves as it did. To add a setting, add a row in settings.cpp and one in docs/user/settings.md. Pure.
 #pragma once
+#include <cstdint>
 #include <span>
 #include <string_view>
 
@@ -13,21 +14,36 @@
 
 namespace skein::settings {
 
-// Every setting is "on" or "off". "on" is recommended, and the value of new clusters.
+// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive".
+enum class Kind : std::uint8_t { toggle, duration, size, folder };
+
 struct Setting {
   std::string_view name;
-  std::string_view effect;  // when it is on
-  std::string_view risk;    // when it is off
+  Kind kind;
+  std::string_view recommended;  // the value of new clusters; empty: off
+  std::string_view effect;       // when it is not off
+  std::string_view risk;         // when it is off, although another value is recommended
 };
 
+inline constexpr std::string_view kImagesKeep = "images.keep";
+inline constexpr std::string_view kLogArchive = "log.archive";
+inline constexpr std::string_view kLogKeepAge = "log.keep-age";
+inline constexpr std::string_view kLogKeepSize = "log.keep-size";
+inline constexpr std::string_view kSecretsKeep = "secrets.keep";
+inline constexpr std::string_view kSecretsVersions = "secrets.versions";
 inline constexpr std::string_view kValuesHide = "values.hide";
 inline constexpr std::string_view kVolumesWait = "volumes.wait";
 
-std::span<const Setting> all();  // sorted by name
-bool is_on(const ClusterSpec& spec, std::string_view name);
+inline constexpr std::string_view kOff = "off";
+
+std::span<const Setting> all();                                             // sorted by name
+std::string_view value_of(const ClusterSpec& spec, std::string_view name);  // as it was typed; points into `spec`
+bool is_on(const ClusterSpec& spec, std::string_view name);                 // it is not off
+std::int64_t duration_ns(const ClusterSpec& spec, std::string_view name);   // 0: off
+std::int64_t size_bytes(const ClusterSpec& spec, std::string_view name);    // 0: off
 void set_recommended(ClusterSpec& spec);
 
-// Refused: there is no such setting; the value is neither on nor off.
+// Refused: there is no such setting; the value is not of its kind.
 Result<Decision> decide(const Cluster& state, const ChangeSetting& command);
 void evolve(ClusterSpec& spec, const SettingChanged& changed);
 

@@ -13,7 +13,7 @@ int list_settings(Session& session, const ReadFlags& flags) {
   return list_of_cluster(session, flags, [](const Cluster& cluster) {
     Listing out{{{"NAME", "Name"}, {"VALUE", "Value"}, {"WHEN ON", "Effect"}}};
     for (const settings::Setting& setting : settings::all())
-      out.add({std::string{setting.name}, settings::is_on(cluster.spec(), setting.name) ? "on" : "off",
+      out.add({std::string{setting.name}, std::string{settings::value_of(cluster.spec(), setting.name)},
                std::string{setting.effect}});
     return out;
   });
@@ -37,10 +37,10 @@ int change_setting(Session& session, std::string name, std::string value) {
 void add_setting_commands(CLI::App& app, Session& session) {
   CLI::App* setting = app.add_subcommand("setting", "Manage settings of the cluster")->require_subcommand(1);
   add_list_of_cluster(*setting->add_subcommand("ls", "List settings"), session, list_settings);
-  CLI::App* set = setting->add_subcommand("set", "Turn a setting on or off");
+  CLI::App* set = setting->add_subcommand("set", "Change a setting");
   const auto words = std::make_shared<std::pair<std::string, std::string>>();
   set->add_option("name", words->first)->required();
-  set->add_option("value", words->second, "on or off");
+  set->add_option("value", words->second, "off, or on, a time, a size or a folder");
   set->callback([=, &session] {
     session.action = [=, &session] { return change_setting(session, words->first, words->second); };
   });
