@@ -15,6 +15,7 @@
 
 #include "actors/base/caf_compat.h"
 #include "actors/base/node_table.h"
+#include "actors/base/proposal_messages.h"
 #include "actors/base/session_messages.h"
 #include "actors/base/world.h"
 #include "actors/ports/gateway.h"
@@ -29,56 +30,6 @@ namespace skein {
 namespace plan {
 struct FreedAddress;
 }
-
-// ---- the write path ----
-
-// One aggregate that a record changed, with what its followers need beside it.
-struct FoldedChange {
-  Change change;
-  SpecPtr spec;  // of a task: the spec it was created with
-};
-struct FoldedRecord {
-  RecordPtr record;
-  std::vector<FoldedChange> changes;
-};
-using FoldedRecordPtr = std::shared_ptr<const FoldedRecord>;
-
-// How a proposal ended. Errc::ok: committed and folded. outcome_unknown: the lead was lost with the proposal under way.
-struct ProposalResult {
-  std::uint64_t ticket = 0;
-  Errc code = Errc::ok;
-  std::string text;
-  FoldedRecordPtr record;  // set when ok
-};
-using Proposer = serves<void(ProposalResult)>;
-
-struct Propose {
-  std::uint64_t ticket = 0;  // the proposer's own; comes back in the result
-  std::shared_ptr<Decision> decision;
-  Origin origin;
-  Proposer proposer;
-  Term term{};  // the lead it was decided in: refused in any other, whose log may hold what it did not see. 0: in any
-};
-
-// One manager more, less or raised; the decision may be empty.
-struct ChangePeers {
-  Propose propose;
-  raft::MembershipChange change;
-};
-struct HandOver {};  // of the lead, to the manager that is best prepared; nothing if there is none
-// Tells the log whether to hide values, and with which key. Sent before the first proposal of the term.
-struct ValuePolicy {
-  ClusterPtr cluster;
-  Term term;
-};
-using ProposalTaker = serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy)>;
-struct LeadLog {  // as the actors of one lead know it
-  ProposalTaker actor;
-  Term term;
-};
-struct LeadLost {
-  Term term;
-};
 
 // ---- leading ----
 
@@ -95,6 +46,7 @@ struct LeaderSeed {
   std::vector<RememberedCommand> commands;
   std::vector<std::string> removed_nodes;
   std::vector<AccessToken> access_tokens;
+  std::vector<ServiceImages> service_images;
   std::uint32_t log_level = 0;
   std::shared_ptr<const std::vector<plan::FreedAddress>> freed_addresses;
   std::function<void(std::function<void(const View&)>)> read;  // later looks; the reader runs on the view's thread
@@ -117,6 +69,8 @@ struct Submit {
   std::shared_ptr<const Command> command;
   Caller caller;
   Reply reply;
+  std::string fingerprint = {};                  // for the record's origin; set by the leader (command_ledger.h)
+  std::shared_ptr<const Origin> of_revert = {};  // set for a step of a revert; merged into the record's origin
 };
 
 // Something for one aggregate's stream: a pure decision over its newest state, who asks, and whom to tell.
@@ -130,6 +84,7 @@ template <class State>
 struct StateChanged {
   std::shared_ptr<const State> state;
   bool removed = false;
+  std::uint64_t index = 0;  // of the record; set if `removed`
 };
 
 // The actor of an aggregate at rest has nothing to do. It may stand for another one if nothing was sent to it since.
@@ -161,12 +116,20 @@ struct TaskChanged {
 };
 struct NodesChanged {
   std::shared_ptr<const NodeTable> nodes;
-  std::string changed;  // id of the one that differs
+  std::string changed;      // id of the one that differs
+  std::uint64_t index = 0;  // of the record
 };
 // From a node's actor: where the manager half of that node listens (host:port); empty: it has none.
 struct ManagerOffer {
   std::string node_id;
   std::string addr;
+};
+// From a node's actor: the image that its agent reports for a task.
+struct ImageSeen {
+  std::string service_id;
+  ImageRan ran;
+  bool has_just_started = false;  // else the report is repeated
+  Origin origin;
 };
 struct ServiceGone {
   std::string service_id;
@@ -183,7 +146,7 @@ struct RollBack {
   std::string service_id;
   std::uint64_t spec_version = 0;  // of the spec that failed; nothing happens if it is not the newest any more
   std::string why;                 // the message to show
-  std::uint64_t cause = 0;
+  Origin origin;
   Reply reply;
 };
 struct RollBackEnded {
@@ -197,7 +160,8 @@ struct ReconcileNow {
 inline constexpr std::chrono::seconds kPassivateAfter{3};
 
 using TaskRouter = serves<void(AskTask)>;
-using NodeRouter = serves<void(AskTask), void(ManagerOffer), void(ReadLogsOf), void(LogCreditFor), void(Submit)>;
+using NodeRouter =
+    serves<void(AskTask), void(ImageSeen), void(ManagerOffer), void(ReadLogsOf), void(LogCreditFor), void(Submit)>;
 using ServiceActor = serves<void(Ask<Service>), void(StateChanged<Service>), void(TaskChanged), void(NodesChanged),
                             void(AskTask), void(ReconcileNow), void(Passivated), void(RollBackEnded), void(TasksRead),
                             void(PassivateIfQuiet), void(ProposalResult)>;
@@ -207,20 +171,20 @@ struct EndpointChosen {
   std::string command_id;
   Result<Endpoint> endpoint = Endpoint{};
 };
+// Runs `act` on the leadership actor's thread if it still leads in `term`: for timers and reads of its parts.
+struct Resume {
+  Term term;
+  std::function<void()> act;
+};
 using LeadershipActor =
     serves<void(Submit), void(Lead), void(LeadLost), void(Folded), void(AskTask), void(AskAggregate), void(Passivated),
-           void(ServiceGone), void(RollBack), void(EndpointChosen), void(ManagerOffer), void(CommandEnded),
-           void(Attends), void(NodeSaid), void(NodeHungUp), void(ReadLogsOf), void(LogCreditFor), void(ProposalResult)>;
+           void(ServiceGone), void(RollBack), void(EndpointChosen), void(ImageSeen), void(ManagerOffer),
+           void(CommandEnded), void(Attends), void(NodeSaid), void(NodeHungUp), void(ReadLogsOf), void(LogCreditFor),
+           void(ProposalResult), void(Resume)>;
 using AggregateRouter = serves<void(AskAggregate)>;
 
 }  // namespace skein
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ProposalResult)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Propose)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ChangePeers)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::HandOver)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ValuePolicy)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LeadLost)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Lead)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Folded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Submit)
@@ -236,11 +200,13 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AskTask)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AskAggregate)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::CommandEnded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::EndpointChosen)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Resume)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::RollBack)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::RollBackEnded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::TaskChanged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NodesChanged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ManagerOffer)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ImageSeen)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ServiceGone)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::TasksRead)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::PassivateIfQuiet)

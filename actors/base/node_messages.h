@@ -51,6 +51,7 @@ struct RunnerReport {
   std::string task_id;
   std::vector<TaskStatus> statuses;
   std::shared_ptr<const TaskFailureDescribed> failure;  // null: nothing was seen
+  std::shared_ptr<const ExactImage> image = {};         // of its container; null: unknown
 };
 struct RunnerGone {
   std::string task_id;

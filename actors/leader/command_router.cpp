@@ -8,9 +8,11 @@
 #include "events/domain/access.h"
 #include "events/domain/cluster.h"
 #include "events/domain/config.h"
+#include "events/domain/erasure.h"
 #include "events/domain/network.h"
 #include "events/domain/secret.h"
 #include "events/domain/settings.h"
+#include "events/domain/tags.h"
 #include "events/domain/volume_homes.h"
 
 namespace skein {
@@ -33,6 +35,14 @@ Result<Decision> decide_node(const Node& node, const Command& command, const nod
   return node::decide(node, command.set_node_status(), context);
 }
 
+void change_file(FileCommands& files, const Submit& submit) {
+  const Command& command = *submit.command;
+  if (command.has_relabel_secret() || command.has_relabel_config()) return files.relabel(submit);
+  if (command.has_restore_secret() || command.has_restore_config()) return files.restore(submit);
+  if (command.has_purge_secret() || command.has_purge_config()) return files.purge(submit);
+  files.remove(submit);
+}
+
 }  // namespace
 
 void CommandRouter::submit(const Submit& submit) {
@@ -49,6 +59,9 @@ void CommandRouter::submit(const Submit& submit) {
       return submit_to_cluster(submit);
     case Command::kReleaseVolume:
       return release_volume(submit);
+    case Command::kCreateTag:
+    case Command::kRemoveTag:
+      return change_tags(submit);
     case Command::kJoinNode:
       return join_node(submit);
     case Command::kUpdateNode:
@@ -66,10 +79,20 @@ void CommandRouter::submit(const Submit& submit) {
       return create_file(submit);
     case Command::kRelabelSecret:
     case Command::kRelabelConfig:
-      return relabel_file(submit);
+    case Command::kRestoreSecret:
+    case Command::kRestoreConfig:
+    case Command::kPurgeSecret:
+    case Command::kPurgeConfig:
     case Command::kRemoveSecret:
     case Command::kRemoveConfig:
-      return remove_file(submit);
+      return change_file(files_, submit);
+    case Command::kBeginRevert:
+    case Command::kCancelRevert:
+      return parts_.revert(submit);
+    case Command::kEraseValues:
+      return erase_values(submit);
+    case Command::kFinishErasure:
+      return finish_erasure(submit);
     case Command::kLogAccess:
       return log_access(submit);
     case Command::kCreateAccessToken:
@@ -87,6 +110,7 @@ void CommandRouter::ended(const Outcome& outcome) {
     admission_.claims().release(outcome.command_id());
     demotions_.erase(outcome.command_id());
   }
+  admission_.content_gate().ended(outcome);
   services_.ended(outcome);  // may start the next update of that service
 }
 
@@ -121,6 +145,23 @@ void CommandRouter::log_access(const Submit& submit) {
                   [&](const DecideContext&) { return access::decide(submit.command->log_access()); });
 }
 
+// The service's actor decides if specs are erased, so that no rollback comes between its check and the record.
+void CommandRouter::erase_values(const Submit& submit) {
+  const EraseValues& command = submit.command->erase_values();
+  if (command.spec_version() == 0)
+    return creator_.create(submit, command.service_id(),
+                           [&](const DecideContext&) { return erasure::decide(command); });
+  ask<Service>(submit, command.service_id(), Aggregate::service,
+               [kept = submit.command](const Service& now, const DecideContext&) {
+                 return erasure::decide(now, kept->erase_values());
+               });
+}
+
+void CommandRouter::finish_erasure(const Submit& submit) {
+  const FinishErasure& command = submit.command->finish_erasure();
+  creator_.create(submit, command.node_id(), [&](const DecideContext&) { return erasure::decide(command); });
+}
+
 void CommandRouter::create_token(const Submit& submit) {
   const CreateAccessToken& command = submit.command->create_access_token();
   const std::string& name = command.token().name();
@@ -148,6 +189,15 @@ void CommandRouter::submit_to_cluster(const Submit& submit) {
                  if (kept->has_change_setting()) return settings::decide(current, kept->change_setting());
                  return kept->has_found_cluster() ? cluster::decide(current, kept->found_cluster(), context)
                                                   : cluster::decide(current, kept->update_cluster(), context);
+               });
+}
+
+void CommandRouter::change_tags(const Submit& submit) {
+  if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
+  ask<Cluster>(submit, admission_.cluster()->id(), Aggregate::cluster,
+               [kept = submit.command, by = submit.caller.principal](const Cluster& now, const DecideContext& context) {
+                 return kept->has_create_tag() ? tags::decide(now, kept->create_tag(), by, context)
+                                               : tags::decide(now, kept->remove_tag());
                });
 }
 
@@ -248,34 +298,6 @@ void CommandRouter::create_file(const Submit& submit) {
   });
 }
 
-void CommandRouter::relabel_file(const Submit& submit) {
-  const Command& command = *submit.command;
-  const bool secret = command.has_relabel_secret();
-  const Aggregate kind = aggregate_of(command);
-  const std::string& id = secret ? command.relabel_secret().secret_id() : command.relabel_config().config_id();
-  const bool compares = secret ? command.relabel_secret().has_data() : command.relabel_config().has_data();
-  const FilePtr file = admission_.file(kind, id);
-  Result<Payload> stored = compares && file ? parts_.world->payload(file->spec().payload()) : Payload{};
-  if (!stored) return refuse(submit, stored.refusal());
-  ask_object<File>(
-      submit, id, kind,
-      [kept = submit.command, stored = *std::move(stored)](const File& state, const DecideContext& context) {
-        return kept->has_relabel_secret() ? secret::decide(state, kept->relabel_secret(), stored, context)
-                                          : config::decide(state, kept->relabel_config(), stored, context);
-      });
-}
-
-void CommandRouter::remove_file(const Submit& submit) {
-  const Command& command = *submit.command;
-  const bool secret = command.has_remove_secret();
-  const Aggregate kind = aggregate_of(command);
-  const std::string& id = secret ? command.remove_secret().secret_id() : command.remove_config().config_id();
-  const std::vector<std::string> used = admission_.services_using(kind, id);
-  admission_.claims().remove(command.id(), id);
-  ask_object<File>(submit, id, kind, [kept = submit.command, used](const File& state, const DecideContext& context) {
-    return kept->has_remove_secret() ? secret::decide(state, kept->remove_secret(), used, context)
-                                     : config::decide(state, kept->remove_config(), used, context);
-  });
-}
+void CommandRouter::follow(const FoldedRecord& record) { files_.follow(record); }
 
 }  // namespace skein

@@ -1,6 +1,7 @@
 // CommandRouter: finds out where each command is decided.
 //
 //   services                 ServiceCommands
+//   changes of secrets and configs: FileCommands
 //   a new object of any other kind: ObjectCreator, after its name was claimed
 //   accesses, and tokens for readers: also ObjectCreator, because no aggregate changes
 //   everything else          the actor of the aggregate that changes, with the facts from the admission that it needs
@@ -13,6 +14,7 @@
 
 #include "actors/leader/admission.h"
 #include "actors/leader/command_parts.h"
+#include "actors/leader/file_commands.h"
 #include "actors/leader/object_creator.h"
 #include "actors/leader/service_commands.h"
 #include "events/domain/node.h"
@@ -29,6 +31,7 @@ class CommandRouter {
   void submit(const Submit& submit);
   void ended(const Outcome& outcome);  // of a submitted command, after its record was folded
   void on_result(const ProposalResult& result) { creator_.on_result(result); }
+  void follow(const FoldedRecord& record);  // after the admission has followed it
   ServiceCommands& services() { return services_; }
 
  private:
@@ -42,23 +45,25 @@ class CommandRouter {
   void refuse(const Submit& submit, const Refusal& why) const;
 
   void log_access(const Submit& submit);
+  void erase_values(const Submit& submit);
+  void finish_erasure(const Submit& submit);
   void create_token(const Submit& submit);
   void remove_token(const Submit& submit);
   void submit_to_cluster(const Submit& submit);
   void release_volume(const Submit& submit);
+  void change_tags(const Submit& submit);
   void submit_to_node(const Submit& submit);
   node::NodeFacts node_facts(const std::string& id) const;
   void join_node(const Submit& submit);
   void create_network(const Submit& submit);
   void remove_network(const Submit& submit);
   void create_file(const Submit& submit);
-  void relabel_file(const Submit& submit);
-  void remove_file(const Submit& submit);
 
   const CommandParts parts_;
   Admission& admission_;
   ObjectCreator creator_;
   ServiceCommands services_;
+  FileCommands files_{parts_, admission_, creator_, services_};
   std::map<std::string, std::string> demotions_;  // in progress: node id by command id
 };
 

@@ -89,7 +89,6 @@ ContentDestroyer::Destruction destruction_of(const View& view, const kept_conten
     const bool is_current = file && file->spec().payload() == version->payload();
     const ContentUsers::Users& its = users.of(version->payload());
     if (is_current) current.insert(version->payload());
-    if (is_current && purges) result.remains.push_back(why_it_remains(*version, {"it is the current content again"}));
     if (is_current || its.reasons.empty()) {
       unused.push_back(version);
       continue;

@@ -107,7 +107,8 @@ void FileCommands::update(const Submit& submit) {
 // A content that a service still uses is not stored again, so that this service need not be restarted.
 Result<std::string> FileCommands::equal_content(const File& file, const std::string& data) const {
   std::vector<const Service*> services;
-  for (const auto& [id, service] : admission_.services()) services.push_back(service.get());
+  if (file.has_versions())
+    for (const auto& [id, service] : admission_.services()) services.push_back(service.get());
   for (const std::string& content : file_versions::comparable(*admission_.cluster(), file, services, data.size())) {
     const Result<Payload> stored = parts_.world->payload(content);
     if (!stored) return stored.refusal();
@@ -117,6 +118,7 @@ Result<std::string> FileCommands::equal_content(const File& file, const std::str
 }
 
 bool FileCommands::has_held_service(const File& file, bool alone) const {
+  if (!file.has_versions()) return false;  // every reference means its only content
   bool held = false;
   for (const auto& entry : admission_.services()) {
     const Service& service = *entry.second;

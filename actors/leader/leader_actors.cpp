@@ -22,6 +22,7 @@
 #include "events/domain/cluster.h"
 #include "events/domain/service.h"
 #include "events/domain/stamp.h"
+#include "events/domain/tags.h"
 #include "events/domain/task.h"
 #include "events/domain/task_state.h"
 
@@ -45,10 +46,12 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       cluster_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors},
       object_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors} {
   read_ = args_.seed->read;
+  index_ = args_.seed->index.value();
   if (admission_.cluster()) caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), term_});
   root_change_.follow(admission_.cluster(), args_.seed->nodes);
   networks_actor_ = spawn_networks(
       parent_, {args_.seed, args_.world, TaskRouter{args_.self}, AggregateRouter{args_.self}, args_.node_id});
+  images_.emplace(command_parts(), args_.seed->service_images);
   commands_.emplace(command_parts(), admission_);
   scheduler_ = spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_,
                                          args_.node_id, AggregateRouter{args_.self}});
@@ -56,6 +59,7 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
   watch_ = spawn_watch(parent_, args_.node_id);
+  revert_ = spawn_revert(parent_, {args_.node_id, args_.world, args_.self, read_});
   catalog_ = spawn_catalog(parent_, {read_, args_.node_id, args_.seed->index});
   tell_nodes();
   start_services();
@@ -70,6 +74,7 @@ LeaderActors::~LeaderActors() {
   end_actor(scheduler_);
   end_actor(reaper_);
   end_actor(watch_);
+  end_actor(revert_);
   end_actor(catalog_);
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
   for (const auto& [id, actor] : service_actors_) end_actor(actor);
@@ -85,11 +90,13 @@ CommandParts LeaderActors::command_parts() {
           networks_actor_,
           args_.table,
           args_.last_ticket,
+          [this](const Submit& submit) { caf::anon_send(revert_, submit); },
           [this](const AskAggregate& asked) { ask(asked); },
           [this](const std::string& id) {
             const auto actor = service_actors_.find(id);
             return actor == service_actors_.end() ? ServiceActor{} : actor->second;
-          }};
+          },
+          read_};
 }
 
 // ---- starting ------------------------------------------------------------------------------------------------------
@@ -106,8 +113,9 @@ void LeaderActors::start_services() {
 
 void LeaderActors::start_service(const std::string& id, ServicePtr service,
                                  std::vector<std::pair<TaskPtr, SpecPtr>> tasks) {
-  service_actors_[id] = spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log,
-                                                args_.world, ServiceParent{args_.self}, args_.node_id, read_});
+  service_actors_[id] =
+      spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log, args_.world,
+                              ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr});
 }
 
 TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const {
@@ -160,6 +168,7 @@ void LeaderActors::tell_nodes() {
     for (const AccessToken& token : admission_.access_tokens()) *facts.news.add_access_tokens() = token;
     if (cluster->spec().dispatcher_heartbeat_ns() > 0) facts.heartbeat_ns = cluster->spec().dispatcher_heartbeat_ns();
     facts.default_log = cluster->spec().default_log_driver();
+    *facts.news.mutable_image_retention() = tags::image_retention(*cluster);
   }
   if (facts_ && same(facts.news, facts_->news) && facts.heartbeat_ns == facts_->heartbeat_ns &&
       same(facts.default_log, facts_->default_log))
@@ -176,7 +185,7 @@ void LeaderActors::orphan(const TaskPtr& task) {
               {[](const Task& now, const DecideContext& context) {
                  return task::orphan(now, "node was removed from the swarm", context);
                },
-               own_origin("orchestrator", args_.node_id, task->revision()),
+               own_origin("orchestrator", args_.node_id, {Cause::NODE_REMOVED, task->node_id(), 0, index_}),
                {}}});
 }
 
@@ -200,6 +209,10 @@ void LeaderActors::hear(const NodeSaid& said) {
 void LeaderActors::hear(const NodeHungUp& hung_up) {
   if (const auto node = node_actors_.find(hung_up.node_id); node != node_actors_.end())
     caf::anon_send(node->second, hung_up);
+}
+
+void LeaderActors::hear(const ImageSeen& seen) {
+  if (admission_.service(seen.service_id)) images_->hear(seen);
 }
 
 void LeaderActors::route(const ReadLogsOf& read) {
@@ -275,7 +288,9 @@ void LeaderActors::service_gone(const ServiceGone& gone) {
 // ---- following -----------------------------------------------------------------------------------------------------
 
 void LeaderActors::follow(const FoldedRecord& record) {
+  index_ = record.record->index();
   for (const FoldedChange& change : record.changes) follow(change);
+  commands_->follow(record);
   for (const Event& event : record.record->events()) {
     if (admission_.follow_tokens(event)) tell_nodes();
     admission_.follow_log_level(event);
@@ -326,6 +341,7 @@ void LeaderActors::follow_cluster() {
   caf::anon_send(args_.log.actor, ValuePolicy{cluster, term_});
   caf::anon_send(reaper_, HistoryLimit{cluster->spec().task_history_limit()});
   caf::anon_send(scheduler_, ClusterChanged{cluster});
+  if (cluster->has_revert()) caf::anon_send(revert_, LookAtRevert{});
 }
 
 void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
@@ -334,7 +350,7 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
   finish_root_change(node->revision());
   const auto actor = node_actors_.find(change.id);
   if (change.removed && actor != node_actors_.end()) {
-    caf::anon_send(actor->second, StateChanged<Node>{node, true});  // it ends itself
+    caf::anon_send(actor->second, StateChanged<Node>{node, true, index_});  // it ends itself
     node_actors_.erase(actor);
   } else if (!change.removed && actor != node_actors_.end()) {
     caf::anon_send(actor->second, StateChanged<Node>{node, false});
@@ -342,14 +358,15 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
     start_node(node, {});
   }
   if (!before || before->role() != node->role() || !same(before->manager(), node->manager())) tell_nodes();
-  const NodesChanged told{admission_.nodes(), change.id};
+  const NodesChanged told{admission_.nodes(), change.id, index_};
   caf::anon_send(scheduler_, told);
   caf::anon_send(membership_, told);
   for (const auto& [id, service] : service_actors_) caf::anon_send(service, told);
 }
 
 void LeaderActors::follow_service(const Change& change) {
-  const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed};
+  if (change.removed) images_->service_gone(change.id);
+  const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed, index_};
   caf::anon_send(scheduler_, told);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {

@@ -21,8 +21,10 @@
 #include "actors/base/watch_messages.h"
 #include "actors/leader/admission.h"
 #include "actors/leader/command_router.h"
+#include "actors/leader/image_recorder.h"
 #include "actors/leader/membership_actor.h"
 #include "actors/leader/reaper_actor.h"
+#include "actors/leader/revert_actor.h"
 #include "actors/plan/node/root_change.h"
 
 namespace caf {
@@ -54,7 +56,10 @@ class LeaderActors {
   void ended(const Outcome& outcome);  // of a command that was submitted; what it did is folded
   void roll_back(const RollBack& request) { commands_->services().roll_back(request); }
   void endpoint_chosen(const EndpointChosen& chosen) { commands_->services().endpoint_chosen(chosen); }
-  void on_result(const ProposalResult& result) { commands_->on_result(result); }
+  void on_result(const ProposalResult& result) {
+    commands_->on_result(result);
+    images_->on_result(result);
+  }
   void ask(const AskTask& ask);
   void ask(const AskAggregate& ask);
   void follow(const FoldedRecord& record);
@@ -67,6 +72,7 @@ class LeaderActors {
   void attend(const Attends& attends);
   void hear(const NodeSaid& said);
   void hear(const NodeHungUp& hung_up);
+  void hear(const ImageSeen& seen);
   void route(const ReadLogsOf& read);
   void route(const LogCreditFor& credit);
 
@@ -90,6 +96,7 @@ class LeaderActors {
   caf::local_actor& parent_;
   GroupArgs args_;
   Term term_;
+  std::uint64_t index_ = 0;  // of the newest record that was followed
   Admission admission_;
   plan::RootChange root_change_;
   std::function<void(std::function<void(const View&)>)> read_;  // the seed's
@@ -100,12 +107,14 @@ class LeaderActors {
   ReaperActor reaper_;
   WatchActor watch_;
   CatalogActor catalog_;
+  RevertActor revert_;
   std::map<std::string, NodeActor, std::less<>> node_actors_;
   std::map<std::string, ServiceActor, std::less<>> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)
   AggregatePool<Cluster> cluster_pool_;
   AggregatePool<Object> object_pool_;      // networks, and the generic kinds
   std::optional<CommandRouter> commands_;  // once the networks actor is there
+  std::optional<ImageRecorder> images_;    // likewise
 };
 
 }  // namespace skein

@@ -31,6 +31,10 @@ using LeadershipSelf = LeadershipActor::stateful_pointer<LeadershipState>;
 void carry_out(LeadershipSelf self, const Submit& submit) {
   LeadershipState& state = self->state;
   const std::string& id = submit.command->id();
+  if (const Result<void> own_id = state.ledger.check_id(*submit.command); !own_id) {
+    if (submit.reply) submit.reply(refused(id, own_id.refusal()));
+    return;
+  }
   if (const RememberedCommand* before = state.ledger.find(id)) {
     if (submit.reply) submit.reply(accepted(id, before->index(), before->object_id()));
     return;
@@ -39,8 +43,9 @@ void carry_out(LeadershipSelf self, const Submit& submit) {
     if (submit.reply) submit.reply(*unknown);
     return;
   }
-  if (!state.ledger.begin(id, submit.reply)) return;  // the same command is under way
+  if (!state.ledger.begin(*submit.command, submit.reply)) return;  // the same command is under way
   Submit own = submit;
+  own.fingerprint = state.ledger.fingerprint(*submit.command);
   own.reply = [me = LeadershipActor{self}, term = state.term](const Outcome& outcome) {
     caf::anon_send(me, CommandEnded{term, outcome});
   };
@@ -56,7 +61,7 @@ void lead(LeadershipSelf self, const Lead& lead) {
   LeadershipState& state = self->state;
   spdlog::info("leader: term started term={} nodes={} services={} tasks={}", lead.seed->term.value(),
                lead.seed->nodes.size(), lead.seed->services.size(), lead.seed->tasks.size());
-  for (const RememberedCommand& command : lead.seed->commands) state.ledger.remember(command);
+  state.ledger.start(*lead.seed, state.args.world);
   state.log = {lead.log, lead.seed->term};
   state.group = std::make_unique<LeaderActors>(
       *self, GroupArgs{state.args.node_id, state.args.world, state.args.agent, state.log, LeadershipActor{self},
@@ -101,6 +106,12 @@ void follow(LeadershipSelf self, const Folded& folded) {
   if (folded.digest) record_digest(self, *folded.digest);
 }
 
+void end_command(LeadershipSelf self, const CommandEnded& ended) {
+  if (ended.term != self->state.term) return;
+  self->state.ledger.end(ended.outcome);
+  if (self->state.group) self->state.group->ended(ended.outcome);
+}
+
 LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipArgs& args) {
   crash_loudly(self);
   self->state.args = args;
@@ -143,14 +154,16 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
       [self](const EndpointChosen& chosen) {
         if (self->state.group && chosen.term == self->state.term) self->state.group->endpoint_chosen(chosen);
       },
+      [self](const Resume& resume) {
+        if (self->state.group && resume.term == self->state.term) resume.act();
+      },
+      [self](const ImageSeen& seen) {
+        if (self->state.group) self->state.group->hear(seen);
+      },
       [self](const ManagerOffer& offer) {
         if (self->state.group) self->state.group->offers(offer);
       },
-      [self](const CommandEnded& ended) {
-        if (ended.term != self->state.term) return;
-        self->state.ledger.end(ended.outcome);
-        if (self->state.group) self->state.group->ended(ended.outcome);
-      },
+      [self](const CommandEnded& ended) { end_command(self, ended); },
       [self](const ProposalResult& result) {
         if (self->state.group) self->state.group->on_result(result);
       },

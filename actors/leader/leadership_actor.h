@@ -10,7 +10,7 @@
 //              AskAggregate     for any other aggregate: starts its actor if it has none
 //              Attends, NodeSaid, NodeHungUp   from the endpoint: an agent's session, for the node's actor
 //              ReadLogsOf, LogCreditFor        from one node's actor to another's
-//              Passivated, ServiceGone, ManagerOffer   from children
+//              Passivated, ServiceGone, ManagerOffer, ImageSeen   from children
 //              RollBack         from a service whose update failed
 //              EndpointChosen   by the networks actor's answer: the endpoint of a new service is complete
 //              ProposalResult   of the objects it creates

@@ -6,6 +6,7 @@
 #include "actors/leader/node_state.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
+#include "events/domain/image_pins.h"
 #include "events/domain/node.h"
 #include "events/domain/task.h"
 #include "events/views/access_memory.h"
@@ -123,7 +124,22 @@ static Result<Decision> observe(const Task& task, const TaskReport& report) {
   return decision;
 }
 
+static void report_image(Self self, const TaskForNode& item, const TaskReport& report, bool has_just_started) {
+  if (!report.has_image() || !image_pins::check(report.image())) return;
+  ImageSeen seen{
+      item.task->service_id(), {}, has_just_started, own_origin("agent", node_of(self).id(), item.task->revision())};
+  seen.origin.set_principal("node " + node_of(self).id());
+  *seen.ran.mutable_image() = report.image();
+  seen.ran.mutable_image()->DiscardUnknownFields();
+  seen.ran.set_reference(item.spec->spec().task().container().image());
+  seen.ran.set_spec_version(item.task->spec_version());
+  seen.ran.set_task_id(item.task->id());
+  self->send(self->state.args.router, std::move(seen));
+}
+
 static void report(Self self, const TaskForNode& item, const TaskReport& report) {
+  if (item.task->status().state() < TASK_RUNNING || report.status().state() == TASK_RUNNING)
+    report_image(self, item, report, true);
   Origin origin = own_origin("agent", node_of(self).id(), item.task->revision());
   origin.set_principal("node " + node_of(self).id());
   const auto reply = [me = NodeActor{self}, report](const Outcome& outcome) {
@@ -144,7 +160,10 @@ static void on_report(Self self, TaskReport said) {
   if (item == nullptr) return state.budget.forget(said.task_id());
   *said.mutable_status() = bounded(std::move(*said.mutable_status()));
   const Result<Decision> news = task::observe(*item->task, said.status());
-  if (news && news->empty()) return;  // repeated in a new session
+  if (news && news->empty()) {  // repeated in a new session; an earlier leader may have run release 0.2
+    if (item->task->status().state() == TASK_RUNNING) report_image(self, *item, said, false);
+    return;
+  }
   if (said.has_failure() && !state.budget.may_describe_failure(steady_ns(self))) said.clear_failure();
   if (state.budget.may_report(said, item->task->status().state(), steady_ns(self))) report(self, *item, said);
 }

@@ -31,6 +31,7 @@ struct Caller {
   std::string via;             // "docker/28.2.2", "skein/0.1.0"
   std::string reason = {};     // or a ticket; as typed, bounded
   std::string acting_as = {};  // whose rights were used, if others than the principal's: "root (uid 0)"
+  std::string node_id = {};    // the manager that forwarded the command, by its certificate; empty: this one has it
 };
 
 // A moment of the past: a log index or a time.
@@ -98,6 +99,20 @@ class Gateway {
   // The same against the View as it was. Refused: before the beginning, in the future, log unreadable.
   virtual Result<void> read_at(Moment moment, const std::function<void(const View&)>& reader) = 0;
 
+  // Quicker, for a reader of specs: tasks, and whatever is folded from their events, are missing or outdated.
+  virtual Result<void> read_specs_at(Moment moment, const std::function<void(const View&)>& reader) {
+    return read_at(moment, reader);
+  }
+
+  // The oldest record that the cluster keeps. Calls that name an older one, or its time, are refused as not_found.
+  virtual LogIndex first_index() {
+    LogIndex dropped;
+    read([&](const View& view) { dropped = LogIndex{view.cluster() ? view.cluster()->dropped().last_index() : 0}; });
+    return next(dropped);
+  }
+  virtual LogStatus log_status() { return {}; }
+
+  // `from` 0, here and in where(): the oldest record.
   virtual std::unique_ptr<LogTail> tail(LogIndex from) = 0;
   // The parts of the log, from `from` on, outside of which no record matches; in order, apart from each other. The last
   // one is open: it ends with the log, however far that grows.

@@ -14,6 +14,14 @@
 namespace skein {
 namespace {
 
+// "1.5" without trailing zeros.
+std::string short_number(double value) {
+  std::string text = fmt::format("{:.9f}", value);
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text;
+}
+
 std::optional<std::int64_t> take_unit(std::string_view& text) {
   using Unit = std::pair<std::string_view, std::int64_t>;
   static constexpr std::array<Unit, 8> kUnits{{{"ns", 1},
@@ -57,6 +65,19 @@ Result<std::int64_t> parse_duration(std::string_view text) {
   } while (!rest.empty());
   if (total > 9.2e18) return bad("time: invalid duration ");
   return std::llround(total);
+}
+
+std::string go_duration(std::int64_t ns) {
+  constexpr std::uint64_t kSecond = 1'000'000'000, kMinute = 60 * kSecond, kHour = 60 * kMinute;
+  if (ns == 0) return "0s";
+  std::string out = ns < 0 ? "-" : "";
+  const std::uint64_t span = ns < 0 ? 0 - static_cast<std::uint64_t>(ns) : static_cast<std::uint64_t>(ns);
+  if (span < 1'000) return out + fmt::format("{}ns", span);
+  if (span < 1'000'000) return out + short_number(static_cast<double>(span) / 1e3) + "µs";
+  if (span < kSecond) return out + short_number(static_cast<double>(span) / 1e6) + "ms";
+  if (span >= kHour) out += fmt::format("{}h", span / kHour);
+  if (span >= kMinute) out += fmt::format("{}m", span % kHour / kMinute);
+  return out + short_number(static_cast<double>(span % kMinute) / 1e9) + "s";
 }
 
 std::string human_duration(std::int64_t ns) {

@@ -12,6 +12,9 @@ namespace skein {
 // In nanoseconds. Refused, with the words of Go's time.ParseDuration: no number, no unit, negative, too long.
 Result<std::int64_t> parse_duration(std::string_view text);
 
+// As Go writes a duration: "1m30s", "1.5s", "0s".
+std::string go_duration(std::int64_t ns);
+
 // As Docker writes an age: "About a minute", "3 hours".
 std::string human_duration(std::int64_t ns);
 

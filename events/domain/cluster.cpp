@@ -6,12 +6,16 @@
 #include <vector>
 
 #include "events/domain/ip_prefix.h"
+#include "events/domain/kept_contents.h"
+#include "events/domain/log_retention.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
+#include "events/domain/revert.h"
 #include "events/domain/sequence.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/stamp.h"
+#include "events/domain/tags.h"
 #include "events/domain/volume_homes.h"
 
 namespace skein::cluster {
@@ -182,6 +186,8 @@ void fold(Cluster& state, const JoinTokenRotated& rotated) {
 
 // Not what an UpdateCluster cannot overwrite: keys of encrypted networks, the end of a root's replacement, volumes.
 bool is_by_user(const Event& event) {
+  if (tags::is_about_tag(event)) return false;
+  if (revert::is_about_revert(event) || event.has_records_dropped()) return false;
   const bool finished = event.has_root_rotation_ended() && !event.root_rotation_ended().given_up();
   const bool is_own_key = event.has_network_keys_rotated() || event.has_value_key_created();
   return !finished && !is_own_key && !volume_homes::is_about_volume(event);
@@ -292,6 +298,7 @@ Result<Decision> rotate_network_keys(const Cluster& state, const DecideContext& 
 }
 
 void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+  if (kept_contents::is_about_kept(event)) return kept_contents::evolve(state, event, head);
   switch (event.body_case()) {
     case Event::kClusterFounded:
       stamp_created(state, event.id(), head);
@@ -319,8 +326,19 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     case Event::kValueKeyCreated:
       state.set_value_key_payload(event.value_key_created().key_payload());
       break;
+    case Event::kRevertBegun:
+    case Event::kRevertEnded:
+      revert::evolve(state, event, head);
+      break;
+    case Event::kRecordsDropped:
+      log_retention::evolve(state, event.records_dropped());
+      break;
     case Event::kSettingChanged:
       settings::evolve(*state.mutable_spec(), event.setting_changed());
+      break;
+    case Event::kTagCreated:
+    case Event::kTagRemoved:
+      tags::evolve(state, event);
       break;
     case Event::kVolumePlaced:
     case Event::kVolumeLeftBehind:

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 #include <set>
 #include <utility>
 
@@ -100,9 +99,9 @@ std::vector<std::string> comparable(const Cluster& cluster, const File& file,
     each_reference_to(file, service->spec(),
                       [&](const FileReference& reference) { used.insert(content_of(file, reference)); });
   used.erase(file.spec().payload());
-  for (const KeptContent& version : std::views::reverse(cluster.kept()))
-    if (contents.size() < kComparedMax && version.payload_size() == size && used.erase(version.payload()) > 0)
-      contents.push_back(version.payload());
+  for (auto version = cluster.kept().rbegin(); version != cluster.kept().rend(); ++version)
+    if (contents.size() < kComparedMax && version->payload_size() == size && used.erase(version->payload()) > 0)
+      contents.push_back(version->payload());
   return contents;
 }
 

@@ -1,7 +1,6 @@
 #include "events/domain/kept_contents.h"
 
 #include <algorithm>
-#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -96,7 +95,8 @@ Expiry expiry(const Cluster& cluster, std::int64_t now_ns) {
   const std::int64_t keep_ns = settings::duration_ns(cluster.spec(), settings::kSecretsKeep);
   Expiry found;
   KeptTotal total;
-  for (const KeptContent& version : std::views::reverse(cluster.kept())) {
+  for (auto each = cluster.kept().rbegin(); each != cluster.kept().rend(); ++each) {
+    const KeptContent& version = *each;
     if (!tag_of(cluster, version).empty()) continue;
     const std::int64_t end_ns = version.until_ns() + keep_ns;
     if (keep_ns == 0 || end_ns <= now_ns || !total.add(version)) {

@@ -14,9 +14,11 @@
 namespace skein::tags {
 namespace {
 
-constexpr std::array<std::string_view, 15> kReservedWords{"friday", "ls",       "midnight", "monday",    "noon",
-                                                          "now",    "rm",       "saturday", "sunday",    "thursday",
-                                                          "today",  "tomorrow", "tuesday",  "wednesday", "yesterday"};
+constexpr std::array<std::string_view, 13> kReservedWords{"friday",   "midnight",  "monday",   "noon",  "now",
+                                                          "saturday", "sunday",    "thursday", "today", "tomorrow",
+                                                          "tuesday",  "wednesday", "yesterday"};
+constexpr std::array<std::string_view, 10> kTagCommandWords{"add",     "create", "del", "delete", "help",
+                                                            "inspect", "list",   "ls",  "remove", "rm"};
 
 Refusal no_such_tag(const std::string& name) { return {Errc::not_found, "tag " + name + " not found"}; }
 
@@ -52,7 +54,10 @@ Result<void> check_name(std::string_view name) {
   if (name.empty() || !is_letter(name.front()) || !std::ranges::all_of(name, is_allowed))
     return invalid("invalid tag name: it must begin with a letter, followed by letters, digits, '.', '_' or '-'");
   if (std::ranges::find(kReservedWords, lower_case(name)) != kReservedWords.end())
-    return invalid("invalid tag name: \"" + std::string{name} + "\" would be mistaken for a time or a command");
+    return invalid("invalid tag name: \"" + std::string{name} + "\" would be mistaken for a time");
+  if (std::ranges::find(kTagCommandWords, lower_case(name)) != kTagCommandWords.end())
+    return invalid("invalid tag name: \"" + std::string{name} +
+                   R"(" would be mistaken for a command; "skein tag ls" lists tags, "skein tag rm" removes them)");
   return {};
 }
 

@@ -1,1 +1,1 @@
-skein_library(skein_store DEPS skein_base skein_proto skein::lmdb skein::zstd OpenSSL::Crypto)
+skein_library(skein_store DEPS skein_base skein_proto skein_domain skein::lmdb skein::zstd OpenSSL::Crypto)

@@ -16,12 +16,13 @@ LeafRange range_of_node(const DroppedTree::Node& node) { return {node.begin(), n
 
 // Descends as consistency_path() does, from the span to the largest subtree that ends with the head.
 void add_path_of_head(std::uint64_t size, LeafRange span, std::set<LeafRange>& ranges) {
-  auto [begin, end] = span;
+  std::uint64_t begin = span.first, end = span.second;
   while (end != size) {
     const std::uint64_t middle = begin + (end - begin) / 2;
     const bool goes_left = size <= middle;
     ranges.insert(goes_left ? LeafRange{middle, end} : LeafRange{begin, middle});
-    (goes_left ? end : begin) = middle;
+    begin = goes_left ? begin : middle;
+    end = goes_left ? middle : end;
   }
   ranges.emplace(begin, end);
 }

@@ -3,16 +3,33 @@
 namespace skein {
 
 std::uint32_t level_of(const Event& event) {
+  const auto& spec = event.has_service_created() ? event.service_created().spec() : event.service_updated().spec();
+  if (spec.task().container().has_pin()) return 2;
   switch (event.body_case()) {
     case Event::kClockStepped:
+    case Event::kValuesErased:
+    case Event::kErasureFinished:
+    case Event::kContentKept:
+    case Event::kContentsDropped:
+    case Event::kSecretReplaced:
+    case Event::kSecretReissued:
+    case Event::kConfigReplaced:
+    case Event::kConfigReissued:
     case Event::kSettingChanged:
     case Event::kVolumePlaced:
     case Event::kVolumeLeftBehind:
     case Event::kVolumeForgotten:
+    case Event::kTagCreated:
+    case Event::kTagRemoved:
+    case Event::kRevertBegun:
+    case Event::kRevertEnded:
     case Event::kValueKeyCreated:
+    case Event::kRecordsDropped:
       return 2;
     case Event::kServiceUpdated:
       return event.service_updated().keeps_run() ? 2 : kFirstLogLevel;
+    case Event::kServiceCreated:
+      return event.service_created().skips_run() ? 2 : kFirstLogLevel;
     case Event::kServiceRolledBack:
       return event.service_rolled_back().keeps_run() ? 2 : kFirstLogLevel;
     case Event::kNetworkCreated: {  // an earlier leader would not tell nodes about a network that is not an overlay
@@ -29,6 +46,11 @@ std::uint32_t level_of_release(std::string_view version) {
 }
 
 bool lower_to_first_level(Event& event) {
+  if (const std::string removed = event.content_kept().content().payload(); !removed.empty()) {
+    event.clear_id();
+    event.mutable_payload_erased()->set_payload(removed);  // at this level no other version can have that content
+  }
+  if (event.service_updated().skips_run()) return false;
   if (event.has_service_updated()) event.mutable_service_updated()->clear_keeps_run();
   if (event.has_service_rolled_back()) event.mutable_service_rolled_back()->clear_keeps_run();
   return level_of(event) == kFirstLogLevel;

@@ -20,7 +20,7 @@ const std::string& name_in_spec(const Event& event) {
 
 // The cluster is one object, and tasks are packed (task_table.h). These two have no table; Fold has code for them.
 constexpr std::array<AggregateRow, kAggregateCount + 1> kAggregateRows{{
-    {.kind = Aggregate::log, .name = "log", .events = {10, 19}, .more_events = {140, 159}, .commands = {60, 69}},
+    {.kind = Aggregate::log, .name = "log", .events = {10, 19}, .more_events = {140, 159}, .commands = {60, 99}},
     {.kind = Aggregate::cluster,
      .name = "cluster",
      .events = {20, 39},

@@ -9,7 +9,7 @@ Result<std::optional<std::pair<LogIndex, std::string>>> DigestLedger::note(const
   for (const Event& event : record.events())
     if (event.has_state_digest_recorded())
       if (Result<void> same = compare(event.state_digest_recorded()); !same) return same.refusal();
-  if (record.index() % kDigestEvery != 0) return Noted{};
+  if (record.index() % kDigestEvery != 0 || view.lacks_values()) return Noted{};
   const std::string digest = view.state_digest();
   keep(view.index(), digest);
   return Noted{{view.index(), digest}};

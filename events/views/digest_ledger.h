@@ -2,7 +2,8 @@
 // kDigestEvery-th index; every manager and every replay computes its own and compares.
 //
 // Invariants: digests are kept for the last kDigestsKept such indexes; a recorded digest for an index that is no longer
-// or not yet kept (after starting from a snapshot) cannot be judged and passes. Owned by whoever folds the View.
+// or not yet kept (after starting from a snapshot), or whose values are erased, cannot be judged and passes. Owned by
+// whoever folds the View.
 #pragma once
 #include <cstdint>
 #include <map>

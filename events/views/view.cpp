@@ -151,7 +151,11 @@ std::vector<std::string> View::removed_nodes() const {
 
 const std::vector<RaftPeer>& View::managers() const { return state_->managers; }
 std::uint32_t View::log_level() const { return state_->log_level; }
+const Erasures& View::erasures() const { return state_->erasures; }
+bool View::lacks_values() const { return state_->specs.last_erasure() > state_->index; }
+std::vector<SpecPtr> View::specs() const { return state_->specs.all(); }
 const std::vector<AccessToken>& View::access_tokens() const { return state_->access_tokens; }
+const ServiceImages* View::images_of(std::string_view service_id) const { return state_->images.find(service_id); }
 
 std::vector<RememberedCommand> View::remembered_commands() const {
   return {state_->commands.all().begin(), state_->commands.all().end()};

@@ -35,6 +35,7 @@ namespace skein {
 
 class ChangedIds;
 class DigestSum;
+class Erasures;
 class StateDelta;
 
 using ClusterPtr = std::shared_ptr<const Cluster>;
@@ -85,8 +86,14 @@ class View {
   // Raft's membership by the records up to index(); and what all managers can read (events/store/log_level.h).
   const std::vector<RaftPeer>& managers() const;
   std::uint32_t log_level() const;
+  const Erasures& erasures() const;
+  // Whether a spec is without values that a later record erases. The state digest then differs from the one that this
+  // index had (state_summary.h).
+  bool lacks_values() const;
   const std::vector<TimeSetBack>& set_back() const;       // where the log's time went back
   const std::vector<AccessToken>& access_tokens() const;  // by name; those that have expired, too
+  // The images that its tasks have run (ran_images.h); nullptr: none were logged. Not covered by the digest.
+  const ServiceImages* images_of(std::string_view service_id) const;
   // Digest of the state, 32 bytes, the same on every manager at the same index and after restoring a snapshot.
   // Covers the cluster, all aggregates, the spec table, the remembered commands and removals; not what the log says of
   // itself. Kept up to date incrementally: O(what changed since it was last asked for). Shows divergence, not malice.
@@ -148,6 +155,7 @@ class View {
 
   // The spec a task was born with. Never nullptr for a (service, version) that a live task or the service itself names.
   SpecPtr spec(std::string_view service_id, std::uint64_t version) const;
+  std::vector<SpecPtr> specs() const;  // by service id, then version
   SpecPtr spec_of(const Task& task) const { return spec(task.service_id(), task.spec_version()); }
 
   // The first outcome of a command seen lately (the last 65,536 commands); nullptr if it is new.

@@ -23,6 +23,7 @@ void write_head(const ViewTables& tables, StateDelta& out) {
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
   out.set_log_level(tables.log_level);
+  if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
   for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
 }
@@ -92,6 +93,7 @@ class Assembly {
     tables_.record_digest = newest.record_digest();
     tables_.managers = {newest.managers().begin(), newest.managers().end()};
     tables_.log_level = newest.log_level();
+    tables_.erasures = newest.erasures();
     tables_.set_back = {newest.set_back().begin(), newest.set_back().end()};
     tables_.access_tokens = {newest.access_tokens().begin(), newest.access_tokens().end()};
     tables_.removals.restore(newest.removed_nodes());
@@ -100,6 +102,8 @@ class Assembly {
   void take(const StateDelta& delta) {
     if (!tables_.cluster && delta.has_cluster()) tables_.cluster = std::make_shared<Cluster>(delta.cluster());
     each_table(tables_, [&](const AggregateRow& row, auto& table) { take_states(delta, row, table); });
+    for (const ServiceImages& images : delta.service_images())
+      if (tables_.services().contains(images.service_id())) tables_.images.restore(images);
     for (const SpecVersion& spec : delta.specs()) specs_.try_emplace({spec.service_id(), spec.version()}, &spec);
     take_tasks(delta);
     for (const std::string& id : delta.removed()) met_.add(id);
@@ -179,6 +183,8 @@ StateDelta View::changes_of(const ChangedIds& changed) const {
   each_table(tables, [&](const AggregateRow& row, const auto& table) { write_changed(row, table, changed, out); });
   for (const std::string& id : changed.of(Aggregate::service))
     for (const SpecPtr& spec : tables.specs.of_service(id)) *out.add_specs() = *spec;
+  for (const std::string& id : changed.of(Aggregate::service))
+    if (const ServiceImages* images = tables.images.find(id)) *out.add_service_images() = *images;
   for (const std::string& id : changed.of(Aggregate::task)) {
     if (const TaskTable::Number task = tables.tasks.find(id); task != TaskTable::kNone)
       write_task(tables.tasks, task, out);
@@ -196,6 +202,7 @@ StateDelta View::whole_state() const {
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
   write_tables(tables, out);
   for (const SpecPtr& spec : tables.specs.all()) *out.add_specs() = *spec;
+  for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
   for (const TaskTable::Number task : tables.tasks.all()) write_task(tables.tasks, task, out);
   return out;
 }

@@ -24,8 +24,10 @@ void read_head(const Snapshot& snapshot, ViewTables& tables) {
   tables.record_digest = snapshot.record_digest();
   tables.managers = {snapshot.managers().begin(), snapshot.managers().end()};
   tables.log_level = snapshot.log_level();
+  tables.erasures = snapshot.erasures();
   tables.set_back = {snapshot.set_back().begin(), snapshot.set_back().end()};
   tables.access_tokens = {snapshot.access_tokens().begin(), snapshot.access_tokens().end()};
+  for (const ServiceImages& images : snapshot.service_images()) tables.images.restore(images);
   if (snapshot.has_cluster()) tables.cluster = std::make_shared<Cluster>(snapshot.cluster());
 }
 
@@ -56,7 +58,7 @@ View View::from_snapshot(const Snapshot& snapshot) {
   read_head(snapshot, tables);
   read_aggregates(snapshot, tables);
   read_specs_and_tasks(snapshot, tables);
-  for (const RememberedCommand& command : snapshot.commands()) tables.commands.restore(command);
+  tables.commands.restore(snapshot);
   tables.removals.restore(snapshot.removed_nodes());
   CHECK(snapshot.state_digest().empty() || snapshot.state_digest() == view.state_digest(),
         "the state in the snapshot does not match its digest");
@@ -74,12 +76,14 @@ FrozenView View::frozen() const {
   write_tables(tables, out);
   move_user_changes_aside(out);
   for (const auto& spec : tables.specs.all()) *out.add_specs() = *spec;
-  for (const RememberedCommand& command : tables.commands.all()) *out.add_commands() = command;
+  tables.commands.write_to(out);
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
   out.set_log_level(tables.log_level);
+  if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
   for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
+  for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
   out.set_state_digest(state_digest());
   return {std::move(out), tables.tasks.bytes()};
 }

@@ -11,6 +11,7 @@
 #include "events/views/aggregate_table.h"
 #include "events/views/command_memory.h"
 #include "events/views/digest_sum.h"
+#include "events/views/image_table.h"
 #include "events/views/name_index.h"
 #include "events/views/removal_memory.h"
 #include "events/views/spec_table.h"
@@ -53,8 +54,10 @@ struct ViewTables {
   // Of the log itself, not covered by the digest.
   std::vector<RaftPeer> managers;
   std::uint32_t log_level = 0;
+  Erasures erasures;
   std::vector<TimeSetBack> set_back;
   std::vector<AccessToken> access_tokens;  // by name; likewise not covered
+  ImageTable images;                       // likewise
 
   KindTable& of(Aggregate kind) { return kinds.at(static_cast<std::size_t>(kind)); }
   const KindTable& of(Aggregate kind) const { return kinds.at(static_cast<std::size_t>(kind)); }

@@ -36,6 +36,7 @@ class AccessGuard {
  private:
   class RequestPermit;
   Response answer(const ApiContext& context, const Operation& operation, Request& request, const Answer& inner);
+  Result<void> check_command(const Caller& caller, const Command& command, Gateway& gateway) const;
   Result<void> check_call(const Caller& caller, const Operation& operation, const AccessObject& object);
   Result<void> check(const Caller& caller, std::string_view action, const std::function<LabelMap()>& labels) const;
 

@@ -61,6 +61,13 @@ Result<void> check_network_creation(const NetworkSpec& spec, const LocalNetworks
   return Refusal{Errc::already_exists, "network with name " + spec.name() + " already exists"};
 }
 
+Result<void> check_tag_creation(const Tag& tag, Gateway& gateway) {
+  std::uint64_t last = 0;
+  gateway.read([&](const View& view) { last = view.index().value(); });
+  if (tag.index() > last) return invalid("index " + std::to_string(tag.index()) + " is in the future");
+  return {};
+}
+
 Result<void> check_templating(const FileSpec& spec) {
   const std::string& driver = spec.templating();
   if (driver.empty() || driver == "golang") return {};
@@ -78,6 +85,8 @@ Result<void> admit_command(const AccessChecks& checks, const LocalNetworks& netw
       return check_service_creation(command.create_service());
     case Command::kUpdateService:
       return check_service_update(command.update_service(), gateway);
+    case Command::kCreateTag:
+      return check_tag_creation(command.create_tag().tag(), gateway);
     case Command::kCreateNetwork:
       return check_network_creation(command.create_network().spec(), networks);
     case Command::kCreateSecret:

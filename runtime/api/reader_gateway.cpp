@@ -77,10 +77,15 @@ class ReaderGateway final : public Gateway {
   Result<void> read_at(Moment moment, const std::function<void(const View&)>& reader) override {
     return inner_->read_at(moment, reader);
   }
+  Result<void> read_specs_at(Moment moment, const std::function<void(const View&)>& reader) override {
+    return inner_->read_specs_at(moment, reader);
+  }
   Result<std::vector<LogRange>> where(const TermQuery& query, LogIndex from) override {
     return inner_->where(query, from);
   }
   Result<LogIndex> first_since(WallTime time) override { return inner_->first_since(time); }
+  LogIndex first_index() override { return inner_->first_index(); }
+  LogStatus log_status() override { return inner_->log_status(); }
   Result<std::uint64_t> verify(const LogWatch& watch) override { return inner_->verify(watch); }
   Result<ReplayReport> replay(const LogWatch& watch) override { return inner_->replay(watch); }
   std::unique_ptr<LogInflow> read_logs(wire::LogOrder order) override { return inner_->read_logs(std::move(order)); }

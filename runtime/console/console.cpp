@@ -17,6 +17,7 @@
 #include "runtime/api/reader_gateway.h"
 #include "runtime/api/web_guard.h"
 #include "runtime/console/cluster_overview.h"
+#include "runtime/console/comparison.h"
 #include "runtime/console/event_page.h"
 #include "runtime/console/page_files.h"
 #include "runtime/console/record_proof.h"
@@ -36,11 +37,11 @@ constexpr std::size_t kSpansDefault = 120;
 // ---- which moment --------------------------------------------------------------------------------------------------
 
 // `at`: the index of a record, or a time; without it, now.
-Result<std::optional<Moment>> moment_of(const Query& query) {
-  const std::string typed = query.get("at");
+Result<std::optional<Moment>> moment_of(const Query& query, const char* key = "at") {
+  const std::string typed = query.get(key);
   if (typed.empty()) return std::optional<Moment>{};
   if (typed.find_first_not_of("0123456789") == std::string::npos) {
-    const auto index = query.natural("at");
+    const auto index = query.natural(key);
     if (!index) return index.refusal();
     return std::optional<Moment>{LogIndex{**index}};
   }
@@ -152,11 +153,9 @@ Result<Json> object(Gateway& gateway, const Request& request, const ValueKey& ke
 }
 
 Result<control::Kind> kind_of(const std::string& word) {
-  constexpr std::array<std::pair<std::string_view, control::Kind>, 3> kKinds{
-      {{"task", control::TASKS}, {"service", control::SERVICES}, {"node", control::NODES}}};
-  for (const auto& [name, kind] : kKinds)
-    if (word == name) return kind;
-  return Refusal{Errc::invalid, "why needs a task, a service or a node"};
+  const AggregateRow* row = aggregate_named(word);
+  if (row != nullptr && row->removed_by >= 0) return static_cast<control::Kind>(row->listed_as);
+  return Refusal{Errc::invalid, "why needs a task, a service, a node, a secret, a config or a network"};
 }
 
 Result<Reasons> find_reasons(Gateway& gateway, const Request& request) {
@@ -171,6 +170,9 @@ Result<Json> reasons(Gateway& gateway, const Request& request) {
   const auto found = find_reasons(gateway, request);
   if (!found) return found.refusal();
   Json out{{"id", found->id}, {"name", found->name}, {"cutShort", found->cut_short}, {"steps", Json::array()}};
+  const control::Explanation& explanation = found->explanation;
+  out["sentence"] = explanation.sentence();
+  out["notes"] = std::vector<std::string>{explanation.notes().begin(), explanation.notes().end()};
   EventNames names;
   gateway.read([&](const View& view) {
     for (const control::WhyStep& step : found->steps) add_names(step.record(), view, names);
@@ -337,6 +339,17 @@ Result<Response> object_route(const ConsolePorts& ports, const Request& request)
   return json_response(*found);
 }
 
+Result<Response> compare_route(const ConsolePorts& ports, const Request& request) {
+  const Result<GatewayPtr> here = console_gateway(ports);
+  if (!here) return here.refusal();
+  const auto from = moment_of(request.target.query, "from"), to = moment_of(request.target.query);
+  if (!from) return from.refusal();
+  if (!to) return to.refusal();
+  const Result<Json> found = comparison(**here, *from, *to, is_reader(request) ? value_key(**here) : std::nullopt);
+  if (!found) return found.refusal();
+  return json_response(*found);
+}
+
 Result<Response> logs_route(const ConsolePorts& ports, const Request& request) {
   Request same = request;
   return ports.engine(same);
@@ -360,6 +373,7 @@ std::vector<Route<ConsolePorts>> console_routes() {
       {page_read("/data/record"), data_route<record>},
       {page_read("/data/why/{kind}/{id}"), data_route<reasons>},
       {page_read("/data/object/{kind}/{id}"), object_route},
+      {page_read("/data/compare"), compare_route},
       {page_read("/data/head"), proof_route<head>},
       {page_read("/data/claim/{kind}/{id}"), proof_route<claim>},
       {page_read("/data/changes"), changes_route},

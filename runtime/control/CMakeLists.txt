@@ -9,4 +9,4 @@ add_custom_command(
 add_library(skein_control_wire STATIC ${stem}.cc)
 target_link_libraries(skein_control_wire PUBLIC skein_proto skein::grpc)
 
-skein_library(skein_control DEPS skein_control_wire skein_grpc skein_api skein_http skein_views)
+skein_library(skein_control DEPS skein_control_wire skein_grpc skein_api skein_http skein_plan skein_views)

@@ -14,7 +14,7 @@ struct ControlServer::State {
   explicit State(Options its_options)
       : options{std::move(its_options)},
         service{{options.gateway, options.node, options.networks, options.containers, options.rng, principals,
-                 options.audit, options.checks, options.on_answer}} {}
+                 options.audit, options.checks, options.on_answer, options.find_in_registry}} {}
 
   const Options options;
   Principals principals;

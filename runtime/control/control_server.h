@@ -48,6 +48,8 @@ class ControlServer {
     AccessChecks checks = {};
     // Hears of every command's end; must not block. May be empty.
     std::function<void(const Caller&, const Command&, const Outcome&)> on_answer = {};
+    // See ControlService::Ports.
+    std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
   };
   static Result<std::unique_ptr<ControlServer>> start(Options options);
   ~ControlServer();

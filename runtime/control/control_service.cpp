@@ -11,6 +11,7 @@
 #include "events/base/ids.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
+#include "events/domain/command_fingerprint.h"
 #include "events/store/log_level.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/command_checks.h"
@@ -33,6 +34,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kViaBytesMax = 64;
+constexpr std::size_t kCommandIdMax = 1024;  // managers remember 65,536 of them
 
 std::optional<Moment> moment_of(const control::Moment& at) {
   if (at.has_index()) return LogIndex{at.index()};
@@ -168,6 +170,7 @@ grpc::Status ControlService::end_of_stream(const Result<void>& done, const std::
 
 // What a command lacks and its sender may leave to the edge.
 Command ControlService::complete(Gateway& gateway, Command command) {
+  set_request_digest(command);
   if (command.id().empty()) command.set_id(random_id(ports_.rng));
   if (!command.has_create_service() || !command.create_service().spec().name().empty()) return command;
   std::string name;
@@ -182,6 +185,8 @@ Command ControlService::complete(Gateway& gateway, Command command) {
 
 void ControlService::submit(Gateway& gateway, const Caller& caller, Command command,
                             std::function<void(const Outcome&)> reply) {
+  if (command.id().size() > kCommandIdMax)
+    return reply(refused(command.id(), {Errc::invalid, "the id of a command has at most 1024 bytes"}));
   if (action_of(command).empty())
     return reply(refused(command.id(), {Errc::invalid, "this command cannot be given from here"}));
   if (ports_.on_answer) {
@@ -222,6 +227,7 @@ Result<void> ControlService::answer(Gateway& gateway, const control::Question& q
   if (question.kind() == control::CONFIGS && question.with_data())
     for (const Object& config : result->objects) {
       auto data = gateway.payload(config.as<File>()->spec().payload());
+      if (!data && question.has_at() && data.refusal().code == Errc::not_found) continue;  // destroyed since
       if (!data) return data.refusal();
       pages.write_data(config.id(), std::move(*data));
     }
@@ -312,13 +318,16 @@ grpc::Status ControlService::Why(grpc::ServerContext* context, const control::Wh
                                  grpc::ServerWriter<control::WhySteps>* out) {
   const auto gateway = gateway_for(*context, __func__);
   if (!gateway) return to_status(gateway.refusal());
-  const auto reasons =
-      why(**gateway, request->kind(), request->typed(), moment_of(request->at()), gone(*context, *gateway));
+  const auto at = moment_of(request->at());
+  const auto reasons = request->stack()
+                           ? why_stack(**gateway, request->typed(), at, gone(*context, *gateway))
+                           : why(**gateway, request->kind(), request->typed(), at, gone(*context, *gateway));
   if (!reasons) return to_status(reasons.refusal());
   control::WhySteps page;
   page.set_id(reasons->id);
   page.set_name(reasons->name);
   page.set_cut_short(reasons->cut_short);
+  *page.mutable_explanation() = reasons->explanation;
   std::size_t bytes = 0;
   for (const control::WhyStep& step : reasons->steps) {
     *page.add_steps() = step;

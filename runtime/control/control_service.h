@@ -37,6 +37,8 @@ class ControlService final : public AsyncControlService {
     std::function<std::shared_ptr<LogAudit>()> audit = {};
     AccessChecks checks = {};
     std::function<void(const Caller&, const Command&, const Outcome&)> on_answer = {};
+    // Whether a registry has this image; `auth` as in X-Registry-Auth. Empty: no registry is asked.
+    std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
   };
   explicit ControlService(Ports ports) : ports_{std::move(ports)} {}
   void end_streams() { ending_ = true; }
@@ -62,6 +64,16 @@ class ControlService final : public AsyncControlService {
                                   grpc::ServerWriter<control::ReplayProgress>* out) override;
   grpc::Status Why(grpc::ServerContext* context, const control::WhyRequest* request,
                    grpc::ServerWriter<control::WhySteps>* out) override;
+  // These three are in change_calls.cpp.
+  grpc::Status Diff(grpc::ServerContext* context, const control::DiffRequest* request,
+                    grpc::ServerWriter<ChangeReport>* out) override;
+  grpc::Status ServiceHistory(grpc::ServerContext* context, const control::ServiceHistoryRequest* request,
+                              grpc::ServerWriter<ChangeReport>* out) override;
+  grpc::Status ChangedFields(grpc::ServerContext* context, const control::ChangedFieldsRequest* request,
+                             grpc::ServerWriter<ChangeReport>* out) override;
+  // In revert/revert_call.cpp.
+  grpc::Status Revert(grpc::ServerContext* context, const RevertRequest* request,
+                      grpc::ServerWriter<RevertReply>* out) override;
   grpc::Status SwarmInit(grpc::ServerContext* context, const control::SwarmInitRequest* request,
                          control::SwarmInitReply* reply) override;
   grpc::Status SwarmLeave(grpc::ServerContext* context, const control::SwarmLeaveRequest* request,
@@ -73,6 +85,8 @@ class ControlService final : public AsyncControlService {
   grpc::Status SignHead(grpc::ServerContext* context, const control::SignHeadRequest* request,
                         control::SignedHead* reply) override;
   grpc::Status Prove(grpc::ServerContext* context, const control::ProveRequest* request, Claim* reply) override;
+  grpc::Status PlanErasure(grpc::ServerContext* context, const EraseRequest* request, EraseReport* reply) override;
+  grpc::Status Erase(grpc::ServerContext* context, const EraseRequest* request, EraseReport* reply) override;
 
  private:
   // `call`: the name of the call's row. These are the only ways to the caller, the cluster and the audit.

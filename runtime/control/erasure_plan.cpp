@@ -226,7 +226,7 @@ using ServiceErasurePlans = std::map<std::string, ServiceErasurePlan>;
 
 Result<void> follow_for_erasure(const ErasureSource& source, ServiceErasurePlans& plans) {
   std::unordered_map<std::string, ServiceErasurePlan*> of_task;
-  const Result<void> begun = source.read_beginning([&](const View& view) {
+  Result<void> begun = source.read_beginning([&](const View& view) {
     for (const SpecPtr& spec : view.specs())
       if (const auto plan = plans.find(spec->service_id()); plan != plans.end())
         plan->second.begin_with(*spec, view.service(spec->service_id()));

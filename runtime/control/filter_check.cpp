@@ -113,6 +113,7 @@ bool may_be_in_log(Gateway& gateway, const std::string& filter, const std::funct
 
 std::string advice_on_name(const KeyAndValue& typed, const std::set<std::string>& names) {
   if (typed.key == "id") return "; id= takes an id or at least its first 4 characters, object= takes names, too";
+  if (typed.key == "reason") return "; reason= takes the whole text of a reason";
   if (typed.key == "command")
     return typed.value.size() < kIdPrefix ? "; command= takes an id or at least its first 4 characters" : "";
   const auto longer = names.lower_bound(typed.value);
@@ -148,8 +149,8 @@ Result<void> check_filter_forms(const std::vector<std::string>& filters) {
 }
 
 bool names_something(const std::string& filter) {
-  constexpr std::array<std::string_view, 9> kNaming{"id",   "principal", "via",   "command", "service",
-                                                    "node", "secret",    "stack", "object"};
+  constexpr std::array<std::string_view, 10> kNaming{"id",   "principal", "via",   "command", "service",
+                                                     "node", "secret",    "stack", "object",  "reason"};
   const KeyAndValue typed{filter};
   return !typed.value.empty() && std::ranges::find(kNaming, typed.key) != kNaming.end();
 }

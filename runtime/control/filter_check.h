@@ -15,7 +15,7 @@ std::vector<std::string> command_kinds();  // "CreateService" ...
 
 // What no log can match: an unknown key, type, kind or aggregate, an empty name, types of other aggregates. Pure.
 Result<void> check_filter_forms(const std::vector<std::string>& filters);
-// Whether check_filters() would look for the value in the log: it names an object, a command, a person or a program.
+// Whether check_filters() would look for the value in the log: an object, command, person, program or reason.
 bool names_something(const std::string& filter);
 // The forms, and that the log or the state has each such name. Blocks while the log is searched, or until `gone`.
 Result<void> check_filters(Gateway& gateway, const std::vector<std::string>& filters,

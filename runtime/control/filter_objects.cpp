@@ -37,6 +37,7 @@ FilterObjects::FactsPtr FilterObjects::facts_of(const ServiceSpec& spec) {
 
 FilterObjects::Known& FilterObjects::add(Aggregate kind, const std::string& id, const std::string& name,
                                          FactsPtr facts) {
+  named_.emplace(name, id);
   return objects_[id] = Known{kind, id, name, false, std::move(facts), nullptr, {}};
 }
 
@@ -88,6 +89,7 @@ void FilterObjects::learn_service(std::uint64_t index, const Event& event) {
     if (event.service_rolled_back().automatic()) service.previous = nullptr;
   } else if (event.has_service_removed()) {
     service.removed = true;
+    named_.erase({service.name, service.id});
     service.versions.clear();
     return;
   } else if (!event.has_service_created()) {
@@ -119,11 +121,16 @@ void FilterObjects::learn_other(const Event& event) {
   const auto found = objects_.find(event.id());
   if (found == objects_.end()) return;
   Known& object = found->second;
-  if (event.has_node_described()) object.name = event.node_described().description().hostname();
+  if (event.has_node_described()) {
+    named_.erase({object.name, object.id});
+    object.name = event.node_described().description().hostname();
+    named_.emplace(object.name, object.id);
+  }
   if (event.has_secret_relabelled()) object.now = facts_of(event.secret_relabelled().labels());
   if (event.has_config_relabelled()) object.now = facts_of(event.config_relabelled().labels());
   if (!removes_object(event)) return;
   object.removed = true;
+  named_.erase({object.name, object.id});
   if (kind != Aggregate::node) ended_.push_back(event.id());
 }
 
@@ -148,14 +155,17 @@ const FilterObjects::Known* FilterObjects::known(const std::string& id) const {
 
 // As View::find.
 const FilterObjects::Known* FilterObjects::typed_object(Aggregate kind, std::string_view typed) const {
-  std::vector<const Known*> by_name, by_prefix;
-  for (const auto& [id, object] : objects_) {
-    if (object.kind != kind || object.removed) continue;
-    if (id == typed) return &object;
-    if (object.name == typed) by_name.push_back(&object);
-    if (id.starts_with(typed)) by_prefix.push_back(&object);
-  }
-  const std::vector<const Known*>& found = by_name.empty() ? by_prefix : by_name;
+  const std::string text{typed};
+  const auto exists = [kind](const Known* object) {
+    return object != nullptr && object->kind == kind && !object->removed;
+  };
+  if (const Known* exact = known(text); exists(exact)) return exact;
+  std::vector<const Known*> found;
+  for (auto at = named_.lower_bound({text, std::string{}}); at != named_.end() && at->first == text; ++at)
+    if (const Known* object = known(at->second); exists(object) && object->name == text) found.push_back(object);
+  if (found.empty())
+    for (auto at = objects_.lower_bound(text); at != objects_.end() && at->first.starts_with(text); ++at)
+      if (exists(&at->second)) found.push_back(&at->second);
   return found.size() == 1 ? found.front() : nullptr;
 }
 

@@ -68,7 +68,8 @@ class FilterObjects {
   bool is_of_kind(Aggregate kind, const Event& event, const FilterValues& values) const;
   bool has_facts(const Event& event, const std::function<bool(const Facts&)>& holds) const;
 
-  std::map<std::string, Known, std::less<>> objects_;  // by id
+  std::map<std::string, Known, std::less<>> objects_;    // by id
+  std::set<std::pair<std::string, std::string>> named_;  // name and id; includes all that are not removed
   std::unordered_map<std::string, KnownTask> tasks_;
   std::vector<std::string> ended_;  // tasks and objects to forget after the record
 };

@@ -44,6 +44,7 @@ control::NodeStateReply node_state(const NodeControl& node, const ContainerDirec
   out.set_containers_running(
       static_cast<std::uint64_t>(std::count_if(all.begin(), all.end(), [](const auto& c) { return c.running; })));
   if (gateway == nullptr) return out;
+  *out.mutable_log() = gateway->log_status();
   gateway->read([&](const View& view) {
     out.set_index(view.index().value());
     for (const TimeSetBack& each : view.set_back()) *out.add_set_back() = each;

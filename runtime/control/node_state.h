@@ -4,6 +4,7 @@
 #include "events/proto/control.pb.h"
 #include "runtime/api/node_control.h"
 #include "runtime/containers/container_directory.h"
+#include "runtime/containers/local_networks.h"
 
 namespace skein {
 

@@ -152,8 +152,8 @@ std::string Narrator::deed(const Record& record, const std::string& id, Cause::K
       causes_.insert(replaced->index());
       return deed(*replaced, {});
     }
-  const std::string text = fmt::format("{} at {}{}", action(record, event, kind, noun(record, event, true)),
-                                       time_words(record.at_ns()), reason_words(origin));
+  std::string text = fmt::format("{} at {}{}", action(record, event, kind, noun(record, event, true)),
+                                 time_words(record.at_ns()), reason_words(origin));
   if (!event.service_rolled_back().automatic() || !origin.has_cause()) return text;
   const std::string failure = clause(facts_.cause_of(record, event.id(), nullptr));
   return failure.empty() ? text : text + ", after " + failure;

@@ -140,7 +140,7 @@ std::string Narrator::room_clause(const Record& record) {
 }
 
 std::string Narrator::dependency_clause(const FoundCause& cause) {
-  const std::string text = "service " + facts_.name_of(Aggregate::service, cause.object) + " was up";
+  std::string text = "service " + facts_.name_of(Aggregate::service, cause.object) + " was up";
   if (!cause.record) return text;
   add_step(*cause.record, cause.record->events(0), text);
   return text + " at " + time_words(cause.record->at_ns());

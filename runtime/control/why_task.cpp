@@ -108,7 +108,7 @@ class TaskStory {
       const EndWords words = end_words(task->status(), node_name);
       return ", in place of a task that " + words.verb + words.detail;
     }
-    const std::string text = is_creation ? ", in place of a task on " + node_name : "";
+    std::string text = is_creation ? ", in place of a task on " + node_name : "";
     const NodePtr node = facts_.node_at(decision.index(), task->node_id());
     if (node && node->status().state() == NodeStatus::DOWN) return text + ", which was down then";
     if (node && node->spec().availability() == NodeSpec::DRAIN) return text + ", which was drained then";

@@ -89,6 +89,7 @@ std::string log_line(const Record& record, int event) {
             {"id", body.id()}};
   put(head, "reason", origin.reason());
   put(head, "acting_as", origin.acting_as());
+  if (origin.has_cause()) head["cause_kind"] = Cause::Kind_Name(origin.cause().kind());
   return joined(head, "event", body_json(body));
 }
 

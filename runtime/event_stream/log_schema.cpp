@@ -91,6 +91,7 @@ Json common_fields() {
       {"command", text_schema("id of the command; empty: the cluster's own decision")},
       {"kind", text_schema("of command")},
       {"cause", number_schema("index of the record that led to this one; 0: none")},
+      {"cause_kind", text_schema("why the leader decided so: NODE_DRAINED, TASK_ENDED ...; may be missing")},
       {"type", text_schema("of the event; Bookmark: a position, and the index and digest of the record before it")},
       {"aggregate", text_schema("kind of object: service, task, node ...")},
       {"id", text_schema("of the object")},

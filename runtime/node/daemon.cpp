@@ -349,6 +349,12 @@ Result<void> Daemon::open_control() {
                             *server_, rng_, [this] { return node_->audit(); }, guard_->checks(),
                             [this](const Caller& caller, const Command& command, const Outcome& outcome) {
                               guard_->answered(caller, command, outcome);
+                            },
+                            [this](const std::string& reference, const std::string& auth) -> Result<void> {
+                              const Result<RegistryCredentials> credentials = parse_registry_auth(auth);
+                              if (!credentials) return credentials.refusal();
+                              const Result<Distribution> found = images_->distribution({reference, "", *credentials});
+                              return found ? Result<void>{} : found.refusal();
                             }});
   if (!control) return control.refusal();
   control_ = std::move(*control);

@@ -19,7 +19,7 @@ inline constexpr int kChangedRecordsMax = 10'000;  // in a ChangedFieldsRequest
 struct SpecState {
   LogIndex index;
   WallTime time;
-  std::uint32_t log_level = 0;
+  std::uint32_t log_level = 0;  // that all managers can read
   std::vector<Object> objects;
 };
 SpecState spec_state_of(const View& view);  // copies pointers only

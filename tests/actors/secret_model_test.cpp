@@ -74,7 +74,8 @@ class SecretModel : public SecretRig {
   // Each container has the contents of its service's spec, and the log stores exactly what the state names.
   void expect_consistency() {
     settle();
-    for (const auto& [name, model] : services_) {
+    for (const auto& entry : services_) {
+      const std::string& name = entry.first;  // a lambda uses it
       FileContents wanted;
       file_versions::each_reference(service(name)->spec(), [&](const FileReference& reference, bool /*secret*/) {
         const FilePtr its = file(reference.name());

@@ -208,6 +208,22 @@ TEST_F(SecretVersionsTest, APurgeSparesTheTasksOfAnUnfinishedUpdate) {
             "that spec of service app needs a version of secret shop_pw that was destroyed");
 }
 
+TEST_F(SecretVersionsTest, APurgeDropsAVersionWhoseContentIsCurrentWithoutAWarning) {
+  run(removal("shop_pw"));
+  run(restoration("shop_pw", first));
+  EXPECT_TRUE(node.done(purge("shop_pw")).warnings().empty());
+  EXPECT_TRUE(cluster()->kept().empty());
+  EXPECT_TRUE(is_stored(first));
+}
+
+TEST_F(SecretVersionsTest, TheOnlyContentSentAgainChangesNothing) {
+  create_service("app", {"shop_pw"});
+  const std::uint64_t spec_version = service("app")->spec_version();
+  replace("one");
+  EXPECT_FALSE(file("shop_pw")->has_versions());
+  EXPECT_EQ(service("app")->spec_version(), spec_version);
+}
+
 TEST_F(SecretVersionsTest, ARemovedSecretIsRestoredWithTheVersionsThatServicesHad) {
   replace("two");
   const std::string second = file("shop_pw")->spec().payload();

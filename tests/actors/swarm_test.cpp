@@ -48,6 +48,9 @@ TEST(SwarmTest, PayloadsTravelWithTheirRecords) {
   Command remove;
   remove.mutable_remove_config()->set_config_id(gone);
   ASSERT_EQ(swarm.done(swarm.host(1), remove).code(), 0U);
+  Command purge;
+  purge.mutable_purge_config()->set_name("gone");
+  ASSERT_EQ(swarm.done(swarm.host(1), purge).code(), 0U);
   swarm.join(swarm.add());
   swarm.pass_until("the newcomer votes", [&] { return swarm.voters().size() == 2; });
   create("late", "the newest");

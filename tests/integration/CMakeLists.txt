@@ -8,3 +8,10 @@ foreach(file IN LISTS files)
 endforeach()
 set_tests_properties(silent_machine_test PROPERTIES RUN_SERIAL ON)  # it keeps every core busy
 add_dependencies(sanitized_tests skeind skein whoami_image)
+# The example of docs/user/programs.md, for paste_back_test; package_test builds it from the package.
+add_executable(example_create ${PROJECT_SOURCE_DIR}/tools/package/skein-dev/example/create.cpp)
+target_include_directories(example_create PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_options(example_create PRIVATE ${skein_test_flags})
+set_target_properties(example_create PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+target_link_options(example_create PRIVATE ${skein_quick_link})
+target_link_libraries(example_create PRIVATE skein_control_wire)

@@ -1,6 +1,8 @@
 """Nodes and clients of release 0.2 beside this one, before and after the log has events that they cannot read."""
+import contextlib
 import lzma
 import os
+import pathlib
 import shutil
 import subprocess
 import sys
@@ -35,6 +37,55 @@ class LogLevelTest(unittest.TestCase):
         for host in (self.first, self.second):
             host.docker("load", "-i", binary("whoami.tar"))
 
+    def write(self, text: str) -> str:
+        path = os.path.join(self.first.home, "content")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(text)
+        return path
+
+    def test_an_old_worker_gets_the_content_of_the_tasks_spec(self) -> None:
+        self.found()
+        self.second.join(self.first)
+        self.first.docker("secret", "create", "pw", "-", typed="one")
+        self.first.create("app", "--secret", "pw", "--constraint", "node.role==worker")
+
+        def contents() -> list[str]:
+            found = []
+            for task in self.first.tasks("app"):
+                with contextlib.suppress(OSError):  # it has just ended
+                    pid = task["Status"]["ContainerStatus"]["PID"]
+                    found.append(pathlib.Path("/proc/%d/root/run/secrets/pw" % pid).read_text(encoding="utf-8"))
+            return found
+
+        wait_until(lambda: contents() == ["one"], contents)
+        self.first.skein("secret", "update", "pw", self.write("two"))
+        wait_until(lambda: contents() == ["two"], contents)
+        self.first.docker("service", "rollback", "--detach", "app")
+        wait_until(lambda: contents() == ["one"], contents)
+
+    def test_images_are_logged_beside_an_old_manager_and_tags_wait_for_its_update(self) -> None:
+        self.found()
+        self.second.join(self.first, "manager")
+        wait_until(lambda: self.first.nodes()[self.second.name][2] == "Reachable", self.first.nodes)
+        for name in ("node1", "node2"):
+            self.first.create("on-" + name, "--constraint", "node.hostname==" + name)
+            self.first.wait_running("on-" + name, 1)
+
+        def logged() -> int:
+            return len(self.first.skein("log", "tail", "--filter", "type=ImageRan").splitlines())
+
+        self.assertEqual(logged(), 1)
+        for host in (self.first, self.second):
+            self.assertIn("the chain is intact", host.skein("log", "verify"))
+            host.skein("tag", "early", status=1)
+            self.assertIn("a newer version of skein on all managers", host.stderr)
+            self.assertIn("on-node2: the service stays down", host.skein("rehearse", "--fail", "node2", status=1))
+        self.second.stop()
+        self.second.program = None
+        self.second.start()
+        wait_until(lambda: logged() == 2, "the image of the task that ran all the time")
+        wait_until(lambda: self.first.skein("tag", "late", status=None), lambda: self.first.stderr)
+
     def owners(self) -> str:
         return str(self.first.skein("volume", "owners", "--format", "{{.Name}} {{.Node}} {{.LeftBehindOn}}"))
 
@@ -48,6 +99,12 @@ class LogLevelTest(unittest.TestCase):
         self.first.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "A=1", "night")
         self.first.skein("setting", "set", "volumes.wait", "off", status=1)
         self.assertIn("needs a newer version of skein on all managers", self.first.stderr)
+
+        self.first.docker("secret", "create", "pw", "-", typed="one")
+        self.first.skein("secret", "update", "pw", self.write("two"), status=1)
+        self.assertIn("only updates to Labels are allowed", self.first.stderr)
+        self.first.docker("secret", "rm", "pw")
+        self.first.skein("secret", "versions", "pw", status=1)
 
         def digests() -> set[str]:
             return {host.skein("log", "replay").splitlines()[2] for host in (self.first, self.second)}

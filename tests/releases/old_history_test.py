@@ -1,7 +1,7 @@
 """Searches in a log that release 0.2 has indexed, and ids of commands beside a manager of 0.2."""
 import concurrent.futures
+import json
 import os
-import re
 import subprocess
 import sys
 import unittest
@@ -25,7 +25,8 @@ class OldHistoryTest(unittest.TestCase):
         node = self.old
         node.docker("swarm", "init", "--advertise-addr", node.address)
         node.docker("secret", "create", "first", "-", typed="x")
-        command = re.findall(r"\(command (\w+)\)", node.skein("log", "tail", "--filter", "type=SecretCreated"))[0]
+        line = node.skein("log", "tail", "--filter", "type=SecretCreated", "--format", "json-v2")
+        command = json.loads(line)["command"][:12]
         self.assertIn("SecretCreated", node.skein("log", "tail", "--filter", "principal=root"))
         node.skein("log", "tail", "--filter", "command=" + command, status=1)
         self.assertIn("ask a manager of version 0.3", node.stderr)

@@ -12,9 +12,10 @@ BANNED_NAME_WORDS = ("helper", "util", "utils", "misc", "common")
 BASE = ["events/base"]
 WIRE = BASE + ["events/proto"]
 DOMAIN = WIRE + ["events/domain", "events/domain/spec"]
-STORE = ["events/store", "events/store/lmdb"]
+STORE = ["events/store", "events/store/archive", "events/store/lmdb"]
 EVENTS = DOMAIN + STORE + ["events/proof", "events/raft", "events/views"]
-PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "service")]
+PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "revert",
+                                           "service")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]
 CONTAINERS = ["runtime/containers" + part for part in ("", "/files", "/logs", "/oci", "/processes")]
@@ -35,7 +36,8 @@ MAY_INCLUDE = {
     "actors/engine": ACTORS,
     "actors/leader": ACTORS,
     "actors/manager/past": ACTORS + ["actors/manager"],
-    "actors/manager": ACTORS + ["actors/leader", "actors/manager/past"],
+    "actors/manager/retention": ACTORS + ["actors/manager", "actors/manager/past"],
+    "actors/manager": ACTORS + ["actors/leader", "actors/manager/past", "actors/manager/retention"],
     "actors/rehearsal": ACTORS + ["actors/manager"],
     "actors": ACTORS + ["actors/agent", "actors/engine", "actors/manager"],
     "netmesh/base": BASE,
@@ -53,11 +55,12 @@ MAY_INCLUDE = {
     "runtime/control": EVENTS + ["actors/ports", "runtime/http", "runtime/grpc"] + IMAGES + CONTAINERS + API,
     "runtime/console": EVENTS + ["actors/ports", "runtime/http", "runtime/control"] + IMAGES + CONTAINERS + API,
 }
+MAY_INCLUDE["runtime/control"] = MAY_INCLUDE["runtime/control"] + ["actors/plan/placement", "actors/plan/service"]
 MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/node"]
 MAY_INCLUDE["runtime/event_stream"] = MAY_INCLUDE["runtime/control"] + ["runtime/control"]
 MAY_INCLUDE.update({folder: DOMAIN + PLAN + ["events/views", "actors/ports"] for folder in PLAN})
 MAY_INCLUDE.update({folder: DOMAIN for folder in DOMAIN if folder.startswith("events/domain")})
-MAY_INCLUDE.update({folder: WIRE + STORE for folder in STORE})
+MAY_INCLUDE.update({folder: WIRE + STORE + ["events/domain"] for folder in STORE})
 MAY_INCLUDE.update({folder: WIRE + ["actors/ports"] + NET_PLAN for folder in NET_PLAN})
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/identity"] + NODE_WIRE
                     for folder in NODE_WIRE})
@@ -84,6 +87,7 @@ MAY_INCLUDE["runtime/attempts"] = BASE
 MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS + NODE_WIRE})
 MAY_INCLUDE.update({folder: seen + ["runtime/system", "runtime/system/http"] for folder, seen in MAY_INCLUDE.items()
                     if folder.startswith("runtime/")})
+MAY_INCLUDE["runtime/control/revert"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/revert"]
 SEE_ALL_BELOW = ("runtime/node", "tools", "tests")
 
 # `skein`: the tools see the shared folders, and of each other only what is named here. The commands see all tools.
@@ -92,7 +96,7 @@ CLI_SHARED = [CLI] + [CLI + part for part in ("/client", "/flags", "/format")]
 CLI_BASE = CLI_SHARED + DOMAIN + ["actors/ports", "runtime/api/json", "runtime/input", "runtime/system"]
 MACHINE = [CLI + "/machine" + part for part in ("", "/commands", "/ecs", "/local", "/provision")]
 DOCTOR = [CLI + "/doctor", CLI + "/doctor/paths"]
-CLI_TOOLS = MACHINE + DOCTOR + [CLI + part for part in ("/compose", "/migrate", "/rehearsal", "/ship")]
+CLI_TOOLS = MACHINE + DOCTOR + [CLI + part for part in ("/archive", "/compose", "/migrate", "/rehearsal", "/ship")]
 MAY_INCLUDE.update({
     CLI: CLI_BASE + ["events/views", "runtime/event_stream", CLI + "/commands"] + CLI_TOOLS,
     CLI + "/commands": CLI_BASE + CLI_TOOLS + ["events/proof", "events/views", "actors/plan/node", "runtime/images",
@@ -101,6 +105,8 @@ MAY_INCLUDE.update({
                                           "runtime/grpc", "runtime/query"],
     CLI + "/flags": CLI_BASE + ["runtime/event_stream", "runtime/images"],
     CLI + "/format": CLI_BASE + ["events/views", "runtime/query", "runtime/template"],
+    CLI + "/archive": CLI_BASE + EVENTS + ["actors/manager", "actors/manager/past", "actors/manager/retention",
+                                           "actors/base", "runtime/control", "runtime/http", CLI + "/rehearsal"],
     CLI + "/compose": CLI_BASE,
     CLI + "/lazy_curl": BASE,
     CLI + "/migrate": CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/rehearsal"],
@@ -110,6 +116,10 @@ MAY_INCLUDE.update({
 })
 MAY_INCLUDE.update({folder: CLI_BASE + MACHINE + ["runtime/identity", "runtime/system/http"] for folder in MACHINE})
 MAY_INCLUDE.update({folder: CLI_BASE + DOCTOR + ["runtime/identity", "runtime/wire/enroll"] for folder in DOCTOR})
+
+MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/control"] for folder in CLI_SHARED[1:]})  # filters, actions
+MAY_INCLUDE[CLI] = MAY_INCLUDE[CLI] + ["runtime/proof"]
+MAY_INCLUDE[CLI + "/commands"] = MAY_INCLUDE[CLI + "/commands"] + ["runtime/proof"]
 
 # path prefix -> outside headers that may not be included there, and why
 CAF = (r"caf/", "CAF lives in actors/ only")

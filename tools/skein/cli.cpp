@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <ostream>
 
+#include "tools/skein/archive/archive_option.h"
 #include "tools/skein/commands/aggregate_commands.h"
+#include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/completion.h"
 #include "tools/skein/machine/commands/machine_commands.h"
@@ -42,6 +44,8 @@ void describe(CLI::App& app, Session& session) {
   add_log_commands(app, session);
   add_backup_commands(app, session);
   add_why_command(app, session);
+  add_diff_command(app, session);
+  add_revert_command(app, session);
   add_rehearse_command(app, session);
   add_migrate_command(app, session);
   add_doctor_command(app, session);
@@ -67,6 +71,8 @@ int run(const std::vector<std::string>& arguments, Terminal& console) {
   Session session{console, from_environment.empty() ? kDefaultHost : from_environment, nullptr, nullptr};
   CLI::App app{"Skein: manage containers, the cluster and its event log"};
   describe(app, session);
+  ArchiveOption archive;
+  archive.add_to(app);
   if (!arguments.empty() && arguments.front() == kCompleteWord)
     return complete(app, {arguments.begin() + 1, arguments.end()}, console);
   try {
@@ -74,6 +80,7 @@ int run(const std::vector<std::string>& arguments, Terminal& console) {
   } catch (const CLI::ParseError& error) {
     return report(app, error, console);
   }
+  if (archive.is_given()) return archive.run(app, session);
   if (auto allowed = check_host(console, session.host); !allowed) return session.complain(allowed.refusal().text);
   auto client = ControlClient::to(session.host);
   if (!client) return session.fail(client.refusal());

@@ -25,12 +25,15 @@ inline constexpr int kDone = 0;
 inline constexpr int kFailed = 1;
 inline constexpr int kBadUsage = 125;
 
+struct Inspector;
+
 struct Session {
   Terminal& console;
   std::string host;
   std::unique_ptr<ControlClient> client;
   std::function<int()> action;
-  std::string reason = {};  // --reason
+  std::string reason = {};                                        // --reason
+  std::vector<std::shared_ptr<const Inspector>> inspectors = {};  // of all kinds, for the plain `inspect --at`
 
   int fail(const Refusal& refusal);     // "Error response from daemon: ..."
   int complain(const Printable& text);  // our own words, exit 1
@@ -57,7 +60,7 @@ struct ReadFlags {
   void add_output(CLI::App& command);  // --format, --quiet, --filter
   void add_list(CLI::App& command);
   Result<ListingOptions> listing() const;
-  Result<void> put_moment(control::Question& question, const Terminal& console) const;
+  Result<void> put_moment(control::Question& question, Session& session) const;  // asks the daemon for a tag
 };
 
 // --since and --until, as typed (runtime/event_stream/moment.h).
@@ -93,6 +96,7 @@ void add_log_commands(CLI::App& app, Session& session);
 void add_proof_commands(CLI::App& log, Session& session);
 void add_backup_commands(CLI::App& app, Session& session);
 void add_why_command(CLI::App& app, Session& session);
+void add_revert_command(CLI::App& app, Session& session);
 void add_rehearse_command(CLI::App& app, Session& session);
 void add_migrate_command(CLI::App& app, Session& session);
 void add_doctor_command(CLI::App& app, Session& session);

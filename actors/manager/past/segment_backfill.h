@@ -2,8 +2,8 @@
 //
 // Segments are missing after an upgrade from a release without the store, when the store was lost, and where the view
 // actor did not fold all records of a segment: because it started in the middle, or received a snapshot. If the log
-// lacks records that were not dropped, the thread waits until other managers have sent them. Threads: want() from any; constructor
-// and destructor not from an actor. Errors are logged; the next start retries.
+// lacks records that were not dropped, the thread waits until other managers have sent them. Threads: want() from
+// any; constructor and destructor not from an actor. Errors are logged; the next start retries.
 #pragma once
 #include <condition_variable>
 #include <memory>

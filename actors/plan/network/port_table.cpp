@@ -19,6 +19,19 @@ bool same_wish(const PortConfig& a, const PortConfig& b) {
 
 }  // namespace
 
+Endpoint preferred_ports(const Command& command) {
+  constexpr std::uint32_t kLastPort = 65535;
+  const bool creates = command.has_create_service();
+  const ServiceSpec& spec = creates ? command.create_service().spec() : command.update_service().spec();
+  Endpoint preferred;
+  if (command.update_service().rollback()) return preferred;
+  for (const PortConfig& port :
+       creates ? command.create_service().preferred_ports() : command.update_service().preferred_ports())
+    if (port.published_port() <= kLastPort && preferred.ports_size() < spec.endpoint().ports_size())
+      *preferred.add_ports() = port;
+  return preferred;
+}
+
 Result<void> PortTable::check_free(const std::string& service_id, const PortConfig& port) const {
   const Key key{port.protocol(), port.published_port()};
   if (const auto it = ingress_.find(key); it != ingress_.end() && it->second.id != service_id)

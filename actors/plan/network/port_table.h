@@ -12,12 +12,16 @@
 #include <utility>
 
 #include "events/base/result.h"
+#include "events/proto/commands.pb.h"
 #include "events/proto/state.pb.h"
 
 namespace skein::plan {
 
 inline constexpr std::uint32_t kDynamicPortFirst = 30000;
 inline constexpr std::uint32_t kDynamicPortLast = 32767;
+
+// The valid preferred ports of a CreateService or UpdateService, at most as many as its spec has ports.
+Endpoint preferred_ports(const Command& command);
 
 class PortTable {
  public:

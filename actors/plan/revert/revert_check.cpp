@@ -22,6 +22,8 @@
 namespace skein::plan {
 namespace {
 
+constexpr const char* kWhyDestroyed = "(by a purge, or according to the setting secrets.keep)";
+
 Refusal cannot(std::string text) { return {Errc::failed_precondition, std::move(text)}; }
 Refusal changed_since_plan() { return cannot("it has changed since the plan was made"); }
 Refusal name_is_taken() { return cannot("its name is taken"); }
@@ -86,11 +88,14 @@ Result<void> RevertTrial::check_references(const ServiceSpec& spec) const {
   file_versions::each_reference(spec, [&](const FileReference& reference, bool secret) {
     const ObjectName object{secret ? Aggregate::secret : Aggregate::config, reference.name()};
     const FilePtr file = object_named(state_.files(object.first), object.second);
-    if (file && !refused_.contains(object) && !file_versions::can_pin(cluster_, *file, reference.content()))
-      contents =
-          cannot(fmt::format("{0} {1} does not have the content of that moment any more; --current-secrets uses "
-                             "the present one",
-                             aggregate_name(object.first), object.second));
+    if (!file || refused_.contains(object) || file_versions::can_pin(cluster_, *file, reference.content())) return;
+    const bool is_kept = !kept_contents::named(cluster_, secret, object.second, reference.content()).empty();
+    const std::string why = is_kept
+                                ? "is a new one with the same name, and the content of that moment is kept for the "
+                                  "removed one; remove the new one and revert again, or add --current-secrets to use it"
+                                : std::string{"has changed, and its content of that moment was destroyed "} +
+                                      kWhyDestroyed + "; --current-secrets uses the present one";
+    contents = cannot(fmt::format("{} {} {}", aggregate_name(object.first), object.second, why));
   });
   return contents;
 }
@@ -191,7 +196,7 @@ Result<Decision> RevertTrial::decide_file(const RevertStep& step, const File& fi
   const FileSpec& spec = secret ? command.restore_secret().spec() : command.restore_config().spec();
   const std::string& content = secret ? command.restore_secret().content() : command.restore_config().content();
   if (content != file.spec().payload() && kept_contents::named(cluster_, secret, step.name(), content).empty())
-    return cannot(fmt::format("its content of that moment was destroyed (see the setting secrets.keep); {}",
+    return cannot(fmt::format("its content of that moment was destroyed {}; {}", kWhyDestroyed,
                               file.revision() != 0 ? "--current-secrets keeps the present one"
                                                    : "create it again, and revert with --current-secrets"));
   return file::decide_restore(kind, file, spec, content, cluster_);

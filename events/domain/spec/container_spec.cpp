@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "events/domain/image_pins.h"
 #include "events/domain/image_reference.h"
 
 namespace skein::service {
@@ -145,6 +146,7 @@ Result<void> validate_mount(const Mount& mount) {
 
 Result<void> validate_container(const ContainerSpec& container) {
   if (auto valid = validate_image(container.image()); !valid) return valid;
+  if (auto valid = image_pins::check_pin(container); !valid) return valid;
   if (auto valid = validate_mounts(container); !valid) return valid;
   if (auto valid = validate_health(container.healthcheck()); !valid) return valid;
   if (container.stop_grace_ns() < 0) return invalid_container("stop-grace-period cannot be negative");

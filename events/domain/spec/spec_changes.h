@@ -39,7 +39,7 @@ FieldChanges compare_specs(const google::protobuf::Message& before, const google
 
 FieldChange::Restarts restarts_of(const FieldChanges& changes);  // the highest
 
-// "image: web:1 -> web:2", "env[MODE]: added: fast", "cap_add[CAP_KILL]: removed", "content: replaced". Has users' text.
+// "image: web:1 -> web:2", "env[MODE]: added: fast", "content: replaced". Has users' text.
 std::string change_text(const FieldChange& change);
 // "image, env[MODE], replicas"; after `names_max` names: " and 3 more". Has users' text.
 std::string field_names(const FieldChanges& changes, std::size_t names_max = 8);

@@ -177,7 +177,7 @@ class PageScrub {
     if (oldest <= scrubbed_at_) return env_.is_being_read();
     const auto free = free_pages(reading, oldest);
     if (!free) return free.refusal();
-    const Result<std::uint64_t> size = data_.size();
+    Result<std::uint64_t> size = data_.size();
     if (!size) return size.refusal();
     std::size_t count = 0;
     for (auto page = std::ranges::lower_bound(*free, from); page != free->end(); ++page) {

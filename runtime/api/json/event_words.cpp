@@ -116,17 +116,52 @@ std::string service_text(const Event& event) {
   }
 }
 
+std::string revert_words(const RevertBegun& begun) {
+  const RevertIntent& intent = begun.intent();
+  const std::string what = !intent.stack().empty()            ? "stack " + intent.stack()
+                           : !intent.service().empty()        ? "service " + intent.service()
+                           : !intent.undone_command().empty() ? "command " + intent.undone_command()
+                                                              : "the cluster";
+  return fmt::format("{} to index {}, steps: {}", what, intent.to_index(), begun.steps());
+}
+
+template <class Version>
+std::string version_words(const Version& version) {
+  return fmt::format("version {} of {} {}", version.number(), version.secret() ? "secret" : "config", version.name());
+}
+
+std::string dropped_versions_words(const ContentsDropped& dropped) {
+  if (dropped.versions().empty()) return "";
+  const std::string first = version_words(dropped.versions(0));
+  return dropped.versions_size() == 1 ? first : fmt::format("{} and {} more", first, dropped.versions_size() - 1);
+}
+
 std::string cluster_text(const Event& event) {
   const auto where = [](const auto& body, const char* words) {
     return fmt::format("volume {} of {} {} {}", body.volume(), body.service(), words, body.hostname());
   };
   switch (event.body_case()) {
+    case Event::kRevertBegun:
+      return revert_words(event.revert_begun());
+    case Event::kRevertEnded:
+      return event.revert_ended().failure().empty() ? "all steps are done" : event.revert_ended().failure();
+    case Event::kContentKept:
+      return version_words(event.content_kept().content());
+    case Event::kContentsDropped:
+      return dropped_versions_words(event.contents_dropped());
     case Event::kSettingChanged:
       return event.setting_changed().name() + " " + event.setting_changed().value();
+    case Event::kRecordsDropped:
+      return fmt::format("records {} to {}, by {}", event.records_dropped().first_index(),
+                         event.records_dropped().last_index(), event.records_dropped().setting());
     case Event::kVolumePlaced:
       return where(event.volume_placed(), "is on");
     case Event::kVolumeLeftBehind:
       return where(event.volume_left_behind(), "is left behind on");
+    case Event::kTagCreated:
+      return fmt::format("{} is index {}", event.tag_created().tag().name(), event.tag_created().tag().index());
+    case Event::kTagRemoved:
+      return event.tag_removed().name();
     case Event::kVolumeForgotten:
       return fmt::format("volume {} of {}", event.volume_forgotten().volume(), event.volume_forgotten().service());
     default:
@@ -161,8 +196,15 @@ std::string other_text(const Event& event) {
       return access_words(event.access_logged());
     case Event::kAccessesDropped:
       return fmt::format("{} accesses were too many to be logged", event.accesses_dropped().count());
+    case Event::kImageRan:
+      return fmt::format("{} is {:.19}", event.image_ran().reference(), event.image_ran().image().id());
     case Event::kTaskFailureDescribed:
       return failure_words(event.task_failure_described());
+    case Event::kValuesErased:
+      return fmt::format("service {}: records {}, versions of its spec {}", event.values_erased().service(),
+                         event.values_erased().records_size(), event.values_erased().versions_size());
+    case Event::kErasureFinished:
+      return fmt::format("up to record {}", event.erasure_finished().upto());
     case Event::kClockStepped:
       return "the time was " + rfc3339(WallTime{event.clock_stepped().from_ns()});
     case Event::kTermStarted:

@@ -5,6 +5,7 @@
 // has no field for them: tmpfs Options, bind ReadOnlyNonRecursive/ReadOnlyForceRecursive, plugin and attachment specs.
 // The credential (PullOptions) is never written out. Pure; any thread.
 #pragma once
+#include "events/domain/spec/spec_defaults.h"
 #include "events/proto/types.pb.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/json/json_reader.h"
@@ -22,8 +23,5 @@ Json endpoint_spec_to_json(const EndpointSpec& spec);
 Json generic_resources_to_json(const google::protobuf::RepeatedPtrField<GenericResource>& resources);
 LogDriver log_driver_from_json(const JsonReader& from);
 Json log_driver_to_json(const LogDriver& driver);
-
-// What `insertDefaults=true` fills in (swarmkit api/defaults/service.go).
-void insert_defaults(ServiceSpec& spec);
 
 }  // namespace skein

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "events/base/clock.h"
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/service_spec_json.h"
@@ -99,11 +98,6 @@ Json mode_to_json(const ServiceSpec& spec) {
   return Json{{"Replicated", {{"Replicas", 1}}}};  // what a spec without a mode means
 }
 
-void default_update(UpdateConfig* update) {
-  update->set_parallelism(1);
-  update->set_monitor_ns(5 * kSecondNs);
-}
-
 }  // namespace
 
 Json port_to_json(const PortConfig& port) {
@@ -167,21 +161,6 @@ Json service_spec_to_json(const ServiceSpec& spec) {
   if (!spec.networks().empty()) out["Networks"] = networks_to_json(spec.networks());
   if (spec.has_endpoint()) out["EndpointSpec"] = endpoint_spec_to_json(spec.endpoint());
   return out;
-}
-
-void insert_defaults(ServiceSpec& spec) {
-  TaskSpec& task = *spec.mutable_task();
-  if (!task.container().has_stop_grace_ns()) task.mutable_container()->set_stop_grace_ns(10 * kSecondNs);
-  task.mutable_container()->mutable_dns();
-  task.mutable_resources()->mutable_limits();
-  task.mutable_resources()->mutable_reservations();
-  if (!task.restart().has_delay_ns()) task.mutable_restart()->set_delay_ns(5 * kSecondNs);
-  task.mutable_placement();
-  if (!spec.has_update()) default_update(spec.mutable_update());
-  if (!spec.has_rollback()) default_update(spec.mutable_rollback());
-  for (UpdateConfig* update : {spec.mutable_update(), spec.mutable_rollback()})
-    if (update->monitor_ns() == 0) update->set_monitor_ns(5 * kSecondNs);
-  spec.mutable_endpoint();
 }
 
 }  // namespace skein

@@ -1,3 +1,4 @@
+#include "events/domain/image_pins.h"
 #include "events/domain/service.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/json/container_spec_json.h"
@@ -126,6 +127,8 @@ Result<Response> update_service(const ApiContext& context, const Request& reques
   wish.set_expected_revision(*revision);
   wish.set_registry_auth(*auth);
   std::vector<std::string> warnings = unheeded(spec->task().container());
+  if (std::string kept = image_pins::inherit(*spec, (*service)->spec()); !kept.empty() && !wish.rollback())
+    warnings.push_back(std::move(kept));
   *wish.mutable_spec() = std::move(*spec);
   if (wish.spec().name().empty()) wish.mutable_spec()->set_name((*service)->spec().name());
   auto outcome = submit(context, **gateway, std::move(command), request);

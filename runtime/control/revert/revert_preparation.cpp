@@ -4,7 +4,9 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/plan/revert/revert_check.h"
 #include "actors/plan/revert/revert_plan.h"
@@ -33,6 +35,16 @@ Result<void> check_revert_request(const RevertRequest& request) {
   return {};
 }
 
+using ImageNeeds = std::vector<const plan::NeededImage*>;  // of one image; not empty
+
+std::string services_in_need(const ImageNeeds& needs) {
+  constexpr std::size_t kNamedMax = 10;
+  std::string text = needs.size() == 1 ? "service " : "services ";
+  for (std::size_t i = 0; i < std::min(needs.size(), kNamedMax); ++i) text += (i == 0 ? "" : ", ") + needs[i]->service;
+  if (needs.size() > kNamedMax) text += fmt::format(" and {} more", needs.size() - kNamedMax);
+  return text;
+}
+
 class RevertPreparation {
  public:
   RevertPreparation(const RevertPorts& ports, const RevertRequest& request)
@@ -46,7 +58,7 @@ class RevertPreparation {
   plan::RevertOptions options() const;
   Result<void> check_unchanged_since(const plan::RevertDraft& draft);
   void check_cluster(const plan::RevertDraft& draft);
-  void check_image(const plan::NeededImage& image, const ImagePlaces& places);
+  void check_image(const ImageNeeds& needs, const ImagePlaces& places);
   Result<void> check_images(const std::vector<plan::NeededImage>& images);
   void describe(plan::RevertDraft draft);
 
@@ -166,17 +178,18 @@ void RevertPreparation::check_cluster(const plan::RevertDraft& draft) {
   }
 }
 
-void RevertPreparation::check_image(const plan::NeededImage& image, const ImagePlaces& places) {
+void RevertPreparation::check_image(const ImageNeeds& needs, const ImagePlaces& places) {
+  const plan::NeededImage& image = *needs.front();
   if (const auto found = places.of.find(image.on_nodes); found != places.of.end() && !found->second.empty()) {
     if (image.in_registry.empty() && std::ranges::none_of(found->second, &ImagePlace::supplies))
-      plan_.add_warnings("The image of service " + image.service +
+      plan_.add_warnings("The image of " + services_in_need(needs) +
                          " is only on workers without the label skein.images=share; other nodes cannot run it.");
     return;
   }
   const bool is_pinned = image_pins::is_image_id(image.on_nodes);
   std::string why =
-      fmt::format("no node has the image {}{} of service {}", image.name,
-                  is_pinned ? " (" + image_pins::short_image_id(image.on_nodes) + ")" : "", image.service);
+      fmt::format("no node has the image {}{} of {}", image.name,
+                  is_pinned ? " (" + image_pins::short_image_id(image.on_nodes) + ")" : "", services_in_need(needs));
   if (!places.silent.empty()) why += fmt::format(" ({} did not answer)", places.silent.size());
   if (!image.in_registry.empty() && ports_.find_in_registry) {
     const Result<std::string> auth = image.auth_payload.empty() ? std::string{} : gateway_.payload(image.auth_payload);
@@ -189,14 +202,14 @@ void RevertPreparation::check_image(const plan::NeededImage& image, const ImageP
 }
 
 Result<void> RevertPreparation::check_images(const std::vector<plan::NeededImage>& images) {
-  std::map<std::string, const plan::NeededImage*> distinct;
-  for (const plan::NeededImage& image : images) distinct.emplace(image.on_nodes, &image);
+  std::map<std::string, ImageNeeds> distinct;
+  for (const plan::NeededImage& image : images) distinct[image.on_nodes].push_back(&image);
   for (auto first = distinct.begin(); first != distinct.end();) {
     std::vector<std::string> asked;
     for (; first != distinct.end() && asked.size() < kImagesAskedMax; ++first) asked.push_back(first->first);
     const Result<ImagePlaces> places = ports_.locate_images(asked);
     if (!places) return places.refusal();
-    for (const std::string& reference : asked) check_image(*distinct.at(reference), *places);
+    for (const std::string& reference : asked) check_image(distinct.at(reference), *places);
   }
   return {};
 }

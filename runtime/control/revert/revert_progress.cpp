@@ -38,12 +38,12 @@ std::string awaited_by_revert(Gateway& gateway, const RevertSteps& steps) {
 
 Result<std::uint64_t> begin_revert(Gateway& gateway, PreparedRevert& revert, const RevertRequest& request,
                                    const Caller& caller, Rng& rng) {
-  const auto refuse = [](const std::string& why) {
-    return Refusal{Errc::failed_precondition, why + "; nothing was changed"};
-  };
-  if (!revert.plan.refusals().empty()) return refuse(revert.plan.refusals(0));
+  if (!revert.plan.refusals().empty())
+    return Refusal{Errc::failed_precondition, revert.plan.refusals(0) + "; nothing was changed"};
   if (revert.steps.steps().empty() || revert.plan.digest() != request.confirmed())
-    return refuse("objects have changed since the plan was shown, so it is not the same any more");
+    return Refusal{
+        Errc::out_of_sequence,
+        "objects have changed since the plan was shown, so it is not the same any more; nothing was changed"};
   for (RevertStep& step : *revert.steps.mutable_steps()) step.mutable_command()->set_id(random_id(rng));
   Command command;
   command.set_id(request.id());

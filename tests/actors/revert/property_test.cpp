@@ -161,8 +161,12 @@ class RandomReverts {
     EXPECT_EQ(cluster_.specs(), before);
   }
 
-  std::string revert_while_leader_dies(const RevertRequest& request, const RevertPlan& plan) {
-    const Result<std::uint64_t> begun = cluster_.begin(request, plan.digest());
+  std::string revert_while_leader_dies(const RevertRequest& request, RevertPlan plan) {
+    Result<std::uint64_t> begun = cluster_.begin(request, plan.digest());
+    if (!begun && begun.refusal().code == Errc::out_of_sequence) {  // tasks have started; as `--yes` does
+      plan = cluster_.prepare(request)->plan;
+      begun = cluster_.begin(request, plan.digest());
+    }
     EXPECT_TRUE(begun) << begun.refusal().text;
     if (!begun) return {};
     ++counts_.reverts;

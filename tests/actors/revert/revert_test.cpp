@@ -108,7 +108,8 @@ TEST_F(RevertOfShop, AServiceGetsTheImageThatItRanAlsoInTheTasksThatItGains) {
   cluster.swarm.pass(7s);
   ASSERT_THAT(containers_of("shop_db"), ElementsAre(Pair(testing::_, second_image)));
   cluster.missing_images = {first_image};
-  EXPECT_THAT(refusals_of(revert_to(deployed)), ElementsAre(HasSubstr("no node has the image bb:1 (111111111111)")));
+  EXPECT_THAT(refusals_of(revert_to(deployed)),
+              ElementsAre(HasSubstr("no node has the image bb:1 (111111111111) of services shop_db, shop_web")));
   cluster.missing_images.clear();
   cluster.revert(revert_to(deployed));
   cluster.swarm.pass(7s);
@@ -225,7 +226,7 @@ TEST_F(RevertOfShop, ItIsRefusedAsAWholeWithAllThatIsInItsWay) {
   ok(cluster.put_service(other));
   EXPECT_THAT(refusals_of(revert_to(deployed, "shop")),
               ElementsAre(HasSubstr("the name of service shop_db is taken"), HasSubstr("subnet 10.9.0.0/24"),
-                          HasSubstr("secret shop_key: its content of that moment was destroyed"),
+                          HasSubstr("secret shop_key: its content of that moment was destroyed (by a purge"),
                           HasSubstr("port '8080' is already in use by service 'other'")));
 }
 
@@ -245,6 +246,16 @@ TEST_F(RevertOfShop, ASecretThatWasDestroyedCanBeLeftAsItIs) {
   EXPECT_EQ(cluster.revert(request).steps_done(), 1U);
   EXPECT_THAT(cluster.specs().at("service shop_db"), HasSubstr("second key"));
   EXPECT_THAT(cluster.service("shop_db")->spec().task().container().env(), IsEmpty());
+}
+
+TEST_F(RevertOfShop, ANewSecretOfTheSameNameIsNamedAsTheObstacle) {
+  remove_stack();
+  ok(cluster.put_file(Aggregate::secret, "shop_key", "another key"));
+  RevertRequest request = revert_to(deployed);
+  request.set_service("shop_db");
+  EXPECT_THAT(refusals_of(request), ElementsAre(HasSubstr("secret shop_key is a new one with the same name")));
+  ok(cluster.remove(Aggregate::secret, "shop_key"));
+  EXPECT_THAT(plan_of(request).refusals(), IsEmpty());
 }
 
 TEST_F(RevertOfShop, RulesApplyToEachStep) {

@@ -57,6 +57,8 @@ TEST_F(TagsTest, NoNameLooksLikeAnIndexOrATime) {
   for (const char* name : {"", "12", "10m", "2026-01-02", "14:00", "now", "Today", "yesterday", "ls", "rm", "a b",
                            "app:1", "-x", "a\n", "\xc3\xa4"})
     EXPECT_TRUE(create(name).starts_with("invalid tag name")) << name;
+  for (const char* name : {"list", "help", "Delete", "remove"})
+    EXPECT_NE(create(name).find("skein tag ls"), std::string::npos) << name;
   EXPECT_EQ(create(std::string(65, 'a')), "the name of a tag has at most 64 characters");
   EXPECT_EQ(create(std::string(64, 'a')), "");
 }

@@ -115,7 +115,8 @@ class AccessTest(unittest.TestCase):
         task = manager.wait_running("frail", 1)[0]["ID"]
         wait_until(lambda: "the last words" in manager.docker("service", "logs", "--raw", "frail"), "it speaks")
         manager.docker("kill", manager.docker("ps", "-q", "--filter", "name=frail"))
-        why = wait_until(lambda: [text for text in [manager.skein("why", task)] if "TaskFailureDescribed" in text],
+        why = wait_until(lambda: [text for text in [manager.skein("why", "--records", task)]
+                                  if "TaskFailureDescribed" in text],
                          lambda: "the end is explained: " + manager.skein("why", task))[0]
         for text in ("root (uid 0) via Docker-Client", "AccessLogged", "container kill frail.", "non-zero exit (137)",
                      "stdout: the last words"):

@@ -64,6 +64,8 @@ class HiddenValuesTest(unittest.TestCase):
                 continue
             if "{kind}" in path:
                 targets += [path.format(kind="service", id=service), path.format(kind="task", id=task)]
+            elif path == "/data/compare":
+                targets += ["%s?from=%d" % (path, index) for index in range(1, last)]
             elif path == "/data/record":
                 targets += ["%s?index=%d" % (path, index) for index in range(1, last + 1)]
             else:

@@ -81,7 +81,7 @@ class LogTest(unittest.TestCase):
     def test_why_leads_back_to_the_command_and_who_gave_it(self):
         self.node.create("because")
         task = self.node.wait_running("because", 1)[0]["ID"]
-        chain = self.node.skein("why", task)
+        chain = self.node.skein("why", "--records", task)
         for step in ("root (uid 0)", "CreateService", "ServiceCreated", "TaskCreated", "TaskAssigned", "running"):
             self.assertIn(step, chain)
 

@@ -123,6 +123,24 @@ class SecretVersionsTest(unittest.TestCase):
         self.assertEqual(node.skein("secret", "update", "auto_pw", self.write("new", "p3")), "auto_pw: unchanged")
         node.docker("stack", "rm", "auto")
 
+    def test_restored_secrets_are_told_apart_and_a_purge_keeps_their_content(self):
+        node = self.node
+        ids = [node.docker("secret", "create", "--label", "com.docker.stack.namespace=back", "back_pw",
+                           self.write("new", "same"))]
+        node.skein("tag", "created")
+        self.addCleanup(node.skein, "tag", "rm", "created")
+        node.docker("secret", "rm", "back_pw")
+        node.skein("revert", "--stack", "back", "--to", "created", "--yes")
+        ids.append(node.docker("secret", "inspect", "-f", "{{.ID}}", "back_pw"))
+        node.skein("secret", "update", "back_pw", self.write("new", "other"))
+        form = "{{.ShortID}} {{.Version}} {{.State}} {{.Content}}"
+        self.assertEqual(node.skein("secret", "versions", "--format", form, "back_pw").splitlines(),
+                         [ids[0][:12] + " 1 removed A", ids[1][:12] + " 1 replaced A", ids[1][:12] + " 2 current B"])
+        node.skein("revert", "--stack", "back", "--to", "created", "--yes")
+        self.assertEqual(node.skein("secret", "purge", "back_pw"), "back_pw: the old versions were destroyed, but the "
+                         "current version has the content of one and keeps it")
+        self.assertEqual(self.versions("back_pw"), ["3 current"])
+
     def test_a_rehearsal_knows_whether_the_content_differs(self):
         node = self.node
         node.docker(*self.deployment("try", "p1"))

@@ -55,8 +55,10 @@ class PasteBackTest(unittest.TestCase):
 
     def test_every_part_of_a_line_finds_that_line(self):
         line = self.tail("type=ConfigCreated").splitlines()[0]
-        index, time, person, via, command, short_id = re.match(
-            r" *(\d+)  (\S+ \S+)  (.*) via (.*) \(command (\w{12})\) +ConfigCreated +(\w{12})", line).groups()
+        index, time, person, via, short_id = re.match(
+            r" *(\d+)  (\S+ \S+)  (.*) via (.*?) +ConfigCreated +(\w{12})", line).groups()
+        command = json.loads(self.tail("type=ConfigCreated", flags=["--format", "json-v2"]).splitlines()[0])["command"]
+        command = command[:12]
         for typed in ("principal=" + person, "principal=root", "via=" + via, "via=docker-client", "command=" + command,
                       "id=" + short_id, "object=" + short_id, "object=kept", "kind=createconfig"):
             self.assertIn(line.strip(), self.tail(typed), typed)

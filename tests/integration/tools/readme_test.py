@@ -68,7 +68,8 @@ class DocumentTest(unittest.TestCase):
         self.node.cgroup = "/skein-%s*" % os.path.basename(self.node.exec_root)  # of all three nodes
         self.paths = [("/run/skein", self.node.exec_root + "/run"), ("/var/lib/skein", self.node.data_root),
                       ("tools/quickstart", "tools/quickstart --no-install --no-build --root " + self.node.exec_root),
-                      ("$PWD/build/bin", BUILD + "/bin"), ("build/bin", BUILD + "/bin")]
+                      ("$PWD/build/bin", BUILD + "/bin"), ("build/bin", BUILD + "/bin"),
+                      ("/usr/share/skein/proto", REPOSITORY)]
 
     def quickstart(self, *arguments):
         return self.inside([os.path.join(REPOSITORY, "tools/quickstart"), "--no-install", "--no-build", "--root",

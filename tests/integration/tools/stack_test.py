@@ -108,6 +108,8 @@ class StackTest(unittest.TestCase):
         self.node.docker("stack", "rm", "cron")
 
     def test_changed_content_is_refused_by_name(self):
+        self.node.skein("setting", "set", "secrets.versions", "off")
+        self.addCleanup(self.node.skein, "setting", "set", "secrets.versions", "on")
         text = "services: {a: {image: 'skein/whoami:1', configs: [c]}}\nconfigs: {c: {file: ./changing}}\n"
         self.write("changing", "one")
         self.deploy(text, name="content")

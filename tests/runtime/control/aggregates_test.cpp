@@ -67,7 +67,8 @@ TEST(Aggregates, EveryCommandHasOneRowAndAnAction) {
     EXPECT_EQ(std::ranges::count_if(aggregate_rows(), has_it), 1)
         << body->full_name() << " must be in the `commands` of one row in " << kRowsFile;
     const auto command = with_body<Command>(body);
-    const bool is_internal = command.has_found_cluster() || command.has_log_access();
+    const bool is_internal = command.has_found_cluster() || command.has_begin_revert() || command.has_log_access() ||
+                             command.has_erase_values() || command.has_finish_erasure();
     EXPECT_EQ(action_of(command).empty(), is_internal)
         << body->full_name() << " needs a row in runtime/control/control_operations.cpp";
   }

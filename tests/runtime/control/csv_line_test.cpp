@@ -12,9 +12,7 @@ TEST(CsvLine, QuotesEveryFieldAndEscapesLineBreaks) {
 }
 
 TEST(CsvLine, FormulasBecomeText) {
-  for (const std::string formula : {"=1+1", "+1", "-1", "@SUM(A1)", "  =1",
-                                    "\uff1d"
-                                    "1"})
+  for (const std::string formula : {"=1+1", "+1", "-1", "@SUM(A1)", "  =1", "\uff1d1"})
     EXPECT_EQ(csv_line({formula}).text(), "\"'" + formula + "\"\r\n");
   EXPECT_EQ(csv_line({"\t=1", "a;=1", "a;\"=1", "a=1; b"}).text(), "\"\\t=1\",\"a;'=1\",\"a;'\"\"=1\",\"a=1; b\"\r\n");
 }

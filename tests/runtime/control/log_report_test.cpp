@@ -31,6 +31,29 @@ TEST_F(LogReportTest, WarnsOfAccessesThatWereNotLoggedWhateverItsFilters) {
   EXPECT_EQ(skein({"log", "report", "--person", "bob", "--to", before}).err, "");
 }
 
+TEST_F(LogReportTest, APurgeHasItsObjectAndTheRemovalOfANetworkOneRow) {
+  const auto append = [this](const Event& event) {
+    Record record;
+    record.mutable_origin()->set_principal("bob (uid 1001)");
+    *record.add_events() = event;
+    world_.gateway->append(record);
+  };
+  Event event;
+  event.mutable_contents_dropped()->add_versions()->set_name("key");
+  event.mutable_contents_dropped()->add_versions()->set_name("key");
+  append(event);
+  EXPECT_EQ(skein({"log", "report", "--person", "bob", "--format", "{{.Object}}"}).out, "key\n");
+  event.set_id(std::string(25, 'n'));
+  event.mutable_network_removed();
+  append(event);
+  event.mutable_access_logged()->set_action("network rm");
+  append(event);
+  event.set_id("local");
+  append(event);
+  EXPECT_EQ(skein({"log", "report", "--person", "bob", "--format", "{{.Type}}"}).out,
+            "ContentsDropped\nNetworkRemoved\nAccessLogged\n");
+}
+
 TEST_F(LogReportTest, RefusesAnUnknownFormatAndARangeThatEndsBeforeItBegins) {
   EXPECT_THAT(skein({"log", "report", "--format", "xlsx"}).err, HasSubstr("use table, json, csv"));
   EXPECT_EQ(skein({"log", "report", "--from", "9", "--to", "3"}).err, "--to is before --from\n");

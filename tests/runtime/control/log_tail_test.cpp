@@ -105,10 +105,32 @@ TEST_F(LogTailForPeople, SinceIsAMoment) {
   EXPECT_TRUE(tail({"--since", "now"}).empty());
 }
 
+TEST_F(LogTailForPeople, AReasonMustBeGivenInFull) {
+  Record record;
+  record.mutable_origin()->set_reason("T-3 kernel");
+  *record.add_events() = event_about(kGlobal);
+  record.mutable_events(0)->mutable_service_removed();
+  world_.gateway->append(record);
+  EXPECT_EQ(tail({"--filter", "reason=T-3 kernel"}).size(), 1U);
+  for (const char* command : {"tail", "report"})
+    EXPECT_THAT(skein({"log", command, "--filter", "reason=T-3"}).err, HasSubstr("the whole text of a reason"));
+}
+
+TEST_F(LogTailForPeople, WhyTakesTheContainerNameOfARemovedTask) {
+  const std::string task = "sy43g0aqws5l378icpwnvoteq";
+  Record record;
+  *record.add_events() = event_about(task);
+  record.mutable_events(0)->mutable_task_reaped();
+  world_.gateway->append(record);
+  const Ran ran = skein({"why", "--records", "web.1." + task});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_THAT(ran.out, HasSubstr("TaskCreated"));
+}
+
 TEST_F(LogTailForPeople, WhyTakesTheNamesThatListsShow) {
-  EXPECT_THAT(skein({"why", "web.1"}).out, StartsWith("web.1.sy43g0aqws5l378icpwnvoteq  sy43g0aqws5l378icpwnvoteq\n"));
+  EXPECT_THAT(skein({"why", "--records", "web.1"}).out, StartsWith("web.1.sy43g0aqws5l378icpwnvoteq  sy43g0aqws5l"));
   EXPECT_THAT(skein({"why", "task", "web.2"}).out, HasSubstr("TaskCreated"));
-  EXPECT_THAT(skein({"why", "web"}).out, StartsWith("web  "));
+  EXPECT_THAT(skein({"why", "web"}).out, StartsWith("web runs "));
   EXPECT_THAT(skein({"why", "node4"}).out, HasSubstr("NodeJoined"));
   const Ran unknown = skein({"why", "web.9"});
   EXPECT_EQ(unknown.code, 1);

@@ -196,7 +196,7 @@ TEST_F(Why, ATasksChainGoesBackToTheCommandAndWhoGaveIt) {
   ASSERT_TRUE(report) << report.refusal().text;
   // The spec it was born with, its own life, and what the end of it was because of.
   EXPECT_THAT(chain(*report), ElementsAre(5, 8, 9, 10, update_, unwanted_, ended_));
-  const Ran ran = skein({"why", "task", "sy43g0aqws5l"});
+  const Ran ran = skein({"why", "task", "--records", "sy43g0aqws5l"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("web.1.sy43g0aqws5l378icpwnvoteq  sy43g0aqws5l378icpwnvoteq\n"));
   EXPECT_THAT(ran.out, HasSubstr("alice (uid 1000) via docker/28.2.2: UpdateService\n"
@@ -215,14 +215,14 @@ TEST_F(Why, ATaskThatWaitsSaysWhatFor) {
   Event held = event_about("waitingtask0000000000001");
   held.mutable_task_held_back()->set_reason("no suitable node (insufficient resources on 2 nodes)");
   append(held, "skein", "scheduler", birth);
-  EXPECT_THAT(skein({"why", "waitingtask"}).out,
+  EXPECT_THAT(skein({"why", "--records", "waitingtask"}).out,
               HasSubstr("TaskHeldBack waitingtask0: no suitable node (insufficient resources on 2 nodes)\n"));
 }
 
 TEST_F(Why, TheKindNeedNotBeSaid) {
-  EXPECT_THAT(skein({"why", "web"}).out, HasSubstr("alice (uid 1000) via docker/28.2.2: UpdateService"));
-  EXPECT_THAT(skein({"why", "node4"}).out, HasSubstr("NodeJoined gbm78r9eiii2: node4 as worker"));
-  EXPECT_THAT(skein({"why", kTask1}).out, HasSubstr("wanted: shutdown"));
+  EXPECT_THAT(skein({"why", "--records", "web"}).out, HasSubstr("alice (uid 1000) via docker/28.2.2: UpdateService"));
+  EXPECT_THAT(skein({"why", "--records", "node4"}).out, HasSubstr("NodeJoined gbm78r9eiii2: node4 as worker"));
+  EXPECT_THAT(skein({"why", "--records", kTask1}).out, HasSubstr("wanted: shutdown"));
   const Ran unknown = skein({"why", "nothing"});
   EXPECT_EQ(unknown.code, 1);
   EXPECT_EQ(unknown.err, "Error response from daemon: no such task, service or node: nothing\n");
@@ -249,7 +249,7 @@ TEST_F(Why, WhatIsGoneIsExplainedFromTheLog) {
   const auto report = client()->why(request);
   ASSERT_TRUE(report) << report.refusal().text;
   EXPECT_THAT(chain(*report), ElementsAre(6, removed));
-  EXPECT_THAT(skein({"why", "glob"}).out, HasSubstr("bob (uid 1001) via skein/0.1.0: RemoveService\n"));
+  EXPECT_THAT(skein({"why", "glob"}).out, HasSubstr("service glob does not exist because bob removed it at "));
   Event reaped = event_about(kTask1);
   reaped.mutable_task_reaped();
   const std::uint64_t end = append(reaped, "skein", "reaper", ended_);

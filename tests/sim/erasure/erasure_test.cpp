@@ -69,7 +69,7 @@ class SwarmGateway final : public Gateway {
 
 class ErasingSwarm {
  public:
-  explicit ErasingSwarm(TestSwarm::Plan plan = {}) : swarm{plan} {
+  explicit ErasingSwarm(TestSwarm::Plan plan = {}) : swarm{std::move(plan)} {
     swarm.found(3);
     swarm.snapshot_every(25);
   }

@@ -189,7 +189,8 @@ TEST_F(RetainingSwarm, AManagerFinishesAnErasureOnlyAfterItHasDroppedTheRecordsW
   EXPECT_TRUE(has_finished(leader()));
   EXPECT_FALSE(has_finished(failing));
   fs::create_directory(folder_of(failing));
-  swarm.pass_until("it has finished", [&] { return has_finished(failing); }, 90s);
+  swarm.pass_until(
+      "it has finished", [&] { return has_finished(failing); }, 90s);
   const std::shared_ptr<const Snapshot> beginning = *beginning_of(*failing.log);
   ASSERT_TRUE(beginning);
   const ServicePtr kept = View::from_snapshot(*beginning).service(service.id());

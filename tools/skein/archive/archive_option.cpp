@@ -37,7 +37,7 @@ std::string with_word(const std::string& words, const CLI::App& command) {
 // A flag of `log verify` that needs a manager's own files; empty: none was given.
 std::string flag_for_managers(const CLI::App& command) {
   for (const CLI::Option* option : command.get_options())
-    if (const std::string name = option->get_name();
+    if (std::string name = option->get_name();
         option->count() > 0 && name != "--archive" && name != "--head" && name != "--claim")
       return name;
   return {};

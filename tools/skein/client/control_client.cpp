@@ -100,6 +100,16 @@ struct ControlClient::State {
     return {};
   }
 
+  Result<ChangeReport> changes(grpc::ClientContext& context, grpc::ClientReader<ChangeReport>& reader) const {
+    ChangeReport whole;
+    const auto take = [&whole](const ChangeReport& page) { return whole.MergeFrom(page), true; };
+    const grpc::Status status = drain<ChangeReport>(context, reader, take);
+    if (is_unknown_call(status))
+      return Refusal{Errc::unimplemented, "this daemon cannot compare specs: that needs Skein 0.3 or later"};
+    if (!status.ok()) return refusal(status);
+    return whole;
+  }
+
   void add_reason(grpc::ClientContext& context) const {
     if (!reason.empty()) context.AddMetadata("skein-reason-bin", reason);
   }
@@ -214,10 +224,55 @@ Result<WhyReport> ControlClient::why(const control::WhyRequest& request) {
   const grpc::Status status = drain<control::WhySteps>(context, *reader, [&](const control::WhySteps& page) {
     if (!page.id().empty()) report.id = page.id();
     if (!page.name().empty()) report.name = page.name();
+    if (page.has_explanation()) report.explanation = page.explanation();
     report.cut_short = report.cut_short || page.cut_short();
     report.steps.insert(report.steps.end(), page.steps().begin(), page.steps().end());
     return true;
   });
+  if (!status.ok()) return state_->refusal(status);
+  return report;
+}
+
+Result<ChangeReport> ControlClient::diff(const control::DiffRequest& request) {
+  grpc::ClientContext context;
+  return state_->changes(context, *state_->stub->Diff(&context, request));
+}
+
+Result<ChangeReport> ControlClient::service_history(const control::ServiceHistoryRequest& request) {
+  grpc::ClientContext context;
+  return state_->changes(context, *state_->stub->ServiceHistory(&context, request));
+}
+
+Result<ChangeReport> ControlClient::changed_fields(const control::ChangedFieldsRequest& request) {
+  grpc::ClientContext context;
+  return state_->changes(context, *state_->stub->ChangedFields(&context, request));
+}
+
+Result<void> ControlClient::revert(const RevertRequest& request, const std::function<bool(const RevertReply&)>& take) {
+  grpc::ClientContext context;
+  state_->add_reason(context);
+  const auto reader = state_->stub->Revert(&context, request);
+  const grpc::Status status = drain<RevertReply>(context, *reader, take);
+  if (is_unknown_call(status))
+    return Refusal{Errc::unimplemented, "this daemon cannot revert: that needs Skein 0.3 or later"};
+  return state_->result(status);
+}
+
+Result<EraseReport> ControlClient::plan_erasure(const EraseRequest& request) {
+  grpc::ClientContext context;
+  EraseReport report;
+  const grpc::Status status = state_->stub->PlanErasure(&context, request, &report);
+  if (is_unknown_call(status))
+    return Refusal{Errc::unimplemented, "this daemon is of an earlier release, and cannot erase values"};
+  if (!status.ok()) return state_->refusal(status);
+  return report;
+}
+
+Result<EraseReport> ControlClient::erase(const EraseRequest& request) {
+  grpc::ClientContext context;
+  state_->add_reason(context);
+  EraseReport report;
+  const grpc::Status status = state_->stub->Erase(&context, request, &report);
   if (!status.ok()) return state_->refusal(status);
   return report;
 }

@@ -20,6 +20,7 @@ struct WhyReport {
   std::string id, name;
   std::vector<control::WhyStep> steps;
   bool cut_short = false;
+  control::Explanation explanation;  // empty from a daemon before 0.3
 };
 
 class ControlClient {
@@ -43,7 +44,14 @@ class ControlClient {
   Result<control::ReplayReport> replay(const ShowProgress& progress = {});
   Result<control::SignedHead> sign_head();
   Result<Claim> prove(const control::ProveRequest& request);
+  Result<EraseReport> plan_erasure(const EraseRequest& request);
+  Result<EraseReport> erase(const EraseRequest& request);
   Result<WhyReport> why(const control::WhyRequest& request);
+  // Errc::unimplemented: the daemon is of a release without these calls.
+  Result<ChangeReport> diff(const control::DiffRequest& request);
+  Result<ChangeReport> service_history(const control::ServiceHistoryRequest& request);
+  Result<ChangeReport> changed_fields(const control::ChangedFieldsRequest& request);
+  Result<void> revert(const RevertRequest& request, const std::function<bool(const RevertReply&)>& take);
   Result<std::string> swarm_init(const control::SwarmInitRequest& request);
   Result<void> swarm_leave(bool force);
   Result<control::NodeStateReply> node_state();

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <ostream>
@@ -16,6 +17,7 @@
 #include "events/domain/kept_contents.h"
 #include "events/domain/settings.h"
 #include "events/domain/task_state.h"
+#include "events/views/event_targets.h"
 #include "tools/skein/format/record_text.h"
 
 namespace skein::cli {
@@ -129,22 +131,43 @@ std::string kept_text(const Cluster& cluster, const KeptContent& version, bool i
   return "until " + time_text(version.until_ns() + settings::duration_ns(cluster.spec(), settings::kSecretsKeep));
 }
 
+// A to Z, then AA, AB and so on, in the order of the rows, so that a letter says nothing about the data.
+class ContentLetters {
+ public:
+  const std::string& of(const std::string& content) {
+    constexpr std::size_t kLetters = 26;
+    const auto [entry, is_new] = letters_.try_emplace(content);
+    for (std::size_t rest = is_new ? letters_.size() : 0; rest > 0; rest = (rest - 1) / kLetters)
+      entry->second.insert(entry->second.begin(), static_cast<char>('A' + (rest - 1) % kLetters));
+    return entry->second;
+  }
+
+ private:
+  std::map<std::string, std::string> letters_;  // by content
+};
+
+// Services use a content, not a version, so they are named only in the newest row that has it.
 void add_version_rows(const FileInventory& inventory, const std::string& name, const UsersByContent& users,
                       Listing& out) {
   const File* file = inventory.named(name);
   kept_contents::Versions kept = inventory.kept(name);
   std::ranges::stable_sort(kept, {}, [](const KeptContent* version) { return version->since_ns(); });
+  std::map<std::string, const KeptContent*> newest;  // by content
+  for (const KeptContent* version : kept) newest[version->payload()] = version;
+  ContentLetters letters;
   for (const KeptContent* version : kept) {
     const bool is_current = file != nullptr && file->spec().payload() == version->payload();
     const std::string used_by = is_current ? "" : users_text(users, version->payload());
-    out.add({name, std::to_string(version->number()), inventory.with_id(version->file_id()) ? "replaced" : "removed",
-             time_text(version->since_ns()), used_by, kept_text(inventory.cluster(), *version, !used_by.empty()),
-             version->file_id()});
+    out.add({name, version->file_id().substr(0, kPrintedIdSize), std::to_string(version->number()),
+             inventory.with_id(version->file_id()) ? "replaced" : "removed", letters.of(version->payload()),
+             time_text(version->since_ns()), newest.at(version->payload()) == version ? used_by : "",
+             kept_text(inventory.cluster(), *version, !used_by.empty()), version->file_id()});
   }
   if (file == nullptr) return;
   const std::int64_t since_ns = file->versions().since_ns() != 0 ? file->versions().since_ns() : file->created_at_ns();
-  out.add({name, std::to_string(file_versions::number_of(*file)), "current", time_text(since_ns),
-           users_text(users, file->spec().payload()), "", file->id()});
+  out.add({name, file->id().substr(0, kPrintedIdSize), std::to_string(file_versions::number_of(*file)), "current",
+           letters.of(file->spec().payload()), time_text(since_ns), users_text(users, file->spec().payload()), "",
+           file->id()});
 }
 
 struct VersionsFlags {
@@ -164,8 +187,10 @@ int list_file_versions(Session& session, const VersionsFlags& flags, bool secret
   const auto users = users_of_contents(session, question, *inventory);
   if (!users) return session.fail(users.refusal());
   Listing out{{{"NAME", "Name"},
+               {"ID", "ShortID"},
                {"VERSION", "Version"},
                {"STATE", "State"},
+               {"CONTENT", "Content"},
                {"CREATED", "CreatedAt"},
                {"USED BY", "UsedBy"},
                {"KEPT", "Kept"},
@@ -195,6 +220,12 @@ Command purge_command(const FileInventory& inventory, const std::string& name) {
   return command;
 }
 
+bool has_old_content_again(const FileInventory& inventory, const std::string& name) {
+  const File* file = inventory.named(name);
+  return file != nullptr &&
+         !kept_contents::named(inventory.cluster(), inventory.is_secret(), name, file->spec().payload()).empty();
+}
+
 // Fails if a version remains, so that a script does not take a leaked secret for destroyed.
 int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
   if (flags.all == !flags.names.empty()) return session.misuse("give either names or --all");
@@ -213,8 +244,13 @@ int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
       code = session.fail(outcome.refusal());
       continue;
     }
-    if (outcome->warnings().empty()) {
+    const bool is_current = has_old_content_again(*inventory, name);
+    if (outcome->warnings().empty() && !is_current) {
       session.console.out << printable("{}: all old versions were destroyed\n", name);
+    } else if (is_current) {
+      session.console.out << printable(
+          "{}: the old versions{} were destroyed, but the current version has the content of one and keeps it\n", name,
+          outcome->warnings().empty() ? "" : " that are not in use");
     } else if (outcome->index() != 0) {
       session.console.out << printable("{}: the old versions that are not in use were destroyed\n", name);
     }

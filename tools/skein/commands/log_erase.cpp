@@ -44,6 +44,8 @@ bool erases_something(const ServiceErasure& service) {
 }
 
 void print_service_erasure(Terminal& console, const ServiceErasure& service) {
+  const bool keeps = service.current() + service.in_use() + service.not_hidden() > 0 || !service.kept_tasks().empty();
+  if (!erases_something(service) && !keeps && service.erased_before() == 0) return;
   const auto line = [&console](bool applies, const char* word, const std::string& text) {
     if (applies) console.out << printable("  {:<7}{}\n", word, text);
   };

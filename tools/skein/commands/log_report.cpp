@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <ostream>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -67,6 +68,7 @@ class ReportPrinter {
     Changes changes = changes_in(records);
     for (const Record& record : records)
       for (const Event& event : record.events()) {
+        if (repeats_network_removal(event)) continue;
         const std::string& node = record.origin().node_id();
         const ReportContext context{names_.of(event), hostnames_.contains(node) ? hostnames_[node] : node,
                                     changes[{record.index(), event.id()}]};
@@ -80,6 +82,13 @@ class ReportPrinter {
  private:
   using Changes = std::map<std::pair<std::uint64_t, std::string>, std::string>;  // by record and object
 
+  // Docker's API logs "network rm" as an access, since the network may be local. That of a cluster's network follows
+  // the record of its removal.
+  bool repeats_network_removal(const Event& event) {
+    if (event.has_network_removed()) removed_networks_.insert(event.id());
+    const AccessLogged& access = event.access_logged();
+    return access.action() == "network rm" && access.refusal().empty() && removed_networks_.erase(event.id()) > 0;
+  }
   bool is_table() const {
     return options_ && (options_->form ? options_->headings : options_->format == Format::table);
   }
@@ -113,6 +122,7 @@ class ReportPrinter {
   const std::optional<ListingOptions> options_;
   EventNames names_;
   std::map<std::string, std::string> hostnames_;
+  std::set<std::string> removed_networks_;  // ids
   Listing rows_{report_columns()};
 };
 

@@ -8,6 +8,7 @@
 #include "runtime/api/json/service_json.h"
 #include "runtime/query/answer_objects.h"
 #include "tools/skein/commands/aggregate_commands.h"
+#include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/list_command.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/format/inspect.h"
@@ -70,6 +71,7 @@ void add_service_commands(CLI::App& app, Session& session) {
   add_inspect(*service, session, {control::SERVICES, service_json, pretty_services});
   add_service_change_commands(*service, session);
   add_service_log_command(*service, session);
+  add_service_history_command(*service, session);
 }
 
 void add_task_commands(CLI::App& app, Session& session) {

@@ -135,9 +135,12 @@ void add_rehearse_command(CLI::App& app, Session& session) {
                    "Report what happens if these nodes fail: a node, node.labels.KEY==VALUE, or each")
       ->allow_extra_args(false);
   command->add_option("--format", flags->format, "Format of the report of --fail: json");
-  command->callback([=, &session] {
-    session.action = [=, &session] {
+  // CLI11 gives the words after "--" to the parent. Unknown flags before "rehearse" stay errors.
+  command->preparse_callback([&app](std::size_t) { app.prefix_command(app.remaining().empty()); });
+  command->callback([=, &app, &session] {
+    session.action = [=, &app, &session] {
       std::vector<std::string> words = command->remaining();
+      for (std::string& word : app.remaining()) words.push_back(std::move(word));
       if (!failing->empty() && !words.empty())
         return session.misuse("--fail takes no command; give --fail once for each node, not \"" + words.front() + "\"");
       if (!failing->empty()) return rehearse_failures(session, *flags, *failing);

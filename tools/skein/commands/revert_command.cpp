@@ -20,6 +20,8 @@
 namespace skein::cli {
 namespace {
 
+constexpr int kRevertPlansMax = 3;  // with --yes
+
 struct RevertFlags {
   std::optional<std::string> to, stack, service, command;
   std::string format;
@@ -103,12 +105,15 @@ int show_revert_failure(Session& session, const RevertReport& report) {
                 report.plan.to_index(), short_command_id(report.id)));
 }
 
-int carry_out_revert(Session& session, const RevertFlags& flags, RevertRequest request, const RevertPlan& plan) {
+// nullopt: the plan is outdated, nothing was changed, and `may_plan_again` is set.
+std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, RevertRequest request,
+                                    const RevertPlan& plan, bool may_plan_again) {
   const bool json = flags.format == "json";
-  if (request.command().empty()) request.set_to_index(plan.to_index());
   request.set_confirmed(plan.digest());
   RevertReport report;
   const Result<void> called = call_revert(session, request, report);
+  if (may_plan_again && !called && called.refusal().code == Errc::out_of_sequence && report.id.empty())
+    return std::nullopt;
   if (json) print_revert_json(session, report.id.empty() && !report.plan.digest().empty() ? report.plan : plan, report);
   if (!report.plan.refusals().empty()) return show_revert_refusals(session, report.plan);
   if (!report.ended) {
@@ -138,6 +143,25 @@ int cancel_revert(Session& session) {
   return kDone;
 }
 
+// Fixes the moment in `request`, so that a further plan has the same one.
+std::optional<int> plan_and_revert(Session& session, const RevertFlags& flags, RevertRequest& request,
+                                   bool may_plan_again) {
+  const bool json = flags.format == "json";
+  RevertReport planned;
+  if (const Result<void> called = call_revert(session, request, planned); !called)
+    return session.refuse(called.refusal());
+  const RevertPlan& plan = planned.plan;
+  const bool goes_on = !flags.plan && plan.refusals().empty() && plan.steps() > 0;
+  if (!json) print_revert_plan(session.console, request, plan);
+  if (json && !goes_on) print_revert_json(session, plan, {});
+  if (!plan.refusals().empty()) return show_revert_refusals(session, plan);
+  if (!goes_on) return kDone;
+  if (!flags.yes && !is_revert_confirmed(session.console))
+    return session.complain("Nothing was changed. With --yes, it does not ask.");
+  if (request.command().empty()) request.set_to_index(plan.to_index());
+  return carry_out_revert(session, flags, request, plan, may_plan_again);
+}
+
 int run_revert(Session& session, const RevertFlags& flags) {
   if (!session.console.environment(kRehearsalVariable).empty())
     return session.complain("a rehearsal has no history to revert to; \"skein revert --plan\" shows what would change");
@@ -146,20 +170,14 @@ int run_revert(Session& session, const RevertFlags& flags) {
   if (!json && !flags.format.empty() && flags.format != "table")
     return session.misuse("--format must be table or json");
   if (json && !flags.plan && !flags.yes) return session.misuse("--format json needs --plan or --yes");
-  const Result<RevertRequest> request = revert_request(session, flags);
+  Result<RevertRequest> request = revert_request(session, flags);
   if (!request) return session.refuse(request.refusal());
-  RevertReport planned;
-  if (const Result<void> called = call_revert(session, *request, planned); !called)
-    return session.refuse(called.refusal());
-  const RevertPlan& plan = planned.plan;
-  const bool goes_on = !flags.plan && plan.refusals().empty() && plan.steps() > 0;
-  if (!json) print_revert_plan(session.console, *request, plan);
-  if (json && !goes_on) print_revert_json(session, plan, {});
-  if (!plan.refusals().empty()) return show_revert_refusals(session, plan);
-  if (!goes_on) return kDone;
-  if (!flags.yes && !is_revert_confirmed(session.console))
-    return session.complain("Nothing was changed. With --yes, it does not ask.");
-  return carry_out_revert(session, flags, *request, plan);
+  // A plan also depends on the tasks that run, so it can be outdated although nobody has changed a spec.
+  for (int plans = 1;; ++plans) {
+    if (const std::optional<int> code = plan_and_revert(session, flags, *request, flags.yes && plans < kRevertPlansMax))
+      return *code;
+    session.console.err << "The cluster has changed meanwhile; planning again.\n";
+  }
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/info_text.h"
 #include "tools/skein/format/inspect.h"
+#include "tools/skein/format/log_status_text.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
@@ -28,6 +29,7 @@ int info(Session& session, const std::string& format) {
   swarm["Index"] = state->index();
   swarm["Term"] = state->term();
   swarm["StateDigest"] = hex(state->state_digest());
+  if (state->log().first_index() != 0) swarm["Log"] = log_status_json(state->log());
   if (!format.empty()) return print_objects(session, {*info}, format);
   session.console.out << info_text(*info, *state);
   return kDone;
@@ -141,7 +143,14 @@ int disk_usage(Session& session, const std::string& format) {
     if (line.size > 0) free += fmt::format(" ({}%)", line.reclaimable * 100 / line.size);
     out.add({name, std::to_string(line.total), std::to_string(line.active), decimal_size(line.size), free});
   }
-  return session.show(out, *options);
+  const auto state = session.client->node_state();
+  const LogStatus log = state ? state->log() : LogStatus{};
+  if (log.first_index() == 0) return session.show(out, *options);  // not a manager, or of an earlier release
+  const std::string records = std::to_string(log.records());
+  out.add({"Event Log", records, records, decimal_size(static_cast<std::int64_t>(log.file_bytes())), decimal_size(0)});
+  const int code = session.show(out, *options);
+  if (format.empty()) session.console.out << '\n' << log_growth_text(log);
+  return code;
 }
 
 }  // namespace

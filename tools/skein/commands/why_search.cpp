@@ -4,6 +4,7 @@
 #include <array>
 #include <ostream>
 
+#include "events/base/ids.h"
 #include "tools/skein/format/rows.h"
 
 namespace skein::cli {
@@ -54,7 +55,14 @@ std::string former_task_called(Session& session, control::WhyRequest request, st
   return task_called(session, request, dot);
 }
 
-Result<WhyReport> explain_as(Session& session, control::WhyRequest& request, control::Kind kind) {
+// The id in the name of a task's container, "SERVICE.SLOT.TASK"; any other text as it is.
+std::string task_of_container_name(const std::string& typed) {
+  const std::string last = typed.substr(typed.rfind('.') + 1);
+  return std::ranges::count(typed, '.') == 2 && is_object_id(last) ? last : typed;
+}
+
+Result<WhyReport> explain_as(Session& session, control::WhyRequest request, control::Kind kind) {
+  if (kind == control::TASKS) request.set_typed(task_of_container_name(request.typed()));
   request.set_kind(kind);
   request.set_stack(kind == kWhyOfStack);
   return session.client->why(request);
@@ -74,7 +82,7 @@ Result<bool> is_listed(Session& session, const control::WhyRequest& request, con
 Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::optional<control::Kind> wanted) {
   for (const control::Kind kind : kExplained) {
     if (wanted && *wanted != kind) continue;
-    const Result<bool> listed = is_listed(session, request, kind);
+    Result<bool> listed = is_listed(session, request, kind);
     if (listed && !*listed) continue;
     request.set_kind(kind);
     return listed;

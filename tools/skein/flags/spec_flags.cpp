@@ -277,7 +277,12 @@ constexpr std::array kCommon{
 };
 
 constexpr std::array kUpdateOnly{
-    SpecFlag{"--image", "Service image tag", [](Spec& s, const Text& t) { return container(s).set_image(t), Set{}; }},
+    SpecFlag{"--image", "Service image tag",
+             [](Spec& s, const Text& t) {
+               container(s).set_image(t);
+               container(s).clear_pin();
+               return Set{};
+             }},
     SpecFlag{"--args", "Service command args",
              [](Spec& s, const Text& t) { return words(t, *container(s).mutable_args()); }},
     SpecFlag{"--force", "Force update even if no changes require it",

@@ -15,10 +15,6 @@ Style event_style(const Event& event) {
   return event.body_case() == Event::kTaskObserved ? style_of(event.task_observed().status().state()) : Style::plain;
 }
 
-std::string command_text(const Origin& origin) {
-  return origin.command_id().empty() ? "" : " (command " + short_command_id(origin.command_id()) + ")";
-}
-
 std::string reason_of(const Origin& origin) {
   return origin.reason().empty() ? "" : fmt::format("  (reason: {})", origin.reason());
 }
@@ -51,10 +47,9 @@ std::string who(const Origin& origin) {
 Printable event_text(const Terminal& console, const Record& record, const Event& event, const std::string& name) {
   const std::string type = event_type(event);
   const std::string told = what_happened(event), text = told.empty() ? name : told;
-  const std::string line =
-      fmt::format("{:>8}  {}  {:<28}  {:<20}  {:<12}  {}", record.index(), time_text(record.at_ns()),
-                  who(record.origin()) + command_text(record.origin()), type.empty() ? "(unknown)" : type,
-                  short_id(event.id()), text + reason_of(record.origin()));
+  const std::string line = fmt::format(
+      "{:>8}  {}  {:<28}  {:<20}  {:<12}  {}", record.index(), time_text(record.at_ns()), who(record.origin()),
+      type.empty() ? "(unknown)" : type, short_id(event.id()), text + reason_of(record.origin()));
   return dressed(console, event_style(event), cut(console, line.substr(0, line.find_last_not_of(' ') + 1)));
 }
 

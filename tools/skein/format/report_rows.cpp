@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 #include "events/views/event_targets.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
@@ -53,6 +55,11 @@ std::string details_in_report(const Event& event, const ReportContext& context) 
 
 std::string object_in_report(const Event& event, const ReportContext& context) {
   if (const std::string_view name = name_in(event); !name.empty()) return std::string{name};
+  if (event.has_contents_dropped()) {
+    std::set<std::string> names;
+    for (const ContentsDropped::Version& version : event.contents_dropped().versions()) names.insert(version.name());
+    return fmt::format("{}", fmt::join(names, ", "));
+  }
   if (event.has_access_token_created() || event.has_access_token_removed()) return event.id();
   return aggregate_of(event) == Aggregate::cluster ? "" : context.name;
 }

@@ -14,18 +14,6 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000'000;
-constexpr std::int64_t kMinute = 60 * kSecond;
-constexpr std::int64_t kHour = 60 * kMinute;
-
-// "1.5" without trailing zeros.
-std::string short_number(double value) {
-  std::string text = fmt::format("{:.9f}", value);
-  text.erase(text.find_last_not_of('0') + 1);
-  if (text.ends_with('.')) text.pop_back();
-  return text;
-}
-
 std::string_view take_run(std::string_view& text, bool digits) {
   std::size_t size = 0;
   while (size < text.size() && is_digit(text[size]) == digits) ++size;
@@ -48,18 +36,6 @@ int compare_digits(std::string_view a, std::string_view b) {
 }
 
 }  // namespace
-
-std::string go_duration(std::int64_t ns) {
-  if (ns == 0) return "0s";
-  if (ns < 0) return "-" + go_duration(-ns);
-  if (ns < 1'000) return fmt::format("{}ns", ns);
-  if (ns < 1'000'000) return short_number(static_cast<double>(ns) / 1e3) + "µs";
-  if (ns < kSecond) return short_number(static_cast<double>(ns) / 1e6) + "ms";
-  std::string out;
-  if (ns >= kHour) out += fmt::format("{}h", ns / kHour);
-  if (ns >= kMinute) out += fmt::format("{}m", ns % kHour / kMinute);
-  return out + short_number(static_cast<double>(ns % kMinute) / 1e9) + "s";
-}
 
 std::string with_commas(std::uint64_t number) {
   std::string text = std::to_string(number);

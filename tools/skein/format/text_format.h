@@ -14,7 +14,6 @@
 
 namespace skein::cli {
 
-std::string go_duration(std::int64_t ns);        // "1m30s", "1.5s", "0s"
 std::string with_commas(std::uint64_t number);   // "10,000,000"
 std::string short_id(const std::string& id);     // 12 characters
 std::string capitalised(std::string_view word);  // "Running"

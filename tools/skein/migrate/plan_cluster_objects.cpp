@@ -48,7 +48,7 @@ MigrationStep file_step(const Json& file, ObjectKind kind, const std::vector<Jso
   step.state = State::there;
   if (part(spec, "Data") == part(*same, "Spec", "Data")) return step;  // the data of secrets is not shown
   step.state = State::impossible;
-  step.note = "the one here has other content, which cannot change: give one of them another name";
+  step.note = "the one here has other content, which is not replaced: give one of them another name";
   return step;
 }
 
