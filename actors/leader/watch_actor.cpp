@@ -89,7 +89,7 @@ void on_tick(WatchSelf self, WatchTick tick) {
   look(self);
 }
 
-WatchActor::behavior_type watch(WatchSelf self, const std::string& node_id) {
+WatchActor::behavior_type watch_behavior(WatchSelf self, const std::string& node_id) {
   crash_loudly(self);
   self->state.watch.emplace(node_id);
   return {
@@ -104,6 +104,8 @@ WatchActor::behavior_type watch(WatchSelf self, const std::string& node_id) {
 
 }  // namespace
 
-WatchActor spawn_watch(caf::local_actor& parent, const std::string& node_id) { return parent.spawn(watch, node_id); }
+WatchActor spawn_watch(caf::local_actor& parent, const std::string& node_id) {
+  return parent.spawn(watch_behavior, node_id);
+}
 
 }  // namespace skein

@@ -43,12 +43,13 @@ TEST_F(LogReportTest, APurgeHasItsObjectAndTheRemovalOfANetworkOneRow) {
   event.mutable_contents_dropped()->add_versions()->set_name("key");
   append(event);
   EXPECT_EQ(skein({"log", "report", "--person", "bob", "--format", "{{.Object}}"}).out, "key\n");
-  event.set_id(std::string(25, 'n'));
+  event.set_id("back");  // the report names an unknown network by its id
   event.mutable_network_removed();
   append(event);
   event.mutable_access_logged()->set_action("network rm");
+  event.mutable_access_logged()->set_name("back");
   append(event);
-  event.set_id("local");
+  event.mutable_access_logged()->set_name("local");
   append(event);
   EXPECT_EQ(skein({"log", "report", "--person", "bob", "--format", "{{.Type}}"}).out,
             "ContentsDropped\nNetworkRemoved\nAccessLogged\n");

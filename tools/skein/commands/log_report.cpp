@@ -2,11 +2,12 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <array>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
 #include <ostream>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,6 +26,7 @@ namespace {
 
 constexpr int kUpdatesPerRequest = 10'000;  // of one request
 constexpr std::size_t kChangesInRowMax = 20;
+constexpr std::int64_t kAccessAfterRemoval_ns = 5'000'000'000;  // a later one may be about a local network
 
 struct ReportFlags {
   std::optional<std::string> from, to;
@@ -68,7 +70,7 @@ class ReportPrinter {
     Changes changes = changes_in(records);
     for (const Record& record : records)
       for (const Event& event : record.events()) {
-        if (repeats_network_removal(event)) continue;
+        if (repeats_network_removal(record, event)) continue;
         const std::string& node = record.origin().node_id();
         const ReportContext context{names_.of(event), hostnames_.contains(node) ? hostnames_[node] : node,
                                     changes[{record.index(), event.id()}]};
@@ -84,10 +86,15 @@ class ReportPrinter {
 
   // Docker's API logs "network rm" as an access, since the network may be local. That of a cluster's network follows
   // the record of its removal.
-  bool repeats_network_removal(const Event& event) {
-    if (event.has_network_removed()) removed_networks_.insert(event.id());
+  bool repeats_network_removal(const Record& record, const Event& event) {
+    const auto key = [&origin = record.origin()](const std::string& name) {
+      return std::array{origin.principal(), origin.via(), name};
+    };
+    if (event.has_network_removed()) removed_networks_[key(names_.of(event))] = record.at_ns();
     const AccessLogged& access = event.access_logged();
-    return access.action() == "network rm" && access.refusal().empty() && removed_networks_.erase(event.id()) > 0;
+    if (access.action() != "network rm" || !access.refusal().empty()) return false;
+    const auto removal = removed_networks_.extract(key(access.name()));
+    return !removal.empty() && record.at_ns() - removal.mapped() <= kAccessAfterRemoval_ns;
   }
   bool is_table() const {
     return options_ && (options_->form ? options_->headings : options_->format == Format::table);
@@ -122,7 +129,7 @@ class ReportPrinter {
   const std::optional<ListingOptions> options_;
   EventNames names_;
   std::map<std::string, std::string> hostnames_;
-  std::set<std::string> removed_networks_;  // ids
+  std::map<std::array<std::string, 3>, std::int64_t> removed_networks_;  // when; by principal, program and name
   Listing rows_{report_columns()};
 };
 
