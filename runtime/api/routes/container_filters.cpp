@@ -16,14 +16,14 @@ constexpr std::array<std::string_view, 7> kStates{"created",  "running", "paused
                                                   "removing", "exited",  "dead"};
 constexpr std::array<std::string_view, 4> kHealths{"none", "starting", "healthy", "unhealthy"};
 
-Refusal invalid(const std::string& key, const std::string& value) {
+Refusal invalid_filter(const std::string& key, const std::string& value) {
   return {Errc::invalid, "invalid filter '" + key + "=" + value + "'"};
 }
 
 template <class Words>
 Result<void> check(const Filters& filters, const char* key, const Words& known) {
   for (const std::string& value : filters.values(key))
-    if (std::find(known.begin(), known.end(), value) == known.end()) return invalid(key, value);
+    if (std::find(known.begin(), known.end(), value) == known.end()) return invalid_filter(key, value);
   return {};
 }
 
@@ -63,7 +63,7 @@ Result<void> ContainerFilters::check_words() const {
   if (auto fine = check(filters_, "status", kStates); !fine) return fine;
   if (auto fine = check(filters_, "health", kHealths); !fine) return fine;
   for (const std::string& code : filters_.values("exited"))
-    if (static const RE2 kNumber{"-?\\d+"}; !RE2::FullMatch(code, kNumber)) return invalid("exited", code);
+    if (static const RE2 kNumber{"-?\\d+"}; !RE2::FullMatch(code, kNumber)) return invalid_filter("exited", code);
   return {};
 }
 
@@ -92,7 +92,7 @@ Result<void> ContainerFilters::read_ports(const char* key, std::vector<PortRange
     PortRange range;
     std::string last, protocol;
     static const RE2 kRange{R"((\d{1,5})(?:-(\d{1,5}))?(?:/(tcp|udp|sctp))?)"};
-    if (!RE2::FullMatch(typed, kRange, &range.first, &last, &protocol)) return invalid(key, typed);
+    if (!RE2::FullMatch(typed, kRange, &range.first, &last, &protocol)) return invalid_filter(key, typed);
     range.last = last.empty() ? range.first : static_cast<std::uint32_t>(std::stoul(last));
     range.protocol = protocol.empty() ? "tcp" : protocol;
     into.push_back(std::move(range));

@@ -56,9 +56,10 @@ void print_with_authors(Terminal& console, const ObjectChange& object, const Cha
   const bool is_version = object.how() != ObjectChange::RECREATED && object.by() != 0;
   if (object.how() != ObjectChange::CHANGED || is_version) groups[{object.by()}];
   for (const FieldChange& field : object.fields()) {
-    std::vector<std::uint64_t> by{field.by().begin(), field.by().end()};
-    if (by.empty()) by.push_back(is_version ? object.by() : 0);
-    groups[by].push_back(&field);
+    if (field.by().empty())
+      groups[{is_version ? object.by() : 0}].push_back(&field);
+    else
+      groups[{field.by().begin(), field.by().end()}].push_back(&field);
   }
   for (const auto& [records, fields] : groups) {
     for (const std::uint64_t index : records)
