@@ -68,6 +68,7 @@ class AuthorSearch {
       : reader_{reader}, before_{before}, report_{report}, complete_{complete}, fold_{reader} {}
 
   Result<void> run(const SpecState& after) {
+    if (Result<void> done = known_records(); !done) return done;
     if (Result<void> done = newest_updates(after); !done) return done;
     for (const bool creations : {true, false})
       if (Result<void> done = beginnings_or_ends(creations); !done) return done;
@@ -77,6 +78,7 @@ class AuthorSearch {
   }
 
  private:
+  Result<void> known_records();
   Result<void> newest_updates(const SpecState& after);
   Result<void> beginnings_or_ends(bool creations);
   Result<void> older_updates();
@@ -97,6 +99,18 @@ class AuthorSearch {
   SpecFold fold_;
   std::map<std::uint64_t, ChangeAuthor> authors_;  // by index; also of records that later ones have overridden
 };
+
+// The comparison itself names the record of a change that is not in a spec. That record may have been dropped.
+Result<void> AuthorSearch::known_records() {
+  for (const ObjectChange& object : report_.objects())
+    for (const FieldChange& field : object.fields())
+      for (const std::uint64_t index : field.by()) {
+        const Result<RecordPtr> record = reader_.gateway.record(LogIndex{index});
+        if (!record && record.refusal().code != Errc::not_found) return record.refusal();
+        if (record) authors_[index] = author_of(**record);
+      }
+  return {};
+}
 
 // A service has the index of its last update and the spec before it, so that update needs no search.
 Result<void> AuthorSearch::newest_updates(const SpecState& after) {

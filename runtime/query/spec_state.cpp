@@ -9,6 +9,7 @@
 
 #include "events/domain/erased_values.h"
 #include "events/domain/file_versions.h"
+#include "events/domain/image_pins.h"
 #include "events/store/hidden_values.h"
 #include "events/store/log_level.h"
 
@@ -46,6 +47,31 @@ Object with_pinned_contents(const Object& object, const ObjectsById& state) {
       if (file) reference.set_content(std::string{file_versions::content_of(*file, reference)});
     }
   return {object.kind(), ServicePtr{std::move(pinned)}};
+}
+
+const ImageRun* last_image_of(const View& view, const Service& service) {
+  const ServiceImages* images = view.images_of(service.id());
+  if (images == nullptr || image_pins::pinned(service.spec().task()) != nullptr) return nullptr;
+  for (auto run = images->runs().rbegin(); run != images->runs().rend(); ++run)
+    if (run->reference() == service.spec().task().container().image()) return &*run;
+  return nullptr;
+}
+
+// Nodes of different architectures have different images under one name.
+std::optional<FieldChange> other_last_image(const SpecState& before, const Service& was, const SpecState& after,
+                                            const Service& is) {
+  const auto first = before.last_images.find(was.id()), second = after.last_images.find(is.id());
+  if (first == before.last_images.end() || second == after.last_images.end()) return std::nullopt;
+  const ImageRun &then = first->second, &now = second->second;
+  if (then.reference() != now.reference() || then.image().id() == now.image().id() ||
+      then.image().architecture() != now.image().architecture())
+    return std::nullopt;
+  FieldChange field;
+  field.set_field("image_last_started");
+  field.set_before(image_pins::short_image_id(then.image().id()));
+  field.set_after(image_pins::short_image_id(now.image().id()));
+  field.add_by(now.index());
+  return field;
 }
 
 struct ObjectPair {
@@ -105,6 +131,8 @@ SpecState spec_state_of(const View& view) {
   if (view.cluster()) state.objects.emplace_back(Aggregate::cluster, view.cluster());
   for (const AggregateRow& row : aggregate_rows())
     for (Object& object : view.objects(row.kind)) state.objects.push_back(std::move(object));
+  for (const ServicePtr& service : view.services())
+    if (const ImageRun* run = last_image_of(view, *service)) state.last_images.emplace(service->id(), *run);
   return state;
 }
 
@@ -190,9 +218,11 @@ Result<std::vector<ObjectChange>> compare_states(const SpecState& before, const 
   std::vector<ObjectChange> changes;
   for (const auto& [key, pair] : pairs) {
     const ServicePtr was = pair.before.as<Service>(), is = pair.after.as<Service>();
-    if (was && is && was->id() == is->id() && was->spec_version() == is->spec_version()) continue;
+    const std::optional<FieldChange> image = was && is ? other_last_image(before, *was, after, *is) : std::nullopt;
+    if (was && is && was->id() == is->id() && was->spec_version() == is->spec_version() && !image) continue;
     ObjectChange change =
         compare_objects(with_pinned_contents(pair.before, earlier), with_pinned_contents(pair.after, later), options);
+    if (image) *change.add_fields() = *image;
     if (change.how() != ObjectChange::CHANGED || !change.fields().empty() || change.values_erased())
       changes.push_back(std::move(change));
   }

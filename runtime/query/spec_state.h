@@ -5,6 +5,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,8 +22,9 @@ struct SpecState {
   WallTime time;
   std::uint32_t log_level = 0;  // that all managers can read
   std::vector<Object> objects;
+  std::map<std::string, ImageRun> last_images = {};  // by service id: the newest under its spec's name, without a pin
 };
-SpecState spec_state_of(const View& view);  // copies pointers only
+SpecState spec_state_of(const View& view);  // shares the objects
 
 bool may_change_spec(int event_type);  // Event::body_case()
 std::vector<int> spec_event_types(Aggregate kind);
@@ -39,8 +41,9 @@ struct ChangeScope {         // both empty: the whole cluster
   std::string stack = {};    // objects that have its label in one of the states
   std::string service = {};  // a name, or the beginning of an id
 };
-// By kind, then by name; without authors. Refused: neither state has that stack or service (not_found); the beginning
-// of the id is ambiguous (invalid).
+// A service also differs if its last task has started with another image under the same name.
+// By kind, then by name; without the authors of specs. Refused: neither state has that stack or service (not_found);
+// the beginning of the id is ambiguous (invalid).
 Result<std::vector<ObjectChange>> compare_states(const SpecState& before, const SpecState& after,
                                                  const ChangeScope& scope, const std::optional<std::string>& value_key);
 

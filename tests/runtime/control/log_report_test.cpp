@@ -31,7 +31,7 @@ TEST_F(LogReportTest, WarnsOfAccessesThatWereNotLoggedWhateverItsFilters) {
   EXPECT_EQ(skein({"log", "report", "--person", "bob", "--to", before}).err, "");
 }
 
-TEST_F(LogReportTest, APurgeHasItsObjectAndTheRemovalOfANetworkOneRow) {
+TEST_F(LogReportTest, APurgeHasItsObjectAndACommandForANetworkOneRow) {
   const auto append = [this](const Event& event) {
     Record record;
     record.mutable_origin()->set_principal("bob (uid 1001)");
@@ -51,8 +51,13 @@ TEST_F(LogReportTest, APurgeHasItsObjectAndTheRemovalOfANetworkOneRow) {
   append(event);
   event.mutable_access_logged()->set_name("local");
   append(event);
+  event.mutable_network_created()->mutable_spec()->set_name("front");
+  append(event);
+  event.mutable_access_logged()->set_action("network create");
+  event.mutable_access_logged()->set_name("front");
+  append(event);
   EXPECT_EQ(skein({"log", "report", "--person", "bob", "--format", "{{.Type}}"}).out,
-            "ContentsDropped\nNetworkRemoved\nAccessLogged\n");
+            "ContentsDropped\nNetworkRemoved\nAccessLogged\nNetworkCreated\n");
 }
 
 TEST_F(LogReportTest, RefusesAnUnknownFormatAndARangeThatEndsBeforeItBegins) {

@@ -67,6 +67,30 @@ class SpecDiff : public ControlFixture {
   int commands_ = 0;
 };
 
+TEST_F(SpecDiff, AnotherImageUnderTheSameNameIsADifference) {
+  const std::uint64_t version = create("alice", "s1");
+  const auto start = [&](char digit, const char* architecture) {
+    Event event = event_about(id_);
+    ImageRan& ran = *event.mutable_image_ran();
+    ran.set_reference("shop:1");
+    ran.set_spec_version(version);
+    ran.mutable_image()->set_id("sha256:" + std::string(64, digit));
+    ran.mutable_image()->set_architecture(architecture);
+    return log("node1", std::move(event));
+  };
+  const std::uint64_t first = start('1', "amd64"), moved = start('2', "amd64"), other_kind = start('3', "arm64");
+  EXPECT_EQ(diff(version, first).objects_size(), 0) << "the image is not known before a task has started";
+  EXPECT_EQ(diff(moved, other_kind).objects_size(), 0);
+  const ChangeReport report = diff(first, moved);
+  ASSERT_EQ(report.objects_size(), 1);
+  ASSERT_EQ(report.objects(0).fields_size(), 1);
+  const FieldChange& field = report.objects(0).fields(0);
+  EXPECT_EQ(change_text(field), "image_last_started: 111111111111 -> 222222222222");
+  EXPECT_THAT(field.by(), testing::ElementsAre(moved));
+  ASSERT_EQ(report.authors_size(), 1);
+  EXPECT_EQ(report.authors(0).origin().principal(), "node1 (uid 1000)");
+}
+
 using Variables = std::map<std::string, std::string>;
 
 Variables variables_in(const ContainerSpec& container) {

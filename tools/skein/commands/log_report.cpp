@@ -26,7 +26,7 @@ namespace {
 
 constexpr int kUpdatesPerRequest = 10'000;  // of one request
 constexpr std::size_t kChangesInRowMax = 20;
-constexpr std::int64_t kAccessAfterRemoval_ns = 5'000'000'000;  // a later one may be about a local network
+constexpr std::int64_t kAccessAfterCommandNs = 5'000'000'000;  // a later one may be about a local network
 
 struct ReportFlags {
   std::optional<std::string> from, to;
@@ -70,7 +70,7 @@ class ReportPrinter {
     Changes changes = changes_in(records);
     for (const Record& record : records)
       for (const Event& event : record.events()) {
-        if (repeats_network_removal(record, event)) continue;
+        if (repeats_network_command(record, event)) continue;
         const std::string& node = record.origin().node_id();
         const ReportContext context{names_.of(event), hostnames_.contains(node) ? hostnames_[node] : node,
                                     changes[{record.index(), event.id()}]};
@@ -84,17 +84,19 @@ class ReportPrinter {
  private:
   using Changes = std::map<std::pair<std::uint64_t, std::string>, std::string>;  // by record and object
 
-  // Docker's API logs "network rm" as an access, since the network may be local. That of a cluster's network follows
-  // the record of its removal.
-  bool repeats_network_removal(const Record& record, const Event& event) {
-    const auto key = [&origin = record.origin()](const std::string& name) {
-      return std::array{origin.principal(), origin.via(), name};
+  // Docker's API logs "network create" and "network rm" as accesses, since the network may be local. Those of a
+  // cluster's network follow the record of the command.
+  bool repeats_network_command(const Record& record, const Event& event) {
+    const auto key = [&origin = record.origin()](const std::string& action, const std::string& name) {
+      return std::array{origin.principal(), origin.via(), action, name};
     };
-    if (event.has_network_removed()) removed_networks_[key(names_.of(event))] = record.at_ns();
+    if (event.has_network_created())
+      network_commands_[key("network create", event.network_created().spec().name())] = record.at_ns();
+    if (event.has_network_removed()) network_commands_[key("network rm", names_.of(event))] = record.at_ns();
     const AccessLogged& access = event.access_logged();
-    if (access.action() != "network rm" || !access.refusal().empty()) return false;
-    const auto removal = removed_networks_.extract(key(access.name()));
-    return !removal.empty() && record.at_ns() - removal.mapped() <= kAccessAfterRemoval_ns;
+    if (!event.has_access_logged() || !access.refusal().empty()) return false;
+    const auto command = network_commands_.extract(key(access.action(), access.name()));
+    return !command.empty() && record.at_ns() - command.mapped() <= kAccessAfterCommandNs;
   }
   bool is_table() const {
     return options_ && (options_->form ? options_->headings : options_->format == Format::table);
@@ -129,7 +131,7 @@ class ReportPrinter {
   const std::optional<ListingOptions> options_;
   EventNames names_;
   std::map<std::string, std::string> hostnames_;
-  std::map<std::array<std::string, 3>, std::int64_t> removed_networks_;  // when; by principal, program and name
+  std::map<std::array<std::string, 4>, std::int64_t> network_commands_;  // when; by user, program, action and name
   Listing rows_{report_columns()};
 };
 
