@@ -165,7 +165,8 @@ TEST(ControlOperationsTest, EveryCallAndEveryCommandOfClientsHasARow) {
   for (int i = 0; i < bodies->field_count(); ++i) {
     Command command;
     command.GetReflection()->MutableMessage(&command, bodies->field(i));
-    const bool is_internal = command.has_found_cluster() || command.has_log_access();
+    const bool is_internal = command.has_found_cluster() || command.has_log_access() || command.has_begin_revert() ||
+                             command.has_erase_values() || command.has_finish_erasure();
     EXPECT_EQ(action_of(command).empty(), is_internal) << bodies->field(i)->name();
   }
 }

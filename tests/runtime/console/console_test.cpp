@@ -164,7 +164,7 @@ TEST_F(ConsoleTest, ProvesRecordsByTheLastSignedHead) {
   EXPECT_EQ(data(std::string{"/data/claim/task/"} + kTask1)["records"].size(),
             data(std::string{"/data/why/task/"} + kTask1)["steps"].size());
   EXPECT_EQ(ask(get("/data/claim/record/2x")).status, 400);
-  EXPECT_EQ(ask(get("/data/claim/network/2")).status, 400);
+  EXPECT_EQ(ask(get("/data/claim/galaxy/2")).status, 400);
 }
 
 TEST_F(ConsoleTest, TimelineCountsAllRecordsOnce) {
