@@ -177,13 +177,15 @@ bool lacks_segment_beginning(const RetentionParts& parts, LogIndex last) {
   return !has || !*has;
 }
 
-// If less than a day is left of the log, the rate is that of what is left.
+// If less than a day is left of an older log, the rate is that of what is left.
 void put_growth(const RetentionParts& parts, const RetentionFacts& facts, LogStatus& status) {
   const LogPosition base = parts.log->base();
   const Result<LogIndex> aged = last_older_than(kGrowthPeriodNs, parts, facts);
   if (!aged || status.records() == 0) return;
   auto records = static_cast<double>(facts.committed.value() - std::max(*aged, base.index).value());
-  if (const std::int64_t kept_ns = facts.now.ns - base.at_ns; *aged < base.index && kept_ns > 0)
+  if (facts.cluster && facts.now.ns - facts.cluster->created_at_ns() < kGrowthPeriodNs)
+    records = static_cast<double>(facts.committed.value());
+  else if (const std::int64_t kept_ns = facts.now.ns - base.at_ns; *aged < base.index && kept_ns > 0)
     records *= static_cast<double>(kGrowthPeriodNs) / static_cast<double>(std::max(kept_ns, kSecondNs));
   const double bytes_each = static_cast<double>(status.used_bytes()) / static_cast<double>(status.records());
   status.set_records_per_day(static_cast<std::uint64_t>(records));

@@ -124,6 +124,7 @@ class RetentionTest(unittest.TestCase):
     def test_info_and_df_show_the_size(self):
         log = log_of(self.first)
         self.assertEqual((log["FirstIndex"], log["Archive"], log["Error"]), (DROPPED + 1, ARCHIVE, ""))
+        self.assertLess(log["RecordsPerDay"], 2 * RECORDS, "the cluster is younger than a day")
         self.assertLess(log["UsedBytes"], self.size_before["UsedBytes"])
         files = glob.glob(self.first.data_root + "/swarm/log/*") + glob.glob(self.first.data_root + "/swarm/history/*")
         self.assertAlmostEqual(log["FileBytes"], sum(map(os.path.getsize, files)), delta=500000)
@@ -177,7 +178,9 @@ class RetentionTest(unittest.TestCase):
         verify = ("log", "verify", "--archive", self.archive)
         with open(self.old_head, encoding="utf-8") as file:
             origin, size, root, rest = file.read().split("\n", 3)
-        self.assertIn("Records 1 to %s are those of your head" % size, self.offline(*verify, "--head", self.old_head))
+        for heads in (["--head", self.old_head], ["--head", self.old_head, "--head", self.new_head]):
+            self.assertIn("NOT PROVEN: no head covers the records %d to %d" % (int(size) + 1, DROPPED),
+                          self.offline(*verify, *heads, status=1))
         other = self.save("other.head", "\n".join([origin, str(int(size) + 1), root, rest.rstrip("\n")]))
         self.assertIn("NOT PROVEN: the records up to", self.offline(*verify, "--head", other, status=1))
         self.assertIn("give a claim", self.offline(*verify, "--head", self.new_head, status=1))

@@ -138,7 +138,12 @@ int verify_archive(Session& session, const ArchivedLog& archive, const ArchiveEv
   const Result<std::set<std::uint64_t>> proven = compare_with_heads(*held, *roots);
   if (!proven) return session.complain(printable("NOT PROVEN: {}", proven.refusal().text));
   show_runs(session.console, archive, *proven);
-  return complain_of_gaps(session, archive);
+  const int code = complain_of_gaps(session, archive);
+  if (proven->empty() || *proven->rbegin() == archive.last().value()) return code;
+  return session.complain(printable(
+      "NOT PROVEN: no head covers the records {} to {}. Give a newer head and a claim for it, and check that the "
+      "archive's newest files are there",
+      *proven->rbegin() + 1, archive.last().value()));
 }
 
 int show_archive_replay(Session& session, const ArchivedLog& archive) {
