@@ -51,6 +51,7 @@ TEST_F(LogReportTest, APurgeHasItsObjectAndACommandForANetworkOneRow) {
   append(event);
   event.mutable_access_logged()->set_name("local");
   append(event);
+  event.set_id("other");
   event.mutable_network_created()->mutable_spec()->set_name("front");
   append(event);
   event.mutable_access_logged()->set_action("network create");
