@@ -64,13 +64,14 @@ class EngineFactsTest(OneNodeTest):
 
     def test_stats_have_what_the_kernel_counts(self):
         self.run_container("busy", "-m", "64m", "--cpus", "0.2", "--pids-limit", "50", "-v", "/data2",
-                           command=("sh", "-c", "head -c 3000000 /dev/zero > /data2/x; while true; do true; done"))
+                           command=("sh", "-c", "head -c 6000000 /dev/zero > /data2/x; while true; do true; done"))
         stats = self.stats("busy")
         self.assertGreater(stats["read"], stats["preread"])
         memory = stats["memory_stats"]
         self.assertEqual((memory["limit"], stats["pids_stats"]["limit"]), (64 << 20, 50))
         for name in ("pgfault", "inactive_file", "unevictable"):
             self.assertIn(name, memory["stats"])
+        # The kernel adds up these counters in batches for each processor, so some pages may be missing.
         self.assertGreaterEqual(memory["stats"].get("total_cache", memory["stats"].get("file")), 3000000)
         self.assertGreater(stats["cpu_stats"]["throttling_data"]["throttled_periods"], 0)
         self.assertGreater(stats["cpu_stats"]["cpu_usage"]["total_usage"],
