@@ -8,6 +8,9 @@
 namespace skein::plan {
 namespace {
 
+// Removed nodes count, too: a service that is never at rest would otherwise keep every node that the cluster has had.
+constexpr std::size_t kRememberedNodesMax = 4096;
+
 template <class State>
 void keep_state(std::map<std::uint64_t, State>& states, std::uint64_t index, State before) {
   states.try_emplace(index, std::move(before));
@@ -21,7 +24,9 @@ void CauseMemory::service_changed(ServicePtr before, std::uint64_t index) {
 }
 
 void CauseMemory::node_changed(const std::string& id, NodePtr before, std::uint64_t index) {
-  if (index != 0) keep_state(nodes_[id], index, std::move(before));
+  if (index == 0) return;
+  if (nodes_.size() == kRememberedNodesMax && !nodes_.contains(id)) nodes_.clear();
+  keep_state(nodes_[id], index, std::move(before));
 }
 
 void CauseMemory::task_changed(const Task* before, const Task& now) {
