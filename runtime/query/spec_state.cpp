@@ -74,6 +74,17 @@ std::optional<FieldChange> other_last_image(const SpecState& before, const Servi
   return field;
 }
 
+// A revert pins the image that the service ran at the moment that it returns to. That pin is no difference.
+Object without_pin_of_last_image(const Object& later, const SpecState& before, const Object& earlier) {
+  const ServicePtr service = later.as<Service>();
+  const ExactImage* pinned = service && earlier ? image_pins::pinned(service->spec().task()) : nullptr;
+  const auto last = pinned == nullptr ? before.last_images.end() : before.last_images.find(earlier.id());
+  if (last == before.last_images.end() || last->second.image().id() != pinned->id()) return later;
+  auto unpinned = std::make_shared<Service>(*service);
+  unpinned->mutable_spec()->mutable_task()->mutable_container()->clear_pin();
+  return {later.kind(), ServicePtr{std::move(unpinned)}};
+}
+
 struct ObjectPair {
   Object before, after;
 };
@@ -220,8 +231,8 @@ Result<std::vector<ObjectChange>> compare_states(const SpecState& before, const 
     const ServicePtr was = pair.before.as<Service>(), is = pair.after.as<Service>();
     const std::optional<FieldChange> image = was && is ? other_last_image(before, *was, after, *is) : std::nullopt;
     if (was && is && was->id() == is->id() && was->spec_version() == is->spec_version() && !image) continue;
-    ObjectChange change =
-        compare_objects(with_pinned_contents(pair.before, earlier), with_pinned_contents(pair.after, later), options);
+    const Object newer = without_pin_of_last_image(with_pinned_contents(pair.after, later), before, pair.before);
+    ObjectChange change = compare_objects(with_pinned_contents(pair.before, earlier), newer, options);
     if (image) *change.add_fields() = *image;
     if (change.how() != ObjectChange::CHANGED || !change.fields().empty() || change.values_erased())
       changes.push_back(std::move(change));

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "events/domain/image_pins.h"
 #include "runtime/control/spec_versions.h"
 #include "tests/runtime/control/control_fixture.h"
 
@@ -89,6 +90,31 @@ TEST_F(SpecDiff, AnotherImageUnderTheSameNameIsADifference) {
   EXPECT_THAT(field.by(), testing::ElementsAre(moved));
   ASSERT_EQ(report.authors_size(), 1);
   EXPECT_EQ(report.authors(0).origin().principal(), "node1 (uid 1000)");
+}
+
+TEST_F(SpecDiff, APinIsADifferenceUnlessItNamesTheImageThatRan) {
+  Event event = event_about("s1");
+  ImageRan& ran = *event.mutable_image_ran();
+  ran.set_reference("shop:1");
+  ran.set_spec_version(create("alice", "s1"));
+  ran.mutable_image()->set_id("sha256:" + std::string(64, '1'));
+  ExactImage image = ran.image();
+  const std::uint64_t started = log("node1", event);
+  image_pins::pin(spec_, image);
+  const std::uint64_t same = update("bob");
+  image.set_id("sha256:" + std::string(64, '2'));
+  image_pins::pin(spec_, image);
+  const std::uint64_t other = update("bob");
+  container().clear_pin();
+  const std::uint64_t unpinned = update("bob");
+  const auto only_change = [&](std::uint64_t from, std::uint64_t to) {
+    const ChangeReport report = diff(from, to);
+    const bool is_one = report.objects_size() == 1 && report.objects(0).fields_size() == 1;
+    return is_one ? change_text(report.objects(0).fields(0)) : report.DebugString();
+  };
+  EXPECT_EQ(diff(started, same).objects_size(), 0);
+  EXPECT_EQ(only_change(started, other), "pinned_image: added: 222222222222");
+  EXPECT_EQ(only_change(same, unpinned), "pinned_image: removed: 111111111111");
 }
 
 using Variables = std::map<std::string, std::string>;
