@@ -168,6 +168,10 @@ class RetentionTest(unittest.TestCase):
                 self.assertEqual(status, 404)
                 self.assertRegex(str(body), refusal)
 
+    def test_an_erasure_says_that_dropped_records_were_not_searched(self):
+        self.first.skein("log", "erase", "--service", "db", "--dry-run", status=None)
+        self.assertIn("the records before %d were dropped, and were not searched" % (DROPPED + 1), self.first.stderr)
+
     def test_heads_from_before_still_verify(self):
         for node in self.managers:  # the one that was away has no archive, and has never had most dropped records
             claim = node.skein("log", "prove", str(DROPPED + 1), "--head", self.old_head, "--head", self.new_head)

@@ -137,6 +137,16 @@ EraseRequest erase_request(const EraseFlags& flags) {
   return request;
 }
 
+// This manager cannot know whether the others have dropped these records, too.
+void tell_of_unsearched_records(Session& session) {
+  const Result<control::NodeStateReply> state = session.client->node_state();
+  if (!state || state->log().first_index() <= 1) return;
+  session.console.err << printable(
+      "Note: the records before {} were dropped, and were not searched. A manager that was away or cannot write its "
+      "archive still has them; \"skein info\" on each manager shows its first index\n",
+      state->log().first_index());
+}
+
 int erase_as_typed(Session& session, const EraseFlags& flags) {
   const auto format = parse_format(flags.format);
   if (!format) return session.misuse(format.refusal().text);
@@ -148,6 +158,7 @@ int erase_as_typed(Session& session, const EraseFlags& flags) {
   if (!flags.yes && !flags.dry_run && (json || !session.console.terminal))
     return session.misuse("this cannot be undone: add --yes to confirm, or --dry-run to see the plan");
   EraseRequest request = erase_request(flags);
+  tell_of_unsearched_records(session);
   Result<EraseReport> report = session.client->plan_erasure(request);
   if (!report) return session.fail(report.refusal());
   const bool erases = std::ranges::any_of(report->services(), erases_something);
