@@ -16,7 +16,12 @@ namespace {
 constexpr int kRuns = 20'000;
 constexpr std::uint64_t kSeed = 20;
 constexpr std::size_t kShownBytes = 4096;
-constexpr std::size_t kConnectionStackBytes = std::size_t{512} << 10;  // as in runtime/http/server.h
+#ifdef __SANITIZE_ADDRESS__
+constexpr std::size_t kFrameGrowth = 8;  // the sanitizer puts unused bytes around each variable, and reuses no slot
+#else
+constexpr std::size_t kFrameGrowth = 1;
+#endif
+constexpr std::size_t kConnectionStackBytes = kFrameGrowth * (std::size_t{512} << 10);  // as in runtime/http/server.h
 
 std::string_view current;  // what the target is reading
 
