@@ -1,5 +1,6 @@
 add_subdirectory(system)
 add_subdirectory(input)
+add_subdirectory(plugins)
 add_subdirectory(grpc)
 add_subdirectory(identity)
 add_subdirectory(attempts)

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/access/docker_plugin.h"
 #include "runtime/http/router.h"
+#include "runtime/plugins/docker_plugin.h"
 #include "runtime/system/gate.h"
 #include "runtime/system/published.h"
 

@@ -36,8 +36,9 @@ struct EngineApi::State {
       for (Notice& notice : container_notices(before, after, context.clock.now())) context.tell(std::move(notice));
       if (has_ended(before, after)) tell_networks(*after, "disconnect");
     });
-    context.volumes.on_change([this](const std::string& name, bool made) {
-      context.tell(volume_notice(name, made ? "create" : "destroy", context.clock.now().ns));
+    context.volumes.on_change([this](const Volume& volume, bool made) {
+      context.tell(
+          volume_notice(volume.name, made ? "create" : "destroy", context.clock.now().ns, {{"driver", volume.driver}}));
     });
     context.live.on_exec_end([this](const ExecState& exec) {
       if (const auto container = context.containers.find(exec.container_id))

@@ -36,6 +36,8 @@ struct Container {
   HealthConfig image_health;
   // Not saved. Ready when the start that is in progress has ended; invalid: it was not started by this daemon.
   std::shared_future<void> starting;
+  // Not saved. Of a task that gets its processes only at its start, because it has volumes of other drivers.
+  std::shared_ptr<const PrepareRequest> postponed;
   // Not saved. The calls of Executor::stop() that wait for its end; used only in its lane.
   std::shared_ptr<std::vector<Executor::Done>> stops = std::make_shared<std::vector<Executor::Done>>();
 

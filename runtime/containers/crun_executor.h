@@ -47,10 +47,11 @@ class CrunExecutor final : public Executor {
     std::size_t workers = 6;             // steps of containers at a time; those that hang do not count
     std::size_t pullers = 3;             // threads for pulls (Docker: max-concurrent-downloads)
     ContainerDefaults defaults;
-    std::string crun_path, conmon_path;  // empty: found on PATH
-    std::string init_path;               // empty: docker-init, tini-static or catatonit, whichever there is
-    int failure_lines = 10;              // of a failed task's output that are reported
-    std::shared_ptr<Attempts> attempts;  // null: ends of the daemon are not counted
+    std::string crun_path, conmon_path;           // empty: found on PATH
+    std::string init_path;                        // empty: docker-init, tini-static or catatonit, whichever there is
+    int failure_lines = 10;                       // of a failed task's output that are reported
+    std::shared_ptr<Attempts> attempts;           // null: ends of the daemon are not counted
+    PluginFolders plugins = no_plugin_folders();  // where volume plugins are found
   };
 
   static Result<std::unique_ptr<CrunExecutor>> open(Options options);

@@ -17,6 +17,7 @@
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/processes/process_list.h"
 #include "runtime/containers/processes/usage.h"
+#include "runtime/containers/random_hex.h"
 
 namespace skein {
 namespace {
@@ -31,10 +32,32 @@ Result<ProcessStreams> silence() {
   return streams;
 }
 
-Result<ViewedMount> viewed(const Mount& mount, Volumes& volumes) {
+// Has other drivers mount volumes for a view of a stopped container, as long as it exists.
+class ViewUser {
+ public:
+  explicit ViewUser(Volumes& volumes) : volumes_{volumes} {}
+  ~ViewUser() { volumes_.release_driver_mounts(id_); }
+  ViewUser(const ViewUser&) = delete;
+  ViewUser& operator=(const ViewUser&) = delete;
+
+  Result<std::string> folder_of(const Mount& mount) {
+    if (is_other_driver(mount.volume_driver())) return volumes_.mount_by_driver(mount, id_);
+    Mount local = mount;
+    local.set_volume_driver(kLocalVolumeDriver);
+    const auto volume = volumes_.ensure(local);
+    if (!volume) return volume.refusal();
+    return volume->mountpoint;
+  }
+
+ private:
+  Volumes& volumes_;
+  const std::string id_ = random_hex(64);
+};
+
+Result<ViewedMount> viewed(const Mount& mount, ViewUser& user) {
   std::string source = mount.source();
   if (mount.type() == Mount::VOLUME) {
-    const auto data = volumes.ensure(mount);
+    const auto data = user.folder_of(mount);
     if (!data) return data.refusal();
     source = *data;
   }
@@ -46,13 +69,13 @@ Result<ViewedMount> viewed(const Mount& mount, Volumes& volumes) {
 }
 
 // What the runtime would mount again: volumes, binds, and the files under /etc that no mount covers.
-Result<std::vector<ViewedMount>> viewed_mounts(const Container& container, Volumes& volumes) {
+Result<std::vector<ViewedMount>> viewed_mounts(const Container& container, ViewUser& user) {
   std::vector<ViewedMount> out;
   std::set<std::string> taken;
   for (const Mount& mount : container.record.mounts) {
     taken.insert(mount.target());
     if (mount.type() != Mount::BIND && mount.type() != Mount::VOLUME) continue;
-    auto one = viewed(mount, volumes);
+    auto one = viewed(mount, user);
     if (!one) return one.refusal();
     out.push_back(std::move(*one));
   }
@@ -212,10 +235,13 @@ Result<FileView> CrunLive::files(const std::string& container) const {
   if (whole->phase != Phase::ended && whole->start_error.empty())
     if (auto view = FileView::of_process(whole->init)) return view;
   if (auto mounted = remount_root(whole->dir); !mounted) return mounted.refusal();
-  auto mounts = viewed_mounts(*whole, volumes_);
+  const auto user = std::make_shared<ViewUser>(volumes_);
+  auto mounts = viewed_mounts(*whole, *user);
   if (!mounts) return mounts.refusal();
-  return FileView::of_root(whole->dir + "/merged", whole->record.task->spec().container().read_only(),
-                           std::move(*mounts));
+  Result<FileView> view =
+      FileView::of_root(whole->dir + "/merged", whole->record.task->spec().container().read_only(), std::move(*mounts));
+  if (view) view->keep(user);
+  return view;
 }
 
 Result<std::string> CrunLive::directory_of(const std::string& typed) const {

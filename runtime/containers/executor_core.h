@@ -115,6 +115,12 @@ class CrunExecutor::Core {
   void wait_for_end(const Container& container);
   void take_down(const Container& container);
 
+  static void postpone_processes(const PrepareRequest& request, Container& container);
+  void resume_postponed(const PrepareRequest& request, Container container);  // one of an earlier daemon
+  Container with_postponed_processes(Container prepared);                     // trouble becomes start_error
+  void release_volumes(const Container& container);  // of other drivers. REQUIRES that its processes end, if it has any
+  void release_volumes_of_ended();
+
   void watch(const Container& container);
   void settle(const std::string& task, const ProcessName& monitor);  // records and reports its end
   Container ended(Container container);

@@ -56,6 +56,7 @@ void CrunExecutor::Core::settle(const std::string& task, const ProcessName& moni
     return;
   const bool started = container->phase == Phase::running;
   const Container after = ended(*container);
+  release_volumes(after);  // before anybody sees the end, and mounts them on another node
   const ContainerRecord& record = after.record;
   if (is_standalone(record))
     on_standalone_end_(
@@ -184,6 +185,7 @@ void CrunExecutor::Core::take_down(const Container& container) {
   crun_.remove(container.record.id);
   cgroups_of(container.record, cgroups_).remove(container.record.id);
   copier_.forget(container.dir);
+  release_volumes(container);
   volumes_.unmount_unused(options_.claims->release(container.record.id));
   builder_.discard(container.dir, container.anonymous_volumes);
 }

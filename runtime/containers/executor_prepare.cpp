@@ -15,6 +15,7 @@
 #include "events/base/files.h"
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/copied_root.h"
+#include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/processes/listening.h"
 #include "runtime/containers/random_hex.h"
@@ -108,7 +109,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
     : options_{std::move(options)},
       cgroups_{std::move(cgroups)},
       runtime_namespace_{std::move(runtime_namespace)},
-      volumes_{options_.data_root + "/volumes", *options_.claims},
+      volumes_{options_.data_root + "/volumes", *options_.claims, options_.plugins},
       builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_},
       crun_{options_.crun_path, options_.conmon_path, options_.exec_root + "/crun", *runtime_namespace_},
       workers_{options_.workers, WorkPool::Stalls::replaced},
@@ -121,6 +122,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
 }
 
 CrunExecutor::Core::~Core() {
+  volumes_.drivers().stop();
   lanes_.wait_until_idle();
   checks_.close();
   port_checks_.close();
@@ -170,8 +172,10 @@ Result<void> CrunExecutor::Core::admit(const AssignedTask& task) const {
 }
 
 void CrunExecutor::Core::prepare_now(const Order& order, Turn turn) {
-  if (const auto there = table_.get(order.request.task->id()))
+  if (const auto there = table_.get(order.request.task->id())) {
+    resume_postponed(order.request, *there);
     return order.done(with_image(there->info(), there->record, *options_.images));
+  }
   const auto image = options_.images->find(order.request.task->spec().container().image());
   if (image) {
     attempts().forget(pull_subject(*order.request.task));
@@ -237,8 +241,11 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
 
 Result<ContainerInfo> CrunExecutor::Core::make_in_place(const PrepareRequest& request, const Image& image,
                                                         Container& container, bool with_processes) {
-  const auto attempt = attempts().begin(start_subject(*request.task, container.record.id), "create");
-  return caught([&] { return build_in_place(request, image, container, with_processes); });
+  auto attempt = attempts().begin(start_subject(*request.task, container.record.id), "create");
+  Result<ContainerInfo> made = caught([&] { return build_in_place(request, image, container, with_processes); });
+  attempt.reset();
+  if (!made || !container.has_processes()) release_volumes(container);
+  return made;
 }
 
 Result<ContainerInfo> CrunExecutor::Core::build_in_place(const PrepareRequest& request, const Image& image,
@@ -246,7 +253,10 @@ Result<ContainerInfo> CrunExecutor::Core::build_in_place(const PrepareRequest& r
   const auto netns = open_netns(request.netns_path);
   if (!netns) return netns.refusal();
   if (*netns) container.netns_for_crun = fmt::format("/proc/{}/fd/{}", ::getpid(), netns->get());
+  const bool is_new_task = !request.standalone && container.record.mounts.empty();
   if (auto made = builder_.make(request, image, container); !made) return made.refusal();
+  if (is_new_task && container.start_error.empty() && has_other_driver(container.record.mounts))
+    postpone_processes(request, container);
   if (request.task->spec().container().dir().empty() && image.config.working_dir.empty())
     container.record.working_dir.clear();  // as Docker shows it; the process runs in /
   container.record.shm_bytes = options_.defaults.shm_bytes;
@@ -277,8 +287,9 @@ void CrunExecutor::Core::create(Container& container) {
   }
   const auto& spec = container.record.task->spec().container();
   for (const auto& mount : container.record.mounts) {  // mounts the runtime's own namespace may not have seen
-    if (mount.type() != Mount::BIND && !(mount.type() == Mount::VOLUME && volumes_.is_mounted(mount.source())))
-      continue;
+    const bool is_mounted_volume = mount.type() == Mount::VOLUME &&
+                                   (is_other_driver(mount.volume_driver()) || volumes_.is_mounted(mount.source()));
+    if (mount.type() != Mount::BIND && !is_mounted_volume) continue;
     if (auto renewed = runtime_namespace_->renew(); !renewed) container.start_error = renewed.refusal().text;
     break;
   }
@@ -337,7 +348,8 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
     if (container->log.spooled) copier_.follow(spooled_log_of(*container));
   }
   if (auto may = admit(*container->record.task); !may) return may.refusal();
-  const auto attempt = attempts().begin(start_subject(*container->record.task, container->record.id), "start");
+  if (container->postponed) container = with_postponed_processes(*std::move(container));
+  auto attempt = attempts().begin(start_subject(*container->record.task, container->record.id), "start");
   std::promise<void> starting;  // its destructor makes the future ready
   container->starting = starting.get_future();
   table_.put_loaded(*container);
@@ -355,6 +367,8 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
     container->set_phase(Phase::ended);
     (void)table_.put(*container);
     signal_process(container->init, SIGKILL);
+    attempt.reset();
+    release_volumes(*container);
     return Refusal{Errc::failed_precondition, record.error};
   }
   container->set_phase(Phase::running);

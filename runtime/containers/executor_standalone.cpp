@@ -43,6 +43,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   container.record.created = old->record.created;
   container.record.restart = old->record.restart;
   container.record.log_path = old->record.log_path;
+  container.record.mounts = old->record.mounts;
   container.dir = old->dir;
   auto made = make_in_place(request, *image, container, true);
   if (!made) {
@@ -63,6 +64,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
     wait_for_end(container);
     crun_.remove(container.record.id);
     close_output(container);
+    release_volumes(container);
     (void)table_.put(*old);
     return saved.refusal();
   }

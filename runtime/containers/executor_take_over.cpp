@@ -58,6 +58,7 @@ void CrunExecutor::Core::load(StoredContainers stored) {
     if (!known.contains(id)) sweep_stray(containers_dir() + "/" + id);
   }
   volumes_.finish_removals();
+  release_volumes_of_ended();
 }
 
 void CrunExecutor::Core::adopt(Container container) {
@@ -114,6 +115,8 @@ FoundContainer CrunExecutor::Core::resume(Container container) {
     if (auto saved = table_.put(container); !saved)  // on a full disk: the next start finds the end again
       spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
     failure = failure_of(container.record.task_id);
+    if (volumes_.has_driver_mounts(container.record.id))
+      lanes_.post(container.record.task_id, [this, container](const Turn&) { release_volumes(container); });
   }
   const ContainerRecord& record = container.record;
   if (record.set_aside.empty()) {

@@ -68,6 +68,7 @@ Result<void> end_containers(const DaemonConfig& config) {
   options.cgroup_parent = config.cgroup_parent;
   options.images = images->get();
   options.attempts = attempts;
+  options.plugins = plugin_folders(config.plugin_dir);
   Result<std::unique_ptr<CrunExecutor>> executor = CrunExecutor::open(std::move(options));
   if (!executor) return executor.refusal();
   const Result<std::vector<FoundContainer>> found = (*executor)->recover();

@@ -18,6 +18,7 @@
 #include "runtime/attempts/attempts.h"
 #include "runtime/console/local_console.h"
 #include "runtime/containers/crun_executor.h"
+#include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/networks/node_plane.h"
 #include "runtime/containers/networks/own_networks.h"
@@ -158,6 +159,7 @@ Result<void> Daemon::open_executor(const HostFacts& facts) {
   containers.node_hostname = facts.hostname;
   containers.defaults = std::move(*defaults);
   containers.defaults.limit_logs = ::access((config_.data_root + kLimitLogsFile).c_str(), F_OK) == 0;
+  containers.plugins = plugin_folders(config_.plugin_dir);
   containers.init_path = config_.init_path;
   containers.failure_lines = config_.failure_lines;
   Result<std::unique_ptr<CrunExecutor>> executor = CrunExecutor::open(std::move(containers));
@@ -223,7 +225,11 @@ SwarmParts Daemon::swarm_parts() {
   const HeadSettings heads{std::chrono::seconds{config_.head_interval_s}, config_.head_file, config_.head_urls,
                            config_.witness_keys};
   return {{config_.data_root, config_.advertise_addr, std::chrono::seconds{config_.restart_grace_s}, heads},
-          [this] { return facts_->get(); },
+          [this] {
+            HostFacts facts = facts_->get();
+            facts.volume_drivers = executor_->volumes().drivers().active_names();
+            return facts;
+          },
           describe_node,
           *executor_,
           *images_,
@@ -290,11 +296,12 @@ Result<void> Daemon::open_components() {
 
 // REQUIRES that containers run: a plugin may be in one of them.
 Result<void> Daemon::open_plugins() {
-  plugins_ = std::make_unique<AuthorizationPlugins>(
-      AuthorizationPlugins::Options{[this](const Request& request, const Refusal& why) {
-        Request routed = request;
-        guard_->denied(api_->context(), api_->router().operation_of(routed), routed, why);
-      }});
+  AuthorizationPlugins::Options options{[this](const Request& request, const Refusal& why) {
+    Request routed = request;
+    guard_->denied(api_->context(), api_->router().operation_of(routed), routed, why);
+  }};
+  options.folders = plugin_folders(config_.plugin_dir);
+  plugins_ = std::make_unique<AuthorizationPlugins>(std::move(options));
   return plugins_->load(config_.authorization_plugins, kPluginStart);
 }
 
@@ -450,7 +457,8 @@ void Daemon::follow_host() {
 void Daemon::stop() {
   if (attempts_) attempts_->stop();
   manager_.stopping();
-  if (node_) node_->stop();  // first: calls that wait for the cluster are answered
+  if (executor_) executor_->volumes().drivers().stop();  // the steps below wait for calls that need a plugin
+  if (node_) node_->stop();                              // first: calls that wait for the cluster are answered
   if (control_) control_->stop();
   if (metrics_) metrics_->stop();
   if (console_server_) console_server_->stop();

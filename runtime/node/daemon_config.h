@@ -45,6 +45,7 @@ struct DaemonConfig {
   std::vector<std::string> witness_keys;               // C2SP vkeys of the witnesses among them
   std::string log_access = "changes";                  // accesses that are logged: off, changes or all
   std::vector<std::string> authorization_plugins;      // names, in the order in which they are asked
+  std::string plugin_dir;                              // with sockets and addresses of plugins; empty: Docker's folders
   std::string access_rules;                            // a file (runtime/access/access_rules.h); empty: none
   int failure_lines = 10;                              // of a failed task's output that the log keeps
   std::string log_driver = "json-file";                // of containers that name none

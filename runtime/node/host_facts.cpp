@@ -123,7 +123,6 @@ HostFacts read_host_facts(const DaemonConfig& config, const std::string& engine_
   facts.default_log_driver = config.log_driver;
   if (auto resources = parse_generic_resources(config.generic_resources)) facts.generic_resources = *resources;
   facts.network_drivers = {"bridge", "host", "ipvlan", "macvlan", "null", "overlay"};
-  facts.volume_drivers = {"local"};
   facts.engine_version = SKEIN_VERSION;
   facts.security_options = security_options(config);
   facts.file_system = file_system_of(config.data_root);

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/task_sandboxes.h"
 
 namespace skein {
@@ -84,6 +85,8 @@ void AgentHalf::start_watches(const NodeFile& file) {
     describer_.post([this] { show_description(); });
     role_.input([&now](plan::RoleMachine& machine) { machine.set_certificate(certified(now->self)); });
   });
+  parts_.executor.volumes().drivers().on_change([this] { describer_.post([this] { show_description(); }); });
+  describer_.post([this] { show_description(); });  // a plugin may have answered since the first description
   renewal_.start();
   disk_watch_ = std::make_unique<DiskWatch>(parts_.settings.data_root, [this](const std::string& trouble) {
     describer_.call([&] {
@@ -96,6 +99,7 @@ void AgentHalf::start_watches(const NodeFile& file) {
 }
 
 void AgentHalf::stop_watches() {
+  parts_.executor.volumes().drivers().on_change({});
   disk_watch_.reset();
   enroll_.stop();
   shared_images_->stop();
@@ -126,6 +130,7 @@ void AgentHalf::show_description() {
 void AgentHalf::look_at_host_later() {
   describer_.post_after(kHostLook, [this] {
     look_at_host_later();
+    parts_.executor.volumes().drivers().look_for_plugins();
     role_.input(&plan::RoleMachine::check_log);
     show_description();
   });

@@ -2,15 +2,12 @@
 from __future__ import annotations
 
 import base64
-import contextlib
 import http.server
 import json
 import os
 import socketserver
 import threading
 from typing import Any
-
-FOLDER = "/run/docker/plugins"
 
 
 class _Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
@@ -39,10 +36,10 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 class AuthorizationPlugin:
     """Denies privileged containers, and nothing else. `asked`: the requests that it was asked about."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, folder: str) -> None:
         self.name, self.asked = name, list[dict[str, Any]]()
-        self._path = "%s/%s.sock" % (FOLDER, name)
-        os.makedirs(FOLDER, exist_ok=True)
+        self._path = "%s/%s.sock" % (folder, name)
+        os.makedirs(folder, exist_ok=True)
         self._server = _Server(self._path, _Handler)
         self._server.plugin = self
         threading.Thread(target=self._server.serve_forever, daemon=True).start()
@@ -51,8 +48,6 @@ class AuthorizationPlugin:
         self._server.shutdown()
         self._server.server_close()
         os.unlink(self._path)
-        with contextlib.suppress(OSError):  # others have plugins there, too
-            os.removedirs(FOLDER)
 
     def answer(self, path: str, told: dict[str, Any]) -> dict[str, Any]:
         if path == "/Plugin.Activate":

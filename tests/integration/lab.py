@@ -64,6 +64,7 @@ class Daemon:
         self.cgroup = "/" + os.path.basename(self.exec_root)
         self.socket = os.path.join(self.exec_root, "docker.sock")
         self.log_path = os.path.join(self.home, "skeind.log")
+        self.plugin_folder = os.path.join(self.home, "plugins")
         self.flags = list(flags)
         self.program = None  # instead of the skeind of the build tree
         self.wrapper = []  # a command that runs the daemon, if it needs surroundings of its own
@@ -76,6 +77,8 @@ class Daemon:
         command = self.wrapper + ["nsenter", "--net=/run/netns/" + self.netns, self.program or binary("skeind"),
                                   "--data-root", self.data_root, "--exec-root", self.exec_root, "--cgroup-parent",
                                   self.cgroup] + self.flags
+        if self.program in (None, binary("skeind")):  # earlier releases lack the flag
+            command += ["--plugin-dir", self.plugin_folder]
         self._log_from = os.path.getsize(self.log_path) if os.path.exists(self.log_path) else 0
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, stdin=subprocess.DEVNULL)

@@ -34,7 +34,7 @@ def _fields(value, path):
         yield path, json.dumps(value, sort_keys=True)
 
 
-def _result(engine, name, command):
+def result_of(engine, name, command):
     environment = dict(os.environ, DOCKER_HOST="unix://" + engine.socket, DOCKER_CONFIG=engine.home)
     done = subprocess.run(["nsenter", "--net=/run/netns/" + engine.netns, "sh", "-c", PRELUDE + command],
                           env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
@@ -53,7 +53,7 @@ def _result(engine, name, command):
 
 
 def _results(engine, steps):
-    return {key: value for name, command in steps.items() for key, value in _result(engine, name, command).items()}
+    return {key: value for name, command in steps.items() for key, value in result_of(engine, name, command).items()}
 
 
 def differences(dockerd, skeind, steps):

@@ -18,6 +18,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
     "runtime/control/why_narrator.cpp": {"clause room_clause": "kCausesDeep"},
     "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
+    "runtime/containers/drivers/driver_mounts.cpp": {"retry_later retry_now": "each round is a new job of the pool"},
     "runtime/containers/executor_prepare.cpp": {"answer_when_listening": "it calls itself only from a later job"},
     "events/domain/payload_refs.cpp": {"learn collect": SCHEMA},
     "events/domain/spec/spec_changes.cpp": {"look_at entries lists field messages": SCHEMA},
@@ -82,7 +83,7 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
     "runtime/containers/files/volumes.cpp": {
-        "write_volume make find list copy_up remove finish_removals": VOLUME_FOLDER},
+        "write_volume make find_local list copy_up remove finish_removals": VOLUME_FOLDER},
     "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},
     "runtime/images/archive/decompressed_stream.cpp": {"file_source": "this rule checks its callers"},
     "runtime/images/archive/rootfs_import.cpp": {"measure import_rootfs": "a temporary file of the store"},

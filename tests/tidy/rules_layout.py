@@ -18,7 +18,7 @@ PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "n
                                            "service")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]
-CONTAINERS = ["runtime/containers" + part for part in ("", "/files", "/logs", "/oci", "/processes")]
+CONTAINERS = ["runtime/containers" + part for part in ("", "/drivers", "/files", "/logs", "/oci", "/processes")]
 API = ["runtime/api" + part for part in ("", "/json", "/json/containers", "/routes", "/streams")]
 NET_PLAN = ["netmesh/plan", "netmesh/plan/rules"]
 NODE_WIRE = ["runtime/wire" + part for part in ("", "/enroll", "/images", "/heads")]
@@ -83,6 +83,8 @@ MAY_INCLUDE.update({folder: seen + ["runtime/input"] for folder, seen in MAY_INC
 MAY_INCLUDE["runtime/input"] = BASE
 MAY_INCLUDE.update({folder: seen + ["runtime/query"] for folder, seen in MAY_INCLUDE.items() if "runtime/api" in seen})
 MAY_INCLUDE["runtime/query"] = EVENTS + ["actors/ports", "runtime/input"]
+MAY_INCLUDE["runtime/plugins"] = BASE + ["runtime/input"]
+MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/plugins"] for folder in CONTAINERS + ["runtime/access"]})
 MAY_INCLUDE["runtime/attempts"] = BASE
 MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS + NODE_WIRE})
 MAY_INCLUDE.update({folder: seen + ["runtime/system", "runtime/system/http"] for folder, seen in MAY_INCLUDE.items()

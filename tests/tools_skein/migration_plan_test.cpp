@@ -75,7 +75,7 @@ TEST_F(MigrationPlanTest, VolumesAreFilledUnlessTheirContentIsHere) {
     {"Name":"kept","UsageData":{"Size":4}}, {"Name":"made-by-a-task","UsageData":{"Size":0}},
     {"Name":"half","UsageData":{"Size":4}}])");
   to.containers = list_of(R"([{"Name":"/x","Config":{"Labels":{"skein.migrate.volume":"half"}}}])");
-  EXPECT_THAT(told(), ElementsAre("volume cloud: not possible (its driver \"rexray\" is a plugin, and there are none "
+  EXPECT_THAT(told(), ElementsAre("volume cloud: not possible (its driver \"rexray\" is a plugin that does not list it "
                                   "here)",
                                   "volume data: to take over", "volume half: to take over",
                                   "volume kept: there already", "volume made-by-a-task: to take over",

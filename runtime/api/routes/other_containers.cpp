@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/api/json/containers/standalone_mounts.h"
+#include "runtime/containers/drivers/volume_driver.h"
 #include "runtime/containers/oci/mounts.h"
 #include "runtime/containers/standalone_containers.h"
 
@@ -40,6 +41,7 @@ Result<void> add_volumes_from(const ContainerDirectory& containers, const std::v
       drop_nameless(into, mount.target());
       if (has_mount(into, mount.target())) continue;
       if (mode == "ro") mount.set_read_only(true);
+      if (is_other_driver(mount.volume_driver())) mount.set_no_copy(true);  // saves the driver a mount
       *into.add_mounts() = std::move(mount);
     }
   }

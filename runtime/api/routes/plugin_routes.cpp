@@ -16,7 +16,7 @@ Result<Response> inspect_plugin(const ApiContext& /*context*/, const Request& re
 
 }  // namespace
 
-// There are no plugins; `docker inspect` and shell completion ask all the same.
+// There are no managed plugins; `docker inspect` and shell completion ask all the same.
 ApiRoutes plugin_routes() {
   return {
       {{"GET", "/plugins", "plugin ls", Effect::read}, list_plugins},

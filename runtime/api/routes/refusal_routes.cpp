@@ -9,7 +9,9 @@ constexpr const char* kBuildKit =
     "this daemon has no BuildKit: DOCKER_BUILDKIT=0 docker build uses the built-in builder, and \"docker buildx create "
     "--driver docker-container --use\" runs BuildKit in a container";
 constexpr const char* kCheckpoint = "checkpoints of containers are not supported";
-constexpr const char* kPlugins = "plugins are not available";
+constexpr const char* kPlugins =
+    "managed plugins are not available; run the plugin as a program or container that listens on a socket in "
+    "/run/docker/plugins";
 
 constexpr const char* kSearch = "searching Docker Hub is not supported";
 constexpr const char* kClusterVolumes = "cluster volumes need CSI plugins, which are not available";

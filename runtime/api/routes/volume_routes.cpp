@@ -33,17 +33,19 @@ Result<Response> list_volumes(const ApiContext& context, const Request& request)
   if (!dangling) return dangling.refusal();
   const auto users = volume_users(context.containers);
   Json out = Json::array();
-  for (const Volume& volume : context.volumes.list()) {
+  const VolumeListing listing =
+      context.volumes.list_of([&](const std::string& driver) { return filters->exact("driver", driver); });
+  for (const Volume& volume : listing.volumes) {
     const bool fits = !filters->has("dangling") || users.contains(volume.name) != *dangling;
-    if (fits && filters->matches("name", volume.name) && filters->labels("label", as_labels(volume.labels)) &&
-        filters->exact("driver", "local"))
+    if (fits && filters->matches("name", volume.name) && filters->labels("label", as_labels(volume.labels)))
       out.push_back(volume_to_json(volume));
   }
-  return json_response(Json{{"Volumes", std::move(out)}, {"Warnings", nullptr}});
+  const Json warnings = listing.warnings.empty() ? Json(nullptr) : Json(listing.warnings);
+  return json_response(Json{{"Volumes", std::move(out)}, {"Warnings", warnings}});
 }
 
 Result<Response> inspect_volume(const ApiContext& context, const Request& request) {
-  const auto volume = context.volumes.find(request.capture("name"));
+  const auto volume = context.volumes.inspect(request.capture("name"));
   if (!volume) return volume.refusal();
   return json_response(volume_to_json(*volume));
 }
@@ -57,7 +59,7 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
   ReadFault fault;
   const JsonReader from{*body, "CreateOptions", fault};
   Volume wanted{.name = from.text("Name"), .mountpoint = {}, .options = {}, .labels = {}};
-  const std::string driver = from.text("Driver");
+  wanted.driver = from.text("Driver");
   Labels options;
   Labels labels;
   from.labels("DriverOpts", &options);
@@ -69,9 +71,6 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
     wanted.name = random_hex(64);
     wanted.anonymous = true;
   }
-  if (!driver.empty() && driver != "local")
-    return Refusal{Errc::not_found, "create " + wanted.name + ": error looking up volume plugin " + driver +
-                                        ": plugin \"" + driver + "\" not found"};
   if (auto may = permit_of(request).ask_about(object_of(wanted)); !may) return may.refusal();
   const auto volume = context.volumes.create(std::move(wanted));
   if (!volume) return volume.refusal();
@@ -80,13 +79,13 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
 
 Result<Response> remove_volume(const ApiContext& context, const Request& request) {
   const std::string& name = request.capture("name");
-  const Result<void> removed = context.volumes.remove(name);
+  const Result<void> removed = context.volumes.remove(name, request.target.query.flag("force"));
   const bool excused = !removed && removed.refusal().code == Errc::not_found && request.target.query.flag("force");
   if (!removed && !excused) return removed.refusal();
   return plain_response(204);
 }
 
-// Anonymous ones alone, unless all are asked for (API 1.42).
+// Anonymous ones alone, unless all are asked for (API 1.42). As with Docker, only those of the driver local.
 Result<Response> prune_volumes(const ApiContext& context, const Request& request) {
   auto filters = Filters::parse(request.target.query.get("filters"), {"all", "label", "label!"});
   if (!filters) return filters.refusal();
@@ -117,8 +116,8 @@ ApiRoutes volume_routes() {
       {{"GET", "/volumes", "volume ls", Effect::read}, list_volumes},
       {{"POST", "/volumes/create", "volume create", Effect::act, {}, Body::json}, create_volume},
       {{"POST", "/volumes/prune", "volume prune", Effect::act}, prune_volumes},
-      {{"GET", "/volumes/{name}", "volume inspect", Effect::read, kVolumeName}, inspect_volume},
-      {{"DELETE", "/volumes/{name}", "volume rm", Effect::act, kVolumeName}, remove_volume},
+      {{"GET", "/volumes/{name...}", "volume inspect", Effect::read, kVolumeName}, inspect_volume},
+      {{"DELETE", "/volumes/{name...}", "volume rm", Effect::act, kVolumeName}, remove_volume},
   };
 }
 

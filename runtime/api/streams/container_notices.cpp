@@ -23,6 +23,7 @@ void put_mounts(const ContainerRecord& container, const char* action, std::int64
   for (const Mount& mount : container.mounts) {
     if (mount.type() != Mount::VOLUME) continue;
     std::map<std::string, std::string> more{{"container", container.id}};
+    if (!mount.volume_driver().empty()) more.emplace("driver", mount.volume_driver());
     if (std::string_view{action} == "mount")
       more.insert({{"destination", mount.target()},
                    {"propagation", mount.propagation()},

@@ -5,7 +5,9 @@
 // Invariant: the files stay accessible when the container ends or is removed.
 // Threads: any. Errors: fault, naming the mount.
 #pragma once
+#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "events/base/result.h"
@@ -31,10 +33,13 @@ class FileView {
   static Result<FileView> of_root(const std::string& root, bool read_only, std::vector<ViewedMount> mounts);
 
   const std::string& path() const { return path_; }
+  // `source` is released after the view's mounts have ended.
+  void keep(std::shared_ptr<void> source) { source_ = std::move(source); }
 
  private:
   FileView(UniqueFd space, UniqueFd root);
 
+  std::shared_ptr<void> source_;
   UniqueFd space_, root_;
   std::string path_;
 };

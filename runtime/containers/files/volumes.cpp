@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "events/base/files.h"
+#include "runtime/containers/drivers/driver_volumes.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/files/tree_copy.h"
@@ -37,6 +38,12 @@ bool is_name(const std::string& name) {
 }
 
 NodeResource volume_resource(const std::string& name) { return {NodeResource::Kind::volume, name}; }
+
+Refusal no_such_volume(const std::string& name) { return {Errc::not_found, "get " + name + ": no such volume"}; }
+
+Refusal failed_on(const char* action, const std::string& name, const Refusal& why) {
+  return {why.code, fmt::format("{} {}: {}", action, name, why.text)};
+}
 
 Refusal bad_name(const std::string& name) {
   if (name.size() == 1)
@@ -74,9 +81,38 @@ Result<void> write_volume(const Volume& volume, const std::string& dir) {
 
 }  // namespace
 
-Volumes::Volumes(std::string root, ClaimRegistry& claims) : root_{std::move(root)}, claims_{claims} {
-  for (const Volume& volume : list())
-    if (!volume.options.empty()) mounts_.insert(volume.name);
+bool has_other_driver(const std::vector<Mount>& mounts) {
+  return std::ranges::any_of(mounts, [](const Mount& mount) {
+    return mount.type() == Mount::VOLUME && is_other_driver(mount.volume_driver());
+  });
+}
+
+Volumes::Volumes(std::string root, ClaimRegistry& claims, PluginFolders plugins)
+    : root_{std::move(root)},
+      claims_{claims},
+      others_{std::make_unique<DriverVolumes>(
+          root_ + "/.drivers", std::move(plugins), claims, [this](const Volume& volume, DriverVolumes::Change change) {
+            using Change = DriverVolumes::Change;
+            note_mount(volume, change == Change::created || change == Change::found);
+            if (change == Change::created || change == Change::removed) on_change_(volume, change == Change::created);
+          })} {
+  for (const Volume& volume : list()) note_mount(volume, true);
+  for (const Volume& volume : others_->records().list()) note_mount(volume, true);
+}
+
+Volumes::~Volumes() = default;
+
+VolumeDrivers& Volumes::drivers() const { return others_->drivers(); }
+
+void Volumes::note_mount(const Volume& volume, bool exists) {
+  const bool is_elsewhere = is_other_driver(volume.driver)
+                                ? volume.is_global && !volume.anonymous && is_name(volume.name)
+                                : !volume.options.empty();
+  const MutexLock lock{mutex_};
+  if (exists && is_elsewhere)
+    mounts_.insert(volume.name);
+  else
+    mounts_.erase(volume.name);
 }
 
 std::vector<std::string> Volumes::names_of_mounts() const {
@@ -88,36 +124,67 @@ void Volumes::on_change(OnChange told) { on_change_.set(std::move(told)); }
 
 // The first look needs no lock, which a mount of that volume may hold for long.
 Result<Volume> Volumes::create(Volume wanted) {
-  if (!is_name(wanted.name)) return bad_name(wanted.name);
-  if (auto there = find(wanted.name); there && !there->options.empty()) return there;
+  if (auto there = find_local(wanted.name); there && !there->options.empty() && !is_other_driver(wanted.driver))
+    return there;
   const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
-  return make(std::move(wanted));
+  return find_or_make(std::move(wanted));
 }
 
-Result<Volume> Volumes::make(Volume wanted) {
-  if (auto there = find(wanted.name)) return there;
+Result<Volume> Volumes::find_or_make(Volume wanted) {
+  if (auto there = find_local(wanted.name)) {
+    if (!is_other_driver(wanted.driver)) return there;
+    const Result<void> known = drivers().check(wanted.driver);
+    return failed_on("create", wanted.name, known ? volume_name_taken(wanted.name, there->driver) : known.refusal());
+  }
+  wanted.created = system_time();
+  DriverVolumes::Found other = others_->find_or_create(wanted);
+  if (!other) return failed_on("create", wanted.name, other.refusal());
+  if (std::optional<Volume> volume = *std::move(other)) return *std::move(volume);
+  return make(wanted);
+}
+
+Result<Volume> Volumes::make(const Volume& wanted) {
+  if (!is_name(wanted.name)) return bad_name(wanted.name);
   if (auto fine = check_options(wanted); !fine) return fine.refusal();
   std::error_code error;
   fs::create_directories(dir(wanted.name) + "/_data", error);
   if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
-  wanted.created = system_time();
   if (auto written = write_volume(wanted, dir(wanted.name)); !written) return written.refusal();
-  auto volume = find(wanted.name);
+  auto volume = find_local(wanted.name);
   if (!volume) return volume;
-  if (!volume->options.empty()) {
-    const MutexLock lock{mutex_};
-    mounts_.insert(volume->name);
-  }
-  on_change_(volume->name, true);
+  note_mount(*volume, true);
+  on_change_(*volume, true);
   return volume;
 }
 
-// Does not ask the server of a mounted volume, which may not answer.
 Result<Volume> Volumes::find(const std::string& name) const {
+  if (auto local = find_local(name)) return local;
+  if (std::optional<Volume> recorded = others_->records().find(name)) return *std::move(recorded);
+  return no_such_volume(name);
+}
+
+// The first two looks need no lock, which a mount of that volume may hold for long.
+Result<Volume> Volumes::inspect(const std::string& name) {
+  if (auto local = find_local(name)) return local;
+  if (const std::optional<Volume> recorded = others_->records().find(name)) {
+    Result<Volume> volume = drivers().named(recorded->driver).get(*recorded, VolumeDriver::Patience::answer);
+    if (volume) return volume;
+    if (volume.refusal().code != Errc::not_found) return failed_on("get", name, {Errc::fault, volume.refusal().text});
+  }
+  const ResourceLock lock = claims_.lock(volume_resource(name));
+  if (auto local = find_local(name)) return local;
+  DriverVolumes::Found other = others_->look_up(name);
+  if (!other) return failed_on("get", name, other.refusal());
+  if (std::optional<Volume> volume = *std::move(other)) return *std::move(volume);
+  return no_such_volume(name);
+}
+
+// Does not ask the server of a mounted volume, which may not answer.
+Result<Volume> Volumes::find_local(const std::string& name) const {
   struct statx info = {};
   const std::string data = dir(name) + "/_data";
   if (!is_name(name) || ::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0)
-    return Refusal{Errc::not_found, "get " + name + ": no such volume"};
+    return no_such_volume(name);
   Volume volume{.name = name, .mountpoint = data, .options = {}, .labels = {}};
   const auto about = json_or_null(read_text(dir(name) + "/volume.json"), kStoredJson);
   if (!about.is_object()) {  // made before there was such a file
@@ -135,32 +202,54 @@ std::vector<Volume> Volumes::list() const {
   std::vector<Volume> out;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator{root_, ignored}) {
-    if (auto volume = find(entry.path().filename().string())) out.push_back(std::move(*volume));
+    if (auto volume = find_local(entry.path().filename().string())) out.push_back(std::move(*volume));
   }
   std::sort(out.begin(), out.end(), [](const Volume& a, const Volume& b) { return a.name < b.name; });
   return out;
+}
+
+// Of two volumes with one name, the one that a container would get is listed.
+VolumeListing Volumes::list_of(const std::function<bool(const std::string&)>& is_wanted) {
+  VolumeListing listing = others_->list(is_wanted);
+  std::vector<Volume>& all = listing.volumes;
+  std::erase_if(all, [this](const Volume& volume) { return static_cast<bool>(find_local(volume.name)); });
+  if (is_wanted(kLocalVolumeDriver))
+    for (Volume& volume : list()) all.push_back(std::move(volume));
+  std::stable_sort(all.begin(), all.end(), [](const Volume& a, const Volume& b) { return a.name < b.name; });
+  const auto is_same = [](const Volume& a, const Volume& b) { return a.name == b.name; };
+  all.erase(std::unique(all.begin(), all.end(), is_same), all.end());
+  return listing;
 }
 
 std::uint64_t Volumes::size_bytes(const std::string& name) const {
   return is_mounted(name) ? 0 : file_bytes_below(dir(name) + "/_data");
 }
 
-Result<std::string> Volumes::ensure(const Mount& mount, bool anonymous) {
-  const auto& driver = mount.volume_driver();
+Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
   Volume wanted{.name = mount.source(), .mountpoint = {}, .options = {}, .labels = {}};
-  if (!driver.empty() && driver != "local") {
-    return Refusal{Errc::not_found, "create " + wanted.name + ": error looking up volume plugin " + driver +
-                                        ": plugin \"" + driver + "\" not found"};
-  }
+  wanted.driver = mount.volume_driver();
   wanted.anonymous = anonymous;
   for (const auto& option : mount.volume_options()) wanted.options[option.key()] = option.value();
   for (const auto& label : mount.volume_labels()) wanted.labels[label.key()] = label.value();
-  if (!is_name(wanted.name)) return bad_name(wanted.name);
   const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
-  const auto volume = make(std::move(wanted));
-  if (!volume) return volume.refusal();
+  Result<Volume> volume = find_or_make(std::move(wanted));
+  if (!volume || is_other_driver(volume->driver)) return volume;
   if (auto mounted = mount_if_needed(*volume); !mounted) return mounted.refusal();
-  return volume->mountpoint;
+  return volume;
+}
+
+Result<std::string> Volumes::mount_by_driver(const Mount& mount, const std::string& user) {
+  Result<std::string> folder = others_->mounts().mount({user, random_hex(64), mount.volume_driver(), mount.source()});
+  if (folder) return folder;
+  return Refusal{Errc::fault, "error while mounting volume '" + mount.source() + "': " + folder.refusal().text};
+}
+
+bool Volumes::has_driver_mounts(const std::string& user) const { return others_->mounts().has_mounts(user); }
+
+void Volumes::release_driver_mounts(const std::string& user) { others_->mounts().release(user); }
+
+void Volumes::release_driver_mounts_but(const std::set<std::string>& users) {
+  others_->mounts().release_all_but(users);
 }
 
 bool Volumes::is_mounted(const std::string& name) const { return is_mount_point(dir(name) + "/_data"); }
@@ -207,13 +296,19 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
 }
 
 // A container that becomes a user after the check waits for the end of the lock, and then creates a new volume.
-Result<void> Volumes::remove(const std::string& name) {
+Result<void> Volumes::remove(const std::string& name, bool force) {
   const std::string removed = dir(kRemovedPrefix + random_hex(16));
   std::error_code error;
   {
     const ResourceLock lock = claims_.lock_unused(volume_resource(name));
-    if (!is_name(name) || !fs::exists(dir(name), error))
-      return Refusal{Errc::not_found, "get " + name + ": no such volume"};
+    const bool is_local = is_name(name) && fs::exists(dir(name), error);
+    if (!is_local && lock.held) {
+      const Result<void> other = others_->remove(name, force);
+      if (other) return {};
+      return other.refusal().code == Errc::not_found ? no_such_volume(name)
+                                                     : failed_on("remove", name, other.refusal());
+    }
+    if (!is_local && !find(name)) return no_such_volume(name);
     if (!lock.held)
       return Refusal{Errc::conflict,
                      fmt::format("remove {}: volume is in use - [{}]", name, fmt::join(lock.users, ", "))};
@@ -222,9 +317,9 @@ Result<void> Volumes::remove(const std::string& name) {
     fs::rename(dir(name), removed, error);
     if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
-    on_change_(name, false);
-    const MutexLock names{mutex_};
-    mounts_.erase(name);
+    const Volume volume{.name = name, .options = {}};
+    on_change_(volume, false);
+    note_mount(volume, false);
   }
   fs::remove_all(removed, error);
   return {};

@@ -1,8 +1,9 @@
-// Volumes: named directories of this machine that outlive containers: <root>/<name>/_data, and volume.json beside it.
+// Volumes: the node's store of volumes. A local one is <root>/<name>/_data, with volume.json beside it.
 //
 // Is: the local driver: made on demand or by name, filled once from the image's directory that they cover, removed by
 // name, or with their container. With the options type, device and o a volume is a mount (tmpfs, nfs, a
-// disk), made when a container needs it and taken away when the last one has gone. Is not: volume plugins.
+// disk), made when a container needs it and taken away when the last one has gone. Names are unique among all drivers;
+// volumes of the others are passed on to DriverVolumes, which keeps its files in <root>/.drivers.
 // Invariants: a volume is filled by one thread only, and only while it is empty (moby: copy-up). A volume that has a
 // user is neither unmounted nor removed. Users and locks are those of the ClaimRegistry, so a mount that hangs delays
 // only the users of that volume.
@@ -11,40 +12,50 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "actors/ports/claim_registry.h"
-#include "events/base/clock.h"
 #include "events/base/result.h"
 #include "events/proto/types.pb.h"
+#include "runtime/containers/drivers/volume_driver.h"
+#include "runtime/plugins/plugin_address.h"
 #include "runtime/system/callback_slot.h"
 #include "runtime/system/mutex.h"
 
 namespace skein {
 
-struct Volume {
-  std::string name{}, mountpoint{};
-  std::map<std::string, std::string> options, labels{};
-  WallTime created{};
-  bool anonymous = false;
-};
+class DriverVolumes;
+class VolumeDrivers;
+
+bool has_other_driver(const std::vector<Mount>& mounts);  // of a container's record
 
 class Volumes {
  public:
-  Volumes(std::string root, ClaimRegistry& claims);
+  Volumes(std::string root, ClaimRegistry& claims, PluginFolders plugins = no_plugin_folders());
+  ~Volumes();
+  Volumes(const Volumes&) = delete;
+  Volumes& operator=(const Volumes&) = delete;
 
-  // What is there stays as it is. Refused: a bad name, an option the local driver does not know.
+  VolumeDrivers& drivers() const;
+
+  // What is there stays as it is. Refused: a bad name or option, or another driver has a volume of this name.
   Result<Volume> create(Volume wanted);
+  // What this node has stored about a volume of any driver. Waits for no driver.
   Result<Volume> find(const std::string& name) const;
-  std::vector<Volume> list() const;
-  // The names of those that are mounts, sorted. Reads no disk and waits for no mount.
+  Result<Volume> inspect(const std::string& name);  // asks the drivers, unless the volume is local
+  std::vector<Volume> list() const;                 // the local ones
+  VolumeListing list_of(const std::function<bool(const std::string& driver)>& is_wanted);  // sorted by name
+  // The names of those whose data is not on this node: mounts, and those of drivers with global scope. Sorted. Reads no
+  // disk and waits for no mount.
   std::vector<std::string> names_of_mounts() const;
   // Of its files; 0 for what is mounted.
   std::uint64_t size_bytes(const std::string& name) const;
   // The name is free before the files are deleted. Refused: it has a user (conflict), or cannot be unmounted.
-  Result<void> remove(const std::string& name);
+  // `force`: a volume whose driver fails is forgotten.
+  Result<void> remove(const std::string& name, bool force = false);
   // Deletes the files of volumes whose removal was interrupted. Call before the first remove().
   void finish_removals() const;
 
@@ -55,29 +66,40 @@ class Volumes {
 
   // The one listener hears of every volume that is made (or removed) from now on, on the thread that does it, and must
   // not block. With an empty one: once this returns, nobody is told any more.
-  using OnChange = std::function<void(const std::string& name, bool made)>;
+  using OnChange = std::function<void(const Volume& volume, bool made)>;
   void on_change(OnChange told);
 
-  // The volume's data directory, mounted if it is a mount; makes the volume if there is none. `mount.source` is its
-  // name. `anonymous`: nobody has chosen that name, so that a prune may take the volume.
-  Result<std::string> ensure(const Mount& mount, bool anonymous = false);
+  // Makes the volume if there is none, and mounts it if it is a local mount. `mount.source` is its name. `anonymous`:
+  // nobody has chosen that name, so that a prune may take the volume.
+  Result<Volume> ensure(const Mount& mount, bool anonymous = false);
   bool is_mounted(const std::string& name) const;
   // Copies what `root` holds at `target` into the volume, if the volume is empty and there is such a directory.
   Result<void> copy_up(const std::string& name, const std::string& data_dir, const std::string& root,
                        const std::string& target);
 
+  // Mounts a volume of another driver, which `mount` names, and returns its folder. `user` is an id of hex digits.
+  // After any result, its mounts must be released (drivers/driver_mounts.h).
+  Result<std::string> mount_by_driver(const Mount& mount, const std::string& user);
+  bool has_driver_mounts(const std::string& user) const;
+  void release_driver_mounts(const std::string& user);
+  void release_driver_mounts_but(const std::set<std::string>& users);  // at the daemon's start; does not wait
+
  private:
   std::string dir(const std::string& name) const { return root_ + "/" + name; }
-  // These three need the volume's lock.
-  Result<Volume> make(Volume wanted);
+  Result<Volume> find_local(const std::string& name) const;
+  void note_mount(const Volume& volume, bool exists);
+  // These four need the volume's lock.
+  Result<Volume> find_or_make(Volume wanted);
+  Result<Volume> make(const Volume& wanted);
   Result<void> mount_if_needed(const Volume& volume);
   void unmount(const std::string& name) const;
 
   const std::string root_;
   ClaimRegistry& claims_;
-  CallbackSlot<const std::string&, bool> on_change_;
+  CallbackSlot<const Volume&, bool> on_change_;
   mutable Mutex mutex_;
   std::set<std::string> mounts_ GUARDED_BY(mutex_);
+  const std::unique_ptr<DriverVolumes> others_;
 };
 
 }  // namespace skein

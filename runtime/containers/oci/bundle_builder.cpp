@@ -77,11 +77,10 @@ Result<void> BundleBuilder::make(const PrepareRequest& request, const Image& ima
   if (!layers) return layers.refusal();
   if (auto mounted = mount_root(container.dir, *layers); !mounted) return mounted;
   if (auto marked = add_docker_files(container.dir + "/merged"); !marked) return marked;
-  auto mounts = plan_mounts(
-      {request, image.config, *process, settings_.node, container.dir, settings_.defaults, container.record.id},
-      volumes_);
+  auto mounts = plan_mounts({request, image.config, *process, settings_.node, container.dir, settings_.defaults,
+                             container.record.id, container.record.mounts, &container.anonymous_volumes},
+                            volumes_);
   if (!mounts) return mounts.refusal();
-  container.anonymous_volumes = mounts->anonymous_volumes;
   container.record.mounts = mounts->shown;
   fill_record(request, image, *process, container);
   if (auto added = add_init(spec.container(), *process, *mounts); !added) return added;
@@ -165,7 +164,9 @@ void BundleBuilder::fill_record(const PrepareRequest& request, const Image& imag
 void BundleBuilder::discard(const std::string& dir, const std::vector<std::string>& anonymous_volumes) const {
   unmount_root(dir);
   const bool unmounted = unmount_sources(dir);
-  for (const auto& name : anonymous_volumes) (void)volumes_.remove(name);  // kept if another container has it
+  for (const auto& name : anonymous_volumes)  // one that another container has is kept
+    if (const auto removed = volumes_.remove(name); !removed && removed.refusal().code == Errc::fault)
+      spdlog::warn("containers: anonymous volume not removed error={:?}", removed.refusal().text);
   if (!unmounted) return spdlog::error("containers: cannot remove a folder with active mounts folder={:?}", dir);
   std::error_code ignored;
   // The record is removed after the volumes that it lists and before the other files, so that a crash cannot leave a

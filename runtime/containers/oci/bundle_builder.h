@@ -35,7 +35,8 @@ class BundleBuilder {
     settings_.node.task_gateway = std::move(of_tasks);
     settings_.node.own_gateway = std::move(of_own);
   }
-  // Fills a container whose id and dir are set; dir exists. On a refusal the caller calls discard().
+  // Fills a container whose id and dir are set; dir exists. On a refusal the caller calls discard(). For the start of
+  // a container that was made before, its record has the mounts of that time.
   Result<void> make(const PrepareRequest& request, const Image& image, Container& container) const;
   // Unmounts and deletes; also for what make() left unfinished.
   void discard(const std::string& dir, const std::vector<std::string>& anonymous_volumes) const;

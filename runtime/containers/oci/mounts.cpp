@@ -176,19 +176,51 @@ class Planner {
   }
 
   Result<void> add_volume(Mount mount) {
-    const bool anonymous = mount.source().empty();
-    if (anonymous) {
-      mount.set_source(random_hex(64));
-      plan_.anonymous_volumes.push_back(mount.source());
+    const auto earlier = std::ranges::find(input_.earlier, mount.target(), &Mount::target);
+    if (earlier != input_.earlier.end() && earlier->type() == Mount::VOLUME) {
+      mount = *earlier;
+      if (is_other_driver(mount.volume_driver())) return start_driver_volume(std::move(mount));
     }
+    const bool anonymous = mount.source().empty();
+    if (anonymous) mount.set_source(random_hex(64));
     volumes_.use(mount.source(), input_.container_id);
-    auto data = volumes_.ensure(mount, anonymous);
-    if (!data) return data.refusal();
+    const auto volume = volumes_.ensure(mount, anonymous);
+    if (anonymous && input_.anonymous_volumes != nullptr && volumes_.find(mount.source()))
+      input_.anonymous_volumes->push_back(mount.source());
+    if (!volume) return volume.refusal();
+    const bool fills = !mount.no_copy();
+    if (!is_other_driver(volume->driver)) return bind_volume(std::move(mount), volume->mountpoint, fills);
+    mount.set_volume_driver(volume->driver);
+    return input_.earlier.empty() ? create_driver_volume(std::move(mount)) : start_driver_volume(std::move(mount));
+  }
+
+  // As Docker does, a standalone container fills the volume when it is created. A task does so at its start.
+  Result<void> create_driver_volume(Mount mount) {
+    const bool fills = input_.request.standalone && !mount.no_copy() &&
+                       open_in_root(input_.dir + "/merged", mount.target(), O_PATH | O_DIRECTORY);
+    if (fills) return bind_by_driver(std::move(mount), true);
+    plan_.shown.push_back(std::move(mount));
+    return {};
+  }
+
+  Result<void> start_driver_volume(Mount mount) {
+    const bool fills = !input_.request.standalone && !mount.no_copy();
+    return bind_by_driver(std::move(mount), fills);
+  }
+
+  Result<void> bind_by_driver(Mount mount, bool fills) {
+    const auto folder = volumes_.mount_by_driver(mount, input_.container_id);
+    if (!folder) return folder.refusal();
+    return bind_volume(std::move(mount), *folder, fills);
+  }
+
+  Result<void> bind_volume(Mount mount, const std::string& folder, bool fills) {
+    Result<std::string> data = folder;
     if (!mount.volume_subpath().empty()) {
       data = bind_part(*data, mount.volume_subpath());
       if (!data) return data.refusal();
     }
-    if (!mount.no_copy() && fs::is_directory(*data)) {
+    if (fills && fs::is_directory(*data)) {
       auto copied = volumes_.copy_up(mount.source(), *data, input_.dir + "/merged", mount.target());
       if (!copied) return copied;
     }
@@ -232,6 +264,7 @@ class Planner {
     Mount mount;
     mount.set_type(Mount::VOLUME);
     mount.set_target(normal);
+    mount.set_volume_driver(run_options(input_.request).value("VolumeDriver", ""));
     return add_volume(std::move(mount));
   }
 

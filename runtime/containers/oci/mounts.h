@@ -2,6 +2,7 @@
 // configs, the spec's mounts and the image's volumes.
 //
 // Is: resolving and, on the way, making: volumes, mount points of bind sources when asked for, the files to bind.
+// It has other drivers mount their volumes for the container; the caller releases them, also after a refusal.
 // Is not: mounting (crun does it). Invariants: parents come before children; one mount a destination, the spec's wins.
 // Secrets lie on a tmpfs of their container, mode 0700, never on disk.
 // Threads: one container, one thread. Errors: Docker's texts, for example
@@ -24,8 +25,7 @@ struct OciMount {
 
 struct MountPlan {
   std::vector<OciMount> oci;
-  std::vector<Mount> shown;                    // the spec's and the image's, sources resolved
-  std::vector<std::string> anonymous_volumes;  // go with the container
+  std::vector<Mount> shown;  // the spec's and the image's; sources, and drivers other than local, resolved
 };
 
 struct MountInput {
@@ -36,6 +36,9 @@ struct MountInput {
   std::string dir;  // the container's directory; <dir>/merged is mounted
   ContainerDefaults defaults = {};
   std::string container_id = {};  // becomes a user of its volumes, also if the plan is refused
+  // MountPlan::shown of its creation, if this plan is for a start. Without it, `oci` may lack volumes of other drivers.
+  std::vector<Mount> earlier = {};
+  std::vector<std::string>* anonymous_volumes = nullptr;  // gets the names of new ones, also if the plan is refused
 };
 
 // Where a mount goes, written in one way only: "/a/b/../c/" is "/a/c".

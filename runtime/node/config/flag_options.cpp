@@ -36,6 +36,8 @@ void describe_sockets(CLI::App& app, DaemonConfig& config) {
   app.add_option("--tlskey", config.tls_key, "Private key of that certificate (default ~/.docker/key.pem)");
   app.add_option("--authorization-plugin", config.authorization_plugins,
                  "Docker's authorization plugin to ask about each request");
+  app.add_option("--plugin-dir", config.plugin_dir,
+                 "Folder with the sockets and address files of plugins, instead of Docker's folders");
 }
 
 void describe_log(CLI::App& app, DaemonConfig& config) {

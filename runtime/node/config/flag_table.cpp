@@ -30,6 +30,7 @@ constexpr FlagRow kRows[] = {
     {"log-access", "log-access"},
     {"log-failure-lines", "log-failure-lines"},
     {"access-rules", "access-rules"},
+    {"plugin-dir", "plugin-dir"},
     {"balancer", "balancer"},
     {"catalog-addr", "catalog-addr"},
     {"catalog-dns", "catalog-dns"},

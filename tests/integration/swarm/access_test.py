@@ -168,7 +168,7 @@ class AccessTest(unittest.TestCase):
         manager.docker("service", "rm", "shop")
 
     def test_an_authorization_plugin_is_asked_about_each_request(self) -> None:
-        manager, plugin = self.manager, AuthorizationPlugin("skein-test-%d" % os.getpid())
+        manager, plugin = self.manager, AuthorizationPlugin("skein-test", self.manager.plugin_folder)
         self.addCleanup(plugin.close)
         self.addCleanup(self.reload, "Reloaded configuration")
         self.addCleanup(self.write_plugins)

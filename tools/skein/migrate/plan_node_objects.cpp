@@ -48,7 +48,7 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to) {
     step.state = State::there;
   } else if (driver != "local") {
     step.state = State::impossible;
-    step.note = "its driver \"" + driver + "\" is a plugin, and there are none here";
+    step.note = "its driver \"" + driver + "\" is a plugin that does not list it here";
   }
   return step;
 }

@@ -67,10 +67,10 @@ Json mounts_json(const ContainerRecord& container) {
     if (mount.type() == Mount::VOLUME) each["Name"] = mount.source();
     each["Source"] = mount.source();
     each["Destination"] = mount.target();
-    if (mount.type() == Mount::VOLUME) each["Driver"] = mount.volume_driver().empty() ? "local" : mount.volume_driver();
-    each["Mode"] = mount.read_only()                                                      ? "ro"
-                   : mount.type() == Mount::VOLUME && !is_short_anonymous(mount, options) ? "z"
-                                                                                          : "";
+    const std::string driver = mount.volume_driver().empty() ? "local" : mount.volume_driver();
+    if (mount.type() == Mount::VOLUME) each["Driver"] = driver;
+    const bool is_local_volume = mount.type() == Mount::VOLUME && driver == "local";
+    each["Mode"] = mount.read_only() ? "ro" : is_local_volume && !is_short_anonymous(mount, options) ? "z" : "";
     each["RW"] = !mount.read_only();
     const bool is_private = mount.type() == Mount::BIND && mount.propagation().empty();
     each["Propagation"] = is_private ? "rprivate" : mount.propagation();

@@ -1,5 +1,6 @@
-#include "runtime/access/plugin_address.h"
+#include "runtime/plugins/plugin_address.h"
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -7,13 +8,18 @@
 #include <string_view>
 
 #include "events/base/text_file.h"
-#include "runtime/access/docker_plugin.h"
 #include "runtime/input/json_text.h"
+#include "runtime/plugins/docker_plugin.h"
 
 namespace skein {
 namespace {
 
 constexpr const char* kLocalOrigin = "http://plugin.moby.localhost";  // the host that Docker names to local plugins
+
+bool is_plugin_name(const std::string& name) {
+  const auto is_allowed = [](unsigned char c) { return c > ' ' && c <= '~' && c != '/'; };
+  return !name.empty() && name.front() != '.' && std::ranges::all_of(name, is_allowed);
+}
 
 // In the folder itself, or in one of the plugin's own.
 std::array<std::string, 2> plugin_paths(const std::string& folder, const std::string& name, const char* extension) {
@@ -55,21 +61,45 @@ Result<PluginAddress> read_json_spec(const std::string& path) {
   return *std::move(address);
 }
 
+std::vector<std::string> searched_folders(const PluginFolders& folders) {
+  std::vector<std::string> all = folders.specs;
+  if (!folders.sockets.empty() && std::ranges::find(all, folders.sockets) == all.end())
+    all.insert(all.begin(), folders.sockets);
+  return all;
+}
+
 }  // namespace
 
+PluginFolders plugin_folders(const std::string& folder) {
+  return folder.empty() ? PluginFolders{} : PluginFolders{folder, {folder}};
+}
+
 Result<PluginAddress> find_plugin(const std::string& name, const PluginFolders& folders) {
+  if (!is_plugin_name(name)) return Refusal{Errc::not_found, "this is not the name of a socket or a file"};
   std::error_code absent;
   for (const std::string& path : plugin_paths(folders.sockets, name, ".sock"))
-    if (std::filesystem::is_socket(path, absent)) return PluginAddress{path, kLocalOrigin, {}};
+    if (!folders.sockets.empty() && std::filesystem::is_socket(path, absent))
+      return PluginAddress{path, kLocalOrigin, {}};
   for (const std::string& folder : folders.specs) {
     for (const std::string& path : plugin_paths(folder, name, ".spec"))
       if (std::filesystem::exists(path, absent)) return read_spec(path);
     for (const std::string& path : plugin_paths(folder, name, ".json"))
       if (std::filesystem::exists(path, absent)) return read_json_spec(path);
   }
-  std::string places = folders.sockets;
-  for (const std::string& folder : folders.specs) places += ", " + folder;
+  std::string places;
+  for (const std::string& folder : searched_folders(folders)) places += (places.empty() ? "" : ", ") + folder;
   return Refusal{Errc::not_found, "there is no plugin of this name in " + places};
+}
+
+std::set<std::string> plugin_names(const PluginFolders& folders) {
+  std::set<std::string> names;
+  for (const std::string& folder : searched_folders(folders)) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error))
+      for (const std::string& name : {at->path().stem().string(), at->path().filename().string()})
+        if (find_plugin(name, folders)) names.insert(name);
+  }
+  return names;
 }
 
 }  // namespace skein

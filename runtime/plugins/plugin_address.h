@@ -3,6 +3,7 @@
 //
 // Any thread. Errors (not_found, invalid): the text names the folders, or the file that is wrong.
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,9 +12,13 @@
 namespace skein {
 
 struct PluginFolders {
-  std::string sockets = "/run/docker/plugins";
+  std::string sockets = "/run/docker/plugins";  // empty: none
   std::vector<std::string> specs = {"/etc/docker/plugins", "/usr/lib/docker/plugins"};
 };
+
+// Only `folder`, for sockets and files alike; Docker's folders if it is empty.
+PluginFolders plugin_folders(const std::string& folder);
+inline PluginFolders no_plugin_folders() { return {{}, {}}; }
 
 struct PluginAddress {
   std::string socket;                         // path of a unix socket; empty: it is reached by TCP
@@ -22,6 +27,9 @@ struct PluginAddress {
   std::string cert_file = {}, key_file = {};  // PEM, shown to the plugin
 };
 
+// A name that is not a single file name is not found, so that it cannot lead to a socket in another folder.
 Result<PluginAddress> find_plugin(const std::string& name, const PluginFolders& folders = {});
+// Of the plugins of all kinds that have a socket or a file. Connects to none.
+std::set<std::string> plugin_names(const PluginFolders& folders);
 
 }  // namespace skein

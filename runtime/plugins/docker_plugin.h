@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "runtime/access/plugin_address.h"
+#include "runtime/plugins/plugin_address.h"
 #include "runtime/system/gate.h"
 
 namespace skein {
@@ -26,7 +26,6 @@ class DockerPlugin {
   void stop() { gate_.refuse(); }
 
  private:
-  struct Exchange;
   using Time = std::chrono::steady_clock::time_point;
   Result<std::string> ask(const std::string& method, const std::string& body);
 
@@ -39,5 +38,8 @@ class DockerPlugin {
 // A member of JSON that a plugin has written. As in Go's decoder, its name may be in any case. null: there is none.
 nlohmann::json plugin_member(const nlohmann::json& answer, const std::string& key);
 std::string plugin_text(const nlohmann::json& answer, const std::string& key);  // empty: no text
+// `manifest`: the answer to Plugin.Activate.
+bool plugin_implements(const nlohmann::json& manifest, const std::string& kind);
+std::string not_implemented_by(const std::string& plugin, const std::string& kind);  // Docker's message
 
 }  // namespace skein
