@@ -27,6 +27,8 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kFileBytesMax = std::size_t{1} << 20;
 constexpr int kLinksMax = 255;
+// At "..", openat2 answers EAGAIN if anything on this machine was renamed or mounted meanwhile.
+constexpr int kOpenTriesMax = 1000;
 
 Refusal fault(const std::string& what, int error) { return {Errc::fault, what + ": " + ::strerror(error)}; }
 
@@ -116,7 +118,10 @@ UniqueFd open_in_root(const std::string& root, const std::string& path, int flag
   struct open_how how = {};
   how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
   how.resolve = RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS;
-  return UniqueFd{static_cast<int>(::syscall(SYS_openat2, top.get(), path.c_str(), &how, sizeof how))};
+  for (int tries = 1;; ++tries) {
+    const long fd = ::syscall(SYS_openat2, top.get(), path.c_str(), &how, sizeof how);
+    if (fd >= 0 || errno != EAGAIN || tries == kOpenTriesMax) return UniqueFd{static_cast<int>(fd)};
+  }
 }
 
 std::optional<std::string> read_in_root(const std::string& root, const std::string& path) {
