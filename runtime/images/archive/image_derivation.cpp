@@ -33,9 +33,25 @@ void add_step(const DerivedImage& wanted, const std::string& created, json& docu
   json step = {{"created", created}, {"created_by", wanted.created_by}};
   if (!wanted.comment.empty()) step["comment"] = wanted.comment;
   if (!wanted.author.empty()) step["author"] = wanted.author;
-  if (!wanted.layer) step["empty_layer"] = true;
+  if (!wanted.layer && wanted.layer_files.empty()) step["empty_layer"] = true;
   if (!document["history"].is_array()) document["history"] = json::array();
   document["history"].push_back(std::move(step));
+}
+
+// The diff id of the stored layer in `directory`, which must lie on the layers `below`.
+Result<std::string> stored_layer(Content& content, const std::string& directory, std::vector<std::string> below,
+                                 Lease& lease) {
+  const std::size_t place = below.size();
+  const auto index = content.index();
+  for (const auto& [id, document] : index->documents) {
+    if (document->chains.size() <= place || content.layers().directory(document->chains[place]) != directory) continue;
+    below.push_back(document->image.diff_ids[place]);
+    const std::string& chain = document->chains[place];
+    lease.add(chain);
+    if (chain_of(below).back() != chain || !content.layers().has(chain)) break;
+    return below.back();
+  }
+  return Refusal{Errc::not_found, "the layer to be shared is missing"};
 }
 
 }  // namespace
@@ -54,6 +70,10 @@ Result<std::string> derive_image(Content& content, const DerivedImage& wanted, c
     const auto named = [&](const std::string& chain) { lease.add(chain); };
     auto diff_id =
         content.layers().add(chains.empty() ? "" : chains.back(), "", wanted.layer, {named, wanted.layer_files});
+    if (!diff_id) return diff_id.refusal();
+    diff_ids.push_back(*diff_id);
+  } else if (!wanted.layer_files.empty()) {
+    const auto diff_id = stored_layer(content, wanted.layer_files, diff_ids.get<std::vector<std::string>>(), lease);
     if (!diff_id) return diff_id.refusal();
     diff_ids.push_back(*diff_id);
   }

@@ -12,7 +12,8 @@
 
 namespace skein::images {
 
-// `names`: normal forms with a tag. Returns the image's id.
+// `names`: normal forms with a tag. Returns the image's id. If `wanted` has `layer_files` but no `layer`, they are a
+// directory of ImageStore::layers() that lies on the layers of the base, and the new image shares that layer.
 Result<std::string> derive_image(Content& content, const DerivedImage& wanted, const std::vector<std::string>& names,
                                  const std::string& created);
 
