@@ -1,74 +1,141 @@
 #include "runtime/build/build_context.h"
 
-#include <fnmatch.h>
+#include <archive_entry.h>
+#include <fcntl.h>
+#include <unistd.h>
 
-#include <filesystem>
-#include <sstream>
+#include <algorithm>
+#include <cerrno>
+#include <cstdint>
 
 #include "runtime/build/dockerfile.h"
-#include "runtime/containers/files/container_files.h"
+#include "runtime/build/file_copier.h"
+#include "runtime/build/file_listing.h"
 #include "runtime/containers/files/root_fs.h"
+#include "runtime/images/archive/decompressed_stream.h"
+#include "runtime/images/archive/tar_reader.h"
 
 namespace skein::build {
 namespace {
 
-namespace fs = std::filesystem;
+constexpr std::uint64_t kTarBlockBytes = 512;
 
-Result<void> make_directories(const std::string& path) {
-  std::error_code error;
-  fs::create_directories(path, error);
-  return error ? Result<void>{Refusal{Errc::fault, "cannot create " + path + ": " + error.message()}} : Result<void>{};
+// When the docker client adds a Dockerfile from elsewhere, its archive ends with the last byte of the last file.
+Result<void> unpack_context(const ByteSource& archive, const std::string& folder) {
+  auto writer = images::LayerWriter::over(folder, {.owner = images::Owner{}, .shown = "/", .confine = true});
+  if (!writer) return writer.refusal();
+  images::DecompressedStream plain{archive};
+  std::uint64_t received = 0, padding = 0;
+  images::TarReader reader{[&](char* into, std::size_t size) -> Result<std::size_t> {
+    auto count = plain.read(into, size);
+    if (count) received += *count;
+    if (!count || *count > 0 || (received + padding) % kTarBlockBytes == 0) return count;
+    const auto zeros = std::min<std::size_t>(size, kTarBlockBytes - (received + padding) % kTarBlockBytes);
+    std::fill_n(into, zeros, '\0');
+    padding += zeros;
+    return zeros;
+  }};
+  for (std::uint64_t last_size = 0;;) {
+    const auto entry = reader.next();
+    if (!entry) return entry.refusal();
+    if (*entry == nullptr) {
+      const bool is_cut =
+          padding > 0 && (last_size % kTarBlockBytes == 0 || received % kTarBlockBytes < last_size % kTarBlockBytes);
+      return is_cut ? Result<void>{invalid("invalid archive: Truncated input file")} : writer->finish();
+    }
+    last_size = static_cast<std::uint64_t>(archive_entry_size(*entry));
+    if (auto written = writer->write(*entry, reader); !written) return written;
+  }
 }
+
+Result<void> remove_excluded(const std::string& root, const IgnoreRules& rules) {
+  GlobMatcher matcher;
+  std::size_t all_bytes = 0, kept_bytes = 0;
+  const auto all = list_files(root, "/", {{}, matcher, all_bytes});
+  if (!all) return all.refusal();
+  auto kept = list_files(root, "/", {{&rules}, matcher, kept_bytes});
+  if (!kept) return kept.refusal();
+  for (auto file = all->rbegin(); file != all->rend(); ++file) {
+    if (!kept->empty() && kept->back().name == file->name) {
+      kept->pop_back();
+      continue;
+    }
+    const UniqueFd above = open_in_root(root, "/" + folder_above(file->name), O_PATH | O_DIRECTORY);
+    if (::unlinkat(above.get(), last_name_of(file->name).c_str(), S_ISDIR(file->info.st_mode) ? AT_REMOVEDIR : 0) != 0)
+      return images::disk_fault("remove " + file->name, errno);
+  }
+  return {};
+}
+
+bool is_missing(const Result<std::string>& read) { return !read && read.refusal().code == Errc::not_found; }
 
 }  // namespace
 
-bool is_ignored(const std::string& patterns, const std::string& name) {
-  bool ignored = false;
-  std::istringstream lines{patterns};
-  for (std::string line; std::getline(lines, line);) {
-    while (!line.empty() && (line.back() == '\r' || line.back() == ' ' || line.back() == '/')) line.pop_back();
-    const bool keeps = line.starts_with('!');
-    if (keeps) line.erase(0, 1);
-    if (line.starts_with('/')) line.erase(0, 1);
-    if (line.empty() || line.starts_with('#')) continue;
-    const bool anywhere = line.starts_with("**/") && ::fnmatch(line.c_str() + 3, name.c_str(), 0) == 0;
-    if (anywhere || ::fnmatch(line.c_str(), name.c_str(), FNM_PATHNAME) == 0) ignored = !keeps;
-  }
-  return ignored;
-}
-
 Result<BuildContext> BuildContext::unpack(const ByteSource& archive, std::string directory) {
-  BuildContext context{std::move(directory)};
-  if (auto made = make_directories(context.files()); !made) return made.refusal();
-  if (auto written = write_files(context.files(), "/", archive, {.confine = true}); !written) return written.refusal();
+  auto folder = ScratchFolder::make(std::move(directory));
+  if (!folder) return folder.refusal();
+  if (auto made = folder->add_folder("files"); !made) return made.refusal();
+  BuildContext context{*std::move(folder)};
+  if (auto written = unpack_context(archive, context.files_); !written) return written.refusal();
   return context;
 }
 
-BuildContext::~BuildContext() {
-  std::error_code ignored;
-  if (!directory_.empty()) fs::remove_all(directory_, ignored);
+Result<BuildContext> BuildContext::fetch(const std::string& remote, std::string directory, const GitRules& git) {
+  const auto address = git_address(remote);
+  if (!address && !is_http_url(remote)) return invalid("remote must be a URL or the address of a Git repository");
+  auto folder = ScratchFolder::make(std::move(directory));
+  if (!folder) return folder.refusal();
+  BuildContext context{*std::move(folder)};
+  if (auto done = address ? context.clone(*address, git) : context.take_download(remote); !done) return done.refusal();
+  return context;
 }
 
-Result<std::string> BuildContext::scratch(const std::string& name) const {
-  const std::string path = directory_ + "/" + name;
-  auto made = make_directories(path);
-  return made ? Result<std::string>{path} : made.refusal();
+Result<void> BuildContext::clone(const GitAddress& address, const GitRules& git) {
+  if (auto commit = clone_repository(address, folder_.path(), git); !commit) return commit.refusal();
+  const std::string folder = clean_path(address.folder);
+  if (!open_in_root(files_, folder, O_PATH | O_DIRECTORY)) return invalid("the repository has no folder " + folder);
+  files_ += resolve_in_root(files_, folder);
+  return {};
+}
+
+Result<void> BuildContext::take_download(const std::string& url) {
+  if (auto made = folder_.add_folder("files"); !made) return made.refusal();
+  if (auto done = download(url, folder_.path(), "download"); !done) return done;
+  const UniqueFd file = open_in_root(folder_.path(), "download", O_PATH);
+  if (is_archive(folder_.path(), "download")) {
+    const auto bytes = images::file_source("/proc/self/fd/" + std::to_string(file.get()));
+    return bytes ? unpack_context(*bytes, files_) : bytes.refusal();
+  }
+  const UniqueFd top = open_in_root(folder_.path(), "/", O_PATH | O_DIRECTORY);
+  if (::renameat(top.get(), "download", top.get(), "files/Dockerfile") == 0) return {};
+  return images::disk_fault("rename the Dockerfile", errno);
+}
+
+Result<void> BuildContext::remove_ignored(const std::string& dockerfile) {
+  const std::string own_name = dockerfile + ".dockerignore";
+  const auto own = read_in_root(files_, own_name, kDockerfileBytesMax);
+  const auto common = read_in_root(files_, ".dockerignore", kDockerfileBytesMax);
+  const bool has_own = !is_missing(own);
+  const Result<std::string>& text = has_own ? own : common;
+  if (is_missing(text)) return {};
+  const auto rules = text ? IgnoreRules::parse(*text) : text.refusal();
+  if (!rules) return rules.refusal();
+  if (has_own && common)
+    warning_ = "the docker client leaves out what .dockerignore excludes, although there is " + own_name;
+  if (has_own) return remove_excluded(files_, *rules);
+  GlobMatcher matcher;
+  for (const std::string& name : {dockerfile, std::string{".dockerignore"}})
+    if (rules->excludes(clean_path(name).substr(1), matcher)) remove_in_root(files_, name);
+  return matcher.check();
 }
 
 Result<std::string> BuildContext::take_dockerfile(const std::string& name) {
-  const std::string path = name.empty() ? "Dockerfile" : name;
-  const auto is_missing = [](const Result<std::string>& read) {
-    return !read && read.refusal().code == Errc::not_found;
-  };
-  auto text = read_in_root(files(), path, kDockerfileBytesMax);
-  if (is_missing(text) && path == "Dockerfile") text = read_in_root(files(), "dockerfile", kDockerfileBytesMax);
-  if (is_missing(text)) return Refusal{Errc::invalid, "Cannot locate specified Dockerfile: " + path};
-  if (!text) return text;
-  const auto patterns = read_in_root(files(), ".dockerignore", kDockerfileBytesMax);
-  if (is_missing(patterns)) return text;
-  if (!patterns) return patterns.refusal();
-  for (const std::string& own : {path, std::string{".dockerignore"}})
-    if (is_ignored(*patterns, own)) remove_in_root(files(), own);
+  std::string path = name.empty() ? "Dockerfile" : name;
+  if (path == "Dockerfile" && !open_in_root(files_, path, O_PATH) && open_in_root(files_, "dockerfile", O_PATH))
+    path = "dockerfile";
+  auto text = read_in_root(files_, path, kDockerfileBytesMax);
+  if (is_missing(text)) return invalid("Cannot locate specified Dockerfile: " + path);
+  if (auto removed = text ? remove_ignored(path) : Result<void>{}; !removed) return removed.refusal();
   return text;
 }
 

@@ -1,34 +1,41 @@
-// BuildContext: the files that a client sends to `POST /build`, unpacked in a directory that this object removes.
+// BuildContext: the files of one build, in a folder that this object removes. They belong to root.
 //
-// The client does not send files that .dockerignore excludes, except for the Dockerfile and .dockerignore itself. These
-// two are removed here after they are read. Threads: any. Errors: Errc::invalid for the archive, Docker's texts.
+// A client does not send files that .dockerignore excludes, except for the Dockerfile and .dockerignore itself. These
+// two are removed here after they are read. Clients of the classic builder do not know "<Dockerfile>.dockerignore", so
+// its rules are applied here. Threads: one owner. Errors: Errc::invalid for the archive, Docker's texts.
 #pragma once
 #include <string>
+#include <utility>
 
 #include "events/base/result.h"
+#include "runtime/build/remote_source.h"
+#include "runtime/build/scratch_folder.h"
 #include "runtime/images/image_store.h"
 
 namespace skein::build {
-
-// Whether the lines of a .dockerignore exclude the file. The last matching pattern decides.
-bool is_ignored(const std::string& patterns, const std::string& name);
 
 class BuildContext {
  public:
   // `directory` must not exist.
   static Result<BuildContext> unpack(const ByteSource& archive, std::string directory);
-  BuildContext(BuildContext&& other) noexcept : directory_{std::move(other.directory_)} { other.directory_.clear(); }
-  BuildContext& operator=(BuildContext&&) = delete;
-  ~BuildContext();
+  // From a Git repository, or from the URL of an archive or of a Dockerfile.
+  static Result<BuildContext> fetch(const std::string& remote, std::string directory, const GitRules& git);
 
   Result<std::string> take_dockerfile(const std::string& name);
-  std::string files() const { return directory_ + "/context"; }
-  // Creates a temporary directory for this build.
-  Result<std::string> scratch(const std::string& name) const;
+  const std::string& files() const { return files_; }
+  // For the user, after take_dockerfile(); empty: none.
+  const std::string& warning() const { return warning_; }
+  Result<ScratchFolder> scratch() { return ScratchFolder::make(folder_.path() + "/" + std::to_string(scratches_++)); }
 
  private:
-  explicit BuildContext(std::string directory) : directory_{std::move(directory)} {}
-  std::string directory_;
+  explicit BuildContext(ScratchFolder folder) : folder_{std::move(folder)}, files_{folder_.path() + "/files"} {}
+  Result<void> clone(const GitAddress& address, const GitRules& git);
+  Result<void> take_download(const std::string& url);
+  Result<void> remove_ignored(const std::string& dockerfile);
+
+  ScratchFolder folder_;
+  std::string files_, warning_;
+  std::size_t scratches_ = 0;
 };
 
 }  // namespace skein::build

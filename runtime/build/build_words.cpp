@@ -1,11 +1,11 @@
 #include "runtime/build/build_words.h"
 
 #include <algorithm>
-#include <cctype>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "runtime/input/json_text.h"
 
 namespace skein::build {
@@ -14,110 +14,172 @@ namespace {
 constexpr int kDepthMax = 50;  // variables in default values of variables
 
 bool is_blank(char c) { return c == ' ' || c == '\t'; }
-bool is_name(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
+bool is_name(char c) { return is_alphanumeric(c) || c == '_'; }
+
+// ${value#pattern}, or with `sign` '%' at the end; `longest` for two signs.
+std::string without_match(const std::string& value, const Glob& glob, char sign, bool longest, GlobMatcher& matcher) {
+  if (sign == '#') {
+    const std::vector<std::size_t>& ends = matcher.ends(glob, value);
+    return ends.empty() ? value : value.substr(longest ? ends.back() : ends.front());
+  }
+  std::size_t kept = value.size();
+  for (std::size_t at = 0;; at += character_bytes(std::string_view{value}.substr(at))) {
+    const bool matches = matcher.matches(glob, std::string_view{value}.substr(at));
+    if (matches) kept = at;
+    if (at == value.size() || (matches && longest)) return value.substr(0, kept);
+  }
+}
+
+// ${value/pattern/by}. It stops early if the result is too long for a word.
+std::string with_replaced(std::string_view value, const Glob& glob, const std::string& by, bool all,
+                          GlobMatcher& matcher) {
+  std::string out;
+  bool follows_match = false;
+  while (out.size() <= kWordBytesMax + by.size()) {
+    const std::vector<std::size_t>& ends = matcher.ends(glob, value);
+    const std::size_t length = ends.empty() ? 0 : ends.back();
+    if (!ends.empty() && (length > 0 || !follows_match)) {
+      out += by;
+      value.remove_prefix(length);
+      if (!all) break;
+    }
+    follows_match = length > 0;
+    if (value.empty()) break;
+    if (follows_match) continue;
+    out += value.substr(0, character_bytes(value));
+    value.remove_prefix(character_bytes(value));
+  }
+  return out.append(value);
+}
 
 class Expansion {
  public:
-  Expansion(std::string_view text, const Variables& variables, WordExpander& expander, int depth)
-      : text_{text}, variables_{variables}, expander_{expander}, escape_{expander.escape()}, depth_{depth} {}
+  Expansion(std::string_view text, const Variables& variables, WordExpander& expander, bool has_quotes)
+      : rest_{text},
+        variables_{variables},
+        expander_{expander},
+        escape_{expander.escape()},
+        has_quotes_{has_quotes},
+        bytes_max_{has_quotes ? std::max(kWordBytesMax, text.size()) : kWordBytesMax + text.size()} {}
 
-  Result<std::string> run() {
-    if (depth_ > kDepthMax) return invalid("variables are nested too deep: the limit is " + std::to_string(kDepthMax));
-    while (at_ < text_.size()) {
-      if (auto done = take(); !done) return done.refusal();
-      if (out_.size() > std::max(kWordBytesMax, text_.size()))
+  // Up to the end of the text, or up to `stop`, which is taken too. Patterns keep their escapes.
+  Result<std::string> take_until(char stop, bool keeps_escapes, int depth) {
+    if (depth > kDepthMax) return invalid("variables are nested too deep: the limit is " + std::to_string(kDepthMax));
+    std::string out;
+    bool is_quoted = false;
+    while (!rest_.empty()) {
+      const char c = take();
+      if (stop != 0 && c == stop && !is_quoted) return out;
+      if (c == '"' && has_quotes_) {
+        is_quoted = !is_quoted;
+      } else if (c == escape_) {
+        take_escaped(is_quoted, keeps_escapes, out);
+      } else if (c == '$' || (c == '\'' && has_quotes_ && !is_quoted)) {
+        auto part = c == '$' ? take_variable(depth) : take_single_quoted();
+        if (!part) return part;
+        out += *part;
+      } else {
+        out += c;
+      }
+      if (out.size() > bytes_max_)
         return invalid("a word is too long with its variables: the limit is " + std::to_string(kWordBytesMax) +
                        " bytes");
     }
-    return std::move(out_);
+    if (stop != 0) return invalid(std::string{"syntax error: missing '"} + stop + "'");
+    if (is_quoted) return invalid("unexpected end of statement while looking for matching double-quote");
+    return out;
   }
 
  private:
-  Result<void> take() {
-    const char c = text_[at_];
-    if (c == '\'' && quote_ != '"') return take_single_quoted();
-    if (c == '"') {
-      quote_ = quote_ == '"' ? '\0' : '"';
-      ++at_;
-      return {};
-    }
-    if (c == escape_ && at_ + 1 < text_.size()) return take_escaped();
-    if (c == '$') return take_variable();
-    out_ += c;
-    ++at_;
-    return {};
+  char take() {
+    const char c = rest_.front();
+    rest_.remove_prefix(1);
+    return c;
   }
-  Result<void> take_single_quoted() {
-    const std::size_t end = text_.find('\'', at_ + 1);
+  bool take_if(char c) {
+    const bool is_next = rest_.starts_with(c);
+    if (is_next) rest_.remove_prefix(1);
+    return is_next;
+  }
+  Result<std::string> take_single_quoted() {
+    const std::size_t end = rest_.find('\'');
     if (end == std::string::npos) return invalid("unexpected end of statement while looking for matching single-quote");
-    out_ += text_.substr(at_ + 1, end - at_ - 1);
-    at_ = end + 1;
-    return {};
+    std::string text{rest_.substr(0, end)};
+    rest_.remove_prefix(end + 1);
+    return text;
   }
   // Within double quotes, a backslash is removed only before a character that has a special meaning.
-  Result<void> take_escaped() {
-    const char next = text_[at_ + 1];
-    if (quote_ == '"' && next != '"' && next != '$' && next != escape_) out_ += escape_;
-    out_ += next;
-    at_ += 2;
-    return {};
+  void take_escaped(bool is_quoted, bool keeps_escapes, std::string& out) {
+    if (rest_.empty()) return;
+    const char next = take();
+    if (keeps_escapes)
+      out += '\\';
+    else if (is_quoted && next != '"' && next != '$' && next != escape_)
+      out += escape_;
+    out += next;
   }
-  Result<void> take_variable() {
-    ++at_;
-    if (at_ < text_.size() && text_[at_] == '{') return take_braced();
-    const std::size_t from = at_;
-    while (at_ < text_.size() && is_name(text_[at_])) ++at_;
-    if (at_ == from) {
-      out_ += '$';
-      return {};
-    }
-    return put_value(std::string{text_.substr(from, at_ - from)});
+  // As in a shell, a number and each of some signs is a whole name.
+  std::string take_name() {
+    std::string name;
+    if (!rest_.empty() && std::string_view{"@*#?-$!"}.find(rest_.front()) != std::string_view::npos) return {take()};
+    const bool is_number = !rest_.empty() && is_digit(rest_.front());
+    while (!rest_.empty() && (is_number ? is_digit(rest_.front()) : is_name(rest_.front()))) name += take();
+    return name;
   }
-  Result<void> put_value(const std::string& name) {
+  Result<std::string> value_of(const std::string& name) {
     const auto found = variables_.find(name);
-    if (found == variables_.end()) return {};
-    out_ += found->second;
-    return expander_.count_inserted(found->second);
+    if (found == variables_.end()) return std::string{};
+    if (auto counted = expander_.count_inserted(found->second); !counted) return counted.refusal();
+    return found->second;
   }
-
-  // "{name:-word}"; the word may contain braces.
-  Result<void> take_braced() {
-    const std::size_t from = ++at_;
-    for (int depth = 1; at_ < text_.size() && depth > 0; ++at_)
-      depth += text_[at_] == '{' ? 1 : text_[at_] == '}' ? -1 : 0;
-    if (text_[at_ - 1] != '}') return invalid("syntax error: missing '}'");
-    const std::string_view inside = text_.substr(from, at_ - 1 - from);
-    std::size_t name_end = 0;
-    while (name_end < inside.size() && is_name(inside[name_end])) ++name_end;
-    if (name_end == 0) return invalid("syntax error: bad substitution");
-    return put(std::string{inside.substr(0, name_end)}, inside.substr(name_end));
+  Result<std::string> take_variable(int depth) {
+    const bool is_braced = take_if('{');
+    const std::string name = take_name();
+    if (!is_braced) return name.empty() ? Result<std::string>{"$"} : value_of(name);
+    if (rest_.empty()) return invalid("syntax error: missing '}'");
+    if (name.empty()) return invalid("syntax error: bad substitution");
+    if (take_if('}')) return value_of(name);
+    const bool colon = take_if(':');
+    const char sign = rest_.empty() ? '}' : take();
+    if (sign == '-' || sign == '+' || sign == '?') return take_default(name, sign, colon, depth);
+    if (!colon && (sign == '#' || sign == '%' || sign == '/')) return take_edit(name, sign, depth);
+    return invalid(std::string{"unsupported modifier ("} + (colon ? ":" : "") + sign + ") in substitution");
   }
-  Result<void> put(const std::string& name, std::string_view modifier) {
+  Result<std::string> take_default(const std::string& name, char sign, bool colon, int depth) {
+    auto word = take_until('}', false, depth + 1);
+    if (!word) return word;
     const auto found = variables_.find(name);
-    const bool colon = modifier.starts_with(':');
-    if (colon) modifier.remove_prefix(1);
     const bool is_set = found != variables_.end() && !(colon && found->second.empty());
-    if (modifier.empty() && !colon) return put_value(name);
-    const char kind = modifier.empty() ? '\0' : modifier.front();
-    const auto word =
-        Expansion{modifier.substr(std::min<std::size_t>(1, modifier.size())), variables_, expander_, depth_ + 1}.run();
-    if (!word) return word.refusal();
-    if (kind != '-' && kind != '+' && kind != '?')
-      return invalid("unsupported modifier (" + std::string{modifier.substr(0, 1)} + ") in substitution");
-    if (is_set && kind != '+') return put_value(name);
-    if (kind == '?') return invalid(name + ": " + (word->empty() ? "is not allowed to be unset" : *word));
-    if (is_set || kind == '-') out_ += *word;
-    return {};
+    if (sign == '+') return is_set ? *word : std::string{};
+    if (is_set) return value_of(name);
+    if (sign == '-') return word;
+    const char* why = found == variables_.end() ? "is not allowed to be unset" : "is not allowed to be empty";
+    return invalid(name + ": " + (word->empty() ? why : *word));
+  }
+  Result<std::string> take_edit(const std::string& name, char sign, int depth) {
+    const bool is_doubled = take_if(sign);
+    auto pattern = take_until(sign == '/' ? '/' : '}', true, depth + 1);
+    if (!pattern) return pattern;
+    auto by = sign == '/' ? take_until('}', false, depth + 1) : std::string{};
+    if (!by) return by;
+    auto value = value_of(name);
+    if (!value) return value;
+    const auto glob = Glob::parse(*pattern, Glob::Syntax::text);
+    if (!glob) return glob.refusal();
+    GlobMatcher& matcher = expander_.matcher();
+    std::string out = sign == '/' ? with_replaced(*value, *glob, *by, is_doubled, matcher)
+                                  : without_match(*value, *glob, sign, is_doubled, matcher);
+    if (auto fine = matcher.check(); !fine) return fine.refusal();
+    if (auto counted = sign == '/' ? expander_.count_inserted(out) : Result<void>{}; !counted) return counted.refusal();
+    return out;
   }
 
-  const std::string_view text_;
+  std::string_view rest_;
   const Variables& variables_;
   WordExpander& expander_;
   const char escape_;
-  const int depth_;
-  std::size_t at_ = 0;
-  char quote_ = 0;
-  std::string out_;
+  const bool has_quotes_;
+  const std::size_t bytes_max_;
 };
 
 }  // namespace
@@ -132,7 +194,11 @@ Variables variables_of(const std::vector<std::string>& env) {
 }
 
 Result<std::string> WordExpander::expand(const std::string& text, const Variables& variables) {
-  return Expansion{text, variables, *this, 0}.run();
+  return Expansion{text, variables, *this, true}.take_until(0, false, 0);
+}
+
+Result<std::string> WordExpander::expand_document(const std::string& text, const Variables& variables) {
+  return Expansion{text, variables, *this, false}.take_until(0, false, 0);
 }
 
 Result<void> WordExpander::count_inserted(const std::string& value) {
@@ -178,7 +244,11 @@ Result<std::vector<std::pair<std::string, std::string>>> name_values(const std::
     if (equals == std::string::npos)
       return invalid("Syntax error - can't find = in \"" + word + "\". Must be of the form: name=value");
     if (equals == 0) return invalid(keyword + " names can not be blank");
-    out.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+    const bool is_quoted_whole = word.starts_with('"') && word.find('"', 1) > equals;  // "a=b c"
+    if (is_quoted_whole)
+      out.emplace_back(word.substr(1, equals - 1), '"' + word.substr(equals + 1));
+    else
+      out.emplace_back(word.substr(0, equals), word.substr(equals + 1));
   }
   return out;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "runtime/build/glob.h"
 
 namespace skein::build {
 
@@ -18,21 +19,27 @@ Variables variables_of(const std::vector<std::string>& env);  // "name=value" ea
 
 inline constexpr std::size_t kWordBytesMax = 131'071;  // Linux: the longest variable of a process
 inline constexpr std::size_t kInsertedBytesMax = std::size_t{8} << 20;
+inline constexpr std::size_t kWordMatchStepsMax = 20'000'000;
 
 // Expands the words of one build, or of the changes of one request. A word may grow to kWordBytesMax; the values that
 // replace variables in all words together may have kInsertedBytesMax.
 class WordExpander {
  public:
   explicit WordExpander(char escape = '\\') : escape_{escape} {}
-  // Removes quotes and escapes, and replaces $x, ${x}, ${x:-y}, ${x:+y}, ${x:?y} and the forms without a colon.
+  // Removes quotes and escapes, and replaces $x, ${x}; ${x:-y}, ${x:+y}, ${x:?y} and their forms without a colon;
+  // ${x#p}, ${x%p}, ${x/p/y} and their forms with two signs.
   Result<std::string> expand(const std::string& text, const Variables& variables);
+  // The same for a here-document, in which quotes are ordinary characters.
+  Result<std::string> expand_document(const std::string& text, const Variables& variables);
   // Counts a value that is copied from a variable.
   Result<void> count_inserted(const std::string& value);
   char escape() const { return escape_; }
+  GlobMatcher& matcher() { return matcher_; }
 
  private:
   char escape_;
   std::size_t inserted_ = 0;
+  GlobMatcher matcher_{kWordMatchStepsMax};
 };
 
 // Splits at blanks that are neither quoted nor escaped; quotes and escapes are kept.

@@ -1,204 +1,168 @@
 #include "runtime/build/copy_sources.h"
 
 #include <fcntl.h>
-#include <fnmatch.h>
-#include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
+#include <cerrno>
+#include <cstdint>
+#include <sstream>
 #include <utility>
 
-#include "runtime/containers/files/archive_packer.h"
-#include "runtime/containers/files/container_files.h"
 #include "runtime/containers/files/root_fs.h"
-#include "runtime/images/archive/byte_pipe.h"
-#include "runtime/images/archive/decompressed_stream.h"
-#include "runtime/images/archive/tar_reader.h"
 #include "runtime/images/digest.h"
+#include "runtime/images/store/files.h"
 
 namespace skein::build {
 namespace {
 
-namespace fs = std::filesystem;
-
-std::string clean(const std::string& path) { return (fs::path{"/"} / path).lexically_normal().string(); }
-
-bool is_folder(const std::string& root, const std::string& path) {
-  struct stat info = {};
-  const UniqueFd there = open_in_root(root, path, O_PATH);
-  return there && ::fstat(there.get(), &info) == 0 && S_ISDIR(info.st_mode);
+Refusal missing_source(const std::string& path) {
+  return invalid("file not found in build context or excluded by .dockerignore: stat " + clean_path(path).substr(1) +
+                 ": file does not exist");
 }
 
-std::vector<std::string> names_in(const std::string& root, const std::string& path) {
-  const UniqueFd folder = open_in_root(root, path, O_RDONLY | O_DIRECTORY);
-  std::vector<std::string> names;
-  std::error_code ignored;
-  if (!folder) return names;
-  for (const auto& each : fs::directory_iterator{"/proc/self/fd/" + std::to_string(folder.get()), ignored})
-    names.push_back(each.path().filename());
-  std::sort(names.begin(), names.end());
-  return names;
-}
-
-Result<void> count_searched(const std::string& path, std::size_t& searched) {
-  searched += path.size() + kPathOverheadBytes;
-  if (searched <= kSearchedBytesMax) return {};
-  return invalid("too many paths to search: the limit is " + std::to_string(kSearchedBytesMax) + " bytes of paths");
-}
-
-Result<std::vector<std::string>> expand_pattern(const std::string& root, const std::string& pattern,
-                                                std::size_t& searched) {
-  std::vector<std::string> found{"/"};
-  for (const fs::path& part : fs::path{clean(pattern)}.relative_path()) {
-    std::vector<std::string> next;
-    for (const std::string& folder : found) {
-      for (const std::string& name : names_in(root, folder)) {
-        std::string path = (folder == "/" ? folder : folder + '/') + name;
-        if (auto counted = count_searched(path, searched); !counted) return counted.refusal();
-        if (::fnmatch(part.c_str(), name.c_str(), 0) == 0) next.push_back(std::move(path));
-      }
-    }
-    found = std::move(next);
+Result<void> hash_bytes(int file, const std::string& path, images::Sha256& hash) {
+  std::array<char, std::size_t{64} << 10> block;
+  for (;;) {
+    const ssize_t count = ::read(file, block.data(), block.size());
+    if (count == 0) return {};
+    if (count < 0 && errno != EINTR) return images::disk_fault("read " + path, errno);
+    if (count > 0) hash.update({block.data(), static_cast<std::size_t>(count)});
   }
-  return found;
 }
 
-// A hash of everything about a file system entry except its times.
-class TreeHash {
- public:
-  // Each folder comes before its content, which is sorted by name.
-  Result<void> add(const std::string& root, const std::string& path, const std::string& shown) {
-    ahead_ = {{path, shown}};
-    while (!ahead_.empty()) {
-      const auto next = std::move(ahead_.back());
-      ahead_.pop_back();
-      if (auto done = add_entry(root, next.first, next.second); !done) return done;
-    }
-    return {};
-  }
-  std::string digest() { return images::hex_of(hash_.digest()); }
+void hash_text(const std::string& text, images::Sha256& hash) { hash.update(std::to_string(text.size()) + ":" + text); }
 
- private:
-  Result<void> add_entry(const std::string& root, const std::string& path, const std::string& shown) {
-    struct stat info = {};
-    const UniqueFd entry = open_in_root(root, path, O_PATH | O_NOFOLLOW);
-    if (!entry || ::fstat(entry.get(), &info) != 0) return Refusal{Errc::fault, "cannot read " + path};
-    const std::array<std::uint64_t, 3> facts{info.st_mode, info.st_uid, info.st_gid};
-    hash_.update(shown + '\0' + (S_ISLNK(info.st_mode) ? link_at(entry.get(), "") : "") + '\0');
-    hash_.update({reinterpret_cast<const char*>(facts.data()), sizeof facts});
-    if (S_ISREG(info.st_mode)) return add_content(root, path);
-    if (!S_ISDIR(info.st_mode)) return {};
-    const std::vector<std::string> names = names_in(root, path);
-    for (auto name = names.rbegin(); name != names.rend(); ++name)
-      ahead_.emplace_back(fs::path{path} / *name, shown + "/" + *name);
-    return {};
-  }
-  Result<void> add_content(const std::string& root, const std::string& path) {
-    const UniqueFd file = open_in_root(root, path, O_RDONLY | O_NOFOLLOW);
-    if (!file) return Refusal{Errc::fault, "cannot read " + path};
-    const auto bytes = images::file_source("/proc/self/fd/" + std::to_string(file.get()));
-    if (!bytes) return bytes.refusal();
-    std::array<char, std::size_t{64} << 10> block;
-    for (;;) {
-      const auto n = (*bytes)(block.data(), block.size());
-      if (!n) return n.refusal();
-      if (*n == 0) return {};
-      hash_.update({block.data(), *n});
-    }
-  }
-  images::Sha256 hash_;
-  std::vector<std::pair<std::string, std::string>> ahead_;  // path and shown name; the next one last
-};
-
-// Detected by its content, as Docker does: a tar file, which may be compressed.
-bool is_archive(const CopySource& source) {
-  const UniqueFd file = open_in_root(source.root, source.path, O_RDONLY | O_NONBLOCK);  // do not wait for a pipe
-  struct stat info = {};
-  if (!file || ::fstat(file.get(), &info) != 0 || !S_ISREG(info.st_mode) || info.st_size == 0) return false;
-  const auto bytes = images::file_source("/proc/self/fd/" + std::to_string(file.get()));
-  if (!bytes) return false;
-  images::DecompressedStream plain{*bytes};
-  images::TarReader tar{plain.source()};
-  const auto first = tar.next();
-  return first && *first != nullptr;
-}
-
-Result<void> unpack(const CopySource& source, const CopyTarget& target, const images::OverRules& rules) {
-  const UniqueFd file = open_in_root(source.root, source.path, O_RDONLY);
-  const auto bytes = images::file_source("/proc/self/fd/" + std::to_string(file.get()));
-  if (!bytes) return bytes.refusal();
-  if (auto made = make_dirs_in_root(target.root, target.path, 0, 0); !made) return made;
-  return write_files(target.root, target.path, *bytes, rules);
-}
-
-// Packs the content of a folder, or a file under the name `name`.
-Result<void> pack(const CopySource& source, const std::string& name, const ArchivePacker::Sink& sink) {
-  ArchivePacker packer{sink};
-  const std::string above = source.is_folder ? source.path : fs::path{source.path}.parent_path().string();
-  const UniqueFd folder = open_in_root(source.root, above, O_RDONLY | O_DIRECTORY);
-  if (!folder) return Refusal{Errc::fault, "cannot read " + source.path};
-  auto added = source.is_folder ? packer.add_content(folder.get())
-                                : packer.add(folder.get(), fs::path{source.path}.filename(), name);
-  return added ? packer.finish() : added;
-}
-
-Result<void> copy_one(const CopySource& source, const CopyTarget& target, bool into_folder,
-                      const images::OverRules& rules) {
-  const fs::path path{target.path};
-  const fs::path folder = source.is_folder || into_folder ? path : path.parent_path();
-  const std::string name = into_folder ? fs::path{source.path}.filename() : path.filename();
-  const images::Owner owner = target.owner.value_or(images::Owner{});
-  if (auto made = make_dirs_in_root(target.root, folder, owner.uid, owner.gid); !made) return made;
-  const ByteSource bytes =
-      images::piped([source, name](const ArchivePacker::Sink& sink) { return pack(source, name, sink); });
-  return write_files(target.root, folder, bytes, rules);
+Result<void> hash_entry(const std::string& root, const std::string& path, const ListedFile& entry,
+                        images::Sha256& hash) {
+  const struct stat& info = entry.info;
+  const bool is_file = S_ISREG(info.st_mode);
+  const std::array<std::uint64_t, 5> facts{info.st_mode, info.st_uid, info.st_gid, info.st_rdev,
+                                           is_file ? static_cast<std::uint64_t>(info.st_size) : 0};
+  hash_text(entry.name, hash);
+  hash.update({reinterpret_cast<const char*>(facts.data()), sizeof facts});
+  if (!is_file && !S_ISLNK(info.st_mode)) return {};
+  const UniqueFd file = open_in_root(root, path, (is_file ? O_RDONLY : O_PATH) | O_NOFOLLOW);
+  if (!file) return images::disk_fault("open " + path, errno);
+  hash_text(is_file ? capabilities_of(file.get()) : link_at(file.get(), ""), hash);
+  return is_file ? hash_bytes(file.get(), path, hash) : Result<void>{};
 }
 
 }  // namespace
 
-Result<std::vector<CopySource>> find_sources(const std::string& root, const std::string& pattern,
-                                             std::size_t& searched) {
-  if (auto counted = count_searched(pattern, searched); !counted) return counted.refusal();
-  std::vector<CopySource> out;
-  const bool is_pattern = pattern.find_first_of("*?[") != std::string::npos;
-  auto paths = is_pattern ? expand_pattern(root, pattern, searched) : std::vector<std::string>{clean(pattern)};
-  if (!paths) return paths.refusal();
-  for (std::string& path : *paths) {
-    while (path.size() > 1 && path.ends_with('/')) path.pop_back();
-    if (open_in_root(root, path, O_PATH | O_NOFOLLOW)) out.push_back({root, path, is_folder(root, path)});
+std::string capabilities_of(int file) {
+  std::array<char, 64> value{};
+  const ssize_t size = ::fgetxattr(file, "security.capability", value.data(), value.size());
+  return size > 0 ? std::string{value.data(), static_cast<std::size_t>(size)} : std::string{};
+}
+
+Result<CopySource> SourceFinder::source_at(const std::string& root, const std::string& path, const IgnoreRules& only) {
+  const std::string clean = clean_path(path);
+  const UniqueFd there = open_in_root(root, clean, O_PATH);
+  CopySource source{root, {}, last_name_of(clean)};
+  if (!there || ::fstat(there.get(), &source.info) != 0)
+    return errno == ENOENT || errno == ENOTDIR ? missing_source(path) : images::disk_fault("stat " + clean, errno);
+  source.path = resolve_in_root(root, clean);
+  if (!source.is_folder()) return source;
+  auto content = list_files(root, source.path, {{&excluded_, &only}, matcher_, listed_bytes_});
+  if (!content) return content.refusal();
+  source.content = *std::move(content);
+  return source;
+}
+
+// As in Docker, a pattern does not go on through a link that it has matched.
+Result<void> SourceFinder::add_matches(const std::string& root, const std::string& folder, const Glob& glob,
+                                       bool is_last, std::vector<std::string>& into) {
+  if (!open_in_root(root, folder, O_PATH | O_DIRECTORY)) return {};
+  const auto entries = list_folder(root, folder);
+  if (!entries) return entries.refusal();
+  for (const ListedFile& entry : *entries) {
+    searched_bytes_ += folder.size() + entry.name.size() + kPathOverheadBytes;
+    if (searched_bytes_ > kSearchedBytesMax)
+      return invalid("too many paths to search: the limit is " + std::to_string(kSearchedBytesMax) + " bytes of paths");
+    if ((is_last || S_ISDIR(entry.info.st_mode)) && matcher_.matches(glob, entry.name))
+      into.push_back(path_below(folder, entry.name));
   }
-  if (!out.empty()) return out;
-  return Refusal{Errc::invalid, "file not found in build context or excluded by .dockerignore: stat " +
-                                    clean(pattern).substr(1) + ": file does not exist"};
+  return matcher_.check();
+}
+
+Result<std::vector<std::string>> SourceFinder::matching_paths(const std::string& root, const std::string& pattern) {
+  std::vector<std::string> found{"/"};
+  std::istringstream parts{clean_path(pattern).substr(1)};
+  bool is_plain = true;  // so far
+  for (std::string part; std::getline(parts, part, '/');) {
+    if (is_plain && has_wildcards(part) && !open_in_root(root, found.front(), O_PATH))
+      return missing_source(found.front());
+    is_plain = is_plain && !has_wildcards(part);
+    const auto glob = Glob::parse(part, Glob::Syntax::path);
+    if (is_plain) {
+      found.front().append(found.front() == "/" ? "" : "/").append(glob ? glob->prefix() : part);
+      continue;
+    }
+    if (!glob) return glob.refusal();
+    for (const std::string& folder : std::exchange(found, {}))
+      if (auto added = add_matches(root, folder, *glob, parts.eof(), found); !added) return added.refusal();
+  }
+  return found;
+}
+
+Result<std::vector<CopySource>> SourceFinder::find(const std::string& root, const std::string& pattern) {
+  const auto paths = matching_paths(root, pattern);
+  if (!paths) return paths.refusal();
+  std::vector<CopySource> sources;
+  for (const std::string& path : *paths) {
+    auto source = source_at(root, path);
+    if (!source) return source.refusal();
+    if (source->is_folder() || !excluded_.excludes(source->name, matcher_)) sources.push_back(*std::move(source));
+  }
+  if (auto fine = matcher_.check(); !fine) return fine.refusal();
+  return sources;
+}
+
+Result<std::vector<CopySource>> SourceFinder::find_with_parents(const std::string& root, const std::string& pattern) {
+  const std::size_t pivot = pattern.find("/./");
+  const std::string kept = pivot == std::string::npos ? pattern : pattern.substr(pivot + 3);
+  const auto folders = matching_paths(root, pivot == std::string::npos ? "/" : pattern.substr(0, pivot));
+  if (!folders) return folders.refusal();
+  const std::string name = clean_path(kept).substr(1);
+  const auto only = IgnoreRules::all_but(name);
+  if (!only) return only.refusal();
+  std::vector<CopySource> sources;
+  for (const std::string& folder : *folders) {
+    auto source = source_at(root, folder, *only);
+    if (!source) return source.refusal();
+    if (source->is_folder() && !source->content.empty()) sources.push_back(*std::move(source));
+  }
+  if (sources.empty() && !has_wildcards(pattern) && !name.empty() && !excluded_.excludes(name, matcher_))
+    return missing_source(pattern);
+  return sources;
+}
+
+Result<std::string> content_digest(const std::string& root, const std::string& path) {
+  const UniqueFd file = open_in_root(root, path, O_RDONLY);
+  if (!file) return images::disk_fault("open " + path, errno);
+  images::Sha256 hash;
+  if (auto read = hash_bytes(file.get(), path, hash); !read) return read.refusal();
+  return hash.digest();
 }
 
 Result<std::string> hash_of(const std::vector<CopySource>& sources) {
-  TreeHash hash;
+  images::Sha256 hash;
   for (const CopySource& source : sources) {
-    const std::string shown = source.is_folder ? "" : fs::path{source.path}.filename().string();
-    if (auto added = hash.add(source.root, source.path, shown); !added) return added.refusal();
+    hash_text(source.identity, hash);
+    hash_text(source.unpacks ? "unpack" : "", hash);
+    if (!source.identity.empty()) continue;
+    hash_text(std::to_string(source.content.size()), hash);
+    const ListedFile top{source.is_folder() ? "" : source.name, source.info};
+    if (auto added = hash_entry(source.root, source.path, top, hash); !added) return added.refusal();
+    for (const ListedFile& entry : source.content)
+      if (auto added = hash_entry(source.root, path_below(source.path, entry.name), entry, hash); !added)
+        return added.refusal();
   }
-  const char* kind = sources.size() > 1 ? "multi:" : sources.front().is_folder ? "dir:" : "file:";
-  return kind + hash.digest();
-}
-
-Result<void> copy_into(const std::vector<CopySource>& sources, const CopyTarget& target) {
-  const bool into_folder = target.path.ends_with('/') || is_folder(target.root, target.path);
-  if (sources.size() > 1 && !target.path.ends_with('/'))
-    return Refusal{
-        Errc::invalid,
-        "When using COPY with more than one source file, the destination must be a directory and end with a /"};
-  CopyTarget clean_target = target;
-  while (clean_target.path.size() > 1 && clean_target.path.ends_with('/')) clean_target.path.pop_back();
-  const images::OverRules rules{true, target.owner, {}};
-  for (const CopySource& source : sources) {
-    const bool unpacks = target.unpacks && !source.is_folder && is_archive(source);
-    auto copied = unpacks ? unpack(source, clean_target, rules) : copy_one(source, clean_target, into_folder, rules);
-    if (!copied) return copied;
-  }
-  return {};
+  const char* kind = sources.size() != 1 ? "multi:" : sources.front().is_folder() ? "dir:" : "file:";
+  return kind + images::hex_of(hash.digest());
 }
 
 }  // namespace skein::build

@@ -1,39 +1,62 @@
-// Sources of COPY and ADD: finds the files that match a pattern, computes their hash for the build cache, and copies
-// them.
+// Sources of COPY, ADD and RUN --mount: finds the files that a pattern means, and computes their hash for the build
+// cache.
 //
-// Paths are resolved inside the given root; symbolic links cannot lead out. Patterns are those of Go's filepath.Match.
-// Threads: any. Errors: Docker's texts.
+// Paths are resolved inside the given root; symbolic links cannot lead out. A link that a source names or matches is
+// followed; links inside a folder stay links. Threads: any. Errors: Docker's texts.
 #pragma once
+#include <sys/stat.h>
+
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "events/base/result.h"
-#include "runtime/images/store/layer_writer.h"
+#include "runtime/build/file_listing.h"
 
 namespace skein::build {
 
 struct CopySource {
-  std::string root, path;  // `path` is absolute within `root`
-  bool is_folder = false;
+  std::string root, path;  // `path` is absolute within `root`, and has no links
+  std::string name;        // that a file gets in a target folder
+  struct stat info = {};
+  std::vector<ListedFile> content{};  // of a folder: what is to be copied
+  bool unpacks = false;               // if it is an archive
+  std::string identity{};             // stands for the content in the hash; empty: the content is read
+
+  bool is_folder() const { return S_ISDIR(info.st_mode); }
 };
 
-// Through links to folders above, a short pattern can match more paths than memory holds. So each path that one
-// instruction looks at counts as its length and kPathOverheadBytes.
+// Each path that the patterns of one instruction look at counts as its length and kPathOverheadBytes.
 inline constexpr std::size_t kSearchedBytesMax = std::size_t{32} << 20, kPathOverheadBytes = 64;
 
-// `searched`: what the instruction's earlier patterns have used; it grows.
-Result<std::vector<CopySource>> find_sources(const std::string& root, const std::string& pattern,
-                                             std::size_t& searched);
-// Covers names, modes, owners and contents, but not times: "file:<hex>", "dir:<hex>", "multi:<hex>".
-Result<std::string> hash_of(const std::vector<CopySource>& sources);
+// Finds the sources of one instruction.
+class SourceFinder {
+ public:
+  explicit SourceFinder(GlobMatcher& matcher) : matcher_{matcher} {}
+  Result<void> exclude(const std::string& pattern) { return excluded_.add(pattern); }
 
-struct CopyTarget {
-  std::string root, path;              // `path` ends with a slash if it is a folder
-  std::optional<images::Owner> owner;  // unset: the owner of the source
-  bool unpacks = false;                // unpacks archives, as ADD does
+  // A pattern with wildcards may match nothing, but the folder before the first of them must exist.
+  Result<std::vector<CopySource>> find(const std::string& root, const std::string& pattern);
+  // For COPY --parents: the root, or the folder before "/./", with only the content that the rest matches.
+  Result<std::vector<CopySource>> find_with_parents(const std::string& root, const std::string& pattern);
+  // Without wildcards. `only`: further rules for the content.
+  Result<CopySource> source_at(const std::string& root, const std::string& path, const IgnoreRules& only = {});
+
+ private:
+  Result<std::vector<std::string>> matching_paths(const std::string& root, const std::string& pattern);
+  Result<void> add_matches(const std::string& root, const std::string& folder, const Glob& glob, bool is_last,
+                           std::vector<std::string>& into);
+
+  GlobMatcher& matcher_;
+  IgnoreRules excluded_;
+  std::size_t searched_bytes_ = 0, listed_bytes_ = 0;
 };
-Result<void> copy_into(const std::vector<CopySource>& sources, const CopyTarget& target);
+
+// Covers names, modes, owners, capabilities and contents, but not times: "file:<hex>", "dir:<hex>", "multi:<hex>".
+Result<std::string> hash_of(const std::vector<CopySource>& sources);
+// Of the bytes of a file: "sha256:<hex>".
+Result<std::string> content_digest(const std::string& root, const std::string& path);
+// The attribute security.capability of an open file; empty: none.
+std::string capabilities_of(int file);
 
 }  // namespace skein::build

@@ -1,16 +1,13 @@
+// The stages of a build, and the images of its steps.
 #include "runtime/build/image_builder.h"
 
-#include <fcntl.h>
-
 #include <algorithm>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "events/base/ascii.h"
 #include "runtime/build/build_stage.h"
-#include "runtime/containers/files/root_fs.h"
 #include "runtime/images/config_changes.h"
 #include "runtime/images/digest.h"
+#include "runtime/images/manifest.h"
 #include "runtime/input/json_text.h"
 
 namespace skein::build {
@@ -20,34 +17,23 @@ using nlohmann::json;
 
 constexpr const char* kPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 constexpr std::size_t kHistoryStepBytes = 80;  // of an entry of the history, without its text
+constexpr std::size_t kEmptyArchiveBytes = 1024;
 
-// The build cache identifies a step by its text and the image on which it ran.
+// Docker's "container_config": the text of the step, and the image on which it ran.
 std::string step_json(const std::string& text, const std::string& base) {
   const bool runs = !text.starts_with(kNoRun);
-  return json{{"Cmd", runs ? json::array({text}) : json::array({"/bin/sh", "-c", text})}, {"Image", base}}.dump();
+  return json{{"Cmd", runs ? json::array({text}) : json::array({"/bin/sh", "-c", text})}, {"Image", base}}.dump(
+      -1, ' ', false, json::error_handler_t::replace);
 }
+
+std::string config_text(const json& config) { return config.dump(-1, ' ', false, json::error_handler_t::replace); }
+
+images::Platform platform_of(const Image& image) { return {image.os, image.architecture, image.variant}; }
 
 }  // namespace
 
-ImageBuilder::ImageBuilder(const BuildPorts& ports, BuildOptions options, const BuildContext& context,
-                           BuildOutput output)
-    : ports_{ports},
-      options_{std::move(options)},
-      context_{context},
-      output_{std::move(output)},
-      known_{ports.images.list()} {
-  if (!options_.cache_from.empty()) keep_known_of(options_.cache_from);
-}
-
-// Restricts the build cache to these images and the images of their earlier steps.
-void ImageBuilder::keep_known_of(const std::vector<std::string>& images) {
-  std::set<std::string> kept;
-  for (const std::string& name : images) {
-    auto image = ports_.images.find(name);
-    while (image && kept.insert(image->id).second) image = ports_.images.find(image->parent);
-  }
-  std::erase_if(known_, [&](const Image& image) { return !kept.contains(image.id); });
-}
+ImageBuilder::ImageBuilder(const BuildPorts& ports, BuildOptions options, BuildContext& context, BuildOutput output)
+    : ports_{ports}, options_{std::move(options)}, context_{context}, output_{std::move(output)} {}
 
 ImageBuilder::~ImageBuilder() { ports_.claims.release(id_); }
 
@@ -61,285 +47,247 @@ Result<Image> ImageBuilder::claimed_image(const std::string& reference) const {
 
 // ---- the build -----------------------------------------------------------------------------------------------------
 
-Result<void> ImageBuilder::check(const Dockerfile& file) const {
-  for (const Instruction& one : file.instructions) {
-    if (one.keyword == "FROM") return {};
-    if (one.keyword != "ARG") return invalid("no build stage in current context");
+void ImageBuilder::open_cache() {
+  if (!options_.use_cache) return;
+  cache_ = StepCache{ports_.images};
+  for (const std::string& name : options_.cache_from) {
+    const auto image = claimed_image(name);
+    if (const auto added = image ? cache_.add_steps_of(ports_.images, *image) : image.refusal(); !added)
+      tell("[Warning] --cache-from " + name + " is not used: " + added.refusal().text + "\n");
   }
-  return invalid("no build stage in current context");
-}
-
-// Whether the stage is the one that was asked for: the last one unless a target is given.
-bool ImageBuilder::is_target() const {
-  return options_.target.empty() || lower_case(stage_->name) == lower_case(options_.target) ||
-         std::to_string(stages_.size()) == options_.target;
-}
-
-// Labels of --label belong to the stage that is asked for.
-Result<std::vector<Instruction>> ImageBuilder::added_labels(int line) const {
-  std::vector<Instruction> steps;
-  for (const auto& [key, value] : options_.labels) {
-    auto label = parse_instruction("LABEL " + json(key).dump() + "=" + json(value).dump(), line);
-    if (!label) return label.refusal();
-    steps.push_back(*std::move(label));
-  }
-  return steps;
-}
-
-Result<void> ImageBuilder::step(const Instruction& one, std::size_t number, std::size_t total) {
-  if (output_.gone()) return Refusal{Errc::unavailable, "build cancelled"};
-  tell("Step " + std::to_string(number) + "/" + std::to_string(total) + " : " + one.text + "\n");
-  if (auto done = one.keyword == "FROM" ? begin_stage(one) : carry_out(one); !done) return done;
-  if (stage_ && one.keyword != "FROM" && !stage_->image.empty())
-    tell(" ---> " + images::short_id(stage_->image) + "\n");
-  return {};
 }
 
 Result<std::string> ImageBuilder::build(const Dockerfile& file) {
-  if (auto fine = check(file); !fine) return fine.refusal();
   words_ = WordExpander{file.escape};
-  const auto labels = added_labels(file.instructions.back().line);
-  if (!labels) return labels.refusal();
-  const std::size_t total = file.instructions.size() + labels->size();
-  std::size_t number = 0;
-  for (const Instruction& one : file.instructions) {
-    if (one.keyword == "FROM" && stage_) {
-      if (!options_.target.empty() && is_target()) break;
-      if (auto ended = end_stage(); !ended) return ended.refusal();
+  auto plan = plan_build(file, {options_.target, options_.platform, options_.arguments}, words_);
+  if (!plan) return plan.refusal();
+  plan_ = *std::move(plan);
+  if (!context_.warning().empty()) tell("[Warning] " + context_.warning() + "\n");
+  open_cache();
+  steps_total_ = plan_.preamble.size() + options_.labels.size();
+  for (const PlannedStage& stage : plan_.stages) steps_total_ += stage.is_needed ? stage.steps.size() : 0;
+  for (const Instruction& one : plan_.preamble)
+    if (auto told = announce(one.text); !told) return told.refusal();
+  if (auto built = build_stages(); !built) return built.refusal();
+  const std::string& image = finished_[plan_.target]->image;
+  if (image.empty()) return invalid("No image was generated. Is your Dockerfile empty?");
+  return image;
+}
+
+// In the order of the file. A trigger of a base image can need a stage that the plan has left out.
+Result<void> ImageBuilder::build_stages() {
+  finished_.resize(plan_.stages.size());
+  std::vector<std::size_t> ahead;
+  for (std::size_t number = plan_.stages.size(); number-- > 0;)
+    if (plan_.stages[number].is_needed) ahead.push_back(number);
+  while (!ahead.empty()) {
+    if (finished_[ahead.back()]) {
+      ahead.pop_back();
+      continue;
     }
-    if (auto done = step(one, ++number, total); !done) return done.refusal();
+    const auto missing = build_stage(ahead.back());
+    if (!missing) return missing.refusal();
+    if (!*missing) continue;
+    if (auto fine = plan_.require(**missing); !fine) return fine;
+    ahead.push_back(**missing);
   }
-  if (!is_target()) return invalid("failed to reach build target " + options_.target + " in Dockerfile");
-  for (const Instruction& one : *labels)
-    if (auto done = step(one, ++number, total); !done) return done.refusal();
-  if (auto ended = end_stage(); !ended) return ended.refusal();
-  return stages_.back().second;
+  return {};
+}
+
+std::optional<std::size_t> ImageBuilder::unbuilt_need(std::size_t number) const {
+  for (const std::size_t need : plan_.stages[number].needs)
+    if (!finished_[need]) return need;
+  return std::nullopt;
+}
+
+// Returns a stage that must be built before this one, if there is one.
+Result<std::optional<std::size_t>> ImageBuilder::build_stage(std::size_t number) {
+  if (const auto need = unbuilt_need(number)) return need;
+  if (auto begun = begin_stage(number); !begun) return begun.refusal();
+  const auto triggers = take_triggers();
+  if (!triggers) return triggers.refusal();
+  if (const auto need = unbuilt_need(number)) return need;
+  if (!triggers->empty())
+    tell("# Executing " + std::to_string(triggers->size()) + " build trigger" + (triggers->size() == 1 ? "\n" : "s\n"));
+  for (const Instruction& one : *triggers)
+    if (auto done = carry_out(one); !done) return done.refusal();
+  for (const Instruction& one : plan_.stages[number].steps.subspan(1)) {
+    if (auto told = announce(one.text); !told) return told.refusal();
+    if (auto done = carry_out(one); !done) return done.refusal();
+    if (!stage_->image.empty()) tell(" ---> " + images::short_id(stage_->image) + "\n");
+  }
+  if (auto added = number == plan_.target ? add_labels() : Result<void>{}; !added) return added.refusal();
+  if (!stage_->image.empty()) output_.made(stage_->image);
+  finished_[number] = std::move(stage_);
+  return std::optional<std::size_t>{};
+}
+
+Result<void> ImageBuilder::announce(const std::string& text) {
+  if (output_.gone()) return Refusal{Errc::unavailable, "build cancelled"};
+  steps_total_ = std::max(steps_total_, ++steps_done_);
+  tell("Step " + std::to_string(steps_done_) + "/" + std::to_string(steps_total_) + " : " + text + "\n");
+  return {};
 }
 
 Result<void> ImageBuilder::carry_out(const Instruction& one) {
   const std::string& kind = one.keyword;
   if (kind == "ARG") return argument(one);
-  if (kind == "ENV") return environment(one);
-  if (kind == "LABEL") return label(one);
+  if (kind == "ENV" || kind == "LABEL") return pairs(one);
   if (kind == "WORKDIR") return work_dir(one);
   if (kind == "RUN") return run(one);
-  if (kind == "COPY" || kind == "ADD") return copy(one);
   if (kind == "CMD" || kind == "ENTRYPOINT" || kind == "SHELL") return command(one);
-  return setting(one);
+  if (kind != "COPY" && kind != "ADD") return setting(one);
+  auto copied = copy(one);
+  return copied ? copied : Result<void>{Refusal{copied.refusal().code, kind + " failed: " + copied.refusal().text}};
 }
 
 // ---- stages --------------------------------------------------------------------------------------------------------
 
-Result<Image> ImageBuilder::base_image(const std::string& name) {
-  auto image = claimed_image(name);
-  if (image && !options_.pull) return image;
-  const std::size_t slash = name.find('/');
-  const std::string registry = slash == std::string::npos ? "" : name.substr(0, slash);
-  const auto pulled = ports_.images.pull({name, options_.platform, options_.credentials(registry)}, output_.progress);
-  return pulled ? claimed_image(*pulled) : pulled.refusal();
+// `platform` empty: this machine's if it can be had, else what the node has under that name.
+Result<Image> ImageBuilder::base_image(const std::string& name, const std::string& platform) {
+  const auto wanted = images::parse_platform(platform);
+  if (!wanted) return wanted.refusal();
+  std::string& known = bases_[name + " " + wanted->text()];
+  auto image = claimed_image(known.empty() ? name : known);
+  const auto fits = [&] { return image && images::runs_on(platform_of(*image), *wanted); };
+  if (known.empty() && (options_.pull || !fits())) {
+    const auto pulled = ports_.images.pull({name, platform, options_.credentials(name)}, output_.progress);
+    if (pulled || options_.pull || !image) image = pulled ? claimed_image(*pulled) : pulled.refusal();
+  }
+  if (!image) return image;
+  known = image->id;
+  if (fits()) return image;
+  const std::string other = "image " + name + " is for " + platform_of(*image).text() + ", not for " + wanted->text();
+  if (!platform.empty()) return Refusal{Errc::not_found, other};
+  tell("[Warning] " + other + "\n");
+  return image;
 }
 
-// FROM [--platform=p] image [AS name]
-Result<void> ImageBuilder::begin_stage(const Instruction& one) {
-  const std::vector<std::string> words = split_words(one.arguments, words_.escape());
-  if (words.size() != 1 && (words.size() != 3 || lower_case(words[1]) != "as"))
-    return invalid("FROM requires either one or three arguments");
-  const auto name = words_.expand(words[0], global_);
-  if (!name) return name.refusal();
-  if (name->empty()) return invalid("base name (" + words[0] + ") should not be blank");
-  stage_ = std::make_unique<Stage>();
-  if (words.size() == 3) stage_->name = words[2];
-  if (*name == "scratch") {
-    tell(" ---> \n");
-    return {};
+// What "scratch" is for another platform than this machine's.
+Result<Image> ImageBuilder::empty_image(const std::string& platform) {
+  std::size_t left = kEmptyArchiveBytes;
+  const ByteSource zeros = [&left](char* into, std::size_t size) -> Result<std::size_t> {
+    const std::size_t count = std::min(size, left);
+    std::fill_n(into, count, '\0');
+    left -= count;
+    return count;
+  };
+  const std::string comment = "scratch for " + platform;
+  for (const Image& image : ports_.images.list())
+    if (image.comment == comment && image.tags.empty() && image.size_bytes == 0) return claimed_image(image.id);
+  const auto id = ports_.images.import(zeros, {"", "", {}, comment, platform});
+  return id ? claimed_image(*id) : id.refusal();
+}
+
+Result<void> ImageBuilder::begin_stage(std::size_t number) {
+  const PlannedStage& planned = plan_.stages[number];
+  if (auto told = announce(planned.steps.front().text); !told) return told;
+  stage_ = planned.parent ? std::make_unique<Stage>(*finished_[*planned.parent]) : std::make_unique<Stage>();
+  stage_->number = number;
+  stage_->has_command = false;
+  const std::string& platform = planned.platform.empty() ? options_.platform : planned.platform;
+  const bool is_scratch = planned.base == "scratch";
+  const bool is_native = images::runs_on(images::this_platform(), *images::parse_platform(platform));
+  if (!planned.parent && !(is_scratch && is_native)) {
+    const auto image = is_scratch ? empty_image(platform) : base_image(planned.base, platform);
+    if (!image) return image.refusal();
+    stage_->set_image(*image);
+    if (json config = json_or_null(image->config_json, kStoredJson); config.is_object())
+      stage_->config = std::move(config);
+    if (auto fine = images::prepare_for_changes(stage_->config); !fine) return fine;
   }
-  const auto before = std::find_if(stages_.begin(), stages_.end(), [&](const auto& each) {
-    return !each.first.empty() && lower_case(each.first) == lower_case(*name);
-  });
-  const auto image = before == stages_.end() ? base_image(*name) : ports_.images.find(before->second);
-  if (!image) return image.refusal();
-  stage_->image = image->id;
-  if (json config = json_or_null(image->config_json, kStoredJson); config.is_object())
-    stage_->config = std::move(config);
-  if (auto fine = images::prepare_for_changes(stage_->config); !fine) return fine;
   const std::vector<std::string> env = stage_->env();
+  for (const auto& [name, value] : variables_of(env)) stage_->arguments.erase(name);  // ENV hides an inherited ARG
   if (std::none_of(env.begin(), env.end(), [](const auto& each) { return each.starts_with("PATH="); }))
     stage_->config["Env"].push_back(kPath);
-  tell(" ---> " + images::short_id(image->id) + "\n");
-  return run_triggers();
+  tell(" ---> " + (stage_->image.empty() ? "" : images::short_id(stage_->image)) + "\n");
+  return {};
 }
 
-// Runs the ONBUILD triggers of the base image. They are removed, so that they do not run for images built on this one.
-Result<void> ImageBuilder::run_triggers() {
-  const json triggers = stage_->config.value("OnBuild", json());
+// The ONBUILD triggers of the base image are removed, so that they do not run for images built on this one.
+Result<std::vector<Instruction>> ImageBuilder::take_triggers() {
+  const json texts = stage_->config.value("OnBuild", json());
   stage_->config.erase("OnBuild");
-  if (!triggers.is_array() || triggers.empty()) return {};
-  tell("# Executing " + std::to_string(triggers.size()) + " build trigger" + (triggers.size() == 1 ? "" : "s") + "\n");
-  for (const std::string text : triggers) {
-    if (auto fine = images::check_trigger(text); !fine) return fine;
-    const auto one = parse_instruction(text, 0);
+  std::vector<Instruction> triggers;
+  for (const std::string text : texts) {
+    if (auto fine = images::check_trigger(text); !fine) return fine.refusal();
+    auto one = parse_instruction(text, 0);
     if (!one) return one.refusal();
-    if (auto done = carry_out(*one); !done) return done;
+    if (auto added = plan_.add_needs(*one, stage_->number); !added) return added.refusal();
+    triggers.push_back(*std::move(one));
   }
-  return {};
-}
-
-Result<void> ImageBuilder::end_stage() {
-  if (stage_->image.empty()) return invalid("No image was generated. Is your Dockerfile empty?");
-  output_.made(stage_->image);
-  stages_.emplace_back(stage_->name, stage_->image);
-  stage_.reset();
-  return {};
-}
-
-// ---- variables -----------------------------------------------------------------------------------------------------
-
-Variables ImageBuilder::variables() const {
-  Variables out = variables_of(stage_->env());
-  out.insert(stage_->arguments.begin(), stage_->arguments.end());  // the environment comes first
-  return out;
-}
-
-// ARG name[=default]: uses the given value, the default, or the value of an ARG before the first FROM.
-Result<void> ImageBuilder::argument(const Instruction& one) {
-  const Variables env = stage_ ? variables_of(stage_->env()) : Variables{};
-  Variables of_stage = stage_ ? variables() : Variables{};
-  Variables& visible = stage_ ? of_stage : global_;
-  for (const std::string& word : split_words(one.arguments, words_.escape())) {
-    const std::size_t equals = std::min(word.find('='), word.size());
-    const std::string name = word.substr(0, equals);
-    const auto standard = words_.expand(word.substr(std::min(equals + 1, word.size())), visible);
-    if (!standard) return standard.refusal();
-    used_arguments_.insert(name);
-    const std::string* value = nullptr;
-    if (const auto given = options_.arguments.find(name); given != options_.arguments.end())
-      value = &given->second;
-    else if (equals < word.size())
-      value = &*standard;
-    else if (const auto outer = global_.find(name); stage_ && outer != global_.end())
-      value = &outer->second;
-    if (value == nullptr) continue;
-    if (auto counted = value == &*standard ? Result<void>{} : words_.count_inserted(*value); !counted) return counted;
-    if (stage_) stage_->arguments[name] = *value;
-    if (!env.contains(name)) visible[name] = *value;
-  }
-  return stage_ ? commit(kNoRun + one.text) : Result<void>{};
-}
-
-Result<void> ImageBuilder::environment(const Instruction& one) {
-  const auto pairs = name_values(one.keyword, one.arguments, words_.escape());
-  if (!pairs) return pairs.refusal();
-  const Variables before = variables();  // all values of a line refer to the variables before it
-  std::vector<std::pair<std::string, std::string>> set;
-  std::vector<std::string> shown;
-  for (const auto& [key, typed] : *pairs) {
-    const auto name = words_.expand(key, before), value = words_.expand(typed, before);
-    if (!name) return name.refusal();
-    if (!value) return value.refusal();
-    set.emplace_back(*name, *value);
-    shown.push_back(*name + "=" + *value);
-  }
-  images::set_variables(set, stage_->config);
-  return commit(kNoRun + ("ENV " + joined(shown)));
-}
-
-Result<void> ImageBuilder::label(const Instruction& one) {
-  const auto pairs = name_values(one.keyword, one.arguments, words_.escape());
-  if (!pairs) return pairs.refusal();
-  const Variables visible = variables();
-  std::vector<std::string> shown;
-  for (const auto& [key, typed] : *pairs) {
-    const auto name = words_.expand(key, visible), value = words_.expand(typed, visible);
-    if (!name) return name.refusal();
-    if (!value) return value.refusal();
-    stage_->config["Labels"][*name] = *value;
-    shown.push_back(*name + "=" + *value);
-  }
-  return commit(kNoRun + ("LABEL " + joined(shown)));
-}
-
-// ---- the configuration ---------------------------------------------------------------------------------------------
-
-Result<void> ImageBuilder::setting(const Instruction& one) {
-  std::string arguments = one.arguments;
-  const bool expands = one.keyword != "HEALTHCHECK" && one.keyword != "ONBUILD";
-  if (expands) {
-    const auto expanded = words_.expand(arguments, variables());
-    if (!expanded) return expanded.refusal();
-    if (!arguments.starts_with('[')) arguments = *expanded;
-  }
-  if (one.keyword == "MAINTAINER") return commit(kNoRun + one.text);
-  if (auto done = images::apply_changes({one.keyword + " " + arguments}, stage_->config); !done) return done;
-  return commit(kNoRun + (one.keyword + " " + arguments));
-}
-
-Result<void> ImageBuilder::command(const Instruction& one) {
-  std::vector<std::string> words;
-  if (!read_list(one.arguments, words)) {
-    if (one.keyword == "SHELL") return invalid("SHELL requires the arguments to be in JSON form");
-    if (!one.arguments.empty()) words = stage_->shell();
-    if (!one.arguments.empty()) words.push_back(one.arguments);
-  }
-  const char* key = one.keyword == "CMD" ? "Cmd" : one.keyword == "SHELL" ? "Shell" : "Entrypoint";
-  stage_->config[key] = words;
-  if (one.keyword == "CMD") stage_->has_command = true;
-  if (one.keyword == "ENTRYPOINT" && !stage_->has_command) stage_->config.erase("Cmd");  // that of the base image
-  return commit(kNoRun + (one.keyword + " " + json(words).dump()));
-}
-
-Result<void> ImageBuilder::work_dir(const Instruction& one) {
-  const auto typed = words_.expand(one.arguments, variables());
-  if (!typed) return typed.refusal();
-  const std::filesystem::path before{stage_->config.value("WorkingDir", "/")};
-  const std::string path = (std::filesystem::path{"/"} / before / *typed).lexically_normal();
-  stage_->config["WorkingDir"] = path;
-  const std::string step = kNoRun + ("WORKDIR " + path);
-  if (is_cached(step)) return {};
-  if (stage_->image.empty()) return commit(step);
-  const auto container = StepContainer::make(ports_, step_spec(stage_->image));  // creating it creates the directory
-  if (!container) return container.refusal();
-  const auto files = (*container)->files();
-  if (!files) return files.refusal();
-  if (open_in_root(files->path(), path, O_PATH | O_DIRECTORY)) return commit(step);
-  if (auto made = make_dirs_in_root(files->path(), path, 0, 0); !made) return made;
-  auto layer = (*container)->layer();
-  return layer ? commit(step, std::move(*layer)) : layer.refusal();
+  return triggers;
 }
 
 // ---- images --------------------------------------------------------------------------------------------------------
 
-// Only while every step so far was in the cache: after a new step, all later ones are new, too.
-bool ImageBuilder::is_cached(const std::string& step) {
-  if (!options_.use_cache) return false;
-  const std::string wanted = step_json(step, stage_->image), config = stage_->config.dump();
-  const auto found = std::find_if(known_.begin(), known_.end(), [&](const Image& image) {
-    return image.step_json == wanted && image.config_json == config;
-  });
-  if (found == known_.end() || !claimed_image(found->id)) return false;
+Result<ImageFiles> ImageBuilder::files_of(const std::string& image) {
+  const auto layers = image.empty() ? std::vector<std::string>{} : ports_.images.layers(image);
+  if (!layers) return layers.refusal();
+  auto folder = context_.scratch();
+  return folder ? ImageFiles::mount(*std::move(folder), *layers) : folder.refusal();
+}
+
+bool ImageBuilder::is_cached(const BuildStep& step) {
+  const auto id =
+      cache_.made_by(step_key(step, stage_->layers, config_text(stage_->config)), step_json(step.text, stage_->image));
+  if (!id) return false;
+  const auto image = claimed_image(*id);
+  if (!image) return false;
   tell(" ---> Using cache\n");
-  stage_->image = found->id;
+  stage_->set_image(*image);
   return true;
 }
 
-Result<void> ImageBuilder::commit(const std::string& step, StepLayer layer) {
-  DerivedImage image;
-  image.config_json = stage_->config.dump();
-  stage_->history_bytes += kHistoryStepBytes + step.size();
-  config_bytes_ += image.config_json.size() + stage_->history_bytes;
+Result<bool> ImageBuilder::is_imported(const BuildStep& step, bool has_layer) {
+  const Image* image = cache_.containing(step_key(step, stage_->layers, config_text(stage_->config)));
+  if (image == nullptr) return false;
+  StepLayer layer;
+  if (has_layer) {
+    const std::vector<std::string>& below = stage_->layers;
+    const auto folders = ports_.images.layers(image->id);
+    if (!folders || folders->size() <= below.size() || !std::equal(below.begin(), below.end(), image->diff_ids.begin()))
+      return false;
+    layer.files = (*folders)[below.size()];
+  }
+  tell(" ---> Using cache\n");
+  if (auto stored = store(step, std::move(layer)); !stored) return stored.refusal();
+  return true;
+}
+
+// Steps with a layer have asked the cache before they made it.
+Result<void> ImageBuilder::commit(const BuildStep& step, StepLayer layer) {
+  stage_->history_bytes += kHistoryStepBytes + step.text.size();
+  config_bytes_ += config_text(stage_->config).size() + stage_->history_bytes;
   if (config_bytes_ > kBuildConfigBytesMax)
     return invalid("too many or too large steps: their configurations and histories may have " +
                    std::to_string(kBuildConfigBytesMax) + " bytes in all");
-  if (!layer.archive && is_cached(step)) return {};
+  if (layer.archive) return store(step, std::move(layer));
+  if (is_cached(step)) return {};
+  const auto imported = is_imported(step, false);
+  if (!imported) return imported.refusal();
+  return *imported ? Result<void>{} : store(step, {});
+}
+
+Result<void> ImageBuilder::store(const BuildStep& step, StepLayer layer) {
+  const bool has_layer = layer.archive || !layer.files.empty();
+  DerivedImage image;
+  image.config_json = config_text(stage_->config);
   image.base = stage_->image;
   image.layer = std::move(layer.archive);
   image.layer_files = std::move(layer.files);
-  image.step_json = step_json(step, stage_->image);
-  image.created_by = step.starts_with(kNoRun) ? "/bin/sh -c " + step : step;
+  image.step_json = step_json(step.text, stage_->image);
+  image.created_by = step.text.starts_with(kNoRun) ? "/bin/sh -c " + step.text : step.text;
+  image.comment = step_key(step, stage_->layers, image.config_json);
+  image.author = stage_->author;
   image.on_id = [this](const std::string& id) { ports_.claims.use({NodeResource::Kind::image, id}, id_); };
   const auto id = ports_.images.derive(image);
   if (!id) return id.refusal();
   stage_->image = *id;
-  return {};
+  if (!has_layer) return {};
+  const auto made = ports_.images.find(*id);
+  if (made) stage_->set_image(*made);
+  return made ? Result<void>{} : made.refusal();
 }
 
 }  // namespace skein::build

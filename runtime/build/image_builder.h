@@ -1,25 +1,27 @@
-// ImageBuilder: carries out the instructions of a Dockerfile for `POST /build`, as Docker's classic builder
-// does.
+// ImageBuilder: carries out the instructions of a Dockerfile for `POST /build`.
 //
-// Each step makes an image based on that of the step before. A step is taken from the cache if it has the same
-// parent and text (step_json); for COPY and ADD, the text includes a hash of the files. RUN runs in a container
-// of this node with the limits and the network of the build. Flags and heredocs of BuildKit are refused. Source:
-// moby builder/dockerfile. Threads: one owner. Errors: Docker's texts; failed_code() after a RUN that failed.
+// The language and the results are those of BuildKit; the output and the images of the steps are those of Docker's
+// classic builder. Each step makes an image based on that of the step before, unless the cache has it (step_cache.h).
+// RUN runs in a container of this node with the limits and the network of the build; other steps need none.
+// Threads: one owner. Errors: Docker's texts; failed_code() after a RUN that failed.
 #pragma once
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "events/base/result.h"
 #include "runtime/build/build_context.h"
+#include "runtime/build/build_plan.h"
 #include "runtime/build/build_words.h"
 #include "runtime/build/copy_sources.h"
 #include "runtime/build/dockerfile.h"
+#include "runtime/build/step_cache.h"
 #include "runtime/build/step_container.h"
+#include "runtime/build/step_mounts.h"
 
 namespace skein::build {
 
@@ -29,13 +31,16 @@ inline constexpr std::size_t kBuildConfigBytesMax = std::size_t{64} << 20;
 struct BuildOptions {
   std::vector<std::string> tags;
   std::string target;    // name or number of a stage; empty: the last one
-  std::string platform;  // of images to pull
+  std::string platform;  // of the image; empty: this machine's
   Variables arguments;   // --build-arg
   std::vector<std::pair<std::string, std::string>> labels;
+  std::map<std::string, std::string> secrets;  // by id
   bool use_cache = true, pull = false, keep_containers = false;
-  std::vector<std::string> cache_from;  // only steps of these images are taken from the cache; empty: of all
+  std::vector<std::string> cache_from;  // images whose steps are in the cache, besides those built here
   StandaloneSpec step;                  // options of the containers of RUN: limits, network, hosts
-  std::function<RegistryCredentials(const std::string& registry)> credentials;
+  StandaloneSpec step_without_network;
+  std::vector<std::string> git_environment;
+  std::function<RegistryCredentials(const std::string& image)> credentials;
 };
 
 struct BuildOutput {
@@ -47,7 +52,7 @@ struct BuildOutput {
 
 class ImageBuilder {
  public:
-  ImageBuilder(const BuildPorts& ports, BuildOptions options, const BuildContext& context, BuildOutput output);
+  ImageBuilder(const BuildPorts& ports, BuildOptions options, BuildContext& context, BuildOutput output);
   ~ImageBuilder();
   ImageBuilder(const ImageBuilder&) = delete;
   ImageBuilder& operator=(const ImageBuilder&) = delete;
@@ -56,61 +61,73 @@ class ImageBuilder {
 
  private:
   struct Stage;
+  // What the sources of one instruction are read from.
+  struct OpenSources {
+    SourceFinder finder;
+    std::vector<ImageFiles> images{};
+    std::vector<ScratchFolder> folders{};
+  };
 
-  void keep_known_of(const std::vector<std::string>& images);
-  Result<void> check(const Dockerfile& file) const;
-  bool is_target() const;
-  Result<std::vector<Instruction>> added_labels(int line) const;
-  Result<void> step(const Instruction& one, std::size_t number, std::size_t total);
+  // image_builder.cpp
+  void open_cache();
+  Result<void> build_stages();
+  Result<std::optional<std::size_t>> build_stage(std::size_t number);
+  std::optional<std::size_t> unbuilt_need(std::size_t number) const;
+  Result<void> announce(const std::string& text);
+  Result<void> begin_stage(std::size_t number);
+  Result<std::vector<Instruction>> take_triggers();
   Result<void> carry_out(const Instruction& one);  // any but FROM
-  Result<void> begin_stage(const Instruction& one);
-  Result<void> end_stage();
-  Result<Image> base_image(const std::string& name);
-  Result<void> run_triggers();
-
-  Result<void> argument(const Instruction& one);
-  Result<void> environment(const Instruction& one);
-  Result<void> label(const Instruction& one);
-  Result<void> setting(const Instruction& one);  // instructions that change only the configuration
-  Result<void> work_dir(const Instruction& one);
-  Result<void> command(const Instruction& one);  // CMD, ENTRYPOINT, SHELL
-  Result<void> run(const Instruction& one);
-  Result<void> copy(const Instruction& one);
-
-  Result<std::vector<CopySource>> sources(const Instruction& one, const std::vector<std::string>& words);
-  Result<std::string> source_root(const std::string& from);
-  Result<void> copy_into_image(const std::vector<CopySource>& sources, const Instruction& one,
-                               const std::string& target, const std::string& step);
-  Result<CopyTarget> target_in(const std::string& root, const Instruction& one, const std::string& target);
-
-  // Completes a step: with an image from the cache, or with a new one. `step`: its text.
-  bool is_cached(const std::string& step);
-  Result<void> commit(const std::string& step, StepLayer layer = {});
-  StandaloneSpec step_spec(const std::string& image) const;
-  Variables variables() const;
-  std::vector<std::string> run_arguments() const;
-  std::string run_text(const std::vector<std::string>& words, std::vector<std::string> arguments) const;
-  StandaloneSpec run_spec(const std::vector<std::string>& words, const std::vector<std::string>& arguments) const;
-  Result<void> run_container(StepContainer& container, const std::vector<std::string>& words);
+  Result<Image> base_image(const std::string& name, const std::string& platform);
+  Result<Image> empty_image(const std::string& platform);
+  Result<Image> claimed_image(const std::string& reference) const;
+  Result<ImageFiles> files_of(const std::string& image);
+  // Each of the three completes the step: with an image of this node, with one of --cache-from, with a new one.
+  bool is_cached(const BuildStep& step);
+  Result<bool> is_imported(const BuildStep& step, bool has_layer);
+  Result<void> commit(const BuildStep& step, StepLayer layer = {});
+  Result<void> store(const BuildStep& step, StepLayer layer);
   void tell(const std::string& text) const { output_.text(text); }
 
-  Result<Image> claimed_image(const std::string& reference) const;
+  // config_steps.cpp
+  Result<void> argument(const Instruction& one);
+  Result<void> pairs(const Instruction& one);    // ENV, LABEL
+  Result<void> setting(const Instruction& one);  // the other instructions that change only the configuration
+  Result<void> command(const Instruction& one);  // CMD, ENTRYPOINT, SHELL
+  Result<void> add_labels();
+  Result<std::vector<std::string>> listed_words(const Instruction& one);
+
+  // copy_step.cpp
+  Result<void> work_dir(const Instruction& one);
+  Result<void> copy(const Instruction& one);
+  Result<void> write_sources(const std::vector<CopySource>& sources, const Instruction& one, const std::string& target,
+                             const BuildStep& step);
+  Result<std::vector<CopySource>> sources(const Instruction& one, const std::vector<std::string>& words,
+                                          OpenSources& open);
+  Result<CopySource> remote_source(const Instruction& one, const std::string& url, OpenSources& open);
+  Result<CopySource> document_source(const HereDocument& document, OpenSources& open);
+  Result<std::string> source_root(const std::string& from, OpenSources& open);
+  Result<Instruction> with_flag_values(Instruction one);
+
+  // run_step.cpp
+  Result<void> run(const Instruction& one);
+  Result<std::vector<StepMount>> mounts_of(const Instruction& one, OpenSources& open);
+  Result<StandaloneSpec> run_spec(const Instruction& one) const;
+  Result<void> run_container(StandaloneSpec spec, StepMounts& mounts, const BuildStep& step, bool may_stay);
 
   const BuildPorts& ports_;
   const std::string id_ = ports_.random_id();  // the user of its images in the ClaimRegistry, until the destructor
   const BuildOptions options_;
-  const BuildContext& context_;
+  BuildContext& context_;
   const BuildOutput output_;
   WordExpander words_;
-  Variables global_;                                         // ARGs before the first FROM
-  std::unique_ptr<Stage> stage_;                             // null: before the first FROM
-  std::vector<std::pair<std::string, std::string>> stages_;  // finished stages: name, image
-  std::vector<Image> known_;                                 // images that existed before; candidates for the cache
-  std::vector<std::unique_ptr<StepContainer>> shown_;        // containers with files for COPY --from, until the end
-  std::vector<FileView> views_;                              // of the files of these containers
-  std::set<std::string> used_arguments_;
+  GlobMatcher matcher_;
+  BuildPlan plan_;
+  StepCache cache_;
+  std::unique_ptr<Stage> stage_;                  // the current one
+  std::vector<std::unique_ptr<Stage>> finished_;  // by number; null: not built
+  std::map<std::string, std::string> bases_;      // ids by name and platform: a name means one image in a build
+  std::size_t steps_done_ = 0, steps_total_ = 0;
   int failed_code_ = 0;
-  int used_scratch_ = 0;
   std::size_t config_bytes_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// StepContainer: the container in which one build step changes files. It is created from the image so far, and removed
+// StepContainer: the container in which one RUN changes files. It is created from the image so far, and removed
 // by the destructor.
 //
 // Threads: one owner. Errors: those of StandaloneContainers and LiveContainers.
@@ -9,6 +9,7 @@
 
 #include "actors/ports/claim_registry.h"
 #include "events/base/result.h"
+#include "runtime/build/image_files.h"
 #include "runtime/containers/live_containers.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/images/image_store.h"
@@ -22,11 +23,7 @@ struct BuildPorts {
   StandaloneContainers& standalone;
   ClaimRegistry& claims;
   std::function<std::string()> random_id;
-};
-
-struct StepLayer {
-  ByteSource archive;
-  std::string files;  // the directory that it is made of, if nobody will change its files; empty: none
+  std::string data_root;
 };
 
 class StepContainer {
@@ -38,7 +35,7 @@ class StepContainer {
   StepContainer& operator=(const StepContainer&) = delete;
 
   const std::string& id() const { return record_.id; }
-  Result<FileView> files() const { return ports_.live.files(record_.id); }
+  std::string changed_files() const { return ports_.live.layer_files(record_.id); }  // a directory
   Result<StepLayer> layer() const;
   // Runs the container until it ends, or until `gone` returns true, because the client has disconnected.
   Result<int> run(const std::function<void(const LogLine&)>& output, const std::function<bool()>& gone) const;

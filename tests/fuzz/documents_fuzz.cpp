@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "events/base/check.h"
-#include "runtime/build/build_context.h"
 #include "runtime/build/change_variables.h"
 #include "runtime/catalog/request_reader.h"
 #include "runtime/control/filter_check.h"
@@ -94,7 +93,6 @@ SKEIN_FUZZ(
   read_as_image(text);
   read_as_change(text);
   read_as_registry_answer(text);
-  (void)build::is_ignored(text, "sub/Dockerfile");
   read_as_question(text);
   read_as_requests(text);
 }

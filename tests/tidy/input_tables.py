@@ -35,7 +35,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/swarm/restore_watch.cpp": {"ask_former_managers ask_original": "it calls itself only from a later job"},
     "runtime/swarm/role_driver.cpp": {"input": "it calls itself only from a later job"},
     "runtime/proof/log_check.cpp": {"check_log": "calls itself once, with one record at a time"},
-    "runtime/build/build_words.cpp": {"run take take_variable take_braced put": "kDepthMax"},
+    "runtime/build/build_words.cpp": {"take_until take_variable take_default take_edit": "kDepthMax"},
     "runtime/catalog/filter.cpp": {"either both single bracketed": "kDepthMax",
                                    "any_at": "the nesting of the catalog's own answers"},
     "actors/leader/content_destroyer.cpp": {"look_soon look look_at_expiry destroy_expired": "each cycle has a timer"},
@@ -54,10 +54,9 @@ RECURSION: Dict[str, Dict[str, str]] = {
 
 # The constant that limits the result.
 EXPANSIONS: Dict[str, Dict[str, str]] = {
-    "runtime/build/build_words.cpp": {"Expansion": "kWordBytesMax", "expand": "kInsertedBytesMax"},
+    "runtime/build/build_words.cpp": {"Expansion": "kWordBytesMax", "expand expand_document": "kInsertedBytesMax"},
     "runtime/build/build_words.h": {"WordExpander": "kInsertedBytesMax"},
     "runtime/build/change_variables.cpp": {"expand_pairs expand_change expand_changes": "kInsertedBytesMax"},
-    "runtime/build/copy_sources.cpp": {"expand_pattern": "kSearchedBytesMax"},
     "runtime/containers/logs/log_message.cpp": {"expand_tag": "kTagBytesMax"},
     "runtime/containers/oci/mounts.cpp": {"expanded": "kTemplateWorkMax"},
     "runtime/containers/oci/templates.cpp": {"expand": "kTemplateWorkMax"},
@@ -71,8 +70,9 @@ DESCRIPTOR = "the path of a descriptor in /proc"
 WALK = "a walk that follows no links"
 # Why the path cannot lead out of its root.
 OWN_PATHS: Dict[str, Dict[str, str]] = {
-    "runtime/build/build_context.cpp": {"make_directories BuildContext": BUILD_FOLDER},
-    "runtime/build/file_steps.cpp": {"copy_into_image": BUILD_FOLDER},
+    "runtime/build/image_files.cpp": {"mount_overlay": BUILD_FOLDER},
+    "runtime/build/remote_source.cpp": {"clean_up": WALK + ", in a clone that nothing else writes"},
+    "runtime/build/scratch_folder.cpp": {"ScratchFolder": BUILD_FOLDER},
     "runtime/containers/files/disk_use.cpp": {"file_bytes_below": WALK + "; it only adds up sizes"},
     "runtime/containers/files/file_changes.cpp": {"pack": CONTAINER_FOLDER, "changes_of": WALK},
     "runtime/containers/files/file_view.cpp": {"mount_all of_layers of_root": CONTAINER_FOLDER,

@@ -24,7 +24,7 @@ set(CPACK_DEBIAN_SKEIN_PACKAGE_DEPENDS
     "crun, conmon, catatonit | tini, nftables, iproute2, procps, passwd, init-system-helpers (>= 1.54)")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS "ca-certificates, curl")  # curl: for the tour
 set(CPACK_DEBIAN_SKEIN_PACKAGE_SUGGESTS
-    "skein-docker, docker-ce-cli | docker-cli, iptables, apparmor, librdkafka1, libnats3.4")
+    "skein-docker, docker-ce-cli | docker-cli, iptables, apparmor, git, librdkafka1, libnats3.4")
 set(CPACK_DEBIAN_SKEIN_DEBUGINFO_PACKAGE ON)
 set(CPACK_DEBIAN_SKEIN_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_SOURCE_DIR}/skein/conffiles;${CMAKE_CURRENT_SOURCE_DIR}/skein/postinst"

@@ -1,24 +1,29 @@
-// docker build, with the functions of Docker's classic builder.
+// docker build, by the API of Docker's classic builder.
+#include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "runtime/api/json/containers/standalone_json.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
+#include "runtime/api/query_time.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/build/build_extras.h"
+#include "runtime/build/cache_mounts.h"
 #include "runtime/build/image_builder.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
 #include "runtime/images/manifest.h"
+#include "runtime/images/reference.h"
 #include "runtime/input/json_text.h"
+#include "runtime/query/filters.h"
 
 namespace skein {
 namespace {
 
 constexpr Unsupported kNotBuilt[] = {{"squash", "layers cannot be merged"},
                                      {"securityopt", "build steps always use the default security options"},
-                                     {"remote", "send the build context in the request body"},
                                      {"outputs", "it needs BuildKit"}};
-constexpr const char* kHubKey = "https://index.docker.io/v1/";
 
 // Parses the JSON in a query parameter; null if it is missing.
 Result<nlohmann::json> json_in(const Query& query, const char* key) {
@@ -30,7 +35,7 @@ Result<nlohmann::json> json_in(const Query& query, const char* key) {
 }
 
 // The options of RUN's containers, as for `docker run`.
-Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query) {
+Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query, bool has_network) {
   nlohmann::json host = nlohmann::json::object();
   for (const auto& [key, field] :
        {std::pair{"memory", "Memory"}, std::pair{"memswap", "MemorySwap"}, std::pair{"cpushares", "CpuShares"},
@@ -44,6 +49,7 @@ Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query) {
   for (const auto& [key, field] : {std::pair{"cpusetcpus", "CpusetCpus"}, std::pair{"cpusetmems", "CpusetMems"},
                                    std::pair{"cgroupparent", "CgroupParent"}, std::pair{"networkmode", "NetworkMode"}})
     if (const std::string text = query.get(key); !text.empty()) host[field] = text;
+  if (!has_network) host["NetworkMode"] = "none";
   if (const auto hosts = query.all("extrahosts"); !hosts.empty()) host["ExtraHosts"] = hosts;
   auto ulimits = json_in(query, "ulimits");
   if (!ulimits) return ulimits.refusal();
@@ -55,19 +61,63 @@ Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query) {
   return std::move(wanted.spec);
 }
 
-using CredentialsOf = std::function<RegistryCredentials(const std::string& registry)>;
+// "https://host:5000/v2/" -> "host:5000"; all names of Docker Hub -> "docker.io"
+std::string registry_in_key(const std::string& key) {
+  const std::size_t scheme = key.find("://"), start = scheme == std::string::npos ? 0 : scheme + 3;
+  const std::string host = key.substr(start, key.find('/', start) - start);
+  return host == "index.docker.io" || host == "registry-1.docker.io" ? "docker.io" : host;
+}
+
+using CredentialsOf = std::function<RegistryCredentials(const std::string& image)>;
 
 // X-Registry-Config: {"host": {"username": ..., "password": ...}}; ignored if it is not JSON, as Docker does.
-Result<CredentialsOf> credentials_in(const Request& request) {
+Result<CredentialsOf> credentials_in(const Request& request, const build::BuildExtras& extras) {
   const auto decoded = from_base64url(request.header("X-Registry-Config"));
   JsonFault fault;
-  auto read = read_json(decoded.value_or("{}"), {}, &fault);
+  const auto read = read_json(decoded.value_or("{}"), {}, &fault);
   if (fault.kind == JsonFault::Kind::limit) return invalid("invalid X-Registry-Config header: " + read.refusal().text);
-  return CredentialsOf{[all = read ? *std::move(read) : nlohmann::json()](const std::string& registry) {
-    const nlohmann::json& found = images::member(all, registry.empty() ? kHubKey : registry.c_str());
-    return RegistryCredentials{images::text_at(found, "username"), images::text_at(found, "password"),
-                               images::text_at(found, "identitytoken"), images::text_at(found, "registrytoken")};
+  const nlohmann::json typed = read && read->is_object() ? *read : nlohmann::json::object();
+  std::map<std::string, RegistryCredentials> all;
+  for (const auto& [key, login] : typed.items()) {
+    const std::string registry = registry_in_key(key);
+    if (all.contains(registry) && key != registry) continue;
+    all[registry] = {images::text_at(login, "username"), images::text_at(login, "password"),
+                     images::text_at(login, "identitytoken"), images::text_at(login, "registrytoken")};
+  }
+  for (const auto& [key, header] : extras.logins)
+    if (auto login = parse_registry_auth(header)) all[registry_in_key(key)] = *std::move(login);
+  return CredentialsOf{[all = std::move(all)](const std::string& image) {
+    const auto reference = images::parse_reference(image);
+    const auto found = reference ? all.find(reference->domain) : all.end();
+    return found == all.end() ? RegistryCredentials{} : found->second;
   }};
+}
+
+// Reads them from the beginning of the body.
+Result<build::BuildExtras> extras_in(const Request& request) {
+  const std::string typed = request.target.query.get("extras");
+  if (typed.empty()) return build::BuildExtras{};
+  const auto size = json_or_null(typed);
+  if (!size.is_number_unsigned() || size.get<std::uint64_t>() > build::kBuildExtrasBytesMax)
+    return invalid("invalid extras: the Dockerfile and the secrets may have " +
+                   std::to_string(build::kBuildExtrasBytesMax) + " bytes in all");
+  std::string text(size.get<std::size_t>(), '\0');
+  for (std::size_t at = 0; at < text.size();) {
+    const auto count = request.body->read(text.data() + at, text.size() - at);
+    if (!count) return count.refusal();
+    if (*count == 0) return invalid("invalid extras: the body ends before them");
+    at += *count;
+  }
+  return build::read_extras(text);
+}
+
+// The daemon's proxies, as git reads them.
+std::vector<std::string> git_environment(const HostFacts& facts) {
+  std::vector<std::string> environment;
+  if (!facts.http_proxy.empty()) environment.push_back("http_proxy=" + facts.http_proxy);
+  if (!facts.https_proxy.empty()) environment.push_back("https_proxy=" + facts.https_proxy);
+  environment.push_back("no_proxy=localhost,127.0.0.1,::1," + facts.no_proxy);
+  return environment;
 }
 
 Result<build::BuildOptions> options_in(const ApiContext& context, const Request& request) {
@@ -99,12 +149,12 @@ Result<build::BuildOptions> options_in(const ApiContext& context, const Request&
     if (value.is_string()) options.arguments[name] = value;  // null: the client's environment does not have it
   for (const auto& [name, value] : labels->items())
     if (value.is_string()) options.labels.emplace_back(name, value);
-  auto step = step_in(context, query);
+  auto step = step_in(context, query, true), without_network = step_in(context, query, false);
   if (!step) return step.refusal();
-  options.step = std::move(*step);
-  auto credentials = credentials_in(request);
-  if (!credentials) return credentials.refusal();
-  options.credentials = *std::move(credentials);
+  if (!without_network) return without_network.refusal();
+  options.step = *std::move(step);
+  options.step_without_network = *std::move(without_network);
+  options.git_environment = git_environment(context.node.facts());
   return options;
 }
 
@@ -153,8 +203,13 @@ struct Building {
   bool quiet = false;
 
   Result<void> run(OutStream& out) {
-    const build::BuildPorts ports{context.images,     context.containers, context.live,
-                                  context.standalone, context.claims,     [this] { return context.random_id(); }};
+    const build::BuildPorts ports{context.images,
+                                  context.containers,
+                                  context.live,
+                                  context.standalone,
+                                  context.claims,
+                                  [this] { return context.random_id(); },
+                                  context.node.facts().data_root};
     BuildLines lines{out, quiet};
     const std::vector<std::string> tags = options.tags;
     build::ImageBuilder builder{ports, std::move(options), files, lines.output()};
@@ -173,13 +228,28 @@ struct Building {
   }
 };
 
+Result<build::BuildContext> context_in(const ApiContext& context, const Request& request,
+                                       const build::BuildOptions& options) {
+  const std::string folder = context.node.facts().data_root + "/build/" + context.random_id();
+  if (const std::string remote = request.target.query.get("remote"); !remote.empty())
+    return build::BuildContext::fetch(remote, folder, {options.git_environment});
+  return build::BuildContext::unpack([&](char* into, std::size_t size) { return request.body->read(into, size); },
+                                     folder);
+}
+
 Result<Response> build_image(const ApiContext& context, const Request& request) {
   auto options = options_in(context, request);
   if (!options) return options.refusal();
-  const ByteSource body = [&](char* into, std::size_t size) { return request.body->read(into, size); };
-  auto files = build::BuildContext::unpack(body, context.node.facts().data_root + "/build/" + context.random_id());
+  auto extras = extras_in(request);
+  if (!extras) return extras.refusal();
+  auto credentials = credentials_in(request, *extras);
+  if (!credentials) return credentials.refusal();
+  options->credentials = *std::move(credentials);
+  options->secrets = std::move(extras->secrets);
+  auto files = context_in(context, request, *options);
   if (!files) return files.refusal();
-  const auto text = files->take_dockerfile(request.target.query.get("dockerfile"));
+  const auto text =
+      extras->dockerfile ? *extras->dockerfile : files->take_dockerfile(request.target.query.get("dockerfile"));
   if (!text) return text.refusal();
   auto file = build::parse_dockerfile(*text);
   if (!file) return file.refusal();
@@ -190,9 +260,54 @@ Result<Response> build_image(const ApiContext& context, const Request& request) 
   return response;
 }
 
-// `docker system prune` calls it with the others. The builder's cache consists of images, which image prune removes.
-Result<Response> prune_builds(const ApiContext& /*context*/, const Request& /*request*/) {
-  return json_response(Json{{"CachesDeleted", Json::array()}, {"SpaceReclaimed", 0}});
+// Bytes of caches that a prune is to leave. Newer clients have other names for it.
+Result<std::uint64_t> kept_bytes_in(const Query& query) {
+  if (const std::string text = query.get("min-free-space"); !text.empty() && text != "0")
+    return invalid("min-free-space is not supported: use keep-storage");
+  std::uint64_t kept = 0;
+  for (const std::string key : {"keep-storage", "reserved-space", "max-used-space"}) {
+    const std::string text = query.get(key);
+    const auto bytes = json_or_null(text.empty() ? "0" : text);
+    if (!bytes.is_number_unsigned()) return invalid("invalid " + key + " '" + text + "'");
+    kept = std::max(kept, bytes.get<std::uint64_t>());
+  }
+  return kept;
+}
+
+// Labels come from `docker system prune`; a cache has none, and no parent.
+bool is_cache_selected(const Filters& filters, const build::CacheRecord& cache) {
+  return filters.prefix("id", cache.key) && filters.exact("type", "exec.cachemount") &&
+         filters.contains("description", "cached mount " + cache.id) && filters.exact("inuse", "false") &&
+         filters.exact("shared", "false") && filters.exact("private", "true") && !filters.has("parent") &&
+         !filters.has("label");
+}
+
+// Removes the folders of cache mounts. The cache of steps consists of images, which image prune removes.
+Result<Response> prune_builds(const ApiContext& context, const Request& request) {
+  const auto filters = Filters::parse(
+      request.target.query.get("filters"),
+      {"until", "unused-for", "id", "parent", "type", "description", "inuse", "shared", "private", "label", "label!"});
+  if (!filters) return filters.refusal();
+  const auto until = filters->has("unused-for")
+                         ? time_before(filters->values("unused-for").front(), context.clock.now())
+                         : pruned_until(*filters, context.clock.now());
+  if (!until) return until.refusal();
+  const auto kept_bytes = kept_bytes_in(request.target.query);
+  if (!kept_bytes) return kept_bytes.refusal();
+  const build::CacheMounts caches{context.node.facts().data_root};
+  const std::vector<build::CacheRecord> all = caches.list();
+  std::uint64_t total_bytes = 0, reclaimed_bytes = 0;
+  for (const build::CacheRecord& cache : all) total_bytes += cache.size_bytes;
+  Json deleted = Json::array();
+  for (const build::CacheRecord& cache : all) {
+    if (*kept_bytes > 0 && total_bytes - reclaimed_bytes <= *kept_bytes) break;
+    if (cache.last_used > *until || !is_cache_selected(*filters, cache)) continue;
+    const auto removed = caches.remove(cache.key, context.claims, context.random_id());
+    if (!removed) return removed.refusal();
+    if (*removed) deleted.push_back(cache.key);
+    if (*removed) reclaimed_bytes += cache.size_bytes;
+  }
+  return json_response(Json{{"CachesDeleted", std::move(deleted)}, {"SpaceReclaimed", reclaimed_bytes}});
 }
 
 }  // namespace

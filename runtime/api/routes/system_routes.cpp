@@ -9,6 +9,7 @@
 #include "runtime/api/routes/container_rows.h"
 #include "runtime/api/routes/layer_shares.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/build/cache_mounts.h"
 #include "runtime/containers/logs/log_spool.h"
 
 namespace skein {
@@ -83,6 +84,18 @@ Json volumes_of(const ApiContext& context) {
   return volumes;
 }
 
+Json build_caches_of(const ApiContext& context) {
+  Json caches = Json::array();
+  for (const build::CacheRecord& cache : build::CacheMounts{context.node.facts().data_root}.list())
+    caches.push_back(Json{{"ID", cache.key},
+                          {"Type", "exec.cachemount"},
+                          {"Description", "cached mount " + cache.id},
+                          {"Size", cache.size_bytes},
+                          {"CreatedAt", rfc3339(cache.created)},
+                          {"LastUsedAt", rfc3339(cache.last_used)}});
+  return caches;
+}
+
 // `type`, as often as given; without it all. What was not asked for is null.
 Result<Response> disk_usage(const ApiContext& context, const Request& request) {
   const std::vector<std::string> types = request.target.query.all("type");
@@ -99,7 +112,7 @@ Result<Response> disk_usage(const ApiContext& context, const Request& request) {
                             {"Images", asked("image") ? std::move(images) : Json(nullptr)},
                             {"Containers", asked("container") ? containers_of(context, all) : Json(nullptr)},
                             {"Volumes", asked("volume") ? volumes_of(context) : Json(nullptr)},
-                            {"BuildCache", asked("build-cache") ? Json::array() : Json(nullptr)}});
+                            {"BuildCache", asked("build-cache") ? build_caches_of(context) : Json(nullptr)}});
 }
 
 std::int64_t count_entries(const char* folder) {

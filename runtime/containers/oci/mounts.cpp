@@ -127,7 +127,9 @@ class Planner {
     for (const auto& typed : input_.request.task->spec().container().mounts()) {
       if (auto added = add_spec_mount(typed); !added) return added.refusal();
     }
+    const bool is_build_step = run_options(input_.request).value("WithoutImageVolumes", false);
     for (const auto& target : input_.image.volumes) {
+      if (is_build_step) break;
       if (auto added = add_image_volume(target); !added) return added.refusal();
     }
     if (is_taken("/dev")) drop_standard_devices();

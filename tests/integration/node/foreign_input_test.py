@@ -157,10 +157,10 @@ class ForeignInputTest(OneNodeTest):
     def test_exposed_ports_have_a_limit(self):
         self.assertIn("EXPOSE names too many ports: the limit is 196608", self.imported("EXPOSE" + " 1-65535" * 4))
 
-    def test_a_pattern_through_links_has_a_limit(self):
+    def test_the_patterns_of_an_instruction_have_a_limit(self):
         links = [("%d" % n + "x" * 200, ".") for n in range(30)]
         self.assertIn("too many paths to search: the limit is 33554432 bytes",
-                      self.build(FROM + "COPY */*/*/*/none /", links=links))
+                      self.build(FROM + "COPY" + " none*" * 5000 + " /", links=links))
 
     def test_ten_times_the_words_cost_at_most_twenty_times(self):
         def dockerfile(count):
@@ -180,7 +180,7 @@ class ForeignInputTest(OneNodeTest):
             pass
         for name in ("sub/Dockerfile", "../" * 20 + path[1:]):
             image = self.built("", "dockerfile=" + name, links=[("sub", folder)],
-                               files={path[1:]: FROM + "COPY . /c\n", ".dockerignore": name})
+                               files={path[1:]: FROM + "COPY . /c\n", ".dockerignore": name.lstrip("./")})
             self.assertTrue(os.path.exists(path), name)
             self.assertEqual(self.node.docker("run", "--rm", image, "ls", "/c" + folder), "")
 

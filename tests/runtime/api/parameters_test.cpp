@@ -29,6 +29,7 @@ Event file_event(bool secret, const std::string& id, const std::string& name) {
 struct FullWorld : ApiWorld {
   FullWorld() {
     found_swarm();
+    node.data_root = "/proc/none";  // builds and prunes must not touch the files of a daemon
     gateway->on_submit = [](const Command&) { return Outcome{}; };
     gateway->payloads["pay"] = "hello";
     gateway->append(file_event(true, "secretidsecretidsecretid1", "key"));

@@ -1,4 +1,4 @@
-// Dockerfiles as the classic builder reads them: directives, comments, continued lines, words and variables.
+// Dockerfiles and their parts: directives, comments, continued lines, words and variables.
 #include "runtime/build/dockerfile.h"
 
 #include <gmock/gmock.h>
@@ -47,14 +47,35 @@ TEST(DockerfileTest, NamesTheLineThatIsWrong) {
   EXPECT_THAT(texts_of("  \n# nothing\n"), ElementsAre("file with no instructions"));
 }
 
-TEST(DockerfileTest, RefusesWhatNeedsBuildKit) {
-  EXPECT_THAT(texts_of("FROM a\nRUN <<EOF\necho\nEOF\n").front(), HasSubstr("heredocs need BuildKit"));
-  EXPECT_THAT(texts_of("FROM a\nRUN cat<<x && echo $((1<<2))\n"),
-              ElementsAre("FROM a", "RUN cat<<x && echo $((1<<2))"));
+TEST(DockerfileTest, ReadsHereDocuments) {
+  const auto file = parse_dockerfile("FROM a\r\nRUN <<A cat 3<<-'B'\r\n# a \\\r\n\r\nA\r\n\t\tb\r\n\tB\r\nUSER u\r\n");
+  ASSERT_TRUE(file);
+  const std::vector<HereDocument>& documents = file->instructions.at(1).documents;
+  ASSERT_EQ(documents.size(), 2);
+  EXPECT_EQ(documents[0].content, "# a \\\n\n");
+  EXPECT_FALSE(documents[0].is_literal);
+  EXPECT_EQ(documents[1].content, "b\n");
+  EXPECT_TRUE(documents[1].is_literal);
+  EXPECT_EQ(file->instructions.at(2).line, 8);
+}
+
+TEST(DockerfileTest, FindsNoHereDocumentInOtherUsesOfItsSign) {
+  for (const char* run : {"RUN cat<<x", "RUN echo $((1 << 2))", "RUN echo \"a <<EOF\"", "RUN cat <<<a", "CMD a <<EOF",
+                          R"(RUN ["a", " <<EOF "])"})
+    EXPECT_THAT(texts_of(run), ElementsAre(run));
+}
+
+TEST(DockerfileTest, RefusesFlagsAndSyntaxesByName) {
+  EXPECT_THAT(texts_of("ADD --from=a b c").front(), HasSubstr("unknown flag: --from"));
+  EXPECT_THAT(texts_of("ENV --a=b c").front(), HasSubstr("unknown flag: --a"));
+  EXPECT_THAT(texts_of("COPY --chown=1 --chown=2 a b").front(), HasSubstr("duplicate flag specified: chown"));
+  EXPECT_THAT(texts_of("COPY --link=yes a b").front(), HasSubstr("expecting boolean value for flag link"));
+  EXPECT_THAT(texts_of("COPY --chown a b").front(), HasSubstr("missing a value on flag: chown"));
+  EXPECT_THAT(texts_of("# syntax=other/language\nFROM a").front(), HasSubstr("other/language is not supported"));
 }
 
 TEST(DockerfileTest, TakesFlagsApart) {
-  const auto copy = parse_instruction("COPY --from=base --chown=1:2 a b", 1);
+  const auto copy = parse_instruction("COPY --from=base --chown='1:2' a b", 1);
   ASSERT_TRUE(copy);
   EXPECT_EQ(copy->flag("from"), "base");
   EXPECT_EQ(copy->flag("chown"), "1:2");
@@ -62,7 +83,7 @@ TEST(DockerfileTest, TakesFlagsApart) {
 }
 
 std::string expanded(const std::string& text) {
-  const auto out = WordExpander{}.expand(text, {{"a", "x"}, {"empty", ""}});
+  const auto out = WordExpander{}.expand(text, {{"a", "x"}, {"empty", ""}, {"s", "foobarbaz"}});
   return out ? *out : "refused: " + out.refusal().text;
 }
 
@@ -75,6 +96,20 @@ TEST(BuildWordsTest, ExpandsVariables) {
   EXPECT_EQ(expanded("${none:?is missing}"), "refused: none: is missing");
   EXPECT_THAT(expanded("${a"), HasSubstr("refused: syntax error"));
   EXPECT_THAT(expanded("'a"), HasSubstr("matching single-quote"));
+}
+
+// The first six are the examples of the Dockerfile reference.
+TEST(BuildWordsTest, RemovesAndReplacesPatterns) {
+  EXPECT_EQ(expanded("${s#f*b} ${s##f*b} ${s%b*} ${s%%b*}"), "arbaz az foobar foo");
+  EXPECT_EQ(expanded("${s/ba/fo} ${s//ba/fo}"), "fooforbaz fooforfoz");
+  EXPECT_EQ(expanded("${s#x} ${s%?} ${s//o/} ${s//*/$a} ${s/\\*/y}${none#a}"),
+            "foobarbaz foobarba fbarbaz x foobarbaz");
+  EXPECT_THAT(expanded("${s:1:2}"), HasSubstr("unsupported modifier (:1)"));
+}
+
+TEST(BuildWordsTest, PatternsHaveALimitOfWork) {
+  const Variables variables{{"a", std::string(100'000, 'x')}};
+  EXPECT_THAT(WordExpander{}.expand("${a%*y}", variables).refusal().text, HasSubstr("patterns take too long"));
 }
 
 TEST(BuildWordsTest, RefusesVariablesWithoutEnd) {
