@@ -98,7 +98,8 @@ CLI_SHARED = [CLI] + [CLI + part for part in ("/client", "/flags", "/format")]
 CLI_BASE = CLI_SHARED + DOMAIN + ["actors/ports", "runtime/api/json", "runtime/input", "runtime/system"]
 MACHINE = [CLI + "/machine" + part for part in ("", "/commands", "/ecs", "/local", "/provision")]
 DOCTOR = [CLI + "/doctor", CLI + "/doctor/paths"]
-CLI_TOOLS = MACHINE + DOCTOR + [CLI + part for part in ("/archive", "/compose", "/migrate", "/rehearsal", "/ship")]
+CLI_TOOLS = MACHINE + DOCTOR + [CLI + part for part in ("/archive", "/build", "/compose", "/migrate", "/rehearsal",
+                                                        "/ship")]
 MAY_INCLUDE.update({
     CLI: CLI_BASE + ["events/views", "runtime/event_stream", CLI + "/commands"] + CLI_TOOLS,
     CLI + "/commands": CLI_BASE + CLI_TOOLS + ["events/proof", "events/views", "actors/plan/node", "runtime/images",
@@ -109,6 +110,7 @@ MAY_INCLUDE.update({
     CLI + "/format": CLI_BASE + ["events/views", "runtime/query", "runtime/template"],
     CLI + "/archive": CLI_BASE + EVENTS + ["actors/manager", "actors/manager/past", "actors/manager/retention",
                                            "actors/base", "runtime/control", "runtime/http", CLI + "/rehearsal"],
+    CLI + "/build": CLI_BASE + IMAGES + ["runtime/build", "runtime/containers/files", CLI + "/compose"],
     CLI + "/compose": CLI_BASE,
     CLI + "/lazy_curl": BASE,
     CLI + "/migrate": CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/rehearsal"],

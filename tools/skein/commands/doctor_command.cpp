@@ -43,6 +43,18 @@ std::string data_folder(Session& session, const DoctorFlags& flags) {
   return std::filesystem::exists(folder) ? folder : "/var/lib";
 }
 
+// With this plugin, Docker's client sends `docker build` to a BuildKit. Source of the folders: docker/cli cli-plugins.
+bool builds_by_buildx(const Terminal& console) {
+  if (console.environment("DOCKER_BUILDKIT") == "0") return false;
+  const std::string config = console.environment("DOCKER_CONFIG");
+  const std::vector<std::string> folders{config.empty() ? console.environment("HOME") + "/.docker" : config,
+                                         "/usr/local/lib/docker", "/usr/local/libexec/docker", "/usr/lib/docker",
+                                         "/usr/libexec/docker"};
+  return std::ranges::any_of(folders, [](const std::string& folder) {
+    return ::access((folder + "/cli-plugins/docker-buildx").c_str(), X_OK) == 0;
+  });
+}
+
 int examine(Session& session, const DoctorFlags& flags) {
   if (::geteuid() != 0) return session.misuse("skein doctor must run as root");
   const std::string folder = data_folder(session, flags);
@@ -58,6 +70,10 @@ int examine(Session& session, const DoctorFlags& flags) {
     facts.managers.push_back(read_manager(flags.join, clock));
   }
   std::vector<Finding> findings = diagnose(facts);
+  if (builds_by_buildx(session.console))
+    findings.push_back({false, "Docker's client has the plugin buildx",
+                        "docker build and docker compose build do not use the builder of this node",
+                        "export DOCKER_BUILDKIT=0"});
   if (flags.join.empty()) {
     std::ranges::move(node_findings(session), std::back_inserter(findings));
     std::ranges::move(setting_findings(session), std::back_inserter(findings));

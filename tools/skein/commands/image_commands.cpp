@@ -1,4 +1,4 @@
-// image and its short forms: images, pull, load, import, tag, rmi, history.
+// image and its short forms: images, build, pull, load, import, tag, rmi, history.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -8,6 +8,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "tools/skein/build/build_command.h"
 #include "tools/skein/client/image_pull.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/commands/tag_commands.h"
@@ -224,6 +225,7 @@ void add_history(CLI::App& parent, Session& session) {
 }
 
 void add_short_forms(CLI::App& parent, Session& session) {
+  add_build_command(parent, session);
   add_pull(parent, session);
   add_load(parent, session);
   add_import(parent, session);

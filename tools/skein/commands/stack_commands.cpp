@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "tools/skein/build/stack_builds.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/image_pin.h"
 #include "tools/skein/client/log_position.h"
@@ -36,9 +37,10 @@ struct DeployFlags {
   std::vector<std::string> files;
   std::string name, resolve_image = "always";
   bool prune = false, registry_auth = false, quiet = false, detach = true;
-  bool plan = false, show_values = false;
+  bool plan = false, show_values = false, build = false;
   std::string format;
   std::optional<std::string> unchanged_since;
+  std::set<std::string> built;  // the images of --build, which no registry has
 };
 
 // Texts of ours stand alone, the cluster's are told to be.
@@ -59,6 +61,7 @@ Result<void> pin_images(Session& session, const DeployFlags& flags, StackParts& 
   for (StackService& service : parts.services) {
     const std::string image = service.spec.task().container().image();
     const auto old = before.find(service.spec.name());
+    if (flags.built.contains(image)) continue;
     if (flags.registry_auth) service.registry_auth = registry_auth_for(session.console, image);
     if (flags.resolve_image != "always" && old != before.end() && image == image_in_file(*old->second)) {
       service.spec.mutable_task()->mutable_container()->set_image(old->second->task().container().image());
@@ -129,7 +132,7 @@ Result<ComposeFile> load(Session& session, const std::vector<std::string>& files
   return file;
 }
 
-int deploy(Session& session, const DeployFlags& flags) {
+int deploy(Session& session, DeployFlags flags) {
   if (flags.name.find_first_not_of(" \t\n\"'") == std::string::npos)
     return session.complain("invalid stack name: " + in_quotes(flags.name));
   if (flags.resolve_image != "always" && flags.resolve_image != "changed" && flags.resolve_image != "never")
@@ -137,8 +140,15 @@ int deploy(Session& session, const DeployFlags& flags) {
   if (!flags.plan && (flags.show_values || !flags.format.empty()))
     return session.misuse("--format and --show-values need --plan");
   if (const auto format = parse_format(flags.format); !format) return session.misuse(format.refusal().text);
-  const auto file = load(session, flags.files);
+  if (flags.plan && flags.build) return session.misuse("--plan changes nothing, so it cannot be used with --build");
+  auto file = load(session, flags.files);
   if (!file) return session.complain(file.refusal().text);
+  if (flags.build) {
+    std::erase(file->unsupported, "build");
+    auto built = build_stack_images(session, {flags.name, flags.files.front(), flags.quiet}, file->document);
+    if (!built) return refuse_stack(session, built.refusal());
+    flags.built = *std::move(built);
+  }
   if (!file->unsupported.empty()) {
     session.console.err << "Ignoring unsupported options: ";
     for (std::size_t i = 0; i < file->unsupported.size(); ++i)
@@ -159,6 +169,7 @@ void add_deploy(CLI::App& stack, Session& session) {
   const auto flags = std::make_shared<DeployFlags>();
   command->add_option("-c,--compose-file", flags->files, "Path to a Compose file, or \"-\" to read from stdin")
       ->allow_extra_args(false);
+  command->add_flag("--build", flags->build, "Build the images of services with the key \"build\" first");
   command->add_flag("--prune", flags->prune, "Prune services that are no longer referenced");
   command->add_flag("--with-registry-auth", flags->registry_auth,
                     "Send registry authentication details to Swarm agents");

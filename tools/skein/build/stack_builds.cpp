@@ -1,0 +1,110 @@
+#include "tools/skein/build/stack_builds.h"
+
+#include <filesystem>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "events/base/ascii.h"
+#include "events/base/text_encoding.h"
+#include "events/base/text_file.h"
+#include "runtime/images/digest.h"
+#include "tools/skein/build/build_client.h"
+#include "tools/skein/client/image_pull.h"
+
+namespace skein::cli {
+namespace {
+
+// An entry is the name of a secret of the file, or {source: that name, target: its id in the Dockerfile}.
+Result<void> add_compose_secrets(const YamlValue& entries, const YamlValue& document, BuildOrder& into) {
+  const auto text_in = [](const YamlValue& entry, const char* key) {
+    return entry.is_object() && entry.contains(key) && entry[key].is_string() ? entry[key].get<std::string>() : "";
+  };
+  const YamlValue secrets = document.value("secrets", YamlValue::object());
+  for (const YamlValue& entry : entries) {
+    const std::string name = entry.is_string() ? entry.get<std::string>() : text_in(entry, "source");
+    const std::string file = secrets.contains(name) ? text_in(secrets[name], "file") : "";
+    if (file.empty()) return invalid("the secret \"" + name + "\" must be among the top-level secrets, with a file");
+    auto bytes = read_bytes(file);
+    if (!bytes) return bytes.refusal();
+    into.secrets[text_in(entry, "target").empty() ? name : text_in(entry, "target")] = *std::move(bytes);
+  }
+  return {};
+}
+
+// The loader has normalised the keys of the file format 3; the types of the others are checked here.
+Result<void> read_build_key(const std::string& key, const YamlValue& value, const YamlValue& document,
+                            const Terminal& console, BuildOrder& into) {
+  const std::map<std::string, std::string*> texts{{"context", &into.context},
+                                                  {"dockerfile", &into.dockerfile},
+                                                  {"target", &into.target},
+                                                  {"network", &into.network}};
+  if (texts.contains(key) && value.is_string()) {
+    *texts.at(key) = value;
+  } else if (key == "args" || key == "labels") {
+    for (const auto& [name, each] : value.items())
+      if (each.is_string() || !console.environment(name).empty())
+        (key == "args" ? into.arguments : into.labels)[name] =
+            each.is_string() ? each.get<std::string>() : console.environment(name);
+  } else if (key == "cache_from" || key == "extra_hosts") {
+    (key == "cache_from" ? into.cache_from : into.hosts) = value.get<std::vector<std::string>>();
+  } else if (key == "dockerfile_inline" && value.is_string()) {
+    into.dockerfile_text = value.get<std::string>();
+  } else if ((key == "no_cache" || key == "pull") && value.is_boolean()) {
+    (key == "pull" ? into.pull : into.no_cache) = value;
+  } else if (key == "secrets" && value.is_array()) {
+    return add_compose_secrets(value, document, into);
+  } else if (!key.starts_with("x-")) {
+    return invalid("it is not supported, or has the wrong type");
+  }
+  return {};
+}
+
+Result<BuildOrder> order_of(const std::string& name, const YamlValue& document, const StackBuilds& builds,
+                            const Terminal& console) {
+  namespace fs = std::filesystem;
+  const YamlValue& service = document["services"][name];
+  BuildOrder order;
+  for (const auto& [key, value] : service["build"].items())
+    if (auto read = read_build_key(key, value, document, console, order); !read)
+      return invalid("services." + name + ".build." + key + ": " + read.refusal().text);
+  order.tags = {service.value("image", lower_case(builds.stack + "_" + name))};
+  order.quiet = builds.quiet;
+  if (is_remote_context(order.context)) return order;
+  if (order.context.starts_with("~/")) order.context.replace(0, 1, console.environment("HOME"));
+  order.context = fs::absolute(builds.first_file).parent_path() / order.context;
+  if (!order.dockerfile.empty()) order.dockerfile = fs::path{order.context} / order.dockerfile;
+  return order;
+}
+
+}  // namespace
+
+Result<std::set<std::string>> build_stack_images(Session& session, const StackBuilds& builds, YamlValue& document) {
+  std::map<std::string, BuildOrder> orders;  // by service
+  for (const auto& [name, service] : document["services"].items()) {
+    if (!service.contains("build")) continue;
+    auto order = order_of(name, document, builds, session.console);
+    if (!order) return order.refusal();
+    orders[name] = *std::move(order);
+  }
+  std::set<std::string> built;
+  std::map<std::string, std::string> renamed;
+  for (const auto& [name, order] : orders) {
+    session.console.out << "Building " << name << std::endl;
+    const auto id = send_build(session, order);
+    if (!id) return id.refusal();
+    const std::string repository = split_tag(order.tags.front()).first, tag = images::short_id(*id);
+    const auto tagged =
+        session.engine().post("/images/" + *id + "/tag?repo=" + percent_encode(repository) + "&tag=" + tag);
+    if (!tagged) return tagged.refusal();
+    const std::string image = repository + ":" + tag;
+    document["services"][name]["image"] = renamed[order.tags.front()] = image;
+    built.insert(image);
+  }
+  for (YamlValue& service : document["services"])  // that use the image of another service
+    if (const auto found = renamed.find(service.value("image", "")); found != renamed.end())
+      service["image"] = found->second;
+  return built;
+}
+
+}  // namespace skein::cli
