@@ -3,6 +3,7 @@
 The expected values are those of dockerd's BuildKit, and of the Dockerfile reference for what Debian's dockerd does not
 know: here-documents, --link, --parents, --exclude, --checksum, --unpack and Git sources.
 """
+import concurrent.futures
 import gzip
 import hashlib
 import json
@@ -25,6 +26,17 @@ BASE = {"etc": "d 755 0:0", "etc/passwd": "f 644 0:0 ana:x:1000:1001::/:\n", "et
 CONTEXT = {"f": "f 640 5:6 f", "d": "d 700 5:6", "d/a.txt": "f 644 0:0 a", "d/sub": "d 750 0:0",
            "d/sub/b.go": "f 755 0:0 b", "d/up": "l 777 0:0 ../f"}
 F, A, B, UP, FOLDER = "f 640 0:0 f", "f 644 0:0 a", "f 755 0:0 b", "l 777 0:0 ../f", "d 755 0:0"
+LOCKED_REGISTRY = """
+import http.server
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        is_known = self.headers["Authorization"] == "Basic YW5hOnB3"
+        self.send_response(401 if not is_known else 200 if self.path == "/v2/" else 404)
+        self.send_header("WWW-Authenticate", 'Basic realm="test"')
+        self.end_headers()
+        self.wfile.write(b'{"errors":[{"code":"MANIFEST_UNKNOWN","message":"the login is right"}]}' * is_known)
+http.server.HTTPServer(("127.0.0.1", 8098), Handler).serve_forever()
+"""
 
 
 def file_of(text):
@@ -258,14 +270,20 @@ class RunTest(Builds):
             self.assertTrue(self.node.docker("builder", "prune", "-f", *flags).endswith(" " + freed), flags)
         self.assertEqual(self.made(steps, "nocache=1"), {"tmp/n": "\n"})
 
+    def test_steps_take_turns_with_a_locked_cache(self):
+        step = "RUN --mount=type=cache,dst=/c,sharing=locked mkdir /c/in && seq 200000 | sort > /c/in/n && rm -r /c/in"
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for answer in pool.map(lambda _: self.post(FROM_SHELL + step, "nocache=1"), range(3)):
+                self.assertIn("Successfully built", answer)
+        self.node.docker("builder", "prune", "-f")
+
 
 class RemoteSourcesTest(Builds):
     URL = "http://127.0.0.1:8098/"
 
-    def serve(self, folder):
-        server = subprocess.Popen(["nsenter", "--net=/run/netns/" + self.node.netns, sys.executable, "-m",
-                                   "http.server", "-b", "127.0.0.1", "-d", folder, "8098"], stdout=subprocess.DEVNULL,
-                                  stderr=subprocess.DEVNULL)
+    def serve(self, folder, program=("-m", "http.server", "-b", "127.0.0.1", "8098")):
+        server = subprocess.Popen(["nsenter", "--net=/run/netns/" + self.node.netns, sys.executable, *program],
+                                  cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.addCleanup(lambda: (server.kill(), server.wait()))
         wait_until(lambda: self.node.curl(self.URL)[0] == 0, "the server answers")
 
@@ -279,6 +297,17 @@ class RemoteSourcesTest(Builds):
         self.assertIn("digest mismatch", self.post("FROM base\nADD --checksum=sha256:%s %s /" % ("0" * 64, url)))
         self.assertEqual(self.build("", "remote=" + quote(url))[0]["in"], A)
         self.assertEqual(self.build("", "remote=" + self.URL + "text")[1]["User"], "u")
+
+    def test_the_login_of_a_base_image_is_found_by_its_host(self):
+        folder = self.folder({"Dockerfile": file_of("FROM 127.0.0.1:8098/team/private")})
+        self.serve(folder, ("-c", LOCKED_REGISTRY))
+        config = os.path.join(self.node.home, "config.json")
+        self.addCleanup(os.unlink, config)
+        for client, key in ((self.node.docker, self.URL + "v2/"), (self.node.skein, "127.0.0.1:8098")):
+            with open(config, "w", encoding="utf-8") as file:
+                json.dump({"auths": {key: {"auth": "YW5hOnB3"}}}, file)
+            client("build", folder, status=1)
+            self.assertIn("the login is right", self.node.stderr)
 
     def test_git(self):
         folder = self.folder({"w/sub/f": A, "w/sub/Dockerfile": file_of("FROM base\nCOPY f /"), "w/g": B})

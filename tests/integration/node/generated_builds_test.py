@@ -62,10 +62,9 @@ class GeneratedBuildsTest(unittest.TestCase):
         if ours[0] == theirs[0]:
             return "both refuse" if ours[0] is None else "as BuildKit", ""
         classic = build(self.dockerd, folder, case.flags, False)
-        if "requires BuildKit" not in classic[1]:
-            kind = "as the classic builder" if ours[0] == classic[0] else "wrong"
-        else:  # this BuildKit cannot match "*/name" in a folder that has a file
-            kind = "no reference" if "error from sender: readdir" in theirs[1] else "wrong"
+        kind = "as the classic builder" if ours[0] == classic[0] and "requires BuildKit" not in classic[1] else "wrong"
+        if classic[0] is None and "error from sender: readdir" in theirs[1]:
+            kind = "no reference"  # this BuildKit cannot match "*/name" in a folder that has a file
         return kind, "%s: %s %s\n%s%s" % (kind, name, case.flags, dockerfile, difference(theirs, ours))
 
     def outcomes_of(self, seed):

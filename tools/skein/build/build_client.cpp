@@ -127,7 +127,7 @@ std::string build_path(const BuildOrder& order, std::size_t extras_bytes) {
 // The daemon colours what a step writes to its second stream.
 std::string step_output(const Json& line) {
   constexpr std::string_view kRed = "\x1b[91m", kPlain = "\x1b[0m";
-  const std::string text = line.value("stream", std::string{});
+  std::string text = line.value("stream", std::string{});
   if (text.starts_with(kRed) && text.ends_with(kPlain))
     return text.substr(kRed.size(), text.size() - kRed.size() - kPlain.size());
   if (!line.contains("status") || line.contains("progress")) return text;
