@@ -145,7 +145,10 @@ bool Connection::State::answer_one(Parser& parser, ConnectionSeat& seat) {
   ResponseWriter writer{stream,
                         rules.headers,
                         stopping,
-                        {.head = head.method() == http::verb::head, .http10 = http10, .keep_alive = keep && drained}};
+                        {.head = head.method() == http::verb::head,
+                         .http10 = http10,
+                         .keep_alive = keep && drained,
+                         .asks_upgrade = !request.header("Upgrade").empty()}};
   stream.write_timeout(write_timeout_of(response));
   const bool goes_on = writer.send(response, unread_of(buffer)) && body.drain();
   if (lasts && seated) seat.end_following();

@@ -131,10 +131,11 @@ bool ResponseWriter::send_stream(const Response& response) {
 }
 
 bool ResponseWriter::send_upgrade(const Response& response, std::string_view unread) {
-  std::string head = fmt::format("HTTP/1.1 101 {}\r\n", reason_phrase(101));
+  const int status = mode_.asks_upgrade ? 101 : 200;
+  std::string head = fmt::format("HTTP/1.1 {} {}\r\n", status, reason_phrase(status));
   if (response.headers.empty()) head += fmt::format("Content-Type: {}\r\n", response.content_type);
-  head += "Connection: Upgrade\r\n";
-  if (response.headers.empty()) head += "Upgrade: tcp\r\n";
+  head += mode_.asks_upgrade ? "Connection: Upgrade\r\n" : "Connection: close\r\n";
+  if (mode_.asks_upgrade && response.headers.empty()) head += "Upgrade: tcp\r\n";
   for (const auto& [name, value] : response.headers) head += fmt::format("{}: {}\r\n", name, value);
   if (!stream_.write_all(head + "\r\n")) return false;
   stream_.read_timeout(std::chrono::milliseconds{-1});  // whoever sits at a terminal may think as long as they like

@@ -24,6 +24,7 @@ class ResponseWriter {
     bool head = false;  // HEAD: no body
     bool http10 = false;
     bool keep_alive = true;
+    bool asks_upgrade = true;  // false: both directions are handed over after a 200, as dockerd does
   };
   ResponseWriter(FdStream& stream, const HeaderList& headers, const std::atomic<bool>& stopping, Mode mode)
       : stream_{stream}, headers_{headers}, stopping_{stopping}, mode_{mode} {}

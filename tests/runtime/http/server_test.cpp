@@ -356,6 +356,16 @@ TEST_F(ServerTest, UpgradeGivesBothDirectionsAndOutlivesHalfClose) {
   EXPECT_EQ(client.hear_all(), "heard early late");
 }
 
+TEST_F(ServerTest, AClientThatAsksForNoUpgradeGetsBothDirectionsAfterA200) {
+  start();
+  RawClient client{path()};
+  client.say("POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}typed");
+  EXPECT_EQ(client.hear_until("\r\n\r\n"),
+            "HTTP/1.1 200 OK\r\nContent-Type: application/vnd.docker.raw-stream\r\nConnection: close\r\n\r\n");
+  client.half_close();
+  EXPECT_EQ(client.hear_all(), "heard typed");
+}
+
 TEST_F(ServerTest, ServesSocketsHandedOver) {
   start();
   int pair[2];
