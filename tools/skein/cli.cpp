@@ -9,6 +9,8 @@
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/completion.h"
+#include "tools/skein/docker_client.h"
+#include "tools/skein/flags/credentials.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 #include "tools/skein/rehearsal/rehearsal_space.h"
 #include "tools/skein/rehearsal/rehearsed_command.h"
@@ -88,6 +90,31 @@ int run(const std::vector<std::string>& arguments, Terminal& console) {
   session.client->reason_is(session.reason);
   const int code = session.action();
   console.out.flush();
+  return code;
+}
+
+int run_as_docker(const std::vector<std::string>& arguments, Terminal& console) {
+  if (!arguments.empty() && arguments.front() == kCompleteWord) return run(arguments, console);
+  Session session{console, console.environment("SKEIN_HOST"), nullptr, nullptr};
+  CLI::App app;
+  describe(app, session);
+  ArchiveOption archive;
+  archive.add_to(app);
+  bool is_valid = true;
+  try {
+    app.parse(std::vector<std::string>{arguments.rbegin(), arguments.rend()});
+  } catch (const CLI::ParseError&) {
+    is_valid = false;  // run() reports it
+  }
+  const std::string context = session.host.empty() ? docker_context(console) : "";
+  const bool is_remote = session.host.starts_with("tcp://") || session.host.starts_with("ssh://");
+  if (context.empty() && !is_remote && !needs_docker_client(app)) return run(arguments, console);
+
+  become_docker_client(arguments, console);
+  // The command is meant for another daemon than this node's.
+  const int code = is_valid && !context.empty() ? session.complain(printable("cannot use the context {}", context))
+                                                : run(arguments, console);
+  if (code != kDone) console.err << docker_client_advice(arguments);
   return code;
 }
 

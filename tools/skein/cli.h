@@ -12,5 +12,7 @@ namespace skein::cli {
 inline constexpr const char* kDefaultHost = "unix:///run/skein/control.sock";
 
 int run(const std::vector<std::string>& arguments, Terminal& console);
+// The same under the name `docker`. For what skein lacks, the process may become Docker's client (docker_client.h).
+int run_as_docker(const std::vector<std::string>& arguments, Terminal& console);
 
 }  // namespace skein::cli

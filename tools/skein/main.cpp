@@ -5,20 +5,13 @@
 #include "runtime/proof/log_check.h"
 #include "tools/skein/cli.h"
 
-namespace {
-
-// The package skein-docker calls it docker where docker's own client is missing. It then finds the daemon as that does.
-void follow_docker_host(std::string_view program) {
-  const char* host = std::getenv("DOCKER_HOST");
-  const bool as_docker = program.substr(program.rfind('/') + 1) == "docker";
-  if (as_docker && host != nullptr) ::setenv("SKEIN_HOST", host, 0);
-}
-
-}  // namespace
-
 int main(int argc, char** argv) {
   if (argc > 1 && std::string_view{argv[1]} == skein::kCheckLogWord)  // started by `log verify --data-root`
     return skein::run_log_check({argv + 2, argv + argc});
-  follow_docker_host(argv[0]);
-  return skein::cli::run({argv + 1, argv + argc}, skein::cli::process_terminal());
+  const std::string_view program = argv[0];
+  if (program.substr(program.rfind('/') + 1) != "docker")
+    return skein::cli::run({argv + 1, argv + argc}, skein::cli::process_terminal());
+  // The package skein-docker gives it that name. It then finds the daemon as Docker's client does.
+  if (const char* host = std::getenv("DOCKER_HOST")) ::setenv("SKEIN_HOST", host, 0);
+  return skein::cli::run_as_docker({argv + 1, argv + argc}, skein::cli::process_terminal());
 }

@@ -96,6 +96,15 @@ std::string registry_auth_for(const Terminal& console, const std::string& image)
   return url_safe(base64(dump(out)));
 }
 
+std::string docker_context(const Terminal& console) {
+  std::string name = console.environment("DOCKER_CONTEXT");
+  if (name.empty()) {
+    const Json stored = read_config(console).value("currentContext", Json{});
+    if (stored.is_string()) name = stored.get<std::string>();
+  }
+  return name == "default" ? "" : name;
+}
+
 Result<void> keep_login(const Terminal& console, const std::string& registry, const std::string& user,
                         const std::string& password) {
   Json config = read_config(console);

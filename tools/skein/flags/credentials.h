@@ -19,6 +19,9 @@ std::string full_reference(const std::string& name);
 // The value of X-Registry-Auth for an image; "" when nothing is known of its registry.
 std::string registry_auth_for(const Terminal& console, const std::string& image);
 
+// The context of Docker's client that DOCKER_CONTEXT or that file selects; "" for the default one.
+std::string docker_context(const Terminal& console);
+
 Result<void> keep_login(const Terminal& console, const std::string& registry, const std::string& user,
                         const std::string& password);
 // False: there was none.

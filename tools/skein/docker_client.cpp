@@ -1,0 +1,71 @@
+#include "tools/skein/docker_client.h"
+
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+
+#include "tools/skein/usage.h"
+
+namespace skein::cli {
+namespace {
+
+// Has one character for each time that skein passed a command line on. The other `docker` may be a script that calls
+// this one; its plugins may do so too, for other commands.
+constexpr const char* kPassedOnVariable = "SKEIN_PASSED_ON";
+constexpr std::size_t kMostPassings = 4;
+
+// Without a driver, Docker makes a bridge network; skein makes only overlay networks.
+bool creates_local_network(const CLI::App& command) {
+  if (path_of(command) != "skein network create") return false;
+  const std::vector<std::string>& drivers = command.get_option("--driver")->results();
+  return drivers.empty() || drivers.back() != "overlay";
+}
+
+}  // namespace
+
+bool needs_docker_client(const CLI::App& app) {
+  const auto is_flag = [](const std::string& word) { return word.starts_with('-'); };
+  const CLI::App* command = &app;
+  while (command->remaining().empty() && !command->get_subcommands().empty())
+    command = command->get_subcommands().front();
+  const std::vector<std::string> unknown = command->remaining();
+  // The words after the image or container are those of the container's program.
+  if (command->get_prefix_command()) return !unknown.empty() && is_flag(unknown.front());
+  return !unknown.empty() || creates_local_network(*command);
+}
+
+void become_docker_client(const std::vector<std::string>& arguments, const Terminal& console) {
+  const std::string passings = console.environment(kPassedOnVariable);
+  if (passings.size() >= kMostPassings) return;
+  ::setenv(kPassedOnVariable, (passings + "+").c_str(), 1);
+  if (const std::string host = console.environment("SKEIN_HOST"); !host.empty())
+    ::setenv("DOCKER_HOST", host.c_str(), 1);  // both clients use the same daemon
+
+  std::vector<std::string> words = arguments;
+  std::vector<char*> argv{nullptr};
+  for (std::string& word : words) argv.push_back(word.data());
+  argv.push_back(nullptr);
+  std::istringstream folders{console.environment("PATH")};
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    std::string program = folder + "/docker";
+    std::error_code unreadable;
+    if (!folder.starts_with('/') || std::filesystem::equivalent(program, "/proc/self/exe", unreadable)) continue;
+    argv.front() = program.data();
+    ::execv(program.c_str(), argv.data());
+  }
+}
+
+Printable docker_client_advice(const std::vector<std::string>& arguments) {
+  const std::string command = arguments.empty() ? "" : arguments.front();
+  const bool is_plugin = command == "compose" || command == "buildx";
+  return printable(
+      "\nThis docker is a link to skein, which has only a part of Docker's commands and flags.\n"
+      "Docker's client has the others: install docker-ce-cli{} from Docker's repository.\n",
+      is_plugin ? " and docker-" + command + "-plugin" : std::string{});
+}
+
+}  // namespace skein::cli
