@@ -159,10 +159,11 @@ void PeerLink::close() {
 
 void PeerLink::forward(wire::ForwardedCommand command, std::function<void(const Outcome&)> reply) {
   struct Call {
+    // First, so that its reference to the channel goes last. ThreadSanitizer does not see the context's go.
+    std::unique_ptr<wire::Leader::Stub> stub;
     grpc::ClientContext context;
     wire::ForwardedCommand command;
     Outcome outcome;
-    std::unique_ptr<wire::Leader::Stub> stub;
     std::optional<LiveCalls::Entry> entry;
   };
   const auto call = std::make_shared<Call>();

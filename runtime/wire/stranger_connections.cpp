@@ -45,9 +45,10 @@ std::string peer_name_in(std::string_view uri) {
 
 }  // namespace
 
+// It exists to detect a concurrent close, which ThreadSanitizer would report as a race with fstat().
 bool StrangerConnections::Socket::is_at(int descriptor) const {
   struct stat now {};
-  return ::fstat(descriptor, &now) == 0 && now.st_dev == device && now.st_ino == inode;
+  return ::fstatat(descriptor, "", &now, AT_EMPTY_PATH) == 0 && now.st_dev == device && now.st_ino == inode;
 }
 
 // gRPC may close `fd` at any moment, and another file may get its number. A duplicate stays what it is.

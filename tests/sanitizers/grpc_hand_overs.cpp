@@ -7,8 +7,11 @@
 #include <grpc/grpc.h>
 #include <grpcpp/support/server_callback.h>
 #include <sanitizer/tsan_interface.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <utility>
 
 #include "tests/sanitizers/replaced_function.h"
@@ -51,6 +54,17 @@ grpc_event received(grpc_event event) {
   return event;
 }
 
+char own_sockets;  // stands for the connections between a client and a server in this process
+
+bool leads_to_this_process(int fd) {
+  const int error = errno;
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  const bool is_own = ::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.pid == ::getpid();
+  errno = error;
+  return is_own;
+}
+
 }  // namespace
 
 // tsan.supp makes the sanitizer ignore calls from gRPC. It must still see the closing of a socket that we gave to gRPC,
@@ -58,6 +72,19 @@ grpc_event received(grpc_event event) {
 int close(int fd) {
   static const auto real = replaced_function<int(int)>();
   return real(fd);
+}
+
+// What a server did before its answer precedes what the client does after it. Only on unix sockets, as tests use them.
+// The sanitizer's own versions of these functions would check gRPC's buffers.
+ssize_t sendmsg(int fd, const msghdr* message, int flags) {
+  if (leads_to_this_process(fd)) __tsan_release(&own_sockets);
+  return ::syscall(SYS_sendmsg, fd, message, flags);
+}
+
+ssize_t recvmsg(int fd, msghdr* message, int flags) {
+  const ssize_t count = ::syscall(SYS_recvmsg, fd, message, flags);
+  if (count > 0 && leads_to_this_process(fd)) __tsan_acquire(&own_sockets);
+  return count;
 }
 
 // gpr_mu and gpr_cv call these.

@@ -7,7 +7,6 @@
 #include <array>
 #include <cstdio>
 #include <filesystem>
-#include <optional>
 
 #include "runtime/http/listener.h"
 #include "runtime/http/server.h"
@@ -34,22 +33,21 @@ bool has_docker() {
 
 class CliTest : public ::testing::Test {
  protected:
-  CliTest() {
-    HttpServer::Options options;
-    options.rules.answer = world.api.answer();
-    options.rules.headers = world.api.headers();
-    server.emplace(std::move(options));
-    auto fd = listen_unix(directory.file("docker.sock"));
-    EXPECT_TRUE(fd);
-    server->accept_on(*fd);
-  }
   void SetUp() override {
     ASSERT_TRUE(has_docker()) << "the docker CLI (package docker.io) is needed";
     world.found_swarm();
   }
-  ~CliTest() override { server->stop(); }
 
+  // The server runs only meanwhile, so the test may use the fakes without locks.
   Printed docker(const std::string& arguments) {
+    HttpServer::Options options;
+    options.rules.answer = world.api.answer();
+    options.rules.headers = world.api.headers();
+    HttpServer server{std::move(options)};
+    std::filesystem::remove(directory.file("docker.sock"));
+    auto fd = listen_unix(directory.file("docker.sock"));
+    EXPECT_TRUE(fd);
+    server.accept_on(*fd);
     const std::string line = "DOCKER_CONFIG=" + directory.file("config") + " timeout 60 docker -H unix://" +
                              directory.file("docker.sock") + " " + arguments + " 2>&1";
     FILE* pipe = ::popen(line.c_str(), "r");
@@ -58,11 +56,11 @@ class CliTest : public ::testing::Test {
     for (std::size_t count; (count = std::fread(piece.data(), 1, piece.size(), pipe)) > 0;)
       printed.text.append(piece.data(), count);
     printed.code = WEXITSTATUS(::pclose(pipe));
+    server.stop();
     return printed;
   }
   ApiWorld world;
   TestDirectory directory;
-  std::optional<HttpServer> server;
 };
 
 TEST_F(CliTest, VersionNegotiatesAndNamesTheEngine) {
