@@ -95,6 +95,7 @@ Result<void> BuildContext::clone(const GitAddress& address, const GitRules& git)
   const std::string folder = clean_path(address.folder);
   if (!open_in_root(files_, folder, O_PATH | O_DIRECTORY)) return invalid("the repository has no folder " + folder);
   files_ += resolve_in_root(files_, folder);
+  is_clone_ = true;
   return {};
 }
 
@@ -120,9 +121,9 @@ Result<void> BuildContext::remove_ignored(const std::string& dockerfile) {
   if (is_missing(text)) return {};
   const auto rules = text ? IgnoreRules::parse(*text) : text.refusal();
   if (!rules) return rules.refusal();
-  if (has_own && common)
+  if (has_own && common && !is_clone_)
     warning_ = "the docker client leaves out what .dockerignore excludes, although there is " + own_name;
-  if (has_own) return remove_excluded(files_, *rules);
+  if (has_own || is_clone_) return remove_excluded(files_, *rules);
   GlobMatcher matcher;
   for (const std::string& name : {dockerfile, std::string{".dockerignore"}})
     if (rules->excludes(clean_path(name).substr(1), matcher)) remove_in_root(files_, name);

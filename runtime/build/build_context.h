@@ -36,6 +36,7 @@ class BuildContext {
   ScratchFolder folder_;
   std::string files_, warning_;
   std::size_t scratches_ = 0;
+  bool is_clone_ = false;  // no client has applied the ignore rules
 };
 
 }  // namespace skein::build

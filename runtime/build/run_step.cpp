@@ -6,6 +6,7 @@
 
 #include "events/base/ascii.h"
 #include "runtime/build/build_stage.h"
+#include "runtime/build/unfinished_steps.h"
 #include "runtime/images/digest.h"
 
 namespace skein::build {
@@ -105,6 +106,7 @@ Result<void> ImageBuilder::run_container(StandaloneSpec spec, StepMounts& mounts
   }
   const auto& typed = spec.common.spec().container().command();
   const std::string shown = joined({typed.begin(), typed.end()});
+  if (!may_stay) spec.options[kEndsWithBuild] = true;
   const auto made = StepContainer::make(ports_, std::move(spec));
   if (!made) return made.refusal();
   StepContainer& container = **made;

@@ -18,6 +18,7 @@ namespace {
 
 constexpr const char* kScriptPath = "/dev/pipes/script";
 constexpr std::size_t kCacheKeyDigits = 24;
+constexpr mode_t kCrunFolderMode = 01755;  // of the folders that crun creates for a mount
 
 const std::string& cache_id(const RunMount& flag) { return flag.id.empty() ? flag.target : flag.id; }
 
@@ -159,8 +160,9 @@ void StepMounts::remove_mount_points(const std::string& changes) const {
     const std::string name = last_name_of(*path);
     struct stat info = {};
     if (!above || ::fstatat(above.get(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0) continue;
-    if (S_ISDIR(info.st_mode) || (S_ISREG(info.st_mode) && info.st_size == 0))
-      ::unlinkat(above.get(), name.c_str(), S_ISDIR(info.st_mode) ? AT_REMOVEDIR : 0);
+    if (S_ISREG(info.st_mode) && info.st_size == 0) ::unlinkat(above.get(), name.c_str(), 0);
+    const bool stays = S_ISDIR(info.st_mode) && ::unlinkat(above.get(), name.c_str(), AT_REMOVEDIR) != 0;
+    if (stays && (info.st_mode & 07777U) == kCrunFolderMode) ::fchmodat(above.get(), name.c_str(), 0755, 0);
   }
 }
 

@@ -16,6 +16,7 @@
 #include "runtime/access/reader_login.h"
 #include "runtime/api/engine_api.h"
 #include "runtime/attempts/attempts.h"
+#include "runtime/build/unfinished_steps.h"
 #include "runtime/console/local_console.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/drivers/volume_drivers.h"
@@ -291,6 +292,7 @@ Result<void> Daemon::open_components() {
   if (!node) return node.refusal();
   node_ = std::move(*node);
   standalone_ = std::make_unique<StandaloneHost>(*executor_, *actors_, *networks_);
+  build::remove_unfinished_steps(executor_->directory(), *standalone_);
   return {};
 }
 

@@ -261,6 +261,10 @@ class RunTest(Builds):
         self.assertEqual(self.made(steps), {"tmp/out": "fxa.txt\nsub\nup\n", "kept": None, "kept/net": "0\n"})
         self.assertEqual(self.made(steps, context={**CONTEXT, "f": file_of("g")})["tmp/out"][:2], "gx")
 
+    def test_folders_above_a_mount_that_stay_have_the_usual_mode(self):
+        files = self.build(FROM_SHELL + "RUN --mount=type=cache,target=/var/cache/x touch /var/cache/kept")[0]
+        self.assertEqual([files["var"], files["var/cache"]], [FOLDER, FOLDER])
+
     def test_a_cache_lasts_until_it_is_pruned(self):
         steps = FROM_SHELL + "USER ana\nRUN --mount=type=cache,dst=/c,uid=1000,sharing=locked echo >>/c/n; cp /c/n /tmp"
         self.assertEqual([self.made(steps, "nocache=1") for _ in range(2)], [{"tmp/n": "\n"}, {"tmp/n": "\n\n"}])
@@ -310,7 +314,8 @@ class RemoteSourcesTest(Builds):
             self.assertIn("the login is right", self.node.stderr)
 
     def test_git(self):
-        folder = self.folder({"w/sub/f": A, "w/sub/Dockerfile": file_of("FROM base\nCOPY f /"), "w/g": B})
+        folder = self.folder({"w/sub/f": A, "w/sub/Dockerfile": file_of("FROM base\nCOPY . /"), "w/g": B,
+                              "w/sub/.dockerignore": file_of("[.D]*")})
         commit = subprocess.run("""cd w && git init -q -b main && git add . && git commit -qm 1 && git tag v1 &&
             git rev-parse HEAD && git rm -q g && git commit -qm 2 && git clone -q --bare . ../r.git &&
             git -C ../r.git update-server-info""", shell=True, cwd=folder, check=True, capture_output=True, text=True,
@@ -318,11 +323,12 @@ class RemoteSourcesTest(Builds):
                                      "GIT_AUTHOR_NAME": "test", "GIT_COMMITTER_NAME": "test"}).stdout.strip()
         self.serve(folder)
         url = self.URL + "r.git"
-        self.assertEqual(sorted(self.changes("ADD %s /" % url)), ["sub", "sub/Dockerfile", "sub/f"])
+        self.assertEqual(sorted(self.changes("ADD %s /" % url)),
+                         ["sub", "sub/.dockerignore", "sub/Dockerfile", "sub/f"])
         self.assertEqual(self.changes("ADD --checksum=%s %s#v1 /" % (commit[:8], url))["g"], B)
         self.assertIn(".git/HEAD", self.changes("ADD --keep-git-dir %s#%s /" % (url, commit)))
         self.assertIn("expected checksum", self.post("FROM base\nADD --checksum=%s %s /" % (commit, url)))
-        self.assertEqual(self.build("", "remote=" + quote(url + "#main:sub"))[0]["f"], A)
+        self.assertEqual(self.build("", "remote=" + quote(url + "#main:sub"))[0], {**BASE, "f": A})
         answer = self.post("", "remote=" + quote(url.replace("//", "//ana:hidden@") + "#none"))
         self.assertIn("git fetch of %s failed" % url, answer)
         self.assertNotIn("hidden", answer)
@@ -348,6 +354,24 @@ class SkeinBuildTest(Builds):
         self.assertEqual(subprocess.run(["grep", "-rlsD", "skip", "s3cr3t", self.node.data_root], capture_output=True,
                                         check=False).stdout, b"")
 
+    def test_the_next_daemon_removes_a_step_with_its_secret(self):
+        node = self.node
+        folder = self.folder({"Dockerfile": file_of(FROM_SHELL + "RUN --mount=type=secret,id=a,env=A sleep 600")})
+        with open(node.home + "/token", "w", encoding="utf-8") as file:
+            file.write("t0k3n")
+        kept = node.docker("run", "-d", "--name", "build_0123456789ab", "--network", "none", shell_image.NAME, "true")
+        self.addCleanup(node.docker, "rm", "-f", kept)
+        node.docker("wait", kept)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(node.skein, "build", "--secret", "id=a,src=%s/token" % node.home, folder, status=None)
+            step = wait_until(lambda: node.docker("ps", "-q", "--filter", "name=build_"), "the step runs")
+            node.kill()
+        node.start()
+        wait_until(lambda: step not in node.docker("ps", "-aq"), "the step is removed")
+        wait_until(lambda: not subprocess.run(["grep", "-rlsD", "skip", "t0k3n", node.data_root, node.exec_root],
+                                              capture_output=True, check=False).stdout, "no file has the secret")
+        self.assertIn(kept, node.docker("ps", "-aq", "--no-trunc"))
+
     def test_a_failure_shows_the_output(self):
         folder = self.folder({"Dockerfile": file_of(FROM_SHELL + "RUN echo why >&2; false")})
         self.node.skein("build", "-q", folder, status=1)
@@ -359,14 +383,17 @@ class SkeinBuildTest(Builds):
         folder = self.folder({"app/Dockerfile": file_of(FROM_SHELL + 'ARG V\nENV V=$V\nCMD ["sleep", "600"]')})
 
         def deploy(more, status=0):
-            build = {"context": "app", **more}
+            build = {"context": "app", "secrets": ["token", {"source": "both"}], **more}
+            secrets = {name: {"file": "app/Dockerfile"} for name in ("token", "both", "unused")}
+            web = {"build": build, "stop_signal": "KILL", "secrets": ["both"]}
             with open(folder + "/stack.yml", "w", encoding="utf-8") as file:
-                json.dump({"services": {"web": {"build": build, "stop_signal": "KILL"}}}, file)
+                json.dump({"services": {"web": web}, "secrets": secrets}, file)
             node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "shop", status=status)
             return node.get("/services/shop_web")["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]
         first = deploy({"args": {"V": "1"}})
         self.assertRegex(first, "^shop_web:[0-9a-f]{12}$")
         node.wait_running("shop_web", 1)
+        self.assertEqual(node.docker("secret", "ls", "--format", "{{.Name}}").split(), ["shop_both", "shop_unused"])
         self.assertEqual(deploy({"args": ["V=1"]}), first)
         self.assertNotEqual(deploy({"args": {"V": "2"}}), first)
         deploy({"ssh": ["default"]}, status=1)

@@ -96,7 +96,8 @@ void add_build_command(CLI::App& parent, Session& session) {
   command->add_flag("--pull", order.pull, "Always attempt to pull a newer version of the image");
   command->add_flag("-q,--quiet", order.quiet, "Suppress the build output and print image ID on success");
   command->add_option("--iidfile", flags->id_file, "Write the image ID to the file");
-  command->add_option("path", order.context)->required();
+  command->add_option("path", order.context, "A folder, or the URL of a Git repository, an archive or a Dockerfile")
+      ->required();
   command->callback([=, &session] { session.action = [=, &session] { return build_image(session, *flags); }; });
 }
 

@@ -15,14 +15,33 @@
 namespace skein::cli {
 namespace {
 
+std::string text_in(const YamlValue& entry, const char* key) {
+  return entry.is_object() && entry.contains(key) && entry[key].is_string() ? entry[key].get<std::string>() : "";
+}
+
 // An entry is the name of a secret of the file, or {source: that name, target: its id in the Dockerfile}.
-Result<void> add_compose_secrets(const YamlValue& entries, const YamlValue& document, BuildOrder& into) {
-  const auto text_in = [](const YamlValue& entry, const char* key) {
-    return entry.is_object() && entry.contains(key) && entry[key].is_string() ? entry[key].get<std::string>() : "";
+std::string secret_name_in(const YamlValue& entry) {
+  return entry.is_string() ? entry.get<std::string>() : text_in(entry, "source");
+}
+
+// A secret that only builds use does not become a secret of the cluster.
+void drop_build_secrets(YamlValue& document) {
+  std::set<std::string> of_builds, of_tasks;
+  const auto collect = [](const YamlValue& owner, std::set<std::string>& into) {
+    for (const YamlValue& entry : owner.value("secrets", YamlValue::array())) into.insert(secret_name_in(entry));
   };
+  for (const YamlValue& service : document["services"]) {
+    collect(service, of_tasks);
+    if (service.contains("build")) collect(service["build"], of_builds);
+  }
+  for (const std::string& name : of_builds)
+    if (!of_tasks.contains(name)) document["secrets"].erase(name);
+}
+
+Result<void> add_compose_secrets(const YamlValue& entries, const YamlValue& document, BuildOrder& into) {
   const YamlValue secrets = document.value("secrets", YamlValue::object());
   for (const YamlValue& entry : entries) {
-    const std::string name = entry.is_string() ? entry.get<std::string>() : text_in(entry, "source");
+    const std::string name = secret_name_in(entry);
     const std::string file = secrets.contains(name) ? text_in(secrets[name], "file") : "";
     if (file.empty()) return invalid("the secret \"" + name + "\" must be among the top-level secrets, with a file");
     auto bytes = read_bytes(file);
@@ -87,6 +106,7 @@ Result<std::set<std::string>> build_stack_images(Session& session, const StackBu
     if (!order) return order.refusal();
     orders[name] = *std::move(order);
   }
+  drop_build_secrets(document);
   std::set<std::string> built;
   std::map<std::string, std::string> renamed;
   for (const auto& [name, order] : orders) {
