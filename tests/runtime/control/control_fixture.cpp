@@ -29,8 +29,13 @@ ControlFixture::~ControlFixture() { stop(); }
 
 void ControlFixture::start() {
   const std::lock_guard lock{lifecycle_};
-  http_ = std::make_unique<HttpServer>(
-      HttpServer::Options{.rules = {.answer = world_.api.answer(), .headers = world_.api.headers()}});
+  const auto answer = [this, of_api = world_.api.answer()](Request& request) {
+    Response response = of_api(request);
+    const std::lock_guard answered{answered_};
+    return response;
+  };
+  http_ =
+      std::make_unique<HttpServer>(HttpServer::Options{.rules = {.answer = answer, .headers = world_.api.headers()}});
   auto server = ControlServer::start({.path = path_,
                                       .gateway = [this]() -> std::shared_ptr<Gateway> {
                                         const std::lock_guard served{gateway_mutex_};
@@ -78,6 +83,7 @@ ControlFixture::Ran ControlFixture::skein(std::vector<std::string> arguments, co
   arguments.insert(arguments.begin(), {"--host", "unix://" + path_});
   const int code = cli::run(arguments, console);
   out_ = nullptr;
+  const std::lock_guard answered{answered_};
   return {code, printed.str(), err.str()};
 }
 

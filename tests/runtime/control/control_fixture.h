@@ -37,6 +37,7 @@ class ControlFixture : public testing::Test {
   void leave_swarm();  // while the server runs
 
   std::mutex lifecycle_;
+  std::mutex answered_;  // shows ThreadSanitizer that a route has used the fakes before the test reads them
   std::mutex gateway_mutex_;
   std::shared_ptr<FakeGateway> served_;  // guarded by gateway_mutex_: what the server is given
   TestDirectory directory_;

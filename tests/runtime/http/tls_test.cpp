@@ -60,6 +60,8 @@ class TlsTest : public ::testing::Test {
       return plain_response(200, r.peer.principal, "text/plain");
     });
     router_.add("POST", "/echo", [](const Request&) -> Result<Response> { return echo_and_farewell(); });
+    router_.add("GET", "/large",
+                [](const Request&) -> Result<Response> { return plain_response(200, std::string(1 << 26, 'x')); });
     auto tls = TlsContext::open({folder_ + "/cert.pem", folder_ + "/key.pem", folder_ + "/cert.pem"});
     ASSERT_TRUE(tls) << tls.refusal().text;
     tls_ = *tls;
@@ -187,8 +189,6 @@ class ImpatientTlsTest : public TlsTest {
 };
 
 TEST_F(ImpatientTlsTest, AClientThatDoesNotReadKeepsNoThread) {
-  router_.add("GET", "/large",
-              [](const Request&) -> Result<Response> { return plain_response(200, std::string(1 << 26, 'x')); });
   const Client client = connect();
   ASSERT_NE(client, nullptr);
   BIO_puts(client.get(), "GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
