@@ -66,9 +66,22 @@ Result<void> check_host(const Terminal& console, const std::string& host) {
   return Refusal{Errc::forbidden, host + " is not part of this rehearsal; end the rehearsal first (exit)"};
 }
 
+int run_action(CLI::App& app, Session& session, ArchiveOption& archive) {
+  if (archive.is_given()) return archive.run(app, session);
+  if (auto allowed = check_host(session.console, session.host); !allowed)
+    return session.complain(allowed.refusal().text);
+  auto client = ControlClient::to(session.host);
+  if (!client) return session.fail(client.refusal());
+  session.client = std::move(*client);
+  session.client->reason_is(session.reason);
+  const int code = session.action();
+  session.console.out.flush();
+  return code;
+}
+
 }  // namespace
 
-int run(const std::vector<std::string>& arguments, Terminal& console) {
+int run(const std::vector<std::string>& arguments, Terminal& console, ProgramName name) {
   const std::string from_environment = console.environment("SKEIN_HOST");
   Session session{console, from_environment.empty() ? kDefaultHost : from_environment, nullptr, nullptr};
   CLI::App app{"Skein: manage containers, the cluster and its event log"};
@@ -77,45 +90,29 @@ int run(const std::vector<std::string>& arguments, Terminal& console) {
   archive.add_to(app);
   if (!arguments.empty() && arguments.front() == kCompleteWord)
     return complete(app, {arguments.begin() + 1, arguments.end()}, console);
+
+  bool needs_docker = false;
+  std::string context;  // of Docker's client; it selects another daemon
+  const auto try_docker_client = [&] {
+    if (name != ProgramName::docker) return;
+    if (from_environment.empty() && app.count("--host") == 0) context = docker_context(console);
+    const bool is_remote = session.host.starts_with("tcp://") || session.host.starts_with("ssh://");
+    needs_docker = !context.empty() || is_remote || needs_docker_client(app);
+    if (needs_docker) become_docker_client(arguments, console);
+  };
+  const auto with_advice = [&](int code) {
+    if (needs_docker && code != kDone) console.err << docker_client_advice(arguments);
+    return code;
+  };
   try {
     app.parse(std::vector<std::string>{arguments.rbegin(), arguments.rend()});  // CLI11 takes them from the back
   } catch (const CLI::ParseError& error) {
-    return report(app, error, console);
+    try_docker_client();
+    return with_advice(report(app, error, console));
   }
-  if (archive.is_given()) return archive.run(app, session);
-  if (auto allowed = check_host(console, session.host); !allowed) return session.complain(allowed.refusal().text);
-  auto client = ControlClient::to(session.host);
-  if (!client) return session.fail(client.refusal());
-  session.client = std::move(*client);
-  session.client->reason_is(session.reason);
-  const int code = session.action();
-  console.out.flush();
-  return code;
-}
-
-int run_as_docker(const std::vector<std::string>& arguments, Terminal& console) {
-  if (!arguments.empty() && arguments.front() == kCompleteWord) return run(arguments, console);
-  Session session{console, console.environment("SKEIN_HOST"), nullptr, nullptr};
-  CLI::App app;
-  describe(app, session);
-  ArchiveOption archive;
-  archive.add_to(app);
-  bool is_valid = true;
-  try {
-    app.parse(std::vector<std::string>{arguments.rbegin(), arguments.rend()});
-  } catch (const CLI::ParseError&) {
-    is_valid = false;  // run() reports it
-  }
-  const std::string context = session.host.empty() ? docker_context(console) : "";
-  const bool is_remote = session.host.starts_with("tcp://") || session.host.starts_with("ssh://");
-  if (context.empty() && !is_remote && !needs_docker_client(app)) return run(arguments, console);
-
-  become_docker_client(arguments, console);
-  // The command is meant for another daemon than this node's.
-  const int code = is_valid && !context.empty() ? session.complain(printable("cannot use the context {}", context))
-                                                : run(arguments, console);
-  if (code != kDone) console.err << docker_client_advice(arguments);
-  return code;
+  try_docker_client();
+  if (!context.empty()) return with_advice(session.complain(printable("cannot use the context {}", context)));
+  return with_advice(run_action(app, session, archive));
 }
 
 }  // namespace skein::cli

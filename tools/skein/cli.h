@@ -11,8 +11,9 @@ namespace skein::cli {
 
 inline constexpr const char* kDefaultHost = "unix:///run/skein/control.sock";
 
-int run(const std::vector<std::string>& arguments, Terminal& console);
-// The same under the name `docker`. For what skein lacks, the process may become Docker's client (docker_client.h).
-int run_as_docker(const std::vector<std::string>& arguments, Terminal& console);
+// As `docker`, the process executes Docker's client for what skein lacks (docker_client.h).
+enum class ProgramName : unsigned char { skein, docker };
+
+int run(const std::vector<std::string>& arguments, Terminal& console, ProgramName name = ProgramName::skein);
 
 }  // namespace skein::cli

@@ -13,10 +13,10 @@
 namespace skein::cli {
 namespace {
 
-// Has one character for each time that skein passed a command line on. The other `docker` may be a script that calls
+// Has one character for each time that skein forwarded a command line. The other `docker` may be a script that calls
 // this one; its plugins may do so too, for other commands.
-constexpr const char* kPassedOnVariable = "SKEIN_PASSED_ON";
-constexpr std::size_t kMostPassings = 4;
+constexpr const char* kForwardsVariable = "SKEIN_FORWARDS";
+constexpr std::size_t kForwardsMax = 4;
 
 // Without a driver, Docker makes a bridge network; skein makes only overlay networks.
 bool creates_local_network(const CLI::App& command) {
@@ -39,9 +39,9 @@ bool needs_docker_client(const CLI::App& app) {
 }
 
 void become_docker_client(const std::vector<std::string>& arguments, const Terminal& console) {
-  const std::string passings = console.environment(kPassedOnVariable);
-  if (passings.size() >= kMostPassings) return;
-  ::setenv(kPassedOnVariable, (passings + "+").c_str(), 1);
+  const std::string forwards = console.environment(kForwardsVariable);
+  if (forwards.size() >= kForwardsMax) return;
+  ::setenv(kForwardsVariable, (forwards + "+").c_str(), 1);
   if (const std::string host = console.environment("SKEIN_HOST"); !host.empty())
     ::setenv("DOCKER_HOST", host.c_str(), 1);  // both clients use the same daemon
 
