@@ -2,7 +2,8 @@
 //
 // A client does not send files that .dockerignore excludes, except for the Dockerfile and .dockerignore itself. These
 // two are removed here after they are read. Clients of the classic builder do not know "<Dockerfile>.dockerignore", so
-// its rules are applied here. Threads: one owner. Errors: Errc::invalid for the archive, Docker's texts.
+// its rules are applied here, as are all rules of a Git repository.
+// Threads: one owner. Errors: Errc::invalid for the archive, Docker's texts.
 #pragma once
 #include <string>
 #include <utility>

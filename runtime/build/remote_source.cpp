@@ -113,8 +113,9 @@ class GitClone {
     const std::string said = trimmed(without_text(read_in_root(folder_, "output").value_or(""), login_));
     if (code == 0) return said;
     is_given_up_ = !in_time;
-    return Refusal{Errc::unavailable, "git " + words.front() + " of " + without_text(address_.repository, login_) +
-                                          " failed: " + (in_time ? bounded_text(said, kGitTextBytesMax) : "no end")};
+    return Refusal{Errc::unavailable,
+                   "git " + words.front() + " of " + without_text(address_.repository, login_) +
+                       " failed: " + (in_time ? bounded_text(said, kGitTextBytesMax) : "timed out or cancelled")};
   }
 
   bool wait_for_end(pid_t pid) const {

@@ -6,6 +6,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/sizes.h"
+#include "runtime/build/file_listing.h"
 #include "runtime/build/ignore_rules.h"
 
 namespace skein::build {
@@ -75,11 +76,10 @@ Result<RunMount> with_defaults(RunMount mount) {
       return invalid("the key 'source' of a cache mount is supported only with 'from'");
     return mount;
   }
-  const auto last_name = [](const std::string& path) { return path.substr(path.rfind('/') + 1); };
   if (!mount.source.empty() && !mount.id.empty()) return invalid("both source and id can't be set");
-  if (mount.id.empty()) mount.id = mount.source.empty() ? last_name(mount.target) : mount.source;
+  if (mount.id.empty()) mount.id = mount.source.empty() ? last_name_of(mount.target) : mount.source;
   if (mount.id.empty()) return invalid("invalid secret mount. one of id, target required");
-  if (mount.target.empty() && mount.env.empty()) mount.target = "/run/secrets/" + last_name(mount.id);
+  if (mount.target.empty() && mount.env.empty()) mount.target = "/run/secrets/" + last_name_of(mount.id);
   return mount;
 }
 

@@ -159,7 +159,7 @@ void PeerLink::close() {
 
 void PeerLink::forward(wire::ForwardedCommand command, std::function<void(const Outcome&)> reply) {
   struct Call {
-    // First, so that its reference to the channel goes last. ThreadSanitizer does not see the context's go.
+    // Declared first, so that it releases the channel last: ThreadSanitizer cannot see a release by the context.
     std::unique_ptr<wire::Leader::Stub> stub;
     grpc::ClientContext context;
     wire::ForwardedCommand command;
