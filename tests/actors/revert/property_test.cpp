@@ -44,7 +44,8 @@ class RandomReverts {
     const Result<PreparedRevert> back = cluster_.prepare(revert_of_command(id));
     ASSERT_TRUE(back) << back.refusal().text;
     ASSERT_THAT(back->plan.refusals(), testing::IsEmpty());
-    revert_while_leader_dies(revert_of_command(id), back->plan);
+    // No steps: the revert has only pinned the image that ran.
+    if (back->plan.steps() > 0) revert_while_leader_dies(revert_of_command(id), back->plan);
     expect_specs(before, "after the revert of the revert");
     expect_nothing_to_do(revert_of_command(id));
   }
