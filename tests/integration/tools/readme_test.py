@@ -135,6 +135,9 @@ class DocumentTest(unittest.TestCase):
     def printed(self, number):
         with open(self.output(number), encoding="utf-8") as file:
             text = file.read()
+        # A rehearsal also warns of the daemons of tests that run beside this one.
+        own = "|".join(re.escape(folder + "/") for folder in (self.node.exec_root, self.node.home))
+        text = re.sub(r"(?m)^WARNING: a daemon was started at (?!%s).*\n" % own, "", text)
         return text if text.endswith("\n") or not text else text + "\n"
 
     def show(self, commands):
