@@ -48,6 +48,7 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
   revert.set_index(head.index);
   revert.set_steps(event.revert_begun().steps());
   revert.set_steps_payload(event.revert_begun().steps_payload());
+  *revert.mutable_volumes() = event.revert_begun().intent().volumes();
 }
 
 }  // namespace skein::revert

@@ -13,9 +13,13 @@ namespace skein::settings {
 namespace {
 
 constexpr std::size_t kFolderBytesMax = 1024;
+constexpr std::size_t kNameBytesMax = 64;
 constexpr std::int64_t kDurationNsMax = std::int64_t{100} * 366 * 86'400 * 1'000'000'000;  // can be added to a time
 
 constexpr std::array kSettings{
+    Setting{kBackupEvery, Kind::duration, "", "the cluster and its volumes are backed up this often", ""},
+    Setting{kBackupKeep, Kind::duration, "", "older backups are removed from the repository", ""},
+    Setting{kBackupSecret, Kind::name, "", "this secret names the repository for backups, and its password", ""},
     Setting{kImagesKeep, Kind::duration, "7d", "prune keeps an image for this long after a service has run it",
             "After an image prune, a revert cannot bring back the image that a service ran."},
     Setting{kLogArchive, Kind::folder, "", "records are written to this folder before they are dropped", ""},
@@ -27,6 +31,8 @@ constexpr std::array kSettings{
             "A stack cannot be deployed again after the file of a secret or config has changed."},
     Setting{kValuesHide, Kind::toggle, "on", "readers see digests instead of variables and arguments",
             "Auditors, tokens, the console, claims and shipped events show the passwords in variables and arguments."},
+    Setting{kVolumesMove, Kind::toggle, "on", "a drain takes owned volumes to another node",
+            "The data of a drained node stays there, and its tasks wait or start without it."},
     Setting{kVolumesWait, Kind::toggle, "on", "a task waits for the node that has its volume",
             "If that node is down, drained or full, a database starts on another one with an empty or stale volume."},
 };
@@ -72,6 +78,9 @@ Result<void> check_value(const Setting& setting, const std::string& value) {
     case Kind::size:
       if (const auto bytes = parse_size(value); !bytes || *bytes <= 0 || is_digit(value.back()))
         return wrong("a size with its unit, such as 500MiB or 10GiB,");
+      break;
+    case Kind::name:
+      if (value.empty() || value.size() > kNameBytesMax || !is_folder("/" + value)) return wrong("a name");
       break;
     case Kind::folder:
       if (!is_folder(value)) return wrong("an absolute path of at most 1024 bytes");

@@ -14,8 +14,8 @@
 
 namespace skein::settings {
 
-// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive".
-enum class Kind : std::uint8_t { toggle, duration, size, folder };
+// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive", the name of an object.
+enum class Kind : std::uint8_t { toggle, duration, size, folder, name };
 
 struct Setting {
   std::string_view name;
@@ -25,6 +25,9 @@ struct Setting {
   std::string_view risk;         // when it is off, although another value is recommended
 };
 
+inline constexpr std::string_view kBackupEvery = "backup.every";
+inline constexpr std::string_view kBackupKeep = "backup.keep";
+inline constexpr std::string_view kBackupSecret = "backup.secret";
 inline constexpr std::string_view kImagesKeep = "images.keep";
 inline constexpr std::string_view kLogArchive = "log.archive";
 inline constexpr std::string_view kLogKeepAge = "log.keep-age";
@@ -32,6 +35,7 @@ inline constexpr std::string_view kLogKeepSize = "log.keep-size";
 inline constexpr std::string_view kSecretsKeep = "secrets.keep";
 inline constexpr std::string_view kSecretsVersions = "secrets.versions";
 inline constexpr std::string_view kValuesHide = "values.hide";
+inline constexpr std::string_view kVolumesMove = "volumes.move";
 inline constexpr std::string_view kVolumesWait = "volumes.wait";
 
 inline constexpr std::string_view kOff = "off";

@@ -8,6 +8,7 @@
 #include "events/domain/node.h"
 #include "events/domain/secret.h"
 #include "events/domain/service.h"
+#include "events/domain/volume.h"
 #include "events/proto/control.pb.h"
 
 namespace skein {
@@ -24,6 +25,7 @@ constexpr std::array<AggregateRow, kAggregateCount + 1> kAggregateRows{{
     {.kind = Aggregate::cluster,
      .name = "cluster",
      .events = {20, 39},
+     .more_events = {180, 199},
      .commands = {10, 19},
      .created_by = Event::kClusterFounded,
      .listed_as = control::CLUSTER,
@@ -95,6 +97,19 @@ constexpr std::array<AggregateRow, kAggregateCount + 1> kAggregateRows{{
      .digest = DigestKind::config,
      .evolve = config::evolve,
      .created_name = name_in_spec<&Event::config_created>,
+     .generic = true},
+    {.kind = Aggregate::volume,
+     .name = "volume",
+     .plural = "volumes",
+     .title = "Volumes of the cluster",
+     .events = {160, 179},
+     .commands = {100, 119},
+     .created_by = Event::kVolumeCreated,
+     .removed_by = Event::kVolumeRemoved,
+     .listed_as = control::VOLUMES,
+     .digest = DigestKind::volume,
+     .evolve = volume::evolve,
+     .created_name = name_in_spec<&Event::volume_created>,
      .generic = true},
     {.kind = Aggregate::unknown},
 }};
