@@ -37,6 +37,7 @@
 namespace skein {
 
 class NodeActors;
+class VolumeStore;
 
 struct NodeParts {
   std::string node_id;
@@ -46,6 +47,7 @@ struct NodeParts {
   NodeLogs* logs = nullptr;        // of this node's containers, for users of other nodes; null: none
   CatalogFeed* catalog = nullptr;  // as long as this; null: the leader hears of no standalone containers
   AccessFeed* access = nullptr;    // likewise; null: nobody is told who did what here
+  VolumeStore* volumes = nullptr;  // likewise; null: this node keeps no volumes of the cluster
   const Clock* clock = nullptr;
   std::function<std::unique_ptr<Rng>()> make_rng;
   NodeDescription description;
