@@ -15,13 +15,14 @@ DOMAIN = WIRE + ["events/domain", "events/domain/spec"]
 STORE = ["events/store", "events/store/archive", "events/store/lmdb"]
 EVENTS = DOMAIN + STORE + ["events/proof", "events/raft", "events/views"]
 PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "revert",
-                                           "service")]
+                                           "service", "volume")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]
 CONTAINERS = ["runtime/containers" + part for part in ("", "/drivers", "/files", "/logs", "/oci", "/processes")]
 API = ["runtime/api" + part for part in ("", "/json", "/json/containers", "/routes", "/streams")]
 NET_PLAN = ["netmesh/plan", "netmesh/plan/rules"]
 NODE_WIRE = ["runtime/wire" + part for part in ("", "/enroll", "/images", "/heads")]
+VOLUMES = ["runtime/volumes" + part for part in ("", "/backup", "/local", "/peers", "/pools")]
 # folder -> the folders it may include besides itself. A folder that is not here may not hold sources.
 MAY_INCLUDE = {
     "events/base": [],
@@ -67,7 +68,9 @@ MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/i
 MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
 MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES + CONTAINERS for folder in CONTAINERS})
 MAY_INCLUDE["runtime/proof"] = EVENTS + ["actors/ports", "runtime/identity"] + NODE_WIRE
-MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS +
+MAY_INCLUDE.update({folder: MAY_INCLUDE["runtime/proof"] + ["runtime/grpc"] + CONTAINERS + VOLUMES
+                    for folder in VOLUMES})
+MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS + VOLUMES +
                                 ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])
 MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
 MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/ports", "netmesh/kernel",
@@ -123,7 +126,7 @@ MAY_INCLUDE.update({folder: CLI_BASE + DOCTOR + ["runtime/identity", "runtime/wi
 
 MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/control"] for folder in CLI_SHARED[1:]})  # filters, actions
 MAY_INCLUDE[CLI] = MAY_INCLUDE[CLI] + ["runtime/proof"]
-MAY_INCLUDE[CLI + "/commands"] = MAY_INCLUDE[CLI + "/commands"] + ["runtime/proof"]
+MAY_INCLUDE[CLI + "/commands"] = MAY_INCLUDE[CLI + "/commands"] + ["runtime/proof", "runtime/volumes/backup"]
 
 # path prefix -> outside headers that may not be included there, and why
 CAF = (r"caf/", "CAF lives in actors/ only")
