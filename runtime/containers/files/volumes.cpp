@@ -8,6 +8,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -322,6 +325,36 @@ Result<void> Volumes::remove(const std::string& name, bool force) {
     note_mount(volume, false);
   }
   fs::remove_all(removed, error);
+  return {};
+}
+
+Result<void> Volumes::give_name(const std::string& folder, const std::string& name) {
+  if (!is_name(name)) return bad_name(name);
+  if (find(name)) return Refusal{Errc::already_exists, "a volume named " + name + " exists"};
+  const UniqueFd root{::open(root_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (!root || ::rename(folder.c_str(), dir(name).c_str()) != 0 || ::fsync(root.get()) != 0)
+    return Refusal{Errc::fault, "cannot rename " + folder + " to " + name + ": " + std::strerror(errno)};
+  if (const Result<Volume> volume = find_local(name)) on_change_(*volume, true);
+  return {};
+}
+
+Result<void> Volumes::adopt(const std::string& folder, const std::string& name) {
+  const ResourceLock lock = claims_.lock(volume_resource(name));
+  return give_name(folder, name);
+}
+
+// The locks are taken in the order of the names, so that two calls cannot wait for each other.
+Result<void> Volumes::rename(const std::string& name, const std::string& new_name, const MayRename& may) {
+  if (name == new_name) return Refusal{Errc::already_exists, "a volume named " + name + " exists"};
+  const ResourceLock first = claims_.lock(volume_resource(std::min(name, new_name)));
+  const ResourceLock second = claims_.lock(volume_resource(std::max(name, new_name)));
+  const Result<Volume> volume = find_local(name);
+  if (!volume) return volume.refusal();
+  if (!volume->options.empty()) return Refusal{Errc::failed_precondition, "volume " + name + " has mount options"};
+  if (may)
+    if (auto allowed = may((name < new_name ? first : second).users); !allowed) return allowed;
+  if (auto named = give_name(dir(name), new_name); !named) return named;
+  on_change_(*volume, false);
   return {};
 }
 

@@ -56,6 +56,13 @@ class Volumes {
   // The name is free before the files are deleted. Refused: it has a user (conflict), or cannot be unmounted.
   // `force`: a volume whose driver fails is forgotten.
   Result<void> remove(const std::string& name, bool force = false);
+  // Gives a local volume another name, and flushes that. `may` is asked under the volume's lock, with the ids of its
+  // users, of which some may have ended; they get a new volume at their next start. Refused: not_found; already_exists;
+  // it has mount options.
+  using MayRename = std::function<Result<void>(const std::vector<std::string>& users)>;
+  Result<void> rename(const std::string& name, const std::string& new_name, const MayRename& may = {});
+  // The same for a folder on this file system that has _data, and is not a volume yet.
+  Result<void> adopt(const std::string& folder, const std::string& name);
   // Deletes the files of volumes whose removal was interrupted. Call before the first remove().
   void finish_removals() const;
 
@@ -88,7 +95,8 @@ class Volumes {
   std::string dir(const std::string& name) const { return root_ + "/" + name; }
   Result<Volume> find_local(const std::string& name) const;
   void note_mount(const Volume& volume, bool exists);
-  // These four need the volume's lock.
+  // These five need the volume's lock.
+  Result<void> give_name(const std::string& folder, const std::string& name);
   Result<Volume> find_or_make(Volume wanted);
   Result<Volume> make(const Volume& wanted);
   Result<void> mount_if_needed(const Volume& volume);
