@@ -1,0 +1,239 @@
+#include "runtime/volumes/local/local_moves.h"
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <utility>
+
+#include "events/base/files.h"
+#include "runtime/containers/files/volumes.h"
+#include "runtime/system/watcher.h"
+#include "runtime/volumes/local/changed_files.h"
+#include "runtime/volumes/local/incoming_copy.h"
+#include "runtime/volumes/local/rsync_programs.h"
+
+namespace skein {
+namespace {
+
+constexpr const char* kIncomingPrefix = ".incoming-";
+constexpr const char* kOutgoingPrefix = ".outgoing-";
+constexpr const char* kNothingPrefix = ".nothing-";  // an empty folder, which stands for a volume that does not exist
+constexpr std::chrono::hours kLeftoverAge{24};
+
+std::string move_path(const std::string& root, const char* prefix, const VolumeMove& move) {
+  return root + "/" + prefix + std::to_string(move.index());
+}
+
+Result<void> check_plain(const Volume& volume, const std::string& hostname) {
+  const std::string which = "volume " + volume.name + " on " + hostname;
+  if (is_other_driver(volume.driver))
+    return Refusal{Errc::failed_precondition, which + " has the driver " + volume.driver};
+  if (!volume.options.empty())
+    return Refusal{Errc::failed_precondition, which + " has mount options, and only plain volumes can move"};
+  std::error_code error;
+  if (std::filesystem::is_symlink(volume.mountpoint, error) ||
+      std::filesystem::is_symlink(std::filesystem::path{volume.mountpoint}.parent_path(), error))
+    return Refusal{Errc::failed_precondition, which + " is a symbolic link, and only plain volumes can move"};
+  return {};
+}
+
+// Sends the listed files whatever their size and time, and then all that differs.
+Result<void> send_pass(const std::function<Result<void>(const RsyncRun&)>& send, RsyncRun run,
+                       const ChangedFiles& changed) {
+  if (!changed.list.empty()) {
+    const UniqueFd list{::memfd_create("files", MFD_CLOEXEC)};
+    if (!list || !write_all(list.get(), changed.list) || ::lseek(list.get(), 0, SEEK_SET) != 0)
+      return Refusal{Errc::fault, std::string{"cannot list the changed files: "} + std::strerror(errno)};
+    if (auto sent = send({run.folder, true, list.get(), run.is_in_use}); !sent) return sent;
+  }
+  run.ignores_times = changed.is_all;
+  return send(run);
+}
+
+}  // namespace
+
+LocalMoves::LocalMoves(Options options) : options_{std::move(options)} {}
+
+LocalMoves::~LocalMoves() { gate_.close(); }
+
+Result<void> LocalMoves::run(const LocalMoveJob& job, const OnVolumeBytes& on_bytes) {
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return Refusal{Errc::unavailable, "this node is stopping"};
+  switch (job.kind) {
+    case LocalMoveJob::Kind::copy:
+    case LocalMoveJob::Kind::last_copy:
+      return copy(job.order, job.kind == LocalMoveJob::Kind::last_copy, on_bytes);
+    case LocalMoveJob::Kind::install:
+      return install(job.order.move());
+    case LocalMoveJob::Kind::set_aside:
+      return set_aside(job.order.move());
+    case LocalMoveJob::Kind::forget:
+      break;
+  }
+  return forget(job.order.move());
+}
+
+std::shared_ptr<const PassStart> LocalMoves::exchange_pass(std::uint64_t index, std::shared_ptr<const PassStart> next) {
+  Watcher::call([&] {
+    passes_[index].swap(next);
+    if (!passes_[index]) passes_.erase(index);
+  });
+  return next;
+}
+
+Result<void> LocalMoves::check_unused(const std::string& volume, const std::string& hostname, bool allows_tasks) const {
+  for (const User& user : options_.users(volume))
+    if (user.is_standalone || !allows_tasks)
+      return Refusal{Errc::conflict, "the container " + user.name + " on " + hostname + " uses volume " + volume};
+  return {};
+}
+
+// After a failed pass nothing is known about the receiver's files: it may have lost power before its flush.
+Result<void> LocalMoves::copy(const LocalMoveOrder& order, bool is_last, const OnVolumeBytes& on_bytes) {
+  const VolumeMove& move = order.move();
+  const Result<std::string> rsync = find_rsync(options_.rsync, "sending", move.from_hostname());
+  if (!rsync) return rsync.refusal();
+  if (auto unused = check_unused(move.volume(), move.from_hostname(), !is_last); !unused) return unused;
+  const std::shared_ptr<const PassStart> previous = exchange_pass(move.index(), nullptr);
+  std::string folder = options_.root + "/" + move.volume();
+  Result<ChangedFiles> changed = ChangedFiles{};
+  if (const Result<Volume> volume = options_.volumes.find(move.volume())) {
+    if (auto plain = check_plain(*volume, move.from_hostname()); !plain) return plain;
+    changed = find_changed_files(folder, previous.get(), options_.margin, gate_);
+    if (!changed) return changed.refusal();
+  } else {
+    if (::access((folder + "/_data").c_str(), F_OK) == 0 || errno != ENOENT)
+      return Refusal{Errc::fault, "cannot read volume " + move.volume() + " on " + move.from_hostname()};
+    folder = move_path(options_.root, kNothingPrefix, move);
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+  }
+  TransferPart first;
+  first.set_local_move(move.index());
+  std::uint64_t done = 0;
+  const auto send = [&](const RsyncRun& run) {
+    TransferProgram program = rsync_sender(*rsync, run);
+    program.on_bytes = [&, before = done](std::uint64_t bytes) {
+      done = std::min(before + bytes, changed->bytes);
+      if (on_bytes) on_bytes(done, changed->bytes);
+    };
+    return options_.peers.transfer({move.to(), order.to_host()}, first, program);
+  };
+  if (auto sent = send_pass(send, {.folder = folder, .is_in_use = !is_last}, *changed); !sent) return sent;
+  if (on_bytes) on_bytes(changed->bytes, changed->bytes);
+  exchange_pass(move.index(), std::make_shared<const PassStart>(std::move(changed->start)));
+  return check_unused(move.volume(), move.from_hostname(), !is_last);
+}
+
+Result<void> LocalMoves::check_replaceable(const VolumeMove& move) const {
+  const Result<Volume> existing = options_.volumes.find(move.volume());
+  if (!existing) return {};
+  if (auto plain = check_plain(*existing, move.to_hostname()); !plain) return plain;
+  return check_unused(move.volume(), move.to_hostname(), false);
+}
+
+Result<void> LocalMoves::receive(const VolumeMove& move, const IncomingTransfer& transfer) {
+  const Gate::Pass pass = gate_.enter();
+  if (!pass) return Refusal{Errc::unavailable, "the node " + move.to_hostname() + " is stopping"};
+  const Result<std::string> rsync = find_rsync(options_.rsync, "receiving", move.to_hostname());
+  if (!rsync) return rsync.refusal();
+  if (auto replaceable = check_replaceable(move); !replaceable) return replaceable;  // before a task stops for nothing
+  const Result<IncomingCopy> incoming = IncomingCopy::open(move_path(options_.root, kIncomingPrefix, move), gate_);
+  if (!incoming) return incoming.refusal();
+  if (auto begun = incoming->begin_pass(); !begun) return begun;
+  remove_leftovers();
+  Result<TransferProgram> program = rsync_receiver(*rsync, incoming->copy(), incoming->config());
+  if (!program) return program.refusal();
+  program->check = [&] { return incoming->check_space(move.to_hostname()); };
+  const Result<void> received = transfer.run(*program);
+  if (auto space = program->check(); !space || (!received && received.refusal().code == Errc::exhausted)) {
+    (void)incoming->remove();
+    return space ? received : space;
+  }
+  return received ? incoming->end_pass() : received;
+}
+
+std::string LocalMoves::free_name(const std::string& wanted) const {
+  std::string name = wanted;
+  for (int number = 2; options_.volumes.find(name); ++number) name = wanted + "-" + std::to_string(number);
+  return name;
+}
+
+// An empty volume is renamed too before it is removed, because ended containers would prevent its removal.
+Result<void> LocalMoves::make_room(const VolumeMove& move) {
+  if (!options_.volumes.find(move.volume())) return {};
+  const std::string aside = free_name(move.volume() + ".before-move");
+  if (auto renamed =
+          options_.volumes.rename(move.volume(), aside, [&](const auto&) { return check_replaceable(move); });
+      !renamed)
+    return renamed;
+  std::error_code error;
+  if (std::filesystem::is_empty(options_.root + "/" + aside + "/_data", error)) (void)options_.volumes.remove(aside);
+  return {};
+}
+
+Result<void> LocalMoves::install(const VolumeMove& move) {
+  const Result<IncomingCopy> incoming = IncomingCopy::open(move_path(options_.root, kIncomingPrefix, move), gate_);
+  if (!incoming) return incoming.refusal();
+  if (!incoming->is_whole())
+    return Refusal{Errc::failed_precondition, move.to_hostname() + " has no complete copy of volume " + move.volume()};
+  if (!incoming->has_volume()) return flush_file_system(options_.root);  // an earlier call may have ended before that
+  if (auto plain = incoming->check_layout(); !plain) return plain;
+  if (auto replaceable = check_replaceable(move); !replaceable) return replaceable;
+  if (auto room = make_room(move); !room) return room;
+  return options_.volumes.adopt(incoming->copy(), move.volume());
+}
+
+// The marker keeps a repetition from replacing the data with a volume that has been created under the name since.
+Result<void> LocalMoves::set_aside(const VolumeMove& move) {
+  struct stat folder = {};
+  if (!options_.volumes.find(move.volume()) || ::stat((options_.root + "/" + move.volume()).c_str(), &folder) != 0)
+    return {};
+  const std::string marker = move_path(options_.root, kOutgoingPrefix, move);
+  const std::string inode = std::to_string(folder.st_ino);
+  if (const auto noted = read_file(marker); noted && *noted != inode) return {};
+  const auto is_unused = [&](const auto&) { return check_unused(move.volume(), move.from_hostname(), false); };
+  if (auto unused = is_unused(0); !unused) return unused;
+  const std::string aside = move.volume() + ".moved-away";
+  if (const Result<Volume> earlier = options_.volumes.find(aside); earlier && check_plain(*earlier, {}))
+    (void)options_.volumes.remove(aside);
+  (void)replace_file(marker, inode);  // a full disk is a reason to move, and must not prevent it
+  return options_.volumes.rename(move.volume(), free_name(aside), is_unused);
+}
+
+Result<void> LocalMoves::forget(const VolumeMove& move) {
+  exchange_pass(move.index(), nullptr);
+  ::unlink(move_path(options_.root, kOutgoingPrefix, move).c_str());
+  ::rmdir(move_path(options_.root, kNothingPrefix, move).c_str());
+  const std::string folder = move_path(options_.root, kIncomingPrefix, move);
+  if (::access(folder.c_str(), F_OK) != 0) return {};
+  const Result<IncomingCopy> incoming = IncomingCopy::open(folder, gate_);
+  return incoming ? incoming->remove() : incoming.refusal();
+}
+
+void LocalMoves::remove_leftovers() const {
+  namespace fs = std::filesystem;
+  Gate no_waiting;
+  no_waiting.refuse();
+  std::error_code error;
+  for (fs::directory_iterator entry{options_.root, error}; !error && entry != fs::directory_iterator{};
+       entry.increment(error)) {
+    const std::string name = entry->path().filename().string();
+    const bool is_copy = name.starts_with(kIncomingPrefix);
+    if (!is_copy && !name.starts_with(kOutgoingPrefix) && !name.starts_with(kNothingPrefix)) continue;
+    std::error_code failed;
+    const fs::file_time_type changed_at = entry->last_write_time(failed);
+    if (failed || changed_at > fs::file_time_type::clock::now() - kLeftoverAge) continue;
+    if (!is_copy)
+      fs::remove(entry->path(), failed);
+    else if (const Result<IncomingCopy> incoming = IncomingCopy::open(entry->path().string(), no_waiting))
+      (void)incoming->remove();
+  }
+}
+
+}  // namespace skein
