@@ -11,6 +11,7 @@
 #include "actors/agent/agent_actor.h"
 #include "actors/agent/network_attachments.h"
 #include "actors/agent/session_actor.h"
+#include "actors/agent/volumes_actor.h"
 #include "actors/base/caf_system.h"
 #include "actors/manager/local_endpoint.h"
 #include "actors/manager/manager_actors.h"
@@ -70,6 +71,7 @@ class NodeSystem::Impl final : public SwarmAttachments, public std::enable_share
   caf::actor_system& system_ = shared_->system;
   const MeshActor mesh_ = shared_->mesh;
   AgentActor agent_;
+  VolumeOrderTaker volumes_;  // null without a store
   SessionActor session_;
   std::unique_ptr<ManagerActors> manager_;  // while a manager
 
@@ -96,12 +98,13 @@ void NodeSystem::Impl::start() {
   agent_ = spawn_agent(system_, {std::exchange(parts_.found, {}), parts_.executor, mesh_, world});
   parts_.executor->on_exit(
       [agent = agent_](ContainerExit exit) { caf::anon_send(agent, ContainerExited{std::move(exit)}); });
+  if (parts_.volumes != nullptr) volumes_ = spawn_volumes(system_, {parts_.node_id, parts_.volumes, world});
   wire::AgentHello first = hello();
   const std::lock_guard lock{mutex_};
   session_ = spawn_session(system_, {parts_.node_id, std::move(first), parts_.sessions, parts_.managers, parts_.on_news,
                                      AgentSession{agent_}, NetworkFollower{mesh_}, world, parts_.logs,
                                      [this](const wire::AttachAnswer& answer) { attached_.answered(answer); },
-                                     parts_.catalog, parts_.access, parts_.ignored_managers});
+                                     parts_.catalog, parts_.access, parts_.ignored_managers, volumes_});
   follow_containers();
   follow_accesses();
   shared_->set_swarm(weak_from_this());
@@ -210,6 +213,7 @@ void NodeSystem::Impl::stop() {
   if (parts_.access != nullptr) parts_.access->report_to({});
   caf::anon_send_exit(session_, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(agent_, caf::exit_reason::user_shutdown);
+  if (volumes_) caf::anon_send_exit(volumes_, caf::exit_reason::user_shutdown);
   system_.await_all_actors_done();  // those of NodeActors are hidden from this count
 }
 

@@ -1,7 +1,7 @@
 // NodeSystem: the actors of one node of a swarm, in two halves. They run in the daemon's NodeActors, one NodeSystem at
 // a time. The supervision tree:
 //
-//   root -> { agent -> runners } · { session }                                              every node, always
+//   root -> { agent -> runners } · { session } · { volumes }                                  every node, always
 //        -> { log, view, forwarder }                                                        managers
 //        -> { leadership -> membership, scheduler, networks, reaper, watch, catalog,
 //                           nodes, services, aggregates }                                   the leader

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <caf/actor_system.hpp>
+#include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <optional>
@@ -98,6 +99,7 @@ void say_hello(SessionSelf self) {
     *message.mutable_hello() = self->state.args.hello;
     message.mutable_hello()->set_instance(self->state.instance);
     message.mutable_hello()->set_watches_nodes(self->state.watch->able());
+    message.mutable_hello()->set_keeps_volumes(static_cast<bool>(self->state.args.volumes));
     const CatalogFeed* const catalog = self->state.args.catalog;
     message.mutable_hello()->set_follows_catalog(catalog != nullptr && catalog->follows());
   });
@@ -108,6 +110,7 @@ void say_hello(SessionSelf self) {
 void session_ended(SessionState& state) {
   state.logs->session_ended();
   if (state.args.catalog != nullptr) state.args.catalog->leader_lost();
+  if (state.args.volumes) caf::anon_send(state.args.volumes, VolumeSessionOpened{});
 }
 
 void drop(SessionSelf self, const char* why) {
@@ -288,6 +291,7 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   self->send(state.args.agent, SessionOpened{NodeSession{self}});
   if (state.args.catalog != nullptr) say_containers(self, state.args.catalog->own_containers());
   if (state.args.access != nullptr) state.args.access->session_opened();
+  if (state.args.volumes) self->send(state.args.volumes, VolumeSessionOpened{state.to_manager});
 }
 
 void heartbeat(SessionSelf self) {
@@ -360,6 +364,10 @@ void on_message(SessionSelf self, const FromManager& from) {
       return;
     case wire::ToAgent::kWatchNodes:
       return on_watch(self, message.watch_nodes());
+    case wire::ToAgent::kVolumeOrders:
+      if (state.phase == Phase::attending && state.args.volumes)
+        self->send(state.args.volumes, VolumeOrdersTold{{from.message, &message.volume_orders()}});
+      return;
     default:
       return;  // of a later version
   }

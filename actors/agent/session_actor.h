@@ -14,7 +14,8 @@
 //              ReportAccesses   from the node: who did what on it; likewise
 //              SessionTick      from itself: an answer, a heartbeat or the next round is due
 //              WatchAgain       likewise: it is time to ask the machines that this node watches (node_watch.h)
-// sends        SessionOpened, AssignmentsFor to the agent; NetworkChangesFor to the mesh
+// sends        SessionOpened, AssignmentsFor to the agent; NetworkChangesFor to the mesh; VolumeSessionOpened,
+//              VolumeOrdersTold to the volumes actor
 // supervised   by the root
 // restarts as  the managers it was started with; nothing else is kept
 // invariants   one attempt or session at a time; the highest term seen counts, a leader of an older one is left; a
@@ -27,6 +28,7 @@
 #include <vector>
 
 #include "actors/base/node_messages.h"
+#include "actors/base/volume_messages.h"
 #include "actors/ports/access_feed.h"
 #include "actors/ports/catalog_feed.h"
 
@@ -56,6 +58,7 @@ struct SessionArgs {
   // Of a restored manager: ids of the other managers in its backup. Their addresses are never learned, because a
   // session with them would displace the node that the backup was taken from.
   std::vector<std::string> ignored_managers = {};
+  VolumeOrderTaker volumes = {};  // null: this node keeps none
 };
 
 SessionActor spawn_session(caf::actor_system& system, SessionArgs args);

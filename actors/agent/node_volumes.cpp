@@ -1,0 +1,397 @@
+#include "actors/agent/node_volumes.h"
+
+#include <spdlog/spdlog.h>
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "events/domain/stamp.h"
+
+namespace skein {
+namespace {
+
+constexpr std::int64_t kVolumeRequestWaitNs = 15 * kSecondNs;
+constexpr std::int64_t kVolumeReportDelayNs = 2'000'000;
+
+Refusal no_order_for(const std::string& name) {
+  return {Errc::not_found, "this node has neither volume " + name + " nor a copy of it"};
+}
+
+}  // namespace
+
+// ---- requests ------------------------------------------------------------------------------------------------------
+
+// It may outlive `volumes_`, which only acts use.
+class NodeVolumes::Authority final : public VolumeAuthority {
+ public:
+  explicit Authority(NodeVolumes& volumes) : volumes_{&volumes}, post_{volumes.thread_.post} {}
+
+  void greeted(std::string caller, VolumeGreeting greeting, Answer<VolumeGreetingReply> answer) override {
+    post_([all = volumes_, caller = std::move(caller), greeting = std::move(greeting), answer = std::move(answer)] {
+      const auto found = all->volumes_.find(greeting.volume_id());
+      if (found == all->volumes_.end()) return answer(VolumeGreetingReply{});
+      answer(found->second.keeper.greeted(caller, greeting, all->thread_.now_ns()));
+      all->step(found->second);
+    });
+  }
+
+  void may_receive(std::string caller, SnapshotOffered offer, Answer<PoolName> answer) override {
+    post_([all = volumes_, caller = std::move(caller), offer = std::move(offer), answer = std::move(answer)] {
+      const auto found = all->volumes_.find(offer.volume_id());
+      if (found == all->volumes_.end())
+        return answer(Refusal{Errc::forbidden, "this node keeps no copy of the volume"});
+      ask(*all, found->second, [=](plan::VolumeKeeper& keeper, plan::KeeperTime&, bool is_late) {
+        const std::optional<plan::KeeperObjection> objection = keeper.begin_receiving(caller, offer);
+        if (objection && objection->may_pass && !is_late) return false;
+        answer(objection ? Result<PoolName>{objection->refusal} : keeper.pool());
+        return true;
+      });
+    });
+  }
+
+  void received(SnapshotOffered offer, Result<PoolContents> contents) override {
+    post_([all = volumes_, id = offer.volume_id(), contents = std::move(contents)] {
+      const auto found = all->volumes_.find(id);
+      if (found == all->volumes_.end()) return;
+      found->second.keeper.received(contents, all->thread_.now_ns());
+      all->step(found->second);
+    });
+  }
+
+  void may_receive_local(std::string caller, std::uint64_t move_index, Answer<VolumeMove> answer) override {
+    post_([all = volumes_, caller = std::move(caller), move_index, answer = std::move(answer)] {
+      const auto found = all->moves_.find(move_index);
+      if (found != all->moves_.end() && found->second.mover.receives_from(caller))
+        return answer(found->second.mover.move());
+      answer(Refusal{Errc::forbidden, "this node has no order to receive the volume from the sender"});
+    });
+  }
+
+  void find(std::string name, Answer<ClusterVolume> answer) override {
+    post_([all = volumes_, name = std::move(name), answer = std::move(answer)] {
+      const Kept* const kept = all->named(name);
+      answer(kept != nullptr ? Result<ClusterVolume>{kept->keeper.volume()} : no_order_for(name));
+    });
+  }
+
+  void list(Answer<std::vector<ClusterVolume>> answer) override {
+    post_([all = volumes_, answer = std::move(answer)] {
+      std::vector<ClusterVolume> volumes;
+      for (const auto& [id, kept] : all->volumes_)
+        if (kept.keeper.has_order()) volumes.push_back(kept.keeper.volume());
+      answer(std::move(volumes));
+    });
+  }
+
+  void may_mount(std::string name, Answer<std::uint64_t> answer) override {
+    post_([all = volumes_, name = std::move(name), answer = std::move(answer)] {
+      Kept* const kept = all->named(name);
+      if (kept == nullptr) return answer(no_order_for(name));
+      ask(*all, *kept, [=](plan::VolumeKeeper& keeper, plan::KeeperTime& time, bool is_late) {
+        const std::optional<plan::KeeperObjection> objection =
+            keeper.has_order() ? keeper.objection_to_mount(time) : plan::KeeperObjection{no_order_for(name)};
+        if (objection && objection->may_pass && !is_late) return false;
+        answer(objection ? Result<std::uint64_t>{objection->refusal} : keeper.volume().epoch());
+        return true;
+      });
+    });
+  }
+
+ private:
+  static void ask(NodeVolumes& all, Kept& kept, decltype(Request::answers) answers) {
+    kept.requests.push_back({all.thread_.now_ns() + kVolumeRequestWaitNs, std::move(answers)});
+    all.step(kept);
+  }
+
+  NodeVolumes* const volumes_;
+  const std::function<void(std::function<void()>)> post_;
+};
+
+// ---- volumes -------------------------------------------------------------------------------------------------------
+
+NodeVolumes::NodeVolumes(std::string node_id, VolumeStore& store, const Clock& clock, Thread thread)
+    : me_{std::move(node_id)}, store_{store}, clock_{clock}, thread_{std::move(thread)} {
+  const VolumeStore::Found found = store_.found();
+  for (const PoolName& pool : found.pools) kept_for(pool);
+  for (const VolumeNote& note : found.notes) {
+    const ClusterVolume& volume = note.order().volume();
+    kept_for({volume.id(), volume.spec().name()}).keeper.resume(note, thread_.now_ns());
+  }
+  store_.serve(std::make_shared<Authority>(*this));
+  for (auto& [id, kept] : volumes_) step(kept);
+}
+
+NodeVolumes::~NodeVolumes() {
+  store_.serve(nullptr);
+  if (listens_ || is_port_busy_) store_.listen(false, [](const Result<void>&) {});
+}
+
+NodeVolumes::Kept& NodeVolumes::kept_for(const PoolName& pool) {
+  auto found = volumes_.find(pool.id);
+  if (found == volumes_.end()) found = volumes_.emplace(pool.id, Kept{{me_, pool}, ++serials_}).first;
+  return found->second;
+}
+
+NodeVolumes::Kept* NodeVolumes::named(const std::string& name) {
+  for (auto& [id, kept] : volumes_)
+    if (kept.keeper.has_order() && kept.keeper.pool().name == name) return &kept;
+  return nullptr;
+}
+
+void NodeVolumes::set_orders(const VolumeOrders& orders) {
+  has_orders_ = true;
+  std::set<std::string> ordered;
+  for (const VolumeOrder& order : orders.volumes()) {
+    const ClusterVolume& volume = order.volume();
+    std::vector<std::string> repository;
+    if (!volume.opening().source().backup().empty())
+      repository.assign(orders.repository().begin(), orders.repository().end());
+    kept_for({volume.id(), volume.spec().name()}).keeper.set_order(order, std::move(repository), thread_.now_ns());
+    ordered.insert(volume.id());
+  }
+  for (auto& [id, kept] : volumes_) {
+    if (!ordered.contains(id)) kept.keeper.end_order(thread_.now_ns());
+    step(kept);
+  }
+  set_moves(orders);
+  set_backups(orders);
+}
+
+// A callback for any thread, which passes its values to `input` and then takes a step.
+template <class... Values, class Input>
+std::function<void(Values...)> NodeVolumes::input_for(const Kept& kept, Input input) {
+  return [this, post = thread_.post, id = kept.keeper.pool().id, serial = kept.serial, input](Values... values) {
+    post([this, id, serial, input, ... values = std::move(values)] {
+      const auto found = volumes_.find(id);
+      if (found == volumes_.end() || found->second.serial != serial) return;
+      input(found->second.keeper, thread_.now_ns(), values...);
+      step(found->second);
+    });
+  };
+}
+
+void NodeVolumes::step(Kept& kept) {
+  plan::KeeperTime now = time();
+  kept.requests.remove_if(
+      [&](const Request& request) { return request.answers(kept.keeper, now, now.reached(request.until_ns)); });
+  plan::KeeperStep step = kept.keeper.step(now);
+  const std::string& id = kept.keeper.pool().id;
+  run_jobs(kept, step);
+  set_port_user(id, kept.keeper.needs_port());
+  if (step.report.error().empty() && kept.keeper.needs_port()) step.report.set_error(port_retry_.error);
+  log_changes(kept, step.report);
+  if (!same(step.report, kept.report)) {
+    kept.report = std::move(step.report);
+    changed_.insert(id);
+    report_soon();
+  }
+  if (now.next_ns >= kept.timer_ns) return;
+  kept.timer_ns = now.next_ns;
+  thread_.after(now.next_ns - now.now_ns, [this, id, at_ns = now.next_ns] {
+    const auto found = volumes_.find(id);
+    if (found == volumes_.end() || found->second.timer_ns != at_ns) return;
+    found->second.timer_ns = plan::kKeeperNever;
+    this->step(found->second);
+  });
+}
+
+void NodeVolumes::run_jobs(const Kept& kept, plan::KeeperStep& step) {
+  using Keeper = plan::VolumeKeeper;
+  using Ns = std::int64_t;
+  if (step.save) {
+    const auto input = [](Keeper& keeper, Ns now, const Result<void>& result) { keeper.saved(result, now); };
+    store_.save(std::move(*step.save), input_for<Result<void>>(kept, input));
+  }
+  if (step.users) {
+    const auto input = [](Keeper& keeper, Ns now, const Result<void>& result) { keeper.users_job_ended(result, now); };
+    store_.run(kept.keeper.pool().name, *step.users, input_for<Result<void>>(kept, input));
+  }
+  if (step.pool) {
+    const auto input = [](Keeper& keeper, Ns now, const Result<PoolContents>& now_there) {
+      keeper.pool_job_ended(now_there, now);
+    };
+    store_.run(std::move(*step.pool), input_for<Result<PoolContents>>(kept, input));
+  }
+  for (auto& call : step.greetings) {
+    const auto input = [ticket = call.ticket](Keeper& keeper, Ns now, const Result<VolumeGreetingReply>& reply) {
+      keeper.answered(ticket, reply, now);
+    };
+    store_.greet(std::move(call.peer), std::move(call.what), step.timeout_ns,
+                 input_for<Result<VolumeGreetingReply>>(kept, input));
+  }
+  for (auto& probe : step.probes) {
+    const auto input = [ticket = probe.first](Keeper& keeper, Ns now, MachineAnswer answer) {
+      keeper.probed(ticket, answer, now);
+    };
+    store_.probe(std::move(probe.second), step.timeout_ns, input_for<MachineAnswer>(kept, input));
+  }
+  for (auto& call : step.sends) {
+    const auto on_bytes = [ticket = call.ticket](Keeper& keeper, Ns, std::uint64_t bytes, std::uint64_t total_bytes) {
+      keeper.sending(ticket, bytes, total_bytes);
+    };
+    const auto input = [ticket = call.ticket](Keeper& keeper, Ns now, const Result<void>& result) {
+      keeper.sent(ticket, result, now);
+    };
+    store_.send(std::move(call.peer), std::move(call.what), input_for<std::uint64_t, std::uint64_t>(kept, on_bytes),
+                input_for<Result<void>>(kept, input));
+  }
+}
+
+void NodeVolumes::log_changes(Kept& kept, const VolumeReport& report) {
+  const std::string& name = kept.keeper.pool().name;
+  if (kept.was_frozen != kept.keeper.is_frozen()) {
+    kept.was_frozen = !kept.was_frozen;
+    if (kept.was_frozen)
+      spdlog::warn("volumes: freezing containers, because another node may take the volume over volume={}", name);
+    else
+      spdlog::info("volumes: containers are not frozen any more volume={}", name);
+  }
+  if (!report.error().empty() && report.error() != kept.report.error())
+    spdlog::warn("volumes: a volume needs attention volume={} reason={:?}", name, report.error());
+  if (has_orders_ && kept.keeper.is_orphan() && !std::exchange(kept.was_called_orphan, true))
+    spdlog::warn("volumes: the cluster has no use for a pool on this node; it is kept volume={} id={}", name,
+                 kept.keeper.pool().id);
+}
+
+// ---- plain volumes and backups -------------------------------------------------------------------------------------
+
+void NodeVolumes::set_moves(const VolumeOrders& orders) {
+  std::vector<std::uint64_t> indexes;
+  for (auto& [index, moved] : moves_) {
+    moved.mover.end_order();
+    indexes.push_back(index);
+  }
+  for (const LocalMoveOrder& order : orders.local_moves()) {
+    const auto [at, is_new] = moves_.try_emplace(order.move().index(), Moved{plan::LocalMover{me_}});
+    at->second.mover.set_order(order);
+    if (is_new) indexes.push_back(at->first);
+  }
+  for (const std::uint64_t index : indexes) step_move(index);
+}
+
+// A move stays in moves_ while it has a job.
+void NodeVolumes::step_move(std::uint64_t index) {
+  Moved& moved = moves_.at(index);
+  plan::KeeperTime now = time();
+  if (std::optional<LocalMoveJob> job = moved.mover.step(now)) {
+    const auto on_bytes = [this, post = thread_.post, index](std::uint64_t bytes, std::uint64_t total_bytes) {
+      post([this, index, bytes, total_bytes] {
+        if (const auto found = moves_.find(index); found != moves_.end())
+          found->second.mover.copying(bytes, total_bytes);
+        report_soon();
+      });
+    };
+    store_.run(std::move(*job), on_bytes, [this, post = thread_.post, index](Result<void> result) {
+      post([this, index, result = std::move(result)] {
+        moves_.at(index).mover.job_ended(result, thread_.now_ns());
+        step_move(index);
+      });
+    });
+  }
+  set_port_user(std::to_string(index), moved.mover.needs_port());
+  report_soon();
+  if (moved.mover.is_over()) {
+    moves_.erase(index);
+  } else if (now.next_ns < moved.timer_ns) {
+    moved.timer_ns = now.next_ns;
+    thread_.after(now.next_ns - now.now_ns, [this, index, at_ns = now.next_ns] {
+      const auto found = moves_.find(index);
+      if (found == moves_.end() || found->second.timer_ns != at_ns) return;
+      found->second.timer_ns = plan::kKeeperNever;
+      step_move(index);
+    });
+  }
+}
+
+void NodeVolumes::set_backups(const VolumeOrders& orders) {
+  std::map<std::string, BackupJob> before = std::exchange(backups_, {});
+  for (const BackupOrder& order : orders.backups()) {
+    if (backups_.insert(before.extract(order.key())).inserted || backups_.contains(order.key())) continue;
+    const std::uint64_t serial = backups_[order.key()].serial = ++serials_;
+    store_.run(order, [this, post = thread_.post, key = order.key(), serial](Result<std::string> result) {
+      post([this, key, serial, result = std::move(result)] {
+        const auto found = backups_.find(key);
+        if (found == backups_.end() || found->second.serial != serial) return;
+        BackupReport& report = found->second.report.emplace();
+        report.set_key(key);
+        result ? report.set_id(*result) : report.set_error(result.refusal().text);
+        report_soon();
+      });
+    });
+  }
+  if (!before.empty()) report_soon();
+}
+
+// ---- the port ------------------------------------------------------------------------------------------------------
+
+void NodeVolumes::set_port_user(const std::string& user, bool needs_port) {
+  if (needs_port)
+    port_users_.insert(user);
+  else
+    port_users_.erase(user);
+  follow_port();
+}
+
+void NodeVolumes::follow_port() {
+  const bool is_needed = !port_users_.empty();
+  if (is_port_busy_ || is_needed == listens_) return;
+  is_port_busy_ = true;
+  store_.listen(is_needed, [this, post = thread_.post, is_needed](Result<void> result) {
+    post([this, is_needed, result = std::move(result)] {
+      const auto go_on = [this] {
+        is_port_busy_ = false;
+        follow_port();
+      };
+      if (result) {
+        listens_ = is_needed;
+        port_retry_ = {};
+        return go_on();
+      }
+      if (port_retry_.failures == 0) spdlog::warn("volumes: cannot listen reason={:?}", result.refusal().text);
+      const std::int64_t now_ns = thread_.now_ns();
+      port_retry_.failed(result.refusal().text, now_ns, 5 * kSecondNs);
+      thread_.after(port_retry_.at_ns - now_ns, go_on);
+    });
+  });
+}
+
+// ---- reports -------------------------------------------------------------------------------------------------------
+
+void NodeVolumes::set_session(FromAgentSink to_leader) {
+  to_leader_ = std::move(to_leader);
+  if (to_leader_) report(true);
+}
+
+void NodeVolumes::report_soon() {
+  if (std::exchange(is_report_due_, true)) return;
+  thread_.after(kVolumeReportDelayNs, [this] {
+    is_report_due_ = false;
+    report(false);
+  });
+}
+
+void NodeVolumes::report(bool is_complete) {
+  auto message = std::make_shared<wire::FromAgent>();
+  VolumeReports& reports = *message->mutable_volume_reports();
+  for (const auto& [index, moved] : moves_)
+    if (moved.mover.has_order()) *reports.add_local_moves() = moved.mover.report();
+  for (const auto& [key, job] : backups_)
+    if (job.report) *reports.add_backups() = *job.report;
+  const std::string rest_before = std::exchange(reported_rest_, reports.SerializeAsString());
+  const bool rest_differs = rest_before != reported_rest_;
+
+  if (is_complete)
+    for (const auto& [id, kept] : volumes_) changed_.insert(id);
+  for (const std::string& id : std::exchange(changed_, {})) {
+    const VolumeReport& report = volumes_.at(id).report;
+    if (!is_complete || !report.gone()) *reports.add_volumes() = report;
+    if (report.gone()) volumes_.erase(id);
+  }
+  if (!to_leader_ || (!is_complete && !rest_differs && reports.volumes().empty())) return;
+  reports.set_complete(is_complete);
+  message->set_wall_ns(clock_.now().ns);
+  to_leader_->put(std::move(message));
+}
+
+}  // namespace skein

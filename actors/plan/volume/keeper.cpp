@@ -1,0 +1,289 @@
+#include "actors/plan/volume/keeper.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "events/domain/stamp.h"
+#include "events/domain/volume.h"
+
+namespace skein::plan {
+
+// ---- orders --------------------------------------------------------------------------------------------------------
+
+// A note without a revision has only the volume's name and epoch: its order has ended.
+void VolumeKeeper::resume(const VolumeNote& note, std::int64_t now_ns) {
+  saved_ = note;
+  may_have_note_ = true;
+  epoch_ = note.order().volume().epoch();
+  epoch_ns_ = now_ns;
+  is_frozen_ = note.frozen();
+  freeze_ns_ = now_ns;
+  if (note.order().volume().revision() == 0) return;
+  standby_index_ = note.standby_index();
+  apply(note.order(), is_frozen_ ? CopyLink::Start::resumed_frozen : CopyLink::Start::resumed, now_ns);
+}
+
+void VolumeKeeper::set_order(const VolumeOrder& order, std::vector<std::string> repository, std::int64_t now_ns) {
+  ignored_epoch_ = order.volume().epoch() < epoch_ ? order.volume().epoch() + 1 : 0;
+  if (ignored_epoch_ != 0) return;
+  repository_ = std::move(repository);
+  if (order.volume().epoch() > epoch_) {
+    must_kill_ = must_kill_ || is_open() || (owns() && !is_known_);
+    users_are_killed_ = is_unchanged_ = false;
+    epoch_ = order.volume().epoch();
+    standby_index_ = 0;
+    kept_live_at_ns_ = 0;
+    round_ns_ = kKeeperLongAgo;
+    pool_retries_ = {};
+    links_.clear();
+    has_order_ = false;
+  }
+  if (!has_order_) epoch_ns_ = now_ns;
+  apply(order, CopyLink::Start::ordered, now_ns);
+}
+
+void VolumeKeeper::end_order(std::int64_t now_ns) {
+  ignored_epoch_ = 0;
+  if (has_order_) drop_order(now_ns);
+}
+
+void VolumeKeeper::drop_order(std::int64_t now_ns) {
+  has_order_ = false;
+  order_.Clear();
+  repository_.clear();
+  listed_.clear();
+  failed_snapshots_.clear();
+  standby_index_ = 0;
+  note_may_differ_ = true;
+  follow_copies(CopyLink::Start::ordered, now_ns);
+  silence_.watch({}, 0, now_ns);
+}
+
+void VolumeKeeper::apply(VolumeOrder order, CopyLink::Start start, std::int64_t now_ns) {
+  has_order_ = note_may_differ_ = true;
+  order_ = std::move(order);
+  is_discarded_ = is_discarded_ && order_.discard();
+  options_ = volume::options_of(volume());
+  needs_look_ = needs_look_ || pool_.size_bytes != options_.size_bytes;
+  pool_ = {volume().id(), volume().spec().name(), options_.size_bytes};
+  listed_.clear();
+  for (const VolumeSnapshot& snapshot : volume().snapshots())
+    listed_[volume::snapshot_name(snapshot)] = snapshot.kind();
+  std::erase_if(failed_snapshots_, [&](const auto& failed) { return !volume::find_snapshot(volume(), failed.first); });
+  if (is_frozen_ && !owns()) must_kill_ = true;
+  follow_copies(start, now_ns);
+
+  const VolumeOpening& opening = volume().opening();
+  const bool takes_over = owns() && opening.reason() == VolumeOpening::FAILED_OVER && opening.from() != me_;
+  silence_.watch(takes_over ? opening.from() : is_copy() ? volume().owner() : "", options_.period_ns(), now_ns);
+}
+
+bool VolumeKeeper::is_copy() const { return has_order() && !owns() && volume::find_copy(volume(), me_) != nullptr; }
+
+bool VolumeKeeper::is_open() const {
+  return owns() && !volume().has_opening() && is_known_ && contents_.live_epoch == epoch_;
+}
+
+bool VolumeKeeper::takes_snapshots() const { return is_copy() && is_known_ && contents_.live_epoch == 0; }
+
+// A former owner learns by its greetings that it is superseded.
+bool VolumeKeeper::needs_port() const {
+  if (!has_order()) return false;
+  const auto is_left_behind = [](const VolumeSnapshot& snapshot) {
+    return snapshot.kind() == VolumeSnapshot::LEFT_BEHIND && snapshot.at_ns() == 0;
+  };
+  return !volume().copies().empty() || !silence_.watched().empty() ||
+         std::ranges::any_of(volume().snapshots(), is_left_behind);
+}
+
+std::string VolumeKeeper::host_of(const std::string& node_id) const {
+  const auto found = std::ranges::find(order_.addresses(), node_id, &VolumeAddress::node_id);
+  return found == order_.addresses().end() ? "" : found->host();
+}
+
+KeeperStep VolumeKeeper::step(KeeperTime& time) {
+  KeeperStep step;
+  step.timeout_ns = options_.period_ns();
+  advance_move(time);
+  if (!pool_job_ && !is_receiving_) {
+    purpose_ = Purpose::other;
+    step.pool = pool_job_ = next_pool_job(time);
+    job_wall_ns_ = time.wall_ns;
+  }
+  step.users = next_users_job(time);
+  if (step.users) users_job_ = step.users;
+  step.save = next_note(time);
+  call_copies(step, time);
+  const std::string host = host_of(silence_.watched());
+  if (!host.empty() && silence_.begins_probe(time)) step.probes.emplace_back(0, host);
+  step.report = report(time);
+  return step;
+}
+
+// ---- the note ------------------------------------------------------------------------------------------------------
+
+std::optional<VolumeNote> VolumeKeeper::next_note(KeeperTime& time) {
+  const bool discards = order_.discard() || (pool_job_ && pool_job_->kind == PoolJob::Kind::discard);
+  if (saving_ || !note_may_differ_ || discards || (!has_order_ && !may_have_note_)) return std::nullopt;
+  VolumeNote note;
+  *note.mutable_order() = order_;
+  if (!has_order_) {
+    ClusterVolume& volume = *note.mutable_order()->mutable_volume();
+    volume.set_id(pool_.id);
+    volume.mutable_spec()->set_name(pool_.name);
+    volume.set_epoch(epoch_);
+  }
+  note.set_standby_index(standby_index_);
+  note.set_frozen(is_frozen_);
+  note_may_differ_ = !saved_ || !same(note, *saved_);
+  if (!save_retry_.is_due(note_may_differ_, time)) return std::nullopt;
+  may_have_note_ = true;
+  return saving_ = std::move(note);
+}
+
+// After a failure the file may contain either note.
+void VolumeKeeper::saved(const Result<void>& result, std::int64_t now_ns) {
+  saved_ = std::exchange(saving_, std::nullopt);
+  note_may_differ_ = true;
+  if (!result) {
+    saved_.reset();
+    return save_retry_.failed(result.refusal().text, now_ns);
+  }
+  save_retry_ = {};
+  for (auto& [node_id, link] : links_)
+    if (link.standby_index() != link.greeted_index) link.hurry();
+}
+
+// ---- the containers ------------------------------------------------------------------------------------------------
+
+// Containers that are frozen when the order ends stay so, because another node may own the volume.
+std::optional<VolumeUsersJob> VolumeKeeper::next_users_job(KeeperTime& time) {
+  bool must_freeze = false;
+  for (auto& [node_id, link] : links_) must_freeze = link.forbids_writing(time) || must_freeze;
+  if (must_freeze && !is_frozen_) {
+    // The note is saved first, so that a later daemon thaws them. A slow disk delays the freeze only a little.
+    is_frozen_ = note_may_differ_ = true;
+    freeze_ns_ = time.now_ns + options_.period_ns() / 4;
+    froze_ = false;
+  }
+  if (users_job_) return std::nullopt;
+  if (must_kill_) return users_retry_.is_due(true, time) ? std::optional{VolumeUsersJob::kill} : std::nullopt;
+  if (must_freeze) {
+    const bool is_first = !froze_ && saved_ && saved_->frozen();
+    if (!is_first && !time.reached(freeze_ns_)) return std::nullopt;
+    froze_ = true;
+    freeze_ns_ = time.now_ns + options_.period_ns();
+    return VolumeUsersJob::freeze;
+  }
+  if (users_retry_.is_due(is_frozen_ && has_order_, time)) return VolumeUsersJob::thaw;
+  if (move_.index == 0 || move_.is_checked) return std::nullopt;
+  checked_move_ = move_.index;
+  return VolumeUsersJob::check;
+}
+
+void VolumeKeeper::users_job_ended(const Result<void>& result, std::int64_t now_ns) {
+  const VolumeUsersJob job = *std::exchange(users_job_, std::nullopt);
+  if (job == VolumeUsersJob::check) {
+    if (checked_move_ != move_.index) return;
+    move_.is_checked = true;
+    if (!result) move_.error = result.refusal().text;
+    return;
+  }
+  if (job == VolumeUsersJob::thaw) freeze_ns_ = now_ns;
+  if (!result) {
+    if (job == VolumeUsersJob::freeze) freeze_ns_ = std::min(freeze_ns_, now_ns + options_.period_ns() / 4);
+    return users_retry_.failed(result.refusal().text, now_ns, options_.period_ns());
+  }
+  users_retry_ = {};
+  if (job == VolumeUsersJob::kill) {
+    must_kill_ = false;
+    users_are_killed_ = true;
+  } else if (job == VolumeUsersJob::thaw) {
+    is_frozen_ = false;
+    note_may_differ_ = true;
+  }
+}
+
+// ---- as a copy -----------------------------------------------------------------------------------------------------
+
+VolumeGreetingReply VolumeKeeper::greeted(const std::string& caller, const VolumeGreeting& greeting,
+                                          std::int64_t now_ns) {
+  VolumeGreetingReply reply;
+  if (!has_order_) return reply;
+  silence_.greeted(caller, now_ns);
+  reply.set_superseded(greeting.epoch() < epoch_ && caller != volume().owner());
+  if (caller != volume().owner() || greeting.epoch() != epoch_ || !is_copy()) return reply;
+
+  if (greeting.standby_index() != 0 && greeting.standby_index() != standby_index_) {
+    standby_index_ = greeting.standby_index();
+    note_may_differ_ = true;
+  }
+  std::erase_if(current_at_ns_, [&](const auto& entry) { return held(entry.first) == nullptr; });
+  current_at_ns_[greeting.newest()] = greeting.current_at_ns();
+  reply.set_ready(takes_snapshots());
+  if (!reply.ready()) reply.set_error(error());
+  for (const HeldSnapshot& snapshot : contents_.snapshots) reply.add_snapshots(snapshot.name());
+  return reply;
+}
+
+std::optional<KeeperObjection> VolumeKeeper::begin_receiving(const std::string& caller, const SnapshotOffered& offer) {
+  if (!is_copy() || caller != volume().owner() || offer.epoch() != epoch_ || offer.snapshot().epoch() > epoch_)
+    return KeeperObjection{{Errc::forbidden, "this node keeps no copy of the volume for the sender"}};
+  if (pool_job_ || is_receiving_)
+    return KeeperObjection{{Errc::unavailable, "the pool of the copy is busy with another job"}, true};
+  if (!takes_snapshots()) return KeeperObjection{{Errc::unavailable, "the pool of the copy is not ready"}};
+  if (held(offer.snapshot().name()) != nullptr)
+    return KeeperObjection{{Errc::already_exists, "the copy already has this snapshot"}};
+  is_receiving_ = true;
+  return std::nullopt;
+}
+
+void VolumeKeeper::received(Result<PoolContents> result, std::int64_t now_ns) {
+  is_receiving_ = false;
+  if (result) return set_contents(std::move(*result), now_ns);
+  needs_look_ = true;
+}
+
+std::int64_t VolumeKeeper::data_at_ns(const HeldSnapshot& snapshot) const {
+  const auto found = current_at_ns_.find(snapshot.name());
+  return std::max(snapshot.at_ns(), found == current_at_ns_.end() ? 0 : found->second);
+}
+
+// ---- the report ----------------------------------------------------------------------------------------------------
+
+std::string VolumeKeeper::error() const {
+  if (ignored_epoch_ != 0)
+    return fmt::format("the node ignores its order: it has epoch {} of the volume, but the cluster has epoch {}",
+                       epoch_, ignored_epoch_ - 1);
+  if (!users_retry_.error.empty()) return users_retry_.error;
+  for (const JobRetry& retry : pool_retries_)
+    if (!retry.error.empty()) return retry.error;
+  if (owns() && is_known_ && contents_.live_epoch != epoch_) {
+    if (!volume().has_opening()) return "the owner has lost the volume's data";
+    if (volume().opening().reason() == VolumeOpening::FAILED_OVER && contents_.live_epoch == 0 && newest() == nullptr)
+      return "the node has no snapshot of the volume";
+  }
+  return save_retry_.error;
+}
+
+VolumeReport VolumeKeeper::report(KeeperTime& time) const {
+  VolumeReport report;
+  report.set_volume_id(pool_.id);
+  const bool is_busy = pool_job_ || users_job_ || saving_ || is_receiving_ || !sends_.empty();
+  report.set_gone(!has_order_ && ignored_epoch_ == 0 && is_known_ && !contents_.exists && !may_have_note_ && !is_busy);
+  report.set_epoch(epoch_);
+  report.set_error(error());
+  report_pool(report);
+  if (owns()) {
+    report_as_owner(report, time);
+    return report;
+  }
+  report.set_standby_index(standby_index_);
+  if (silence_.misses_greetings(time) && newest() != nullptr) report.set_data_at_ns(data_at_ns(*newest()));
+  report.set_owner_silent(silence_.outlasts_lease(time));
+  return report;
+}
+
+}  // namespace skein::plan
