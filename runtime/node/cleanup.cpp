@@ -24,6 +24,7 @@
 #include "runtime/node/daemon_config.h"
 #include "runtime/node/root_lock.h"
 #include "runtime/system/process.h"
+#include "runtime/volumes/node_volume_store.h"
 
 namespace skein {
 namespace {
@@ -147,7 +148,9 @@ Result<void> clean_up(const DaemonConfig& config) {
   const Result<RootLock> exec = RootLock::take(config.exec_root);
   if (!exec) return exec.refusal();
   std::string problems;
-  for (const Result<void>& step : {end_containers(config), end_networks(config), unmount_below(config.data_root),
+  const Result<void> ended = end_containers(config);
+  unmount_volume_pools(config.data_root);
+  for (const Result<void>& step : {ended, end_networks(config), unmount_below(config.data_root),
                                    unmount_below(config.exec_root), remove_cgroups(config), remove_exec_root(config)})
     if (!step) problems += (problems.empty() ? "" : "; ") + step.refusal().text;
   if (problems.empty()) return {};

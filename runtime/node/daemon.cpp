@@ -51,6 +51,7 @@
 #include "runtime/system/http/http_fetch.h"
 #include "runtime/system/service_manager.h"
 #include "runtime/system/system_ports.h"
+#include "runtime/volumes/node_volume_store.h"
 
 namespace skein {
 namespace {
@@ -229,6 +230,8 @@ SwarmParts Daemon::swarm_parts() {
           [this] {
             HostFacts facts = facts_->get();
             facts.volume_drivers = executor_->volumes().drivers().active_names();
+            if (check_can_keep_volumes()) facts.volume_drivers.emplace_back(kBuiltInVolumeDriver);
+            std::ranges::sort(facts.volume_drivers);
             return facts;
           },
           describe_node,

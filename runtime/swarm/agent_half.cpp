@@ -53,8 +53,15 @@ AgentHalf::AgentHalf(const SwarmParts& parts, RoleDriver& role, std::shared_ptr<
                 [this](const std::string& csr_pem) { return certificates_.ask(csr_pem); },
                 [](const std::string& text) { spdlog::info("certificates: {}", text); }}} {}
 
-void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found) {
+void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, WriteBackup write_backup) {
+  const auto is_drill = [this] {
+    const auto status = role_.status().get();
+    return status->file.restore && status->file.restore->status.mode != plan::RestoreMode::replace;
+  };
+  volumes_ = NodeVolumeStore::open({parts_.settings.data_root, file.node_id, file.listen_addr, parts_.executor,
+                                    [this] { return credentials(); }, std::move(write_backup), is_drill});
   NodeParts node;
+  node.volumes = volumes_.get();
   node.node_id = file.node_id;
   node.addr = file.data_path_addr;  // managers are found by file.manager_addr
   node.executor = &parts_.executor;
@@ -98,7 +105,9 @@ void AgentHalf::start_watches(const NodeFile& file) {
   look_at_host_later();
 }
 
+// A backup of the manager keeps its log open, so the volumes stop before the manager half.
 void AgentHalf::stop_watches() {
+  volumes_->stop();
   parts_.executor.volumes().drivers().on_change({});
   disk_watch_.reset();
   enroll_.stop();

@@ -5,6 +5,7 @@
 // State on disk: certificates/, and data.key on a manager. Threads: the effects' thread, except where noted.
 // Errors: a damaged file is Errc::fault and named.
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "runtime/swarm/restore_watch.h"
 #include "runtime/swarm/shared_images.h"
 #include "runtime/swarm/swarm_parts.h"
+#include "runtime/volumes/node_volume_store.h"
 #include "runtime/wire/grpc_session_wire.h"
 
 namespace skein {
@@ -28,7 +30,8 @@ class AgentHalf {
   static Result<std::shared_ptr<AgentHalf>> open(const SwarmParts& parts, RoleDriver& role,
                                                  std::shared_ptr<KeyLock> lock);
   // `found`: the tasks that exist on this machine. Everything below REQUIRES this call.
-  void start(const NodeFile& file, std::vector<FoundContainer> found);
+  using WriteBackup = std::function<Result<void>(const std::string& file)>;  // the manager's; any thread
+  void start(const NodeFile& file, std::vector<FoundContainer> found, WriteBackup write_backup);
   void start_watches(const NodeFile& file);
   // Call both, in this order, and stop the manager half in between. Containers keep running.
   void stop_watches();
@@ -58,6 +61,7 @@ class AgentHalf {
   std::shared_ptr<KeyLock> lock_;  // while a manager
   const std::unique_ptr<NodeIdentity> identity_;
   GrpcSessionWire sessions_{[this] { return credentials(); }};
+  std::unique_ptr<NodeVolumeStore> volumes_;
   std::unique_ptr<NodeSystem> system_;
   const std::shared_ptr<SharedImages> shared_images_ =
       std::make_shared<SharedImages>(parts_.images, [this] { return gateway(); });

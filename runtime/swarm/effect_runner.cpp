@@ -46,6 +46,12 @@ plan::EffectResult EffectRunner::perform(const plan::RoleEffect& effect, Request
   return result;
 }
 
+Result<void> EffectRunner::back_up(const std::string& file) const {
+  if (Result<void> may = plan::may_back_up(*role_.status().get()); !may) return may;
+  const std::shared_ptr<JournaledLog> log = running()->log;
+  return log ? write_backup(parts_.dir(), *log, file) : plan::nothing_to_back_up();
+}
+
 // ---- the folder ----------------------------------------------------------------------------------------------------
 
 Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, RequestArguments* arguments,
@@ -215,7 +221,7 @@ Result<void> EffectRunner::start_agent(const NodeFile& file, plan::EffectResult&
     if (Result<void> recovered = store_in(found_, parts_.executor.recover()); !recovered) return recovered;
   }
   if (Result<void> opened = store_in(agent_, AgentHalf::open(parts_, role_, kept_key_)); !opened) return opened;
-  agent_->start(file, *std::exchange(found_, std::nullopt));
+  agent_->start(file, *std::exchange(found_, std::nullopt), [this](const std::string& to) { return back_up(to); });
   running_.set({agent_, nullptr, nullptr});
   result.certificate = certified(agent_->credentials()->self);
   return {};
@@ -235,6 +241,7 @@ void EffectRunner::stop_member() {
 void EffectRunner::remove_tasks() {
   parts_.executor.remove_tasks();
   found_.emplace();
+  if (!agent_) unmount_volume_pools(parts_.settings.data_root);
   if (Result<void> cleared = parts_.actors.clear_swarm_networks(); !cleared)
     spdlog::warn("mesh: cannot remove networks error={:?}", cleared.refusal().text);
 }

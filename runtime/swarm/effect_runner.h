@@ -44,6 +44,7 @@ class EffectRunner {
   plan::EffectResult perform(const plan::RoleEffect& effect, RequestArguments* arguments);
   // Do not keep the result: a log is not released while anybody has it.
   std::shared_ptr<const Running> running() const { return running_.get(); }
+  Result<void> back_up(const std::string& file) const;  // the manager
   void interrupt() { enrollment_.interrupt(); }  // effects that wait for other nodes end, also later ones
 
  private:

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/swarm/backup.h"
+#include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/swarm/effect_runner.h"
 #include "runtime/swarm/node_addresses.h"
 #include "runtime/swarm/restored_folder.h"
@@ -44,6 +44,7 @@ SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
         return effects_->perform(effect, arguments);
       }},
       effects_{std::make_unique<EffectRunner>(parts_, role_, std::move(found))} {
+  parts_.executor.volumes().drivers().built_in().set_notes_folder(volume_notes_folder(parts_.settings.data_root));
   parts_.executor.set_image_fallback([this](const std::string& reference) { return fetch_image(reference); });
 }
 
@@ -129,11 +130,7 @@ void SwarmNode::follow_address() {
     role_.post({Asked::follow_address});
 }
 
-Result<void> SwarmNode::backup(const std::string& file) {
-  if (Result<void> may = plan::may_back_up(*role_.status().get()); !may) return may;
-  const std::shared_ptr<JournaledLog> log = effects_->running()->log;
-  return log ? write_backup(parts_.dir(), *log, file) : plan::nothing_to_back_up();
-}
+Result<void> SwarmNode::backup(const std::string& file) { return effects_->back_up(file); }
 
 // ---- waiting -------------------------------------------------------------------------------------------------------
 

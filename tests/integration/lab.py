@@ -4,6 +4,7 @@ A Lab starts the real skeind with real containers; tests talk to it by the stock
 The daemon is started by nsenter, not by `ip netns exec`: the latter gives it a mount namespace that dies with it, and
 with it would go the mounts that containers need to outlive the daemon. Processes are ended by pid only.
 """
+import contextlib
 import glob
 import http.client
 import json
@@ -110,6 +111,10 @@ class Daemon:
         self._end_containers()
         if keeps_kernel:
             return
+        for point in self.mounts():
+            if point.startswith(self.data_root + "/pools/"):
+                subprocess.run(["umount", "-l", point], check=False)
+                os.rmdir(point)  # ends its copies in other mount namespaces
         for path in glob.glob(self.exec_root + "/netns/*"):
             subprocess.run(["umount", "-l", path], check=False)
             os.unlink(path)
@@ -236,6 +241,10 @@ class Daemon:
                 os.kill(pid, signal.SIGKILL)
             except ProcessLookupError:
                 pass
+        for folder in self.cgroup_folders():
+            for path in glob.glob(folder + "/*/freezer.state"):  # with cgroups v1, a frozen process does not end
+                with contextlib.suppress(OSError), open(path, "w", encoding="ascii") as state:
+                    state.write("THAWED")
         for folder in self.cgroup_folders():
             for path, _, _ in os.walk(folder, topdown=False):
                 for _ in range(40):

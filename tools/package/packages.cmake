@@ -22,7 +22,7 @@ Containers keep running while the daemon is stopped or replaced.
 This package contains the daemon skeind and the client skein.")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_DEPENDS
     "crun, conmon, catatonit | tini, nftables, iproute2, procps, passwd, init-system-helpers (>= 1.54)")
-set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS "ca-certificates, curl")  # curl: for the tour
+set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS "ca-certificates, curl, btrfs-progs, rsync, restic")  # curl: for the tour
 set(CPACK_DEBIAN_SKEIN_PACKAGE_SUGGESTS
     "skein-docker, docker-ce-cli | docker-cli, iptables, apparmor, git, librdkafka1, libnats3.4")
 set(CPACK_DEBIAN_SKEIN_DEBUGINFO_PACKAGE ON)

@@ -69,6 +69,15 @@ Result<std::string> DriverMounts::mount(LedgerEntry entry) {
 
 bool DriverMounts::has_mounts(const std::string& user) const { return !ledger_.of_user(user).empty(); }
 
+// One reading can miss an entry that is renamed meanwhile. That happens once to a mount that goes on.
+std::set<std::string> DriverMounts::mounters_of(const std::string& volume) const {
+  std::set<std::string> users;
+  for (int reading = 0; reading < 2; ++reading)
+    for (const LedgerEntry& entry : ledger_.of_volume(volume))
+      if (entry.state != MountState::due) users.insert(entry.user);
+  return users;
+}
+
 // A driver that has just failed to answer a Mount is not waited for a second time: only the retries call it.
 void DriverMounts::release(const std::string& user) {
   std::set<std::string> volumes;

@@ -24,6 +24,8 @@ class DriverMounts {
   // Returns the folder with the volume's files. After any result, the caller calls release().
   Result<std::string> mount(LedgerEntry entry);
   bool has_mounts(const std::string& user) const;  // does not wait
+  // The users whose mount is held or unsure. Does not wait.
+  std::set<std::string> mounters_of(const std::string& volume) const;
   void release(const std::string& user);
   // At the daemon's start: ends the mounts of all but `users` in the background. Does not wait.
   void release_all_but(const std::set<std::string>& users);

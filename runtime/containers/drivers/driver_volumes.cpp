@@ -20,6 +20,7 @@ using DriverPatience = VolumeDriver::Patience;
 Refusal driver_failure(const Refusal& why) { return {Errc::fault, why.text}; }
 
 Volume with_record(Volume listed, const Volume& recorded) {
+  if (listed.driver == kBuiltInVolumeDriver) return listed;  // the cluster keeps these
   listed.options = recorded.options;
   listed.labels = recorded.labels;
   listed.anonymous = recorded.anonymous;
@@ -125,7 +126,8 @@ DriverVolumes::Found DriverVolumes::create(const Volume& wanted) {
                     kDriverVolumeNameMax));
   VolumeDriver& driver = drivers_.named(wanted.driver);
   Result<Volume> there = driver.get(wanted, DriverPatience::start);
-  if (there) return record(*std::move(there), Change::created);
+  const Change change = wanted.driver == kBuiltInVolumeDriver ? Change::found : Change::created;
+  if (there) return record(*std::move(there), change);
   if (there.refusal().code != Errc::not_found) return driver_failure(there.refusal());
   if (const Result<void> saved = records_.save(wanted); !saved) return saved.refusal();
   if (const Result<void> created = driver.create(wanted); !created) {

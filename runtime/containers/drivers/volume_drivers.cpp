@@ -7,23 +7,20 @@
 #include "runtime/containers/drivers/volume_plugin.h"
 
 namespace skein {
-namespace {
-
-constexpr const char* kReservedVolumeDriver = "skein";
-
-}  // namespace
 
 Result<void> VolumeDrivers::check(const std::string& name) const {
   const std::string prefix = "error looking up volume plugin " + name + ": ";
-  if (name == kReservedVolumeDriver)
-    return invalid(prefix + "this name is reserved for a built-in driver, which this version does not have");
+  if (name == kBuiltInVolumeDriver) return {};
   const Result<PluginAddress> address = find_plugin(name, folders_);
   if (address) return {};
   if (address.refusal().code != Errc::not_found) return invalid(prefix + address.refusal().text);
   return Refusal{Errc::not_found, prefix + "plugin \"" + name + "\" not found"};
 }
 
-VolumeDriver& VolumeDrivers::named(const std::string& name) { return plugin(name); }
+VolumeDriver& VolumeDrivers::named(const std::string& name) {
+  if (name == kBuiltInVolumeDriver) return built_in_;
+  return plugin(name);
+}
 
 VolumePlugin& VolumeDrivers::plugin(const std::string& name) {
   if (const auto known = plugins_.get(); known->contains(name)) return *known->at(name);
@@ -40,8 +37,9 @@ std::vector<std::string> VolumeDrivers::candidates() const {
   std::vector<std::string> names;
   for (const std::string& name : plugin_names(folders_)) {
     const bool is_of_other_kind = known->contains(name) && known->at(name)->is_of_other_kind();
-    if (!is_of_other_kind && name != kLocalVolumeDriver && name != kReservedVolumeDriver) names.push_back(name);
+    if (!is_of_other_kind && name != kLocalVolumeDriver && name != kBuiltInVolumeDriver) names.push_back(name);
   }
+  if (built_in_.may_have_volumes()) names.insert(names.begin(), kBuiltInVolumeDriver);
   return names;
 }
 
@@ -57,7 +55,7 @@ std::vector<std::string> VolumeDrivers::active_names() const {
 void VolumeDrivers::look_for_plugins() {
   const std::vector<std::string> active = active_names();
   for (const std::string& name : candidates()) {
-    if (std::ranges::binary_search(active, name)) continue;
+    if (name == kBuiltInVolumeDriver || std::ranges::binary_search(active, name)) continue;
     activations_.post([this, name] {
       if (const Result<void> activated = plugin(name).activate(VolumeDriver::Patience::short_answer); !activated)
         spdlog::debug("volumes: plugin not activated plugin={:?} error={:?}", name, activated.refusal().text);

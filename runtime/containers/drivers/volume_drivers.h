@@ -1,6 +1,7 @@
-// VolumeDrivers: the drivers of this node other than `local`, by name. They are the volume plugins in the folders.
+// VolumeDrivers: the drivers of this node other than `local`, by name. They are the built-in driver `skein`, and the
+// volume plugins in the folders.
 //
-// The name `skein` is reserved for a built-in driver; a plugin with this name, or with the name `local`, is ignored.
+// A plugin with the name `skein` or `local` is ignored.
 // No call of this class waits for a plugin. Threads: any but an actor's.
 #pragma once
 #include <functional>
@@ -10,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/containers/drivers/built_in_driver.h"
 #include "runtime/containers/drivers/volume_driver.h"
 #include "runtime/plugins/plugin_address.h"
 #include "runtime/system/callback_slot.h"
@@ -32,10 +34,11 @@ class VolumeDrivers {
   Result<void> check(const std::string& name) const;
   // For a name that check() has once accepted. If the plugin is gone, its calls fail. Valid as long as this object.
   VolumeDriver& named(const std::string& name);
+  BuiltInDriver& built_in() { return built_in_; }
   // Those that may have volumes: also plugins that have not said of which kind they are.
   std::vector<std::string> candidates() const;
 
-  // `local` and the drivers that have answered since the daemon's start, sorted.
+  // `local` and the plugins that have answered since the daemon's start, sorted.
   std::vector<std::string> active_names() const;
   // Activates new plugins in the background.
   void look_for_plugins();
@@ -51,6 +54,7 @@ class VolumeDrivers {
 
   const PluginFolders folders_;
   Gate gate_;
+  BuiltInDriver built_in_{gate_};
   CallbackSlot<> on_change_;
   Published<Plugins> plugins_{Plugins{}};  // written by jobs of writer_ only; no entry is ever removed
   WorkPool writer_{1};

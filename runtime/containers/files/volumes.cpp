@@ -133,8 +133,9 @@ Result<Volume> Volumes::create(Volume wanted) {
   return find_or_make(std::move(wanted));
 }
 
+// A volume of the cluster may come to a node that has a local one of the same name.
 Result<Volume> Volumes::find_or_make(Volume wanted) {
-  if (auto there = find_local(wanted.name)) {
+  if (auto there = find_local(wanted.name); there && wanted.driver != kBuiltInVolumeDriver) {
     if (!is_other_driver(wanted.driver)) return there;
     const Result<void> known = drivers().check(wanted.driver);
     return failed_on("create", wanted.name, known ? volume_name_taken(wanted.name, there->driver) : known.refusal());
@@ -248,6 +249,23 @@ Result<std::string> Volumes::mount_by_driver(const Mount& mount, const std::stri
 }
 
 bool Volumes::has_driver_mounts(const std::string& user) const { return others_->mounts().has_mounts(user); }
+
+std::set<std::string> Volumes::mounters_of(const std::string& name) const {
+  return others_->mounts().mounters_of(name);
+}
+
+Result<bool> Volumes::is_built_in(const std::string& name) const {
+  BuiltInDriver& driver = drivers().built_in();
+  if (name.empty() || !driver.may_have_volumes()) return false;
+  const Result<Volume> volume = driver.get({.name = name, .options = {}}, VolumeDriver::Patience::start);
+  if (volume || volume.refusal().code == Errc::not_found) return static_cast<bool>(volume);
+  return volume.refusal();
+}
+
+void Volumes::forget_built_in(const std::string& name) {
+  const std::optional<Volume> recorded = others_->records().find(name);
+  if (recorded && recorded->driver == kBuiltInVolumeDriver) others_->records().forget(name);
+}
 
 void Volumes::release_driver_mounts(const std::string& user) { others_->mounts().release(user); }
 

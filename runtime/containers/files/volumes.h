@@ -88,6 +88,10 @@ class Volumes {
   // After any result, its mounts must be released (drivers/driver_mounts.h).
   Result<std::string> mount_by_driver(const Mount& mount, const std::string& user);
   bool has_driver_mounts(const std::string& user) const;
+  std::set<std::string> mounters_of(const std::string& name) const;  // by a driver, or about to; does not wait
+  // Whether the name is that of a volume of the driver `skein` in which this node has a part.
+  Result<bool> is_built_in(const std::string& name) const;
+  void forget_built_in(const std::string& name);  // the node's record of one that is gone
   void release_driver_mounts(const std::string& user);
   void release_driver_mounts_but(const std::set<std::string>& users);  // at the daemon's start; does not wait
 

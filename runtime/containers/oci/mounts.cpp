@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "runtime/containers/drivers/built_in_driver.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/oci/etc_files.h"
 #include "runtime/containers/oci/run_options.h"
@@ -164,6 +165,10 @@ class Planner {
         put(plan_.oci, std::move(*bind));
         break;
       }
+      case Mount::CLUSTER:
+        mount->set_type(Mount::VOLUME);
+        mount->set_volume_driver(kBuiltInVolumeDriver);
+        [[fallthrough]];
       case Mount::VOLUME:
         return add_volume(std::move(*mount));
       case Mount::TMPFS:
@@ -182,6 +187,11 @@ class Planner {
     if (earlier != input_.earlier.end() && earlier->type() == Mount::VOLUME) {
       mount = *earlier;
       if (is_other_driver(mount.volume_driver())) return start_driver_volume(std::move(mount));
+    }
+    if (!input_.request.standalone && mount.volume_driver().empty()) {  // the cluster's comes before a local one
+      const Result<bool> is_built_in = volumes_.is_built_in(mount.source());
+      if (!is_built_in) return is_built_in.refusal();
+      if (*is_built_in) mount.set_volume_driver(kBuiltInVolumeDriver);
     }
     const bool anonymous = mount.source().empty();
     if (anonymous) mount.set_source(random_hex(64));

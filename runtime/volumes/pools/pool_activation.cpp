@@ -1,0 +1,91 @@
+// The steps that give a pool its writable data. That gets its name only when it is complete and on the disk.
+#include <unistd.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <string>
+
+#include "runtime/volumes/pools/pool.h"
+#include "runtime/volumes/pools/pool_programs.h"
+#include "runtime/volumes/pools/subvolumes.h"
+
+namespace skein::pools {
+namespace {
+
+Result<void> rename_and_flush(const std::string& from, const std::string& to) {
+  if (::rename(from.c_str(), to.c_str()) != 0) return cannot("rename " + from);
+  return flush_file_system(to);
+}
+
+}  // namespace
+
+Result<bool> Pool::keep_live(const PoolJob& job) {
+  const std::uint64_t epoch = live_epoch();
+  if (job.epoch == 0) return invalid("the data of a volume needs an epoch");
+  if (epoch == 0 && !job.keeps_live) return false;
+  if (epoch == 0) return Refusal{Errc::failed_precondition, "this node has no writable data of volume " + name_};
+  if (epoch != job.epoch && (!job.keeps_live || epoch > job.epoch))
+    return Refusal{Errc::conflict, "this node has data of volume " + name_ + " of epoch " + std::to_string(epoch)};
+  if (Result<void> renamed = rename_and_flush(live_path(epoch), live_path(job.epoch)); !renamed)
+    return renamed.refusal();
+  return true;
+}
+
+// `build` creates the subvolume whose path it gets, and may put other things beside it.
+Result<void> Pool::build_draft(const Fill& build, const std::string& final_path) {
+  const std::string folder = path("draft"), draft = folder + "/.live";
+  if (Result<void> free = delete_tree(folder); !free) return free;
+  std::error_code ignored;  // `build` reports it
+  std::filesystem::create_directory(folder, ignored);
+  Result<void> built = build(draft);
+  if (built && !open_folder(draft + "/_data")) built = cannot("open the new data of volume " + name_);
+  if (built) built = flush_file_system(folder);
+  if (built) built = rename_and_flush(draft, final_path);
+  (void)delete_tree(folder);
+  return built;
+}
+
+// A snapshot is complete from the start, so it needs no draft.
+Result<void> Pool::activate_snapshot(const std::string& snapshot, std::uint64_t epoch) {
+  const Result<std::string> source = snapshot_folder(snapshot);
+  return source ? snapshot_subvolume(*source, live_path(epoch), false) : source.refusal();
+}
+
+Result<void> Pool::activate_filled(const Fill& fill, std::uint64_t epoch) {
+  const auto build = [&](const std::string& draft) {
+    const Result<void> made = create_subvolume(draft);
+    return made ? fill(draft) : made;
+  };
+  return build_draft(build, live_path(epoch));
+}
+
+Result<void> Pool::activate_copy(const std::string& other_snapshot_folder, std::uint64_t epoch) {
+  const auto build = [&](const std::filesystem::path& draft) {
+    const std::filesystem::path folder = draft.parent_path();
+    const Result<void> copied = run_programs(
+        {{"btrfs", "--quiet", "send", other_snapshot_folder}, {"btrfs", "--quiet", "receive", "--chroot", folder}},
+        gate_);
+    if (!copied) return copied;
+    return snapshot_subvolume(folder / std::filesystem::path{other_snapshot_folder}.filename(), draft, false);
+  };
+  return build_draft(build, live_path(epoch));
+}
+
+// With --archive alone, cp does not report extended attributes that it cannot copy.
+Result<void> Pool::prepare_adoption(const std::string& plain_data) {
+  if (Result<void> free = delete_tree(path("adopted")); !free) return free;
+  const auto build = [&](const std::string& draft) {
+    const Result<void> made = create_subvolume(draft);
+    if (!made) return made;
+    return run_programs({{"cp", "--archive", "--preserve=xattr", "--", plain_data + "/.", draft + "/_data"}}, gate_);
+  };
+  return build_draft(build, path("adopted"));
+}
+
+Result<bool> Pool::finish_adoption(std::uint64_t epoch) {
+  if (!subvolume_info(path("adopted"))) return false;
+  if (Result<void> renamed = rename_and_flush(path("adopted"), live_path(epoch)); !renamed) return renamed.refusal();
+  return true;
+}
+
+}  // namespace skein::pools

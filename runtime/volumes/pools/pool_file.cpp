@@ -1,0 +1,188 @@
+#include "runtime/volumes/pools/pool_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/btrfs.h>
+#include <linux/fs.h>
+#include <sys/file.h>
+#include <sys/ioctl.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+
+#include "events/base/sizes.h"
+#include "runtime/containers/processes/mount_namespace.h"
+#include "runtime/volumes/pools/loop_device.h"
+#include "runtime/volumes/pools/pool_programs.h"
+#include "runtime/volumes/pools/subvolumes.h"
+
+namespace skein::pools {
+namespace {
+
+constexpr std::size_t kPlainNameBytesMax = 200;
+constexpr std::uint64_t kFileUnitBytes = std::uint64_t{1} << 20;
+constexpr std::uint64_t kHostKeepsBytesMax = std::uint64_t{1} << 30;  // or a twentieth of a smaller disk
+constexpr std::string_view kImageSuffix = ".img";
+
+std::string size_text(std::uint64_t bytes) { return binary_size(static_cast<std::int64_t>(bytes)); }
+
+// On btrfs, reserved space is otherwise good for only one write. Other file systems refuse the flag.
+void forbid_copy_on_write(int file) {
+  int flags = 0;
+  if (::ioctl(file, FS_IOC_GETFLAGS, &flags) != 0) return;
+  flags |= FS_NOCOW_FL;
+  ::ioctl(file, FS_IOC_SETFLAGS, &flags);
+}
+
+// Removing the folder also ends the copies of the mount in other mount namespaces, which would keep the loop device.
+void unmount_at(const std::string& point) {
+  while (::umount2(point.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) {
+  }
+  ::rmdir(point.c_str());
+}
+
+Result<void> flush_folder(const std::string& path) {
+  const UniqueFd folder = open_folder(path);
+  if (!folder || ::fsync(folder.get()) != 0) return cannot("flush " + path);
+  return {};
+}
+
+}  // namespace
+
+bool is_plain_name(const std::string& name) {
+  const auto is_word = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+  const auto is_allowed = [&](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
+  return !name.empty() && name.size() <= kPlainNameBytesMax && is_word(name[0]) && std::ranges::all_of(name, is_allowed);
+}
+
+std::vector<PoolName> pools_in(const std::string& folder) {
+  std::vector<PoolName> found;
+  for (std::string name : names_in(folder)) {
+    if (!name.ends_with(kImageSuffix)) continue;
+    name.resize(name.size() - kImageSuffix.size());
+    if (const std::size_t dot = name.rfind('.'); dot != std::string::npos)
+      if (PoolName pool{name.substr(dot + 1), name.substr(0, dot)}; is_plain_name(pool.id) && is_plain_name(pool.name))
+        found.push_back(std::move(pool));
+  }
+  return found;
+}
+
+void unmount_pools(const std::string& folder) {
+  for (const PoolName& pool : pools_in(folder)) PoolFile{folder, pool}.unmount();
+}
+
+PoolFile::PoolFile(const std::string& folder, const PoolName& name)
+    : folder_{folder},
+      root_{folder + "/" + name.id},
+      image_{fmt::format("{}/{}.{}{}", folder, name.name, name.id, kImageSuffix)},
+      draft_{fmt::format("{}/{}.{}.new", folder, name.name, name.id)} {}
+
+// A file that cannot be examined is not taken for a missing one.
+bool PoolFile::exists() const { return ::access(image_.c_str(), F_OK) == 0 || errno != ENOENT; }
+
+bool PoolFile::is_mounted() const { return is_mount_point(root_); }
+
+// posix_fallocate() writes to each block where the file system cannot reserve, so it gets only the part that is new.
+Result<void> PoolFile::reserve(int file, std::uint64_t bytes, std::uint64_t least_bytes) const {
+  struct stat info = {};
+  struct statvfs disk = {};
+  if (::fstat(file, &info) != 0 || ::fstatvfs(file, &disk) != 0) return cannot("examine " + image_);
+  const auto units = [](std::uint64_t count) { return count / kFileUnitBytes * kFileUnitBytes; };
+  const auto has = static_cast<std::uint64_t>(info.st_size);
+  const std::uint64_t free = disk.f_bavail * disk.f_frsize;
+  const std::uint64_t kept = std::min<std::uint64_t>(kHostKeepsBytesMax, disk.f_blocks * disk.f_frsize / 20);
+  const std::uint64_t gets = units(std::min(bytes, has + free - std::min(free, kept)));
+  if (has >= units(bytes)) return {};
+  if (gets < units(least_bytes))
+    return Refusal{Errc::exhausted,
+                   fmt::format("the volume needs {} more in {}, where {} are free, of which {} are left to others",
+                               size_text(least_bytes - has), folder_, size_text(free), size_text(kept))};
+  if (gets <= has) return {};
+  if (const int error = ::posix_fallocate(file, info.st_size, static_cast<off_t>(gets - has)); error != 0) {
+    const bool is_as_before = ::ftruncate(file, info.st_size) == 0;
+    errno = is_as_before ? error : errno;
+    return cannot("reserve " + size_text(gets - has) + " in " + folder_);
+  }
+  if (::fsync(file) != 0) return cannot("flush " + image_);
+  return {};
+}
+
+Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {
+  if (Result<void> supported = check_support(); !supported) return supported;
+  if (::mkdir(folder_.c_str(), 0700) != 0 && errno != EEXIST) return cannot("create " + folder_);
+  ::unlink(draft_.c_str());
+  const UniqueFd file{::open(draft_.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+  if (!file) return cannot("create " + draft_);
+  forbid_copy_on_write(file.get());
+  Result<void> made = reserve(file.get(), bytes, bytes);
+  if (made) made = run_programs({{"mkfs.btrfs", "--quiet", "--nodiscard", draft_}}, gate);
+  if (made && (::fsync(file.get()) != 0 || ::rename(draft_.c_str(), image_.c_str()) != 0))
+    made = cannot("create " + image_);
+  if (made) return flush_folder(folder_);
+  ::unlink(draft_.c_str());
+  return made;
+}
+
+Result<void> PoolFile::mount(const Gate& gate) const {
+  if (is_mounted()) return {};
+  const Result<LoopDevice> device = attach_loop_device(image_, gate);
+  if (!device) return device.refusal();
+  if (::mkdir(root_.c_str(), 0700) != 0 && errno != EEXIST) return cannot("create " + root_);
+  if (::mount(device->path.c_str(), root_.c_str(), "btrfs", MS_NOATIME, "nodiscard") == 0) return {};
+  if (errno == ENODEV) return Refusal{Errc::failed_precondition, "the kernel of this node has no btrfs"};
+  Refusal why = cannot("mount " + image_);
+  why.text += "; the kernel's log may name the cause";
+  ::rmdir(root_.c_str());
+  return why;
+}
+
+void PoolFile::unmount() const { unmount_at(root_); }
+
+Result<void> PoolFile::remove() const {
+  unmount();
+  ::unlink(draft_.c_str());
+  if (::unlink(image_.c_str()) == 0) return flush_folder(folder_);
+  return errno == ENOENT ? Result<void>{} : cannot("delete " + image_);
+}
+
+// The folder of a pool that is not mounted belongs to the node's file system, which may be a btrfs too.
+Result<UniqueFd> PoolFile::open_root() const {
+  UniqueFd root = open_folder(root_);
+  struct statx info = {};
+  if (!root || ::statx(root.get(), "", AT_EMPTY_PATH, 0, &info) != 0) return cannot("open " + root_);
+  if ((info.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0) return Refusal{Errc::fault, root_ + " is not mounted"};
+  return root;
+}
+
+Result<PoolSpace> PoolFile::space() const {
+  const Result<UniqueFd> root = open_root();
+  if (!root) return root.refusal();
+  btrfs_ioctl_dev_info_args device = {};
+  device.devid = 1;
+  struct statvfs info = {};
+  if (::ioctl(root->get(), BTRFS_IOC_DEV_INFO, &device) != 0 || ::fstatvfs(root->get(), &info) != 0)
+    return cannot("examine " + root_);
+  return PoolSpace{device.total_bytes, info.f_bavail * info.f_frsize, device.total_bytes - device.bytes_used,
+                   (info.f_flag & ST_RDONLY) != 0};
+}
+
+// Each step may be repeated. The lock is on the root, because the loop device holds the one on the file.
+Result<void> PoolFile::grow(std::uint64_t bytes, std::uint64_t least_bytes) const {
+  const Result<UniqueFd> root = open_root();
+  if (!root) return root.refusal();
+  const UniqueFd file{::open(image_.c_str(), O_RDWR | O_CLOEXEC)};
+  if (!file || ::flock(root->get(), LOCK_EX) != 0) return cannot("open " + image_);
+  if (Result<void> reserved = reserve(file.get(), bytes, least_bytes); !reserved) return reserved;
+  if (Result<void> seen = update_loop_size(image_); !seen) return seen;
+  btrfs_ioctl_vol_args size = {};
+  std::string_view{"max"}.copy(size.name, sizeof size.name - 1);
+  if (::ioctl(root->get(), BTRFS_IOC_RESIZE, &size) != 0) return cannot("enlarge " + root_);
+  return {};
+}
+
+}  // namespace skein::pools

@@ -1,0 +1,58 @@
+// PoolFile: the file of a pool, its loop device, and the mount of its btrfs (docs/dev/design/volumes.md#pools).
+//
+//   <folder>/NAME.ID.img   the file; NAME.ID.new while it is made
+//   <folder>/ID            the mount point, which exists only while it is used
+//
+// Invariants: all of the file's space is reserved. It has at most one loop device, which holds a lock on it, and which
+// the kernel releases with the last mount. The mount outlives the daemon.
+// Threads: space() and grow() at any time; the others one at a time. Calls block.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "actors/ports/volume_store.h"
+#include "events/base/result.h"
+#include "events/base/unique_fd.h"
+#include "runtime/system/gate.h"
+
+namespace skein::pools {
+
+// For ids, and for names of volumes and snapshots, which become parts of paths.
+bool is_plain_name(const std::string& name);
+std::vector<PoolName> pools_in(const std::string& folder);  // without sizes
+// Containers that have a pool keep it until they end.
+void unmount_pools(const std::string& folder);
+
+struct PoolSpace {
+  std::uint64_t total_bytes = 0, free_bytes = 0;
+  // Not yet given to data or metadata. Unlike `free_bytes`, it falls at a write, and not when that reaches the disk.
+  std::uint64_t unallocated_bytes = 0;
+  bool is_read_only = false;  // btrfs has met an error
+};
+
+class PoolFile {
+ public:
+  PoolFile(const std::string& folder, const PoolName& name);
+
+  const std::string& root() const { return root_; }
+  bool exists() const;
+  bool is_mounted() const;
+
+  Result<void> create(std::uint64_t bytes, const Gate& gate) const;
+  Result<void> mount(const Gate& gate) const;
+  Result<void> remove() const;
+  void unmount() const;
+
+  Result<PoolSpace> space() const;
+  // To `bytes`, or to as much as the disk can spare, if that is at least `least_bytes`.
+  Result<void> grow(std::uint64_t bytes, std::uint64_t least_bytes) const;
+
+ private:
+  Result<UniqueFd> open_root() const;
+  Result<void> reserve(int file, std::uint64_t bytes, std::uint64_t least_bytes) const;
+
+  const std::string folder_, root_, image_, draft_;
+};
+
+}  // namespace skein::pools

@@ -1,0 +1,39 @@
+// Subvolumes of btrfs, by its ioctls. No call follows a link in the last part of a path.
+//
+// Threads: any; calls block. Source: linux/btrfs.h.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "events/base/result.h"
+#include "events/base/unique_fd.h"
+
+namespace skein::pools {
+
+// "cannot WHAT: " and the text of errno.
+Refusal cannot(const std::string& what);
+UniqueFd open_folder(const std::string& path);
+std::vector<std::string> names_in(const std::string& folder);
+
+// As of the last commit.
+struct SubvolumeInfo {
+  std::string uuid, parent_uuid;  // bytes; the parent is the subvolume of which it is a snapshot
+  std::uint64_t changed_in = 0;   // the transaction that last changed a file; a snapshot inherits it
+  bool is_read_only = false, is_received = false;
+};
+std::optional<SubvolumeInfo> subvolume_info(const std::string& path);  // nullopt: it is no subvolume
+// True if one is a snapshot of the other, and neither has changed since.
+bool is_same_content(const SubvolumeInfo& one, const SubvolumeInfo& other);
+Result<bool> contains_subvolume(const std::string& path);
+
+Result<void> create_subvolume(const std::string& path);
+// Writes the source's data and commits, so the snapshot and all earlier changes of folders are on the disk.
+Result<void> snapshot_subvolume(const std::string& source, const std::string& path, bool is_read_only);
+// Deletes a subvolume with those inside it, or anything else. It is no error if there is nothing.
+Result<void> delete_tree(const std::string& path);
+// Writes all data of the file system, and commits.
+Result<void> flush_file_system(const std::string& folder);
+
+}  // namespace skein::pools
