@@ -1,0 +1,46 @@
+// Runs of the backup to a repository, which are part of the cluster aggregate, and the secret that names the repository.
+//
+//   BeginBackup -> BackupBegun        (leader) BackupEnded
+//
+// The steps of a run are in actors/plan/volume/backup_planner.h. Pure.
+#pragma once
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "events/domain/decision.h"
+#include "events/proto/state.pb.h"
+
+namespace skein::backup {
+
+inline constexpr std::size_t kRepositoryBytesMax = 16 * 1024;  // of the secret's text
+inline constexpr std::size_t kFailureBytesMax = 1000;          // longer ones are cut
+
+bool is_running(const Cluster& state);
+// Refused: the setting backup.secret is off; a run is under way.
+Result<Decision> begin(const Cluster& state);
+// Nothing unless `run` is under way. An empty `failure` is a success.
+Decision end(const Cluster& state, std::uint64_t run, std::string failure);
+void evolve(Cluster& state, const Event& event, const RecordHead& head);  // ignores other events
+
+// Sentences for people. None while backup.secret is off. Overdue: no success within two periods of backup.every.
+std::vector<std::string> problems(const Cluster& state, WallTime now);
+std::string problem(const Cluster& state, const ClusterVolume& volume, WallTime now);  // empty: none
+std::string shortened(std::string failure);                                            // to kFailureBytesMax
+
+struct Repository {
+  std::vector<std::string> variables;  // NAME=value, sorted, without the password
+  std::string password;
+
+  std::vector<std::string> environment(const std::string& with_password) const;  // all of restic's variables
+};
+
+// Lines NAME=value, as for a shell or `docker run --env-file`; nothing is expanded. A refusal shows no value.
+Result<Repository> parse_repository(std::string_view text);
+// False for all that could make restic run a program or read a file of the node.
+bool is_allowed_variable(std::string_view name);
+// The password that nodes get. The user's password cannot be derived from it, nor guessed without the salt.
+std::string node_password(const Payload& secret);
+
+}  // namespace skein::backup
