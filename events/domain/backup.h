@@ -16,6 +16,11 @@ namespace skein::backup {
 
 inline constexpr std::size_t kRepositoryBytesMax = 16 * 1024;  // of the secret's text
 inline constexpr std::size_t kFailureBytesMax = 1000;          // longer ones are cut
+// BackupState.failure begins with this if the cluster and all other volumes were backed up.
+inline constexpr std::string_view kVolumesFailed = "no backup of volume ";
+// Among the variables of each order: the cluster's name in the repository.
+inline constexpr std::string_view kHostVariable = "RESTIC_HOST";
+inline constexpr std::string_view kHostPrefix = "skein-";  // the cluster's id follows
 
 bool is_running(const Cluster& state);
 // Refused: the setting backup.secret is off; a run is under way.
@@ -38,8 +43,9 @@ struct Repository {
 
 // Lines NAME=value, as for a shell or `docker run --env-file`; nothing is expanded. A refusal shows no value.
 Result<Repository> parse_repository(std::string_view text);
-// False for all that could make restic run a program or read a file of the node.
+// False for all that could make restic run a program.
 bool is_allowed_variable(std::string_view name);
+bool is_snapshot_id(std::string_view text);  // restic's: 8 to 64 hexadecimal digits
 // The password that nodes get. The user's password cannot be derived from it, nor guessed without the salt.
 std::string node_password(const Payload& secret);
 

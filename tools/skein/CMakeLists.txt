@@ -20,7 +20,7 @@ foreach(folder IN ITEMS lazy_curl compose machine migrate rehearsal ship)
 endforeach()
 skein_cli_layer(skein_cli ${sources})
 target_link_libraries(skein_cli PUBLIC skein_compose skein_machine skein_migrate skein_cli_rehearsal skein_ship
-  skein_proof skein_log_proof skein_wire)
+  skein_proof skein_log_proof skein_wire skein_volumes)
 
 add_executable(skein main.cpp)
 target_compile_options(skein PRIVATE ${skein_options})

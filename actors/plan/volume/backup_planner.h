@@ -5,6 +5,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,20 +44,32 @@ class BackupPlanner {
   static constexpr int kVolumesAtOnce = 4;
   static constexpr std::int64_t kRetryRunNs = 900 * kSecondNs;  // after a failure, unless backup.every is shorter
   static constexpr std::int64_t kRetryOpenNs = 10 * kSecondNs;  // after OPEN has failed
-  static constexpr std::int64_t kOwnerWaitNs = 60 * kSecondNs;  // for an owner's report, opening or snapshot
+  // How long a run waits for one volume.
+  static constexpr std::int64_t kOwnerDownNs = 15 * kSecondNs;  // a new leader has yet to hear from its nodes
+  static constexpr std::int64_t kSnapshotNs = 300 * kSecondNs;  // also for an opening, or the end of a move
+  static constexpr std::int64_t kStoreNs = 24 * 3600 * kSecondNs;
 
   BackupPlan plan(const BackupInput& input);
 
  private:
   class Pass;  // one call of plan()
 
+  struct Wait {
+    std::string what;
+    std::int64_t since_ns = 0;
+  };
   struct Run {
     std::uint64_t index = 0;
-    std::string secret;                                 // names the secret's content in the keys of orders
-    std::string node;                                   // that has carried out BEGIN; empty: none
-    bool volumes_done = false;                          // CLUSTER is ordered
-    std::map<std::string, std::int64_t> waiting_since;  // by volume id
-    std::map<std::string, bool> unchanged;              // likewise; these volumes need no backup in this run
+    bool is_scheduled = false;      // only such a run leaves out unchanged volumes
+    bool next_is_due = false;       // BackupBegun was planned
+    std::int64_t ended_at_ns = 0;   // by this leader's clock
+    std::string secret;             // as in the keys of orders
+    bool has_begun = false;         // BEGIN has succeeded
+    std::set<std::string> stored;   // short ids of the newest snapshots in the repository at that time
+    bool volumes_done = false;      // CLUSTER is ordered
+    std::string failure;            // of volumes, once they are done
+    std::set<std::string> skipped;  // ids of volumes
+    std::map<std::string, Wait> waits;
   };
   struct Opening {
     std::string secret;
@@ -67,6 +80,7 @@ class BackupPlanner {
   };
   Run run_;
   Opening opening_;
+  std::uint64_t openings_ = 0;  // orders OPEN so far
 };
 
 }  // namespace skein::plan

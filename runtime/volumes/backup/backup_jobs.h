@@ -21,7 +21,8 @@ struct BackupSite {
   bool is_drill = false;  // or an unconfirmed restore: only OPEN is carried out
 };
 
-// Returns restic's id of the new snapshot; empty with OPEN and BEGIN.
+// Returns what goes into BackupReport.id: restic's id of the new snapshot; with BEGIN, the short ids of the cluster's
+// newest snapshots, separated by spaces; with OPEN, nothing.
 Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate);
 
 // Creates `folder`/_data from the repository's snapshot `id`. `folder` exists, and has no `_data`. After a refusal the

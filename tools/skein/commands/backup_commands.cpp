@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "tools/skein/commands/repository_commands.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
@@ -27,6 +28,7 @@ int backup(Session& session, const std::string& typed) {
 struct RestoreFlags {
   std::string file, address;
   bool drill = false, replace = false;
+  RepositoryRestore from;
 };
 
 void explain_restore(Output& out, const Json& outcome) {
@@ -66,21 +68,51 @@ int restore(Session& session, const RestoreFlags& flags) {
   return kDone;
 }
 
+struct BackupFlags {
+  std::string file;
+  bool now = false, status = false;
+};
+
+int run_backup_command(Session& session, const BackupFlags& flags) {
+  if (flags.now) return back_up_now(session);
+  if (flags.status) return show_backup_status(session);
+  if (flags.file.empty()) return session.misuse("a file is required, or --now or --status");
+  return backup(session, flags.file);
+}
+
+int run_restore_command(Session& session, RestoreFlags flags) {
+  if (flags.file.empty() && flags.from.repository.empty()) return session.misuse("a file is required, or --repository");
+  if (!flags.file.empty()) return restore(session, flags);
+  return restore_from_repository(session, flags.from, [&](const std::string& fetched) {
+    flags.file = fetched;
+    return restore(session, flags);
+  });
+}
+
 }  // namespace
 
 void add_backup_commands(CLI::App& app, Session& session) {
-  const auto file = std::make_shared<std::string>();
+  const auto asked = std::make_shared<BackupFlags>();
   CLI::App* out = app.add_subcommand("backup", "Write the log, keys and identity of this manager to a new file");
-  out->add_option("file", *file)->required();
-  out->callback([=, &session] { session.action = [=, &session] { return backup(session, *file); }; });
+  CLI::Option* file = out->add_option("file", asked->file);
+  CLI::Option* now =
+      out->add_flag("--now", asked->now, "Back up the cluster and its volumes to the repository instead");
+  now->excludes(file);
+  out->add_flag("--status", asked->status, "Show the last backups to the repository")->excludes(file)->excludes(now);
+  out->callback([=, &session] { session.action = [=, &session] { return run_backup_command(session, *asked); }; });
   CLI::App* in = app.add_subcommand("restore", "Restore this node as a manager from a backup");
   const auto flags = std::make_shared<RestoreFlags>();
   in->add_option("--advertise-addr", flags->address, "Address of this machine, if it has changed since the backup");
   CLI::Option* drill = in->add_flag("--drill", flags->drill, "Only try the backup; the real swarm is never affected");
   in->add_flag("--replace", flags->replace, "The swarm of the backup is lost; managers that come back become workers")
       ->excludes(drill);
-  in->add_option("file", flags->file)->required();
-  in->callback([=, &session] { session.action = [=, &session] { return restore(session, *flags); }; });
+  CLI::Option* repository =
+      in->add_option("--repository", flags->from.repository, "Restore from the repository that this file describes");
+  in->add_option("--backup", flags->from.backup, "ID of the cluster's backup in the repository (default: the newest)")
+      ->needs(repository);
+  in->add_flag("--with-data", flags->from.with_data, "Also restore the volumes from the repository")->needs(repository);
+  in->add_option("file", flags->file)->excludes(repository);
+  in->callback([=, &session] { session.action = [=, &session] { return run_restore_command(session, *flags); }; });
 }
 
 }  // namespace skein::cli

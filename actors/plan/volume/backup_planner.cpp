@@ -1,0 +1,338 @@
+#include "actors/plan/volume/backup_planner.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "events/base/text_encoding.h"
+#include "events/domain/backup.h"
+#include "events/domain/settings.h"
+#include "events/domain/volume.h"
+
+namespace skein::plan {
+namespace {
+
+constexpr std::size_t kShortBackupIdBytes = 8;
+constexpr std::size_t kFailedVolumesNamed = 10;
+
+// The snapshot that was requested for this run; nullptr: none.
+const VolumeSnapshot* snapshot_of_backup_run(const ClusterVolume& state, std::uint64_t run) {
+  for (const VolumeSnapshot& snapshot : state.snapshots())
+    if (snapshot.kind() == VolumeSnapshot::BACKUP && snapshot.index() > run) return &snapshot;
+  return nullptr;
+}
+
+std::set<std::string> stored_backup_ids(std::string_view listed) {
+  std::set<std::string> ids;
+  for (std::size_t at = 0; at < listed.size(); at += kShortBackupIdBytes + 1)
+    ids.emplace(listed.substr(at, kShortBackupIdBytes));
+  return ids;
+}
+
+std::string failed_volumes_text(const std::vector<const ClusterVolume*>& failed) {
+  if (failed.empty()) return {};
+  std::string text = std::string{backup::kVolumesFailed} + failed[0]->spec().name();
+  for (std::size_t i = 1; i < std::min(failed.size(), kFailedVolumesNamed); ++i)
+    text += ", " + failed[i]->spec().name();
+  if (failed.size() > kFailedVolumesNamed)
+    text += " and " + std::to_string(failed.size() - kFailedVolumesNamed) + " more";
+  if (failed.size() > 1) text += "; " + failed[0]->spec().name();
+  return text + ": " + failed[0]->backup().failure();
+}
+
+}  // namespace
+
+class BackupPlanner::Pass {
+ public:
+  Pass(BackupPlanner& planner, const BackupInput& input) : planner_{planner}, run_{planner.run_}, in_{input} {}
+
+  BackupPlan make() {
+    if (const std::uint64_t index = in_.cluster.backup().run(); index != run_.index) {
+      const bool is_scheduled = run_.next_is_due;
+      run_ = Run{};
+      run_.index = index;
+      run_.is_scheduled = is_scheduled;
+    }
+    open_repository();
+    if (backup::is_running(in_.cluster)) {
+      continue_run();
+    } else {
+      begin_when_due();
+    }
+    for (const BackupVolume& each : in_.volumes) drop_leftovers(*each.state);
+    return std::move(out_);
+  }
+
+ private:
+  // True if `at_ns` has come; otherwise the caller is asked to look again then.
+  bool has_come(std::int64_t at_ns) {
+    if (in_.now.ns >= at_ns) return true;
+    if (out_.look_again_at_ns == 0 || at_ns < out_.look_again_at_ns) out_.look_again_at_ns = at_ns;
+    return false;
+  }
+
+  const Result<backup::Repository>& repository() {
+    if (!repository_) repository_.emplace(read_repository());
+    return *repository_;
+  }
+
+  Result<backup::Repository> read_repository() const {
+    if (!settings::is_on(in_.cluster.spec(), settings::kBackupSecret))
+      return invalid("the setting backup.secret is off");
+    if (!in_.secret) return invalid("backup.secret cannot be read: " + in_.secret.refusal().text);
+    auto parsed = backup::parse_repository(in_.secret->data());
+    if (!parsed)
+      return invalid("secret " + std::string{settings::value_of(in_.cluster.spec(), settings::kBackupSecret)} + ": " +
+                     parsed.refusal().text);
+    parsed->variables.push_back(std::string{backup::kHostVariable} + "=" + std::string{backup::kHostPrefix} +
+                                in_.cluster.id());
+    return parsed;
+  }
+
+  // Changes with the secret. Workers do not know it, so they cannot report on the orders of the leader's node.
+  std::string secret_mark() const { return hex(in_.secret->digest().substr(0, 16)); }
+  std::vector<std::string> node_environment() { return repository()->environment(backup::node_password(*in_.secret)); }
+
+  const BackupReport* report_of(const std::string& key) const {
+    const auto found = in_.reports.find(key);
+    return found == in_.reports.end() ? nullptr : &found->second;
+  }
+
+  // Returns the report, once the job has ended.
+  const BackupReport* order_on_leader(BackupOrder::Kind kind, const std::string& key, std::int64_t keep_ns = 0) {
+    BackupOrder order;
+    order.set_key(key);
+    order.set_kind(kind);
+    order.set_keep_ns(keep_ns);
+    for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
+    if (kind != BackupOrder::CLUSTER) order.set_node_password(backup::node_password(*in_.secret));
+    out_.orders.emplace(in_.leader_node, std::move(order));
+    return report_of(key);
+  }
+
+  void open_repository() {
+    Opening& opening = planner_.opening_;
+    const bool is_needed = std::ranges::any_of(in_.volumes, [](const BackupVolume& each) {
+      return !each.state->opening().source().backup().empty() && !each.state->owner().empty();
+    });
+    if (!is_needed || !repository()) {
+      opening = Opening{};
+      if (is_needed) out_.repository_problem = repository().refusal().text;
+      return;
+    }
+    if (opening.secret != secret_mark()) {
+      opening = Opening{};
+      opening.secret = secret_mark();
+    }
+    opening.failed_at_ns = std::min(opening.failed_at_ns, in_.now.ns);
+    if (!opening.is_open && opening.key.empty() &&
+        (opening.problem.empty() || has_come(opening.failed_at_ns + kRetryOpenNs)))
+      opening.key =
+          "open/" + opening.secret + "/" + std::to_string(in_.now.ns) + "/" + std::to_string(++planner_.openings_);
+    const BackupReport* report = opening.key.empty() ? nullptr : order_on_leader(BackupOrder::OPEN, opening.key);
+    if (report != nullptr) {
+      opening.key.clear();
+      opening.problem = backup::shortened(report->error());
+      opening.is_open = opening.problem.empty();
+      opening.failed_at_ns = in_.now.ns;
+      if (!opening.is_open) has_come(in_.now.ns + kRetryOpenNs);
+    }
+    out_.repository_problem = opening.problem;
+    if (opening.is_open) out_.repository = node_environment();
+  }
+
+  void begin_when_due() {
+    const BackupState& last = in_.cluster.backup();
+    const std::int64_t every = settings::duration_ns(in_.cluster.spec(), settings::kBackupEvery);
+    // Times in the log may be ahead of the clock. That delays a run by one period at most.
+    run_.ended_at_ns = run_.ended_at_ns == 0 ? in_.now.ns : std::min(run_.ended_at_ns, in_.now.ns);
+    run_.next_is_due = false;
+    if (every == 0) return;
+    auto begun = backup::begin(in_.cluster);
+    if (!begun) return;
+    const std::int64_t due_ns = last.failure().empty()
+                                    ? std::min(last.begun_at_ns(), run_.ended_at_ns) + every
+                                    : std::min(last.ended_at_ns(), run_.ended_at_ns) + std::min(every, kRetryRunNs);
+    if (last.run() != 0 && !has_come(due_ns)) return;
+    run_.next_is_due = true;
+    out_.cluster_events = std::move(begun->events);
+  }
+
+  void end_run(std::string failure) {
+    out_.cluster_events = backup::end(in_.cluster, run_.index, std::move(failure)).events;
+  }
+
+  void continue_run() {
+    if (!repository()) return end_run(repository().refusal().text);
+    if (run_.secret.empty()) run_.secret = secret_mark();
+    if (run_.secret != secret_mark()) return end_run("the secret of backup.secret was changed during the backup");
+    const std::string of_run = "/" + std::to_string(run_.index) + "/" + run_.secret + "/" + in_.leader_node;
+    if (!run_.has_begun) {
+      const BackupReport* report = order_on_leader(BackupOrder::BEGIN, "begin" + of_run);
+      if (report == nullptr) return;
+      if (!report->error().empty()) return end_run(report->error());
+      run_.has_begun = true;
+      run_.stored = stored_backup_ids(report->id());
+    }
+    if (!run_.volumes_done) continue_volumes();
+    if (!run_.volumes_done) return;
+    // A failed attempt may have left a snapshot that is newer than the one in the log, which would then be forgotten.
+    const std::int64_t keep_ns =
+        run_.failure.empty() ? settings::duration_ns(in_.cluster.spec(), settings::kBackupKeep) : 0;
+    const BackupReport* report = order_on_leader(BackupOrder::CLUSTER, "cluster" + of_run, keep_ns);
+    if (report == nullptr) return;
+    if (report->error().empty()) return end_run(run_.failure);
+    end_run(report->error() + (run_.failure.empty() ? "" : "; " + run_.failure));
+  }
+
+  void continue_volumes() {
+    std::vector<const BackupVolume*> open;
+    std::vector<const ClusterVolume*> failed;
+    for (const BackupVolume& each : in_.volumes) {
+      const ClusterVolume& state = *each.state;
+      if (state.removing() || state.owner().empty() || run_.skipped.contains(state.id())) continue;
+      if (state.backup().run() != run_.index) {
+        open.push_back(&each);
+        if (snapshot_of_backup_run(state, run_.index) != nullptr) ++busy_;
+      } else if (!state.backup().failure().empty()) {
+        failed.push_back(&state);
+      }
+    }
+    bool all_done = true;
+    for (const BackupVolume* each : open) {
+      if (const VolumeSnapshot* snapshot = snapshot_of_backup_run(*each->state, run_.index)) {
+        store(*each, *snapshot);
+      } else if (is_unchanged(*each)) {
+        run_.skipped.insert(each->state->id());
+        continue;
+      } else {
+        request_snapshot(*each);
+      }
+      all_done = false;
+    }
+    run_.volumes_done = all_done;
+    run_.failure = failed_volumes_text(failed);
+  }
+
+  // The owner looks for changes only once in its interval, so a run that a user has asked for does not rely on this.
+  bool is_unchanged(const BackupVolume& each) const {
+    const ClusterVolume& state = *each.state;
+    const VolumeBackup& last = state.backup();
+    const VolumeReport* report = each.owner_report;
+    return run_.is_scheduled && each.owner_ready && report != nullptr && report->epoch() == state.epoch() &&
+           report->error().empty() && !state.has_opening() && last.failure().empty() &&
+           state.restored_index() < last.run() && run_.stored.contains(last.id().substr(0, kShortBackupIdBytes)) &&
+           report->changed_at_ns() != 0 && report->changed_at_ns() <= last.data_at_ns() &&
+           last.data_at_ns() <= in_.now.ns;
+  }
+
+  // The volume's backup fails with `what` if this is called with it for `limit_ns` without a break.
+  void wait(const ClusterVolume& state, const std::string& what, std::int64_t limit_ns) {
+    Wait& current = run_.waits[state.id()];
+    if (current.what != what || current.since_ns > in_.now.ns) current = Wait{what, in_.now.ns};
+    if (has_come(current.since_ns + limit_ns)) fail(state, what);
+  }
+
+  void request_snapshot(const BackupVolume& each) {
+    const ClusterVolume& state = *each.state;
+    if (!each.owner_ready) return wait(state, "its node " + state.owner_hostname() + " is down", kOwnerDownNs);
+    if (state.has_opening() || (state.has_move() && state.move().phase() != VolumeMove::COPYING))
+      return wait(state, "it is being moved, restored or created", kSnapshotNs);
+    if (each.owner_report == nullptr)
+      return wait(state, "its node " + state.owner_hostname() + " does not report on it", kSnapshotNs);
+    run_.waits.erase(state.id());
+    if (busy_ >= kVolumesAtOnce || drop_leftovers(state)) return;
+    if (state.snapshots_size() >= volume::kSnapshotsMax) return fail(state, "it has too many snapshots; remove some");
+    ++busy_;
+    VolumeSnapshot& snapshot = *add_event(state).mutable_volume_snapshot_requested()->mutable_snapshot();
+    snapshot.set_number(state.last_snapshot() + 1);
+    snapshot.set_kind(VolumeSnapshot::BACKUP);
+    snapshot.set_state_index(run_.index);
+    snapshot.set_node_id(state.owner());
+    snapshot.set_hostname(state.owner_hostname());
+    snapshot.set_epoch(state.epoch());
+  }
+
+  void store(const BackupVolume& each, const VolumeSnapshot& snapshot) {
+    const ClusterVolume& state = *each.state;
+    // The new owner takes another one.
+    if (snapshot.epoch() != state.epoch()) return drop_snapshots(state, {snapshot.number()});
+    const std::string node = "its node " + snapshot.hostname();
+    if (snapshot.at_ns() != 0) {
+      const std::string key = "volume/" + state.id() + "/" + volume::snapshot_name(snapshot);
+      order_volume(state, snapshot, key);
+      if (const BackupReport* report = report_of(key)) return take_report(state, snapshot, *report);
+    } else if (each.owner_report != nullptr && each.owner_report->failed_snapshot() == snapshot.number()) {
+      return fail(state, "no snapshot can be taken: " + each.owner_report->error());
+    }
+    if (!each.owner_ready) return wait(state, node + " is down", kOwnerDownNs);
+    if (snapshot.at_ns() == 0) return wait(state, node + " has taken no snapshot within 5 minutes", kSnapshotNs);
+    wait(state, node + " has not stored it within 24 hours", kStoreNs);
+  }
+
+  void order_volume(const ClusterVolume& state, const VolumeSnapshot& snapshot, const std::string& key) {
+    BackupOrder order;
+    order.set_key(key);
+    order.set_kind(BackupOrder::VOLUME);
+    order.set_volume_id(state.id());
+    order.set_volume(state.spec().name());
+    order.set_snapshot(volume::snapshot_name(snapshot));
+    for (const std::string& line : node_environment()) order.add_environment(line);
+    out_.orders.emplace(snapshot.node_id(), std::move(order));
+  }
+
+  void take_report(const ClusterVolume& state, const VolumeSnapshot& snapshot, const BackupReport& report) {
+    if (!report.error().empty()) return fail(state, report.error());
+    if (!backup::is_snapshot_id(report.id())) return fail(state, "its node has reported no id of a backup");
+    VolumeBackup& ended = *add_event(state).mutable_volume_backup_ended()->mutable_backup();
+    ended.set_run(run_.index);
+    ended.set_id(report.id());
+    ended.set_data_at_ns(snapshot.at_ns());
+    drop_snapshots(state, {snapshot.number()});
+  }
+
+  void fail(const ClusterVolume& state, const std::string& why) {
+    VolumeBackup& ended = *add_event(state).mutable_volume_backup_ended()->mutable_backup();
+    ended.set_run(run_.index);
+    ended.set_failure(backup::shortened(why));
+    if (const VolumeSnapshot* snapshot = snapshot_of_backup_run(state, run_.index))
+      drop_snapshots(state, {snapshot->number()}, snapshot->at_ns() == 0 ? backup::shortened(why) : "");
+  }
+
+  // Of runs that have ended. Returns whether the volume has events in this plan.
+  bool drop_leftovers(const ClusterVolume& state) {
+    if (out_.volume_events.contains(state.id())) return true;
+    if (state.removing()) return false;
+    const bool may_be_in_use = backup::is_running(in_.cluster) && state.backup().run() != run_.index;
+    std::vector<std::uint64_t> numbers;
+    for (const VolumeSnapshot& snapshot : state.snapshots())
+      if (snapshot.kind() == VolumeSnapshot::BACKUP && !(may_be_in_use && snapshot.index() > run_.index))
+        numbers.push_back(snapshot.number());
+    if (!numbers.empty()) drop_snapshots(state, numbers);
+    return !numbers.empty();
+  }
+
+  void drop_snapshots(const ClusterVolume& state, const std::vector<std::uint64_t>& numbers,
+                      const std::string& failure = {}) {
+    VolumeSnapshotsDropped& dropped = *add_event(state).mutable_volume_snapshots_dropped();
+    for (const std::uint64_t number : numbers) dropped.add_numbers(number);
+    dropped.set_failure(failure);
+  }
+
+  Event& add_event(const ClusterVolume& state) {
+    return out_.volume_events[state.id()].emplace_back(event_for(state.id()));
+  }
+
+  BackupPlanner& planner_;
+  Run& run_;
+  const BackupInput& in_;
+  BackupPlan out_;
+  std::optional<Result<backup::Repository>> repository_;  // read at its first use
+  int busy_ = 0;                                          // volumes that have a snapshot for this run
+};
+
+BackupPlan BackupPlanner::plan(const BackupInput& input) { return Pass{*this, input}.make(); }
+
+}  // namespace skein::plan

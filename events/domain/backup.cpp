@@ -1,0 +1,89 @@
+#include "events/domain/backup.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "events/base/duration.h"
+#include "events/base/text_encoding.h"
+#include "events/domain/settings.h"
+
+namespace skein::backup {
+namespace {
+
+// `good_at_ns` is the time of the last success, or from which one is expected.
+std::string overdue_text(const Cluster& state, std::int64_t good_at_ns, WallTime now) {
+  const std::int64_t every = settings::duration_ns(state.spec(), settings::kBackupEvery);
+  if (every == 0 || good_at_ns == 0 || now.ns - good_at_ns <= 2 * every) return {};
+  return "the backup is overdue: none has succeeded for " + go_duration((now.ns - good_at_ns) / kSecondNs * kSecondNs);
+}
+
+std::int64_t last_success_or_attempt(const BackupState& runs) {
+  return runs.succeeded_at_ns() != 0 ? runs.succeeded_at_ns() : runs.begun_at_ns();
+}
+
+}  // namespace
+
+bool is_running(const Cluster& state) { return state.backup().run() != 0 && state.backup().ended_at_ns() == 0; }
+
+Result<Decision> begin(const Cluster& state) {
+  if (!settings::is_on(state.spec(), settings::kBackupSecret))
+    return Refusal{Errc::failed_precondition,
+                   "there is no repository for backups; put its address and password into a secret, and type "
+                   "`skein setting set backup.secret NAME`"};
+  if (is_running(state)) return Refusal{Errc::conflict, "a backup is under way; `skein backup --status` shows it"};
+  Decision decision;
+  decision.events.push_back(event_for(state.id()));
+  decision.events.back().mutable_backup_begun();
+  return decision;
+}
+
+Decision end(const Cluster& state, std::uint64_t run, std::string failure) {
+  Decision decision;
+  if (!is_running(state) || state.backup().run() != run) return decision;
+  decision.events.push_back(event_for(state.id()));
+  decision.events.back().mutable_backup_ended()->set_failure(shortened(std::move(failure)));
+  return decision;
+}
+
+void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+  if (event.has_backup_begun()) {
+    BackupState& runs = *state.mutable_backup();
+    runs.set_run(head.index);
+    runs.set_begun_at_ns(head.at_ns);
+    runs.set_ended_at_ns(0);
+  } else if (event.has_backup_ended()) {
+    BackupState& runs = *state.mutable_backup();
+    runs.set_ended_at_ns(std::max<std::int64_t>(head.at_ns, 1));
+    runs.set_failure(event.backup_ended().failure());
+    if (runs.failure().empty()) runs.set_succeeded_at_ns(runs.begun_at_ns());
+  }
+}
+
+std::vector<std::string> problems(const Cluster& state, WallTime now) {
+  std::vector<std::string> found;
+  if (!settings::is_on(state.spec(), settings::kBackupSecret)) return found;
+  if (!state.backup().failure().empty()) found.push_back("the last backup failed: " + state.backup().failure());
+  if (std::string late = overdue_text(state, last_success_or_attempt(state.backup()), now); !late.empty())
+    found.push_back(std::move(late));
+  return found;
+}
+
+std::string problem(const Cluster& state, const ClusterVolume& volume, WallTime now) {
+  if (!settings::is_on(state.spec(), settings::kBackupSecret) || volume.owner().empty()) return {};
+  const BackupState& runs = state.backup();
+  const bool only_volumes_failed = runs.failure().starts_with(kVolumesFailed);
+  if (!runs.failure().empty() && !only_volumes_failed) return "the last backup failed: " + runs.failure();
+  if (!volume.backup().failure().empty()) return "the last backup failed: " + volume.backup().failure();
+  // An unchanged volume has no events, so each run that failed only for other volumes counts as its success.
+  const std::int64_t run_at_ns = only_volumes_failed ? runs.begun_at_ns() : last_success_or_attempt(runs);
+  if (run_at_ns == 0) return {};
+  return overdue_text(state, std::max({run_at_ns, volume.created_at_ns(), volume.backup().data_at_ns()}), now);
+}
+
+std::string shortened(std::string failure) {
+  failure = bounded_text(failure, kFailureBytesMax);
+  return failure;
+}
+
+}  // namespace skein::backup

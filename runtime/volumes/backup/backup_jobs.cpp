@@ -1,0 +1,159 @@
+#include "runtime/volumes/backup/backup_jobs.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <system_error>
+
+#include "events/base/ascii.h"
+#include "events/domain/backup.h"
+#include "runtime/input/json_text.h"
+#include "runtime/volumes/backup/cluster_backup.h"
+#include "runtime/volumes/backup/restic.h"
+#include "runtime/volumes/backup/sealed_file.h"
+
+namespace skein {
+namespace {
+
+constexpr const char* kNodeKeyUser = "skein-nodes";
+constexpr std::int64_t kBackupHourNs = 3600 * kSecondNs;
+
+std::string restic_text_field(const nlohmann::json& object, const char* name) {
+  if (!object.is_object() || !object.contains(name) || !object[name].is_string()) return {};
+  return object[name].get<std::string>();
+}
+
+// restic tries only 20 keys, and each version of the secret adds one. What fails here is tried again by the next run.
+void remove_older_node_keys(const Restic& as_node, const std::string& listed) {
+  for (const nlohmann::json& key : json_or_null(listed)) {
+    const std::string id = restic_text_field(key, "id");
+    if (restic_text_field(key, "userName") == kNodeKeyUser &&
+        restic_text_field(key, "hostName") == as_node.variable(backup::kHostVariable) && backup::is_snapshot_id(id) &&
+        key.contains("current") && key["current"] == false)
+      static_cast<void>(as_node.call({.words = {"key", "remove", id}}));
+  }
+}
+
+Result<std::string> open_repository_to_nodes(const Restic& restic, const BackupOrder& order) {
+  const bool begins = order.kind() == BackupOrder::BEGIN;
+  const std::string host = restic.variable(backup::kHostVariable);
+  auto done = begins ? restic.call({.words = {"unlock"}}) : restic.call({.words = {"cat", "config", "--no-lock"}});
+  if (!done && begins && done.refusal().code == Errc::not_found) done = restic.call({.words = {"init"}});
+  if (!done) return done;
+  const Restic as_node = restic.with_password(order.node_password());
+  done = as_node.call({.words = {"key", "list", "--json", "--no-lock"}});
+  if (done && begins) remove_older_node_keys(as_node, *done);
+  if (!done && done.refusal().code == Errc::forbidden)
+    done = restic.call(
+        {.words = {"key", "add", "--user", kNodeKeyUser, "--host", host, "--new-password-file", "/dev/stdin"},
+         .input = order.node_password()});
+  if (!done) return done;
+  if (!begins) return std::string{};
+  const auto newest = restic.snapshots({"--host", host, "--tag", "volume", "--latest", "1"});
+  if (!newest) return newest.refusal();
+  std::string ids;
+  for (const ResticSnapshot& each : *newest) ids += (ids.empty() ? "" : " ") + each.id.substr(0, 8);
+  return ids;
+}
+
+// Returns the whole id, which is a digest of the content.
+Result<std::string> store_in_repository(const Restic& restic, const std::string& folder, const std::string& entry,
+                                        const std::string& tags) {
+  const auto printed = restic.call(
+      {.words = {"backup", "--json", "--host", restic.variable(backup::kHostVariable), "--tag", tags, entry},
+       .is_long = true,
+       .folder = folder});
+  if (!printed) return printed.refusal();
+  const std::string lines = trimmed(*printed);
+  std::string id = restic_text_field(json_or_null(lines.substr(lines.rfind('\n') + 1)), "snapshot_id");
+  if (!backup::is_snapshot_id(id)) return Refusal{Errc::fault, "restic has not named the snapshot that it has stored"};
+  if (id.size() == 64) return id;
+  const auto found = restic.snapshots({id});
+  if (!found) return found.refusal();
+  if (found->size() != 1) return Refusal{Errc::fault, "restic does not find its snapshot " + id};
+  return found->front().id;
+}
+
+// restic reads a file again unless it has the path that it had in the previous snapshot. So the path is a link.
+Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
+  if (order.volume_id().empty() || !std::ranges::all_of(order.volume_id(), is_alphanumeric))
+    return invalid("the order names no volume");
+  if (auto answers = restic.call({.words = {"unlock"}}); !answers) return answers;
+  const std::string link = site.scratch + "/" + order.volume_id();
+  std::error_code error;
+  std::filesystem::remove(link, error);
+  std::filesystem::create_directory_symlink(site.snapshot, link, error);
+  if (error) return Refusal{Errc::fault, "cannot create " + link + ": " + error.message()};
+  auto id = store_in_repository(restic, link, "_data", "volume,name=" + order.volume() + ",id=" + order.volume_id());
+  std::filesystem::remove(link, error);
+  return id;
+}
+
+Result<std::string> store_manager_backup(const Restic& restic, const BackupSite& site, const std::string& folder) {
+  const std::string plain = folder + "/manager";
+  const std::string name{kClusterBackupFile};
+  if (auto written = site.write_manager_backup(plain); !written) return written.refusal();
+  const auto sealed = seal_file(plain, folder + "/" + name, restic.variable("RESTIC_PASSWORD"), restic.is_stopped);
+  std::error_code ignored;
+  std::filesystem::remove(plain, ignored);
+  if (!sealed) return sealed.refusal();
+  return store_in_repository(restic, folder, name, std::string{kClusterBackupTag});
+}
+
+Result<std::string> back_up_cluster_and_forget(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
+  if (auto answers = restic.call({.words = {"unlock"}}); !answers) return answers;
+  const std::string folder = site.scratch + "/cluster";
+  std::error_code error;
+  std::filesystem::remove_all(folder, error);
+  std::filesystem::create_directory(folder, error);
+  if (error) return Refusal{Errc::fault, "cannot create " + folder + ": " + error.message()};
+  auto id = store_manager_backup(restic, site, folder);
+  std::filesystem::remove_all(folder, error);
+  if (!id || order.keep_ns() <= 0) return id;
+  const std::string hours = std::to_string((order.keep_ns() - 1) / kBackupHourNs + 1) + "h";
+  const auto forgotten = restic.call({.words = {"forget", "--prune", "--host", restic.variable(backup::kHostVariable),
+                                                "--group-by", "host,tags", "--keep-within", hours},
+                                      .is_long = true});
+  if (forgotten) return id;
+  return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};
+}
+
+}  // namespace
+
+Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
+  if (site.is_drill && order.kind() != BackupOrder::OPEN)
+    return Refusal{Errc::failed_precondition, "a drill or an unconfirmed restore writes no backups to the repository"};
+  const Restic restic{std::vector<std::string>(order.environment().begin(), order.environment().end()), site.scratch,
+                      [&gate] { return gate.is_closed(); }};
+  // Without a host, `forget` would apply to all snapshots of the repository.
+  if (!restic.variable(backup::kHostVariable).starts_with(backup::kHostPrefix))
+    return invalid("the order names no cluster");
+  switch (order.kind()) {
+    case BackupOrder::OPEN:
+    case BackupOrder::BEGIN:
+      return open_repository_to_nodes(restic, order);
+    case BackupOrder::VOLUME:
+      return back_up_volume_snapshot(restic, order, site);
+    case BackupOrder::CLUSTER:
+      if (!site.write_manager_backup) return Refusal{Errc::failed_precondition, "this node is not a manager"};
+      return back_up_cluster_and_forget(restic, order, site);
+    default:
+      return Refusal{Errc::unimplemented, "this step of a backup needs a later release of skein on the node"};
+  }
+}
+
+Result<void> restore_volume_backup(const std::vector<std::string>& repository, const std::string& id,
+                                   const std::string& folder, const std::string& scratch, const Gate& gate) {
+  if (!backup::is_snapshot_id(id)) return invalid("the id of a backup has 8 to 64 hexadecimal digits");
+  if (repository.empty()) return Refusal{Errc::unavailable, "the repository is not open to this node yet"};
+  const Restic restic{repository, scratch, [&gate] { return gate.is_closed(); }};
+  if (const auto answers = restic.call({.words = {"cat", "config", "--no-lock"}}); !answers) return answers.refusal();
+  const auto restored = restic.call({.words = {"restore", "--no-lock", "--target", folder, id}, .is_long = true});
+  if (!restored) return restored.refusal();
+  std::error_code ignored;
+  if (!std::filesystem::is_directory(std::filesystem::symlink_status(folder + "/_data", ignored)))
+    return invalid(id.substr(0, 8) + " is not the backup of a volume");
+  return {};
+}
+
+}  // namespace skein

@@ -1,0 +1,230 @@
+#include "runtime/volumes/backup/restic.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "events/base/ascii.h"
+#include "events/base/files.h"
+#include "events/base/text_encoding.h"
+#include "events/base/unique_fd.h"
+#include "events/domain/backup.h"
+#include "runtime/input/json_text.h"
+#include "runtime/system/process.h"
+
+namespace skein {
+namespace {
+
+constexpr std::chrono::seconds kResticShortLimit{60};
+constexpr std::chrono::seconds kResticStallLimit{900};
+constexpr std::uint64_t kResticProgressBytes = 256 * 1024;  // more than renewing its lock takes
+constexpr std::size_t kResticOutputBytesMax = std::size_t{64} << 20;
+constexpr std::size_t kResticErrorBytesRead = 64 * 1024;
+constexpr std::size_t kResticErrorBytesShown = 600;
+constexpr std::size_t kResticSecretBytesMin = 6;  // replacing a shorter value in ordinary words would reveal it
+
+void replace_restic_secret(std::string& text, std::string_view secret) {
+  if (secret.empty()) return;
+  for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + 3))
+    text.replace(at, secret.size(), "***");
+}
+
+// Empty if there is none. It may contain characters that a URL should have encoded.
+std::string_view password_of_restic_url(std::string_view url) {
+  const std::size_t scheme = url.find("://");
+  const std::size_t at = url.rfind('@');
+  const std::size_t colon = url.find(':', scheme == std::string_view::npos ? url.find(':') + 1 : scheme + 3);
+  if (at == std::string_view::npos || colon >= at) return {};
+  return url.substr(colon + 1, at - colon - 1);
+}
+
+std::string start_of_restic_output(int fd, std::size_t size_max) {
+  struct stat facts = {};
+  if (::fstat(fd, &facts) != 0) return {};
+  std::string text(std::min(static_cast<std::size_t>(facts.st_size), size_max), '\0');
+  text.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, text.data(), text.size(), 0), 0)));
+  return text;
+}
+
+std::uint64_t bytes_moved_by_restic(pid_t pid) {
+  std::istringstream counters{read_text("/proc/" + std::to_string(pid) + "/io")};
+  std::string name;
+  std::uint64_t bytes_read = 0, bytes_written = 0;
+  counters >> name >> bytes_read >> name >> bytes_written;
+  return bytes_read + bytes_written;
+}
+
+// Leaves the process to be waited for, so that its number stays that of its group.
+bool restic_ends_within(pid_t pid, const UniqueFd& process, int milliseconds) {
+  pollfd ended{process.get(), POLLIN, 0};
+  siginfo_t state = {};
+  const auto has_ended = [&] {
+    return ::waitid(P_PID, static_cast<id_t>(pid), &state, WEXITED | WNOHANG | WNOWAIT) != 0 || state.si_pid != 0;
+  };
+  return has_ended() || (::poll(&ended, 1, milliseconds) >= 0 && has_ended());
+}
+
+// Returns its exit code.
+Result<int> await_restic(pid_t pid, bool is_long, const std::function<bool()>& is_stopped) {
+  const UniqueFd process = open_process(name_process(pid));
+  const std::chrono::seconds limit = is_long ? kResticStallLimit : kResticShortLimit;
+  auto since = std::chrono::steady_clock::now();
+  std::uint64_t moved = 0;
+  std::string failure;
+  while (failure.empty() && !restic_ends_within(pid, process, 200)) {
+    const auto now = std::chrono::steady_clock::now();
+    if (const std::uint64_t bytes = is_long ? bytes_moved_by_restic(pid) : 0; bytes > moved + kResticProgressBytes) {
+      moved = bytes;
+      since = now;
+    }
+    if (now - since > limit) failure = "the repository has not answered for " + std::to_string(limit.count()) + " s";
+    if (is_stopped()) failure = "restic was interrupted";
+  }
+  if (!failure.empty()) {
+    ::kill(pid, SIGINT);  // it removes its lock
+    restic_ends_within(pid, process, 700);
+  }
+  ::kill(-pid, SIGKILL);  // its group includes ssh
+  const int code = wait_for(pid);
+  if (!failure.empty()) return Refusal{Errc::fault, failure};
+  return code;
+}
+
+// restic has exit codes for these cases only from 0.17 on.
+Refusal restic_refusal(int code, const std::string& errors, const std::vector<std::string>& environment) {
+  const auto says = [&](const char* words) { return errors.find(words) != std::string::npos; };
+  if (says("wrong password or no key found"))
+    return {Errc::forbidden, "wrong password: RESTIC_PASSWORD does not open the repository"};
+  const bool is_missing =
+      code == 10 || (says("unable to open config file") &&
+                     (says("no such file or directory") || says("does not exist") || says("404 Not Found")) &&
+                     !says("Access Key") && !says("access key"));
+  std::istringstream lines{without_repository_secrets(errors, environment)};
+  std::string text;
+  for (std::string line; text.size() < kResticErrorBytesShown && std::getline(lines, line);) {
+    if (line.starts_with("Is there a repository")) break;
+    line = trimmed(line.starts_with("Fatal: ") ? line.substr(7) : line);
+    if (!line.empty()) text += (text.empty() ? "" : "; ") + line;
+  }
+  if (text.empty()) text = "exit status " + std::to_string(code);
+  text = bounded_text(text, kResticErrorBytesShown);
+  if (is_missing) return {Errc::not_found, "there is no repository at RESTIC_REPOSITORY: " + text};
+  return {Errc::fault, "restic: " + text};
+}
+
+Result<ProcessSpec> restic_process(const Restic& restic, const ResticCall& what) {
+  const std::string program = find_program("restic");
+  if (program.empty()) return Refusal{Errc::fault, "the program restic is missing; install the package restic"};
+  std::error_code error;
+  std::filesystem::create_directories(restic.scratch + "/tmp", error);
+  if (error || ::chmod(restic.scratch.c_str(), 0700) != 0)
+    return Refusal{Errc::fault, "cannot create " + restic.scratch + ": " + error.message()};
+  ProcessSpec spec;
+  if (!what.folder.empty()) {
+    spec.argv = {"/usr/bin/env", "-C", what.folder};
+    spec.extra_env.push_back("PWD=" + what.folder);
+  }
+  spec.argv.insert(spec.argv.end(), {program, "--quiet", "--cleanup-cache"});
+  spec.argv.insert(spec.argv.end(), what.words.begin(), what.words.end());
+  for (const std::string& line : restic.environment)
+    if (backup::is_allowed_variable(line.substr(0, line.find('=')))) spec.extra_env.push_back(line);
+  const char* const home = std::getenv("HOME");
+  spec.extra_env.push_back(std::string{"HOME="} + (home != nullptr ? home : "/root"));
+  spec.extra_env.push_back("RESTIC_CACHE_DIR=" + restic.scratch + "/cache");
+  spec.extra_env.push_back("TMPDIR=" + restic.scratch + "/tmp");
+  return spec;
+}
+
+}  // namespace
+
+std::string without_repository_secrets(std::string text, const std::vector<std::string>& environment) {
+  for (const std::string_view line : environment) {
+    const std::string_view name = line.substr(0, line.find('='));
+    const std::string_view value = line.substr(std::min(line.size(), name.size() + 1));
+    if (name == "RESTIC_REPOSITORY" || name.ends_with("_PROXY")) {
+      const std::string_view password = password_of_restic_url(value);
+      replace_restic_secret(text, password);
+      replace_restic_secret(text, percent_encode(password));
+      // Go's parser of URLs quotes what precedes such a character as the port.
+      replace_restic_secret(text, password.substr(0, password.find_first_of("/?#")));
+    } else if (value.size() >= kResticSecretBytesMin && !name.ends_with("_REGION") && name != "SSL_CERT_FILE" &&
+               name != backup::kHostVariable) {
+      replace_restic_secret(text, value);
+      replace_restic_secret(text, percent_encode(value));
+    }
+  }
+  return text;
+}
+
+std::string Restic::variable(std::string_view name) const {
+  const std::string prefix = std::string{name} + "=";
+  for (const std::string& line : environment)
+    if (line.starts_with(prefix)) return line.substr(prefix.size());
+  return {};
+}
+
+Restic Restic::with_password(const std::string& password) const {
+  Restic other = *this;
+  std::erase_if(other.environment, [](const std::string& line) { return line.starts_with("RESTIC_PASSWORD="); });
+  other.environment.push_back("RESTIC_PASSWORD=" + password);
+  return other;
+}
+
+Result<std::string> Restic::call(const ResticCall& what) const {
+  if (is_stopped()) return Refusal{Errc::fault, "restic was interrupted"};
+  auto spec = restic_process(*this, what);
+  if (!spec) return spec.refusal();
+  const UniqueFd in{::memfd_create("restic-in", MFD_CLOEXEC)};
+  const UniqueFd errors{::memfd_create("restic-errors", MFD_CLOEXEC)};
+  const UniqueFd out{what.output_file.empty()
+                         ? ::memfd_create("restic-out", MFD_CLOEXEC)
+                         : ::open(what.output_file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+  if (!in || !errors || !out || !write_all(in.get(), what.input) || ::lseek(in.get(), 0, SEEK_SET) != 0)
+    return Refusal{Errc::fault, "cannot start restic: " + std::generic_category().message(errno)};
+  spec->in_fd = in.get();
+  spec->out_fd = out.get();
+  spec->err_fd = errors.get();
+  const auto pid = spawn(*spec);
+  if (!pid) return pid.refusal();
+  const auto code = await_restic(*pid, what.is_long, is_stopped);
+  if (!code) return code.refusal();
+  if (*code != 0)
+    return restic_refusal(*code, start_of_restic_output(errors.get(), kResticErrorBytesRead), environment);
+  return what.output_file.empty() ? start_of_restic_output(out.get(), kResticOutputBytesMax) : std::string{};
+}
+
+Result<std::vector<ResticSnapshot>> Restic::snapshots(const std::vector<std::string>& filter) const {
+  ResticCall listing{.words = {"snapshots", "--json", "--no-lock"}, .is_long = true};
+  listing.words.insert(listing.words.end(), filter.begin(), filter.end());
+  const auto text = call(listing);
+  if (!text) return text.refusal();
+  const auto listed = read_json(*text, {.bytes = kResticOutputBytesMax, .values = 2'000'000});
+  if (!listed) return Refusal{Errc::fault, "restic's list of snapshots cannot be read: " + listed.refusal().text};
+  std::vector<ResticSnapshot> found;
+  for (const nlohmann::json& each : *listed) {
+    const auto field = [&](const char* name) {
+      return each.is_object() && each.contains(name) && each[name].is_string() ? each[name].get<std::string>()
+                                                                               : std::string{};
+    };
+    const auto at = parse_rfc3339(field("time"));
+    if (at && backup::is_snapshot_id(field("id"))) found.push_back({field("id"), field("hostname"), *at});
+  }
+  std::ranges::stable_sort(found, {}, &ResticSnapshot::at);
+  return found;
+}
+
+}  // namespace skein
