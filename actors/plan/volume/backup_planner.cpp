@@ -112,11 +112,15 @@ class BackupPlanner::Pass {
     return report_of(key);
   }
 
-  void open_repository() {
-    Opening& opening = planner_.opening_;
-    const bool is_needed = std::ranges::any_of(in_.volumes, [](const BackupVolume& each) {
+  bool is_restoring() const {
+    return std::ranges::any_of(in_.volumes, [](const BackupVolume& each) {
       return !each.state->opening().source().backup().empty() && !each.state->owner().empty();
     });
+  }
+
+  void open_repository() {
+    Opening& opening = planner_.opening_;
+    const bool is_needed = is_restoring();
     if (!is_needed || !repository()) {
       opening = Opening{};
       if (is_needed) out_.repository_problem = repository().refusal().text;
@@ -179,8 +183,9 @@ class BackupPlanner::Pass {
     if (!run_.volumes_done) continue_volumes();
     if (!run_.volumes_done) return;
     // A failed attempt may have left a snapshot that is newer than the one in the log, which would then be forgotten.
+    // A restore takes no lock.
     const std::int64_t keep_ns =
-        run_.failure.empty() ? settings::duration_ns(in_.cluster.spec(), settings::kBackupKeep) : 0;
+        run_.failure.empty() && !is_restoring() ? settings::duration_ns(in_.cluster.spec(), settings::kBackupKeep) : 0;
     const BackupReport* report = order_on_leader(BackupOrder::CLUSTER, "cluster" + of_run, keep_ns);
     if (report == nullptr) return;
     if (report->error().empty()) return end_run(run_.failure);

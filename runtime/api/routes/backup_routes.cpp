@@ -11,7 +11,7 @@ Result<std::string> file_of(const Request& request) {
   return file;
 }
 
-Result<Response> backup(const ApiContext& context, const Request& request) {
+Result<Response> back_up_to_file(const ApiContext& context, const Request& request) {
   const auto file = file_of(request);
   if (!file) return file.refusal();
   if (auto written = context.node.backup(*file); !written) return written.refusal();
@@ -44,7 +44,7 @@ constexpr RequestSubject kByFile{RequestSubject::Kind::name, "?file"};
 
 ApiRoutes backup_routes() {
   return {
-      {{"POST", "/skein/v1/backup", "backup", Effect::act, kByFile}, backup},
+      {{"POST", "/skein/v1/backup", "backup", Effect::act, kByFile}, back_up_to_file},
       {{"POST", "/skein/v1/restore", "restore", Effect::act, kByFile}, restore<RestoreKind::unconfirmed>},
       // Paths and no parameter: an earlier release would ignore a parameter, and replace the swarm in a drill.
       {{"POST", "/skein/v1/restore/drill", "restore", Effect::act, kByFile}, restore<RestoreKind::drill>},

@@ -138,7 +138,7 @@ Result<ProcessSpec> restic_process(const Restic& restic, const ResticCall& what)
     spec.argv = {"/usr/bin/env", "-C", what.folder};
     spec.extra_env.push_back("PWD=" + what.folder);
   }
-  spec.argv.insert(spec.argv.end(), {program, "--quiet", "--cleanup-cache"});
+  spec.argv.insert(spec.argv.end(), {program, "--quiet"});
   spec.argv.insert(spec.argv.end(), what.words.begin(), what.words.end());
   for (const std::string& line : restic.environment)
     if (backup::is_allowed_variable(line.substr(0, line.find('=')))) spec.extra_env.push_back(line);

@@ -127,7 +127,13 @@ int restore_all_volumes(Session& session) {
 int back_up_now(Session& session) {
   Command command;
   command.mutable_begin_backup();
-  const auto begun = submit_to_newer_leader(session, command);
+  auto begun = submit_to_newer_leader(session, command);
+  if (!begun && begun.refusal().code == Errc::conflict)
+    session.console.err << "Waiting for the end of the backup that is under way.\n";
+  while (!begun && begun.refusal().code == Errc::conflict) {
+    session.console.pause(4 * kBackupPollPause);
+    begun = submit_to_newer_leader(session, command);
+  }
   if (!begun) return session.fail(begun.refusal());
   for (;; session.console.pause(kBackupPollPause)) {
     const auto answer = once_there_is_a_leader(session, [&] { return ask_for_backup(session, control::CLUSTER); });
