@@ -1,0 +1,193 @@
+#include "actors/plan/volume/backup_planner.h"
+
+#include <gmock/gmock.h>
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "events/domain/backup.h"
+#include "events/domain/settings.h"
+#include "events/domain/volume.h"
+
+namespace skein::plan {
+namespace {
+
+// A leader's log, and nodes that do at once what they are told.
+class BackupPlannerTest : public testing::Test {
+ protected:
+  BackupPlannerTest() {
+    cluster_.set_id("c");
+    set("backup.secret", "s");
+    set("backup.every", "1h");
+    set("backup.keep", "24h");
+    secret_.set_digest("digest");
+    secret_.set_data("RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=hunter2\n");
+    add_volume("db");
+  }
+
+  void set(const char* name, const char* value) {
+    SettingChanged changed;
+    changed.set_name(name);
+    changed.set_value(value);
+    settings::evolve(*cluster_.mutable_spec(), changed);
+  }
+
+  void add_volume(const std::string& name) {
+    volumes_[name].set_id(name);
+    volumes_[name].mutable_spec()->set_name(name);
+    volumes_[name].set_owner("worker");
+    volumes_[name].set_owner_hostname("worker");
+    volumes_[name].set_epoch(1);
+    held_[name].set_epoch(1);
+    held_[name].set_changed_at_ns(1);
+  }
+
+  void step() {
+    BackupInput input{cluster_, {}, "leader", secret_, reports_, WallTime{now_}};
+    for (const auto& [name, state] : volumes_) input.volumes.push_back({&state, &held_[name], is_up_});
+    last_ = planner_.plan(input);
+    for (const Event& event : last_.cluster_events) backup::evolve(cluster_, event, {++index_, now_});
+    for (const auto& [name, events] : last_.volume_events) {
+      ++index_;
+      for (const Event& event : events) volume::evolve(volumes_[name], event, {index_, now_});
+    }
+    take_snapshots();
+    std::map<std::string, BackupReport> reports;
+    for (const auto& [node, order] : last_.orders)
+      reports[order.key()] = reports_.contains(order.key()) ? reports_[order.key()] : carry_out(node, order);
+    reports_ = reports;
+  }
+
+  void take_snapshots() {
+    int snapshots = 0;
+    for (auto& [name, state] : volumes_) {
+      snapshots += state.snapshots_size();
+      if (state.snapshots().empty() || state.snapshots(0).at_ns() != 0 || held_[name].failed_snapshot() != 0) continue;
+      state.mutable_snapshots(0)->set_at_ns(now_);
+    }
+    EXPECT_LE(snapshots, BackupPlanner::kVolumesAtOnce);
+  }
+
+  BackupReport carry_out(const std::string& node, const BackupOrder& order) {
+    const bool is_volume = order.kind() == BackupOrder::VOLUME;
+    EXPECT_EQ(node, is_volume ? "worker" : "leader");
+    EXPECT_EQ(order.SerializeAsString().find("hunter2") == std::string::npos, is_volume);
+    done_ += (is_volume ? order.volume() : BackupOrder::Kind_Name(order.kind())) + " ";
+    if (order.kind() == BackupOrder::CLUSTER) keep_ns_ = order.keep_ns();
+    BackupReport report;
+    report.set_error(errors_[order.kind()]);
+    report.set_id(order.kind() == BackupOrder::BEGIN ? stored_ : std::string(64, 'a'));
+    return report;
+  }
+
+  // Lets time pass, and returns the jobs that are carried out then.
+  std::string after(std::int64_t seconds) {
+    now_ += seconds * kSecondNs;
+    done_.clear();
+    for (int i = 0; i < 20; ++i) step();
+    return done_;
+  }
+
+  BackupPlanner planner_;
+  Cluster cluster_;
+  Payload secret_;
+  std::map<std::string, ClusterVolume> volumes_;
+  std::map<std::string, VolumeReport> held_;
+  std::map<std::string, BackupReport> reports_;
+  std::map<BackupOrder::Kind, std::string> errors_;
+  BackupPlan last_;
+  std::string done_, stored_ = "bbbbbbbb aaaaaaaa";
+  std::uint64_t index_ = 10;
+  std::int64_t now_ = 1'000'000 * kSecondNs, keep_ns_ = -1;
+  bool is_up_ = true;
+};
+
+TEST_F(BackupPlannerTest, StoresChangedVolumesAndThenTheCluster) {
+  EXPECT_EQ(after(0), "BEGIN db CLUSTER ");
+  EXPECT_EQ(volumes_["db"].backup().id(), std::string(64, 'a'));
+  EXPECT_TRUE(volumes_["db"].snapshots().empty());
+  EXPECT_EQ(cluster_.backup().succeeded_at_ns(), now_);
+  EXPECT_EQ(keep_ns_, 24 * 3600 * kSecondNs);
+  EXPECT_EQ(last_.look_again_at_ns, now_ + 3600 * kSecondNs);
+  EXPECT_EQ(after(3599), "");
+  const std::uint64_t before = index_;
+  EXPECT_EQ(after(1), "BEGIN CLUSTER ");
+  EXPECT_EQ(index_, before + 2);
+  held_["db"].set_changed_at_ns(now_);
+  EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, StoresAnIdleVolumeOnRequestAfterARestoreAndInAnotherRepository) {
+  after(0);
+  backup::evolve(cluster_, backup::begin(cluster_)->events.at(0), {++index_, now_});
+  EXPECT_EQ(after(1), "BEGIN db CLUSTER ");
+  volumes_["db"].set_restored_index(++index_);
+  EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+  stored_.clear();
+  EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, RepeatsAFailedRunSooner) {
+  errors_[BackupOrder::BEGIN] = "wrong password";
+  EXPECT_EQ(after(0), "BEGIN ");
+  EXPECT_EQ(cluster_.backup().failure(), "wrong password");
+  errors_.clear();
+  EXPECT_EQ(after(899), "");
+  EXPECT_EQ(after(1), "BEGIN db CLUSTER ");
+  EXPECT_EQ(cluster_.backup().failure(), "");
+}
+
+TEST_F(BackupPlannerTest, AFailedVolumeIsNamedAndNothingIsForgotten) {
+  is_up_ = false;
+  EXPECT_EQ(after(0), "BEGIN ");
+  EXPECT_EQ(after(15), "CLUSTER ");
+  EXPECT_EQ(cluster_.backup().failure(), "no backup of volume db: its node worker is down");
+  EXPECT_EQ(keep_ns_, 0);
+  is_up_ = true;
+  held_["db"].set_failed_snapshot(1);
+  held_["db"].set_error("full");
+  EXPECT_EQ(after(900), "BEGIN CLUSTER ");
+  EXPECT_EQ(volumes_["db"].backup().failure(), "no snapshot can be taken: full");
+  EXPECT_TRUE(volumes_["db"].snapshots().empty());
+}
+
+TEST_F(BackupPlannerTest, ANewLeaderContinuesAtEachStep) {
+  for (const char* name : {"v1", "v2", "v3", "v4", "v5"}) add_volume(name);
+  for (int steps = 1; steps < 10; ++steps) {
+    now_ += 3600 * kSecondNs;
+    for (auto& each : held_) each.second.set_changed_at_ns(now_);
+    for (int i = 0; i < steps; ++i) step();
+    planner_ = BackupPlanner{};
+    after(0);
+    EXPECT_EQ(cluster_.backup().succeeded_at_ns(), now_) << steps;
+    for (const auto& each : volumes_) {
+      EXPECT_EQ(each.second.backup().data_at_ns(), now_) << steps;
+      EXPECT_TRUE(each.second.snapshots().empty());
+    }
+  }
+}
+
+TEST_F(BackupPlannerTest, AClockThatIsSetBackDelaysOnePeriod) {
+  after(0);
+  EXPECT_EQ(after(-500'000), "");
+  EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, OpensTheRepositoryForARestore) {
+  set("backup.every", "off");
+  volumes_["db"].mutable_opening()->mutable_source()->set_backup("aaaaaaaa");
+  errors_[BackupOrder::OPEN] = "no answer";
+  EXPECT_EQ(after(0), "OPEN ");
+  EXPECT_EQ(last_.repository_problem, "no answer");
+  EXPECT_TRUE(last_.repository.empty());
+  errors_.clear();
+  EXPECT_EQ(after(10), "OPEN ");
+  EXPECT_THAT(last_.repository, testing::Contains("RESTIC_PASSWORD=" + backup::node_password(secret_)));
+  volumes_["db"].clear_opening();
+  EXPECT_EQ(after(10), "");
+  EXPECT_TRUE(last_.repository.empty());
+}
+
+}  // namespace
+}  // namespace skein::plan

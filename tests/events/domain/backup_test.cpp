@@ -1,0 +1,95 @@
+#include "events/domain/backup.h"
+
+#include <gmock/gmock.h>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "events/domain/settings.h"
+
+namespace skein {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+TEST(BackupRepository, ReadsFilesAsPeopleSaveThem) {
+  const auto read = backup::parse_repository(
+      "\xef\xbb\xbf# backups\r\n\r\nexport RESTIC_REPOSITORY=\"s3:https://example.org/b\"  # bucket\r\n"
+      "  RESTIC_PASSWORD = 'a #$\\\"b '\r\nAWS_ACCESS_KEY_ID=a#b=c # key\nAWS_REGION=\n"
+      "AWS_SECRET_ACCESS_KEY=\"\\$x\\y\"");
+  ASSERT_TRUE(read) << read.refusal().text;
+  EXPECT_EQ(read->password, "a #$\\\"b ");
+  EXPECT_THAT(read->environment("p"), ElementsAre("AWS_ACCESS_KEY_ID=a#b=c", "AWS_SECRET_ACCESS_KEY=$x\\y",
+                                                  "RESTIC_REPOSITORY=s3:https://example.org/b", "RESTIC_PASSWORD=p"));
+}
+
+TEST(BackupRepository, RefusalsNameTheCauseAndShowNoValue) {
+  const std::string good = "RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=hunter2\n";
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {good + "LD_PRELOAD=hunter2", "line 3 sets LD_PRELOAD, which is not allowed"},
+      {good + "RESTIC_PASSWORD_COMMAND=hunter2", "RESTIC_PASSWORD_COMMAND, which is not allowed"},
+      {good + "hunter2==", "line 3 sets a variable that is not allowed"},
+      {good + "hunter2", "line 3 is not of the form NAME=value"},
+      {good + "RESTIC_PASSWORD=hunter2", "a second time"},
+      {good + "AWS_REGION='hunter2", "no closing quote"},
+      {good + "AWS_REGION='a'hunter2", "after its closing quote"},
+      {good + std::string(backup::kRepositoryBytesMax, '#'), "16 KiB"},
+      {"RESTIC_REPOSITORY=/srv/b", "no value for RESTIC_PASSWORD"},
+      {"RESTIC_PASSWORD=a\nRESTIC_REPOSITORY=hunter2/b", "absolute path"},
+      {"RESTIC_PASSWORD=a\nRESTIC_REPOSITORY=rclone:hunter2:b", "absolute path"},
+      {"RESTIC_PASSWORD=a\nRESTIC_REPOSITORY=sftp:-hunter2:/b", "hyphen"}};
+  for (const auto& each : cases) {
+    const auto read = backup::parse_repository(each.first);
+    ASSERT_FALSE(read) << each.second;
+    EXPECT_THAT(read.refusal().text, HasSubstr(each.second));
+    EXPECT_THAT(read.refusal().text, testing::Not(HasSubstr("hunter2")));
+  }
+}
+
+// The expected value is from sha256sum.
+TEST(BackupRepository, ThePasswordOfNodesIsFixed) {
+  Payload secret;
+  secret.set_salt("salt");
+  secret.set_data("data");
+  EXPECT_EQ(backup::node_password(secret), "f36665085dca796f376e8adb1a65ff49fedda1ec863486e400299f268fdc62f2");
+}
+
+TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
+  Cluster state;
+  const auto set = [&](const char* name, const char* value) {
+    SettingChanged changed;
+    changed.set_name(name);
+    changed.set_value(value);
+    settings::evolve(*state.mutable_spec(), changed);
+  };
+  const auto run_at = [&](std::int64_t second, const std::string& failure) {
+    const std::uint64_t index = state.backup().run() + 2;
+    backup::evolve(state, backup::begin(state)->events.at(0), {index, second * kSecondNs});
+    EXPECT_FALSE(backup::begin(state));
+    EXPECT_TRUE(backup::end(state, index - 1, "").empty());
+    backup::evolve(state, backup::end(state, index, failure).events.at(0), {index + 1, second * kSecondNs});
+  };
+  EXPECT_FALSE(backup::begin(state));
+  set("backup.secret", "s");
+  set("backup.every", "100s");
+  ClusterVolume idle;
+  idle.set_owner("n1");
+  run_at(1000, "");
+  EXPECT_THAT(backup::problems(state, WallTime{1200 * kSecondNs}), ElementsAre());
+  EXPECT_THAT(backup::problems(state, WallTime{1201 * kSecondNs}), ElementsAre(HasSubstr("overdue")));
+  EXPECT_THAT(backup::problem(state, idle, WallTime{1201 * kSecondNs}), HasSubstr("overdue"));
+  run_at(1300, std::string{backup::kVolumesFailed} + "other");
+  EXPECT_THAT(backup::problems(state, WallTime{1301 * kSecondNs}),
+              ElementsAre(HasSubstr("failed"), HasSubstr("overdue")));
+  EXPECT_EQ(backup::problem(state, idle, WallTime{1301 * kSecondNs}), "");
+  run_at(1400, "wrong password");
+  EXPECT_THAT(backup::problem(state, idle, WallTime{1401 * kSecondNs}), HasSubstr("wrong password"));
+  set("backup.secret", "off");
+  EXPECT_THAT(backup::problems(state, WallTime{1401 * kSecondNs}), ElementsAre());
+}
+
+}  // namespace
+}  // namespace skein

@@ -1,0 +1,35 @@
+// What needs no repository. The rest is in tests/integration/swarm/volume_backup_test.py.
+#include "runtime/volumes/backup/backup_jobs.h"
+
+#include <gmock/gmock.h>
+
+#include "runtime/volumes/backup/restic.h"
+
+namespace skein {
+namespace {
+
+TEST(BackupJobs, ADrillWritesNoBackup) {
+  const Gate gate;
+  BackupSite site;
+  site.is_drill = true;
+  for (const auto kind : {BackupOrder::BEGIN, BackupOrder::VOLUME, BackupOrder::CLUSTER}) {
+    BackupOrder order;
+    order.set_kind(kind);
+    const auto done = run_backup_order(order, site, gate);
+    ASSERT_FALSE(done);
+    EXPECT_THAT(done.refusal().text, testing::HasSubstr("a drill"));
+  }
+}
+
+TEST(BackupJobs, ErrorsLoseSecrets) {
+  const std::vector<std::string> environment{"AWS_DEFAULT_REGION=eu-west-1", "AWS_SECRET_ACCESS_KEY=abc/def+ghi",
+                                             "RESTIC_REPOSITORY=rest:https://user:p4ss/w@rd@example.org/a"};
+  EXPECT_EQ(
+      without_repository_secrets("parse \"https://user:p4ss/w@rd@example.org/a\": invalid port \":p4ss\"", environment),
+      "parse \"https://user:***@example.org/a\": invalid port \":***\"");
+  EXPECT_EQ(without_repository_secrets("abc/def+ghi abc%2Fdef%2Bghi eu-west-1", environment), "*** *** eu-west-1");
+  EXPECT_EQ(without_repository_secrets("user@host", {"RESTIC_REPOSITORY=sftp:user@host:/srv"}), "user@host");
+}
+
+}  // namespace
+}  // namespace skein
