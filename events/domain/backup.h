@@ -1,4 +1,4 @@
-// Runs of the backup to a repository, which are part of the cluster aggregate, and the secret that names the repository.
+// Runs of the backup to a repository, as part of the cluster aggregate, and the secret that names the repository.
 //
 //   BeginBackup -> BackupBegun        (leader) BackupEnded
 //

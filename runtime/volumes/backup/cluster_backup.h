@@ -11,7 +11,7 @@ namespace skein {
 inline constexpr std::string_view kClusterBackupTag = "cluster";
 inline constexpr std::string_view kClusterBackupFile = "manager.sealed";  // the only file of such a snapshot
 
-// Writes what `skein backup FILE` would have written to `file`, which must not exist. `id`: the start of a snapshot's id;
+// Writes a manager's backup to `file`, which must not exist. `id`: the start of a snapshot's id;
 // empty: the newest. Refused: there is none; there are several clusters, and no id.
 Result<ResticSnapshot> fetch_cluster_backup(const Restic& restic, const std::string& id, const std::string& file);
 

@@ -1,6 +1,6 @@
 // Encrypts a file under a password, in pieces, so that its size does not matter.
 //
-// Format 1: "skein-sealed-v1\n", 16 bytes of salt, then pieces of AES-256-GCM, each followed by its tag. The key is from
+// Format 1: "skein-sealed-v1\n", 16 bytes of salt, then pieces of AES-256-GCM, each followed by its tag. The key:
 // scrypt (N = 2^16, r = 8, p = 1). A piece has 1 MiB; the last is shorter, and may be empty. The nonce is the piece's
 // number and a mark for the last one, so pieces cannot be left out or exchanged.
 // Threads: any. `to` must not exist; it gets mode 0600, and is removed after a failure.
