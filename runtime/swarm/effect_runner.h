@@ -45,7 +45,7 @@ class EffectRunner {
   // Do not keep the result: a log is not released while anybody has it.
   std::shared_ptr<const Running> running() const { return running_.get(); }
   Result<void> back_up(const std::string& file) const;  // the manager
-  void interrupt() { enrollment_.interrupt(); }  // effects that wait for other nodes end, also later ones
+  void interrupt() { enrollment_.interrupt(); }         // effects that wait for other nodes end, also later ones
 
  private:
   using Kind = plan::RoleEffect::Kind;

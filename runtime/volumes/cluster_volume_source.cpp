@@ -1,19 +1,11 @@
 #include "runtime/volumes/cluster_volume_source.h"
 
-#include <chrono>
 #include <nlohmann/json.hpp>
 
 #include "runtime/volumes/ask_authority.h"
 #include "runtime/volumes/pools/pool_set.h"
 
 namespace skein {
-namespace {
-
-// After a start of the daemon, the pool has to be read and the copies have to renew the lease.
-constexpr int kMountTriesMax = 100;
-constexpr std::chrono::milliseconds kMountTryPause{100};
-
-}  // namespace
 
 Volume ClusterVolumeSource::shown(const ClusterVolume& state) const {
   Volume volume{.name = state.spec().name(), .options = {}, .driver = kBuiltInVolumeDriver};
@@ -49,16 +41,10 @@ Result<std::vector<Volume>> ClusterVolumeSource::list() {
 Result<std::string> ClusterVolumeSource::mount(const std::string& name) {
   const Gate::Pass pass = options_.gate->enter();
   if (!pass) return Refusal{Errc::unavailable, "this node's part in the swarm is stopping"};
-  for (int tries = 1;; ++tries) {
-    const Result<std::uint64_t> epoch = ask_authority<std::uint64_t>(
-        *options_.gate, [&](auto answer) { options_.authority->may_mount(name, std::move(answer)); });
-    if (epoch) {
-      const Result<ClusterVolume> state = state_of(name);
-      return state ? options_.pools.use(state->id(), *epoch) : state.refusal();
-    }
-    const bool may_change = epoch.refusal().code == Errc::unavailable && tries < kMountTriesMax;
-    if (!may_change || !options_.gate->wait_for(kMountTryPause)) return epoch.refusal();
-  }
+  const Result<std::uint64_t> epoch = ask_authority<std::uint64_t>(
+      *options_.gate, [&](auto answer) { options_.authority->may_mount(name, std::move(answer)); });
+  const Result<ClusterVolume> state = epoch ? state_of(name) : epoch.refusal();
+  return state ? options_.pools.use(state->id(), *epoch) : state.refusal();
 }
 
 }  // namespace skein

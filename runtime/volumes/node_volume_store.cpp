@@ -258,8 +258,8 @@ Result<void> DiskVolumeStore::take_transfer(const IncomingTransfer& transfer) {
     return move ? moves_.receive(*move, transfer) : move.refusal();
   }
   const SnapshotOffered& offer = transfer.first.snapshot();
-  const Result<PoolName> pool =
-      ask_authority<PoolName>(*gate_, [&](auto reply) { actor->may_receive(transfer.caller, offer, std::move(reply)); });
+  const Result<PoolName> pool = ask_authority<PoolName>(
+      *gate_, [&](auto reply) { actor->may_receive(transfer.caller, offer, std::move(reply)); });
   if (!pool) return pool.refusal();
   const auto read_stream = [&](const ProcessSpec& receiver) {
     return transfer.run({receiver, TransferProgram::Joined::input});

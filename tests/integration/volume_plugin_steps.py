@@ -30,7 +30,7 @@ SEED = "from the image"
 
 STEPS = [
     Step("docker volume create -d rec -o k=v --label l=1 one", "one", "Create:one"),
-    Step("docker info -f '{{.Plugins.Volume}}'", "[local rec]"),
+    Step("docker info -f '{{.Plugins.Volume}}' | sed 's, skein,,'", "[local rec]"),
     Step("docker volume create -d rec -o k=w one; " + SHOWN + "one",
          "one\nrec global map[l:1] map[k:v] map[a:b size:5] []"),
     Step("docker volume create one", TAKEN % ("one", "rec", "one")),

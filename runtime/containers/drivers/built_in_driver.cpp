@@ -19,7 +19,8 @@ Result<std::shared_ptr<BuiltInDriver::Source>> BuiltInDriver::source(Patience pa
     if (std::shared_ptr<Source> attached = *source_.get()) return attached;
     if (!may_have_volumes()) return Refusal{Errc::not_found, "this node has no volumes of the driver skein"};
     if (patience != Patience::start || look == kSourceLooksMax || !gate_.wait_for(kSourceLookPause))
-      return Refusal{Errc::unavailable, "volumes of the driver skein need the swarm, which is locked or has not started"};
+      return Refusal{Errc::unavailable,
+                     "volumes of the driver skein need the swarm, which is locked or has not started"};
   }
 }
 

@@ -28,7 +28,8 @@ std::optional<LoopDevice> find_loop_device(const std::string& file) {
   if (::stat(file.c_str(), &wanted) != 0) return std::nullopt;
   const std::string ending = "/" + std::filesystem::path{file}.filename().string() + "\n";
   for (const std::string& name : names_in("/sys/block")) {
-    if (!name.starts_with("loop") || !read_text("/sys/block/" + name + "/loop/backing_file").ends_with(ending)) continue;
+    if (!name.starts_with("loop") || !read_text("/sys/block/" + name + "/loop/backing_file").ends_with(ending))
+      continue;
     LoopDevice device{"/dev/" + name, {}};
     device.fd.reset(::open(device.path.c_str(), O_RDONLY | O_CLOEXEC));
     loop_info64 info = {};

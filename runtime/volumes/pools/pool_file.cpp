@@ -55,9 +55,12 @@ Result<void> flush_folder(const std::string& path) {
 }  // namespace
 
 bool is_plain_name(const std::string& name) {
-  const auto is_word = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+  const auto is_word = [](char c) {
+    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  };
   const auto is_allowed = [&](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
-  return !name.empty() && name.size() <= kPlainNameBytesMax && is_word(name[0]) && std::ranges::all_of(name, is_allowed);
+  return !name.empty() && name.size() <= kPlainNameBytesMax && is_word(name[0]) &&
+         std::ranges::all_of(name, is_allowed);
 }
 
 std::vector<PoolName> pools_in(const std::string& folder) {
