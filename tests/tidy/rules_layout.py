@@ -68,7 +68,7 @@ MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/i
 MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
 MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES + CONTAINERS for folder in CONTAINERS})
 MAY_INCLUDE["runtime/proof"] = EVENTS + ["actors/ports", "runtime/identity"] + NODE_WIRE
-MAY_INCLUDE.update({folder: MAY_INCLUDE["runtime/proof"] + ["runtime/grpc"] + CONTAINERS + VOLUMES
+MAY_INCLUDE.update({folder: MAY_INCLUDE["runtime/proof"] + ["runtime/attempts", "runtime/grpc"] + CONTAINERS + VOLUMES
                     for folder in VOLUMES})
 MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS + VOLUMES +
                                 ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])

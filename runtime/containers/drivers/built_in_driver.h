@@ -1,8 +1,9 @@
 // BuiltInDriver: the driver `skein`, whose volumes belong to the cluster (docs/dev/design/volumes.md).
 //
 // It exists as long as the daemon, and passes calls to a source while the node's part in a swarm runs. Without a source
-// it has no volumes, unless the node has notes of some: then calls fail, after waiting briefly if they may. A mount ends
-// with its entry in the MountLedger, so unmount() has nothing to do. Threads: any but an actor's, except attach().
+// it has no volumes, unless the node has notes of some: then calls fail, after waiting briefly if they may. A mount
+// ends with its entry in the MountLedger, so unmount() has nothing to do.
+// Threads: any but an actor's, except attach().
 #pragma once
 #include <memory>
 #include <string>
