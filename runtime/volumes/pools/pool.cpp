@@ -52,9 +52,11 @@ Result<bool> Pool::open(bool creates) {
   if (!space) return space.refusal();
   if (space->is_read_only)
     if (Result<void> again = remount(); !again) return again.refusal();
-  for (const char* folder : {"snapshots", "markers"})
-    if (::access(path(folder).c_str(), F_OK) != 0 && ::mkdir(path(folder).c_str(), 0700) != 0)
-      return cannot("create " + path(folder));
+  if (::access(path("markers").c_str(), F_OK) != 0) {
+    if (Result<void> reserved = file_.reserve_metadata(); !reserved) return reserved.refusal();
+    for (const char* folder : {"snapshots", "markers"})
+      if (::mkdir(path(folder).c_str(), 0700) != 0 && errno != EEXIST) return cannot("create " + path(folder));
+  }
   if (size != 0) note_growth(size >= space->total_bytes + kPoolMiB ? file_.grow(size, size) : Result<void>{});
   if (size == 0 && cannot_grow_) keep_space_free();
   if (!was_mounted) sweep();

@@ -123,7 +123,7 @@ Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {
   if (!file) return cannot("create " + draft_);
   forbid_copy_on_write(file.get());
   Result<void> made = reserve(file.get(), bytes, bytes);
-  if (made) made = run_programs({{"mkfs.btrfs", "--quiet", "--nodiscard", draft_}}, gate);
+  if (made) made = run_programs({{"mkfs.btrfs", "--quiet", "--nodiscard", "--metadata", "single", draft_}}, gate);
   if (made && (::fsync(file.get()) != 0 || ::rename(draft_.c_str(), image_.c_str()) != 0))
     made = cannot("create " + image_);
   if (made) return flush_folder(folder_);
@@ -160,6 +160,16 @@ Result<UniqueFd> PoolFile::open_root() const {
   if (!root || ::statx(root.get(), "", AT_EMPTY_PATH, 0, &info) != 0) return cannot("open " + root_);
   if ((info.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0) return Refusal{Errc::fault, root_ + " is not mounted"};
   return root;
+}
+
+// mkfs gives metadata 8 MiB. Moving it makes the kernel allocate a chunk of its own size: a tenth, up to 256 MiB.
+Result<void> PoolFile::reserve_metadata() const {
+  const Result<UniqueFd> root = open_root();
+  if (!root) return root.refusal();
+  btrfs_ioctl_balance_args balance = {};
+  balance.flags = BTRFS_BALANCE_METADATA;
+  if (::ioctl(root->get(), BTRFS_IOC_BALANCE_V2, &balance) != 0) return cannot("prepare " + root_);
+  return {};
 }
 
 Result<PoolSpace> PoolFile::space() const {

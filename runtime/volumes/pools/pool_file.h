@@ -41,6 +41,8 @@ class PoolFile {
 
   Result<void> create(std::uint64_t bytes, const Gate& gate) const;
   Result<void> mount(const Gate& gate) const;
+  // Of a new pool, so that one whose files have taken all other space still gets snapshots.
+  Result<void> reserve_metadata() const;
   Result<void> remove() const;
   void unmount() const;
 

@@ -1,0 +1,1 @@
+skein_test(runtime_pools_test ROOT DEPS skein_volumes skein_test_support)
