@@ -45,11 +45,12 @@ std::vector<ContainerRecord> VolumeUsers::of_plain(const std::string& volume) co
   return all;
 }
 
-// A task that waits for the volume of the driver claims its name too.
 Result<void> VolumeUsers::check_ended(const std::vector<std::string>& ids) const {
-  for (const std::string& id : ids)
-    if (const Result<ContainerRecord> container = containers_.find(id); container && has_processes(*container))
-      return Refusal{Errc::conflict, "container " + container->name + " runs with it"};
+  for (const std::string& id : ids) {
+    const Result<ContainerRecord> container = containers_.find(id);
+    if (!container) return Refusal{Errc::conflict, "a container is being created with it"};
+    if (has_processes(*container)) return Refusal{Errc::conflict, "container " + container->name + " runs with it"};
+  }
   return {};
 }
 

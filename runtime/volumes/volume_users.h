@@ -25,7 +25,7 @@ class VolumeUsers {
   std::vector<std::string> names_of_mounters(const std::string& volume) const;
   // Of a plain volume: those that have processes.
   std::vector<ContainerRecord> of_plain(const std::string& volume) const;
-  // Refused (conflict), with its name: one of these containers has processes.
+  // Refused (conflict), with its name: one of these containers has processes, or is being created.
   Result<void> check_ended(const std::vector<std::string>& ids) const;
   // Blocks for seconds at most. One at a time for a volume.
   Result<void> run(const std::string& volume, VolumeUsersJob job);

@@ -131,8 +131,8 @@ Result<void> PoolSet::activate(pools::Pool& pool, const PoolJob& job) {
   return activate_first(pool, job.epoch);
 }
 
-// The plain volume is copied under its lock, so no container starts with it meanwhile. While it has its name, a copy
-// that an earlier attempt has left may be out of date.
+// The plain volume is copied under its lock, so only a container that was starting already can get it meanwhile. While
+// it has its name, a copy that an earlier attempt has left may be out of date.
 Result<void> PoolSet::activate_first(pools::Pool& pool, std::uint64_t epoch) {
   Volumes& volumes = options_.volumes;
   const std::string& name = pool.name();
@@ -140,8 +140,9 @@ Result<void> PoolSet::activate_first(pools::Pool& pool, std::uint64_t epoch) {
     std::string aside = name + ".before-skein";
     for (int number = 2; volumes.find(aside); ++number) aside = fmt::format("{}.before-skein-{}", name, number);
     const Result<void> renamed = volumes.rename(name, aside, [&](const std::vector<std::string>& ids) {
-      const Result<void> unused = options_.users.check_ended(ids);
-      return unused ? pool.prepare_adoption(plain->mountpoint) : unused;
+      Result<void> copied = options_.users.check_ended(ids);
+      if (copied) copied = pool.prepare_adoption(plain->mountpoint);
+      return copied ? options_.users.check_ended(ids) : copied;
     });
     if (!renamed)
       return Refusal{renamed.refusal().code,

@@ -1,0 +1,220 @@
+"""A client writes numbered rows to a volume of the driver skein, while its nodes are drained, cut off and filled up."""
+import ctypes
+import glob
+import json
+import os
+import socket
+import threading
+import time
+import unittest
+
+import shell_image
+from lab import Lab, wait_until
+
+OPTIONS = ("interval=1s", "failover=6s", "size=256M")
+# Answers a number when it is on the disk, and "all" with the rows.
+SERVER = """echo 'read row; [ $row = all ] && exec cat /db/rows
+echo $row >>/db/rows && dd if=/dev/null of=/db/rows conv=notrunc,fsync 2>/dev/null && echo $row' >/tmp/serve
+exec nc -ll -p 7000 -e sh /tmp/serve"""
+CLONE_NEWNET = 0x40000000
+
+
+def mount(volume, *options):
+    return ",".join(["src=%s,dst=/db,volume-driver=skein" % volume] + ["volume-opt=" + each for each in options])
+
+
+def loop_devices(host):
+    files = []
+    for path in glob.glob("/sys/block/loop*/loop/backing_file"):
+        try:
+            with open(path, encoding="utf-8") as file:
+                files.append(file.read())
+        except OSError:
+            continue  # another test has released it
+    return [name for name in files if host.data_root in name]
+
+
+class Client(threading.Thread):
+    """Reaches the service through the published port of `host`."""
+
+    def __init__(self, host):
+        super().__init__()
+        self.host, self.enough = host, threading.Event()
+        self.acknowledged = {}  # row -> when, in nanoseconds
+        self.wants_rows, self.rows = threading.Event(), None
+
+    def ask(self, line):
+        try:
+            with socket.create_connection((self.host.address, 7000), 1) as connection:
+                connection.sendall(line.encode() + b"\n")
+                with connection.makefile() as answer:
+                    return answer.read()
+        except OSError:
+            return ""
+
+    def run(self):
+        with open("/run/netns/" + self.host.netns, "rb") as namespace:
+            assert ctypes.CDLL(None).setns(namespace.fileno(), CLONE_NEWNET) == 0
+        for row in range(100_000):
+            if self.enough.wait(0.03):
+                return
+            if self.ask(str(row)) == "%d\n" % row:
+                self.acknowledged[row] = time.time_ns()
+            if self.wants_rows.is_set() and (text := self.ask("all")):
+                self.wants_rows.clear()
+                self.rows = (set(map(int, text.split())), dict(self.acknowledged))
+
+    def missing(self, shown):
+        """Waits until the service takes rows. -> the acknowledged rows that it lacks, with their times."""
+        enough = len(self.acknowledged) + 3
+        wait_until(lambda: len(self.acknowledged) >= enough, shown, 60)
+        self.rows = None
+        self.wants_rows.set()
+        stored, acknowledged = wait_until(lambda: self.rows, shown)
+        return {row: at for row, at in acknowledged.items() if row not in stored}
+
+    def end(self):
+        self.enough.set()
+        self.join()
+
+
+class ClusterCase(unittest.TestCase):
+    def begin(self, workers):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+        self.hosts = self.lab.swarm(workers=workers)
+        self.manager = self.hosts[0]
+        for host in self.hosts:
+            shell_image.load(host)
+
+    def service(self, name, *flags, script="exec sleep 1000"):
+        self.manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--restart-delay",
+                            "200ms", "--stop-grace-period", "0s", *flags, shell_image.NAME, "sh", "-c", script)
+
+    def status(self, volume="db"):
+        return self.manager.get("/v1.44/volumes/" + volume)["Status"]
+
+    def shown(self):
+        return "\n".join(self.manager.skein(*words.split(), status=None)
+                         for words in ("volume ls", "service ps --no-trunc db", "volume snapshot ls"))
+
+    def owner(self, volume="db"):
+        name = wait_until(lambda: self.status(volume)["Owner"], self.shown)
+        return next(host for host in self.hosts if host.name == name)
+
+    def inside(self, service, volume, script, status=0):
+        def container():
+            return self.owner(volume).docker("ps", "-q", "--filter", "name=%s." % service, "--filter", "status=running")
+        wait_until(lambda: volume in self.manager.docker("volume", "ls", "-q").split(), self.shown)
+        name = wait_until(container, self.shown)
+        return self.owner(volume).docker("exec", name, "sh", "-c", script, status=status)
+
+    def has_standby(self, volume="db"):
+        wait_until(lambda: any(copy["Standby"] for copy in self.status(volume)["Copies"]), self.shown)
+
+
+class RowsTest(ClusterCase):
+    def setUp(self):
+        self.begin(workers=2)
+        self.manager.docker("swarm", "update", "--dispatcher-heartbeat", "2s")
+        self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", *OPTIONS), "--publish",
+                     "7000:7000", script=SERVER)
+        self.client = Client(self.manager)
+        self.client.start()
+        self.addCleanup(self.client.end)
+
+    def has_every_row(self, lost=None):
+        self.assertEqual(self.client.missing(self.shown), lost or {})
+
+    def is_owned_by(self, host):
+        wait_until(lambda: self.owner() is host and host.docker("ps", "-q", "--filter", "name=db."), self.shown, 60)
+
+    def last_opening(self):
+        lines = self.manager.skein("log", "tail", "--filter", "type=VolumeOpened", "--format", "json").splitlines()
+        return json.loads(lines[-1])
+
+    def test_no_row_is_lost_without_a_word(self):
+        self.has_every_row()
+        first = self.owner()
+        (second,) = [host for host in self.hosts[1:] if host is not first]
+        self.has_standby()
+
+        self.manager.docker("node", "update", "--availability", "drain", first.name)
+        self.is_owned_by(second)
+        self.has_every_row()
+        self.manager.docker("node", "update", "--availability", "active", first.name)
+        self.manager.skein("volume", "move", "db", first.name)
+        self.is_owned_by(first)
+        self.has_every_row()
+
+        self.has_standby()
+        container = first.docker("ps", "-q")
+        first.kill()
+        first.start()
+        self.has_every_row()
+        self.assertEqual(first.docker("ps", "-q", "--filter", "status=running"), container)
+        self.assertEqual(len(loop_devices(first)), 1)
+
+        self.has_standby()
+        folder = first.docker("volume", "inspect", "--format", "{{.Mountpoint}}", "db")
+        self.lab.cut(first)
+        with open(folder + "/rows", "a", encoding="ascii") as rows:
+            rows.write("-1\n")  # of a client on the same side of the cut
+        self.is_owned_by(second)
+        self.assertEqual(first.docker("ps", "-q", "--filter", "status=paused"), container)
+        lost = self.client.missing(self.shown)
+        opened = self.last_opening()
+        print(opened)
+
+        self.lab.mend(first)
+        kept = wait_until(lambda: [line.split()[0] for line in self.manager.skein("volume", "snapshot", "ls").split("\n")
+                                   if "left" in line.lower() and "not yet" not in line], self.shown, 60)
+        self.service("look", "--mount", mount("kept", "from=" + kept[0], "copies=1", "size=256M"))
+        self.assertLessEqual(set(lost) | {-1}, set(map(int, self.inside("look", "kept", "cat /db/rows").split())))
+        self.has_standby()
+        self.has_every_row(lost)
+
+        self.manager.docker("volume", "rm", "db", status=1)
+        self.manager.docker("service", "rm", "db", "look")
+        for volume in ("db", "kept"):
+            wait_until(lambda name=volume: self.manager.docker("volume", "rm", name, status=None), self.shown)
+        for host in self.hosts:
+            wait_until(lambda on=host: not glob.glob(on.data_root + "/pools/*") and not loop_devices(on), self.shown)
+            wait_until(lambda on=host: on.docker("volume", "ls", "-q") == "", self.shown)
+        self.assertIn("equals the live state", self.manager.skein("log", "replay"))
+
+
+class OneNodeTest(ClusterCase):
+    def test_adoption_full_volume_reboot_and_leaving(self):
+        self.begin(workers=0)
+        node = self.manager
+        node.docker("run", "--rm", "-v", "db:/db", shell_image.NAME, "sh", "-c",
+                    "cd /db; echo 1 >rows; ln rows same; chown 70:71 . rows; chmod 750 .")
+        self.service("db", "--mount", mount("db", "copies=1", *OPTIONS))
+        self.assertEqual(self.inside("db", "db", "cat /db/rows; stat -c '%u:%g %a' /db; stat -c '%u %h' /db/same"),
+                         "1\n70:71 750\n70 2")
+        self.assertEqual(node.docker("volume", "ls", "--format", "{{.Driver}} {{.Name}}").splitlines(),
+                         ["skein db", "local db.before-skein"])
+
+        node.docker("volume", "create", "--driver", "skein", "--opt", "copies=1", "--opt", "size=256M", "full")
+        self.service("filler", "--mount", "type=cluster,src=full,dst=/db")
+        self.assertIn("No space left", self.inside("filler", "full", "dd if=/dev/zero of=/db/big bs=1M 2>&1", status=1))
+        self.inside("db", "db", "echo 2 >>/db/rows")
+        self.assertEqual(node.skein("volume", "snapshot", "create", "full"), "full@1")
+
+        node.docker("run", "--detach", "--restart", "always", "--name", "alone", "-v", "db:/db", shell_image.NAME,
+                    "sleep", "1000")
+        node.power_off()
+        node.start()
+        wait_until(lambda: node.docker("exec", "alone", "cat", "/db/rows", status=None) == "1\n2", self.shown)
+        node.docker("rm", "--force", "alone")
+
+        node.docker("swarm", "leave", "--force")
+        wait_until(lambda: not loop_devices(node), lambda: loop_devices(node))
+        self.assertEqual(len(os.listdir(node.data_root + "/pools")), 2)
+        self.assertEqual(node.docker("volume", "ls", "-q"), "db.before-skein")
+        self.assertEqual(node.docker("run", "--rm", "-v", "db:/db", shell_image.NAME, "ls", "/db"), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
