@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/base/messages.h"
+#include "actors/base/volume_messages.h"
 #include "actors/plan/service/grounds.h"
 
 namespace skein {
@@ -30,9 +31,10 @@ struct HomesLogged {
   bool failed = false;
 };
 
-using SchedulerActor =
-    serves<void(TaskChanged), void(NodesChanged), void(PlaceNow), void(NoAddress), void(LookAtStartOrder),
-           void(StartOrderSeen), void(ClusterChanged), void(StateChanged<Service>), void(HomesLogged)>;
+using SchedulerActor = serves<void(TaskChanged), void(NodesChanged), void(PlaceNow), void(NoAddress),
+                              void(LookAtStartOrder), void(StartOrderSeen), void(ClusterChanged),
+                              void(StateChanged<Service>), void(HomesLogged), void(StateChanged<ClusterVolume>),
+                              void(NodeKeepsVolumes), void(VolumesReported), void(Submit), void(VolumeStep)>;
 
 }  // namespace skein
 
@@ -42,3 +44,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LookAtStartOrder)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StartOrderSeen)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ClusterChanged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::HomesLogged)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StateChanged<skein::ClusterVolume>)

@@ -300,6 +300,13 @@ file_versions::FindFile Admission::file_finder() const {
   };
 }
 
+std::vector<Object> Admission::objects(Aggregate kind) const {
+  std::vector<Object> all;
+  for (const auto& [id, each] : objects_)
+    if (each.kind() == kind) all.push_back(each);
+  return all;
+}
+
 Object Admission::object(Aggregate kind, std::string_view id) const {
   if (kind == Aggregate::network) return {kind, network(id)};
   const auto found = objects_.find(id);

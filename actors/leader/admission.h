@@ -38,6 +38,7 @@ class Admission {
   NetworkPtr network(std::string_view id) const;
   FilePtr file(Aggregate kind, std::string_view id) const;   // a secret or a config
   Object object(Aggregate kind, std::string_view id) const;  // a network, or of a generic kind; empty: there is none
+  std::vector<Object> objects(Aggregate kind) const;         // of a generic kind
 
   const std::map<std::string, ServicePtr, std::less<>>& services() const { return services_; }  // by id
   file_versions::FindFile file_finder() const;  // its results are valid until the next change

@@ -22,6 +22,7 @@ struct CommandParts {
   std::function<void(const AskAggregate&)> ask;  // has the aggregate's actor decide
   std::function<ServiceActor(const std::string&)> service_actor;  // null if it does not exist
   std::function<void(std::function<void(const View&)>)> read;     // LeaderSeed's
+  std::function<void(const Submit&)> volumes;                     // passes a command to the scheduler
 };
 
 }  // namespace skein

@@ -9,10 +9,12 @@
 #include "events/domain/cluster.h"
 #include "events/domain/config.h"
 #include "events/domain/erasure.h"
+#include "events/domain/local_moves.h"
 #include "events/domain/network.h"
 #include "events/domain/secret.h"
 #include "events/domain/settings.h"
 #include "events/domain/tags.h"
+#include "events/domain/volume.h"
 #include "events/domain/volume_homes.h"
 
 namespace skein {
@@ -57,8 +59,6 @@ void CommandRouter::submit(const Submit& submit) {
     case Command::kUpdateCluster:
     case Command::kChangeSetting:
       return submit_to_cluster(submit);
-    case Command::kReleaseVolume:
-      return release_volume(submit);
     case Command::kCreateTag:
     case Command::kRemoveTag:
       return change_tags(submit);
@@ -99,8 +99,8 @@ void CommandRouter::submit(const Submit& submit) {
       return create_token(submit);
     case Command::kRemoveAccessToken:
       return remove_token(submit);
-    case Command::BODY_NOT_SET:
-      return refuse(submit, {Errc::invalid, "the command is empty"});
+    default:
+      return submit_about_volumes(submit);
   }
 }
 
@@ -201,8 +201,39 @@ void CommandRouter::change_tags(const Submit& submit) {
                });
 }
 
-void CommandRouter::release_volume(const Submit& submit) {
+// ---- volumes -------------------------------------------------------------------------------------------------------
+
+void CommandRouter::submit_about_volumes(const Submit& submit) {
+  const Command& command = *submit.command;
+  if (command.body_case() == Command::BODY_NOT_SET) return refuse(submit, {Errc::invalid, "the command is empty"});
   if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
+  if (command.has_release_volume()) return release_volume(submit);
+  if (command.has_create_volume()) return create_volume(submit);
+  parts_.volumes(submit);
+}
+
+// Services that own a plain volume of this name will get the new one, which can adopt the data of one node only.
+void CommandRouter::create_volume(const Submit& submit) {
+  const CreateVolume& command = submit.command->create_volume();
+  const std::string from_name = volume::options_of(command.spec().options()).from_volume;
+  StatePtr<ClusterVolume> from;
+  const std::vector<Object> all = admission_.objects(Aggregate::volume);
+  for (const Object& each : all)
+    if (each.name() == from_name) from = each.as<ClusterVolume>();
+  if (all.size() >= volume::kVolumesMax)
+    return refuse(submit, {Errc::exhausted, "a cluster has at most 1000 volumes of the driver skein"});
+  std::set<std::string> homes;
+  for (const VolumeHome* home : volume_homes::of_volume(*admission_.cluster(), command.spec().name()))
+    if (!home->node_id().empty()) homes.insert(home->node_id());
+  if (homes.size() > (from_name.empty() ? 1U : 0U) || local_moves::find(*admission_.cluster(), command.spec().name()))
+    return refuse(submit, {Errc::conflict, "services own plain volumes named " + command.spec().name() +
+                                               " that it cannot adopt; see \"skein volume owners\""});
+  create_object<ClusterVolume>(
+      submit, Aggregate::volume, command.spec().name(),
+      [&](const ClusterVolume& state, const DecideContext&) { return volume::decide(state, command, from.get()); });
+}
+
+void CommandRouter::release_volume(const Submit& submit) {
   const std::string& node_id = submit.command->release_volume().node_id();
   const NodePtr to = admission_.nodes()->find(node_id);
   if (!node_id.empty() && !to) return refuse(submit, {Errc::not_found, "node " + node_id + " not found"});

@@ -53,8 +53,8 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       parent_, {args_.seed, args_.world, TaskRouter{args_.self}, AggregateRouter{args_.self}, args_.node_id});
   images_.emplace(command_parts(), args_.seed->service_images);
   commands_.emplace(command_parts(), admission_);
-  scheduler_ = spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_,
-                                         args_.node_id, AggregateRouter{args_.self}});
+  scheduler_ = spawn_scheduler(
+      parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_, args_.node_id, args_.self});
   reaper_ = spawn_reaper(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, args_.node_id});
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
@@ -96,7 +96,8 @@ CommandParts LeaderActors::command_parts() {
             const auto actor = service_actors_.find(id);
             return actor == service_actors_.end() ? ServiceActor{} : actor->second;
           },
-          read_};
+          read_,
+          [this](const Submit& submit) { caf::anon_send(scheduler_, submit); }};
 }
 
 // ---- starting ------------------------------------------------------------------------------------------------------
@@ -146,9 +147,9 @@ void LeaderActors::start_node(const NodePtr& node, std::vector<TaskForNode> task
   const bool hung_up = peer != nullptr && !peer->reachable && !self;
   // What the log says of it was found out by managers before --force-new-cluster.
   const bool unheard = node->revision() < peers->epoch_began.value() && !self;
-  node_actors_[node->id()] =
-      spawn_node(parent_, {node, std::move(tasks), facts_, args_.restart_grace_ns, args_.log, args_.world,
-                           NodeRouter{args_.self}, networks_actor_, term_, read_, hung_up, watch_, catalog_, unheard});
+  node_actors_[node->id()] = spawn_node(
+      parent_, {node, std::move(tasks), facts_, args_.restart_grace_ns, args_.log, args_.world, NodeRouter{args_.self},
+                networks_actor_, term_, read_, hung_up, watch_, catalog_, unheard, VolumeListener{scheduler_}});
   if (self) caf::anon_send(args_.agent, LookForLeader{term_});
 }
 
@@ -318,6 +319,8 @@ void LeaderActors::follow(const FoldedChange& folded) {
   if (change.kind == Aggregate::node) follow_node(change, node_before);
   if (change.kind == Aggregate::service) follow_service(change);
   if (change.kind == Aggregate::task) follow_task(folded);
+  if (const auto* volume = std::get_if<StatePtr<ClusterVolume>>(&change.state))
+    caf::anon_send(scheduler_, StateChanged<ClusterVolume>{*volume, change.removed, index_});
 }
 
 // Asked more than once before it is logged, it changes nothing the second time.

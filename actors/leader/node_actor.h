@@ -21,7 +21,7 @@
 //              ReadLogsOf, LogCreditFor, LogsRead   logs on their way (leader_log_relay.h)
 //              ProposalResult       of its own proposals
 // sends        NodeListens, NodeIsTrue, DrainTask to the networks actor; NodeStands, NodesFound to the watch actor;
-//              FollowCatalog, CatalogReported to the catalog actor;
+//              FollowCatalog, CatalogReported to the catalog actor; NodeKeepsVolumes, VolumesReported to the scheduler;
 //              AskTask, and Submit of accesses, to leadership; Propose to the log
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
 // at rest      after kPassivateAfter without a change it lets go of its tasks, and reads them from the View when
@@ -37,6 +37,7 @@
 
 #include "actors/base/catalog_messages.h"
 #include "actors/base/node_messages.h"
+#include "actors/base/volume_messages.h"
 #include "actors/base/watch_messages.h"
 #include "actors/plan/node/liveness.h"
 
@@ -63,6 +64,7 @@ struct NodeArgs {
   WatchActor watch;
   CatalogActor catalog;
   bool unheard = false;  // since the swarm was begun anew: Unknown until it is heard of
+  VolumeListener volumes = {};
 };
 
 NodeActor spawn_node(caf::local_actor& parent, NodeArgs args);

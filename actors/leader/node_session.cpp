@@ -112,6 +112,8 @@ static void on_hello(Self self, const wire::AgentHello& hello) {
   arm(self);
   state.watches = hello.watches_nodes();
   follow_catalog(self, hello.follows_catalog());
+  self->send(state.args.volumes,
+             NodeKeepsVolumes{node_of(self).id(), hello.keeps_volumes() ? state.to_agent : nullptr});
   stand(self);
 }
 
@@ -242,6 +244,9 @@ static void hear(Self self, const NodeSaid& said) {
       return log_accesses(self, said.message->access_report());
     case wire::FromAgent::kNodesSeen:
       return self->send(state.args.watch, NodesFound{node_of(self).id(), said.message});
+    case wire::FromAgent::kVolumeReports:
+      return self->send(state.args.volumes,
+                        VolumesReported{node_of(self).id(), {said.message, &said.message->volume_reports()}});
     default:
       return;  // from a newer version
   }

@@ -7,6 +7,7 @@
 
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
+#include "actors/leader/volume_coordinator.h"
 #include "actors/plan/network/attachments.h"
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/place_with_volumes.h"
@@ -28,6 +29,7 @@ struct SchedulerState {
   SchedulerArgs args;
   plan::Placer placer;
   plan::VolumeLedger volumes{[this](std::string_view id) { return placer.node(id); }};
+  std::optional<VolumeCoordinator> copied_volumes;
   plan::WaitCauses causes;
   std::shared_ptr<const NodeTable> nodes;
   std::string cluster_id;
@@ -74,7 +76,7 @@ void log_homes(SchedulerSelf self) {
   auto reply = [me = SchedulerActor{self}](const Outcome& outcome) {
     caf::anon_send(me, HomesLogged{outcome.code() != 0 || outcome.index() == 0});
   };
-  self->send(state.args.aggregates,
+  self->send(state.args.leadership,
              AskAggregate{state.cluster_id,
                           Ask<Cluster>{std::move(decide), own_origin("scheduler", state.args.node_id, cause), reply}});
 }
@@ -89,6 +91,7 @@ void on_cluster(SchedulerSelf self, const ClusterPtr& cluster) {
   if (!cluster) return;
   self->state.cluster_id = cluster->id();
   self->state.volumes.cluster_is(cluster);
+  self->state.copied_volumes->cluster_is(cluster);
   self->state.causes.cluster_changed(*cluster);
   queue_again(self);
 }
@@ -150,6 +153,7 @@ void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
     state.placer.remove_node(changed.changed);
   }
   state.volumes.node_is(changed.changed, state.placer.node(changed.changed));
+  state.copied_volumes->director().node_is(changed.changed);
   queue_again(self);
 }
 
@@ -202,6 +206,18 @@ void carry_out(SchedulerSelf self, const plan::Placements& placements, bool foll
   }
 }
 
+// False: no volume of the driver `skein` and no move decides about the task.
+bool place_as_directed(SchedulerState& state, const plan::WaitingTask& waiting, WallTime now, plan::Placements& out) {
+  const std::string& id = waiting.task->id();
+  if (state.placer.has_placed(id)) return false;
+  const plan::VolumeVerdict verdict = state.copied_volumes->director().verdict(waiting, now.ns);
+  if (verdict.is_outdated) state.copied_volumes->stop({waiting.task, verdict.grounds});
+  if (verdict.grounds.kind != Cause::UNKNOWN) state.causes.released(id, verdict.grounds);
+  if (!verdict.reason.empty()) out.held_back.push_back({id, verdict.reason});
+  if (!verdict.node.empty()) state.placer.place_on(waiting, verdict.node, out);
+  return !verdict.reason.empty() || !verdict.node.empty();
+}
+
 void place(SchedulerSelf self, const PlaceNow& now) {
   SchedulerState& state = self->state;
   (now.again ? state.again_queued : state.place_queued) = false;
@@ -211,11 +227,14 @@ void place(SchedulerSelf self, const PlaceNow& now) {
   const WallTime time = state.args.world->clock->now();
   plan::Placements with_volumes;  // first, because they have no choice
   for (const auto& [id, waiting] : state.fresh)
-    if (!plan::place_with_volumes(waiting, state.volumes, state.placer, time, with_volumes)) batch.push_back(waiting);
+    if (!place_as_directed(state, waiting, time, with_volumes) &&
+        !plan::place_with_volumes(waiting, state.volumes, state.placer, time, with_volumes))
+      batch.push_back(waiting);
   carry_out(self, with_volumes, true);
   carry_out(self, state.placer.place(batch, time), false);
   if (now.again) state.causes.all_tried();
   state.fresh.clear();
+  state.copied_volumes->go_on();
   log_homes(self);
 }
 
@@ -257,20 +276,50 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   SchedulerState& state = self->state;
   state.args = args;
   state.nodes = std::make_shared<const NodeTable>(args.seed->nodes);
+  state.copied_volumes.emplace(
+      VolumeCoordinatorParts{
+          args.node_id, args.world, SchedulerActor{self}, args.leadership, args.seed->read,
+          [self](std::chrono::nanoseconds delay, VolumeStep step) { self->delayed_send(self, delay, std::move(step)); },
+          [self] { queue_again(self); }},
+      state.placer, state.volumes);
+  plan::VolumeDirector& director = state.copied_volumes->director();
   on_cluster(self, args.seed->cluster);
+  for (const Object& object : args.seed->objects)
+    if (const auto volume = object.as<ClusterVolume>()) director.volume_is(volume, false, args.world->clock->now().ns);
   for (const NodePtr& node : args.seed->nodes) {
     state.placer.upsert_node(node);
     state.volumes.node_is(node->id(), node.get());
+    director.node_is(node->id());
   }
-  for (const ServicePtr& service : args.seed->services) state.volumes.service_is(service, false);
+  for (const ServicePtr& service : args.seed->services) {
+    state.volumes.service_is(service, false);
+    director.service_is(service, false);
+  }
   for (const auto& [task, spec] : args.seed->tasks) {
     state.volumes.task_is(task, spec, false, true);
     on_task(self, {task, spec, false});
+    director.task_is(task, spec, false);
   }
   state.volumes.seeded();
   log_homes(self);
   state.read = args.seed->read;
   state.args.seed.reset();
+  state.copied_volumes->go_on();
+}
+
+// Passes a message to the part that directs volumes, and tries the waiting tasks again if it concerns any volume.
+template <class Tell>
+void tell_director(SchedulerSelf self, const Tell& tell) {
+  VolumeCoordinator& volumes = *self->state.copied_volumes;
+  tell(volumes.director());
+  if (volumes.director().has_work()) queue_again(self);
+  volumes.go_on();
+}
+
+void on_volume(SchedulerSelf self, const StateChanged<ClusterVolume>& changed) {
+  const std::int64_t now_ns = self->state.args.world->clock->now().ns;
+  tell_director(self, [&](plan::VolumeDirector& it) { it.volume_is(changed.state, changed.removed, now_ns); });
+  log_homes(self);
 }
 
 SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs& args) {
@@ -279,22 +328,43 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
   return {
       [self](const TaskChanged& changed) {
         self->state.volumes.task_is(changed.task, changed.spec, changed.removed);
+        self->state.copied_volumes->director().task_is(changed.task, changed.spec, changed.removed);
+        self->state.copied_volumes->go_on();
         log_homes(self);
         if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
         if (changed.task->status().state() == TASK_RUNNING) queue_order(self);  // others may wait for it
       },
-      [self](const NodesChanged& changed) { tell_nodes(self, changed); },
+      [self](const NodesChanged& changed) {
+        tell_nodes(self, changed);
+        self->state.copied_volumes->go_on();
+      },
       [self](const PlaceNow& now) { place(self, now); },
       [self](const NoAddress& message) { on_no_address(self, message); },
       [self](LookAtStartOrder) { look_at_start_order(self); },
       [self](const StartOrderSeen& seen) { on_start_order(self, seen); },
-      [self](const ClusterChanged& changed) { on_cluster(self, changed.cluster); },
+      [self](const ClusterChanged& changed) {
+        on_cluster(self, changed.cluster);
+        self->state.copied_volumes->go_on();
+      },
       [self](const StateChanged<Service>& changed) {
+        tell_director(self, [&](plan::VolumeDirector& it) { it.service_is(changed.state, changed.removed); });
         if (!self->state.volumes.service_is(changed.state, changed.removed)) return;
         log_homes(self);
         queue_again(self);
       },
       [self](HomesLogged logged) { on_homes_logged(self, logged); },
+      [self](const StateChanged<ClusterVolume>& changed) { on_volume(self, changed); },
+      [self](const NodeKeepsVolumes& node) {
+        tell_director(self, [&](plan::VolumeDirector&) { self->state.copied_volumes->hear(node); });
+      },
+      [self](const VolumesReported& said) {
+        tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports); });
+      },
+      [self](const Submit& submit) { self->state.copied_volumes->submit(submit); },
+      [self](const VolumeStep& step) {
+        step.act();
+        self->state.copied_volumes->go_on();
+      },
   };
 }
 

@@ -9,6 +9,8 @@
 //              LookAtStartOrder, StartOrderSeen   from itself and the View, while first tasks wait for other services
 //              ClusterChanged, StateChanged<Service>   for the homes of volumes, and for who owns them
 //              HomesLogged      the outcome of its proposal of such homes
+//              StateChanged<ClusterVolume>, NodeKeepsVolumes, VolumesReported, Submit, VolumeStep
+//                               for its part that directs volumes (volume_coordinator.h)
 // sends        AskTask{assign} and AskTask{hold_back} to leadership; AssignOnNetworks to the networks actor;
 //              AskAggregate with the homes of volumes, for the cluster's actor
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
@@ -36,7 +38,7 @@ struct SchedulerArgs {
   TaskRouter router;
   NetworksActor networks;  // assigns tasks that need addresses
   std::string node_id;
-  AggregateRouter aggregates;
+  LeadershipActor leadership;
 };
 
 SchedulerActor spawn_scheduler(caf::local_actor& parent, SchedulerArgs args);

@@ -5,8 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include "events/domain/backup.h"
 #include "events/domain/ip_prefix.h"
 #include "events/domain/kept_contents.h"
+#include "events/domain/local_moves.h"
 #include "events/domain/log_retention.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
@@ -193,6 +195,14 @@ bool is_by_user(const Event& event) {
   return !finished && !is_own_key && !volume_homes::is_about_volume(event);
 }
 
+void evolve_storage(Cluster& state, const Event& event, const RecordHead& head) {
+  if (volume_homes::is_about_volume(event)) return volume_homes::evolve(state, event, head);
+  if (event.has_backup_begun() || event.has_backup_ended()) return backup::evolve(state, event, head);
+  CHECK(event.has_local_move_begun() || event.has_local_move_advanced() || event.has_local_move_ended(),
+        "not an event of the cluster");
+  local_moves::evolve(state, event, head);
+}
+
 }  // namespace
 
 ClusterSpec default_spec() {
@@ -340,13 +350,8 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     case Event::kTagRemoved:
       tags::evolve(state, event);
       break;
-    case Event::kVolumePlaced:
-    case Event::kVolumeLeftBehind:
-    case Event::kVolumeForgotten:
-      volume_homes::evolve(state, event, head);
-      break;
     default:
-      CHECK(false, "not an event of the cluster");
+      evolve_storage(state, event, head);
   }
   if (is_by_user(event)) state.set_user_revision(head.index);
   stamp_changed(state, head);

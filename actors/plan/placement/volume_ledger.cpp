@@ -21,6 +21,7 @@ bool is_on_its_node(const Task& task) { return task.status().state() >= TASK_ASS
 
 void VolumeLedger::cluster_is(ClusterPtr cluster) {
   cluster_ = std::move(cluster);
+  std::erase_if(adopted_, [this](const Key& key) { return volume_homes::find(*cluster_, key) == nullptr; });
   std::erase_if(unlogged_, [this](const auto& entry) {
     const VolumeHome* logged = volume_homes::find(*cluster_, entry.first);
     return logged != nullptr && logged->index() > entry.second.index();
@@ -71,6 +72,13 @@ void VolumeLedger::node_is(const std::string& id, const Node* node) {
   }
 }
 
+void VolumeLedger::driver_has(const std::string& volume, bool exists, bool is_open) {
+  if (!exists) return void(of_driver_.erase(volume));
+  of_driver_.insert(volume);
+  if (!is_open) return;
+  for (const VolumeHome* home : volume_homes::of_volume(*cluster_, volume)) adopted_.insert({volume, home->service()});
+}
+
 const std::set<std::string>& VolumeLedger::nodes_mounting(const std::string& volume) const {
   static const std::set<std::string> kNone;
   const auto nodes = mounting_.find(volume);
@@ -86,7 +94,8 @@ const VolumeHome* VolumeLedger::find(const Key& key) const {
 
 bool VolumeLedger::owns(const User& user) const {
   const auto service = services_.find(user.task->service_id());
-  return service != services_.end() && service::owns(service->second->spec(), user.volume);
+  return service != services_.end() && service::owns(service->second->spec(), user.volume) &&
+         !of_driver_.contains(user.volume.name);
 }
 
 // The task that shows where the data is: the newest wanted one that has started, unless such tasks are on several
@@ -158,7 +167,8 @@ std::vector<VolumeLedger::Followed> VolumeLedger::followed_by(const Task& task, 
   if (service == services_.end()) return followed;
   for (service::LocalVolume& volume : service::local_volumes(spec.spec(), task.slot())) {
     const Key key{volume.name, spec.spec().name()};
-    if (!service::follows(service->second->spec(), volume) || !users_.contains(key)) continue;
+    if (!service::follows(service->second->spec(), volume) || !users_.contains(key) || of_driver_.contains(key.volume))
+      continue;
     see_unanswered(key);
     const VolumeHome* home = find(key);
     if (home == nullptr || home->node_id().empty()) home = shared_home(key, suitable);
@@ -182,7 +192,7 @@ std::vector<VolumeLedger::Use> VolumeLedger::uses_of(const std::string& volume) 
 }
 
 VolumeLedger::Changes VolumeLedger::changes() const {
-  Changes changes;
+  Changes changes{{}, adopted_};
   for (auto at = unlogged_.begin(); at != unlogged_.end() && changes.seen.size() < kHomesPerRecord; ++at) {
     const auto& [key, home] = *at;
     changes.seen.push_back(home);

@@ -32,6 +32,8 @@ class VolumeLedger {
   void task_is(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding = false);
   void seeded();
   void node_is(const std::string& id, const Node* node);  // nullptr: it was removed
+  // A volume of the driver `skein` has this name, so it needs no home. `is_open`: it has adopted the data of that home.
+  void driver_has(const std::string& volume, bool exists, bool is_open);
 
   // A volume that a waiting task follows (owned_volumes.h).
   struct Followed {
@@ -56,7 +58,7 @@ class VolumeLedger {
     std::vector<VolumeHome> seen;
     std::set<Key> forget;
   };
-  bool has_changes() const { return !unlogged_.empty(); }
+  bool has_changes() const { return !unlogged_.empty() || !adopted_.empty(); }
   Changes changes() const;  // for volume_homes::record
 
  private:
@@ -83,6 +85,8 @@ class VolumeLedger {
   std::map<Key, VolumeHome> unlogged_;                          // index: the revision of the task that shows it
   std::map<std::string, std::set<std::string>> mounting_;       // node ids, by volume
   std::map<std::string, std::vector<std::string>> mounted_on_;  // the same, by node
+  std::set<std::string> of_driver_;
+  std::set<Key> adopted_;  // homes that are to be forgotten
 };
 
 }  // namespace skein::plan

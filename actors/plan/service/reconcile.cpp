@@ -14,6 +14,7 @@
 #include "actors/plan/service/roll_out.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/spec/volume_options.h"
 
 namespace skein::plan {
 namespace {
@@ -127,15 +128,20 @@ void Reconciler::mend(Slot& slot) {
 }
 
 // The successor may have to wait for the volumes on the node that is down. If that node was only cut off, the task
-// still runs there when it returns, so it is not stopped unless the successor has found another node.
+// still runs there when it returns, so it is not stopped unless the successor has found another node. On a
+// drained node it runs while its volumes are copied; the director of volumes stops it (actors/plan/volume/director.h).
 bool Reconciler::may_come_back(const Slot& slot, const TaskWithSpec& entry) const {
   const Task& task = *entry.task;
   const Node* node = find_node_(task.node_id());
-  if (!owns_volumes_ || ended(task) || node == nullptr || node->status().state() != NodeStatus::DOWN) return false;
+  if (!owns_volumes_ || ended(task) || node == nullptr) return false;
+  const bool may_be_copied = node->status().state() == NodeStatus::READY && running(task) &&
+                             !volume::mounted_by(entry.spec->spec(), task.slot()).empty();
+  const bool is_drained = node->spec().availability() == NodeSpec::DRAIN;
+  if (is_drained ? !may_be_copied : node->status().state() != NodeStatus::DOWN) return false;
   const auto runs_elsewhere = [&](const TaskWithSpec& other) {
     return live(*other.task) && home_of(*other.task, find_node_) == Home::good;
   };
-  return node->spec().availability() != NodeSpec::DRAIN && std::ranges::none_of(slot.tasks, runs_elsewhere);
+  return std::ranges::none_of(slot.tasks, runs_elsewhere);
 }
 
 // A task of an older spec that never ran is no successor: after a rollback it would start the version that was rolled

@@ -9,6 +9,7 @@
 
 #include "events/domain/image_pins.h"
 #include "events/domain/image_reference.h"
+#include "events/domain/spec/volume_options.h"
 
 namespace skein::service {
 namespace {
@@ -95,8 +96,10 @@ Result<void> validate_mounts(const ContainerSpec& container) {
   std::set<std::string_view> targets;
   for (const Mount& mount : container.mounts())
     if (!targets.insert(mount.target()).second) return invalid_container("duplicate mount point: " + mount.target());
-  for (const Mount& mount : container.mounts())
+  for (const Mount& mount : container.mounts()) {
     if (auto valid = validate_mount(mount); !valid) return valid;
+    if (auto valid = volume::check_mount(mount); !valid) return valid;
+  }
   return {};
 }
 
@@ -134,7 +137,7 @@ Result<void> validate_files(const FileReferences& files, const std::string& word
 
 Result<void> validate_mount(const Mount& mount) {
   if (type_name(mount).empty()) return Refusal{Errc::invalid, "mount type unknown"};
-  if (mount.type() == Mount::NPIPE || mount.type() == Mount::CLUSTER || mount.type() == Mount::IMAGE)
+  if (mount.type() == Mount::NPIPE || mount.type() == Mount::IMAGE)
     return Refusal{Errc::unimplemented, "mounts of type " + std::string{type_name(mount)} + " are not supported"};
   if (mount.target().empty()) return bad_mount(mount, "field Target must not be empty");
   if (!is_absolute(mount.target()))

@@ -6,6 +6,7 @@
 #include "events/base/ascii.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/spec/volume_options.h"
 
 namespace skein::service {
 namespace {
@@ -17,13 +18,6 @@ bool mentions(const std::string& name, std::string_view field) {
   return open != std::string::npos && name.find(field, open) != std::string::npos;
 }
 
-bool is_plain_local_volume(const Mount& mount) {
-  const bool local = mount.volume_driver().empty() || mount.volume_driver() == "local";
-  const std::string& name = mount.source();
-  return mount.type() == Mount::VOLUME && local && mount.volume_options().empty() && !name.empty() &&
-         !mentions(name, ".Task.ID") && !mentions(name, ".Task.Name") && !mentions(name, ".Node.");
-}
-
 // Without spaces, and without the dashes that remove the spaces around it.
 std::string action_of(std::string text) {
   if (text.starts_with("- ")) text.erase(0, 1);
@@ -31,7 +25,16 @@ std::string action_of(std::string text) {
   return trimmed(text);
 }
 
-std::string filled_in(const std::string& name, const std::string& service, std::uint64_t slot) {
+}  // namespace
+
+bool is_plain_local_volume(const Mount& mount) {
+  const bool local = mount.volume_driver().empty() || mount.volume_driver() == "local";
+  const std::string& name = mount.source();
+  return mount.type() == Mount::VOLUME && local && mount.volume_options().empty() && !name.empty() &&
+         !mentions(name, ".Task.ID") && !mentions(name, ".Task.Name") && !mentions(name, ".Node.");
+}
+
+std::string volume_name(const std::string& name, const std::string& service, std::uint64_t slot) {
   std::string out;
   std::size_t at = 0;
   for (std::size_t open = 0, close = 0;
@@ -49,15 +52,13 @@ std::string filled_in(const std::string& name, const std::string& service, std::
   return mentions(out, kSlotField) ? out + "." + std::to_string(slot) : out;
 }
 
-}  // namespace
-
 std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot) {
   std::vector<LocalVolume> volumes;
   if (is_global(spec)) return volumes;
   for (const Mount& mount : spec.task().container().mounts())
     if (is_plain_local_volume(mount))
       volumes.push_back(
-          {filled_in(mount.source(), spec.name(), slot), mentions(mount.source(), kSlotField), !mount.read_only()});
+          {volume_name(mount.source(), spec.name(), slot), mentions(mount.source(), kSlotField), !mount.read_only()});
   return volumes;
 }
 
@@ -68,6 +69,7 @@ bool follows(const ServiceSpec& current, const LocalVolume& volume) {
 bool owns(const ServiceSpec& current, const LocalVolume& volume) { return volume.writable && follows(current, volume); }
 
 bool owns_volumes(const ServiceSpec& spec) {
+  if (!is_global(spec) && std::ranges::any_of(spec.task().container().mounts(), volume::names_driver)) return true;
   return std::ranges::any_of(local_volumes(spec, 1), [&](const LocalVolume& volume) { return owns(spec, volume); });
 }
 

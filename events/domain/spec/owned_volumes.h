@@ -22,10 +22,12 @@ struct LocalVolume {
   bool writable = false;
 };
 std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot);
+bool is_plain_local_volume(const Mount& mount);
+std::string volume_name(const std::string& name, const std::string& service, std::uint64_t slot);  // as in LocalVolume
 
 // `current`: the service's spec. Scaling and labels replace no task, so the spec of a task cannot tell.
 bool follows(const ServiceSpec& current, const LocalVolume& volume);
 bool owns(const ServiceSpec& current, const LocalVolume& volume);  // follows it, and may write
-bool owns_volumes(const ServiceSpec& spec);
+bool owns_volumes(const ServiceSpec& spec);                        // also those of the driver `skein`
 
 }  // namespace skein::service

@@ -1,0 +1,130 @@
+#include "actors/plan/volume/director_facts.h"
+
+#include <algorithm>
+
+#include "events/domain/service.h"
+#include "events/views/event_targets.h"
+
+namespace skein::plan {
+namespace {
+
+// Calls `visit` with the named mounts of each slot whose names may differ from those of the others.
+template <class Visit>
+void each_slot_mounts(const ServiceSpec& spec, const Visit& visit) {
+  const auto& mounts = spec.task().container().mounts();
+  const auto has_template = [](const Mount& mount) { return mount.source().find(".Task.Slot") != std::string::npos; };
+  const std::uint64_t first = spec.has_replicated() ? 1 : 0;
+  const std::uint64_t slots = std::ranges::any_of(mounts, has_template)
+                                  ? std::max(spec.replicated().replicas(), spec.replicated_job().total_completions())
+                                  : 1;
+  for (std::uint64_t n = 0; n < std::min<std::uint64_t>(std::max<std::uint64_t>(slots, 1), volume::kVolumesMax); ++n)
+    visit(volume::mounted_by(spec, first + n));
+}
+
+}  // namespace
+
+std::set<std::string> volume_names_of(const ServiceSpec& spec) {
+  std::set<std::string> names;
+  each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {
+    for (const volume::Mounted& each : mounts) names.insert(each.name);
+  });
+  return names;
+}
+
+const ClusterVolume* VolumeFacts::volume(const std::string& name) const {
+  const auto found = volumes.find(name);
+  return found == volumes.end() ? nullptr : found->second.get();
+}
+
+const VolumeReport* VolumeFacts::report(const std::string& node_id, const ClusterVolume& volume) const {
+  const auto node = nodes.find(node_id);
+  if (node == nodes.end()) return nullptr;
+  const auto found = node->second.volumes.find(volume.id());
+  return found == node->second.volumes.end() ? nullptr : &found->second;
+}
+
+const VolumeReport* VolumeFacts::owner_report(const ClusterVolume& volume) const {
+  const VolumeReport* found = report(volume.owner(), volume);
+  return found != nullptr && found->epoch() == volume.epoch() ? found : nullptr;
+}
+
+const MoveReport* VolumeFacts::local_report(const std::string& node_id, const VolumeMove& move) const {
+  const auto node = nodes.find(node_id);
+  if (node == nodes.end()) return nullptr;
+  const auto found = std::ranges::find(node->second.local_moves, move.index(), &MoveReport::index);
+  return found == node->second.local_moves.end() ? nullptr : &*found;
+}
+
+const VolumeMemory& VolumeFacts::remembered(const std::string& name) const {
+  static const VolumeMemory kNothing;
+  const auto found = memory.find(name);
+  return found == memory.end() ? kNothing : found->second;
+}
+
+bool VolumeFacts::is_ready(const std::string& node_id) const {
+  const Node* node = placer.node(node_id);
+  return node != nullptr && node->status().state() == NodeStatus::READY;
+}
+
+bool VolumeFacts::is_lost(const std::string& node_id) const {
+  const Node* node = placer.node(node_id);
+  return node == nullptr || node->status().state() == NodeStatus::DOWN;
+}
+
+std::string VolumeFacts::hostname(const std::string& node_id) const {
+  const Node* node = placer.node(node_id);
+  return node == nullptr ? node_id : node->description().hostname();
+}
+
+std::vector<const VolumeFacts::KnownService*> VolumeFacts::services_of(const std::string& name) const {
+  std::vector<const KnownService*> all;
+  if (const auto ids = mounted_by.find(name); ids != mounted_by.end())
+    for (const std::string& id : ids->second) all.push_back(&services.at(id));
+  return all;
+}
+
+std::set<std::string> VolumeFacts::stacks_of(const ClusterVolume& volume) const {
+  std::set<std::string> stacks;
+  for (const KnownService* known : services_of(volume.spec().name()))
+    stacks.emplace(stack_in(known->service->spec().labels()));
+  if (stacks.empty()) stacks.emplace(stack_in(volume.spec().labels()));
+  stacks.erase("");
+  return stacks;
+}
+
+// Also those whose assignment is not in the log yet.
+std::vector<const WaitingTask*> VolumeFacts::users_on(const std::string& name, const std::string& node_id) const {
+  std::vector<const WaitingTask*> all;
+  const auto tasks = users.find(name);
+  if (tasks == users.end()) return all;
+  for (const auto& [id, user] : tasks->second) {
+    const Node* claimed = placer.node_of(id);
+    const bool is_assigned = user.task->status().state() >= TASK_ASSIGNED && user.task->node_id() == node_id;
+    if (is_assigned || (claimed != nullptr && claimed->id() == node_id)) all.push_back(&user);
+  }
+  return all;
+}
+
+std::set<std::string> VolumeFacts::companions(const std::string& name) const {
+  std::set<std::string> names;
+  for (const KnownService* known : services_of(name)) {
+    if (known->service->spec().task().container().mounts_size() < 2) continue;
+    each_slot_mounts(known->service->spec(), [&](const std::vector<volume::Mounted>& mounts) {
+      if (std::ranges::find(mounts, name, &volume::Mounted::name) == mounts.end()) return;
+      for (const volume::Mounted& each : mounts) names.insert(each.name);
+    });
+  }
+  names.erase(name);
+  return names;
+}
+
+std::uint64_t VolumeFacts::restoring_since(const ClusterVolume& volume) const {
+  const RevertUnderWay& revert = cluster->revert();
+  if (volume.restored_index() < revert.index() && std::ranges::count(revert.volumes(), volume.id()) > 0)
+    return revert.index();
+  const bool opens_here =
+      volume.opening().reason() == VolumeOpening::RESTORED && volume.opening().from() == volume.owner();
+  return volume.move().has_restores() || (opens_here && !volume.owner().empty()) ? volume.restored_index() : 0;
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,115 @@
+// VolumeFacts: what the leader knows of volumes, from the log and from the nodes' reports (director.h).
+//
+// Plain data and look-ups. One owner, no threads, no clock.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/plan/placement/place.h"
+#include "actors/plan/placement/volume_ledger.h"
+#include "actors/plan/service/grounds.h"
+#include "events/domain/volume.h"
+#include "events/proto/volume_orders.pb.h"
+
+namespace skein::plan {
+
+using ClusterVolumePtr = StatePtr<ClusterVolume>;
+
+struct VolumeNodeFacts {
+  bool keeps = false;                           // its agent carries out orders
+  bool reported = false;                        // in this term
+  std::map<std::string, VolumeReport> volumes;  // by id
+  std::vector<MoveReport> local_moves;
+  std::vector<BackupReport> backups;
+};
+
+// What the director remembers of a name within a term. Without it, a new leader only tries again sooner.
+struct VolumeMemory {
+  std::string failure, failed_node;  // of the last move
+  std::int64_t retry_at_ns = 0;
+  int failures = 0;
+  std::string heading_for;           // the node of a decision that is not in the log yet
+  std::int64_t freed_at_ns = 0;      // when a snapshot was last dropped for space
+  std::uint64_t opened_index = 0;    // of the record with which it became usable on another node, or with other data
+  std::uint64_t passed_version = 0;  // the newest spec of which a task has started without a snapshot
+  // The unfinished tasks of its stack while it is restored, as of `stack_index`.
+  std::vector<WaitingTask> stack_tasks;
+  std::uint64_t stack_index = 0;
+};
+
+// What a waiting task needs of a volume.
+struct VolumeDemand {
+  WaitingTask by;
+  std::string node;                  // that is to become the owner; empty: none
+  std::uint64_t snapshot_index = 0;  // VolumeSnapshot.state_index of a snapshot UPDATE; 0: none
+};
+
+struct VolumeStop {
+  TaskPtr task;
+  Grounds grounds;
+};
+
+// The events of one record, and the tasks that are to stop.
+struct VolumeDecision {
+  std::vector<Event> events = {};
+  std::uint64_t cause = 0;
+  Grounds grounds = {};  // if it has a kind, it is used instead of `cause`
+  std::vector<VolumeStop> stops = {};
+  std::int64_t look_again_at_ns = 0;
+
+  void look_again(std::int64_t at_ns) {
+    if (look_again_at_ns == 0 || at_ns < look_again_at_ns) look_again_at_ns = at_ns;
+  }
+};
+
+struct VolumeFacts {
+  struct KnownService {
+    ServicePtr service;
+    SpecPtr spec;                 // only if it mounts named volumes
+    std::int64_t spec_at_ns = 0;  // when that was set; 0: not in this term
+  };
+
+  VolumeFacts(const Placer& its_placer, VolumeLedger& its_ledger) : placer{its_placer}, plain{its_ledger} {}
+
+  const Placer& placer;
+  VolumeLedger& plain;
+  ClusterPtr cluster = std::make_shared<const Cluster>();
+  std::map<std::string, ClusterVolumePtr> volumes;                  // by name
+  std::map<std::string, KnownService> services;                     // by id
+  std::map<std::string, std::set<std::string>> mounted_by;          // ids of services, by the name of a volume
+  std::map<std::string, std::map<std::string, WaitingTask>> users;  // unfinished tasks by id, likewise
+  std::map<std::string, std::set<std::string>> of_stack;            // names of volumes of the driver
+  std::map<std::string, VolumeNodeFacts> nodes;                     // those whose agents have said hello
+  std::set<std::string> draining;                                   // ids of nodes
+  std::set<std::string> unheard;  // ready nodes that have not said hello in this term, and may soon take a volume
+  std::map<std::string, VolumeMemory> memory;   // by name
+  std::map<std::string, VolumeDemand> demands;  // likewise
+  std::string repository_problem;               // BackupPlan.repository_problem
+
+  const ClusterVolume* volume(const std::string& name) const;  // nullptr: none; likewise below
+  const VolumeReport* report(const std::string& node_id, const ClusterVolume& volume) const;
+  const VolumeReport* owner_report(const ClusterVolume& volume) const;  // only of the current epoch
+  const MoveReport* local_report(const std::string& node_id, const VolumeMove& move) const;
+  const VolumeMemory& remembered(const std::string& name) const;
+
+  bool is_ready(const std::string& node_id) const;
+  bool is_lost(const std::string& node_id) const;  // down or removed
+  std::string hostname(const std::string& node_id) const;
+
+  std::vector<const KnownService*> services_of(const std::string& name) const;
+  std::set<std::string> stacks_of(const ClusterVolume& volume) const;
+  std::vector<const WaitingTask*> users_on(const std::string& name, const std::string& node_id) const;
+  // The other volumes that a slot mounts together with this one.
+  std::set<std::string> companions(const std::string& name) const;
+  // A revert has named it and not yet restored it, or a restore is under way: the record that began that; else 0.
+  std::uint64_t restoring_since(const ClusterVolume& volume) const;
+};
+
+// The names that a service mounts in any of its slots.
+std::set<std::string> volume_names_of(const ServiceSpec& spec);
+
+}  // namespace skein::plan

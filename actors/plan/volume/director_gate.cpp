@@ -1,0 +1,265 @@
+// Whether a waiting task may start as far as volumes of the driver and moves are concerned, and on which node.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "actors/plan/service/slots.h"
+#include "actors/plan/volume/director_parts.h"
+#include "events/domain/local_moves.h"
+#include "events/views/event_targets.h"
+
+namespace skein::plan {
+namespace {
+
+// A snapshot that is taken later than this after a spec was set does not show the data from before that spec.
+constexpr std::int64_t kSpecIsNewFor_ns = 60 * kSecondNs;
+constexpr std::string_view kSnapshotWait = "a snapshot of volume ";
+
+std::string why_being_moved(const VolumeFacts& facts, const std::string& name, const VolumeMove* move) {
+  if (move != nullptr)
+    return fmt::format("volume {} is being moved from {} to {}", name, move->from_hostname(), move->to_hostname());
+  const std::string& failure = facts.remembered(name).failure;
+  return failure.empty() ? fmt::format("volume {} is about to be moved", name)
+                         : fmt::format("volume {} could not be moved, and will be tried again: {}", name, failure);
+}
+
+class VolumeGate {
+ public:
+  VolumeGate(VolumeFacts& facts, const WaitingTask& waiting, std::int64_t now_ns)
+      : facts_{facts},
+        waiting_{waiting},
+        task_{*waiting.task},
+        now_ns_{now_ns},
+        mounted_{volume::mounted_by(waiting.spec->spec(), task_.slot())} {}
+
+  VolumeVerdict run() {
+    for (const auto check : {&VolumeGate::find_volumes, &VolumeGate::check_stack, &VolumeGate::check_plain,
+                             &VolumeGate::choose_node, &VolumeGate::check_node})
+      if (out_.reason.empty()) (this->*check)();
+    if (!out_.reason.empty()) out_.node.clear();
+    if (out_.grounds.index == 0 && has_waited_here()) out_.grounds = next_step(task_.revision());
+    return std::move(out_);
+  }
+
+ private:
+  // Creating a volume and taking a snapshot are steps of the task's start, and no cause of their own.
+  bool has_waited_here() const {
+    const std::string& reason = task_.status().error();
+    return reason.starts_with(kSnapshotWait) || (!own_.empty() && (reason.empty() || own_.front()->epoch() == 1));
+  }
+  void wait(std::string reason) {
+    if (out_.reason.empty()) out_.reason = std::move(reason);
+  }
+  VolumeDemand& demand(const std::string& name) {
+    return facts_.demands.try_emplace(name, VolumeDemand{waiting_, {}}).first->second;
+  }
+  void note_cause(const std::string& name) {
+    const std::uint64_t index = facts_.remembered(name).opened_index;
+    if (index > task_.revision() && index > out_.grounds.index) out_.grounds = {Cause::VOLUME_MOVED, {}, index};
+  }
+
+  void find_volumes() {
+    for (const volume::Mounted& each : mounted_) {
+      const ClusterVolume* volume = facts_.volume(each.name);
+      if (volume != nullptr && each.mount->volume_driver() == "local") {
+        wait(fmt::format("volume {} has the driver skein, but the service asks for the driver local", each.name));
+      } else if (volume != nullptr) {
+        own_.push_back(volume);
+      } else if (each.mount->type() == Mount::CLUSTER) {
+        wait(fmt::format("there is no volume {0}; to create it: docker volume create --driver skein {0}", each.name));
+      } else if (volume::names_driver(*each.mount)) {
+        demand(each.name);
+        const std::string& failure = facts_.remembered(each.name).failure;
+        wait(failure.empty() ? fmt::format("volume {} is being created", each.name)
+                             : fmt::format("volume {} cannot be created: {}", each.name, failure));
+      }
+    }
+  }
+
+  void check_stack() {
+    std::set<std::string> names;
+    for (const ClusterVolume* volume : own_) names.insert(volume->spec().name());
+    if (const auto found = facts_.of_stack.find(std::string{stack_in(waiting_.spec->spec().labels())});
+        found != facts_.of_stack.end())
+      names.insert(found->second.begin(), found->second.end());
+    const auto service = facts_.services.find(task_.service_id());
+    const std::uint64_t version = service == facts_.services.end() ? 0 : service->second.service->spec_version();
+    for (const std::string& name : names) {
+      const ClusterVolume& volume = *facts_.volume(name);
+      if (facts_.restoring_since(volume) != 0) wait(fmt::format("volume {} is being restored", name));
+      if (task_.spec_version() >= version || version > volume.restored_index()) continue;
+      out_.is_outdated = true;  // its spec belongs to the data from before the restore
+      out_.grounds = {Cause::VOLUME_STOPS, {}, volume.restored_index()};
+      wait(fmt::format("volume {} was restored", name));
+    }
+    if (!out_.reason.empty()) return;
+    for (const std::string& name : names) check_snapshot(*facts_.volume(name));
+  }
+
+  void check_snapshot(const ClusterVolume& volume) {
+    const std::string& name = volume.spec().name();
+    const volume::Options options = volume::options_of(volume);
+    const bool can_take = !volume.has_opening() && !volume.removing() && facts_.is_ready(volume.owner()) &&
+                          options.keep_hourly_ns + options.keep_daily_ns > 0;
+    const bool is_asked = std::ranges::any_of(volume.snapshots(), [&](const VolumeSnapshot& each) {
+      return each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 && each.state_index() < task_.spec_version();
+    });
+    const bool is_newer = task_.spec_version() > volume.covered_index();
+    if (!is_newer && !is_asked) return;
+    std::uint64_t& passed = facts_.memory[name].passed_version;
+    if (!can_take) return void(passed = std::max(passed, task_.spec_version()));
+    wait(fmt::format("{}{} is being taken", kSnapshotWait, name));
+    if (!is_newer) return;
+    const auto service = facts_.services.find(task_.service_id());
+    const bool is_first = service != facts_.services.end() && passed <= volume.covered_index() &&
+                          now_ns_ - service->second.spec_at_ns < kSpecIsNewFor_ns;
+    const std::uint64_t state_index = is_first ? task_.spec_version() - 1 : task_.revision();
+    VolumeDemand& wanted = demand(name);
+    if (wanted.snapshot_index == 0 || state_index < wanted.snapshot_index)
+      wanted = {waiting_, wanted.node, state_index};
+  }
+
+  void check_plain() {
+    if (facts_.draining.empty() && facts_.cluster->local_moves().empty() && own_.empty()) {
+      for (const volume::Mounted& each : mounted_) note_cause(each.name);
+      return;
+    }
+    const auto is_suitable = [&](const Node& node) { return Filters{*waiting_.spec}.suits(node); };
+    for (const VolumeLedger::Followed& followed : facts_.plain.followed_by(task_, *waiting_.spec, is_suitable)) {
+      const VolumeHome& home = followed.home;
+      if (home.node_id().empty()) continue;
+      const VolumeMove* move = local_moves::find(*facts_.cluster, home.volume());
+      if (move != nullptr && move->from() != home.node_id()) move = nullptr;
+      const bool stops = move != nullptr && move->phase() != VolumeMove::COPYING;
+      if (stops ||
+          (facts_.draining.contains(home.node_id()) && moves_with_drain(facts_, home.volume(), home.node_id())))
+        wait(why_being_moved(facts_, home.volume(), move));
+      note_cause(home.volume());
+      plain_homes_.push_back(home);
+    }
+  }
+
+  // A plain volume of its name is adopted, so a new volume begins on that node.
+  std::string first_owner(const std::string& name) const {
+    for (const VolumeHome* home : volume_homes::of_volume(*facts_.cluster, name))
+      if (!home->node_id().empty()) return home->node_id();
+    if (!out_.node.empty()) return out_.node;
+    if (!plain_homes_.empty()) return plain_homes_.front().node_id();
+    return task_.node_id().empty() ? destination_of(facts_, name, false, {}) : task_.node_id();
+  }
+
+  void place_first(const ClusterVolume& volume) {
+    const std::string& name = volume.spec().name();
+    const std::string node_id = first_owner(name);
+    const Node* node = facts_.placer.node(node_id);
+    std::string obstacle = obstacle_for_volume(facts_, name, false, node_id);
+    if (node != nullptr && facts_.is_ready(node_id) && facts_.draining.contains(node_id)) obstacle.clear();
+    if (node_id.empty()) return wait(why_no_node(name));
+    if (!obstacle.empty())
+      return wait(fmt::format("volume {} has to begin on {}, which {}", name, facts_.hostname(node_id), obstacle));
+    if (demand(name).node.empty()) demand(name).node = node_id;
+    if (out_.node.empty()) out_.node = demand(name).node;
+    wait(fmt::format("volume {} is being created", name));
+  }
+
+  std::string why_no_node(const std::string& name) const {
+    if (!facts_.unheard.empty()) return fmt::format("volume {} is being created", name);
+    std::map<std::string, std::size_t> obstacles;
+    for (const auto& [id, node] : facts_.nodes) ++obstacles[obstacle_for_volume(facts_, name, false, id)];
+    std::string text = "no suitable node for volume " + name;
+    for (const auto& [obstacle, count] : obstacles)
+      text += fmt::format("; {} {} {}", count, count == 1 ? "node" : "nodes each",
+                          obstacle.empty() ? "has no room for the task" : obstacle);
+    return text;
+  }
+
+  void choose_node() {
+    std::ranges::stable_partition(own_, [](const ClusterVolume* volume) { return !volume->owner().empty(); });
+    for (const ClusterVolume* volume : own_) {
+      const std::string& name = volume->spec().name();
+      if (volume->owner().empty() && !volume->removing()) {
+        place_first(*volume);
+        continue;
+      }
+      if (out_.node.empty()) out_.node = volume->owner();
+      if (const std::string why = why_unusable(facts_, *volume, now_ns_); !why.empty()) wait(why);
+      note_cause(name);
+      if (volume->owner() == out_.node || !out_.reason.empty()) continue;
+      demand(name).node = out_.node;
+      wait(why_being_moved(facts_, name, volume->has_move() ? &volume->move() : nullptr));
+    }
+  }
+
+  void check_node() {
+    if (own_.empty()) return;
+    const ClusterVolume& volume = *own_.front();
+    const std::string& name = volume.spec().name();
+    const std::string where = fmt::format("volume {} is on {}", name, volume.owner_hostname());
+    if (!task_.node_id().empty() && task_.node_id() != out_.node) return wait(where);
+    for (const VolumeHome& home : plain_homes_)
+      if (home.node_id() != out_.node && (facts_.plain.waits() || !facts_.is_lost(home.node_id())))
+        return wait(
+            fmt::format("{}, but volume {} is on {}; see skein volume move", where, home.volume(), home.hostname()));
+    const std::optional<Filter> failure = facts_.placer.first_failure(*waiting_.spec, out_.node);
+    const bool must_leave =
+        facts_.draining.contains(out_.node) || failure == Filter::constraint || failure == Filter::platform;
+    if (must_leave && (volume.has_move() || !destination_of(facts_, name, false, out_.node).empty()))
+      return wait(why_being_moved(facts_, name, volume.has_move() ? &volume.move() : nullptr));
+    if (has_earlier_writer() && (failure || task_.desired() >= TASK_RUNNING) && !must_leave)
+      return wait(where + ", where the previous task has to stop first");
+    if (must_leave) return wait(where + ", which cannot take the task, and no other node can");
+    if (failure)
+      wait(fmt::format("{}, which cannot take the task ({}); see skein volume move", where, reason_of(*failure)));
+  }
+
+  bool has_earlier_writer() const {
+    return std::ranges::any_of(own_, [&](const ClusterVolume* volume) {
+      return std::ranges::any_of(facts_.users_on(volume->spec().name(), out_.node), [&](const WaitingTask* user) {
+        const Task& other = *user->task;
+        const bool is_previous = other.service_id() == task_.service_id() && other.slot() == task_.slot();
+        return is_previous || !wanted(other) || !facts_.services.contains(other.service_id());
+      });
+    });
+  }
+
+  VolumeFacts& facts_;
+  const WaitingTask& waiting_;
+  const Task& task_;
+  const std::int64_t now_ns_;
+  const std::vector<volume::Mounted> mounted_;
+  std::vector<const ClusterVolume*> own_;
+  std::vector<VolumeHome> plain_homes_;
+  VolumeVerdict out_;
+};
+
+}  // namespace
+
+std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+  const std::string& name = volume.spec().name();
+  const std::string where = fmt::format("volume {} is on {}", name, volume.owner_hostname());
+  if (volume.removing()) return fmt::format("volume {} is being removed", name);
+  if (volume.spec().availability() != VolumeSpec::ACTIVE) return fmt::format("volume {} is paused or drained", name);
+  if (volume.owner().empty()) return {};
+  if (facts.is_lost(volume.owner())) {
+    const Result<std::string> successor = successor_of(facts, volume, now_ns);
+    return fmt::format("{}, which is down; {}", where, successor ? "a copy takes over" : successor.refusal().text);
+  }
+  if (!facts.is_ready(volume.owner())) return where + ", which does not answer";
+  if (volume.move().has_restores()) return fmt::format("volume {} is being restored", name);
+  if (volume.move().phase() == VolumeMove::STOPPING) return why_being_moved(facts, name, &volume.move());
+  const VolumeReport* report = facts.report(volume.owner(), volume);
+  if (report != nullptr && report->epoch() == volume.epoch() && report->mountable() && !volume.has_opening()) return {};
+  if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
+  if (report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening())
+    return fmt::format("{}, which has lost its data; see skein volume failover and skein volume restore", where);
+  if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
+    return fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem);
+  return where + ", which is opening it";
+}
+
+VolumeVerdict verdict_on(VolumeFacts& facts, const WaitingTask& waiting, std::int64_t now_ns) {
+  if (facts.volumes.empty() && waiting.spec->spec().task().container().mounts().empty()) return {};
+  return VolumeGate{facts, waiting, now_ns}.run();
+}
+
+}  // namespace skein::plan

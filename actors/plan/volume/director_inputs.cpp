@@ -1,0 +1,197 @@
+// VolumeDirector: what it is told, and which volumes that concerns.
+#include <algorithm>
+#include <utility>
+
+#include "actors/plan/service/slots.h"
+#include "actors/plan/volume/director.h"
+#include "events/domain/local_moves.h"
+#include "events/domain/settings.h"
+#include "events/domain/stamp.h"
+
+namespace skein::plan {
+namespace {
+
+constexpr std::int64_t kFirstMoveRetry_ns = 5 * kSecondNs;
+constexpr int kMoveRetryDoublingsMax = 7;
+constexpr std::int64_t kPauseAfterRefusal_ns = 2 * kSecondNs;
+
+}  // namespace
+
+// Volumes that are mounted together wait for each other.
+void VolumeDirector::touch(const std::string& name) {
+  if (facts_.volumes.contains(name) || facts_.demands.contains(name)) changed_.insert(name);
+  local_changed_ = local_changed_ || !facts_.draining.empty() || !facts_.cluster->local_moves().empty();
+  if (facts_.volumes.empty()) return;
+  for (const std::string& other : facts_.companions(name)) {
+    if (facts_.volumes.contains(other)) changed_.insert(other);
+    local_changed_ = local_changed_ || !facts_.volumes.contains(other);
+  }
+}
+
+void VolumeDirector::touch_all() {
+  for (const auto& [name, volume] : facts_.volumes) changed_.insert(name);
+  local_changed_ = local_changed_ || !facts_.draining.empty() || !facts_.cluster->local_moves().empty();
+  backup_changed_ = backup_changed_ || knows_secret_;
+}
+
+void VolumeDirector::note_failure(const std::string& name, const VolumeMove& move, const std::string& failure,
+                                  std::int64_t now_ns) {
+  VolumeMemory& memory = facts_.memory[name];
+  memory.failure = failure;
+  memory.failed_node = move.to();
+  memory.retry_at_ns = now_ns + (kFirstMoveRetry_ns << std::min(memory.failures++, kMoveRetryDoublingsMax));
+}
+
+void VolumeDirector::note_local_moves(const Cluster& before) {
+  for (const VolumeMove& move : before.local_moves()) {
+    const VolumeMove* now = local_moves::find(*facts_.cluster, move.volume());
+    if (move.phase() == VolumeMove::CLEANING) continue;
+    if (now != nullptr && now->phase() == VolumeMove::CLEANING) {
+      facts_.memory[move.volume()] = {};
+      facts_.memory[move.volume()].opened_index = facts_.cluster->revision();
+    } else if (now == nullptr) {
+      const std::string known = facts_.remembered(move.volume()).failure;
+      note_failure(move.volume(), move, known.empty() ? "it was cancelled" : known, facts_.cluster->updated_at_ns());
+    }
+  }
+}
+
+void VolumeDirector::cluster_is(ClusterPtr cluster) {
+  const ClusterPtr before = std::exchange(facts_.cluster, std::move(cluster));
+  note_local_moves(*before);
+  local_changed_ = local_changed_ || !before->local_moves().empty();
+  touch_all();
+}
+
+void VolumeDirector::volume_is(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns) {
+  const std::string& name = volume->spec().name();
+  const ClusterVolumePtr before = std::exchange(facts_.volumes[name], volume);
+  names_[volume->id()] = name;
+  facts_.plain.driver_has(name, !removed, !volume->has_opening());
+  if (before && before->has_move() && !volume->has_move() && before->epoch() == volume->epoch())
+    note_failure(name, before->move(), volume->move_failure(), now_ns);
+  if (!before || before->epoch() != volume->epoch()) facts_.memory[name] = {};
+  const bool has_begun_or_opened =
+      before && (before->epoch() != volume->epoch() || (before->has_opening() && !volume->has_opening()));
+  if (has_begun_or_opened && volume->epoch() > 1) facts_.memory[name].opened_index = volume->revision();
+  stacks_changed_ = stacks_changed_ || !before || removed || before->spec_index() != volume->spec_index();
+  backup_changed_ = backup_changed_ || knows_secret_;
+  touch(name);
+  if (const auto source = names_.find(before ? before->opening().source().volume_id() : ""); source != names_.end())
+    touch(source->second);
+  if (!removed) return;
+  facts_.volumes.erase(name);
+  facts_.memory.erase(name);
+  names_.erase(volume->id());
+}
+
+void VolumeDirector::service_is(const ServicePtr& service, bool removed) {
+  VolumeFacts::KnownService& known = facts_.services[service->id()];
+  const bool has_same_spec = known.service && known.service->spec_version() == service->spec_version();
+  known.service = service;
+  if (has_same_spec && !removed) return;
+  for (const std::string& name : known.spec ? volume_names_of(known.spec->spec()) : std::set<std::string>{}) {
+    touch(name);
+    if (facts_.mounted_by[name].erase(service->id()); facts_.mounted_by[name].empty()) facts_.mounted_by.erase(name);
+    stacks_changed_ = true;
+  }
+  if (removed) return void(facts_.services.erase(service->id()));
+  known.spec_at_ns = service->revision() == service->spec_version() ? service->updated_at_ns()
+                                                                    : service->update_status().started_at_ns();
+  known.spec.reset();
+  const std::set<std::string> names = volume_names_of(service->spec());
+  if (names.empty()) return;
+  auto spec = std::make_shared<SpecVersion>();
+  spec->set_service_id(service->id());
+  spec->set_version(service->spec_version());
+  *spec->mutable_spec() = service->spec();
+  *spec->mutable_endpoint() = service->endpoint();
+  known.spec = std::move(spec);
+  for (const std::string& name : names) facts_.mounted_by[name].insert(service->id());
+  for (const std::string& name : names) touch(name);
+  stacks_changed_ = true;
+}
+
+void VolumeDirector::task_is(const TaskPtr& task, const SpecPtr& spec, bool removed) {
+  const bool is_over = removed || ended(*task);
+  if (is_over || !wanted(*task)) stopping_.erase(task->id());
+  if (!spec || spec->spec().task().container().mounts().empty()) return;
+  for (const volume::Mounted& each : volume::mounted_by(spec->spec(), task->slot())) {
+    auto& users = facts_.users[each.name];
+    users[task->id()] = {task, spec};
+    if (is_over) users.erase(task->id());
+    if (users.empty()) facts_.users.erase(each.name);
+    touch(each.name);
+  }
+}
+
+void VolumeDirector::node_is(const std::string& id) {
+  const Node* node = facts_.placer.node(id);
+  facts_.draining.erase(id);
+  facts_.unheard.erase(id);
+  if (node != nullptr && node->spec().availability() == NodeSpec::DRAIN) facts_.draining.insert(id);
+  if (facts_.is_ready(id) && !facts_.nodes.contains(id)) facts_.unheard.insert(id);
+  if (node == nullptr) {
+    facts_.nodes.erase(id);
+    sent_.erase(id);
+  }
+  touch_all();
+}
+
+void VolumeDirector::node_keeps(const std::string& id, bool keeps) {
+  const auto [node, is_new] = facts_.nodes.try_emplace(id);
+  if (std::exchange(node->second.keeps, keeps) != keeps || is_new) node_is(id);
+}
+
+void VolumeDirector::reported(const std::string& id, const VolumeReports& reports) {
+  const auto found = facts_.nodes.find(id);
+  if (found == facts_.nodes.end()) return;
+  VolumeNodeFacts& node = found->second;
+  const auto touch_id = [this](const std::string& volume_id) {
+    if (const auto name = names_.find(volume_id); name != names_.end()) touch(name->second);
+  };
+  if (reports.complete()) {
+    for (const auto& [volume_id, report] : std::exchange(node.volumes, {})) touch_id(volume_id);
+    node.reported = true;
+    sent_.erase(id);
+    resend_.insert(id);
+  }
+  for (const VolumeReport& report : reports.volumes()) {
+    const bool is_too_many = node.volumes.size() >= 2 * volume::kVolumesMax && !names_.contains(report.volume_id());
+    if (report.gone() || is_too_many)
+      node.volumes.erase(report.volume_id());
+    else
+      node.volumes[report.volume_id()] = report;
+    touch_id(report.volume_id());
+  }
+  for (const VolumeMove& move : facts_.cluster->local_moves())
+    if (move.from() == id || move.to() == id) touch(move.volume());
+  node.local_moves.assign(reports.local_moves().begin(), reports.local_moves().end());
+  node.backups.assign(reports.backups().begin(), reports.backups().end());
+  const BackupState& backup = facts_.cluster->backup();
+  backup_changed_ = backup_changed_ || (backup.run() != 0 && backup.ended_at_ns() == 0) || !reports.backups().empty();
+}
+
+void VolumeDirector::stack_is(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index) {
+  if (!facts_.volumes.contains(volume)) return;
+  facts_.memory[volume].stack_tasks = std::move(tasks);
+  facts_.memory[volume].stack_index = index;
+  changed_.insert(volume);
+}
+
+void VolumeDirector::secret_is(Result<Payload> secret) {
+  secret_ = std::move(secret);
+  knows_secret_ = backup_changed_ = true;
+}
+
+void VolumeDirector::answered(const std::string& name, const std::string& failure, std::int64_t now_ns) {
+  proposing_.erase(name);
+  for (auto& [each, memory] : facts_.memory)
+    if (name.empty() ? !facts_.volumes.contains(each) : each == name) memory.heading_for.clear();
+  if (!failure.empty()) refused_until_[name] = now_ns + kPauseAfterRefusal_ns;
+  if (!failure.empty() && !name.empty() && !facts_.volumes.contains(name)) facts_.memory[name].failure = failure;
+  name.empty() ? void(local_changed_ = true) : void(changed_.insert(name));
+  backup_changed_ = backup_changed_ || knows_secret_;
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,119 @@
+// Which nodes can get a volume, and how volumes that one task mounts stay together.
+#include <algorithm>
+#include <tuple>
+
+#include "actors/plan/volume/director_parts.h"
+#include "events/domain/local_moves.h"
+#include "events/domain/service.h"
+
+namespace skein::plan {
+namespace {
+
+// Services that only read a plain volume do not decide where it is.
+std::vector<const SpecVersion*> deciding_specs(const VolumeFacts& facts, const std::string& name, bool is_plain) {
+  std::vector<const SpecVersion*> specs;
+  for (const VolumeFacts::KnownService* known : facts.services_of(name)) {
+    const ServiceSpec& spec = known->service->spec();
+    const bool owns = volume_homes::find(*facts.cluster, {name, spec.name()}) != nullptr;
+    if (!service::is_global(spec) && (!is_plain || owns)) specs.push_back(known->spec.get());
+  }
+  return specs;
+}
+
+bool can_store_pools(const Node& node) {
+  return std::ranges::any_of(node.description().plugins(), [](const Plugin& plugin) {
+    return plugin.type() == "Volume" && plugin.name() == volume::kDriver;
+  });
+}
+
+const VolumeMove* move_of(const VolumeFacts& facts, const std::string& name) {
+  const ClusterVolume* volume = facts.volume(name);
+  if (volume == nullptr) return local_moves::find(*facts.cluster, name);
+  return volume->has_move() && !volume->move().has_restores() ? &volume->move() : nullptr;
+}
+
+bool is_on_node(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
+  if (const ClusterVolume* volume = facts.volume(name)) return volume->owner() == node_id;
+  return std::ranges::any_of(volume_homes::of_volume(*facts.cluster, name),
+                             [&](const VolumeHome* home) { return home->node_id() == node_id; });
+}
+
+}  // namespace
+
+bool suits_volume(const VolumeFacts& facts, const std::string& name, bool is_plain, const Node& node) {
+  return std::ranges::all_of(deciding_specs(facts, name, is_plain),
+                             [&](const SpecVersion* spec) { return Filters{*spec}.suits(node); });
+}
+
+std::string obstacle_for_volume(const VolumeFacts& facts, const std::string& name, bool is_plain,
+                                const std::string& node_id) {
+  const Node* node = facts.placer.node(node_id);
+  if (node == nullptr) return "is not in the cluster";
+  if (node->status().state() != NodeStatus::READY) return "is not ready";
+  if (node->spec().availability() != NodeSpec::ACTIVE) return "is drained or paused";
+  if (const auto known = facts.nodes.find(node_id); known != facts.nodes.end() && !known->second.keeps)
+    return "runs an earlier release";
+  if (!is_plain && !can_store_pools(*node)) return "lacks btrfs-progs, or a kernel with btrfs and loop devices";
+  if (!node->description().disk_trouble().empty()) return "cannot store data: " + node->description().disk_trouble();
+  if (!suits_volume(facts, name, is_plain, *node)) return "does not meet the constraints of the volume's services";
+  const bool has_other = is_on_node(facts, name, node_id) || facts.plain.nodes_mounting(name).contains(node_id) ||
+                         !facts.users_on(name, node_id).empty();
+  return is_plain && has_other ? "has another volume of that name, which services use" : "";
+}
+
+std::string destination_of(const VolumeFacts& facts, const std::string& name, bool is_plain, const std::string& from) {
+  std::string companions = companion_destination(facts, name, from);
+  if (!companions.empty()) return obstacle_for_volume(facts, name, is_plain, companions).empty() ? companions : "";
+  const std::vector<const SpecVersion*> specs = deciding_specs(facts, name, is_plain);
+  const std::set<std::string> others = facts.companions(name);
+  const ClusterVolume* volume = facts.volume(name);
+  std::optional<std::tuple<bool, bool, bool, std::size_t, std::string>> best;
+  for (const auto& entry : facts.nodes) {
+    const std::string& id = entry.first;
+    const auto lacks_room = [&](const SpecVersion* spec) { return facts.placer.first_failure(*spec, id).has_value(); };
+    if (id == from || !obstacle_for_volume(facts, name, is_plain, id).empty() || std::ranges::any_of(specs, lacks_room))
+      continue;
+    const auto is_there = [&](const std::string& other) { return is_on_node(facts, other, id); };
+    const std::tuple rank{id == facts.remembered(name).failed_node, std::ranges::none_of(others, is_there),
+                          volume == nullptr || volume::find_copy(*volume, id) == nullptr,
+                          facts.placer.active_tasks(id) + entry.second.volumes.size(), id};
+    if (!best || rank < *best) best = rank;
+  }
+  return best ? std::get<4>(*best) : "";
+}
+
+std::string companion_destination(const VolumeFacts& facts, const std::string& name, const std::string& from) {
+  for (const std::string& other : facts.companions(name)) {
+    const VolumeMove* move = move_of(facts, other);
+    if (move != nullptr && move->from() == from) return move->to();
+    const std::string& heading_for = facts.remembered(other).heading_for;
+    if (!heading_for.empty() && is_on_node(facts, other, from)) return heading_for;
+  }
+  return {};
+}
+
+bool companions_are_copied(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
+  return std::ranges::all_of(facts.companions(name), [&](const std::string& other) {
+    const VolumeMove* its = move_of(facts, other);
+    if (its == nullptr)
+      return !is_on_node(facts, other, move.from()) || facts.plain.nodes_mounting(other).contains(move.from());
+    if (its->phase() != VolumeMove::COPYING) return true;
+    const ClusterVolume* volume = facts.volume(other);
+    const VolumeReport* report = volume == nullptr ? nullptr : facts.owner_report(*volume);
+    const MoveReport* progress = report != nullptr ? &report->move() : facts.local_report(its->from(), *its);
+    return progress != nullptr && progress->index() == its->index() && progress->copied();
+  });
+}
+
+VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,
+                        const std::string& to) {
+  VolumeMove move;
+  move.set_volume(name);
+  move.set_from(from);
+  move.set_to(to);
+  move.set_from_hostname(facts.hostname(from));
+  move.set_to_hostname(facts.hostname(to));
+  return move;
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,319 @@
+// The next step of a volume of the driver: its first owner, openings, moves, restores, failover and removal.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/plan/service/slots.h"
+#include "actors/plan/volume/director_parts.h"
+#include "events/base/duration.h"
+#include "events/domain/stamp.h"
+
+namespace skein::plan {
+namespace {
+
+std::int64_t owner_down_since(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+  const Node* node = facts.placer.node(volume.owner());
+  return node != nullptr && node->down_since_ns() != 0 ? node->down_since_ns() : now_ns;
+}
+
+Event copies_changed(const ClusterVolume& volume, const std::vector<VolumeCopy>& copies) {
+  Event event = event_for(volume.id());
+  event.mutable_volume_copies_changed()->mutable_copies()->Assign(copies.begin(), copies.end());
+  return event;
+}
+
+class VolumeSteps {
+ public:
+  VolumeSteps(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns)
+      : facts_{facts},
+        volume_{volume},
+        name_{volume.spec().name()},
+        report_{facts.owner_report(volume)},
+        now_ns_{now_ns} {}
+
+  VolumeDecision run() {
+    if (volume_.removing()) {
+      finish_removal();
+      return std::move(out_);
+    }
+    stop_tasks();
+    for (const auto step : {&VolumeSteps::follow_owner, &VolumeSteps::follow_move, &VolumeSteps::follow_copies,
+                            &VolumeSteps::follow_snapshots, &VolumeSteps::begin_move, &VolumeSteps::follow_options})
+      if (out_.events.empty()) (this->*step)();
+    return std::move(out_);
+  }
+
+ private:
+  Event& add() { return out_.events.emplace_back(event_for(volume_.id())); }
+  bool is_open() const {
+    return !volume_.has_opening() && report_ != nullptr && report_->live_epoch() == volume_.epoch() &&
+           facts_.is_ready(volume_.owner());
+  }
+  Grounds about_node(Cause::Kind kind, const std::string& node_id) const {
+    const Node* node = facts_.placer.node(node_id);
+    return node == nullptr ? Grounds{} : Grounds{kind, node_id, 0, node->revision()};
+  }
+
+  // A node that is down keeps its pool, and warns of it when it returns.
+  void finish_removal() {
+    for (const std::string& node_id : holders_of(volume_)) {
+      const VolumeReport* report = facts_.report(node_id, volume_);
+      const bool is_deleted =
+          report != nullptr && report->known() && report->pool_bytes() == 0 && report->live_epoch() == 0;
+      if (!is_deleted && !facts_.is_lost(node_id)) return;
+    }
+    add().mutable_volume_removed();
+    out_.cause = volume_.revision();
+  }
+
+  void stop_tasks() {
+    const std::uint64_t restoring = facts_.restoring_since(volume_);
+    const std::uint64_t since = restoring != 0                                       ? restoring
+                                : volume_.move().phase() == VolumeMove::STOPPING     ? volume_.move().index()
+                                : volume_.spec().availability() == VolumeSpec::DRAIN ? volume_.spec_index()
+                                                                                     : 0;
+    if (since == 0) return;
+    std::vector<const WaitingTask*> tasks = facts_.users_on(name_, volume_.owner());
+    if (restoring != 0)
+      for (const WaitingTask& each : facts_.remembered(name_).stack_tasks)
+        if (each.task->status().state() >= TASK_ASSIGNED) tasks.push_back(&each);
+    for (const WaitingTask* each : tasks)
+      if (live(*each->task)) out_.stops.push_back({each->task, {Cause::VOLUME_STOPS, {}, since}});
+  }
+
+  void follow_owner() {
+    if (volume_.owner().empty()) {
+      const auto demand = facts_.demands.find(name_);
+      if (demand == facts_.demands.end() || demand->second.node.empty()) return;
+      out_.cause = demand->second.by.task->revision();
+      out_.events = owner_change(facts_, volume_, demand->second.node, volume_.opening(), std::nullopt);
+    } else if (volume_.has_opening()) {
+      facts_.is_lost(volume_.owner()) ? open_elsewhere() : finish_opening();
+    } else if (facts_.is_lost(volume_.owner()) && !volume_.has_move()) {
+      const Result<std::string> successor = successor_of(facts_, volume_, now_ns_);
+      if (!successor) return;
+      out_.grounds = about_node(Cause::NODE_DOWN, volume_.owner());
+      out_.events = failover_to(facts_, volume_, *successor, now_ns_);
+    }
+  }
+
+  void finish_opening() {
+    if (report_ == nullptr || report_->live_epoch() != volume_.epoch()) return;
+    const VolumeOpening& opening = volume_.opening();
+    VolumeOpened& opened = *add().mutable_volume_opened();
+    opened.set_reason(opening.reason());
+    opened.set_hostname(volume_.owner_hostname());
+    opened.set_snapshot(opening.source().snapshot().empty() ? report_->opened_from().name()
+                                                            : opening.source().snapshot());
+    opened.set_data_at_ns(report_->opened_from().at_ns());
+    if (opening.reason() == VolumeOpening::FAILED_OVER && opened.data_at_ns() != 0)
+      opened.set_lost_ns(std::max<std::int64_t>(0, opening.silent_since_ns() - opened.data_at_ns()));
+    out_.cause =
+        facts_.remembered(name_).opened_index != 0 ? facts_.remembered(name_).opened_index : volume_.revision();
+  }
+
+  // Nothing was written in an epoch that is not open, so no lease has to end first.
+  void open_elsewhere() {
+    const VolumeOpening& opening = volume_.opening();
+    const bool is_new = opening.reason() == VolumeOpening::CREATED && opening.source().snapshot().empty() &&
+                        volume_homes::of_volume(*facts_.cluster, name_).empty();
+    const bool returns = opening.from() != volume_.owner() && facts_.is_ready(opening.from()) &&
+                         facts_.report(opening.from(), volume_) != nullptr;
+    if (is_new || !opening.source().backup().empty()) {
+      out_.events = owner_change(facts_, volume_, {}, opening, VolumeSnapshot::LEFT_BEHIND);
+    } else if (returns) {
+      out_.events = owner_change(facts_, volume_, opening.from(), opening, VolumeSnapshot::LEFT_BEHIND);
+    }
+    out_.grounds = out_.events.empty() ? Grounds{} : about_node(Cause::NODE_DOWN, volume_.owner());
+  }
+
+  void follow_move() {
+    if (!volume_.has_move()) return;
+    const VolumeMove& move = volume_.move();
+    const bool has_report = report_ != nullptr && report_->move().index() == move.index();
+    const MoveReport& progress = has_report ? report_->move() : MoveReport::default_instance();
+    const std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
+                                : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
+                                                            : progress.error();
+    if (!failure.empty()) {
+      out_.events.push_back(move_failed(volume_, failure));
+    } else if (move.phase() == VolumeMove::COPYING) {
+      if (progress.copied() && companions_are_copied(facts_, name_, move))
+        add().mutable_volume_move_advanced()->set_phase(VolumeMove::STOPPING);
+    } else if (progress.delivered() && is_unused(facts_, volume_)) {
+      finish_move(move, progress);
+    }
+    if (!out_.events.empty()) out_.cause = move.index();
+  }
+
+  void finish_move(const VolumeMove& move, const MoveReport& progress) {
+    VolumeOpening opening;
+    opening.set_reason(move.has_restores() ? VolumeOpening::RESTORED : VolumeOpening::MOVED);
+    opening.set_from(move.from());
+    opening.set_from_hostname(move.from_hostname());
+    *opening.mutable_source() = move.restores();
+    if (!move.has_restores()) opening.mutable_source()->set_snapshot(progress.snapshot());
+    out_.events = owner_change(facts_, volume_, move.to(), opening,
+                               move.has_restores() ? std::optional{VolumeSnapshot::BEFORE_RESTORE} : std::nullopt);
+  }
+
+  // Only an owner that answers can release a standby; otherwise the standby is needed to take over.
+  void follow_copies() {
+    if (!is_open()) return;
+    const std::vector<VolumeCopy> copies = wanted_copies(facts_, volume_, now_ns_, out_);
+    if (!std::ranges::equal(copies, volume_.copies(), same<VolumeCopy>))
+      out_.events.push_back(copies_changed(volume_, copies));
+  }
+
+  void follow_snapshots() { decide_snapshots(facts_, volume_, now_ns_, out_); }
+
+  void begin_move() {
+    if (!is_open() || volume_.has_move() || facts_.restoring_since(volume_) != 0) return;
+    const Node& owner = *facts_.placer.node(volume_.owner());
+    const bool is_drained = owner.spec().availability() == NodeSpec::DRAIN;
+    const bool must_leave = is_drained || !suits_volume(facts_, name_, false, owner);
+    std::string to = companion_destination(facts_, name_, owner.id());
+    if (const auto demand = facts_.demands.find(name_); to.empty() && demand != facts_.demands.end())
+      to = demand->second.node;
+    if (!must_leave && (to.empty() || to == owner.id())) return;
+    if (const std::int64_t retry_ns = facts_.remembered(name_).retry_at_ns; now_ns_ < retry_ns)
+      return out_.look_again(retry_ns);
+    if (to.empty() || to == owner.id()) to = destination_of(facts_, name_, false, owner.id());
+    if (to.empty() || !obstacle_for_volume(facts_, name_, false, to).empty()) return;
+    VolumeMove move = move_between(facts_, name_, owner.id(), to);
+    move.set_automatic(true);
+    out_.events = move_begun(volume_, move);
+    if (is_drained) out_.grounds = about_node(Cause::NODE_DRAINED, owner.id());
+  }
+
+  // Docker ignores the options of a volume that exists. Here the newest spec that has options sets them.
+  void follow_options() {
+    UpdateVolume update;
+    std::uint64_t version = volume_.spec_index();
+    for (const VolumeFacts::KnownService* known : facts_.services_of(name_)) {
+      const auto users = facts_.users.find(name_);
+      const std::uint64_t slot = users == facts_.users.end() ? 1 : users->second.begin()->second.task->slot();
+      for (const volume::Mounted& each : volume::mounted_by(known->service->spec(), slot)) {
+        if (each.name != name_ || each.mount->volume_options().empty() || known->spec->version() <= version) continue;
+        const bool is_changed = !known->service->has_previous_spec() || !had_options(*known->service, *each.mount);
+        if (!is_changed) continue;
+        version = known->spec->version();
+        *update.mutable_spec() = volume_.spec();
+        *update.mutable_spec()->mutable_options() = each.mount->volume_options();
+      }
+    }
+    if (!update.has_spec()) return;
+    if (Result<Decision> decision = volume::decide(volume_, update)) out_.events = std::move(decision->events);
+    if (!out_.events.empty()) out_.cause = version;
+  }
+
+  static bool had_options(const Service& service, const Mount& mount) {
+    return std::ranges::any_of(service.previous_spec().task().container().mounts(), [&](const Mount& before) {
+      return before.source() == mount.source() && same_list(before.volume_options(), mount.volume_options());
+    });
+  }
+
+  VolumeFacts& facts_;
+  const ClusterVolume& volume_;
+  const std::string& name_;
+  const VolumeReport* const report_;
+  const std::int64_t now_ns_;
+  VolumeDecision out_;
+};
+
+}  // namespace
+
+// The epoch is also above those that nodes know from a log that a restored backup has replaced.
+std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
+                                const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former) {
+  std::uint64_t epoch = volume.epoch();
+  for (const auto& [node_id, node] : facts.nodes)
+    if (const VolumeReport* report = facts.report(node_id, volume); report != nullptr && report->epoch() < UINT32_MAX)
+      epoch = std::max(epoch, report->epoch());
+  std::vector<Event> events{event_for(volume.id())};
+  VolumeOwnerChanged& changed = *events.front().mutable_volume_owner_changed();
+  changed.set_node_id(to);
+  changed.set_hostname(facts.hostname(to));
+  changed.set_epoch(epoch + 1);
+  *changed.mutable_opening() = opening;
+  if (keeps_former && facts.placer.node(volume.owner()) != nullptr)
+    events.push_back(snapshot_request(volume, *keeps_former, volume.move().state_index()));
+  return events;
+}
+
+std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
+                               std::int64_t now_ns) {
+  VolumeOpening opening;
+  opening.set_reason(VolumeOpening::FAILED_OVER);
+  opening.set_from(volume.has_opening() ? volume.opening().from() : volume.owner());
+  opening.set_from_hostname(volume.has_opening() ? volume.opening().from_hostname() : volume.owner_hostname());
+  const std::int64_t earlier_ns = volume.opening().silent_since_ns();
+  opening.set_silent_since_ns(earlier_ns != 0 ? earlier_ns : owner_down_since(facts, volume, now_ns));
+  return owner_change(facts, volume, to, opening, VolumeSnapshot::LEFT_BEHIND);
+}
+
+std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move) {
+  std::vector<Event> events{event_for(volume.id())};
+  *events.front().mutable_volume_move_begun()->mutable_move() = move;
+  if (move.to() == volume.owner() || volume::find_copy(volume, move.to()) != nullptr) return events;
+  std::vector<VolumeCopy> copies{volume.copies().begin(), volume.copies().end()};
+  copies.emplace_back().set_node_id(move.to());
+  copies.back().set_hostname(move.to_hostname());
+  events.push_back(copies_changed(volume, copies));
+  return events;
+}
+
+Event move_failed(const ClusterVolume& volume, const std::string& failure) {
+  Event event = event_for(volume.id());
+  event.mutable_volume_move_failed()->set_failure(failure);
+  return event;
+}
+
+Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+  const volume::Options options = volume::options_of(volume);
+  const std::string by_hand = "; to go on with the newest copy: skein volume failover " + volume.spec().name();
+  std::string why = volume.copies().empty()    ? "it has no copy"
+                    : options.failover_ns == 0 ? "its failover is manual" + by_hand
+                                               : "no copy is a standby" + by_hand;
+  const std::set<std::string> others = facts.companions(volume.spec().name());
+  std::optional<std::tuple<bool, bool, std::int64_t, std::string>> best;
+  for (const VolumeCopy& copy : volume.copies()) {
+    const VolumeReport* report = facts.report(copy.node_id(), volume);
+    if (copy.standby_index() == 0 || !facts.is_ready(copy.node_id())) continue;
+    if (report == nullptr || report->epoch() != volume.epoch() || !report->owner_silent()) {
+      why = "a copy takes over when that machine has been silent for " + go_duration(options.failover_ns);
+      continue;
+    }
+    if (report->standby_index() != copy.standby_index() || report->data_at_ns() == 0) continue;
+    if (owner_down_since(facts, volume, now_ns) - report->data_at_ns() > options.max_loss_ns) {
+      why = fmt::format("the copy on {} is older than max-loss allows{}", copy.hostname(), by_hand);
+      continue;
+    }
+    const auto is_there = [&](const std::string& other) {
+      return facts.volume(other) != nullptr && facts.volume(other)->owner() == copy.node_id();
+    };
+    const std::tuple rank{std::ranges::any_of(others, is_there),
+                          obstacle_for_volume(facts, volume.spec().name(), false, copy.node_id()).empty(),
+                          report->data_at_ns(), copy.node_id()};
+    if (!best || rank > *best) best = rank;
+  }
+  if (!best) return Refusal{Errc::unavailable, why};
+  return std::get<3>(*best);
+}
+
+bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume) {
+  if (!facts.users_on(volume.spec().name(), volume.owner()).empty()) return false;
+  if (!volume.move().has_restores()) return true;
+  const VolumeMemory& memory = facts.remembered(volume.spec().name());
+  return memory.stack_index >= volume.move().index() && std::ranges::none_of(memory.stack_tasks, [&](const auto& each) {
+           const bool is_placed = each.task->status().state() >= TASK_ASSIGNED;
+           return is_placed ? !facts.is_lost(each.task->node_id()) : facts.placer.has_placed(each.task->id());
+         });
+}
+
+VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+  return VolumeSteps{facts, volume, now_ns}.run();
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,85 @@
+// The decisions of the director of volumes (director.h), by the file that has them. Pure.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/plan/volume/director_facts.h"
+
+namespace skein::plan {
+
+// ---- director_nodes.cpp ----
+// Whether the node meets the constraints of the services that need the volume. `is_plain`: it has no pool.
+bool suits_volume(const VolumeFacts& facts, const std::string& name, bool is_plain, const Node& node);
+// Why the node cannot get the volume or a copy of it now; empty: it can.
+std::string obstacle_for_volume(const VolumeFacts& facts, const std::string& name, bool is_plain,
+                                const std::string& node_id);
+// The node that the volume's tasks are to run on instead of `from`, which may be empty. Empty: there is none.
+std::string destination_of(const VolumeFacts& facts, const std::string& name, bool is_plain, const std::string& from);
+// The node to which a volume is going that a task mounts together with this one, and that was on `from`; or empty.
+std::string companion_destination(const VolumeFacts& facts, const std::string& name, const std::string& from);
+// Whether all volumes that move with this one are so far that their tasks may stop.
+bool companions_are_copied(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
+VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,
+                        const std::string& to);
+
+// ---- director_copies.cpp ----
+const VolumeCopyStatus* status_of_copy(const VolumeReport* owner_report, const std::string& node_id);
+std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns,
+                                      VolumeDecision& decision);
+
+// ---- director_snapshots.cpp ----
+Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, std::uint64_t state_index);
+void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& decision);
+bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot);
+
+// ---- director_owners.cpp ----
+// `keeps_former`: the present owner's data is kept in a snapshot of this kind.
+std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
+                                const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former);
+std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
+                               std::int64_t now_ns);
+std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move);
+Event move_failed(const ClusterVolume& volume, const std::string& failure);
+// The standby that takes over from a lost owner. Refused, with the reason for people: none does, or none yet.
+Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
+bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so that its move or restore may end
+VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
+
+// ---- director_local.cpp ----
+// Why the plain volume cannot leave that node; empty: it can.
+std::string obstacle_to_leaving(const VolumeFacts& facts, const std::string& name, const std::string& node_id);
+// Whether a drain of that node is moving the plain volume, or will try to.
+bool moves_with_drain(const VolumeFacts& facts, const std::string& name, const std::string& node_id);
+Event local_move_begun(const VolumeFacts& facts, const VolumeMove& move);
+Event local_move_ended(const VolumeFacts& facts, const std::string& name, const std::string& failure);
+VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns);
+
+// ---- director_gate.cpp ----
+struct VolumeVerdict {
+  std::string node = {};     // the task must go there,
+  std::string reason = {};   // or wait for this; neither: volumes do not decide
+  Grounds grounds = {};      // of the end of its wait, if a volume has caused it
+  bool is_outdated = false;  // it must be replaced
+};
+VolumeVerdict verdict_on(VolumeFacts& facts, const WaitingTask& waiting, std::int64_t now_ns);
+// Why no task can use the volume now; empty: one can.
+std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
+
+// ---- director_commands.cpp ----
+struct VolumeCommandEvents {
+  const ClusterVolume* volume = nullptr;  // nullptr: they are of the cluster
+  std::vector<Event> events = {};
+};
+Result<VolumeCommandEvents> decide_volume_command(const VolumeFacts& facts, const Command& command,
+                                                  std::int64_t now_ns);
+
+// ---- director_orders.cpp ----
+std::set<std::string> holders_of(const ClusterVolume& volume);  // the nodes that keep its pool
+std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const ClusterVolume& volume);  // by node
+LocalMoveOrder order_for(const VolumeFacts& facts, const VolumeMove& move);
+VolumeStatusList status_of_volumes(const VolumeFacts& facts, std::int64_t now_ns);
+
+}  // namespace skein::plan

@@ -1,0 +1,159 @@
+// When snapshots are asked for, logged as taken, and dropped. Those of backups: backup_planner.h.
+#include <algorithm>
+
+#include "actors/plan/volume/director_parts.h"
+
+namespace skein::plan {
+namespace {
+
+constexpr std::int64_t kSnapshotDay_ns = 24 * volume::kHourNs;
+constexpr std::int64_t kUpdateSnapshotWait_ns = 60 * kSecondNs;
+constexpr std::int64_t kBeforeRestoreKeptAtLeast_ns = 7 * kSnapshotDay_ns;
+constexpr std::int64_t kPauseAfterFreeing_ns = 60 * kSecondNs;  // btrfs frees the space of a snapshot in the background
+constexpr int kSnapshotsReserved = 20;                          // below the limit, for those that users ask for
+
+bool is_automatic(const VolumeSnapshot& snapshot) {
+  return snapshot.kind() == VolumeSnapshot::PERIODIC || snapshot.kind() == VolumeSnapshot::UPDATE;
+}
+
+void add_dropped(const ClusterVolume& volume, std::uint64_t number, const std::string& failure, VolumeDecision& out) {
+  VolumeSnapshotsDropped& dropped = *out.events.emplace_back(event_for(volume.id())).mutable_volume_snapshots_dropped();
+  dropped.add_numbers(number);
+  dropped.set_failure(failure);
+}
+
+// Why it will not be taken; empty: it may still be.
+std::string why_not_taken(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& asked,
+                          std::int64_t now_ns) {
+  const VolumeReport* report = facts.report(asked.node_id(), volume);
+  if (facts.placer.node(asked.node_id()) == nullptr) return "its node was removed";
+  if (volume::ends_epoch(asked)) {
+    const bool has_seen_end = report != nullptr && report->known() && report->epoch() > asked.epoch();
+    return has_seen_end && report->live_epoch() != asked.epoch() ? "its node has no data of that time" : "";
+  }
+  if (asked.kind() == VolumeSnapshot::BACKUP) return {};
+  if (report != nullptr && report->failed_snapshot() == asked.number())
+    return report->error().empty() ? "its node could not take it" : report->error();
+  if (facts.is_lost(asked.node_id())) return "its node is down";
+  const bool is_late = asked.kind() == VolumeSnapshot::UPDATE && now_ns >= asked.asked_at_ns() + kUpdateSnapshotWait_ns;
+  return is_late ? "its node did not take it within a minute" : "";
+}
+
+void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
+  for (const VolumeSnapshot& asked : volume.snapshots()) {
+    if (asked.at_ns() != 0) continue;
+    const VolumeReport* found = facts.report(asked.node_id(), volume);
+    const auto& held = (found != nullptr ? *found : VolumeReport::default_instance()).snapshots();
+    if (const auto taken = std::ranges::find(held, volume::snapshot_name(asked), &HeldSnapshot::name);
+        taken != held.end()) {
+      VolumeSnapshotTaken& event = *out.events.emplace_back(event_for(volume.id())).mutable_volume_snapshot_taken();
+      event.set_number(asked.number());
+      event.set_at_ns(std::max<std::int64_t>(taken->at_ns(), 1));
+      out.cause = asked.index();
+    } else if (const std::string why = why_not_taken(facts, volume, asked, now_ns); !why.empty()) {
+      add_dropped(volume, asked.number(), why, out);
+      out.cause = asked.index();
+    } else if (asked.kind() == VolumeSnapshot::UPDATE) {
+      out.look_again(asked.asked_at_ns() + kUpdateSnapshotWait_ns);
+    }
+  }
+}
+
+// 0: it stays until a user removes it.
+std::int64_t lifetime_of(const VolumeSnapshot& snapshot, const volume::Options& options, bool is_first_of_day) {
+  const std::int64_t longest = std::max({options.keep_hourly_ns, options.keep_daily_ns, std::int64_t{1}});
+  if (snapshot.kind() == VolumeSnapshot::BEFORE_RESTORE) return std::max(longest, kBeforeRestoreKeptAtLeast_ns);
+  if (!is_automatic(snapshot)) return 0;
+  const bool is_hourly = snapshot.kind() == VolumeSnapshot::PERIODIC && !is_first_of_day;
+  return is_hourly ? std::max<std::int64_t>(options.keep_hourly_ns, 1) : longest;
+}
+
+const VolumeSnapshot* newest_kept(const ClusterVolume& volume) {
+  const VolumeSnapshot* newest = nullptr;
+  for (const VolumeSnapshot& each : volume.snapshots())
+    if (!volume::ends_epoch(each) && each.kind() != VolumeSnapshot::BACKUP) newest = &each;
+  return newest;
+}
+
+// The newest one stays, or an idle volume would get another one each time that it expires.
+void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
+  const volume::Options options = volume::options_of(volume);
+  const VolumeSnapshot* newest = options.keep_hourly_ns + options.keep_daily_ns > 0 ? newest_kept(volume) : nullptr;
+  const VolumeSnapshot* oldest = nullptr;
+  std::int64_t day = -1;
+  for (const VolumeSnapshot& each : volume.snapshots()) {
+    const bool is_first_of_day =
+        each.kind() == VolumeSnapshot::PERIODIC &&
+        std::exchange(day, each.asked_at_ns() / kSnapshotDay_ns) != each.asked_at_ns() / kSnapshotDay_ns;
+    if (each.at_ns() == 0 || &each == newest || is_snapshot_needed(facts, volume, each)) continue;
+    if (each.kind() == VolumeSnapshot::LEFT_BEHIND && facts.placer.node(each.node_id()) == nullptr)
+      return add_dropped(volume, each.number(), "its node was removed", out);
+    const std::int64_t lifetime = lifetime_of(each, options, is_first_of_day);
+    if (lifetime == 0) continue;
+    if (now_ns >= each.asked_at_ns() + lifetime) return add_dropped(volume, each.number(), {}, out);
+    out.look_again(each.asked_at_ns() + lifetime);
+    if (oldest == nullptr && is_automatic(each)) oldest = &each;
+  }
+  if (oldest == nullptr) return;
+  if (volume.snapshots_size() > volume::kSnapshotsMax - kSnapshotsReserved)
+    return add_dropped(volume, oldest->number(), "the volume has too many snapshots", out);
+  const VolumeReport* report = facts.owner_report(volume);
+  if (report == nullptr || !report->short_of_space()) return;
+  std::int64_t& freed_at_ns = facts.memory[volume.spec().name()].freed_at_ns;
+  if (now_ns < freed_at_ns + kPauseAfterFreeing_ns) return out.look_again(freed_at_ns + kPauseAfterFreeing_ns);
+  freed_at_ns = now_ns;
+  add_dropped(volume, oldest->number(), "the pool is nearly full", out);
+}
+
+void request_due(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
+  const VolumeReport* report = facts.owner_report(volume);
+  if (report == nullptr || volume.has_opening() || !facts.is_ready(volume.owner())) return;
+  const auto demand = facts.demands.find(volume.spec().name());
+  if (demand != facts.demands.end() && demand->second.snapshot_index != 0 &&
+      demand->second.by.task->spec_version() > volume.covered_index()) {
+    out.cause = demand->second.by.task->spec_version();
+    return out.events.push_back(snapshot_request(volume, VolumeSnapshot::UPDATE, demand->second.snapshot_index));
+  }
+  const volume::Options options = volume::options_of(volume);
+  const VolumeSnapshot* newest = newest_kept(volume);
+  if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !report->error().empty() || report->short_of_space())
+    return;
+  if (newest != nullptr && (newest->at_ns() == 0 || report->changed_at_ns() <= newest->at_ns())) return;
+  std::int64_t last_ns = volume.created_at_ns();
+  for (const VolumeSnapshot& each : volume.snapshots())
+    if (each.kind() == VolumeSnapshot::PERIODIC && each.asked_at_ns() <= now_ns) last_ns = each.asked_at_ns();
+  const std::int64_t due_ns = last_ns + (options.keep_hourly_ns > 0 ? volume::kHourNs : kSnapshotDay_ns);
+  if (now_ns < due_ns) return out.look_again(due_ns);
+  out.events.push_back(snapshot_request(volume, VolumeSnapshot::PERIODIC, 0));
+}
+
+}  // namespace
+
+Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, std::uint64_t state_index) {
+  Event event = event_for(volume.id());
+  VolumeSnapshot& snapshot = *event.mutable_volume_snapshot_requested()->mutable_snapshot();
+  snapshot.set_number(volume.last_snapshot() + 1);
+  snapshot.set_kind(kind);
+  snapshot.set_state_index(state_index);
+  snapshot.set_node_id(volume.owner());
+  snapshot.set_hostname(volume.owner_hostname());
+  snapshot.set_epoch(volume.epoch());
+  return event;
+}
+
+bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot) {
+  if (facts.restoring_since(volume) != 0) return true;
+  const std::string name = volume::snapshot_name(snapshot);
+  return std::ranges::any_of(facts.volumes, [&](const auto& entry) {
+    const VolumeSource& source = entry.second->opening().source();
+    return source.snapshot() == name && (source.volume_id() == volume.id() || entry.second.get() == &volume);
+  });
+}
+
+void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& decision) {
+  settle_requests(facts, volume, now_ns, decision);
+  if (decision.events.empty()) request_due(facts, volume, now_ns, decision);
+  if (decision.events.empty()) drop_expired(facts, volume, now_ns, decision);
+}
+
+}  // namespace skein::plan
