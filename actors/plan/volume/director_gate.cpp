@@ -217,7 +217,7 @@ class VolumeGate {
       return std::ranges::any_of(facts_.users_on(volume->spec().name(), out_.node), [&](const WaitingTask* user) {
         const Task& other = *user->task;
         const bool is_previous = other.service_id() == task_.service_id() && other.slot() == task_.slot();
-        return is_previous || !wanted(other) || !facts_.services.contains(other.service_id());
+        return is_previous || !plan::wanted(other) || !facts_.services.contains(other.service_id());
       });
     });
   }
