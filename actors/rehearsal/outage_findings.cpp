@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/plan/service/slots.h"
+#include "actors/rehearsal/outage_volumes.h"
 #include "events/base/duration.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/service.h"
@@ -65,6 +66,7 @@ Majority majority_of(const Failure& failure) {
 
 // `after`: nullptr if nothing is replaced.
 void add_lost_data(const Failure& failure, const View* after, Report& report) {
+  add_volume_findings(failure, after, report);
   for (const VolumeHome& home : failure.before.cluster()->volumes()) {
     if (!failure.failed.contains(home.node_id())) continue;
     const auto& elsewhere = failure.before.node(home.node_id())->description().mounted_volumes();

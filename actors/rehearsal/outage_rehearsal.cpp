@@ -10,15 +10,17 @@
 #include "actors/rehearsal/virtual_copy.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/volume.h"
 
 namespace skein::outage {
 namespace {
 
-// As the leader would have logged it so long ago that no service still waits for the node.
+// As the leader would have logged it so long ago that no service or volume still waits for the node.
 void set_down(Snapshot& state, const NodeIds& ids) {
   std::int64_t wait_ns = 0;
   for (const Service& each : state.services())
     wait_ns = std::max(wait_ns, service::failover_after_ns(each.spec()).value_or(0));
+  for (const ClusterVolume& each : state.volumes()) wait_ns = std::max(wait_ns, volume::options_of(each).failover_ns);
   for (Node& node : *state.mutable_nodes()) {
     if (!ids.contains(node.id())) continue;
     node.mutable_status()->set_state(NodeStatus::DOWN);

@@ -4,9 +4,13 @@
 #include <chrono>
 #include <mutex>
 #include <optional>
+#include <set>
+#include <string>
 #include <utility>
 
+#include "actors/rehearsal/simulated_volumes.h"
 #include "events/domain/task_state.h"
+#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -47,8 +51,9 @@ std::optional<TaskStatus> done_as_told(const AssignedTask& task, const Clock& cl
 
 class SimulatedNodes::One final : public Sink<wire::ToAgent> {
  public:
-  One(NodePtr node, const Clock& clock, std::shared_ptr<std::atomic<std::uint64_t>> started)
-      : node_{std::move(node)}, clock_{clock}, started_{std::move(started)} {}
+  One(NodePtr node, const Clock& clock, std::shared_ptr<std::atomic<std::uint64_t>> started,
+      std::shared_ptr<const std::set<std::string>> present)
+      : node_{std::move(node)}, clock_{clock}, started_{std::move(started)}, present_{std::move(present)} {}
 
   void attend(ManagerEndpoint& endpoint, const std::shared_ptr<One>& self) {
     auto message = std::make_shared<wire::FromAgent>();
@@ -57,9 +62,15 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
     hello.set_addr(node_->status().addr());
     hello.set_manager_addr(node_->manager().addr());
     *hello.mutable_attached() = node_->attached();
+    const bool keeps_volumes = level_of_release(node_->description().engine_version()) > kFirstLogLevel;
+    hello.set_keeps_volumes(keeps_volumes);
     const std::lock_guard lock{mutex_};  // the first answers wait
     manager_ = endpoint.attend(node_->id(), self);
     manager_->put(std::move(message));
+    if (!keeps_volumes) return;
+    auto first = std::make_shared<wire::FromAgent>();
+    first->mutable_volume_reports()->set_complete(true);
+    manager_->put(std::move(first));
   }
   void beat() {
     auto message = std::make_shared<wire::FromAgent>();
@@ -80,6 +91,9 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
       answer->mutable_log_lines()->set_end(true);
       answer->mutable_log_lines()->set_error("the nodes of a rehearsal have no images");
     }
+    if (message->has_volume_orders())
+      *answer->mutable_volume_reports() =
+          simulated_volume_reports(message->volume_orders(), node_->id(), *present_, clock_.now().ns);
     for (const AssignedTask& task : message->assignments().update()) obey(task, *answer);
     if (answer->body_case() != wire::FromAgent::BODY_NOT_SET) say(std::move(answer));
   }
@@ -102,14 +116,17 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
   const NodePtr node_;
   const Clock& clock_;
   const std::shared_ptr<std::atomic<std::uint64_t>> started_;
+  const std::shared_ptr<const std::set<std::string>> present_;  // the ids of all simulated nodes
   std::mutex mutex_;
   FromAgentSink manager_;  // null: the session is over
 };
 
 SimulatedNodes::SimulatedNodes(const std::shared_ptr<ManagerEndpoint>& endpoint, const std::vector<NodePtr>& nodes,
                                const Clock& clock, Heartbeats heartbeats) {
+  const auto present = std::make_shared<std::set<std::string>>();
+  for (const NodePtr& node : nodes) present->insert(node->id());
   for (const NodePtr& node : nodes) {
-    nodes_.push_back(std::make_shared<One>(node, clock, started_));
+    nodes_.push_back(std::make_shared<One>(node, clock, started_, present));
     nodes_.back()->attend(*endpoint, nodes_.back());
   }
   if (heartbeats == Heartbeats::by_thread) hearts_ = std::jthread{[this](const std::stop_token& stop) { beat(stop); }};

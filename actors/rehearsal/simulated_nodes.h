@@ -1,5 +1,5 @@
 // SimulatedNodes: nodes without machines. Each has a session with a manager's endpoint, sends heartbeats, and reports
-// at once that its assignments are carried out. For rehearsals and benchmarks.
+// at once that its assignments and its orders for volumes are carried out. For rehearsals and benchmarks.
 //
 // Is not: containers, images, kernels. Nothing fails here, and nothing takes time. Threads: made and destroyed by one
 // that is no actor's; answers are given on the actors' threads, heartbeats are sent by a thread of this object. `clock`

@@ -18,6 +18,7 @@
 #include "events/domain/service.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/spec/service_spec.h"
+#include "events/domain/volume.h"
 
 namespace skein::plan {
 namespace {
@@ -61,6 +62,7 @@ class RevertTrial {
   Result<void> remove_network(const RevertStep& step);
   Result<Decision> decide_file(const RevertStep& step, const File& file);
   Result<void> change_file(const RevertStep& step);
+  Result<void> restore_volume(const RevertStep& step) const;
 
   RevertState state_;
   Cluster cluster_;
@@ -223,6 +225,16 @@ Result<void> RevertTrial::change_file(const RevertStep& step) {
   return check_unused({kind, step.name()});
 }
 
+Result<void> RevertTrial::restore_volume(const RevertStep& step) const {
+  const StatePtr<ClusterVolume> present = object_named(state_.volumes, step.name());
+  if (!present || present->id() != step.object_id()) return changed_since_plan();
+  if (volume::find_snapshot(*present, step.command().restore_volume().number()) == nullptr) return changed_since_plan();
+  if (present->has_move() || present->has_opening()) return cannot("it is being moved or restored; wait for the end");
+  const NodePtr owner = object_named(state_.nodes, present->owner());
+  if (!owner || owner->status().state() != NodeStatus::READY) return cannot("its owner is down");
+  return {};
+}
+
 Result<void> RevertTrial::take(const RevertStep& step) {
   const Command& command = step.command();
   Result<void> taken = [&]() -> Result<void> {
@@ -244,6 +256,8 @@ Result<void> RevertTrial::take(const RevertStep& step) {
       case Command::kRemoveSecret:
       case Command::kRemoveConfig:
         return change_file(step);
+      case Command::kRestoreVolume:
+        return restore_volume(step);
       case Command::kUpdateNode:
         return is_as_planned(object_named(state_.nodes, step.object_id()), step) ? Result<void>{}
                                                                                  : changed_since_plan();
@@ -268,6 +282,7 @@ std::vector<std::string> check_steps(RevertState state, std::span<const RevertSt
 
 std::string step_text(const RevertStep& step) {
   const Command& command = step.command();
+  if (command.has_restore_volume()) return "restore volume " + step.name();
   const bool removes = command.has_remove_service() || command.has_remove_network() || command.has_remove_secret() ||
                        command.has_remove_config();
   const char* verb = removes ? "remove" : step.object_id().empty() ? "create" : "update";

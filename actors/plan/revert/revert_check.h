@@ -1,8 +1,8 @@
 // Checks the steps of a revert before any is taken, by carrying them out on a copy of the objects.
 //
 // Finds what the leader would refuse: an object that has changed since the plan; a name, port, subnet or VXLAN id that
-// is taken; a destroyed content; erased values; the removal of something that is in use. The planner calls it, and the
-// leader again before it logs the revert. Pure: any thread.
+// is taken; a destroyed content; erased values; the removal of something that is in use; a volume that cannot be
+// restored. The planner calls it, and the leader again before it logs the revert. Pure: any thread.
 #pragma once
 #include <span>
 #include <string>

@@ -9,6 +9,7 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/network.h"
 #include "events/domain/service.h"
+#include "events/domain/task_state.h"
 #include "events/views/ran_images.h"
 
 namespace skein::plan {
@@ -66,6 +67,8 @@ RevertState revert_state_of(const View& view) {
   state.networks = indexed_by_name(view.networks());
   state.secrets = indexed_by_name(view.secrets());
   state.configs = indexed_by_name(view.configs());
+  for (const Object& object : view.objects(Aggregate::volume))
+    if (const auto each = object.as<ClusterVolume>(); !each->removing()) state.volumes.emplace(object.name(), each);
   for (const NodePtr& node : view.nodes()) state.nodes.emplace(node->id(), node);
   for (const auto& [name, network] : state.networks) state.network_names.emplace(network->id(), name);
   return state;
@@ -77,7 +80,11 @@ void read_runs(const View& view, const RevertScope& scope, RevertState& state) {
     ServiceRun& run = state.runs[name];
     for (const ExactImage& image : ran_images(view, *service)) run.image_ids.insert(image.id());
     run.image = image_to_pin(view, *service);
-    run.is_up = is_up(*service, view.tasks_of_service(service->id()));
+    const std::vector<TaskPtr> tasks = view.tasks_of_service(service->id());
+    run.is_up = is_up(*service, tasks);
+    if (service->spec().task().container().mounts().empty()) continue;
+    for (const TaskPtr& task : tasks)
+      if (is_live(*task)) run.slots.insert(task->slot());
   }
 }
 

@@ -32,9 +32,10 @@ struct RevertScope {
 };
 
 struct ServiceRun {
-  std::set<std::string> image_ids;  // that its tasks run; empty: not known
-  std::optional<ExactImage> image;  // the one to pin
-  bool is_up = false;               // start_order.h
+  std::set<std::string> image_ids;     // that its tasks run; empty: not known
+  std::optional<ExactImage> image;     // the one to pin
+  bool is_up = false;                  // start_order.h
+  std::set<std::uint64_t> slots = {};  // of its live tasks, if it has mounts
 };
 
 struct RevertState {
@@ -48,9 +49,10 @@ struct RevertState {
   ByName<NetworkPtr> networks;
   ByName<FilePtr> secrets;
   ByName<FilePtr> configs;
-  ByName<NodePtr> nodes;              // by id
-  ByName<ServiceRun> runs;            // of the services that read_runs() was called for
-  ByName<std::string> network_names;  // by id
+  ByName<StatePtr<ClusterVolume>> volumes;  // without those that are being removed
+  ByName<NodePtr> nodes;                    // by id
+  ByName<ServiceRun> runs;                  // of the services that read_runs() was called for
+  ByName<std::string> network_names;        // by id
 
   const ByName<FilePtr>& files(Aggregate kind) const { return kind == Aggregate::secret ? secrets : configs; }
   ByName<FilePtr>& files(Aggregate kind) { return kind == Aggregate::secret ? secrets : configs; }

@@ -64,6 +64,15 @@ Result<std::uint64_t> begun_before(Gateway& gateway, const std::string& id) {
   return invalid("the id " + id + " was used for another command");
 }
 
+Result<VolumeStatusList> volume_status_for_revert(Gateway& gateway, const Caller& caller, const std::string& id) {
+  Command command;
+  command.set_id(id);
+  command.mutable_read_volume_status();
+  const Outcome outcome = gateway.submit(std::move(command), caller);
+  if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+  return outcome.volume_status();
+}
+
 }  // namespace
 
 // A repeated request with the same id follows the revert that the first one has begun.
@@ -88,7 +97,8 @@ grpc::Status ControlService::Revert(grpc::ServerContext* context, const RevertRe
       return allowed;
     };
     const auto locate = [&](const std::vector<std::string>& images) { return locate_images(*gateway, images); };
-    Result<PreparedRevert> prepared = prepare_revert({*gateway, may, locate, ports_.find_in_registry}, asked);
+    const auto statuses = [&] { return volume_status_for_revert(*gateway, *caller, random_id(ports_.rng)); };
+    Result<PreparedRevert> prepared = prepare_revert({*gateway, may, locate, ports_.find_in_registry, statuses}, asked);
     if (!prepared) return to_status(prepared.refusal());
     revert = *std::move(prepared);
     write_revert_plan(revert.plan, *out);

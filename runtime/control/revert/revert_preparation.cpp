@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/plan/revert/revert_check.h"
+#include "actors/plan/revert/revert_data.h"
 #include "actors/plan/revert/revert_plan.h"
 #include "events/domain/file.h"
 #include "events/domain/image_pins.h"
@@ -57,6 +58,7 @@ class RevertPreparation {
   Result<void> read_states(const Moment& moment);
   plan::RevertOptions options() const;
   Result<void> check_unchanged_since(const plan::RevertDraft& draft);
+  Result<void> add_data(plan::RevertDraft& draft);
   void check_cluster(const plan::RevertDraft& draft);
   void check_image(const ImageNeeds& needs, const ImagePlaces& places);
   Result<void> check_images(const std::vector<plan::NeededImage>& images);
@@ -159,6 +161,29 @@ Result<void> RevertPreparation::check_unchanged_since(const plan::RevertDraft& d
   return {};
 }
 
+Result<void> RevertPreparation::add_data(plan::RevertDraft& draft) {
+  if (!request_.with_data()) return {};
+  plan::RevertData data;
+  const std::int64_t typed_ns = request_.has_to_index() ? request_.data_to_ns() : request_.to_ns();
+  data.moment = {past_.index, typed_ns != 0 ? typed_ns : past_.at_ns, typed_ns != 0};
+  if (past_.index < now_.index) {
+    const Result<RecordPtr> following = gateway_.record(LogIndex{past_.index + 1});
+    if (!following) return following.refusal();
+    data.moment.next_at_ns = (*following)->at_ns();
+  }
+  data.record_at = [this](std::uint64_t index) {
+    const Result<RecordPtr> record = gateway_.record(LogIndex{index});
+    return record ? Record{**record} : Record{};
+  };
+  if (ports_.read_volume_status && !now_.volumes.empty()) {
+    Result<VolumeStatusList> statuses = ports_.read_volume_status();
+    if (!statuses) return statuses.refusal();
+    data.statuses = *std::move(statuses);
+  }
+  plan::add_data_to_revert(past_, now_, scope_, data, draft);
+  return {};
+}
+
 void RevertPreparation::check_cluster(const plan::RevertDraft& draft) {
   if (now_.cluster->has_revert()) plan_.add_refusals(revert::under_way(now_.cluster->revert()).text);
   std::size_t bytes = 0;
@@ -225,6 +250,8 @@ void RevertPreparation::describe(plan::RevertDraft draft) {
     *intent.add_parts() = item.part();
     *plan_.add_items() = std::move(item);
   }
+  for (const RevertStep& step : draft.steps)
+    if (step.command().has_restore_volume()) intent.add_volumes(step.object_id());
   for (RevertStep& step : draft.steps) *prepared_.steps.add_steps() = std::move(step);
   for (std::string& warning : draft.warnings) plan_.add_warnings(std::move(warning));
   plan_.set_to_index(past_.index);
@@ -232,7 +259,13 @@ void RevertPreparation::describe(plan::RevertDraft draft) {
   plan_.set_planned_at_index(now_.index);
   plan_.set_steps(static_cast<std::uint32_t>(prepared_.steps.steps_size()));
   plan_.set_digest(plan::hash_of_bytes(intent.SerializeAsString() + prepared_.steps.SerializeAsString()));
-  plan_.add_not_covered("the data in volumes");
+  plan_.set_with_data(request_.with_data());
+  if (request_.with_data())
+    plan_.add_not_covered("the data in other volumes, in bind mounts and outside the cluster");
+  else if (plan::volumes_in_scope(past_, now_, scope_).empty())
+    plan_.add_not_covered("the data in volumes");
+  else
+    plan_.add_not_covered("the data in volumes (see --with-data)");
   plan_.add_not_covered("containers of \"docker run\"");
   if (!scope_.stack.empty() || !scope_.service.empty() || scope_.objects) return;
   if (!scope_.nodes) plan_.add_not_covered("labels and availability of nodes (see --nodes)");
@@ -246,6 +279,7 @@ Result<PreparedRevert> RevertPreparation::run() {
   if (!moment) return moment.refusal();
   if (const Result<void> read = read_states(*moment); !read) return read.refusal();
   plan::RevertDraft draft = plan::plan_revert(past_, now_, scope_, options());
+  if (const Result<void> added = add_data(draft); !added) return added.refusal();
   check_cluster(draft);
   if (const Result<void> read = check_unchanged_since(draft); !read) return read.refusal();
   for (std::string& refusal : draft.refusals) plan_.add_refusals(std::move(refusal));

@@ -24,6 +24,8 @@ struct RevertPorts {
   std::function<Result<ImagePlaces>(const std::vector<std::string>& references)> locate_images;
   // Empty: no registry is asked.
   std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
+  // Asks the leader. Empty: no owner is known to have a snapshot.
+  std::function<Result<VolumeStatusList>()> read_volume_status = {};
 };
 
 struct PreparedRevert {

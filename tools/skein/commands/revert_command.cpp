@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <istream>
+#include <map>
 #include <memory>
 #include <optional>
 #include <ostream>
@@ -11,6 +12,7 @@
 #include "events/views/event_targets.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
+#include "tools/skein/client/restore_wait.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/revert_text.h"
 #include "tools/skein/format/text_format.h"
@@ -26,7 +28,7 @@ struct RevertFlags {
   std::optional<std::string> to, stack, service, command;
   std::string format;
   bool nodes = false, current_images = false, current_secrets = false, show_values = false;
-  bool plan = false, yes = false, cancel = false, detach = true;
+  bool plan = false, yes = false, cancel = false, detach = true, with_data = false;
 };
 
 // All replies of one call.
@@ -55,6 +57,8 @@ Result<RevertRequest> revert_request(Session& session, const RevertFlags& flags)
   request.set_current_images(flags.current_images);
   request.set_current_secrets(flags.current_secrets);
   request.set_show_values(flags.show_values);
+  request.set_with_data(flags.with_data);
+  if (flags.with_data) request.set_data_to_ns(request.to_ns());  // the confirmation names the moment by its index
   return request;
 }
 
@@ -95,14 +99,26 @@ bool is_revert_confirmed(Terminal& console) {
   return lower(answer) == "y" || lower(answer) == "yes";
 }
 
+Printable undo_command_text(const RevertReport& report) {
+  return printable("skein revert --command {}{}", short_command_id(report.id),
+                   report.plan.with_data() ? Printable{" --with-data"} : Printable{});
+}
+
+Result<void> await_reverted_data(Session& session, const RevertReport& report) {
+  std::map<std::uint64_t, std::string> begun;
+  for (const RevertProgress& step : report.done)
+    if (step.text().starts_with("restore volume ")) begun[step.index()] = step.name();
+  if (!begun.empty()) session.console.err << "Waiting for the data to return ..." << std::endl;
+  return await_restores(session, std::move(begun));
+}
+
 int show_revert_failure(Session& session, const RevertReport& report) {
   Terminal& console = session.console;
   console.err << printable("The revert has stopped: {}\n", report.ended->failure());
   if (report.ended->steps_done() == 0) return session.complain("Nothing was changed.");
   for (const RevertProgress& step : report.done) console.err << printable("  done: {}\n", step.text());
-  return session.complain(
-      printable("Revert --to {} again to do the rest, or undo what was done: skein revert --command {}",
-                report.plan.to_index(), short_command_id(report.id)));
+  return session.complain(printable("Revert --to {} again to do the rest, or undo what was done: {}",
+                                    report.plan.to_index(), undo_command_text(report)));
 }
 
 // nullopt: the plan is outdated, nothing was changed, and `may_plan_again` is set.
@@ -114,6 +130,9 @@ std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, 
   const Result<void> called = call_revert(session, request, report);
   if (may_plan_again && !called && called.refusal().code == Errc::out_of_sequence && report.id.empty())
     return std::nullopt;
+  const bool has_all_steps = report.ended && report.ended->failure().empty();
+  const Result<void> restored = has_all_steps ? await_reverted_data(session, report) : Result<void>{};
+  if (!restored) report.ended->set_failure(restored.refusal().text);
   if (json) print_revert_json(session, report.id.empty() && !report.plan.digest().empty() ? report.plan : plan, report);
   if (!report.plan.refusals().empty()) return show_revert_refusals(session, report.plan);
   if (!report.ended) {
@@ -123,10 +142,13 @@ std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, 
         printable("The revert {} goes on; its end is shown by: skein log tail --filter 'type=Revert*'",
                   short_command_id(report.id)));
   }
+  if (!restored)
+    return session.complain(printable("{}\nThe specs are reverted. To try again: --to {} --with-data",
+                                      restored.refusal().text, plan.to_index()));
   if (!report.ended->failure().empty()) return show_revert_failure(session, report);
   if (!json)
-    session.console.out << printable("Reverted in {} step{}. To undo this: skein revert --command {}\n", plan.steps(),
-                                     plan.steps() == 1 ? "" : "s", short_command_id(report.id))
+    session.console.out << printable("Reverted in {} step{}. To undo this: {}\n", plan.steps(),
+                                     plan.steps() == 1 ? "" : "s", undo_command_text(report))
                         << std::flush;
   int code = kDone;
   for (const RevertProgress& step : report.done)
@@ -151,6 +173,8 @@ std::optional<int> plan_and_revert(Session& session, const RevertFlags& flags, R
   if (const Result<void> called = call_revert(session, request, planned); !called)
     return session.refuse(called.refusal());
   const RevertPlan& plan = planned.plan;
+  if (request.with_data() && !plan.with_data())
+    return session.complain("--with-data needs a newer version of skein on this manager; nothing was changed");
   const bool goes_on = !flags.plan && plan.refusals().empty() && plan.steps() > 0;
   if (!json) print_revert_plan(session.console, request, plan);
   if (json && !goes_on) print_revert_json(session, plan, {});
@@ -190,6 +214,8 @@ void add_revert_command(CLI::App& app, Session& session) {
   add_text_option(*command, "--service", flags->service, "Only this service");
   add_text_option(*command, "--command", flags->command, "Undo one command or revert, by its id");
   command->add_flag("--nodes", flags->nodes, "Also revert labels and availability of nodes");
+  command->add_flag("--with-data", flags->with_data,
+                    "Also return volumes of the driver skein to snapshots; later writes are discarded");
   command->add_flag("--current-images", flags->current_images, "Use what the names of images mean at present");
   command->add_flag("--current-secrets", flags->current_secrets, "Keep the present content of secrets and configs");
   command->add_flag("--show-values", flags->show_values, "Show variables and arguments in the plan");
@@ -198,7 +224,8 @@ void add_revert_command(CLI::App& app, Session& session) {
   command->add_flag("-d,--detach", flags->detach, "Exit without waiting for the services to converge (default true)");
   command->add_option("--format", flags->format, "Format output: table or json");
   CLI::Option* cancel = command->add_flag("--cancel", flags->cancel, "End the revert that is under way");
-  for (const char* other : {"--to", "--stack", "--service", "--command", "--nodes", "--plan"}) cancel->excludes(other);
+  for (const char* other : {"--to", "--stack", "--service", "--command", "--nodes", "--plan", "--with-data"})
+    cancel->excludes(other);
   command->callback([=, &session] { session.action = [=, &session] { return run_revert(session, *flags); }; });
 }
 

@@ -14,6 +14,7 @@
 #include "tools/skein/client/image_pin.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/commands/change_commands.h"
+#include "tools/skein/commands/stack_clone_command.h"
 #include "tools/skein/commands/stack_lists.h"
 #include "tools/skein/commands/stack_plan.h"
 #include "tools/skein/compose/compose_file.h"
@@ -275,6 +276,7 @@ void add_stack_commands(CLI::App& app, Session& session) {
   add_stack_lists(*stack, session);
   add_remove_stack(*stack, session);
   add_config(*stack, session);
+  add_stack_clone(*stack, session);
 }
 
 }  // namespace skein::cli

@@ -70,13 +70,16 @@ ChangeReport planned_changes(const SpecState& before, const SpecState& after, bo
 }
 
 Json effects_json(const RehearsalEffects& effects) {
-  Json out{{"tasks", Json::array()}, {"waiting", Json::array()}, {"left_behind", Json::array()}};
+  Json out{
+      {"tasks", Json::array()}, {"waiting", Json::array()}, {"left_behind", Json::array()}, {"moves", Json::array()}};
   for (const auto& [name, tasks] : effects.tasks)
     out["tasks"].push_back(
         Json{{"service", name}, {"start", tasks.start}, {"stop", tasks.stop}, {"later", tasks.later}});
   for (const auto& [name, reasons] : effects.waiting)
     for (const auto& [reason, count] : reasons)
       out["waiting"].push_back(Json{{"service", name}, {"tasks", count}, {"reason", reason}});
+  for (const auto& [name, move] : effects.moves)
+    out["moves"].push_back(Json{{"volume", name}, {"from", move.from}, {"to", move.to}});
   for (const VolumeHome& home : effects.left_behind)
     out["left_behind"].push_back(
         Json{{"service", home.service()}, {"volume", home.volume()}, {"node", home.hostname()}});

@@ -11,7 +11,9 @@
 namespace skein::cli {
 namespace {
 
-std::string revert_verb(const RevertPart& part) { return lower(RevertPart::Action_Name(part.action())); }
+std::string revert_verb(const RevertPart& part) {
+  return part.kind() == "volume" ? "restore" : lower(RevertPart::Action_Name(part.action()));
+}
 
 std::string revert_subject(const RevertRequest& request) {
   if (!request.stack().empty()) return "stack " + request.stack();
@@ -71,6 +73,7 @@ Json revert_plan_json(const RevertPlan& plan) {
            {"undoes", plan.undoes()},
            {"objects", Json::array()},
            {"steps", plan.steps()},
+           {"with_data", plan.with_data()},
            {"refusals", texts_json(plan.refusals())},
            {"warnings", texts_json(plan.warnings())},
            {"better_moments", Json::array()},

@@ -33,6 +33,7 @@ RehearsalPicture take_picture(const ReadCopy& read) {
   read([&](const View& view) {
     picture.index = view.index();
     picture.cluster = view.cluster();
+    for (const Object& each : view.objects(Aggregate::volume)) picture.volumes[each.id()] = each.as<ClusterVolume>();
     for (const TaskPtr& task : view.tasks()) {
       if (!is_runnable_desired(task->desired())) continue;
       const std::string& service = view.spec_of(*task)->spec().name();
@@ -81,7 +82,16 @@ RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after
   effects.waiting = std::move(after.waiting);
   for (const VolumeHome& was : before.cluster->volumes()) {
     const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
-    if (!was.node_id().empty() && now != nullptr && now->node_id() != was.node_id()) effects.left_behind.push_back(was);
+    if (was.node_id().empty() || now == nullptr || now->node_id() == was.node_id()) continue;
+    if (now->node_id().empty() || now->left_on() == was.hostname())
+      effects.left_behind.push_back(was);
+    else
+      effects.moves[was.volume()] = {was.hostname(), now->hostname()};
+  }
+  for (const auto& [id, was] : before.volumes) {
+    const StatePtr<ClusterVolume>& now = after.volumes[id];
+    if (now && !was->owner().empty() && !now->owner().empty() && now->owner() != was->owner())
+      effects.moves[was->spec().name()] = {was->owner_hostname(), now->owner_hostname()};
   }
   return effects;
 }
@@ -94,6 +104,8 @@ void print_effects(Output& out, const RehearsalEffects& effects) {
   }
   for (const auto& [name, reasons] : effects.waiting)
     for (const auto& [reason, count] : reasons) out << printable("{}: {} wait: {}\n", name, count, reason);
+  for (const auto& [name, move] : effects.moves)
+    out << printable("volume {} moves from {} to {}\n", name, move.from, move.to);
   for (const VolumeHome& was : effects.left_behind)
     out << printable("{}: the data of volume {} is left behind on {}\n", was.service(), was.volume(), was.hostname());
 }

@@ -17,6 +17,7 @@ namespace skein::cli {
 struct RehearsalPicture {
   LogIndex index;
   ClusterPtr cluster;
+  std::map<std::string, StatePtr<ClusterVolume>> volumes;     // by id
   std::map<std::string, std::set<std::string>> running;       // task ids
   std::map<std::string, std::map<std::string, int>> waiting;  // how many for each reason
   std::map<std::string, std::size_t> outdated;                // running tasks that a rollout has yet to replace
@@ -33,6 +34,10 @@ struct RehearsalEffects {
   std::map<std::string, Tasks> tasks;  // only of services with any
   std::map<std::string, std::map<std::string, int>> waiting;
   std::vector<VolumeHome> left_behind;
+  struct Move {
+    std::string from, to;  // host names
+  };
+  std::map<std::string, Move> moves;  // by the name of the volume
 };
 RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after);
 // "web: 3 tasks start, 3 stop" and "web: 1 wait: no suitable node (...)".

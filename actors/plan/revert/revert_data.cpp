@@ -1,0 +1,124 @@
+#include "actors/plan/revert/revert_data.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+#include <vector>
+
+#include "actors/plan/revert/revert_check.h"
+
+namespace skein::plan {
+namespace {
+
+bool scope_has_service(const RevertScope& scope, const Service& service) {
+  return scope.has({Aggregate::service, service.spec().name()}, service.spec().labels());
+}
+
+std::vector<volume::Mounted> mounted_in_state(const RevertState& state, const Service& service) {
+  return volume::mounted_by_all_slots(service.spec(), object_named(state.runs, service.spec().name()).slots);
+}
+
+void warn_of_data_that_stays(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                             RevertDraft& draft) {
+  std::set<std::string> warnings;
+  for (const auto& [name, service] : past.services) {
+    if (!scope_has_service(scope, *service)) continue;
+    std::set<const Mount*> of_driver;
+    for (const volume::Mounted& each : mounted_in_state(past, *service)) {
+      const bool exists = now.volumes.contains(each.name), existed = past.volumes.contains(each.name);
+      if (exists || existed || volume::names_driver(*each.mount)) of_driver.insert(each.mount);
+      if (existed && !exists) warnings.insert("Volume " + each.name + " was removed; its data does not return.");
+    }
+    for (const Mount& mount : service->spec().task().container().mounts())
+      if (mount.type() == Mount::VOLUME && !mount.source().empty() && !of_driver.contains(&mount))
+        warnings.insert("Volume " + mount.source() + " does not have the driver skein; it keeps its present data.");
+  }
+  draft.warnings.insert(draft.warnings.end(), warnings.begin(), warnings.end());
+}
+
+void warn_of_other_mounts(const RevertState& now, const RevertScope& scope, const std::set<std::string>& volumes,
+                          RevertDraft& draft) {
+  for (const auto& [name, service] : now.services) {
+    if (scope_has_service(scope, *service)) continue;
+    std::set<std::string> shared;
+    for (const volume::Mounted& each : mounted_in_state(now, *service))
+      if (volumes.contains(each.name) && shared.insert(each.name).second)
+        draft.warnings.push_back(fmt::format(
+            "Service {} mounts volume {}, too: it keeps its spec, and restarts with the old data.", name, each.name));
+  }
+}
+
+Result<const VolumeSnapshot*> snapshot_to_restore(const RevertState& past, const RevertState& now,
+                                                  const ClusterVolume& present, const RevertData& data) {
+  const StatePtr<ClusterVolume> then = object_named(past.volumes, present.spec().name());
+  if (!then || then->id() != present.id()) return invalid("it was created after that moment");
+  const VolumeSnapshot* snapshot = volume::snapshot_for(present, *then, data.moment, data.record_at);
+  if (snapshot == nullptr) return invalid("it has no snapshot of that moment or an earlier one");
+  const NodePtr owner = object_named(now.nodes, present.owner());
+  if (const auto held = volume::check_owner_has(present, owner.get(), data.statuses, snapshot->number()); !held)
+    return held.refusal();
+  return snapshot;
+}
+
+// The last removals wait for rollouts, whose tasks are held until the volumes are restored. So the restores precede
+// them. They follow the end of removed services, whose tasks must not reach the restored data.
+void insert_restore_steps(std::vector<RevertStep> restores, std::vector<RevertStep>& steps) {
+  if (restores.empty()) return;
+  for (const RevertStep& step : steps)
+    if (step.command().has_remove_service()) restores.front().add_awaited_services(step.object_id());
+  const auto waits_for_rollout = [](const Command& command) {
+    return command.has_remove_network() || command.has_remove_secret() || command.has_remove_config();
+  };
+  auto place = steps.end();
+  while (place != steps.begin() && waits_for_rollout((place - 1)->command())) --place;
+  steps.insert(place, restores.begin(), restores.end());
+}
+
+}  // namespace
+
+std::set<std::string> volumes_in_scope(const RevertState& past, const RevertState& now, const RevertScope& scope) {
+  std::set<std::string> names;
+  if (scope.objects)
+    for (const ObjectName& object : *scope.objects)
+      if (object.first == Aggregate::volume) names.insert(object.second);
+  if (names.empty())
+    for (const auto& [name, service] : past.services)
+      if (scope_has_service(scope, *service))
+        for (const volume::Mounted& each : mounted_in_state(past, *service)) names.insert(each.name);
+  std::erase_if(names, [&now](const std::string& name) { return !now.volumes.contains(name); });
+  return names;
+}
+
+void add_data_to_revert(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                        const RevertData& data, RevertDraft& draft) {
+  const std::set<std::string> names = volumes_in_scope(past, now, scope);
+  if (names.empty())
+    draft.refusals.emplace_back(
+        "--with-data finds no volume of the driver skein that these services mounted at that moment");
+  std::vector<RevertStep> restores;
+  for (const std::string& name : names) {
+    const ClusterVolume& present = *now.volumes.at(name);
+    const Result<const VolumeSnapshot*> snapshot = snapshot_to_restore(past, now, present, data);
+    if (!snapshot) {
+      draft.refusals.push_back("cannot restore volume " + name + ": " + snapshot.refusal().text);
+      continue;
+    }
+    RevertItem& item = draft.items.emplace_back();
+    item.mutable_part()->set_kind(aggregate_name(Aggregate::volume));
+    item.mutable_part()->set_name(name);
+    item.add_notes("from " + volume::snapshot_age_text(**snapshot, data.moment));
+    item.add_notes("what was written later is discarded, but kept in a new snapshot");
+    RevertStep& step = restores.emplace_back();
+    step.set_name(name);
+    step.set_object_id(present.id());
+    step.mutable_command()->mutable_restore_volume()->set_volume_id(present.id());
+    step.mutable_command()->mutable_restore_volume()->set_number((*snapshot)->number());
+  }
+  if (!restores.empty()) draft.warnings.emplace_back("All tasks of the volumes' stacks stop until the data is back.");
+  for (std::string& refusal : check_steps(now, restores)) draft.refusals.push_back(std::move(refusal));
+  insert_restore_steps(std::move(restores), draft.steps);
+  warn_of_data_that_stays(past, now, scope, draft);
+  warn_of_other_mounts(now, scope, names, draft);
+}
+
+}  // namespace skein::plan

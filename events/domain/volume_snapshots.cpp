@@ -1,0 +1,102 @@
+#include "events/domain/volume_snapshots.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "events/base/duration.h"
+
+namespace skein::volume {
+namespace {
+
+bool can_stand_for_moment(const VolumeSnapshot& snapshot) {
+  return snapshot.at_ns() != 0 && snapshot.kind() != VolumeSnapshot::LEFT_BEHIND;
+}
+
+const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const DataMoment& moment) {
+  const VolumeSnapshot* first = nullptr;
+  for (const VolumeSnapshot& each : now.snapshots()) {
+    const bool precedes_change = each.kind() == VolumeSnapshot::UPDATE || each.kind() == VolumeSnapshot::BEFORE_RESTORE;
+    if (!precedes_change || !can_stand_for_moment(each) || each.state_index() < moment.index) continue;
+    if (first == nullptr || each.state_index() < first->state_index()) first = &each;
+  }
+  const bool is_soon =
+      first != nullptr && moment.next_at_ns != 0 && first->asked_at_ns() - moment.next_at_ns <= kBeforeChangeNs;
+  return is_soon ? first : nullptr;
+}
+
+// A restore that has replaced the data has such a snapshot; one that has failed has none.
+const VolumeSnapshot* last_before_restore(const ClusterVolume& then) {
+  const VolumeSnapshot* last = nullptr;
+  for (const VolumeSnapshot& each : then.snapshots())
+    if (each.kind() == VolumeSnapshot::BEFORE_RESTORE) last = &each;
+  return last;
+}
+
+const VolumeSnapshot* snapshot_restored_by(const ClusterVolume& now, const Record& record) {
+  for (const Event& event : record.events()) {
+    if (event.id() != now.id() || !event.has_volume_move_begun()) continue;
+    for (const VolumeSnapshot& each : now.snapshots())
+      if (each.at_ns() != 0 && snapshot_name(each) == event.volume_move_begun().move().restores().snapshot())
+        return &each;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume& then, const DataMoment& moment,
+                                   const RecordByIndex& record_at) {
+  if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment)) return exact;
+  const VolumeSnapshot* discarded = last_before_restore(then);
+  const VolumeSnapshot* newest = nullptr;
+  for (const VolumeSnapshot& each : now.snapshots()) {
+    const bool is_before = moment.by_time ? each.at_ns() <= moment.at_ns : each.state_index() <= moment.index;
+    if (!is_before || !can_stand_for_moment(each) || (discarded != nullptr && each.epoch() <= discarded->epoch()))
+      continue;
+    if (newest == nullptr || each.at_ns() >= newest->at_ns()) newest = &each;
+  }
+  if (newest != nullptr || discarded == nullptr) return newest;
+  if (then.restored_index() > discarded->index()) return nullptr;  // that is of a later restore, which has not ended
+  return snapshot_restored_by(now, record_at(then.restored_index()));
+}
+
+std::string snapshot_age_text(const VolumeSnapshot& snapshot, const DataMoment& moment) {
+  const std::string time = rfc3339(WallTime{snapshot.at_ns()});
+  const std::string text =
+      "snapshot " + std::to_string(snapshot.number()) + " of " + time.substr(0, time.find('.')) + "Z, ";
+  const std::int64_t older_ns = (moment.at_ns - snapshot.at_ns()) / kSecondNs * kSecondNs;
+  if (snapshot.at_ns() <= moment.at_ns) return text + go_duration(older_ns) + " older than that moment";
+  return text + "taken " + go_duration(-older_ns) + " after that moment, for the change at index " +
+         std::to_string(snapshot.state_index() + 1);
+}
+
+std::vector<Mounted> mounted_by_all_slots(const ServiceSpec& spec, const std::set<std::uint64_t>& more_slots) {
+  std::vector<Mounted> all = mounted_by(spec, 1);
+  const auto is_template = [](const Mounted& each) { return each.mount->source() != each.name; };
+  if (std::ranges::none_of(all, is_template)) return all;
+  const std::uint64_t replicas =
+      std::max({std::uint64_t{1}, spec.replicated().replicas(), spec.replicated_job().total_completions()});
+  const auto add = [&](std::uint64_t slot) {
+    for (Mounted& each : mounted_by(spec, slot))
+      if (is_template(each)) all.push_back(std::move(each));
+  };
+  for (std::uint64_t slot = 2; slot <= std::min(replicas, kReplicasMax); ++slot) add(slot);
+  for (const std::uint64_t slot : more_slots)
+    if (slot > replicas) add(slot);
+  return all;
+}
+
+Result<void> check_owner_has(const ClusterVolume& volume, const Node* owner, const VolumeStatusList& statuses,
+                             std::uint64_t number) {
+  if (volume.owner().empty()) return Refusal{Errc::failed_precondition, "it has no owner"};
+  if (owner == nullptr || owner->status().state() != NodeStatus::READY)
+    return Refusal{Errc::failed_precondition, "its owner " + volume.owner_hostname() + " is down"};
+  for (const VolumeStatus& status : statuses.volumes()) {
+    const auto& held = status.owner_snapshots();
+    if (status.volume_id() == volume.id() && std::find(held.begin(), held.end(), number) != held.end()) return {};
+  }
+  return Refusal{Errc::failed_precondition,
+                 "its owner " + volume.owner_hostname() + " does not have snapshot " + std::to_string(number)};
+}
+
+}  // namespace skein::volume
