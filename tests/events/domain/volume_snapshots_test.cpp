@@ -1,0 +1,99 @@
+// The snapshot that stands for a moment. In these tests, record N has the time N seconds.
+#include "events/domain/volume_snapshots.h"
+
+#include <gtest/gtest.h>
+
+namespace skein::volume {
+namespace {
+
+std::int64_t time_of_record(std::uint64_t index) { return static_cast<std::int64_t>(index) * kSecondNs; }
+
+class SnapshotChoiceTest : public testing::Test {
+ protected:
+  SnapshotChoiceTest() { now.set_id("v"); }
+
+  // Asked for by record `index`, and taken a second later.
+  VolumeSnapshot& add(VolumeSnapshot::Kind kind, std::uint64_t index, std::uint64_t state_index,
+                      std::uint64_t epoch = 1) {
+    VolumeSnapshot& snapshot = *now.add_snapshots();
+    snapshot.set_number(static_cast<std::uint64_t>(now.snapshots_size()));
+    snapshot.set_kind(kind);
+    snapshot.set_index(index);
+    snapshot.set_asked_at_ns(time_of_record(index));
+    snapshot.set_state_index(state_index);
+    snapshot.set_at_ns(time_of_record(index + 1));
+    snapshot.set_epoch(epoch);
+    return snapshot;
+  }
+
+  // The number of the snapshot; 0: none.
+  std::uint64_t chosen(std::uint64_t index, bool by_time = false) const {
+    ClusterVolume then;
+    for (const VolumeSnapshot& each : now.snapshots())
+      if (each.index() <= index) *then.add_snapshots() = each;
+    if (restore.index() <= index) then.set_restored_index(restore.index());
+    const DataMoment moment{index, time_of_record(index), by_time, time_of_record(index + 1)};
+    const VolumeSnapshot* snapshot = snapshot_for(
+        now, then, moment, [this](std::uint64_t at) { return at == restore.index() ? restore : Record{}; });
+    return snapshot == nullptr ? 0 : snapshot->number();
+  }
+
+  ClusterVolume now;
+  Record restore;
+};
+
+TEST_F(SnapshotChoiceTest, AnIndexShortlyBeforeADeploymentGetsItsSnapshot) {
+  add(VolumeSnapshot::PERIODIC, 10, 10);
+  add(VolumeSnapshot::UPDATE, 200, 198);
+  add(VolumeSnapshot::UPDATE, 210, 208);
+  EXPECT_EQ(chosen(198), 2U);
+  EXPECT_EQ(chosen(139), 2U);
+  EXPECT_EQ(chosen(138), 1U);
+  EXPECT_EQ(chosen(199), 3U);
+  EXPECT_EQ(chosen(300), 3U);
+  EXPECT_EQ(chosen(9), 0U);
+}
+
+TEST_F(SnapshotChoiceTest, ATimeNeverGetsLaterWrites) {
+  add(VolumeSnapshot::MANUAL, 10, 10);
+  add(VolumeSnapshot::UPDATE, 200, 198);
+  EXPECT_EQ(chosen(200, true), 1U);
+  EXPECT_EQ(chosen(201, true), 2U);
+  EXPECT_EQ(chosen(10, true), 0U);
+}
+
+TEST_F(SnapshotChoiceTest, IgnoresWhatWasLeftBehindOrNotTaken) {
+  add(VolumeSnapshot::MANUAL, 10, 10);
+  add(VolumeSnapshot::LEFT_BEHIND, 20, 20);
+  add(VolumeSnapshot::UPDATE, 32, 30, 2).set_at_ns(0);
+  EXPECT_EQ(chosen(30), 1U);
+  EXPECT_EQ(chosen(40, true), 1U);
+}
+
+TEST_F(SnapshotChoiceTest, DataThatARestoreHadDiscardedDoesNotReturn) {
+  const std::string restored = snapshot_name(add(VolumeSnapshot::UPDATE, 12, 10));
+  add(VolumeSnapshot::PERIODIC, 50, 50);
+  add(VolumeSnapshot::BEFORE_RESTORE, 105, 99);
+  add(VolumeSnapshot::PERIODIC, 400, 400, 2);
+  restore.set_index(102);
+  Event& begun = *restore.add_events();
+  begun.set_id("v");
+  begun.mutable_volume_move_begun()->mutable_move()->mutable_restores()->set_snapshot(restored);
+  EXPECT_EQ(chosen(99), 3U) << "the moment before the revert";
+  EXPECT_EQ(chosen(300), 1U);
+  EXPECT_EQ(chosen(300, true), 1U);
+  EXPECT_EQ(chosen(500), 4U);
+  now.mutable_snapshots()->DeleteSubrange(0, 1);
+  EXPECT_EQ(chosen(300), 0U);
+}
+
+TEST_F(SnapshotChoiceTest, SaysHowFarItIsFromTheMoment) {
+  const VolumeSnapshot& snapshot = add(VolumeSnapshot::UPDATE, 12, 10);
+  EXPECT_EQ(snapshot_age_text(snapshot, {103, time_of_record(103)}),
+            "snapshot 1 of 1970-01-01T00:00:13Z, 1m30s older than that moment");
+  EXPECT_EQ(snapshot_age_text(snapshot, {10, time_of_record(10)}),
+            "snapshot 1 of 1970-01-01T00:00:13Z, taken 3s after that moment, for the change at index 11");
+}
+
+}  // namespace
+}  // namespace skein::volume

@@ -1,0 +1,88 @@
+"""`skein stack clone` and `skein revert --with-data` after a migration that destroys the rows of another service."""
+import json
+import os
+import unittest
+
+import shell_image
+from lab import Lab, wait_until
+
+# A request for /cgi-bin/drop stands for DROP TABLE.
+DATABASE = ("mkdir -p /tmp/cgi-bin; printf '#!/bin/sh\\n: >/store/rows; echo\\n' >/tmp/cgi-bin/drop; "
+            "chmod +x /tmp/cgi-bin/drop; exec httpd -f -p 80 -h /tmp")
+BAD_MIGRATION = "until wget -q -T 2 -O - http://db/cgi-bin/drop; do sleep 0.2; done; exec sleep 1000"
+
+
+class UndoDataTest(unittest.TestCase):
+    def setUp(self):
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        self.node = lab.daemon().start().swarm()
+        shell_image.load(self.node)
+
+    def deploy(self, script):
+        common = {"image": shell_image.NAME, "stop_signal": "SIGKILL"}
+        stack = {"version": "3.8",
+                 "services": {"db": dict(common, command=["sh", "-c", DATABASE], volumes=["data:/store"],
+                                         ports=[{"target": 80}]),
+                              "app": dict(common, command=["sh", "-c", script], volumes=["cache:/cache"])},
+                 "volumes": {"data": {"driver": "skein", "driver_opts": {"size": "256M", "copies": "1"}}, "cache": {}}}
+        path = os.path.join(self.node.home, "shop.yaml")
+        with open(path, "w", encoding="utf-8") as file:
+            json.dump(stack, file)
+        self.node.docker("stack", "deploy", "--resolve-image", "never", "-c", path, "shop")
+
+    def shell(self, service, script):
+        container = self.node.wait_running(service, 1, 60)[0]["Status"]["ContainerStatus"]["ContainerID"]
+        return self.node.docker("exec", container, "sh", "-c", script)
+
+    def rows(self, stack):
+        return self.shell(stack + "_db", "cat /store/rows").split()
+
+    def script_of_app(self):
+        return self.node.get("/services/shop_app")["Spec"]["TaskTemplate"]["ContainerSpec"]["Args"][-1]
+
+    def test_rows_that_a_migration_has_destroyed_come_back(self):
+        node = self.node
+        written = [str(number) for number in range(1, 101)]
+        self.deploy("exec sleep 1000")
+        node.wait_running("shop_app", 1, 60)
+        self.shell("shop_db", "seq 100 >/store/rows")
+        node.skein("tag", "good")
+        self.deploy(BAD_MIGRATION)
+        wait_until(lambda: self.rows("shop") == [], "the migration has dropped the rows")
+        self.shell("shop_db", "echo later >/store/rows")
+
+        self.assertIn("docker volume rm try_data", node.skein("stack", "clone", "shop", "try", "--at", "good"))
+        self.assertEqual(self.rows("try"), written)
+        self.assertFalse(node.get("/services/try_db")["Endpoint"].get("Ports"))
+        self.assertTrue(node.get("/networks/try_default")["Internal"])
+        self.shell("try_app", BAD_MIGRATION.replace("exec sleep 1000", "true"))
+        self.assertEqual((self.rows("try"), self.rows("shop")), ([], ["later"]), "db means the clone's own")
+        node.skein("stack", "clone", "shop", "try", status=1)
+        self.assertIn("stack try exists already", node.stderr)
+
+        self.assertIn("see --with-data", node.skein("revert", "--stack", "shop", "--to", "good", "--plan"))
+        node.skein("revert", "--service", "shop_app", "--with-data", "--yes", status=1)
+        self.assertIn("finds no volume of the driver skein", node.stderr)
+        words = ["revert", "--stack", "shop", "--to", "good", "--with-data"]
+        plan = node.skein(*words, "--plan")
+        self.assertRegex(plan, r"restore volume shop_data\n  from snapshot \d+ of ")
+        self.assertIn("Volume shop_cache does not have the driver skein", plan)
+        self.assertEqual(self.rows("shop"), ["later"])
+        first = json.loads(node.skein(*words, "--yes", "--format", "json"))
+        self.assertEqual((self.rows("shop"), self.script_of_app()), (written, "exec sleep 1000"))
+
+        # No spec differs for this one, so the migration does not run again when it is undone.
+        self.shell("shop_db", "echo 101 >>/store/rows")
+        second = json.loads(node.skein(*words, "--yes", "--format", "json"))
+        self.assertEqual((second["steps_done"], self.rows("shop")), (1, written))
+        node.skein("revert", "--command", second["revert"], "--with-data", "--yes")
+        self.assertEqual(self.rows("shop"), written + ["101"])
+
+        node.skein("stack", "clone", "shop", "present")
+        self.assertEqual(self.rows("present"), written + ["101"])
+
+        node.skein("revert", "--command", first["revert"], "--with-data", "--yes")
+        self.assertEqual(self.script_of_app(), BAD_MIGRATION)
+        self.assertIn(self.rows("shop"), (["later"], []))
+        self.assertIn("the chain is intact", node.skein("log", "verify", "--deep"))
