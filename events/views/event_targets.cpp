@@ -46,6 +46,12 @@ std::string_view name_in(const Event& event) {
       return event.volume_left_behind().volume();
     case Event::kVolumeForgotten:
       return event.volume_forgotten().volume();
+    case Event::kLocalMoveBegun:
+      return event.local_move_begun().move().volume();
+    case Event::kLocalMoveAdvanced:
+      return event.local_move_advanced().volume();
+    case Event::kLocalMoveEnded:
+      return event.local_move_ended().volume();
     default:
       return {};
   }
@@ -58,6 +64,8 @@ AccessTarget target_of_access(const Event& event) {
   if (is_object_id(event.id()) && name.ends_with("." + event.id()))
     return {Aggregate::service, name.substr(0, name.find('.'))};
   const AggregateRow* row = aggregate_named(action.substr(0, action.find(' ')));
+  // The name may be that of a plain volume, which must not be taken for the prefix of an id.
+  if (row != nullptr && row->kind == Aggregate::volume) return {};
   return row != nullptr && row->has_table() ? AccessTarget{row->kind, name} : AccessTarget{};
 }
 

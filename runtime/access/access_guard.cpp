@@ -172,9 +172,13 @@ Result<void> AccessGuard::check_call(const Caller& caller, const Operation& oper
 }
 
 Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
+  if (command.has_read_volume_status()) return {};
   Result<void> may = check(caller, action_of(command), [&] {
     return read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
   });
+  if (may && command.has_create_volume())
+    if (const auto source = read(gateway, [&](const View& view) { return labels_of_source_volume(command, view); }))
+      may = check(caller, action_of(command), [&] { return *source; });
   const std::string_view also = action_on_kept_versions(command);
   if (!may || also.empty()) return may;
   for (const LabelMap& labels : read(gateway, [&](const View& view) { return labels_of_kept_versions(command, view); }))
@@ -196,7 +200,7 @@ AccessChecks AccessGuard::checks() {
 }
 
 void AccessGuard::answered(const Caller& caller, const Command& command, const Outcome& outcome) {
-  if (outcome.code() == 0) return;
+  if (outcome.code() == 0 || command.has_read_volume_status()) return;
   const Refusal why{static_cast<Errc>(outcome.code()), outcome.text()};
   log_.note(caller, access_of(action_of(command), {{}, {}, subject_name(command), {}}, why));
 }

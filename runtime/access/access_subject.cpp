@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "events/domain/kept_contents.h"
+#include "events/domain/spec/volume_options.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
@@ -44,8 +45,13 @@ void add_labels_of_spec(const google::protobuf::Message& body, LabelMap& into) {
     into[label.key()] = label.value();
 }
 
-bool is_released(const VolumeHome& home, const ReleaseVolume& command) {
-  return home.volume() == command.volume() && (command.service().empty() || home.service() == command.service());
+// Of the services that own the plain volume of a ReleaseVolume or MoveLocalVolume.
+template <class CommandBody>
+void add_labels_of_owners(const CommandBody& body, const View& view, LabelMap& into) {
+  if (!view.cluster()) return;
+  for (const VolumeHome& home : view.cluster()->volumes())
+    if (home.volume() == body.volume() && (body.service().empty() || home.service() == body.service()))
+      add_labels_of(view.service_named(home.service()), into);
 }
 
 void describe_container(const ApiContext& context, const std::string& typed, AccessSubject& subject) {
@@ -119,7 +125,7 @@ AccessSubject find_subject(const ApiContext& context, const RequestSubject& decl
 // By reflection, so that a new command needs no line here: the name in its spec, or else its first text.
 std::string subject_name(const Command& command) {
   const auto* kind = Command::descriptor()->FindFieldByNumber(command.body_case());
-  if (kind == nullptr) return {};
+  if (kind == nullptr || kind->message_type()->field_count() == 0) return {};
   const google::protobuf::Message* message = &command.GetReflection()->GetMessage(command, kind);
   const auto* field = message->GetDescriptor()->field(0);
   if (field->message_type() != nullptr) {
@@ -128,6 +134,14 @@ std::string subject_name(const Command& command) {
   }
   const bool is_text = field != nullptr && field->type() == google::protobuf::FieldDescriptor::TYPE_STRING;
   return is_text && !field->is_repeated() ? message->GetReflection()->GetString(*message, field) : std::string{};
+}
+
+std::optional<LabelMap> labels_of_source_volume(const Command& command, const View& view) {
+  const Result<volume::Options> options = volume::parse_options(command.create_volume().spec().options());
+  if (!options || options->from_volume.empty()) return std::nullopt;
+  const Result<Object> source = view.find(Aggregate::volume, options->from_volume);
+  if (!source) return std::nullopt;
+  return label_map(source->labels());
 }
 
 std::string_view action_on_kept_versions(const Command& command) {
@@ -152,9 +166,8 @@ std::vector<LabelMap> labels_of_kept_versions(const Command& command, const View
 
 LabelMap labels_for_rules(const Command& command, const View& view) {
   LabelMap labels;
-  if (command.has_release_volume() && view.cluster())
-    for (const VolumeHome& home : view.cluster()->volumes())
-      if (is_released(home, command.release_volume())) add_labels_of(view.service_named(home.service()), labels);
+  if (command.has_release_volume()) add_labels_of_owners(command.release_volume(), view, labels);
+  if (command.has_move_local_volume()) add_labels_of_owners(command.move_local_volume(), view, labels);
   const AggregateRow& row = row_of(aggregate_of(command));
   if (!row.has_table()) return labels;
   const google::protobuf::Message& body =

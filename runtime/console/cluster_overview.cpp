@@ -7,6 +7,7 @@
 
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/event_words.h"
+#include "runtime/api/json/volume_words.h"
 #include "runtime/query/live_nodes.h"
 
 namespace skein {
@@ -92,10 +93,23 @@ Json network_json(const Network& network) {
   return out;
 }
 
+void add_volume_columns(const ClusterVolume& state, Json& row) {
+  row["owner"] = state.owner_hostname();
+  row["availability"] = state.removing() ? "removing" : volume_availability_name(state.spec().availability());
+  row["snapshots"] = state.snapshots_size();
+  row["copies"] = Json::array();
+  for (const VolumeCopy& copy : state.copies()) row["copies"].push_back(copy.hostname());
+  put(row, "movesTo", state.move().has_restores() ? std::string{} : state.move().to_hostname());
+  if (!state.backup().id().empty()) row["backup"] = time_json(state.backup().data_at_ns());
+  put(row, "backupFailure", state.backup().failure());
+}
+
 Json objects_json(const std::vector<Object>& objects) {
   Json out = Json::array();
-  for (const Object& each : objects)
+  for (const Object& each : objects) {
     out.push_back(Json{{"id", each.id()}, {"name", each.name()}, {"created", time_json(each.created_at_ns())}});
+    if (const auto state = each.as<ClusterVolume>()) add_volume_columns(*state, out.back());
+  }
   return out;
 }
 

@@ -117,6 +117,7 @@ void FilterObjects::learn_other(const Event& event) {
   if (event.has_network_created()) create(event.network_created().spec());
   if (event.has_secret_created()) create(event.secret_created().spec());
   if (event.has_config_created()) create(event.config_created().spec());
+  if (event.has_volume_created()) create(event.volume_created().spec());
   if (event.has_node_joined()) add(kind, event.id(), event.node_joined().description().hostname(), nullptr);
   const auto found = objects_.find(event.id());
   if (found == objects_.end()) return;
@@ -128,6 +129,7 @@ void FilterObjects::learn_other(const Event& event) {
   }
   if (event.has_secret_relabelled()) object.now = facts_of(event.secret_relabelled().labels());
   if (event.has_config_relabelled()) object.now = facts_of(event.config_relabelled().labels());
+  if (event.has_volume_updated()) object.now = facts_of(event.volume_updated().spec().labels());
   if (!removes_object(event)) return;
   object.removed = true;
   named_.erase({object.name, object.id});

@@ -8,6 +8,7 @@
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
+#include "runtime/api/json/volume_words.h"
 #include "runtime/control/why_narrator.h"
 
 namespace skein {
@@ -71,8 +72,44 @@ std::string user_action(const Event& event, Cause::Kind kind, const std::string&
       return fmt::format("moved volume {} to {}", event.volume_placed().volume(), event.volume_placed().hostname());
     case Event::kVolumeLeftBehind:
       return "released volume " + event.volume_left_behind().volume();
+    case Event::kVolumeUpdated:
+      return event.volume_updated().spec().availability() == VolumeSpec::DRAIN ? "drained " + noun : "updated " + noun;
+    case Event::kRevertBegun:
+      return "began a revert (" + what_happened(event) + ")";
     default:
       return {};
+  }
+}
+
+bool is_step_of_volume(const Event& event) {
+  return event.has_volume_move_begun() || event.has_volume_owner_changed() || event.has_volume_opened() ||
+         event.has_volume_move_failed() || event.has_local_move_begun() || event.has_local_move_advanced() ||
+         event.has_local_move_ended();
+}
+
+// REQUIRES is_step_of_volume(event). `noun` is empty for a plain volume.
+std::string volume_action(const Origin& origin, const Event& event, const std::string& noun) {
+  const std::string who = is_done_by_person(origin, event) ? person_words(origin) : "the leader";
+  const std::string details = volume_event_words(event);
+  switch (event.body_case()) {
+    case Event::kVolumeMoveBegun:
+      if (event.volume_move_begun().move().has_restores()) return fmt::format("{} began to restore {}", who, noun);
+      return fmt::format("{} began to move {} to {}", who, noun, event.volume_move_begun().move().to_hostname());
+    case Event::kLocalMoveBegun:
+      return fmt::format("{} began to move volume {} to {}", who, event.local_move_begun().move().volume(),
+                         event.local_move_begun().move().to_hostname());
+    case Event::kVolumeOwnerChanged:
+      return fmt::format("{} assigned {} ({})", who, noun, details);
+    case Event::kVolumeOpened:
+      return fmt::format("{} was opened ({})", noun, details);
+    case Event::kVolumeMoveFailed:
+      return fmt::format("the move of {} failed ({})", noun, details);
+    case Event::kLocalMoveAdvanced:
+      if (const LocalMoveAdvanced& moved = event.local_move_advanced(); moved.phase() == VolumeMove::CLEANING)
+        return fmt::format("volume {} moved to {}", moved.volume(), moved.hostname());
+      return "a move went on (" + details + ")";
+    default:
+      return "a move ended (" + details + ")";
   }
 }
 
@@ -134,6 +171,7 @@ std::string Narrator::action(const Record& record, const Event& event, Cause::Ki
   const Origin& origin = record.origin();
   if (origin.revert_index() != 0) return person_words(origin) + " " + revert_action(origin);
   if (aggregate_of(event) == Aggregate::node) return node_action(record, event, noun);
+  if (is_step_of_volume(event)) return volume_action(origin, event, noun);
   if (event.has_service_job_due()) return "the schedule of " + this->noun(record, event, false) + " was due";
   if (event.service_rolled_back().automatic()) return noun + " was rolled back automatically";
   if (event.service_updated().refreshes()) return noun + " was updated to the new content of a secret or config";
@@ -144,6 +182,9 @@ std::string Narrator::action(const Record& record, const Event& event, Cause::Ki
 std::string Narrator::deed(const Record& record, const std::string& id, Cause::Kind kind) {
   if (record.events().empty()) return "record " + std::to_string(record.index()) + " was written";
   const Event* about = first_event_of(record, id);
+  if (const auto step = std::ranges::find_if(record.events(), is_step_of_volume);
+      about == nullptr && step != record.events().end())
+    about = &*step;
   const Event& event = about != nullptr ? *about : record.events(0);
   const Origin& origin = record.origin();
   add_step(record, event, action(record, event, kind, noun(record, event, false)) + reason_words(origin));
@@ -154,6 +195,13 @@ std::string Narrator::deed(const Record& record, const std::string& id, Cause::K
     }
   std::string text = fmt::format("{} at {}{}", action(record, event, kind, noun(record, event, true)),
                                  time_words(record.at_ns()), reason_words(origin));
+  // In the record of a revert, cause_index is the moment to which it returns.
+  if (is_step_of_volume(event) && origin.revert_index() == 0 && origin.cause_index() != 0 &&
+      origin.cause_index() < record.index())
+    if (const RecordPtr earlier = facts_.record(origin.cause_index())) {
+      causes_.insert(earlier->index());
+      return text + ", after " + deed(*earlier, origin.cause().object());
+    }
   if (!event.service_rolled_back().automatic() || !origin.has_cause()) return text;
   const std::string failure = clause(facts_.cause_of(record, event.id(), nullptr));
   return failure.empty() ? text : text + ", after " + failure;

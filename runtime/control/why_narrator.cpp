@@ -176,6 +176,10 @@ std::string Narrator::clause_without_record(const FoundCause& cause) {
       return "a run of " + service() + " had begun";
     case Cause::REBALANCE:
       return service() + " was rebalanced (skein.rebalance)";
+    case Cause::VOLUME_MOVED:
+      return "a volume of " + service() + " had another node";
+    case Cause::VOLUME_STOPS:
+      return "a volume was being moved, restored or drained";
     case Cause::TASK_ENDED:
       return "an earlier task had ended";
     case Cause::TASK_STOPPED:

@@ -7,6 +7,8 @@
 #include <map>
 
 #include "events/domain/task_state.h"
+#include "runtime/node/volume_metrics.h"
+#include "runtime/system/system_ports.h"
 
 namespace skein {
 namespace {
@@ -68,7 +70,8 @@ std::string metrics_text(Gateway* gateway) {
     gauge(out, fmt::format("swarm_manager_{}_total", row_of(kind).plural), row_of(kind).title, objects);
   gauge(out, "skein_log_index", "Index of the last record applied to the state", numbers.index);
   log_gauges(out, gateway->log_status());
-  return out;
+  const SystemClock clock;
+  return out + volume_metrics_text(survey_volumes(*gateway, clock.now()));
 }
 
 Response answer_metrics(Request& request, Gateway* gateway) {

@@ -157,6 +157,9 @@ bool may_change_spec(int event_type) {
              event_type == Event::kNodeRemoved;
     case Aggregate::service:
       return event_type != Event::kServiceUpdateProgressed && event_type != Event::kServiceJobDue;
+    case Aggregate::volume:
+      return event_type == Event::kVolumeCreated || event_type == Event::kVolumeUpdated ||
+             event_type == Event::kVolumeRemoved;
     default:
       return row_of(kind).has_table();
   }

@@ -77,6 +77,7 @@ const std::vector<Taken>& taken() {
                                          {"network disconnect", {"network", "container"}},
                                          {"swarm join-token", {"worker", "manager"}},
                                          {"completion", {"bash", "zsh", "fish"}},
+                                         {"volume move", {"volume", "node"}},
                                          {"why task", {}},
                                          {"why", {"service", "node"}},
                                          {"inspect", {"container", "image", "service", "node", "network", "volume"}}};

@@ -8,6 +8,7 @@
 #include "events/base/clock.h"
 #include "events/views/aggregates.h"
 #include "runtime/api/json/enum_names.h"
+#include "runtime/api/json/volume_words.h"
 
 namespace skein {
 namespace {
@@ -239,7 +240,8 @@ std::string mode_name(const ServiceSpec& spec) {
 }
 
 std::string what_happened(const Event& event) {
-  for (const auto& text : {task_text(event), node_text(event), service_text(event), cluster_text(event)})
+  for (const auto& text :
+       {task_text(event), node_text(event), service_text(event), cluster_text(event), volume_event_words(event)})
     if (!text.empty()) return text;
   return other_text(event);
 }

@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds kNoWait{0};
 // The node's own types, and each aggregate that has a table.
 const std::vector<const char*>& object_types() {
   static const std::vector<const char*> types = [] {
-    std::vector<const char*> all{"container", "volume", "plugin", "daemon"};
+    std::vector<const char*> all{"container", "plugin", "daemon"};
     for (const AggregateRow& row : aggregate_rows())
       if (row.has_table()) all.push_back(row.name);
     return all;

@@ -14,7 +14,6 @@ constexpr const char* kPlugins =
     "/run/docker/plugins";
 
 constexpr const char* kSearch = "searching Docker Hub is not supported";
-constexpr const char* kClusterVolumes = "cluster volumes need CSI plugins, which are not available";
 
 template <const char* const& why>
 Result<Response> refuse_call(const ApiContext& /*context*/, const Request& /*request*/) {
@@ -33,7 +32,6 @@ ApiRoutes refusal_routes() {
       {{"POST", "/plugins/create", "plugin create", Effect::refused}, refuse_call<kPlugins>},
       {{"POST", "/plugins/{name...}/{action}", "plugin set", Effect::refused}, refuse_call<kPlugins>},
       {{"DELETE", "/plugins/{name...}", "plugin rm", Effect::refused}, refuse_call<kPlugins>},
-      {{"PUT", "/volumes/{name}", "volume update", Effect::refused}, refuse_call<kClusterVolumes>},
       {{"GET", "/containers/{id}/checkpoints", "checkpoint ls", Effect::refused}, refuse_call<kCheckpoint>},
       {{"POST", "/containers/{id}/checkpoints", "checkpoint create", Effect::refused}, refuse_call<kCheckpoint>},
       {{"DELETE", "/containers/{id}/checkpoints/{checkpoint}", "checkpoint rm", Effect::refused},

@@ -1,9 +1,12 @@
 #include <map>
+#include <set>
 
+#include "events/domain/spec/volume_options.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/json/volume_json.h"
+#include "runtime/api/routes/cluster_volume_calls.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/query/filters.h"
@@ -26,38 +29,57 @@ std::map<std::string, std::string> as_map(const Labels& labels) {
   return out;
 }
 
+VolumeSurvey survey_for_list(const ApiContext& context, const Filters& filters) {
+  const std::shared_ptr<Gateway> gateway = context.gateway();
+  if (!gateway || !filters.exact("driver", volume::kDriver)) return {};
+  return survey_volumes(*gateway, context.clock.now());
+}
+
 Result<Response> list_volumes(const ApiContext& context, const Request& request) {
-  auto filters = Filters::parse(request.target.query.get("filters"), {"dangling", "driver", "label", "name"});
+  auto filters = parse_volume_filters(request.target.query.get("filters"));
   if (!filters) return filters.refusal();
   auto dangling = filters->flag("dangling", false);
   if (!dangling) return dangling.refusal();
   const auto users = volume_users(context.containers);
   Json out = Json::array();
-  const VolumeListing listing =
+  const VolumeSurvey survey = survey_for_list(context, *filters);
+  std::set<std::string> of_cluster;
+  for (const ClusterVolumePtr& each : survey.volumes) of_cluster.insert(each->spec().name());
+  VolumeListing listing =
       context.volumes.list_of([&](const std::string& driver) { return filters->exact("driver", driver); });
   for (const Volume& volume : listing.volumes) {
-    const bool fits = !filters->has("dangling") || users.contains(volume.name) != *dangling;
+    const bool is_pool = volume.driver == volume::kDriver;
+    if (is_pool && of_cluster.contains(volume.name)) continue;
+    const bool fits = !filters->has("dangling") || (is_pool || users.contains(volume.name)) != *dangling;
     if (fits && filters->matches("name", volume.name) && filters->labels("label", as_labels(volume.labels)))
       out.push_back(volume_to_json(volume));
   }
+  for (const ClusterVolumePtr& each : survey.volumes)
+    if (Json shown = cluster_volume_to_json(survey.shown(*each)); cluster_volume_matches(*filters, shown))
+      out.push_back(std::move(shown));
+  if (!survey.volumes.empty() && !survey.has_status)
+    listing.warnings.emplace_back("the leader has not answered: the ages of copies and problems are not known");
   const Json warnings = listing.warnings.empty() ? Json(nullptr) : Json(listing.warnings);
   return json_response(Json{{"Volumes", std::move(out)}, {"Warnings", warnings}});
 }
 
 Result<Response> inspect_volume(const ApiContext& context, const Request& request) {
+  if (const ClusterVolumePtr meant = cluster_volume_meant(context, request.capture("name")))
+    return show_cluster_volume(context, meant->id());
   const auto volume = context.volumes.inspect(request.capture("name"));
   if (!volume) return volume.refusal();
   return json_response(volume_to_json(*volume));
 }
 
 constexpr Unsupported kVolumeUnsupported[] = {
-    {"ClusterVolumeSpec", "cluster volumes need CSI plugins, which are not available"}};
+    {"ClusterVolumeSpec", "cluster volumes need the driver skein; CSI plugins are not available"}};
 
 Result<Response> create_volume(const ApiContext& context, const Request& request) {
   auto body = body_json(request);
   if (!body) return body.refusal();
   ReadFault fault;
   const JsonReader from{*body, "CreateOptions", fault};
+  if (from.text("Driver") == volume::kDriver) return create_cluster_volume(context, request, from, fault);
   Volume wanted{.name = from.text("Name"), .mountpoint = {}, .options = {}, .labels = {}};
   wanted.driver = from.text("Driver");
   Labels options;
@@ -72,6 +94,10 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
     wanted.anonymous = true;
   }
   if (auto may = permit_of(request).ask_about(object_of(wanted)); !may) return may.refusal();
+  if (const ClusterVolumePtr meant = cluster_volume_meant(context, wanted.name)) {
+    if (wanted.driver.empty()) return show_cluster_volume(context, meant->id(), 201);
+    return Refusal{Errc::conflict, "create " + wanted.name + ": a volume of that name exists with the driver skein"};
+  }
   const auto volume = context.volumes.create(std::move(wanted));
   if (!volume) return volume.refusal();
   return json_response(volume_to_json(*volume), 201);
@@ -79,7 +105,9 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
 
 Result<Response> remove_volume(const ApiContext& context, const Request& request) {
   const std::string& name = request.capture("name");
-  const Result<void> removed = context.volumes.remove(name, request.target.query.flag("force"));
+  const ClusterVolumePtr meant = cluster_volume_meant(context, name);
+  const Result<void> removed = meant ? remove_cluster_volume(context, request, meant->id())
+                                     : context.volumes.remove(name, request.target.query.flag("force"));
   const bool excused = !removed && removed.refusal().code == Errc::not_found && request.target.query.flag("force");
   if (!removed && !excused) return removed.refusal();
   return plain_response(204);
@@ -117,6 +145,7 @@ ApiRoutes volume_routes() {
       {{"POST", "/volumes/create", "volume create", Effect::act, {}, Body::json}, create_volume},
       {{"POST", "/volumes/prune", "volume prune", Effect::act}, prune_volumes},
       {{"GET", "/volumes/{name...}", "volume inspect", Effect::read, kVolumeName}, inspect_volume},
+      {{"PUT", "/volumes/{name}", "volume update", Effect::command, kByName, Body::json}, update_cluster_volume},
       {{"DELETE", "/volumes/{name...}", "volume rm", Effect::act, kVolumeName}, remove_volume},
   };
 }

@@ -78,6 +78,7 @@ struct EventNarrator::State {
   void node(const Event& event, const RecordHead& head);
   void tell_one(const Event& event, const RecordHead& head);
   void named(const AggregateRow& row, const Event& event);
+  void cluster_volume(const Event& event);
   void task(const Event& event);
   void observe(const std::string& id, KnownTask& task, const TaskStatus& status);
   void tell_container(const char* action, const std::string& id, const KnownTask& task, Attributes more = {});
@@ -152,6 +153,24 @@ void EventNarrator::State::named(const AggregateRow& row, const Event& event) {
   if (removed) names.erase(it);
 }
 
+// By name, as Docker's events of volumes are. Copies and snapshots are left to the log.
+void EventNarrator::State::cluster_volume(const Event& event) {
+  if (const std::string* name = created_name(event)) names[event.id()] = *name;
+  const auto it = names.find(event.id());
+  if (it == names.end()) return;
+  if (event.has_volume_created()) say("volume", "create", it->second, {{"driver", "skein"}});
+  if (event.has_volume_updated()) say("volume", "update", it->second, {{"driver", "skein"}});
+  if (const VolumeOpened& opened = event.volume_opened(); opened.reason() != VolumeOpening::CREATED) {
+    const char* action = opened.reason() == VolumeOpening::MOVED      ? "move"
+                         : opened.reason() == VolumeOpening::RESTORED ? "restore"
+                                                                      : "failover";
+    say("volume", action, it->second, {{"driver", "skein"}, {"node", opened.hostname()}});
+  }
+  if (!event.has_volume_removed()) return;
+  say("volume", "destroy", it->second, {{"driver", "skein"}});
+  names.erase(it);
+}
+
 void EventNarrator::State::task(const Event& event) {
   if (event.has_task_created()) {
     const TaskCreated& born = event.task_created();
@@ -217,7 +236,11 @@ void EventNarrator::State::tell_one(const Event& event, const RecordHead& head) 
       return node(event, head);
     case Aggregate::task:
       return task(event);
+    case Aggregate::volume:
+      return cluster_volume(event);
     case Aggregate::cluster:
+      if (const LocalMoveAdvanced& moved = event.local_move_advanced(); moved.phase() == VolumeMove::CLEANING)
+        say("volume", "move", moved.volume(), {{"driver", "local"}, {"node", moved.hostname()}});
       if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
         say("volume", "left-behind", left.volume(),
             {{"driver", "local"}, {"service", left.service()}, {"node", left.hostname()}});

@@ -1,4 +1,4 @@
-// The shorter lists: networks, images in use, secrets and configs (their names only).
+// The shorter lists: networks, images in use, cluster volumes, secrets and configs (their names only).
 import { Fragment, Link, Search, Table, h, imageName, timeText, useMemo } from "./base.js";
 
 function List({ title, label, columns, rows, query, empty }) {
@@ -41,6 +41,20 @@ function Images({ cluster, query }) {
     empty: "No images are in use." });
 }
 
+const VOLUME_COLUMNS = [
+  { name: "Name", of: (row) => row.name },
+  { name: "Owner", of: (row) => row.owner + (row.movesTo ? `, moving to ${row.movesTo}` : "") },
+  { name: "Copies", of: (row) => row.copies.join(", ") },
+  { name: "Availability", of: (row) => row.availability },
+  { name: "Snapshots", of: (row) => row.snapshots, number: true },
+  { name: "Backup", of: (row) => row.backup || "",
+    show: (row) => (row.backupFailure ? `failed: ${row.backupFailure}` : row.backup ? timeText(row.backup) : "") },
+];
+function Volumes({ cluster, query }) {
+  return h(List, { title: "Cluster volumes", label: "Name or node", columns: VOLUME_COLUMNS, rows: cluster.volumes, query,
+    empty: "There are no volumes of the driver skein." });
+}
+
 const FILE_COLUMNS = [
   { name: "Name", of: (row) => row.name },
   { name: "Kind", of: (row) => row.kind },
@@ -57,5 +71,6 @@ function Files({ cluster, query }) {
 export const LIST_PAGES = [
   ["networks", "Networks", Networks, "network ls"],
   ["images", "Images", Images, "service ls"],
+  ["volumes", "Volumes", Volumes, "volume ls"],
   ["files", "Secrets and configs", Files, "secret ls"],
 ];

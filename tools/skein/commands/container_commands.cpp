@@ -292,7 +292,7 @@ void add_container_commands(CLI::App& app, Session& session) {
                                  {"/tasks/", ""},
                                  {"/nodes/", ""}};
   for (const AggregateRow& row : aggregate_rows())
-    if (row.generic) paths.push_back({std::string{"/"} + row.plural + "/", ""});
+    if (row.generic && row.kind != Aggregate::volume) paths.push_back({std::string{"/"} + row.plural + "/", ""});
   add_engine_inspect(app, session, paths);
 }
 

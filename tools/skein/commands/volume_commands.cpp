@@ -2,45 +2,88 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "runtime/api/json/cluster_volume_json.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/prune_command.h"
+#include "tools/skein/commands/volume_requests.h"
 #include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/inspect.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
 namespace {
 
+std::vector<Json> past_volumes_json(const control::Answer& answer) {
+  std::vector<Json> volumes;
+  for (const ClusterVolume& state : answer.volumes())
+    volumes.push_back(cluster_volume_to_json({&state, nullptr, &answer.cluster(), WallTime{answer.at_ns()}}));
+  return volumes;
+}
+
+// Only those of the driver skein are in the log.
+Result<Json> volumes_at(Session& session, const control::Question& question, const std::string& typed_filters) {
+  const auto filters = parse_volume_filters(typed_filters);
+  if (!filters) return filters.refusal();
+  auto answer = session.ask(question);
+  if (!answer) return answer.refusal();
+  answer->set_at_ns(moment_shown(session, question, *answer).ns);
+  std::vector<Json> volumes = past_volumes_json(*answer);
+  std::erase_if(volumes, [&](const Json& each) { return !cluster_volume_matches(*filters, each); });
+  std::sort(volumes.begin(), volumes.end(),
+            [](const Json& a, const Json& b) { return text_part(a, "Name") < text_part(b, "Name"); });
+  Json out = Json::object();
+  out["Volumes"] = std::move(volumes);
+  return out;
+}
+
+Listing volume_rows(const Json& volumes) {
+  const auto is_of_cluster = [](const Json& each) { return each.contains("ClusterVolume"); };
+  const bool is_wide = std::any_of(volumes.begin(), volumes.end(), is_of_cluster);
+  std::vector<Column> columns{
+      {"DRIVER", "Driver"}, {"VOLUME NAME", "Name"}, {nullptr, "Labels"}, {nullptr, "Mountpoint"}, {nullptr, "Scope"}};
+  if (is_wide)
+    columns.insert(columns.end(),
+                   {{"OWNER", "Owner"}, {"COPIES", "Copies"}, {"BACKUP", "Backup"}, {"PROBLEM", "Problem"}});
+  Listing out{std::move(columns)};
+  for (const Json& volume : volumes) {
+    std::string labels;
+    if (volume["Labels"].is_object())
+      for (const auto& [key, value] : volume["Labels"].items())
+        labels += (labels.empty() ? "" : ",") + key + "=" + go_text(value);
+    std::vector<Cell> row{go_text(volume["Driver"]), go_text(volume["Name"]), labels, go_text(volume["Mountpoint"]),
+                          go_text(volume["Scope"])};
+    if (is_wide) {
+      for (const char* key : {"skein.owner", "skein.copies", "skein.backup", "skein.problem"})
+        row.emplace_back(is_of_cluster(volume) ? text_part(volume["Labels"], key) : std::string{});
+      if (!row.back().text.empty()) row.back().style = Style::bad;
+    }
+    out.add(std::move(row));
+  }
+  return out;
+}
+
 int list_volumes(Session& session, const ReadFlags& flags) {
   const auto options = flags.listing();
   if (!options) return session.complain(options.refusal().text);
   const auto filters = filters_json(flags.filters);
   if (!filters) return session.misuse(filters.refusal().text);
-  const auto answer = session.engine().get("/volumes?filters=" + percent_encode(*filters));
+  control::Question question;
+  question.set_kind(control::VOLUMES);
+  if (auto moment = flags.put_moment(question, session); !moment) return session.misuse(moment.refusal().text);
+  const Result<Json> answer = flags.at ? volumes_at(session, question, *filters)
+                                       : session.engine().get("/volumes?filters=" + percent_encode(*filters));
   if (!answer) return session.fail(answer.refusal());
-  if (options->quiet) {
-    for (const Json& volume : answer->at("Volumes")) session.console.out << go_text(volume["Name"]) << '\n';
-    return kDone;
-  }
-  Listing out{{{"DRIVER", "Driver"},
-               {"VOLUME NAME", "Name"},
-               {nullptr, "Labels"},
-               {nullptr, "Mountpoint"},
-               {nullptr, "Scope"}}};
-  for (const Json& volume : answer->at("Volumes")) {
-    std::string labels;
-    if (volume["Labels"].is_object())
-      for (const auto& [key, value] : volume["Labels"].items())
-        labels += (labels.empty() ? "" : ",") + key + "=" + go_text(value);
-    out.add({go_text(volume["Driver"]), go_text(volume["Name"]), labels, go_text(volume["Mountpoint"]),
-             go_text(volume["Scope"])});
-  }
-  return session.show(out, *options);
+  for (const Json& warning : part(*answer, "Warnings")) session.console.err << go_text(warning) << '\n';
+  if (!options->quiet) return session.show(volume_rows(answer->at("Volumes")), *options);
+  for (const Json& volume : answer->at("Volumes")) session.console.out << go_text(volume["Name"]) << '\n';
+  return kDone;
 }
 
 Json pairs_of(const std::vector<std::string>& typed) {
@@ -104,13 +147,16 @@ void add_volume_commands(CLI::App& app, Session& session) {
   CLI::App* volume = app.add_subcommand("volume", "Manage volumes")->require_subcommand(1);
   CLI::App* command = volume->add_subcommand("ls", "List volumes");
   const auto flags = std::make_shared<ReadFlags>();
-  flags->add_output(*command);
+  flags->add_list(*command);
   command->callback([=, &session] { session.action = [=, &session] { return list_volumes(session, *flags); }; });
   add_create_volume(*volume, session);
   add_remove_volume(*volume, session);
   add_prune_command(*volume, session, "volumes");
   add_engine_inspect(*volume, session, {{"/volumes/", ""}});
+  session.inspectors.push_back(std::make_shared<const Inspector>(Inspector{control::VOLUMES, past_volumes_json, {}}));
   add_volume_owner_commands(*volume, session);
+  add_volume_change_commands(*volume, session);
+  add_volume_snapshot_commands(*volume, session);
 }
 
 }  // namespace skein::cli

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "tools/skein/commands/cluster_state.h"
+#include "tools/skein/commands/volume_requests.h"
 
 namespace skein::cli {
 namespace {
@@ -27,19 +28,8 @@ struct ReleaseFlags {
   std::string service, node;
 };
 
-Result<std::string> id_of_node(Session& session, const std::string& typed) {
-  if (typed.empty()) return typed;
-  control::Question question;
-  question.set_kind(control::NODES);
-  question.add_typed(typed);
-  const auto answer = session.ask(question);
-  if (!answer) return answer.refusal();
-  if (!answer->missing().empty()) return Refusal{Errc::not_found, answer->missing(0).text()};
-  return answer->nodes(0).id();
-}
-
 int release_volumes(Session& session, const ReleaseFlags& flags) {
-  const Result<std::string> node = id_of_node(session, flags.node);
+  const Result<std::string> node = node_id_for_volume(session, flags.node);
   if (!node) return session.fail(node.refusal());
   int code = kDone;
   for (const std::string& volume : flags.volumes) {

@@ -110,8 +110,10 @@ Result<bool> add_past_object(Session& session, control::Question& question, cons
       if (code == Errc::not_found) continue;
       return Refusal{code, answer->missing(0).text()};
     }
+    std::vector<Json> objects = inspector.json(*answer);
+    if (objects.empty()) continue;  // the daemon is of a release without this kind
     warn_of_lost_data(session, inspector, *answer);
-    for (Json& object : inspector.json(*answer)) into.push_back(std::move(object));
+    for (Json& object : objects) into.push_back(std::move(object));
     return true;
   }
   return false;

@@ -96,7 +96,10 @@ RehearsalSocket::Open::~Open() {
 
 Response RehearsalSocket::Open::answer(Request& request) {
   const std::string subject = subject_of(request.target);
-  if (aggregate_with_plural(subject) != nullptr || std::ranges::find(kOfTheCluster, subject) != kOfTheCluster.end())
+  // The other calls for volumes concern this machine's too.
+  const bool is_of_aggregate =
+      subject == "volumes" ? request.method == "PUT" : aggregate_with_plural(subject) != nullptr;
+  if (is_of_aggregate || std::ranges::find(kOfTheCluster, subject) != kOfTheCluster.end())
     return api_->answer()(request);
   if (request.method == "GET" || subject == "auth") return ask_real(request);
   return error_response({Errc::unimplemented, StubMachine::kAbsent});

@@ -69,6 +69,8 @@ class MountReading {
   }
   // By what is asked for: some clients send empty options of other types, too.
   void check(Mount mount, const std::string& where) const {
+    if (mount.type() == Mount::CLUSTER)
+      return host_.complain(where + "mounts of type cluster are not supported for containers, only for services");
     mount.set_has_bind_options(!mount.propagation().empty() || mount.non_recursive());
     mount.set_has_volume_options(mount.no_copy() || !mount.volume_labels().empty() || !mount.volume_driver().empty() ||
                                  !mount.volume_subpath().empty());

@@ -1,0 +1,132 @@
+#include "runtime/api/routes/cluster_volume_calls.h"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <utility>
+
+#include "events/domain/spec/volume_options.h"
+#include "events/domain/volume_homes.h"
+#include "runtime/api/access_objects.h"
+#include "runtime/containers/random_hex.h"
+
+namespace skein {
+namespace {
+
+constexpr std::chrono::seconds kVolumeRemovalWait{5};
+constexpr std::chrono::milliseconds kVolumeRemovalLook{50};
+
+ClusterVolumePtr cluster_volume_at(Gateway& gateway, const std::string& typed) {
+  return read(gateway, [&](const View& view) { return find_cluster_volume(view, typed); });
+}
+
+Refusal no_cluster_volume(const std::string& typed) { return {Errc::not_found, "get " + typed + ": no such volume"}; }
+
+// Only a volume that a service owns leads the first task, and with it the pool, to this node.
+Result<void> check_adoption(const ApiContext& context, Gateway& gateway, const std::string& name) {
+  const Result<Volume> own = context.volumes.find(name);
+  if (!own || own->driver == volume::kDriver) return {};
+  const ClusterPtr cluster = read(gateway, [](const View& view) { return view.cluster(); });
+  const auto is_here = [&](const VolumeHome* home) { return home->node_id() == gateway.node_id(); };
+  const bool is_plain = !is_other_driver(own->driver);
+  if (is_plain && cluster && std::ranges::any_of(volume_homes::of_volume(*cluster, name), is_here)) return {};
+  return Refusal{Errc::conflict, "create " + name + ": this node has a volume of that name with the driver " +
+                                     own->driver + ", whose data would not be taken over" +
+                                     (is_plain ? " because no service owns it" : "") +
+                                     "; remove it, or choose another name"};
+}
+
+}  // namespace
+
+ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::string& typed) {
+  const std::shared_ptr<Gateway> gateway = context.gateway();
+  ClusterVolumePtr found = gateway ? cluster_volume_at(*gateway, typed) : nullptr;
+  if (!found) return nullptr;
+  const Result<Volume> own = context.volumes.find(typed);
+  return own && own->driver != volume::kDriver ? nullptr : found;
+}
+
+Result<Response> show_cluster_volume(const ApiContext& context, const std::string& typed, int status) {
+  const std::shared_ptr<Gateway> gateway = context.gateway();
+  if (!gateway) return no_cluster_volume(typed);
+  const VolumeSurvey survey = survey_volumes(*gateway, context.clock.now());
+  for (const ClusterVolumePtr& each : survey.volumes)
+    if (each->id() == typed || each->spec().name() == typed)
+      return json_response(cluster_volume_to_json(survey.shown(*each)), status);
+  return no_cluster_volume(typed);
+}
+
+Result<Response> create_cluster_volume(const ApiContext& context, const Request& request, const JsonReader& from,
+                                       const ReadFault& fault) {
+  Command command;
+  VolumeSpec& spec = *command.mutable_create_volume()->mutable_spec();
+  spec = volume_spec_from_json(from);
+  if (auto fine = fault.result(); !fine) return fine.refusal();
+  if (spec.name().empty()) spec.set_name(random_hex(64));
+  const std::string name = spec.name();
+  if (auto may = permit_of(request).ask_about({"volume", name, name, label_map(spec.labels())}); !may)
+    return may.refusal();
+  if (!context.gateway())
+    return Refusal{Errc::unavailable,
+                   "This node is not a swarm manager. Volumes of the driver skein belong to the cluster: create them "
+                   "on a manager."};
+  const auto gateway = manager_of(context);
+  if (!gateway) return gateway.refusal();
+  const ClusterVolumePtr existing = cluster_volume_at(**gateway, name);
+  if (existing && existing->removing())
+    return Refusal{Errc::conflict, "create " + name + ": a volume of that name is still being removed"};
+  if (existing) return show_cluster_volume(context, existing->id(), 201);
+  if (auto adopted = check_adoption(context, **gateway, name); !adopted) return adopted.refusal();
+  const auto outcome = submit(context, **gateway, std::move(command), request);
+  if (!outcome && outcome.refusal().code != Errc::already_exists) return outcome.refusal();
+  if (!outcome)  // another request was quicker
+    if (auto fresh = (*gateway)->barrier(); !fresh) return fresh.refusal();
+  return show_cluster_volume(context, name, 201);
+}
+
+Result<Response> update_cluster_volume(const ApiContext& context, const Request& request) {
+  const auto gateway = manager_of(context);
+  if (!gateway) return gateway.refusal();
+  const auto version = revision_of(request);
+  if (!version) return version.refusal();
+  const auto body = body_json(request);
+  if (!body) return body.refusal();
+  const ClusterVolumePtr state = cluster_volume_at(**gateway, request.capture("name"));
+  if (!state)
+    return Refusal{Errc::not_found,
+                   "volume " + request.capture("name") + " not found: only volumes of the driver skein can be updated"};
+  ReadFault fault;
+  const JsonReader from = JsonReader{*body, "UpdateOptions", fault}.object("Spec");
+  Command command;
+  UpdateVolume& update = *command.mutable_update_volume();
+  update.set_volume_id(state->id());
+  *update.mutable_spec() = state->spec();
+  if (from.has("Availability") || from.object("AccessMode").has("Availability"))
+    update.mutable_spec()->set_availability(read_volume_availability(from));
+  if (auto fine = fault.result(); !fine) return fine.refusal();
+  // Snapshots and copies raise the revision too, but do not outdate the spec that the client has read.
+  if (*version < state->spec_index() || *version > state->revision())
+    return as_rpc_error(Errc::out_of_sequence, "update out of sequence");
+  update.set_expected_revision(state->revision());
+  const auto outcome = submit(context, **gateway, std::move(command), request);
+  if (!outcome) return outcome.refusal();
+  return plain_response(200);
+}
+
+Result<void> remove_cluster_volume(const ApiContext& context, const Request& request, const std::string& id) {
+  const auto gateway = manager_of(context);
+  if (!gateway) return gateway.refusal();
+  Command command;
+  command.mutable_remove_volume()->set_volume_id(id);
+  const auto outcome = submit(context, **gateway, std::move(command), request);
+  if (!outcome && outcome.refusal().code == Errc::in_use) return Refusal{Errc::conflict, outcome.refusal().text};
+  if (!outcome) return outcome.refusal();
+  const std::unique_ptr<LogTail> tail =
+      (*gateway)->tail(read(**gateway, [](const View& view) { return view.index(); }));
+  const auto deadline = std::chrono::steady_clock::now() + kVolumeRemovalWait;
+  while (cluster_volume_at(**gateway, id) && std::chrono::steady_clock::now() < deadline)
+    if (!tail->next(kVolumeRemovalLook)) break;
+  return {};
+}
+
+}  // namespace skein

@@ -1,0 +1,89 @@
+#include "runtime/node/volume_metrics.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string_view>
+
+#include "events/domain/backup.h"
+#include "events/domain/settings.h"
+
+namespace skein {
+namespace {
+
+// Prometheus wants all lines of one metric together.
+class GaugeFamilies {
+ public:
+  template <class Number>
+  void add(std::string_view name, std::string_view help, const std::string& labels, Number value) {
+    std::string& lines = lines_[name];
+    if (lines.empty()) lines = fmt::format("# HELP {0} {1}\n# TYPE {0} gauge\n", name, help);
+    lines += fmt::format("{}{} {}\n", name, labels.empty() ? labels : "{" + labels + "}", value);
+  }
+  std::string text() const {
+    std::string all;
+    for (const auto& family : lines_) all += family.second;
+    return all;
+  }
+
+ private:
+  std::map<std::string_view, std::string> lines_;
+};
+
+std::string metric_label(std::string_view key, std::string_view value) {
+  std::string text = std::string{key} + "=\"";
+  for (const char c : value) {
+    if (c == '\\' || c == '"' || c == '\n') text += '\\';
+    text += c == '\n' ? 'n' : c;
+  }
+  return text + '"';
+}
+
+std::int64_t seconds_before(WallTime now, std::int64_t at_ns) {
+  return std::max<std::int64_t>(now.ns - at_ns, 0) / kSecondNs;
+}
+
+void add_volume_gauges(const ShownVolume& shown, GaugeFamilies& out) {
+  const std::string name = metric_label("volume", shown.state->spec().name());
+  const VolumeBackup& last = shown.state->backup();
+  if (!last.id().empty())
+    out.add("skein_volume_backup_age_seconds", "Age of the data in the volume's last backup", name,
+            seconds_before(shown.now, last.data_at_ns()));
+  if (last.run() != 0)
+    out.add("skein_volume_backup_failed", "Whether the volume's last backup failed", name,
+            last.failure().empty() ? 0 : 1);
+  if (shown.status == nullptr) return;
+  out.add("skein_volume_problem", "Whether the volume has a problem", name, volume_problem(shown).empty() ? 0 : 1);
+  out.add("skein_volume_missing_copies", "Wanted copies that have no data or are unreachable", name,
+          missing_copies(shown));
+  out.add("skein_volume_pool_bytes", "Size of the owner's pool", name, shown.status->pool_bytes());
+  out.add("skein_volume_used_bytes", "Used part of the owner's pool", name, shown.status->used_bytes());
+  for (const VolumeCopyStatus& copy : shown.status->copies())
+    if (copy.data_at_ns() != 0)
+      out.add("skein_volume_copy_age_seconds", "Age of the data of a copy; 0 if nothing has changed since",
+              name + "," + metric_label("node", copy.hostname()) + "," + metric_label("node_id", copy.node_id()),
+              copy_age_ns(copy, shown.now) / kSecondNs);
+}
+
+void add_backup_gauges(const Cluster& cluster, WallTime now, GaugeFamilies& out) {
+  if (!settings::is_on(cluster.spec(), settings::kBackupSecret)) return;
+  out.add("skein_backup_failed", "Whether the last backup failed", "", cluster.backup().failure().empty() ? 0 : 1);
+  out.add("skein_backup_problem", "Whether the last backup failed or is overdue", "",
+          backup::problems(cluster, now).empty() ? 0 : 1);
+  if (cluster.backup().succeeded_at_ns() != 0)
+    out.add("skein_backup_age_seconds", "Time since the last successful backup began", "",
+            seconds_before(now, cluster.backup().succeeded_at_ns()));
+}
+
+}  // namespace
+
+std::string volume_metrics_text(const VolumeSurvey& survey) {
+  GaugeFamilies out;
+  for (const ClusterVolumePtr& each : survey.volumes) add_volume_gauges(survey.shown(*each), out);
+  if (survey.cluster) add_backup_gauges(*survey.cluster, survey.now, out);
+  return out.text();
+}
+
+}  // namespace skein
