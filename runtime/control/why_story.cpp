@@ -79,7 +79,13 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
     const FoundCause scaled = narrator.facts().find({Cause::SCALED_DOWN, {}, service.id(), service.revision(), 1});
     if (scaled.record) cause = narrator.main_clause(scaled);
   }
-  return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + paused_words(narrator, service);
+  const bool has_successor = standing.lack == ServiceStanding::Lack::none && standing.witness.task;
+  const std::string next = has_successor
+                               ? fmt::format("; the next task of {} {}", narrator.facts().name_of(standing.witness),
+                                             waiting_words(*standing.witness.task))
+                               : "";
+  return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + next +
+         paused_words(narrator, service);
 }
 
 std::string node_story(Narrator& narrator, const Node& node, const std::string& joined) {

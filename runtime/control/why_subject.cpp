@@ -41,10 +41,21 @@ std::pair<Lack, const Task*> lack_in(const View& view, const plan::Slot& slot, b
   return {Lack::starts, live};
 }
 
+// A task that waits although the one that it replaces still runs.
+KnownTask waiting_successor(const View& view, const Service& service) {
+  for (const TaskPtr& task : view.tasks_on_node({}))
+    if (task->service_id() == service.id() && plan::live(*task) && !task->status().error().empty())
+      return {task, view.spec_of(*task)};
+  return {};
+}
+
 ServiceStanding standing_of(const View& view, const ServicePtr& service) {
   ServiceStanding standing{service, count_tasks(view, *service)};
   const ServiceSpec& spec = service->spec();
-  if (spec.has_replicated() && standing.counts.running >= standing.counts.desired) return standing;
+  if (spec.has_replicated() && standing.counts.running >= standing.counts.desired) {
+    standing.witness = waiting_successor(view, *service);
+    return standing;
+  }
   const std::vector<TaskPtr> tasks = view.tasks_of_service(service->id());
   std::vector<plan::TaskWithSpec> entries;
   for (const TaskPtr& task : tasks)

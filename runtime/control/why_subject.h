@@ -17,7 +17,7 @@ struct ServiceStanding {
   ServicePtr service;
   ServiceCounts counts;
   Lack lack = Lack::none;
-  KnownTask witness = {};
+  KnownTask witness = {};  // without a lack: a successor that waits, if there is one
 };
 
 struct WhySubject {
