@@ -20,6 +20,8 @@ constexpr char kIpForward[] = "net.ipv4.ip_forward";
 constexpr char kIptables[] = "iptables";
 constexpr char kPolicyWord[] = "policy";
 constexpr std::chrono::seconds kShortestListingPause{2};  // while rules change all the time
+constexpr std::chrono::steady_clock::time_point kNoTime{};
+constexpr std::chrono::seconds kOthersReloadTime{10};
 constexpr std::chrono::seconds kLongestListingPause{25};  // less than the time between two sweeps
 
 std::string boot_id() { return read_text("/proc/sys/kernel/random/boot_id"); }
@@ -87,6 +89,15 @@ Result<void> HostFirewall::edit(const std::string& program, const std::string& e
   return {};
 }
 
+// firewalld removes all chains when it reloads, and fails if one that it is about to create again exists.
+bool HostFirewall::may_create_user_chain(const std::string& listing) {
+  const auto now = std::chrono::steady_clock::now();
+  if (user_chain_due_.load() == kNoTime) user_chain_due_ = now + kOthersReloadTime;
+  const bool may = !has_iptables_ || has_user_chain(listing) || now >= user_chain_due_.load();
+  if (may) user_chain_due_ = kNoTime;
+  return may;
+}
+
 Result<void> HostFirewall::update_default(bool is_off) {
   const auto listing = list(kIptables);
   if (!listing) return listing.refusal();
@@ -95,6 +106,7 @@ Result<void> HostFirewall::update_default(bool is_off) {
     save({});
   }
   WantedFilter wanted{bridges_};
+  wanted.creates_user_chain = may_create_user_chain(*listing);
   wanted.sets_drop_policy = note_.was_off && !allows_routing_ && (is_off || !has_own_chain(*listing));
   if (wanted.sets_drop_policy && !has_drop_policy(*listing)) save({true, true});
   wanted.accepts_bridged = note_.set_policy && has_physdev_ && is_set("net.bridge.bridge-nf-call-iptables", "1");
@@ -113,6 +125,7 @@ Result<void> HostFirewall::update_other(const std::string& program) {
   const bool is_used = has_drop_policy(*listing) || has_foreign_rules(*listing) || has_own_chain(*listing) ||
                        listing->find("\n-N ") != std::string::npos;
   WantedFilter wanted{bridges_};
+  wanted.creates_user_chain = user_chain_due_.load() == kNoTime;
   wanted.accepts_bridged = note_.set_policy && listing->find("--physdev-is-bridged") != std::string::npos;
   return is_used ? edit(program, filter_edits(*listing, wanted)) : Result<void>{};
 }
@@ -142,6 +155,7 @@ Transit HostFirewall::update(const std::vector<std::string>& bridges) {
 
 bool HostFirewall::has_changed() const {
   if (version_ != rules_version()) return true;
+  if (const auto due = user_chain_due_.load(); due != kNoTime && std::chrono::steady_clock::now() >= due) return true;
   return std::chrono::steady_clock::now() - read_at_.load() >= kLongestListingPause && has_legacy_table();
 }
 

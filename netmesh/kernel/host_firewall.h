@@ -46,6 +46,7 @@ class HostFirewall {
   Result<void> edit(const std::string& program, const std::string& edits);
   Result<void> update_default(bool is_off);
   Result<void> update_other(const std::string& program);
+  bool may_create_user_chain(const std::string& listing);
   void save(Note note);
 
   const std::string note_path_;
@@ -57,6 +58,7 @@ class HostFirewall {
   bool has_physdev_ = true;    // until a rule with this match is refused
   std::string problem_;        // last logged
   std::atomic<std::chrono::steady_clock::time_point> read_at_{};
+  std::atomic<std::chrono::steady_clock::time_point> user_chain_due_{};  // when it is created again; 0: it exists
   std::atomic<std::uint64_t> version_{0};  // of the kernel's rules when they were last read
 };
 

@@ -69,9 +69,9 @@ std::size_t own_position(const IptablesRules& others) {
   return static_cast<std::size_t>(end - others.begin());
 }
 
-std::string jump_edits(IptablesRules rules) {
+std::string jump_edits(IptablesRules rules, bool with_user_chain) {
   std::string edits;
-  if (std::find(rules.begin(), rules.end(), kUserJump) == rules.end()) {
+  if (with_user_chain && std::find(rules.begin(), rules.end(), kUserJump) == rules.end()) {
     edits += fmt::format("-I FORWARD 1 {}\n", kUserJump);
     rules.emplace(rules.begin(), kUserJump);
   }
@@ -97,6 +97,8 @@ std::string transaction(const std::string& edits) { return edits.empty() ? "" : 
 
 }  // namespace
 
+bool has_user_chain(const std::string& listing) { return has_chain(listing, kUserChain); }
+
 std::string filter_edits(const std::string& listing, const WantedFilter& wanted) {
   std::string edits;
   if (wanted.sets_drop_policy && !has_drop_policy(listing)) edits += ":FORWARD DROP [0:0]\n";
@@ -104,8 +106,9 @@ std::string filter_edits(const std::string& listing, const WantedFilter& wanted)
     edits += fmt::format(":{} - [0:0]\n", kOwnChain);  // creates or empties it
     for (const std::string& rule : rules) edits += fmt::format("-A {} {}\n", kOwnChain, rule);
   }
-  if (!has_chain(listing, kUserChain)) edits += fmt::format("-N {}\n", kUserChain);
-  return transaction(edits + jump_edits(rules_in(listing, "FORWARD")));
+  const bool is_there = has_user_chain(listing);
+  if (!is_there && wanted.creates_user_chain) edits += fmt::format("-N {}\n", kUserChain);
+  return transaction(edits + jump_edits(rules_in(listing, "FORWARD"), is_there || wanted.creates_user_chain));
 }
 
 std::string filter_removal(const std::string& listing) {

@@ -15,8 +15,10 @@ struct WantedFilter {
   std::vector<std::string> bridges;
   bool sets_drop_policy = false;
   bool accepts_bridged = false;  // packets within other programs' bridges, which br_netfilter shows to FORWARD
+  bool creates_user_chain = true;
 };
 
+bool has_user_chain(const std::string& listing);
 std::string filter_edits(const std::string& listing, const WantedFilter& wanted);
 // Removes SKEIN-FORWARD, and DOCKER-USER if it is empty and dockerd has no rules.
 std::string filter_removal(const std::string& listing);

@@ -63,7 +63,8 @@ class RealFirewallsTest(TwoNetworks):
         for start in commands:
             self.machine.type(from_manual(start).replace("10.77.0.0/8", "10.88.0.0/24"))
         self.machine.type(reload)
-        wait_until(lambda: "-j SKEIN-FORWARD" in self.on_node("iptables -S FORWARD"), "Skein's rules are there")
+        wait_until(lambda: {"SKEIN-FORWARD", "DOCKER-USER"} <= set(self.on_node("iptables -S FORWARD").split()),
+                   "Skein's rules are there")
         self.reaches(self.far, NODE_FAR, 8080)
         self.assertFalse(connects(self.near, NODE, 8080))
         self.machine.type("iptables -F DOCKER-USER")
