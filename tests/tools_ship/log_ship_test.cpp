@@ -1,6 +1,7 @@
 // `skein log ship`: every event arrives, whatever happens on the way, and a second start goes on where the first ended.
 #include <gmock/gmock.h>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -116,7 +117,19 @@ class ShipByHttp : public LogShip {
         url_{"http://localhost:" + std::to_string(*port_of(fd_)) + "/in"} {
     receiver_.accept_on(fd_);
   }
+  Ran ship(const std::string& destination, std::vector<std::string> more = {}) {
+    ++hand_overs_;
+    Ran ran = LogShip::ship(destination, std::move(more));
+    ++hand_overs_;
+    return ran;
+  }
   Response take(Request& request) {
+    ++hand_overs_;
+    Response response = answer(request);
+    ++hand_overs_;
+    return response;
+  }
+  Response answer(Request& request) {
     const std::string body = *request.whole_body();
     if (refusals_ > 0) {
       --refusals_;
@@ -132,6 +145,7 @@ class ShipByHttp : public LogShip {
     for (const Received& each : received_) out += each.body;
     return out;
   }
+  std::atomic<int> hand_overs_ = 0;  // ThreadSanitizer does not see the order that the socket gives
   int refusals_ = 0, status_ = 503;
   std::string answer_ = "{}";
   std::vector<Received> received_;
