@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/agent/session_actor.h"
+#include "actors/agent/volumes_actor.h"
 #include "actors/manager/local_endpoint.h"
 #include "events/store/memory_log.h"
 
@@ -63,7 +64,7 @@ void TestHost::start_agent() {
   const auto true_to = std::make_shared<std::function<void(std::uint64_t)>>([](std::uint64_t) {});
   const MeshActor mesh = actors->root(spawn_mesh(
       actors->system(), {&plane, sandboxes, false, parts_.id, [true_to](std::uint64_t index) { (*true_to)(index); }}));
-  const AgentActor agent = actors->root(spawn_agent(actors->system(), {found, &executor, mesh, world}));
+  const AgentActor agent = actors->root(spawn_agent(actors->system(), {found, runs_tasks, mesh, world}));
   executor.on_exit([agent](ContainerExit exit) { caf::anon_send(agent, ContainerExited{std::move(exit)}); });
   SessionArgs args{parts_.id,
                    hello(false),
@@ -74,6 +75,7 @@ void TestHost::start_agent() {
                    NetworkFollower{mesh},
                    world};
   args.ignored_managers = ignored_managers;
+  if (volumes != nullptr) args.volumes = actors->root(spawn_volumes(actors->system(), {parts_.id, volumes, world}));
   session_ = actors->root(spawn_session(actors->system(), std::move(args)));
   *true_to = [session = session_](std::uint64_t index) { caf::anon_send(session, MeshIsTrue{index}); };
 }
@@ -81,6 +83,11 @@ void TestHost::start_agent() {
 wire::AgentHello TestHost::hello(bool managing) const {
   wire::AgentHello hello;
   *hello.mutable_description() = description_of(parts_.id);
+  if (volumes != nullptr) {
+    Plugin& driver = *hello.mutable_description()->add_plugins();
+    driver.set_type("Volume");
+    driver.set_name("skein");
+  }
   hello.set_addr(parts_.id);
   if (managing) hello.set_manager_addr(addr());
   return hello;

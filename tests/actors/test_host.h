@@ -22,6 +22,10 @@
 #include "tests/support/fake_net.h"
 #include "tests/support/fake_plane.h"
 
+namespace skein {
+class VolumeStore;
+}
+
 namespace skein::test {
 
 class TestHost {
@@ -85,6 +89,9 @@ class TestHost {
   // Of a restored manager; from the next start on. What other nodes reach, and as in SessionArgs.
   std::function<std::shared_ptr<ManagerEndpoint>(std::shared_ptr<ManagerEndpoint>)> guard_endpoint;
   std::vector<std::string> ignored_managers;
+  // From the next start on; they outlive this. Without a store it keeps no volumes.
+  VolumeStore* volumes = nullptr;
+  Executor* runs_tasks = &executor;  // another one passes its calls on to `executor`
 
  private:
   struct HostClock final : Clock {

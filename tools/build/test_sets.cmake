@@ -27,7 +27,7 @@ set(skein_sanitized_tests concurrent_commands_test service_test planted_faults_t
 # These never run two threads at once, so ThreadSanitizer has nothing to find in them.
 set(skein_single_threaded_tests
     events_domain_test events_proof_test raft_test views_test plan_test input_test fuzz_test sim_test sim_managers_test
-    sim_causes_test sim_retention_test actors_revert_test)
+    sim_causes_test sim_retention_test sim_volumes_test actors_revert_test)
 
 # These start first, so that the run does not end with one of them alone.
 set(skein_long_tests

@@ -1,0 +1,304 @@
+// The promises of docs/dev/design/volumes.md, with the real leader and agents and simulated disks.
+#include <gtest/gtest.h>
+
+#include <array>
+#include <cstdlib>
+#include <iostream>
+
+#include "tests/sim/volumes/volume_cluster.h"
+
+namespace skein::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::int64_t ns_of(std::chrono::nanoseconds time) { return time.count(); }
+
+Command move_to(VolumeCluster& cluster, const VolumeMachine& to) {
+  Command command;
+  command.mutable_move_volume()->set_volume_id(cluster.volume().id());
+  command.mutable_move_volume()->set_node_id(to.host.id());
+  return command;
+}
+
+struct VolumeScenario : testing::Test, VolumeCluster {
+  explicit VolumeScenario(Plan plan = {.on_workers = true}) : VolumeCluster{plan} {}
+  void SetUp() override {
+    ASSERT_TRUE(settle()) << story();
+    pass(3s);
+  }
+  void TearDown() override {
+    heal();
+    if (settle()) check_rows();
+    EXPECT_EQ(violation, "");
+    if (HasFailure()) std::cout << story() << '\n';
+  }
+  VolumeMachine& owner() { return machine(volume().owner()); }
+  VolumeMachine& standby() { return machine(volume().copies(0).node_id()); }
+  bool writes_elsewhere(const std::string& name, const VolumeMachine& former, Time at_most) {
+    return pass_until([&] { return writer(name) != nullptr && writer(name) != &former; }, at_most);
+  }
+  std::uint64_t freezes() const {
+    std::uint64_t count = 0;
+    for (const auto& one : machines) count += one->freezes;
+    return count;
+  }
+};
+
+TEST_F(VolumeScenario, ADrainMovesBothKindsWithAShortPause) {
+  for (const std::string name : {"data", "files"}) {
+    VolumeMachine& former = *writer(name);
+    set_availability(former, NodeSpec::DRAIN);
+    ASSERT_TRUE(writes_elsewhere(name, former, 10s)) << name;
+    pass(1s);
+    EXPECT_LT(longest_pause_ns[name], ns_of(1s)) << name;
+    set_availability(former, NodeSpec::ACTIVE);
+    ASSERT_TRUE(settle());
+  }
+  EXPECT_EQ(owner().pool_named("data")->live.size(), rows.size());
+  EXPECT_EQ(world.whole_sends, 1U);
+}
+
+TEST_F(VolumeScenario, APowerOffLosesAtMostOneInterval) {
+  VolumeMachine& former = owner();
+  const std::int64_t off_ns = world.now_ns;
+  power_off(former);
+  ASSERT_TRUE(writes_elsewhere("data", former, 20 * kPeriod));
+  view();
+  EXPECT_EQ(openings.rbegin()->second.reason(), VolumeOpening::FAILED_OVER);
+  EXPECT_LE(off_ns - openings.rbegin()->second.data_at_ns(), ns_of(kInterval + 100ms));
+  start(former);
+  ASSERT_TRUE(settle());
+  EXPECT_EQ(world.whole_sends, 1U) << "the former owner gets only differences";
+}
+
+TEST_F(VolumeScenario, AnOwnerThatIsCutOffFreezesBeforeTheFailover) {
+  VolumeMachine& former = owner();
+  cut_off(former);
+  ASSERT_TRUE(writes_elsewhere("data", former, 20 * kPeriod));
+  EXPECT_EQ(former.freezes, 1U);
+  pass(5s);
+}
+
+TEST_F(VolumeScenario, AForcedFailoverWaitsForAnOwnerThatOnlyTheLeaderMisses) {
+  VolumeMachine& former = owner();
+  for (std::size_t manager = 0; manager < 3; ++manager) cut(former, *machines[manager]);
+  Command command;
+  command.mutable_fail_over_volume()->set_volume_id(volume().id());
+  ASSERT_TRUE(pass_until([&] { return give(command).code() == 0; }, 10s));
+  ASSERT_TRUE(writes_elsewhere("data", former, 20 * kPeriod));
+  EXPECT_EQ(former.freezes, 1U);
+}
+
+TEST_F(VolumeScenario, StoppedDaemonsAndALostMajorityFreezeNothing) {
+  VolumeMachine& first = owner();
+  first.kill_daemon();
+  pass(25 * kPeriod);
+  EXPECT_EQ(&owner(), &first);
+  EXPECT_EQ(writer("data"), &first);
+  start(first);
+  ASSERT_TRUE(settle());
+  pass(3s);
+
+  VolumeMachine& copy = standby();
+  VolumeMachine& second = owner();
+  longest_pause_ns.clear();
+  for (std::size_t manager = 0; manager < 3; ++manager) power_off(*machines[manager]);
+  pass(15 * kPeriod);
+  copy.kill_daemon();
+  pass(15 * kPeriod);
+  second.kill_daemon();
+  start(second);
+  pass(15 * kPeriod);
+  EXPECT_EQ(freezes(), 0U);
+  EXPECT_LT(longest_pause_ns["data"], ns_of(100ms));
+}
+
+TEST_F(VolumeScenario, ALostStandbyFreezesNothing) {
+  power_off(standby());
+  pass(20 * kPeriod);
+  EXPECT_EQ(freezes(), 0U);
+  EXPECT_LT(longest_pause_ns["data"], ns_of(100ms));
+}
+
+TEST_F(VolumeScenario, AnIdleVolumeAddsNoRecordAndLosesNothing) {
+  client_writes = false;
+  pass(10s);
+  const LogIndex before = view().index();
+  pass(60s);
+  EXPECT_EQ(view().index(), before);
+  VolumeMachine& former = owner();
+  const std::int64_t off_ns = world.now_ns;
+  power_off(former);
+  ASSERT_TRUE(writes_elsewhere("data", former, 20 * kPeriod));
+  EXPECT_EQ(owner().pool_named("data")->live.size(), rows.size());
+  EXPECT_LE(off_ns - openings.rbegin()->second.data_at_ns(), ns_of(kInterval + kPeriod + 100ms));
+}
+
+TEST_F(VolumeScenario, ARestoreKeepsThePresent) {
+  Command command;
+  command.mutable_snapshot_volume()->set_volume_id(volume().id());
+  ASSERT_EQ(give(command).code(), 0U);
+  pass(3s);
+  const VolumeSnapshot taken = *volume().snapshots().rbegin();
+  client_writes = false;
+  command.mutable_restore_volume()->set_volume_id(volume().id());
+  command.mutable_restore_volume()->set_number(taken.number());
+  ASSERT_EQ(give(command).code(), 0U);
+  ASSERT_TRUE(settle());
+  const VolumeRows& live = owner().pool_named("data")->live;
+  ASSERT_LT(live.size(), rows.size());
+  EXPECT_LE(rows[live.size() - 1].at_ns, taken.at_ns());
+  EXPECT_GE(rows[live.size()].at_ns, taken.at_ns());
+}
+
+TEST(VolumeRemoval, LeavesNoPoolAndNoPort) {
+  VolumeCluster cluster{{}};
+  ASSERT_TRUE(cluster.settle()) << cluster.story();
+  Command command;
+  command.mutable_remove_service()->set_service_id(cluster.view().service_named("db")->id());
+  ASSERT_EQ(cluster.give(command).code(), 0U);
+  cluster.pass(3s);
+  command.mutable_remove_volume()->set_volume_id(cluster.volume().id());
+  ASSERT_EQ(cluster.give(command).code(), 0U);
+  cluster.pass(3s);
+  EXPECT_EQ(cluster.volume().id(), "");
+  for (const auto& machine : cluster.machines) {
+    EXPECT_TRUE(machine->pools.empty() && machine->found().notes.empty());
+    EXPECT_FALSE(machine->listens);
+  }
+}
+
+// ---- random faults -------------------------------------------------------------------------------------------------
+
+// Mostly one that matters.
+VolumeMachine& some_machine(VolumeCluster& cluster) {
+  const ClusterVolume volume = cluster.volume();
+  std::vector<std::string> ids{volume.owner(), volume.owner(), volume.move().to()};
+  for (const VolumeCopy& copy : volume.copies()) ids.push_back(copy.node_id());
+  for (const VolumeMove& move : cluster.view().cluster()->local_moves())
+    ids.insert(ids.end(), {move.from(), move.to()});
+  if (const VolumeMachine* const plain = cluster.writer("files")) ids.push_back(plain->host.id());
+  ids.push_back(cluster.machines[cluster.world.rng.below(cluster.machines.size())]->host.id());
+  std::erase(ids, "");
+  return cluster.machine(ids[cluster.world.rng.below(ids.size())]);
+}
+
+struct VolumeFault {
+  const char* name;
+  void (*act)(VolumeCluster& cluster, VolumeMachine& one, VolumeMachine& other);
+};
+
+void move_plain(VolumeCluster& cluster, VolumeMachine&, VolumeMachine& to) {
+  Command command;
+  command.mutable_move_local_volume()->set_volume("files");
+  command.mutable_move_local_volume()->set_node_id(to.host.id());
+  cluster.submit(command);
+}
+
+void cancel_move(VolumeCluster& cluster, VolumeMachine& one, VolumeMachine&) {
+  Command command = move_to(cluster, one);
+  command.mutable_move_volume()->set_cancel(true);
+  cluster.submit(command);
+  command.mutable_move_local_volume()->set_volume("files");
+  command.mutable_move_local_volume()->set_cancel(true);
+  cluster.submit(command);
+}
+
+void take_snapshot(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
+  Command command;
+  command.mutable_snapshot_volume()->set_volume_id(cluster.volume().id());
+  cluster.submit(command);
+}
+
+void change_leader(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
+  VolumeMachine* const leader = cluster.leader();
+  if (leader == nullptr) return;
+  leader->kill_daemon();
+  cluster.pass(500ms);
+  cluster.start(*leader);
+}
+
+void lose_majority(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
+  const std::uint64_t spared = cluster.world.rng.below(3);
+  for (std::uint64_t manager = 0; manager < 3; ++manager)
+    if (manager != spared) cluster.machines[manager]->kill_daemon();
+}
+
+void start_all(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
+  for (const auto& one : cluster.machines) cluster.start(*one);
+}
+
+void end_faults(VolumeCluster& cluster, VolumeMachine& one, VolumeMachine& other) {
+  start_all(cluster, one, other);
+  cluster.mend_network();
+  cluster.world.failing_percent = 0;
+  for (const auto& each : cluster.machines) cluster.set_availability(*each, NodeSpec::ACTIVE);
+}
+
+const auto kVolumeFaults = std::to_array<VolumeFault>({
+    {"drain", [](VolumeCluster& cluster, VolumeMachine& one,
+                 VolumeMachine&) { cluster.set_availability(one, NodeSpec::DRAIN); }},
+    {"move",
+     [](VolumeCluster& cluster, VolumeMachine&, VolumeMachine& other) { cluster.submit(move_to(cluster, other)); }},
+    {"move plain", move_plain},
+    {"cancel", cancel_move},
+    {"snapshot", take_snapshot},
+    {"update", [](VolumeCluster& cluster, VolumeMachine&,
+                  VolumeMachine&) { cluster.update(cluster.world.happens(70) ? "db" : "app"); }},
+    {"cut off", [](VolumeCluster& cluster, VolumeMachine& one, VolumeMachine&) { cluster.cut_off(one); }},
+    {"cut one way", [](VolumeCluster& cluster, VolumeMachine& one, VolumeMachine& other) { cluster.cut(one, other); }},
+    {"power off", [](VolumeCluster& cluster, VolumeMachine& one, VolumeMachine&) { cluster.power_off(one); }},
+    {"kill daemon", [](VolumeCluster&, VolumeMachine& one, VolumeMachine&) { one.kill_daemon(); }},
+    {"change leader", change_leader},
+    {"lose majority", lose_majority},
+    {"failing jobs",
+     [](VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) { cluster.world.failing_percent = 30; }},
+    {"mend network", [](VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) { cluster.mend_network(); }},
+    {"start all", start_all},
+    {"end faults", end_faults},
+    {"end faults", end_faults},
+    {"end faults", end_faults},
+});
+
+// Faults follow each other within the steps of a move, within a lease, or after a failover.
+void disturb(VolumeCluster& cluster) {
+  constexpr std::array<std::uint64_t, 4> kWaitsMaxMs{300, 1500, 16'000, 30'000};
+  Rng& rng = cluster.world.rng;
+  cluster.world.job_ms_max = cluster.world.happens(30) ? 400 : 40;
+  for (int step = 0; step < 16 && cluster.violation.empty(); ++step) {
+    const VolumeFault& fault = kVolumeFaults[rng.below(kVolumeFaults.size())];
+    VolumeMachine& one = some_machine(cluster);
+    VolumeMachine& other = cluster.world.happens(50) ? some_machine(cluster) : *cluster.machines[rng.below(5)];
+    cluster.note(std::string{fault.name} + " " + one.host.id().substr(0, 5) + " " + other.host.id().substr(0, 5));
+    fault.act(cluster, one, other);
+    cluster.pass(VolumeCluster::Time{1 + rng.below(kWaitsMaxMs[rng.below(kWaitsMaxMs.size())])});
+  }
+}
+
+std::uint64_t number_in(const char* variable, std::uint64_t otherwise) {
+  const char* const text = std::getenv(variable);
+  return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
+}
+
+// SKEIN_SEEDS=N runs more, and SKEIN_FIRST_SEED=N others.
+TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
+  const std::uint64_t first = number_in("SKEIN_FIRST_SEED", 1), seeds = number_in("SKEIN_SEEDS", 30);
+  std::map<std::string, std::uint64_t> counts;
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+    VolumeCluster cluster{{.seed = seed, .copies = seed % 3 == 0 ? 3 : 2, .starts_first = seed % 4 == 1}};
+    if (cluster.settle()) disturb(cluster);
+    cluster.heal();
+    if (cluster.violation.empty() && cluster.settle()) cluster.check_rows();
+    EXPECT_EQ(cluster.violation, "") << "seed " << seed << '\n' << cluster.story();
+    for (const auto& [what, count] : cluster.counts) counts[what] += count;
+    for (const auto& machine : cluster.machines) counts["freezes"] += machine->freezes;
+  }
+  for (const auto& [what, count] : counts) std::cout << what << ": " << count << '\n';
+  if (seeds < 30) return;
+  for (const char* what : {"MOVED", "FAILED_OVER", "plain moves", "freezes", "rows left behind"})
+    EXPECT_GT(counts[what], 0U) << what;
+}
+
+}  // namespace
+}  // namespace skein::sim
