@@ -72,7 +72,7 @@ void VolumeKeeper::apply(VolumeOrder order, CopyLink::Start start, std::int64_t 
   for (const VolumeSnapshot& snapshot : volume().snapshots())
     listed_[volume::snapshot_name(snapshot)] = snapshot.kind();
   std::erase_if(failed_snapshots_, [&](const auto& failed) { return !volume::find_snapshot(volume(), failed.first); });
-  if (is_frozen_ && !owns()) must_kill_ = true;
+  if (is_frozen_ && (!owns() || volume().has_opening())) must_kill_ = true;
   follow_copies(start, now_ns);
 
   const VolumeOpening& opening = volume().opening();

@@ -123,7 +123,8 @@ std::optional<PoolJob> VolumeKeeper::next_opening_job(KeeperTime& time) {
 // The period is shorter than the interval by the time that a round takes, so that a copy is at most one interval old.
 std::int64_t VolumeKeeper::next_round_ns() const {
   const std::int64_t usual_ns = round_ns_ + std::max(options_.interval_ns - round_took_ns_, options_.interval_ns / 2);
-  if (!links_.empty() && (newest() == nullptr || newest()->epoch() != epoch_)) return kKeeperLongAgo;
+  if (links_.empty()) return usual_ns;
+  if (newest() == nullptr || newest()->epoch() != epoch_) return kKeeperLongAgo;
   if (!is_moving(VolumeMove::COPYING) || !move_.is_checked || move_.is_in_round || !move_.error.empty())
     return usual_ns;
   return move_.is_copied ? std::min(usual_ns, round_ns_ + kShortRoundNs) : kKeeperLongAgo;
@@ -156,7 +157,8 @@ std::optional<PoolJob> VolumeKeeper::next_snapshot_job(KeeperTime& time) {
 
 // A node that lacks a snapshot of this epoch keeps its rounds, of which the owner may have only an older one.
 std::vector<std::string> VolumeKeeper::unneeded_snapshots() const {
-  if (newest() == nullptr || volume().has_opening()) return {};
+  const bool tasks_wait = volume().has_opening() || volume().move().phase() == VolumeMove::STOPPING;
+  if (newest() == nullptr || tasks_wait) return {};
   std::set<std::string> needed{newest()->name(), volume().move().restores().snapshot(), move_.delivered};
   for (const auto& [ticket, offer] : sends_) needed.insert({offer.snapshot().name(), offer.parent()});
   for (const auto& entry : links_) {
@@ -183,8 +185,11 @@ void VolumeKeeper::pool_job_ended(Result<PoolContents> result, std::int64_t now_
   if (!result) return pool_job_failed(job, result.refusal(), now_ns);
   retry_of(job.kind) = {};
   const std::string newest_before = newest() != nullptr ? newest()->name() : "";
-  for (auto& [node_id, link] : links_)
-    if (link.has(newest_before)) link.has_data_until(data_at_ns(*newest()));
+  // The time of a copy stays constant while the volume is idle, and advances when that ends.
+  if (newest() != nullptr && !result->snapshots.empty() && result->snapshots.back().name() != newest_before) {
+    for (auto& [node_id, link] : links_)
+      if (link.has(newest_before)) link.has_data_until(data_at_ns(*newest()));
+  }
   set_contents(std::move(*result), now_ns);
 
   if (job.kind == PoolJobKind::discard) {
