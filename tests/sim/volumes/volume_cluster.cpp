@@ -247,8 +247,8 @@ void VolumeCluster::follow(const Event& event) {
 }
 
 ClusterVolume VolumeCluster::volume() {
-  const auto found = view().volume_named("data");
-  return found ? *found : ClusterVolume{};
+  const std::vector<Object> all = view().objects(Aggregate::volume);
+  return all.empty() ? ClusterVolume{} : *all.front().as<ClusterVolume>();
 }
 
 bool VolumeCluster::has_standbys() {
