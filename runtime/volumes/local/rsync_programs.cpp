@@ -16,6 +16,8 @@ constexpr int kRsyncPartial = 23, kRsyncVanished = 24;
 // Joins rsync to descriptor 3, and ends when the receiver has. A command in the background gets no standard input.
 constexpr const char* kRsyncRelay = "--rsh=/bin/sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3' relay";
 
+bool has_rsync_finished(int code) { return code == 0 || code == kRsyncPartial || code == kRsyncVanished; }
+
 // Whether all errors are about files that were deleted, replaced or truncated while they were read. The next pass
 // copies those again, because their inode has changed.
 bool are_errors_of_changes(const std::string& errors) {
@@ -25,6 +27,16 @@ bool are_errors_of_changes(const std::string& errors) {
     const bool is_of_change = line.starts_with("rsync: [sender] ") &&
                               std::ranges::any_of(kEndings, [&](std::string_view end) { return line.ends_with(end); });
     if (line.starts_with("rsync: ") && !is_of_change) return false;
+  }
+  return true;
+}
+
+// Whether the receiver only repeats that the sender could not read files. The sender knows whether that matters.
+bool are_errors_of_sender(const std::string& errors) {
+  std::istringstream lines{errors};
+  for (std::string line; std::getline(lines, line);) {
+    const bool is_summary = line.starts_with("rsync error: ") || line.starts_with("rsync warning: ");
+    if (!is_summary && line.find(" failed verification -- update ") == std::string::npos) return false;
   }
   return true;
 }
@@ -50,10 +62,10 @@ TransferProgram rsync_sender(const std::string& rsync, const RsyncRun& run) {
     argv.emplace_back("--delete");
   argv.insert(argv.end(), {run.folder + "/", "peer::volume/"});
   program.process.in_fd = run.list_fd;
-  if (run.is_in_use)
-    program.tolerates = [](int code, const std::string& errors) {
-      return code == kRsyncVanished || (code == kRsyncPartial && are_errors_of_changes(errors));
-    };
+  // It may exit with 0 after an error of the receiver, which either end may print.
+  program.has_succeeded = [is_in_use = run.is_in_use](int code, const std::string& errors) {
+    return is_in_use ? has_rsync_finished(code) && are_errors_of_changes(errors) : code == 0 && errors.empty();
+  };
   return program;
 }
 
@@ -67,8 +79,9 @@ Result<TransferProgram> rsync_receiver(const std::string& rsync, const std::stri
   if (auto written = replace_file(config, text, Flush::none); !written) return written.refusal();
   TransferProgram program;
   program.process.argv = {rsync, "--server", "--daemon", "--config=" + config, "."};
-  // The sender gets these errors too, and knows whether they matter.
-  program.tolerates = [](int code, const std::string&) { return code == kRsyncPartial || code == kRsyncVanished; };
+  program.has_succeeded = [](int code, const std::string& errors) {
+    return has_rsync_finished(code) && are_errors_of_sender(errors);
+  };
   return program;
 }
 

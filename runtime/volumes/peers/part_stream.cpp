@@ -157,11 +157,10 @@ void ProgramJoin::forward() {
 
 Result<void> ProgramJoin::judge() const {
   const int code = code_.value_or(-1);
-  const std::string text = code == 0 ? std::string{} : errors();
-  if (code != 0 && !(program_.tolerates && program_.tolerates(code, text)))
-    return Refusal{Errc::fault, name() + " failed with exit code " + std::to_string(code) +
-                                    (text.empty() ? "" : ": " + error_excerpt(text))};
-  return {};
+  const std::string text = errors();
+  if (program_.has_succeeded ? program_.has_succeeded(code, text) : code == 0) return {};
+  return Refusal{Errc::fault, name() + " failed" + (code == 0 ? "" : " with exit code " + std::to_string(code)) +
+                                  (text.empty() ? "" : ": " + error_excerpt(text))};
 }
 
 Result<void> ProgramJoin::supervise() {

@@ -24,8 +24,8 @@ struct TransferProgram {
   };
   ProcessSpec process;  // the transfer sets err_fd and the descriptors that are joined
   Joined joined = Joined::both;
-  // Whether an exit code other than 0 is a success. Empty: none is.
-  std::function<bool(int code, const std::string& errors)> tolerates = {};
+  // Whether the program has succeeded, by its exit code and standard error. Empty: if the code is 0.
+  std::function<bool(int code, const std::string& errors)> has_succeeded = {};
   // Called ten times a second, and after each part that arrives. A refusal ends the transfer.
   std::function<Result<void>()> check = {};
   std::function<void(std::uint64_t sent_bytes)> on_bytes = {};  // twice a second at most

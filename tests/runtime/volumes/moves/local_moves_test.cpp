@@ -1,4 +1,4 @@
-// Two nodes with real volumes, servers and rsync. tar and stat judge whether a copy is equal.
+// Two nodes with real volumes, servers and rsync. tar and find judge whether a copy is equal.
 #include "runtime/volumes/local/local_moves.h"
 
 #include <fcntl.h>
@@ -9,7 +9,9 @@
 #include <sys/mount.h>
 #include <sys/xattr.h>
 
+#include <array>
 #include <atomic>
+#include <cstring>
 #include <filesystem>
 
 #include "events/base/files.h"
@@ -48,10 +50,17 @@ struct MovingNode {
     return read_text(spec.output_path);
   }
   std::string content() const {
-    return sh(
-        "tar c --sort=name --numeric-owner --xattrs --xattrs-include='*' --acls --format=posix "
-        "--pax-option=exthdr.name=h,delete=atime,delete=ctime . | sha256sum; "
-        "find . -printf '%p %y %m %U %G %n %T@ %l\\n' | sort");
+    std::set<std::string> attributes;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator{data()}) {
+      std::array<char, 4096> names{}, value{};
+      ::llistxattr(entry.path().c_str(), names.data(), names.size());
+      for (const char* name = names.data(); *name != 0; name += std::strlen(name) + 1) {
+        const ssize_t size = ::lgetxattr(entry.path().c_str(), name, value.data(), value.size());
+        attributes.insert(entry.path().filename().string() + name + std::string(value.data(), value.data() + size));
+      }
+    }
+    return sh("tar c --sort=name --numeric-owner . | sha256sum; find . -printf '%p %y %m %U %G %n %T@ %l\\n' | sort") +
+           testing::PrintToString(attributes);
   }
   void create(const std::string& name, const std::string& script) {
     ASSERT_TRUE(volumes.create({.name = name, .options = {}, .labels = {{"team", "a"}}}));
@@ -136,12 +145,14 @@ void set_attributes(const std::string& data) {
       44};
   const std::string capability{"\1\0\0\2\0\4\0\0\0\0\0\0\0\0\0\0\0\0\0\0", 20};
   const auto set = [&](const char* path, const char* name, const std::string& value) {
-    EXPECT_EQ(::setxattr((data + path).c_str(), name, value.data(), value.size(), 0), 0) << name;
+    EXPECT_EQ(::lsetxattr((data + path).c_str(), name, value.data(), value.size(), 0), 0) << name;
   };
   set("/holes", "system.posix_acl_access", acl);
   set("/d", "system.posix_acl_default", acl);
   set("/d/f", "security.capability", capability);
   set("/d/f", "user.long", std::string(300, 'x'));
+  set("/absolute", "trusted.mark", "2");
+  set("/null", "system.posix_acl_access", acl);
   set("/d", "trusted.mark", "1");
   set("/*", "user.rsync.%other", "1");
 }
