@@ -7,12 +7,14 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <set>
 
 #include "runtime/containers/container_cgroups.h"
+#include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/processes/process_list.h"
@@ -163,7 +165,7 @@ Result<void> CrunLive::signal(const std::string& container, int signal_number) {
   const auto found = running(container);
   if (!found) return found.refusal();
   const bool sent = signal_process(found->init, signal_number);
-  go_on(*found);
+  if (signal_number == SIGKILL || !has_frozen_volume(*found)) go_on(*found);
   if (sent) return {};
   return Refusal{Errc::conflict, "container " + found->record.id + " is not running"};
 }
@@ -177,12 +179,14 @@ Result<void> CrunLive::stop(const std::string& container, const StopOrder& order
 
 void CrunLive::stop(const Container& container, const StopOrder& order) {
   signal_process(container.init, order.signal == 0 ? container.stop_signal : order.signal);
-  go_on(container);
+  if (!has_frozen_volume(container)) go_on(container);
   const auto grace = order.grace_ms.value_or(stop_grace_ms(container.record.task->spec().container()));
   if (grace < 0) return;
-  watcher_.after(grace, [init = container.init, name = container.record.name] {
-    if (signal_process(init, SIGKILL))
-      spdlog::info("containers: container did not stop in time, killed it container={}", name);
+  watcher_.after(grace, [init = container.init, name = container.record.name, id = container.record.id,
+                         cgroups = cgroups_of(container.record, cgroups_)] {
+    if (!signal_process(init, SIGKILL)) return;
+    spdlog::info("containers: container did not stop in time, killed it container={}", name);
+    if (cgroups.is_frozen(id)) (void)cgroups.freeze(id, false);  // with cgroups v1 it would not end
   });
 }
 
@@ -192,9 +196,19 @@ Result<void> CrunLive::pause(const std::string& container, bool paused) {
   const Cgroups cgroups = cgroups_of(found->record, cgroups_);
   if (cgroups.is_frozen(found->record.id) == paused)
     return Refusal{Errc::conflict, "Container " + found->record.id + " is " + (paused ? "already" : "not") + " paused"};
+  if (!paused && has_frozen_volume(*found))
+    return Refusal{Errc::conflict,
+                   "Container " + found->record.id + " stays paused, because another node may take its volume over"};
   if (auto done = cgroups.freeze(found->record.id, paused); !done) return done;
   table_.set_paused(found->record.task_id, paused);
   return {};
+}
+
+bool CrunLive::has_frozen_volume(const Container& container) const {
+  const auto frozen = volumes_.drivers().built_in().frozen_volumes.get();
+  return std::ranges::any_of(container.record.mounts, [&](const Mount& mount) {
+    return mount.volume_driver() == kBuiltInVolumeDriver && frozen->contains(mount.source());
+  });
 }
 
 void CrunLive::go_on(const Container& container) {

@@ -46,6 +46,7 @@ class CrunLive final : public LiveContainers {
   void go_on(const Container& container);                         // if it is paused
 
  private:
+  bool has_frozen_volume(const Container& container) const;
   Result<std::string> directory_of(const std::string& typed) const;
   Result<Container> running(const std::string& typed) const;  // conflict: "container x is not running"
   // Likewise, and one that has not been started: `docker run` attaches first.

@@ -99,6 +99,7 @@ void DiskVolumeStore::stop() {
   server_.reset();
   gate_->close();
   user_lanes_.wait_until_idle();
+  users_.stop();
   pools_.stop();
   for (WorkPool* pool : {&streams_, &leases_, &user_jobs_, &notes_writer_}) pool->close();
 }

@@ -4,9 +4,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
-#include "runtime/containers/drivers/built_in_driver.h"
+#include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/files/volumes.h"
 #include "runtime/containers/live_containers.h"
 
@@ -75,33 +76,39 @@ Result<void> VolumeUsers::stop_writes(const std::string& volume, bool kills) {
   return result;
 }
 
-// A container stays frozen while another of its volumes needs that.
-Result<void> VolumeUsers::thaw(const std::string& volume) {
-  const auto needs_freezing = [this](const Mount& mount) {
-    return mount.volume_driver() == kBuiltInVolumeDriver && frozen_.contains(mount.source());
-  };
-  return freezer_.call([&] {
-    frozen_.erase(volume);
-    Result<void> result;
-    for (const ContainerRecord& container : mounters(volume)) {
-      if (std::ranges::any_of(container.mounts, needs_freezing) || !container.running) continue;
-      const Result<void> thawed = live_.pause(container.id, false);
-      if (!thawed && thawed.refusal().code == Errc::fault) result = thawed;
-    }
-    return result;
+void VolumeUsers::set_frozen(const std::string& volume, bool is_frozen) {
+  freezer_.call([&] {
+    auto& published = volumes_.drivers().built_in().frozen_volumes;
+    std::set<std::string> frozen = *published.get();
+    frozen.erase(volume);
+    if (is_frozen) frozen.insert(volume);
+    published.set(std::move(frozen));
   });
+}
+
+void VolumeUsers::stop() { volumes_.drivers().built_in().frozen_volumes.set({}); }
+
+// A container is refused (conflict) if it is not frozen, or while another of its volumes is.
+Result<void> VolumeUsers::thaw(const std::string& volume) {
+  set_frozen(volume, false);
+  Result<void> result;
+  for (const ContainerRecord& container : mounters(volume)) {
+    const Result<void> thawed = live_.pause(container.id, false);
+    if (!thawed && thawed.refusal().code == Errc::fault) result = thawed;
+  }
+  return result;
 }
 
 Result<void> VolumeUsers::run(const std::string& volume, VolumeUsersJob job) {
   switch (job) {
     case VolumeUsersJob::freeze:
-      freezer_.call([&] { frozen_.insert(volume); });
+      set_frozen(volume, true);
       return stop_writes(volume, false);
     case VolumeUsersJob::thaw:
       return thaw(volume);
     case VolumeUsersJob::kill: {
       Result<void> killed = stop_writes(volume, true);
-      if (killed) freezer_.call([&] { frozen_.erase(volume); });
+      if (killed) set_frozen(volume, false);
       return killed;
     }
     case VolumeUsersJob::check:

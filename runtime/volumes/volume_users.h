@@ -3,7 +3,6 @@
 // A volume of the driver `skein` is mounted while the MountLedger has an entry for it that is held or unsure.
 // Threads: any but the event loop. No call waits for a pool or for a volume's lock.
 #pragma once
-#include <set>
 #include <string>
 #include <vector>
 
@@ -29,10 +28,13 @@ class VolumeUsers {
   Result<void> check_ended(const std::vector<std::string>& ids) const;
   // Blocks for seconds at most. One at a time for a volume.
   Result<void> run(const std::string& volume, VolumeUsersJob job);
+  // After the last run(): frozen containers stay so, but can be stopped as paused ones.
+  void stop();
 
  private:
   std::vector<ContainerRecord> mounters(const std::string& volume) const;
   Result<void> freeze(const ContainerRecord& container);
+  void set_frozen(const std::string& volume, bool is_frozen);
   Result<void> thaw(const std::string& volume);
   Result<void> stop_writes(const std::string& volume, bool kills);
 
@@ -40,8 +42,7 @@ class VolumeUsers {
   LiveContainers& live_;
   const Volumes& volumes_;
   const Gate& gate_;
-  std::set<std::string> frozen_;  // volumes; used by jobs of freezer_ only
-  WorkPool freezer_{1};
+  WorkPool freezer_{1};  // writes BuiltInDriver::frozen_volumes
 };
 
 }  // namespace skein

@@ -6,6 +6,7 @@
 // Threads: any but an actor's, except attach().
 #pragma once
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,6 +34,8 @@ class BuiltInDriver final : public VolumeDriver {
   // `folder` exists if this node has had a volume in its current swarm.
   void set_notes_folder(std::string folder) { notes_.set(std::move(folder)); }
   bool may_have_volumes() const;
+  // Another node may take these over, so only SIGKILL thaws their containers. One writer at a time.
+  Published<std::set<std::string>> frozen_volumes{std::set<std::string>{}};
 
   Result<Volume> get(const Volume& volume, Patience patience) override;
   Result<std::vector<Volume>> list() override;

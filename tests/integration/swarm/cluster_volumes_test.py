@@ -161,6 +161,7 @@ class RowsTest(ClusterCase):
         with open(folder + "/rows", "a", encoding="ascii") as rows:
             rows.write("-1\n")  # of a client on the same side of the cut
         self.is_owned_by(second)
+        first.docker("kill", "--signal", "CONT", container)
         self.assertEqual(first.docker("ps", "-q", "--filter", "status=paused"), container)
         lost = self.client.missing(self.shown)
         opened = self.last_opening()
