@@ -91,6 +91,7 @@ class DiskVolumeStore final : public NodeVolumeStore {
 };
 
 void DiskVolumeStore::stop() {
+  if (gate_->is_closed()) return;  // the driver may have the next store already
   gate_->refuse();
   serve(nullptr);
   moves_.stop();
