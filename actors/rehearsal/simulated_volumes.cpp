@@ -74,7 +74,6 @@ struct SimulatedKeeper {
     report.set_volume_id(state.id());
     report.set_epoch(state.epoch());
     report.set_known(true);
-    report.set_gone(order.discard());
     if (order.discard()) return report;
     report.set_pool_bytes(
         static_cast<std::uint64_t>(std::max(volume::options_of(state).size_bytes, volume::kSizeBytesMin)));

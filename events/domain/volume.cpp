@@ -57,6 +57,13 @@ void change_owner(ClusterVolume& state, const VolumeOwnerChanged& changed, std::
   if (reason == VolumeOpening::CREATED || reason == VolumeOpening::RESTORED) state.set_covered_index(index);
 }
 
+// A standby counts again when the owner has shown that it knows the new length of a lease.
+void change_spec(ClusterVolume& state, const VolumeSpec& spec) {
+  if (options_of(spec.options()).failover_ns != options_of(state).failover_ns)
+    for (VolumeCopy& copy : *state.mutable_copies()) copy.clear_standby_index();
+  *state.mutable_spec() = spec;
+}
+
 void add_snapshot(ClusterVolume& state, const VolumeSnapshot& asked, const RecordHead& head) {
   VolumeSnapshot& snapshot = *state.add_snapshots() = asked;
   snapshot.set_index(head.index);
@@ -139,7 +146,7 @@ void evolve(ClusterVolume& state, const Event& event, const RecordHead& head) {
       *state.mutable_opening()->mutable_source() = event.volume_created().source();
       return state.set_spec_index(head.index);
     case Event::kVolumeUpdated:
-      *state.mutable_spec() = event.volume_updated().spec();
+      change_spec(state, event.volume_updated().spec());
       return state.set_spec_index(head.index);
     case Event::kVolumeRemovalBegun:
       state.clear_move();

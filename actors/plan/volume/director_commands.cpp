@@ -20,6 +20,10 @@ Result<void> check_open(const VolumeFacts& facts, const ClusterVolume& volume) {
   if (volume.owner().empty()) return not_now("volume " + name + " has no data yet");
   if (!facts.is_ready(volume.owner()))
     return not_now(fmt::format("volume {} is on {}, which is not ready", name, volume.owner_hostname()));
+  if (const VolumeReport* own = facts.report(volume.owner(), volume);
+      own != nullptr && !volume.has_opening() && own->known() && own->live_epoch() != volume.epoch())
+    return not_now(fmt::format("{} does not have the data of volume {}; see skein volume failover",
+                               volume.owner_hostname(), name));
   if (volume.has_opening()) return not_now(fmt::format("{} is still opening volume {}", volume.owner_hostname(), name));
   return {};
 }
@@ -30,19 +34,8 @@ Result<std::string> chosen_node(const VolumeFacts& facts, const std::string& nam
   if (to.empty()) return not_now("no other node can take volume " + name + " and its tasks");
   if (const std::string obstacle = obstacle_for_volume(facts, name, is_plain, to); !obstacle.empty())
     return not_now(fmt::format("{} cannot take volume {}: it {}", facts.hostname(to), name, obstacle));
-  for (const std::string& other : from.empty() ? std::set<std::string>{} : facts.companions(name)) {
-    const bool is_other_plain = facts.volume(other) == nullptr;
-    const auto homes = volume_homes::of_volume(*facts.cluster, other);
-    const bool is_there = is_other_plain
-                              ? std::ranges::any_of(homes, [&](const auto* home) { return home->node_id() == from; })
-                              : facts.volume(other)->owner() == from;
-    if (!is_there || facts.plain.nodes_mounting(other).contains(from)) continue;
-    std::string obstacle = obstacle_for_volume(facts, other, is_other_plain, to);
-    if (!obstacle.empty()) obstacle = facts.hostname(to) + " " + obstacle;
-    if (obstacle.empty() && is_other_plain) obstacle = obstacle_to_leaving(facts, other, from);
-    if (!obstacle.empty())
-      return not_now(fmt::format("volume {} would have to move with {}, but {}", other, name, obstacle));
-  }
+  if (std::string obstacle = obstacle_for_companions(facts, name, from, to); !obstacle.empty())
+    return not_now(std::move(obstacle));
   return to;
 }
 
@@ -95,11 +88,14 @@ VolumeEvents decide_failover(const VolumeFacts& facts, const ClusterVolume& volu
   for (const auto& [node_id, node] : facts.nodes) {
     const VolumeReport* report = facts.report(node_id, volume);
     if (report == nullptr || !facts.is_ready(node_id) || report->pool_bytes() == 0) continue;
-    const bool is_copy = volume::find_copy(volume, node_id) != nullptr && is_broken;  // the owner still greets it
-    if (report->data_at_ns() == 0 && report->live_epoch() == 0 && report->snapshots().empty() && !is_copy) continue;
-    if (command.node_id().empty() ? node_id == volume.owner() : node_id != command.node_id()) continue;
-    const std::tuple rank{report->live_epoch() >= volume.epoch() ? report->live_epoch() : 0, report->data_at_ns(),
-                          node_id};
+    const bool is_copy = volume::find_copy(volume, node_id) != nullptr;
+    if (command.node_id().empty() ? !is_copy : node_id != command.node_id()) continue;
+    const VolumeCopyStatus* seen = status_of_copy(own, node_id);  // a copy that is still greeted reports no time
+    const std::int64_t data_at_ns = std::max(report->data_at_ns(), seen != nullptr ? seen->data_at_ns() : 0);
+    const bool is_greeted = is_copy && is_broken && report->data_at_ns() == 0;
+    if (data_at_ns == 0 && report->live_epoch() == 0 && report->snapshots().empty() && !is_greeted) continue;
+    const std::tuple rank{report->live_epoch() >= volume.epoch() ? report->live_epoch() : 0,
+                          is_greeted && data_at_ns == 0 ? now_ns : data_at_ns, node_id};
     if (!best || rank > *best) best = rank;
   }
   if (!best)
@@ -159,7 +155,10 @@ VolumeEvents decide_restore(const VolumeFacts& facts, const ClusterVolume& volum
   const Result<VolumeSource> source = source_of_restore(facts, volume, command);
   if (!source) return source.refusal();
   const bool replaces_opening = volume.has_opening() && volume.opening().reason() == VolumeOpening::RESTORED;
-  if (command.number() == 0 && (command.owner_is_lost() || volume.owner().empty())) {
+  const VolumeReport* own = facts.report(volume.owner(), volume);
+  const bool has_no_data =
+      volume.owner().empty() || (own != nullptr && own->known() && own->live_epoch() == 0 && !volume.has_opening());
+  if (command.number() == 0 && (command.owner_is_lost() || has_no_data)) {
     VolumeOpening opening;
     opening.set_reason(VolumeOpening::RESTORED);
     *opening.mutable_source() = *source;

@@ -83,7 +83,10 @@ std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVol
   if (lasting.size() < wanted) return copies;
   lasting.resize(wanted);
   std::erase_if(copies, [&](const VolumeCopy& copy) {
-    return std::ranges::none_of(lasting, [&](const VolumeCopy* kept) { return kept->node_id() == copy.node_id(); });
+    const VolumeReport* report = facts.report(copy.node_id(), volume);
+    const bool has_to_retire = facts.is_ready(copy.node_id()) && (report == nullptr || report->live_epoch() != 0);
+    return !has_to_retire &&
+           std::ranges::none_of(lasting, [&](const VolumeCopy* kept) { return kept->node_id() == copy.node_id(); });
   });
   return copies;
 }

@@ -8,6 +8,8 @@
 namespace skein::plan {
 namespace {
 
+constexpr std::size_t kMountedTogetherMax = 100;  // more volumes of one task move one by one
+
 // Calls `visit` with the named mounts of each slot whose names may differ from those of the others.
 template <class Visit>
 void each_slot_mounts(const ServiceSpec& spec, const Visit& visit) {
@@ -29,6 +31,18 @@ std::set<std::string> volume_names_of(const ServiceSpec& spec) {
     for (const volume::Mounted& each : mounts) names.insert(each.name);
   });
   return names;
+}
+
+void count_companions(const ServiceSpec& spec, int change, VolumeFacts& facts) {
+  each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {
+    if (mounts.size() > kMountedTogetherMax) return;
+    for (const volume::Mounted& one : mounts) {
+      std::map<std::string, int>& others = facts.mounted_with[one.name];
+      for (const volume::Mounted& other : mounts)
+        if (other.name != one.name && (others[other.name] += change) == 0) others.erase(other.name);
+      if (others.empty()) facts.mounted_with.erase(one.name);
+    }
+  });
 }
 
 const ClusterVolume* VolumeFacts::volume(const std::string& name) const {
@@ -107,14 +121,8 @@ std::vector<const WaitingTask*> VolumeFacts::users_on(const std::string& name, c
 
 std::set<std::string> VolumeFacts::companions(const std::string& name) const {
   std::set<std::string> names;
-  for (const KnownService* known : services_of(name)) {
-    if (known->service->spec().task().container().mounts_size() < 2) continue;
-    each_slot_mounts(known->service->spec(), [&](const std::vector<volume::Mounted>& mounts) {
-      if (std::ranges::find(mounts, name, &volume::Mounted::name) == mounts.end()) return;
-      for (const volume::Mounted& each : mounts) names.insert(each.name);
-    });
-  }
-  names.erase(name);
+  if (const auto found = mounted_with.find(name); found != mounted_with.end())
+    for (const auto& [other, slots] : found->second) names.insert(other);
   return names;
 }
 

@@ -32,8 +32,9 @@ struct VolumeMemory {
   std::string failure, failed_node;  // of the last move
   std::int64_t retry_at_ns = 0;
   int failures = 0;
-  std::string heading_for;           // the node of a decision that is not in the log yet
-  std::int64_t freed_at_ns = 0;      // when a snapshot was last dropped for space
+  std::string heading_for;       // the node of a decision that is not in the log yet
+  std::int64_t freed_at_ns = 0;  // when a snapshot was last dropped for space
+  std::int64_t periodic_asked_ns = 0;
   std::uint64_t opened_index = 0;    // of the record with which it became usable on another node, or with other data
   std::uint64_t passed_version = 0;  // the newest spec of which a task has started without a snapshot
   // The unfinished tasks of its stack while it is restored, as of `stack_index`.
@@ -86,9 +87,11 @@ struct VolumeFacts {
   std::map<std::string, VolumeNodeFacts> nodes;                     // those whose agents have said hello
   std::set<std::string> draining;                                   // ids of nodes
   std::set<std::string> unheard;  // ready nodes that have not said hello in this term, and may soon take a volume
-  std::map<std::string, VolumeMemory> memory;   // by name
-  std::map<std::string, VolumeDemand> demands;  // likewise
-  std::string repository_problem;               // BackupPlan.repository_problem
+  std::map<std::string, VolumeMemory> memory;                      // by name
+  std::map<std::string, VolumeDemand> demands;                     // likewise
+  std::map<std::string, std::map<std::string, int>> mounted_with;  // by how many slots, for each pair of names
+  std::set<std::string> opening_from_snapshot;                     // names
+  std::string repository_problem;                                  // BackupPlan.repository_problem
 
   const ClusterVolume* volume(const std::string& name) const;  // nullptr: none; likewise below
   const VolumeReport* report(const std::string& node_id, const ClusterVolume& volume) const;
@@ -109,6 +112,8 @@ struct VolumeFacts {
   std::uint64_t restoring_since(const ClusterVolume& volume) const;
 };
 
+// Adds (1) or removes (-1) the pairs of names that the slots of a service mount together.
+void count_companions(const ServiceSpec& spec, int change, VolumeFacts& facts);
 // The names that a service mounts in any of its slots.
 std::set<std::string> volume_names_of(const ServiceSpec& spec);
 

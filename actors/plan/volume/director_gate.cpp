@@ -99,7 +99,9 @@ class VolumeGate {
   void check_snapshot(const ClusterVolume& volume) {
     const std::string& name = volume.spec().name();
     const volume::Options options = volume::options_of(volume);
-    const bool can_take = !volume.has_opening() && !volume.removing() && facts_.is_ready(volume.owner()) &&
+    const VolumeReport* report = facts_.report(volume.owner(), volume);
+    const bool can_take = (report == nullptr || report->epoch() == volume.epoch()) && !volume.has_opening() &&
+                          !volume.removing() && facts_.is_ready(volume.owner()) &&
                           options.keep_hourly_ns + options.keep_daily_ns > 0;
     const bool is_asked = std::ranges::any_of(volume.snapshots(), [&](const VolumeSnapshot& each) {
       return each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 && each.state_index() < task_.spec_version();
@@ -174,7 +176,9 @@ class VolumeGate {
   }
 
   void choose_node() {
-    std::ranges::stable_partition(own_, [](const ClusterVolume* volume) { return !volume->owner().empty(); });
+    std::ranges::sort(own_, {}, [](const ClusterVolume* volume) {
+      return std::pair{volume->owner().empty(), volume->spec().name()};
+    });
     for (const ClusterVolume* volume : own_) {
       const std::string& name = volume->spec().name();
       if (volume->owner().empty() && !volume->removing()) {
@@ -205,7 +209,8 @@ class VolumeGate {
         facts_.draining.contains(out_.node) || failure == Filter::constraint || failure == Filter::platform;
     if (must_leave && (volume.has_move() || !destination_of(facts_, name, false, out_.node).empty()))
       return wait(why_being_moved(facts_, name, volume.has_move() ? &volume.move() : nullptr));
-    if (has_earlier_writer() && (failure || task_.desired() >= TASK_RUNNING) && !must_leave)
+    const bool stops_first = task_.desired() >= TASK_RUNNING && service::owns_volumes(waiting_.spec->spec());
+    if ((failure || stops_first) && !must_leave && has_earlier_writer())
       return wait(where + ", where the previous task has to stop first");
     if (must_leave) return wait(where + ", which cannot take the task, and no other node can");
     if (failure)
@@ -249,9 +254,9 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
   if (volume.move().phase() == VolumeMove::STOPPING) return why_being_moved(facts, name, &volume.move());
   const VolumeReport* report = facts.report(volume.owner(), volume);
   if (report != nullptr && report->epoch() == volume.epoch() && report->mountable() && !volume.has_opening()) return {};
-  if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
   if (report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening())
     return fmt::format("{}, which has lost its data; see skein volume failover and skein volume restore", where);
+  if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
     return fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem);
   return where + ", which is opening it";

@@ -4,6 +4,7 @@
 
 #include "actors/plan/service/slots.h"
 #include "actors/plan/volume/director.h"
+#include "events/base/text_encoding.h"
 #include "events/domain/local_moves.h"
 #include "events/domain/settings.h"
 #include "events/domain/stamp.h"
@@ -12,19 +13,53 @@ namespace skein::plan {
 namespace {
 
 constexpr std::int64_t kFirstMoveRetry_ns = 5 * kSecondNs;
+constexpr std::size_t kReportedTextBytesMax = 1024, kReportBytesMax = 64 * 1024;
 constexpr int kMoveRetryDoublingsMax = 7;
 constexpr std::int64_t kPauseAfterRefusal_ns = 2 * kSecondNs;
+
+bool is_on_draining_node(const VolumeFacts& facts, const std::string& name) {
+  if (facts.draining.empty()) return false;
+  const auto is_draining = [&](const VolumeHome* home) { return facts.draining.contains(home->node_id()); };
+  if (std::ranges::any_of(volume_homes::of_volume(*facts.cluster, name), is_draining)) return true;
+  const auto users = facts.users.find(name);
+  return users != facts.users.end() && std::ranges::any_of(users->second, [&](const auto& user) {
+           return facts.draining.contains(user.second.task->node_id());
+         });
+}
+
+// Workers are not trusted, and their texts reach the log.
+VolumeReports bounded_reports(VolumeReports reports) {
+  const auto cut = [](std::string* text) { *text = bounded_text(*text, kReportedTextBytesMax); };
+  const auto keep_small = [](auto& list, std::size_t count_max) {
+    const auto is_large = [](const auto& each) { return each.ByteSizeLong() > kReportBytesMax; };
+    list.erase(std::remove_if(list.begin(), list.end(), is_large), list.end());
+    if (static_cast<std::size_t>(list.size()) > count_max)
+      list.erase(list.begin() + static_cast<int>(count_max), list.end());
+  };
+  for (VolumeReport& report : *reports.mutable_volumes()) {
+    for (std::string* text : {report.mutable_error(), report.mutable_move()->mutable_error(),
+                              report.mutable_move()->mutable_snapshot(), report.mutable_opened_from()->mutable_name()})
+      cut(text);
+    for (VolumeCopyStatus& copy : *report.mutable_copies()) cut(copy.mutable_error());
+  }
+  for (MoveReport& report : *reports.mutable_local_moves()) cut(report.mutable_error());
+  for (BackupReport& report : *reports.mutable_backups()) cut(report.mutable_error());
+  keep_small(*reports.mutable_volumes(), 2 * volume::kVolumesMax);
+  keep_small(*reports.mutable_local_moves(), volume::kVolumesMax);
+  keep_small(*reports.mutable_backups(), volume::kVolumesMax);
+  return reports;
+}
 
 }  // namespace
 
 // Volumes that are mounted together wait for each other.
 void VolumeDirector::touch(const std::string& name) {
   if (facts_.volumes.contains(name) || facts_.demands.contains(name)) changed_.insert(name);
-  local_changed_ = local_changed_ || !facts_.draining.empty() || !facts_.cluster->local_moves().empty();
+  local_changed_ = local_changed_ || !facts_.cluster->local_moves().empty() || is_on_draining_node(facts_, name);
   if (facts_.volumes.empty()) return;
   for (const std::string& other : facts_.companions(name)) {
     if (facts_.volumes.contains(other)) changed_.insert(other);
-    local_changed_ = local_changed_ || !facts_.volumes.contains(other);
+    local_changed_ = local_changed_ || (facts_.volumes.contains(name) && !facts_.volumes.contains(other));
   }
 }
 
@@ -67,6 +102,8 @@ void VolumeDirector::volume_is(const ClusterVolumePtr& volume, bool removed, std
   const std::string& name = volume->spec().name();
   const ClusterVolumePtr before = std::exchange(facts_.volumes[name], volume);
   names_[volume->id()] = name;
+  facts_.opening_from_snapshot.erase(name);
+  if (!removed && !volume->opening().source().snapshot().empty()) facts_.opening_from_snapshot.insert(name);
   facts_.plain.driver_has(name, !removed, !volume->has_opening());
   if (before && before->has_move() && !volume->has_move() && before->epoch() == volume->epoch())
     note_failure(name, before->move(), volume->move_failure(), now_ns);
@@ -95,6 +132,7 @@ void VolumeDirector::service_is(const ServicePtr& service, bool removed) {
     if (facts_.mounted_by[name].erase(service->id()); facts_.mounted_by[name].empty()) facts_.mounted_by.erase(name);
     stacks_changed_ = true;
   }
+  if (known.spec) count_companions(known.spec->spec(), -1, facts_);
   if (removed) return void(facts_.services.erase(service->id()));
   known.spec_at_ns = service->revision() == service->spec_version() ? service->updated_at_ns()
                                                                     : service->update_status().started_at_ns();
@@ -107,6 +145,7 @@ void VolumeDirector::service_is(const ServicePtr& service, bool removed) {
   *spec->mutable_spec() = service->spec();
   *spec->mutable_endpoint() = service->endpoint();
   known.spec = std::move(spec);
+  count_companions(service->spec(), 1, facts_);
   for (const std::string& name : names) facts_.mounted_by[name].insert(service->id());
   for (const std::string& name : names) touch(name);
   stacks_changed_ = true;
@@ -143,7 +182,8 @@ void VolumeDirector::node_keeps(const std::string& id, bool keeps) {
   if (std::exchange(node->second.keeps, keeps) != keeps || is_new) node_is(id);
 }
 
-void VolumeDirector::reported(const std::string& id, const VolumeReports& reports) {
+void VolumeDirector::reported(const std::string& id, const VolumeReports& said) {
+  const VolumeReports reports = bounded_reports(said);
   const auto found = facts_.nodes.find(id);
   if (found == facts_.nodes.end()) return;
   VolumeNodeFacts& node = found->second;

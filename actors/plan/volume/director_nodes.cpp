@@ -56,9 +56,25 @@ std::string obstacle_for_volume(const VolumeFacts& facts, const std::string& nam
   if (!is_plain && !can_store_pools(*node)) return "lacks btrfs-progs, or a kernel with btrfs and loop devices";
   if (!node->description().disk_trouble().empty()) return "cannot store data: " + node->description().disk_trouble();
   if (!suits_volume(facts, name, is_plain, *node)) return "does not meet the constraints of the volume's services";
+  if (const ClusterVolume* volume = facts.volume(name); volume != nullptr && !holders_of(*volume).contains(node_id))
+    if (const VolumeReport* report = facts.report(node_id, *volume); report != nullptr && report->live_epoch() != 0)
+      return "has data of this volume that the log does not know";
   const bool has_other = is_on_node(facts, name, node_id) || facts.plain.nodes_mounting(name).contains(node_id) ||
                          !facts.users_on(name, node_id).empty();
   return is_plain && has_other ? "has another volume of that name, which services use" : "";
+}
+
+std::string obstacle_for_companions(const VolumeFacts& facts, const std::string& name, const std::string& from,
+                                    const std::string& to) {
+  for (const std::string& other : from.empty() ? std::set<std::string>{} : facts.companions(name)) {
+    if (!is_on_node(facts, other, from) || facts.plain.nodes_mounting(other).contains(from)) continue;
+    const bool is_plain = facts.volume(other) == nullptr;
+    std::string obstacle = obstacle_for_volume(facts, other, is_plain, to);
+    if (!obstacle.empty()) obstacle = facts.hostname(to) + " " + obstacle;
+    if (obstacle.empty() && is_plain) obstacle = obstacle_to_leaving(facts, other, from);
+    if (!obstacle.empty()) return "volume " + other + " would have to move with " + name + ", but " + obstacle;
+  }
+  return {};
 }
 
 std::string destination_of(const VolumeFacts& facts, const std::string& name, bool is_plain, const std::string& from) {
@@ -71,7 +87,8 @@ std::string destination_of(const VolumeFacts& facts, const std::string& name, bo
   for (const auto& entry : facts.nodes) {
     const std::string& id = entry.first;
     const auto lacks_room = [&](const SpecVersion* spec) { return facts.placer.first_failure(*spec, id).has_value(); };
-    if (id == from || !obstacle_for_volume(facts, name, is_plain, id).empty() || std::ranges::any_of(specs, lacks_room))
+    if (id == from || !obstacle_for_volume(facts, name, is_plain, id).empty() ||
+        std::ranges::any_of(specs, lacks_room) || !obstacle_for_companions(facts, name, from, id).empty())
       continue;
     const auto is_there = [&](const std::string& other) { return is_on_node(facts, other, id); };
     const std::tuple rank{id == facts.remembered(name).failed_node, std::ranges::none_of(others, is_there),

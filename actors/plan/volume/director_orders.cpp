@@ -13,10 +13,13 @@ std::string host_of_node(const VolumeFacts& facts, const std::string& node_id) {
   return node == nullptr ? "" : node->status().addr();
 }
 
-// Never with writable data, or of an epoch that the log does not know: a restored log may have forgotten them.
-bool is_surplus_pool(const ClusterVolume& volume, const VolumeReport& report) {
-  return report.known() && report.live_epoch() == 0 && report.epoch() <= volume.epoch() && report.pool_bytes() > 0 &&
-         !volume.has_opening();
+// Never with writable data, or of an epoch that the log does not know: a restored log may have forgotten them. And only
+// while the owner has the data.
+bool is_surplus_pool(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeReport& report) {
+  if (!report.known() || report.live_epoch() != 0 || report.epoch() > volume.epoch() || report.pool_bytes() == 0)
+    return false;
+  const VolumeReport* own = facts.owner_report(volume);
+  return volume.removing() || (own != nullptr && own->mountable() && facts.is_ready(volume.owner()));
 }
 
 std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeStatus& status,
@@ -75,7 +78,9 @@ std::set<std::string> holders_of(const ClusterVolume& volume) {
   std::set<std::string> nodes{volume.owner()};
   for (const VolumeCopy& copy : volume.copies()) nodes.insert(copy.node_id());
   for (const VolumeSnapshot& snapshot : volume.snapshots())
-    if (snapshot.kind() == VolumeSnapshot::LEFT_BEHIND) nodes.insert(snapshot.node_id());
+    if (snapshot.kind() == VolumeSnapshot::LEFT_BEHIND ||
+        (volume::ends_epoch(snapshot) && snapshot.node_id() != volume.owner()))
+      nodes.insert(snapshot.node_id());
   nodes.erase("");
   return nodes;
 }
@@ -102,9 +107,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
   for (const auto& [node_id, node] : facts.nodes) {
     const auto report = node.volumes.find(volume.id());
     if (report == node.volumes.end() || holders.contains(node_id)) continue;
-    const bool retires = report->second.live_epoch() != 0 && report->second.live_epoch() < volume.epoch();
-    if (!retires && !is_surplus_pool(volume, report->second)) continue;
-    (orders[node_id] = order).set_discard(!retires);
+    if (is_surplus_pool(facts, volume, report->second)) (orders[node_id] = order).set_discard(true);
   }
   return orders;
 }

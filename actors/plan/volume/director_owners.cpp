@@ -135,7 +135,9 @@ class VolumeSteps {
     const MoveReport& progress = has_report ? report_->move() : MoveReport::default_instance();
     const std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
                                 : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
-                                                            : progress.error();
+                                : report_ != nullptr && report_->known() && report_->live_epoch() != volume_.epoch()
+                                    ? move.from_hostname() + " has lost the data"
+                                    : progress.error();
     if (!failure.empty()) {
       out_.events.push_back(move_failed(volume_, failure));
     } else if (move.phase() == VolumeMove::COPYING) {
@@ -224,7 +226,8 @@ class VolumeSteps {
 
 }  // namespace
 
-// The epoch is also above those that nodes know from a log that a restored backup has replaced.
+// The epoch is also above those that nodes know from a log that a restored backup has replaced, and their
+// data is kept.
 std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
                                 const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former) {
   std::uint64_t epoch = volume.epoch();
@@ -239,6 +242,18 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
   *changed.mutable_opening() = opening;
   if (keeps_former && facts.placer.node(volume.owner()) != nullptr)
     events.push_back(snapshot_request(volume, *keeps_former, volume.move().state_index()));
+  for (const auto& [node_id, node] : facts.nodes) {
+    const VolumeReport* report = facts.report(node_id, volume);
+    if (report == nullptr || report->live_epoch() <= volume.epoch() || report->live_epoch() > epoch || node_id == to)
+      continue;
+    const std::uint64_t number = volume.last_snapshot() + events.size();
+    events.push_back(snapshot_request(volume, VolumeSnapshot::LEFT_BEHIND, 0));
+    VolumeSnapshot& kept = *events.back().mutable_volume_snapshot_requested()->mutable_snapshot();
+    kept.set_number(number);
+    kept.set_node_id(node_id);
+    kept.set_hostname(facts.hostname(node_id));
+    kept.set_epoch(report->live_epoch());
+  }
   return events;
 }
 

@@ -16,6 +16,9 @@ bool suits_volume(const VolumeFacts& facts, const std::string& name, bool is_pla
 // Why the node cannot get the volume or a copy of it now; empty: it can.
 std::string obstacle_for_volume(const VolumeFacts& facts, const std::string& name, bool is_plain,
                                 const std::string& node_id);
+// Why the volumes that are mounted with it cannot follow it; empty: they can.
+std::string obstacle_for_companions(const VolumeFacts& facts, const std::string& name, const std::string& from,
+                                    const std::string& to);
 // The node that the volume's tasks are to run on instead of `from`, which may be empty. Empty: there is none.
 std::string destination_of(const VolumeFacts& facts, const std::string& name, bool is_plain, const std::string& from);
 // The node to which a volume is going that a task mounts together with this one, and that was on `from`; or empty.

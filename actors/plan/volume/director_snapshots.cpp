@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::int64_t kSnapshotDay_ns = 24 * volume::kHourNs;
 constexpr std::int64_t kUpdateSnapshotWait_ns = 60 * kSecondNs;
+constexpr std::int64_t kPauseAfterRequest_ns = 900 * kSecondNs;
 constexpr std::int64_t kBeforeRestoreKeptAtLeast_ns = 7 * kSnapshotDay_ns;
 constexpr std::int64_t kPauseAfterFreeing_ns = 60 * kSecondNs;  // btrfs frees the space of a snapshot in the background
 constexpr int kSnapshotsReserved = 20;                          // below the limit, for those that users ask for
@@ -105,7 +106,7 @@ void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t 
   add_dropped(volume, oldest->number(), "the pool is nearly full", out);
 }
 
-void request_due(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
+void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
   const VolumeReport* report = facts.owner_report(volume);
   if (report == nullptr || volume.has_opening() || !facts.is_ready(volume.owner())) return;
   const auto demand = facts.demands.find(volume.spec().name());
@@ -119,11 +120,14 @@ void request_due(const VolumeFacts& facts, const ClusterVolume& volume, std::int
   if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !report->error().empty() || report->short_of_space())
     return;
   if (newest != nullptr && (newest->at_ns() == 0 || report->changed_at_ns() <= newest->at_ns())) return;
+  std::int64_t& asked_ns = facts.memory[volume.spec().name()].periodic_asked_ns;  // also if it was not taken
   std::int64_t last_ns = volume.created_at_ns();
   for (const VolumeSnapshot& each : volume.snapshots())
     if (each.kind() == VolumeSnapshot::PERIODIC && each.asked_at_ns() <= now_ns) last_ns = each.asked_at_ns();
-  const std::int64_t due_ns = last_ns + (options.keep_hourly_ns > 0 ? volume::kHourNs : kSnapshotDay_ns);
+  const std::int64_t due_ns = std::max(last_ns + (options.keep_hourly_ns > 0 ? volume::kHourNs : kSnapshotDay_ns),
+                                       std::min(asked_ns, now_ns) + kPauseAfterRequest_ns);
   if (now_ns < due_ns) return out.look_again(due_ns);
+  asked_ns = now_ns;
   out.events.push_back(snapshot_request(volume, VolumeSnapshot::PERIODIC, 0));
 }
 
@@ -144,9 +148,9 @@ Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, s
 bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot) {
   if (facts.restoring_since(volume) != 0) return true;
   const std::string name = volume::snapshot_name(snapshot);
-  return std::ranges::any_of(facts.volumes, [&](const auto& entry) {
-    const VolumeSource& source = entry.second->opening().source();
-    return source.snapshot() == name && (source.volume_id() == volume.id() || entry.second.get() == &volume);
+  return std::ranges::any_of(facts.opening_from_snapshot, [&](const std::string& other) {
+    const VolumeSource& source = facts.volume(other)->opening().source();
+    return source.snapshot() == name && (source.volume_id() == volume.id() || other == volume.spec().name());
   });
 }
 
