@@ -125,6 +125,7 @@ class LogLevelTest(unittest.TestCase):
         wait_until(lambda: self.first.http("GET", "/v1.44/swarm")[0] == 200, self.first.log)
         wait_until(lambda: self.owners() == "data node2", self.owners)
         self.assertIn("skein setting set volumes.wait on", self.first.skein("doctor", status=None))
+        self.assertEqual(set(self.first.skein("setting", "ls", "--format", "{{.Value}}").split()), {"off"})
 
         self.first.docker("node", "promote", self.second.name, status=1)
         self.assertIn("update it before it becomes a manager", self.first.stderr)

@@ -87,6 +87,7 @@ std::vector<RecordPtr> RevertSwarm::records_after(std::uint64_t after) {
   std::vector<RecordPtr> all;
   for (const std::uint64_t last = index(); after + all.size() < last;) {
     const auto records = leader().log->read(LogIndex{after + all.size() + 1}, {});
+    CHECK(!records->empty(), "the leader's log lacks a record of its state");
     for (const RecordPtr& each : *records)
       if (each->index() <= last) all.push_back(each);
   }

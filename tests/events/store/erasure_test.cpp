@@ -195,6 +195,7 @@ TEST_F(ErasureOnDiskTest, WorkThatIsCutOffAfterAnyStepLeavesAnIntactLogAndBegins
   const LogIndex erasure = fill_and_log_erasure();
   const std::vector<RecordPtr> written = read_all(*log);
   for (int steps = 1; !work(erasure, steps); ++steps) {
+    ASSERT_LT(steps, 1000);
     open();
     ASSERT_EQ(read_all(*log).size(), written.size());
     ASSERT_TRUE(*log->snapshot_before(log->last()));
@@ -208,7 +209,7 @@ TEST_F(ErasureOnDiskTest, AppendsAndReadsGoOnMeanwhile) {
   const std::vector<RecordPtr> written = read_all(*log);
   std::atomic<bool> is_done = false;
   auto others = std::async(std::launch::async, [&] {
-    for (int round = 0; round < 300 && !is_done; ++round) {
+    for (int round = 0; round < 300 && (round == 0 || !is_done); ++round) {
       append_records(5, false);
       CHECK(log->read(LogIndex{1 + rng.below(700)}, {3}));
     }

@@ -125,6 +125,7 @@ class RetentionTest(unittest.TestCase):
         log = log_of(self.first)
         self.assertEqual((log["FirstIndex"], log["Archive"], log["Error"]), (DROPPED + 1, ARCHIVE, ""))
         self.assertLess(log["RecordsPerDay"], 2 * RECORDS, "the cluster is younger than a day")
+        self.assertGreater(min(log["RecordsPerDay"], log["BytesPerDay"]), 0)
         self.assertLess(log["UsedBytes"], self.size_before["UsedBytes"])
         files = glob.glob(self.first.data_root + "/swarm/log/*") + glob.glob(self.first.data_root + "/swarm/history/*")
         self.assertAlmostEqual(log["FileBytes"], sum(map(os.path.getsize, files)), delta=500000)
@@ -146,7 +147,7 @@ class RetentionTest(unittest.TestCase):
             self.assertIn("equals the live state", node.skein("log", "replay"))
             self.assertIn("the records give the same state", node.skein("log", "verify", "--deep"))
         self.assertIn("service7", self.away.skein("diff", "--from", str(DROPPED), status=2))
-        self.assertIn("db", self.away.skein("why", "db"))
+        self.assertRegex(self.away.skein("why", "db"), r"^db runs \d+ of \d+ tasks")
         lines = self.first.skein("log", "tail", "--to", str(DROPPED + 1), "--format", "json").splitlines()
         self.assertEqual(json.loads(lines[0])["index"], DROPPED + 1)
         self.first.docker("events", "--since", "1", "--until", "0s")
@@ -160,6 +161,7 @@ class RetentionTest(unittest.TestCase):
                          ("log", "show", "5"), ("log", "prove", "5"), ("diff", "--from", "5"),
                          ("log", "report", "--since", "24h")):
             with self.subTest(question):
+                self.assertRaises(AssertionError, self.first.skein, *question)
                 self.assertEqual(self.first.skein(*question, status=None), "")
                 self.assertRegex(self.first.stderr, refusal)
         for path in ("/skein/v1/log?from=5", "/skein/v2/log?from=5", "/skein/v2/log?follow=1&after=5.0"):

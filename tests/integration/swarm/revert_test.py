@@ -134,7 +134,7 @@ class RevertTest(unittest.TestCase):
         self.set_rules(node, [])
         self.assertEqual(self.specs(node), after)
 
-        node.skein("revert", "--stack", "shop", "--yes")
+        subprocess.run(asked.args, input="y\n", capture_output=True, text=True, check=True, timeout=60)
         self.assertEqual(self.specs(node), before)
         wait_until(lambda: [task for task in node.tasks("shop_db") if "swordfish" in json.dumps(task)], "the old spec")
         self.assertEqual(self.key_in_container(node, node), "first key")

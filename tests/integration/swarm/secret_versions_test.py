@@ -98,8 +98,10 @@ class SecretVersionsTest(unittest.TestCase):
         node.docker(*self.deployment("shop", "p2", "c2", release="2"))
         self.wait_for_files("shop_app", "p2c2")
         self.assertEqual(node.skein("secret", "purge", "shop_pw"), "shop_pw: all old versions were destroyed")
+        self.assertEqual(len(node.skein("config", "versions", "shop_conf").splitlines()), 3)
         node.docker("service", "rollback", "--detach", "shop_app", status=1)
         self.assertIn("needs a version of secret shop_pw that was destroyed", node.stderr)
+        self.assertEqual(node.skein("config", "purge", "shop_conf"), "shop_conf: all old versions were destroyed")
 
         node.docker("stack", "rm", "shop")
         self.assertEqual(self.versions("shop_pw"), ["2 removed"])

@@ -94,6 +94,9 @@ class PasteBackTest(unittest.TestCase):
                              ("inspect shop_default", "overlay"), ("inspect shop_key", "shop_key"),
                              ("inspect " + self.task["ID"][:12], "running")):
             self.assertIn(shown, self.node.skein(*words.split(), "--at", "deployed"), words)
+        self.assertIn("deployed", self.node.skein("tag", "ls", "--at", "now"))
+        self.assertNotIn("deployed", self.node.skein("tag", "ls", "--at", "deployed"))
+        self.assertIn("volumes.wait", self.node.skein("setting", "ls", "--at", "deployed"))
         self.assertNotIn("shop", self.node.skein("stack", "ls", "--at", "now"))
         self.assertNotIn("eve", self.node.skein("access", "ls", "--at", "now"))
         for words in (["inspect"], ["config", "inspect"]):
@@ -125,6 +128,7 @@ class PasteBackTest(unittest.TestCase):
         self.assertEqual(self.report("--person", "root", "--from", update["Time"], "--to", update["Time"]), [update])
         self.assertIn("network create", [row["Action"] for row in self.report("--stack", "shop")])
         self.node.skein("log", "report", "--person", "nobody-here", status=125)
+        self.assertIn("service create", self.node.skein("log", "report", "--object", "shop_web"))
 
     def test_the_csv_has_the_rows_of_the_json_and_no_formula(self):
         text = self.node.skein("log", "report", "--stack", "shop", "--format", "csv")

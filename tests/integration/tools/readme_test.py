@@ -69,7 +69,7 @@ class DocumentTest(unittest.TestCase):
         self.paths = [("/run/skein", self.node.exec_root + "/run"), ("/var/lib/skein", self.node.data_root),
                       ("tools/quickstart", "tools/quickstart --no-install --no-build --root " + self.node.exec_root),
                       ("$PWD/build/bin", BUILD + "/bin"), ("build/bin", BUILD + "/bin"),
-                      ("/usr/share/skein/proto", REPOSITORY)]
+                      ("/usr/share/skein/proto", REPOSITORY), ("/tmp/orders", self.node.home + "/orders")]
 
     def quickstart(self, *arguments):
         return self.inside([os.path.join(REPOSITORY, "tools/quickstart"), "--no-install", "--no-build", "--root",

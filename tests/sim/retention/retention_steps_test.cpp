@@ -119,6 +119,7 @@ TEST(RetentionSteps, ACrashAtAnyWriteLosesNoRecordAndNoState) {
   bool interrupted = true;
   for (int writes = 0; interrupted; ++writes) {
     SCOPED_TRACE(writes);
+    ASSERT_LT(writes, 1000);
     const auto log = std::make_shared<InterruptedLog>();
     RetainedLog manager{log, nullptr, kSmallRules};
     manager.write(200, 20, 4);
@@ -126,6 +127,7 @@ TEST(RetentionSteps, ACrashAtAnyWriteLosesNoRecordAndNoState) {
     if (writes % 4 == 0) manager.set("log.archive", archive.path());
     log->writes_left = writes;
     interrupted = !manager.run();
+    EXPECT_TRUE(interrupted || writes > 0);
     log->writes_left = 1'000'000;
     manager.facts.moved_to = {};
     ASSERT_TRUE(drop_superfluous_snapshots(*log, 0));
