@@ -191,7 +191,7 @@ Result<void> StackCloner::put_file(FileReference& reference, bool secret, const 
   const std::string what = (secret ? "secret " : "config ") + reference.name();
   const File* then = state_named(secret ? secrets_then_ : configs_then_, reference.name());
   const File* present = state_named(secret ? secrets_now_ : configs_now_, reference.name());
-  if (present == nullptr) return invalid(what + " was removed; create it again first");
+  if (present == nullptr) return skein::invalid(what + " was removed; create it again first");
   const std::string content = then != nullptr ? file_versions::content_of(*then, reference) : std::string{};
   const bool is_kept = file_versions::can_pin(now_.cluster(), *present, content);
   reference.set_id(present->id());
@@ -230,14 +230,14 @@ void StackCloner::put_other_mount(Mount mount, ServiceSpec& spec) {
 Result<void> StackCloner::add_volume(const std::string& original, const std::string& name) {
   const auto [known, is_new] = volume_originals_.emplace(name, original);
   if (known->second != original)
-    return invalid("the volumes " + known->second + " and " + original + " would both be cloned as " + name);
+    return skein::invalid("the volumes " + known->second + " and " + original + " would both be cloned as " + name);
   if (volume_clones_.emplace(original, name).first->second != name)
-    return invalid("the services name volume " + original + " by different templates, so it cannot be cloned");
+    return skein::invalid("the services name volume " + original + " by different templates, so it cannot be cloned");
   if (!is_new) return {};
   const ClusterVolume* then = state_named(volumes_then_, original);
   const ClusterVolume* present = state_named(volumes_now_, original);
   if (then != nullptr && (present == nullptr || present->id() != then->id() || present->removing()))
-    return invalid("volume " + original + " was removed since that moment, and its snapshots with it");
+    return skein::invalid("volume " + original + " was removed since that moment, and its snapshots with it");
   std::map<std::string, std::string> options{{"copies", "1"}};
   if (then != nullptr)
     for (const Label& option : present->spec().options())
@@ -278,7 +278,7 @@ Result<void> StackCloner::put_mount(const ServiceSpec& original, const Mount& mo
   alone.set_name(spec.name());
   const std::vector<volume::Mounted> copies = volume::mounted_by_all_slots(alone);
   if (copies.empty() || (copies.size() != originals.size() && !had_only_that_template))
-    return invalid("the mount of " + mount.source() + " in service " + original.name() + " cannot be cloned");
+    return skein::invalid("the mount of " + mount.source() + " in service " + original.name() + " cannot be cloned");
   for (std::size_t i = 0; i < std::min(copies.size(), originals.size()); ++i)
     if (Result<void> added = add_volume(originals[i].name, copies[i].name); !added) return added;
   *spec.mutable_task()->mutable_container()->add_mounts() = changed;
@@ -286,7 +286,7 @@ Result<void> StackCloner::put_mount(const ServiceSpec& original, const Mount& mo
 }
 
 Result<void> StackCloner::add_service(const ServiceSpec& original) {
-  if (original.erased_by() != 0) return invalid("the values of service " + original.name() + " were erased");
+  if (original.erased_by() != 0) return skein::invalid("the values of service " + original.name() + " were erased");
   ServiceSpec spec = original;
   spec.set_name(renamed(original.name()));
   put_labels(original, spec);
@@ -320,7 +320,8 @@ Result<void> StackCloner::check_volume_names() const {
     for (const volume::Mounted& each : volume::mounted_by_all_slots(service.spec())) taken.insert(each.name);
   for (const ClonedVolume& each : clone_.volumes)
     if (taken.contains(each.spec.name()))
-      return invalid("volume " + each.spec.name() + " exists already; remove it, or give the clone another name");
+      return skein::invalid("volume " + each.spec.name() +
+                            " exists already; remove it, or give the clone another name");
   return {};
 }
 
@@ -329,7 +330,7 @@ Result<StackClone> StackCloner::run() {
     return Refusal{Errc::not_found, "stack " + stack_ + " has no services at that moment"};
   if (copy_ == stack_ || has_object_of_stack(now_.services(), copy_) || has_object_of_stack(now_.networks(), copy_) ||
       has_object_of_stack(now_.secrets(), copy_) || has_object_of_stack(now_.configs(), copy_))
-    return invalid("stack " + copy_ + " exists already; remove it, or give the clone another name");
+    return skein::invalid("stack " + copy_ + " exists already; remove it, or give the clone another name");
   for (const auto& [name, original] : services_then_) {
     if (stack_of(original->spec().labels()) != stack_) continue;
     if (!is_cloned(*original))
@@ -337,7 +338,7 @@ Result<StackClone> StackCloner::run() {
     else if (const Result<void> added = add_service(original->spec()); !added)
       return added.refusal();
   }
-  if (clone_.services.empty()) return invalid("stack " + stack_ + " has only jobs that run on a schedule");
+  if (clone_.services.empty()) return skein::invalid("stack " + stack_ + " has only jobs that run on a schedule");
   if (const Result<void> unused = check_volume_names(); !unused) return unused.refusal();
   return std::move(clone_);
 }

@@ -13,14 +13,14 @@ namespace {
 constexpr const char* kManagerPort = "2377";
 constexpr const char* kRunning = R"({"desired-state":["running"]})";
 
-Json part(const Json& from, const char* key) {
+Json object_part(const Json& from, const char* key) {
   const auto found = from.find(key);
   return found == from.end() || found->is_null() ? Json::object() : *found;
 }
 
 // The port by which clients of a service reach its tasks on the ingress network; 0: none by TCP.
 std::uint16_t published_port(const Json& service) {
-  for (const Json& port : part(part(service, "Endpoint"), "Ports"))
+  for (const Json& port : object_part(object_part(service, "Endpoint"), "Ports"))
     if (port.value("Protocol", "") == "tcp" && port.value("PublishMode", "") == "ingress")
       return port.value("PublishedPort", std::uint16_t{0});
   return 0;
@@ -36,11 +36,11 @@ std::map<std::string, VxlanTarget> targets(EngineClient& engine) {
   for (const Json& service : *services) ports[service.value("ID", "")] = published_port(service);
   for (const Json& task : *tasks) {
     const std::uint16_t port = ports[task.value("ServiceID", "")];
-    if (port == 0 || part(task, "Status").value("State", "") != "running") continue;
-    for (const Json& attached : part(task, "NetworksAttachments")) {
-      const Json network = part(attached, "Network");
-      const Json addresses = part(attached, "Addresses");
-      if (!part(network, "Spec").value("Ingress", false) || addresses.empty()) continue;
+    if (port == 0 || object_part(task, "Status").value("State", "") != "running") continue;
+    for (const Json& attached : object_part(task, "NetworksAttachments")) {
+      const Json network = object_part(attached, "Network");
+      const Json addresses = object_part(attached, "Addresses");
+      if (!object_part(network, "Spec").value("Ingress", false) || addresses.empty()) continue;
       const std::string address = addresses.front().get<std::string>();
       found[task.value("NodeID", "")] = {network.value("ID", ""), address.substr(0, address.find('/')), port};
     }
@@ -57,9 +57,9 @@ void read_nodes(EngineClient& engine, const std::string& self, const std::string
     facts.missing_namespaces = namespaces;
   for (const Json& node : *nodes) {
     const std::string id = node.value("ID", "");
-    const Json status = part(node, "Status");
+    const Json status = object_part(node, "Status");
     if (id == self || status.value("State", "") != "ready") continue;
-    NodePath path{part(node, "Description").value("Hostname", ""), status.value("Addr", ""), {}};
+    NodePath path{object_part(node, "Description").value("Hostname", ""), status.value("Addr", ""), {}};
     path.packets = try_packets(path.address);
     const auto task = tasks.find(id);
     path.loses_vxlan = task != tasks.end() && loses_vxlan(namespaces, task->second);
@@ -80,12 +80,12 @@ ManagerPath read_manager(const std::string& typed, const Clock& clock) {
 void read_cluster(EngineClient& engine, const std::string& exec_root, const Clock& clock, MachineFacts& facts) {
   const auto about = engine.get("/info");
   if (!about) return;
-  const Json swarm = part(*about, "Swarm");
+  const Json swarm = object_part(*about, "Swarm");
   const std::string self = swarm.value("NodeID", "");
-  if (const std::uint32_t port = part(swarm, "Cluster").value("DataPathPort", 0U); port != 0)
+  if (const std::uint32_t port = object_part(swarm, "Cluster").value("DataPathPort", 0U); port != 0)
     facts.data_path_port = port;
   read_nodes(engine, self, exec_root, facts);
-  for (const Json& manager : part(swarm, "RemoteManagers")) {
+  for (const Json& manager : object_part(swarm, "RemoteManagers")) {
     if (manager.value("NodeID", "") == self) continue;
     const std::string addr = manager.value("Addr", "");
     facts.managers.push_back(facts.paths.empty() ? read_manager(addr, clock) : look_at_manager(addr, clock));
