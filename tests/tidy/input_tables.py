@@ -41,6 +41,8 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/catalog/filter.cpp": {"either both single bracketed": "kDepthMax",
                                    "any_at": "the nesting of the catalog's own answers"},
     "actors/leader/content_destroyer.cpp": {"look_soon look look_at_expiry destroy_expired": "each cycle has a timer"},
+    "actors/leader/volume_coordinator.cpp": {"submit": "the call is in a callback; kVolumeCommandTriesMax"},
+    "events/domain/volume.h": {"options_of": "it calls an overload"},
     "actors/leader/content_refresher.cpp": {"refresh": "the call is in a callback that a timer runs"},
     "runtime/control/submit_call.cpp": {"serve": "the call is in a callback that runs after serve() has returned"},
     "runtime/control/submit_stream.cpp": {"serve": "the call is in a callback that runs after serve() has returned"},

@@ -1,7 +1,7 @@
 // VolumeDirector: the leader's decisions about volumes that are copied between nodes (docs/dev/design/volumes.md).
 //
-// It is told what the log and the nodes say, and plan() returns what follows for the volumes that this concerns: events,
-// tasks to stop, and orders. An aggregate has one proposal at a time, which is valid only for the revision that it names.
+// It is told what the log and the nodes say, and plan() returns what follows for the volumes concerned: events,
+// tasks to stop, and orders. An aggregate has one proposal at a time, which is valid only for its revision.
 // Without such volumes, moves and drains it does no work. Pure: one owner, no threads; times are passed in.
 #pragma once
 #include <cstdint>

@@ -1,6 +1,6 @@
 // IncomingCopy: the folder in which a node receives a plain volume (local_moves.h), locked while this object exists.
 //
-// Its content comes from another node, which is trusted with the data but not with this machine. Threads: one at a time.
+// Its content comes from another node, which is trusted with the data, not with this machine. Threads: one at a time.
 #pragma once
 #include <string>
 #include <utility>

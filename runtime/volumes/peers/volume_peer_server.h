@@ -1,7 +1,7 @@
 // VolumePeerServer: the port on which other nodes greet this one and send it volumes (volume_peers.proto).
 //
 // It exists only while the port is needed. Callers must show a valid certificate of this cluster; the handlers decide
-// what each node may do. New connections use the newest credentials. Greetings need no thread, so transfers cannot delay
+// what each node may do. New connections use the newest credentials. Greetings need no thread, so no transfer delays
 // them. Threads: any but gRPC's and the handlers'.
 #pragma once
 #include <cstddef>
