@@ -92,14 +92,14 @@ class ClusterCase(unittest.TestCase):
                             "200ms", "--stop-grace-period", "0s", *flags, shell_image.NAME, "sh", "-c", script)
 
     def status(self, volume="db"):
-        return self.manager.get("/v1.44/volumes/" + volume)["Status"]
+        return self.manager.get("/v1.44/volumes/" + volume).get("Status", {})  # a plain volume has none
 
     def shown(self):
         return "\n".join(self.manager.skein(*words.split(), status=None)
                          for words in ("volume ls", "service ps --no-trunc db", "volume snapshot ls"))
 
     def owner(self, volume="db"):
-        name = wait_until(lambda: self.status(volume)["Owner"], self.shown)
+        name = wait_until(lambda: self.status(volume).get("Owner"), self.shown)
         return next(host for host in self.hosts if host.name == name)
 
     def inside(self, service, volume, script, status=0):
@@ -131,9 +131,13 @@ class RowsTest(ClusterCase):
 
     def last_opening(self):
         lines = self.manager.skein("log", "tail", "--filter", "type=VolumeOpened", "--format", "json").splitlines()
-        return json.loads(lines[-1])
+        return json.loads(lines[-1])["event"]
 
-    def test_no_row_is_lost_without_a_word(self):
+    def left_behind(self):
+        rows = self.manager.skein("volume", "snapshot", "ls").splitlines()
+        return [row.split()[0] for row in rows if "left" in row and "not yet" not in row]
+
+    def test_only_a_failover_loses_rows_and_they_are_kept(self):
         self.has_every_row()
         first = self.owner()
         (second,) = [host for host in self.hosts[1:] if host is not first]
@@ -165,11 +169,11 @@ class RowsTest(ClusterCase):
         self.assertEqual(first.docker("ps", "-q", "--filter", "status=paused"), container)
         lost = self.client.missing(self.shown)
         opened = self.last_opening()
-        print(opened)
+        self.assertEqual((opened["reason"], opened["hostname"]), ("FAILED_OVER", second.name))
+        self.assertEqual([row for row, at in lost.items() if at < opened["data_at_ns"]], [])
 
         self.lab.mend(first)
-        kept = wait_until(lambda: [line.split()[0] for line in self.manager.skein("volume", "snapshot", "ls").split("\n")
-                                   if "left" in line.lower() and "not yet" not in line], self.shown, 60)
+        kept = wait_until(self.left_behind, self.shown, 60)
         self.service("look", "--mount", mount("kept", "from=" + kept[0], "copies=1", "size=256M"))
         self.assertLessEqual(set(lost) | {-1}, set(map(int, self.inside("look", "kept", "cat /db/rows").split())))
         self.has_standby()
