@@ -20,6 +20,18 @@ bool is_lasting_copy(const VolumeFacts& facts, const ClusterVolume& volume, cons
   return now_ns < until_ns;
 }
 
+// A former owner gives up its writable data only while it has an order, and no pool with such data is discarded.
+bool may_have_writable_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id,
+                            std::int64_t now_ns, VolumeDecision& decision) {
+  const VolumeReport* report = facts.report(node_id, volume);
+  if (report != nullptr && report->known() && report->epoch() == volume.epoch() && report->live_epoch() == 0)
+    return false;
+  if (!facts.is_lost(node_id)) return true;
+  const std::int64_t until_ns = facts.placer.node(node_id)->down_since_ns() + kReplaceCopyAfter_ns;
+  if (now_ns < until_ns) decision.look_again(until_ns);
+  return now_ns < until_ns;
+}
+
 // Beside the copies of the volumes that are mounted with it, or else where the fewest pools are.
 std::string node_for_copy(const VolumeFacts& facts, const ClusterVolume& volume, const std::vector<VolumeCopy>& has) {
   const std::string& name = volume.spec().name();
@@ -86,7 +98,8 @@ std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVol
     const VolumeReport* report = facts.report(copy.node_id(), volume);
     const bool has_to_retire = facts.is_ready(copy.node_id()) && (report == nullptr || report->live_epoch() != 0);
     return !has_to_retire &&
-           std::ranges::none_of(lasting, [&](const VolumeCopy* kept) { return kept->node_id() == copy.node_id(); });
+           std::ranges::none_of(lasting, [&](const VolumeCopy* kept) { return kept->node_id() == copy.node_id(); }) &&
+           !may_have_writable_data(facts, volume, copy.node_id(), now_ns, decision);
   });
   return copies;
 }

@@ -231,7 +231,7 @@ VolumeGreetingReply VolumeKeeper::greeted(const std::string& caller, const Volum
 std::optional<KeeperObjection> VolumeKeeper::begin_receiving(const std::string& caller, const SnapshotOffered& offer) {
   if (!is_copy() || caller != volume().owner() || offer.epoch() != epoch_ || offer.snapshot().epoch() > epoch_)
     return KeeperObjection{{Errc::forbidden, "this node keeps no copy of the volume for the sender"}};
-  if (pool_job_ || is_receiving_)
+  if (pool_job_ || is_receiving_ || needs_look_)
     return KeeperObjection{{Errc::unavailable, "the pool of the copy is busy with another job"}, true};
   if (!takes_snapshots()) return KeeperObjection{{Errc::unavailable, "the pool of the copy is not ready"}};
   if (held(offer.snapshot().name()) != nullptr)

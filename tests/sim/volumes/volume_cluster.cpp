@@ -108,10 +108,14 @@ void VolumeCluster::write_row(VolumeMachine& to, const VolumeMachine::Use& use) 
   VolumeMachine::Pool* const pool = to.pool_named(use.volume);
   if (pool == nullptr || pool->live_epoch != use.epoch) return violate("the data of a running container was replaced");
   if (use.epoch < written_epoch_) {
-    if (to.host.up() && world.now_ns - to.daemon_since_ns > kUnguardedNs)
+    const auto may_have_passed = [](const test::Told& told) {
+      return !*told || (*told)->code() == 0 || (*told)->code() == static_cast<std::uint32_t>(Errc::outcome_unknown);
+    };
+    if (std::ranges::none_of(forced, may_have_passed) && to.host.up() &&
+        world.now_ns - to.daemon_since_ns > kUnguardedNs)
       violate(
           fmt::format("two writers: {} writes in epoch {}, after epoch {}", short_name(to), use.epoch, written_epoch_));
-    ++counts["rows of a former owner without a daemon"];
+    ++counts["rows of a former owner"];
   }
   written_epoch_ = std::max(written_epoch_, use.epoch);
   pool->live.push_back(static_cast<std::uint32_t>(rows.size()));

@@ -67,9 +67,10 @@ class VolumeCluster {
   VolumeWorld world;
   std::vector<std::unique_ptr<VolumeMachine>> machines;
   bool client_writes = true;
-  std::vector<Row> rows;                                 // of "data", by number
-  std::map<std::uint64_t, VolumeOpened> openings;        // by epoch
-  std::map<std::string, std::uint64_t> counts;           // of what has happened
+  std::vector<test::Told> forced;                  // failovers by a user, to a copy whose lease the owner may not need
+  std::vector<Row> rows;                           // of "data", by number
+  std::map<std::uint64_t, VolumeOpened> openings;  // by epoch
+  std::map<std::string, std::uint64_t> counts;     // of what has happened
   std::map<std::string, std::int64_t> longest_pause_ns;  // by volume
   std::string violation;                                 // the first
 

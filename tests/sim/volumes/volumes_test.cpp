@@ -85,7 +85,9 @@ TEST_F(VolumeScenario, AForcedFailoverWaitsForAnOwnerThatOnlyTheLeaderMisses) {
   for (std::size_t manager = 0; manager < 3; ++manager) cut(former, *machines[manager]);
   Command command;
   command.mutable_fail_over_volume()->set_volume_id(volume().id());
-  ASSERT_TRUE(pass_until([&] { return give(command).code() == 0; }, 10s));
+  const auto is_down = [&] { return view().node(former.host.id())->status().state() == NodeStatus::DOWN; };
+  ASSERT_TRUE(pass_until(is_down, 30s));
+  ASSERT_EQ(give(command).code(), 0U);
   ASSERT_TRUE(writes_elsewhere("data", former, 20 * kPeriod));
   EXPECT_EQ(former.freezes, 1U);
 }
@@ -211,6 +213,21 @@ void take_snapshot(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
   cluster.submit(command);
 }
 
+void restore(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
+  const ClusterVolume volume = cluster.volume();
+  Command command;
+  command.mutable_restore_volume()->set_volume_id(volume.id());
+  command.mutable_restore_volume()->set_number(1 + cluster.world.rng.below(volume.last_snapshot() + 1));
+  cluster.submit(command);
+}
+
+void force_failover(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
+  Command command;
+  command.mutable_fail_over_volume()->set_volume_id(cluster.volume().id());
+  if (VolumeMachine* const leader = cluster.leader())
+    cluster.forced.push_back(cluster.swarm.submit(leader->host, command));
+}
+
 void change_leader(VolumeCluster& cluster, VolumeMachine&, VolumeMachine&) {
   VolumeMachine* const leader = cluster.leader();
   if (leader == nullptr) return;
@@ -246,6 +263,8 @@ const auto kVolumeFaults = std::to_array<VolumeFault>({
     {"snapshot", take_snapshot},
     {"update", [](VolumeCluster& cluster, VolumeMachine&,
                   VolumeMachine&) { cluster.update(cluster.world.happens(70) ? "db" : "app"); }},
+    {"restore", restore},
+    {"force failover", force_failover},
     {"cut off", [](VolumeCluster& cluster, VolumeMachine& one, VolumeMachine&) { cluster.cut_off(one); }},
     {"cut one way", [](VolumeCluster& cluster, VolumeMachine& one, VolumeMachine& other) { cluster.cut(one, other); }},
     {"power off", [](VolumeCluster& cluster, VolumeMachine& one, VolumeMachine&) { cluster.power_off(one); }},
@@ -283,7 +302,7 @@ std::uint64_t number_in(const char* variable, std::uint64_t otherwise) {
 
 // SKEIN_SEEDS=N runs more, and SKEIN_FIRST_SEED=N others.
 TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
-  const std::uint64_t first = number_in("SKEIN_FIRST_SEED", 1), seeds = number_in("SKEIN_SEEDS", 30);
+  const std::uint64_t first = number_in("SKEIN_FIRST_SEED", 1), seeds = number_in("SKEIN_SEEDS", 60);
   std::map<std::string, std::uint64_t> counts;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     VolumeCluster cluster{{.seed = seed, .copies = seed % 3 == 0 ? 3 : 2, .starts_first = seed % 4 == 1}};
@@ -295,8 +314,8 @@ TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
     for (const auto& machine : cluster.machines) counts["freezes"] += machine->freezes;
   }
   for (const auto& [what, count] : counts) std::cout << what << ": " << count << '\n';
-  if (seeds < 30) return;
-  for (const char* what : {"MOVED", "FAILED_OVER", "plain moves", "freezes", "rows left behind"})
+  if (seeds < 60) return;
+  for (const char* what : {"MOVED", "FAILED_OVER", "RESTORED", "plain moves", "freezes", "rows left behind"})
     EXPECT_GT(counts[what], 0U) << what;
 }
 
