@@ -73,13 +73,13 @@ class DatabaseTest(unittest.TestCase):
     def shown(self):
         return self.manager.docker("service", "ps", "--no-trunc", "db", status=None)
 
-    def has_every_row(self):
+    def has_every_row(self, volumes_of_other=""):
         enough = len(self.writer.acknowledged) + 3
         wait_until(lambda: len(self.writer.acknowledged) >= enough, lambda: "it takes rows:\n" + self.shown(), 90)
         acknowledged = set(self.writer.acknowledged)
         rows = wait_until(lambda: sql(self.manager, "select n from rows"), "it answers")
         self.assertEqual(acknowledged - set(map(int, rows.split())), set())
-        self.assertEqual(self.other.docker("volume", "ls", "--quiet"), "")
+        self.assertEqual(self.other.docker("volume", "ls", "--quiet"), volumes_of_other)
 
     def waits(self, why):
         reason = "volume pgdata is on %s, which is %s" % (self.home.name, why)
@@ -94,12 +94,19 @@ class DatabaseTest(unittest.TestCase):
         self.manager.docker(*change)
         wait_until(lambda: self.task() != before, self.shown, 60)
 
+    def test_a_drain_takes_its_rows_along(self):
+        self.has_every_row()
+        self.replaced("node", "update", "--availability", "drain", self.home.name)
+        self.has_every_row(volumes_of_other="pgdata")
+        self.assertEqual(self.manager.skein("volume", "owners", "--format", "{{.Node}}"), self.other.name)
+
     def test_it_keeps_every_acknowledged_row(self):
         self.has_every_row()
         with self.subTest("update"):
             self.replaced("service", "update", "--detach", "--no-resolve-image", "--env-add", "RELEASE=2", "db")
             self.has_every_row()
-        with self.subTest("drain"):
+        with self.subTest("drain without moving"):
+            self.manager.skein("setting", "set", "volumes.move", "off")
             self.set_availability(self.home, "drain")
             self.waits("drained")
             self.set_availability(self.home, "active")
