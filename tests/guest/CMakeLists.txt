@@ -4,3 +4,15 @@ skein_python_test(netmesh_in_guest ${CMAKE_CURRENT_SOURCE_DIR}/in_guest.py netme
 set_property(TEST netmesh_in_guest APPEND PROPERTY ENVIRONMENT SKEIN_TEST_IPVS=1)
 set_tests_properties(netmesh_in_guest PROPERTIES TIMEOUT 600)
 set_property(TEST netmesh_in_guest APPEND PROPERTY LABELS guest)
+
+add_executable(pool_writer pool_writer.cpp)
+target_include_directories(pool_writer PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_options(pool_writer PRIVATE ${skein_options} ${skein_test_flags})
+target_link_options(pool_writer PRIVATE ${skein_quick_link})
+target_link_libraries(pool_writer PRIVATE skein_volumes)
+set_target_properties(pool_writer PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+skein_release_only(pool_writer)
+skein_python_test(power_cut_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
+                  ${CMAKE_CURRENT_SOURCE_DIR}/power_cut_test.py)
+set_tests_properties(power_cut_test PROPERTIES TIMEOUT 600)
+set_property(TEST power_cut_test APPEND PROPERTY LABELS guest)

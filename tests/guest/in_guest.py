@@ -61,9 +61,9 @@ def add(root, path, name=None):
     shutil.copy(path, target)
 
 
-def add_modules(root):
+def add_modules(root, modules):
     release, = os.listdir(os.path.join(KERNEL, "lib/modules"))
-    for part in MODULES:
+    for part in modules:
         source = os.path.join(KERNEL, "lib/modules", release, part)
         target = os.path.join(root, "lib/modules", release, part)
         os.makedirs(os.path.dirname(target), exist_ok=True)
@@ -84,8 +84,8 @@ def pack(root, archive):
                        check=True)
 
 
-def make_guest(folder, program, arguments):
-    """-> the kernel; the rest is in folder/initrd."""
+def make_guest(folder, program, arguments, tools=(), modules=MODULES):
+    """-> the kernel; the rest is in folder/initrd. `tools`: programs of this machine that the guest gets too."""
     root = os.path.join(folder, "root")
     environment = {name: value for name, value in os.environ.items() if name.startswith("SKEIN_TEST_")}
     environment["GTEST_OUTPUT"] = "json:/tmp/results.json"
@@ -94,13 +94,17 @@ def make_guest(folder, program, arguments):
     for path in libraries(program):
         add(root, path)
     add(root, program, "/program")
+    for tool in tools:
+        for path in libraries(shutil.which(tool)):
+            add(root, path)
+        add(root, shutil.which(tool), "/bin/" + tool)
     add(root, shutil.which("busybox"), "/bin/busybox")
     words = {"environment": " ".join("%s=%s" % (name, shlex.quote(value)) for name, value in environment.items()),
              "command": " ".join(["/program"] + [shlex.quote(argument) for argument in arguments])}
     with open(os.path.join(root, "init"), "w", encoding="utf-8") as init:
         init.write(INIT % words)
     os.chmod(os.path.join(root, "init"), 0o755)
-    kernel = add_modules(root)
+    kernel = add_modules(root, modules)
     pack(root, os.path.join(folder, "initrd"))
     shutil.rmtree(root)
     return kernel
