@@ -155,7 +155,7 @@ std::optional<PoolJob> VolumeKeeper::next_snapshot_job(KeeperTime& time) {
   return round_job();
 }
 
-// A node that lacks a snapshot of this epoch keeps its rounds, of which the owner may have only an older one.
+// Until they have a snapshot of this epoch, owner and copies keep their rounds: any may be the one that both have.
 std::vector<std::string> VolumeKeeper::unneeded_snapshots() const {
   const bool tasks_wait = volume().has_opening() || volume().move().phase() == VolumeMove::STOPPING;
   if (newest() == nullptr || tasks_wait) return {};
@@ -169,9 +169,10 @@ std::vector<std::string> VolumeKeeper::unneeded_snapshots() const {
     if (common != contents_.snapshots.rend()) needed.insert(common->name());
   }
   std::vector<std::string> names;
+  const bool keeps_all_rounds = newest()->epoch() != epoch_ && (owns() || is_copy());
   int rounds = 0;
   for (auto one = contents_.snapshots.rbegin(); one != contents_.snapshots.rend(); ++one) {
-    const bool is_kept = one->number() == 0 ? ++rounds <= kRoundsKept || newest()->epoch() != epoch_
+    const bool is_kept = one->number() == 0 ? ++rounds <= kRoundsKept || keeps_all_rounds
                                             : one->number() > volume().last_snapshot() || listed_.contains(one->name());
     if (!is_kept && !needed.contains(one->name())) names.push_back(one->name());
   }

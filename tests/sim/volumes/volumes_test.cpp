@@ -1,9 +1,11 @@
 // The promises of docs/dev/design/volumes.md, with the real leader and agents and simulated disks.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <iostream>
+#include <string_view>
 
 #include "tests/sim/volumes/volume_cluster.h"
 
@@ -187,7 +189,7 @@ VolumeMachine& some_machine(VolumeCluster& cluster) {
 }
 
 struct VolumeFault {
-  const char* name;
+  std::string_view name;
   void (*act)(VolumeCluster& cluster, VolumeMachine& one, VolumeMachine& other);
 };
 
@@ -280,18 +282,51 @@ const auto kVolumeFaults = std::to_array<VolumeFault>({
     {"end faults", end_faults},
 });
 
-// Faults follow each other within the steps of a move, within a lease, or after a failover.
-void disturb(VolumeCluster& cluster) {
-  constexpr std::array<std::uint64_t, 4> kWaitsMaxMs{300, 1500, 16'000, 30'000};
+void inject(VolumeCluster& cluster, const VolumeFault& fault) {
   Rng& rng = cluster.world.rng;
-  cluster.world.job_ms_max = cluster.world.happens(30) ? 400 : 40;
+  VolumeMachine& one = some_machine(cluster);
+  VolumeMachine& other = cluster.world.happens(50) ? some_machine(cluster) : *cluster.machines[rng.below(5)];
+  cluster.note(std::string{fault.name} + " " + one.host.id().substr(0, 5) + " " + other.host.id().substr(0, 5));
+  fault.act(cluster, one, other);
+}
+
+void inject_one_of(VolumeCluster& cluster, const std::vector<std::string_view>& names) {
+  const std::string_view name = names[cluster.world.rng.below(names.size())];
+  inject(cluster, *std::ranges::find(kVolumeFaults, name, &VolumeFault::name));
+}
+
+void pass_up_to(VolumeCluster& cluster, std::uint64_t milliseconds) {
+  cluster.pass(VolumeCluster::Time{1 + cluster.world.rng.below(milliseconds)});
+}
+
+// Faults follow each other within the steps of a move, within a lease, or after a failover.
+void disturb_at_random(VolumeCluster& cluster) {
+  constexpr std::array<std::uint64_t, 4> kWaitsMaxMs{300, 1500, 16'000, 30'000};
   for (int step = 0; step < 16 && cluster.violation.empty(); ++step) {
-    const VolumeFault& fault = kVolumeFaults[rng.below(kVolumeFaults.size())];
-    VolumeMachine& one = some_machine(cluster);
-    VolumeMachine& other = cluster.world.happens(50) ? some_machine(cluster) : *cluster.machines[rng.below(5)];
-    cluster.note(std::string{fault.name} + " " + one.host.id().substr(0, 5) + " " + other.host.id().substr(0, 5));
-    fault.act(cluster, one, other);
-    cluster.pass(VolumeCluster::Time{1 + rng.below(kWaitsMaxMs[rng.below(kWaitsMaxMs.size())])});
+    inject(cluster, kVolumeFaults[cluster.world.rng.below(kVolumeFaults.size())]);
+    pass_up_to(cluster, kWaitsMaxMs[cluster.world.rng.below(kWaitsMaxMs.size())]);
+  }
+}
+
+// Each round begins with a healthy cluster, and has a fault while the owner changes.
+void disturb_changes(VolumeCluster& cluster) {
+  for (int round = 0; round < 4 && cluster.violation.empty() && cluster.settle(); ++round) {
+    inject_one_of(cluster, {"snapshot", "update"});
+    pass_up_to(cluster, 3000);
+    if (cluster.world.happens(60)) {
+      inject_one_of(cluster, {"drain", "move", "move", "move plain", "restore"});
+      pass_up_to(cluster, 12 * cluster.world.job_ms_max);
+    } else {
+      const std::uint64_t epoch = cluster.volume().epoch();
+      inject_one_of(cluster, {"cut off", "power off"});
+      cluster.pass_until([&] { return cluster.volume().epoch() != epoch; }, 20s);
+    }
+    inject_one_of(cluster, {"cut off", "cut one way", "power off", "power off", "kill daemon", "change leader",
+                            "lose majority", "failing jobs", "cancel", "end faults"});
+    pass_up_to(cluster, 30'000);
+    if (cluster.world.happens(20)) inject_one_of(cluster, {"force failover"});
+    pass_up_to(cluster, 5000);
+    cluster.heal();
   }
 }
 
@@ -306,7 +341,8 @@ TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
   std::map<std::string, std::uint64_t> counts;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     VolumeCluster cluster{{.seed = seed, .copies = seed % 3 == 0 ? 3 : 2, .starts_first = seed % 4 == 1}};
-    if (cluster.settle()) disturb(cluster);
+    cluster.world.job_ms_max = cluster.world.happens(30) ? 400 : 40;
+    if (cluster.settle()) cluster.world.happens(50) ? disturb_at_random(cluster) : disturb_changes(cluster);
     cluster.heal();
     if (cluster.violation.empty() && cluster.settle()) cluster.check_rows();
     EXPECT_EQ(cluster.violation, "") << "seed " << seed << '\n' << cluster.story();
