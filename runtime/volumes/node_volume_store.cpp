@@ -117,7 +117,8 @@ VolumeStore::Found DiskVolumeStore::found() {
     else
       spdlog::error("volumes: note is damaged, the volume waits for the leader file={:?}", notes_ + "/" + name);
   }
-  moves_.remove_leftovers();
+  for (const std::chrono::hours delay : {std::chrono::hours{0}, std::chrono::hours{25}})
+    streams_.post_after(delay, [this] { moves_.remove_leftovers(); });
   return found;
 }
 

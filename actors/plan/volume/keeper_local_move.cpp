@@ -55,7 +55,8 @@ void LocalMover::job_ended(const Result<void>& result, std::int64_t now_ns) {
     const bool waits_for_users = is_in_use && kind == LocalJobKind::last_copy;
     const bool copies = kind == LocalJobKind::copy || kind == LocalJobKind::last_copy;
     retry_.failed(result.refusal().text, now_ns, waits_for_users ? kQuickRetryNs : copies ? kSecondNs : kMoveWaitNs);
-    const std::int64_t patience_ns = waits_for_users ? kMoveWaitNs : copies && !is_in_use ? kLateOrderNs : 0;
+    const bool may_pass = copies && !is_in_use && result.refusal().code != Errc::exhausted;
+    const std::int64_t patience_ns = waits_for_users ? kMoveWaitNs : may_pass ? kLateOrderNs : 0;
     if (retry_.failures >= kMoveFailuresMax && now_ns - retry_.first_ns >= patience_ns) report_.set_error(retry_.error);
     return;
   }

@@ -67,7 +67,11 @@ bool IncomingCopy::has_volume() const {
   return error ? error != std::errc::no_such_file_or_directory : !is_empty;
 }
 
-Result<void> IncomingCopy::begin_pass() const {
+std::string IncomingCopy::volume() const { return read_text(folder_ + "/volume"); }
+
+Result<void> IncomingCopy::begin_pass(const std::string& name) const {
+  if (volume() != name)
+    if (auto named = replace_file(folder_ + "/volume", name, Flush::none); !named) return named;
   if (::unlink(marker().c_str()) != 0 && errno != ENOENT) return copy_fault("delete", marker());
   if (::mkdir(copy().c_str(), 0700) != 0 && errno != EEXIST) return copy_fault("create", copy());
   if (::fsync(lock_.get()) != 0) return copy_fault("flush", folder_);

@@ -18,10 +18,11 @@ class IncomingCopy {
 
   std::string copy() const { return folder_ + "/copy"; }
   std::string config() const { return folder_ + "/rsyncd.conf"; }
+  std::string volume() const;  // its name; empty before the first pass
   bool is_whole() const;
   bool has_volume() const;  // false: the source has none, or the copy has been installed
 
-  Result<void> begin_pass() const;
+  Result<void> begin_pass(const std::string& name) const;
   // exhausted: the disk has less than its reserve, which is a twentieth of it, and 1 GiB at most.
   Result<void> check_space(const std::string& hostname) const;
   Result<void> end_pass() const;  // flushes

@@ -145,8 +145,9 @@ Result<void> LocalMoves::receive(const VolumeMove& move, const IncomingTransfer&
   if (auto replaceable = check_replaceable(move); !replaceable) return replaceable;  // before a task stops for nothing
   const Result<IncomingCopy> incoming = IncomingCopy::open(move_path(options_.root, kIncomingPrefix, move), gate_);
   if (!incoming) return incoming.refusal();
-  if (auto begun = incoming->begin_pass(); !begun) return begun;
-  remove_leftovers();
+  remove_leftovers_for(move.volume());
+  if (auto space = incoming->check_space(move.to_hostname()); !space) return space;
+  if (auto begun = incoming->begin_pass(move.volume()); !begun) return begun;
   Result<TransferProgram> program = rsync_receiver(*rsync, incoming->copy(), incoming->config());
   if (!program) return program.refusal();
   program->check = [&] { return incoming->check_space(move.to_hostname()); };
@@ -216,7 +217,7 @@ Result<void> LocalMoves::forget(const VolumeMove& move) {
   return incoming ? incoming->remove() : incoming.refusal();
 }
 
-void LocalMoves::remove_leftovers() const {
+void LocalMoves::remove_leftovers_for(const std::string& volume) const {
   namespace fs = std::filesystem;
   Gate no_waiting;
   no_waiting.refuse();
@@ -228,11 +229,11 @@ void LocalMoves::remove_leftovers() const {
     if (!is_copy && !name.starts_with(kOutgoingPrefix) && !name.starts_with(kNothingPrefix)) continue;
     std::error_code failed;
     const fs::file_time_type changed_at = entry->last_write_time(failed);
-    if (failed || changed_at > fs::file_time_type::clock::now() - kLeftoverAge) continue;
-    if (!is_copy)
-      fs::remove(entry->path(), failed);
-    else if (const Result<IncomingCopy> incoming = IncomingCopy::open(entry->path().string(), no_waiting))
-      (void)incoming->remove();
+    const bool is_old = !failed && changed_at < fs::file_time_type::clock::now() - kLeftoverAge;
+    if (!is_copy && is_old) fs::remove(entry->path(), failed);
+    if (!is_copy || failed) continue;
+    const Result<IncomingCopy> copy = IncomingCopy::open(entry->path().string(), no_waiting);
+    if (copy && (is_old || (volume.empty() ? !copy->is_whole() : copy->volume() == volume))) (void)copy->remove();
   }
 }
 

@@ -2,6 +2,7 @@
 //
 //   <root>/.incoming-INDEX/copy    the receiver's copy, which becomes the volume's folder
 //   <root>/.incoming-INDEX/whole   exists while the copy is the flushed result of a complete pass
+//   <root>/.incoming-INDEX/volume  its name
 //   <root>/.outgoing-INDEX         identifies the folder that the source sets aside
 //
 // Threads: any but the event loop; calls block. One run() at a time for a move.
@@ -48,8 +49,9 @@ class LocalMoves {
   Result<void> run(const LocalMoveJob& job, const OnVolumeBytes& on_bytes);
   // For VolumePeerServer's on_transfer, once VolumeAuthority::may_receive_local() has allowed it.
   Result<void> receive(const VolumeMove& move, const IncomingTransfer& transfer);
-  // Deletes what moves have left that were last active a day ago. Call at the daemon's start; receive() does it too.
-  void remove_leftovers() const;
+  // A node is not told of moves that end while it is down. This deletes copies that are incomplete, and what moves
+  // have left that were last active a day ago. Call at the daemon's start, and again a day later.
+  void remove_leftovers() const { remove_leftovers_for({}); }
   // Interrupts scans and waits, and refuses later calls. Transfers end with the client and the server.
   void stop() { gate_.refuse(); }
 
@@ -61,6 +63,8 @@ class LocalMoves {
   Result<void> check_unused(const std::string& volume, const std::string& hostname, bool allows_tasks) const;
   Result<void> check_replaceable(const VolumeMove& move) const;
   Result<void> make_room(const VolumeMove& move);
+  // With a volume that is being received, its other copies are deleted, and not the incomplete ones of others.
+  void remove_leftovers_for(const std::string& volume) const;
   std::string free_name(const std::string& wanted) const;
   std::shared_ptr<const PassStart> exchange_pass(std::uint64_t index, std::shared_ptr<const PassStart> next);
 

@@ -71,7 +71,7 @@ class IncomingParts final : public grpc::ServerBidiReactor<TransferPart, Transfe
   void OnDone() override { delete this; }
 };
 
-Refusal too_many_transfers() { return {Errc::exhausted, "the node receives too many volumes at once"}; }
+Refusal too_many_transfers() { return {Errc::unavailable, "the node receives too many volumes at once"}; }
 
 }  // namespace
 

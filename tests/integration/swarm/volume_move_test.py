@@ -93,9 +93,10 @@ class VolumeMoveTest(unittest.TestCase):
 
     def hold(self, marker, begin):
         """Begins a move, and returns when the receiver waits: in the first pass (hold) or the last (hold-last)."""
+        (self.test / "held").unlink(missing_ok=True)
         (self.test / marker).touch()
         begun = begin()
-        wait_until((self.test / "held").exists, self.shown)
+        wait_until((self.test / "held").exists, self.shown, 60)
         return begun
 
     def release(self):
@@ -103,22 +104,6 @@ class VolumeMoveTest(unittest.TestCase):
 
     def move(self, host, status=0):
         return self.home.skein("volume", "move", VOLUMES[0], host.name, status=status)
-
-    def survives_the_loss_of_the_receiver(self, lose, bring_back):
-        for marker in ("hold", "hold-last"):
-            task = self.task_on(self.home)
-            moving = self.hold(marker, lambda: self.background.submit(self.move, self.other, status=1))
-            lose()
-            moving.result()
-            self.has_every_row(self.home)
-            self.assertEqual(self.task_on(self.home) == task, marker == "hold")
-            self.release()
-            bring_back()
-            wait_until(lambda: self.home.nodes()[self.other.name][0] == "Ready", self.home.nodes)
-            (self.test / "held").unlink()
-        self.move(self.other)
-        self.has_every_row(self.other)
-        self.has_no_leftovers()
 
     def test_a_drain_and_a_command_move_both_volumes_and_overwrite_nothing(self):
         self.start()
@@ -140,13 +125,34 @@ class VolumeMoveTest(unittest.TestCase):
         self.has_every_row(self.home)
         self.assertIn("equals the live state", self.home.skein("log", "replay"))
 
-    def test_the_receiver_is_killed(self):
+    def test_a_drain_goes_on_when_the_receiver_has_been_killed(self):
         self.start()
-        self.survives_the_loss_of_the_receiver(self.other.power_off, self.other.start)
+        self.hold("hold", lambda: self.set_availability(self.home, "drain"))
+        self.other.power_off()
+        self.has_every_row(self.home)
+        self.release()
+        self.hold("hold-last", self.other.start)
+        self.other.power_off()
+        self.release()
+        self.other.start()
+        self.has_every_row(self.other)
+        self.has_no_leftovers()
 
-    def test_the_receiver_is_cut_off(self):
+    def test_the_volumes_stay_if_the_receiver_is_cut_off(self):
         self.start()
-        self.survives_the_loss_of_the_receiver(lambda: self.lab.cut(self.other), lambda: self.lab.mend(self.other))
+        for marker in ("hold", "hold-last"):
+            task = self.task_on(self.home)
+            moving = self.hold(marker, lambda: self.background.submit(self.move, self.other, status=1))
+            self.lab.cut(self.other)
+            moving.result()
+            self.has_every_row(self.home)
+            self.assertEqual(self.task_on(self.home) == task, marker == "hold")
+            self.release()
+            self.lab.mend(self.other)
+            wait_until(lambda: self.home.nodes()[self.other.name][0] == "Ready", self.home.nodes)
+        self.move(self.other)
+        self.has_every_row(self.other)
+        self.has_no_leftovers()
 
     def test_a_new_leader_completes_the_move(self):
         self.start()

@@ -325,10 +325,17 @@ TEST_F(LocalMovesTest, OnlyAPlainVolumeIsInstalled) {
   }
 }
 
-TEST_F(LocalMovesTest, OldCopiesAreDeleted) {
-  to.create("other", "cd ../..; mkdir -p .incoming-{1,2}/copy; touch -d '2 days ago' .incoming-1 .outgoing-3 other");
+TEST_F(LocalMovesTest, CopiesThatAreOldOrIncompleteOrOfAnEarlierMoveAreDeleted) {
+  to.create("other",
+            "cd ../..; mkdir -p .incoming-{1,2,3}/copy; touch .incoming-{1,2}/whole; "
+            "touch -d '2 days ago' .incoming-1 .outgoing-4 other");
   to.moves->remove_leftovers();
   EXPECT_THAT(to.entries(), ElementsAre(".incoming-2", "other"));
+  from.create("db", "true");
+  ASSERT_EQ(refusal(from, Job::copy), "");
+  move.set_index(8);
+  ASSERT_EQ(refusal(from, Job::copy), "");
+  EXPECT_THAT(to.entries(), ElementsAre(".incoming-2", ".incoming-8", "other"));
 }
 
 }  // namespace

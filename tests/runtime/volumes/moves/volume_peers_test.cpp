@@ -175,7 +175,7 @@ TEST_F(VolumePeersTest, GreetingsPassTransfersThatHangAndStopEndsThose) {
     transfers.push_back(send_for_ever());
     ASSERT_TRUE(begun.take());
   }
-  EXPECT_EQ(send("echo data").refusal().code, Errc::exhausted);
+  EXPECT_THAT(why(send("echo data")), HasSubstr("too many"));
   EXPECT_EQ(why(greet()), "");
   client->stop();
   for (auto& transfer : transfers) {
