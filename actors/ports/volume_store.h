@@ -18,7 +18,7 @@
 namespace skein {
 
 struct PoolName {
-  std::string id, name;        // of the volume
+  std::string id, name;         // of the volume
   std::int64_t size_bytes = 0;  // the option `size`; 0: the pool grows
 };
 
@@ -106,7 +106,7 @@ class VolumeStore {
     std::vector<PoolName> pools;
     std::vector<VolumeNote> notes;
   };
-  virtual Found found() = 0;  // at the start; reads only small files
+  virtual Found found() = 0;                                           // at the start; reads only small files
   virtual void serve(std::shared_ptr<VolumeAuthority> authority) = 0;  // null: nothing is served any more
   virtual void listen(bool is_needed, Done<void> done) = 0;            // opens or closes the port for other nodes
 

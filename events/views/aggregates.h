@@ -41,7 +41,8 @@ enum class DigestKind : unsigned char {
 
 // One alternative for each state message that the View keeps in an AggregateTable.
 template <template <class> class Of, class... More>
-using OfEachTable = std::variant<std::monostate, Of<Node>, Of<Service>, Of<Network>, Of<File>, Of<ClusterVolume>, More...>;
+using OfEachTable =
+    std::variant<std::monostate, Of<Node>, Of<Service>, Of<Network>, Of<File>, Of<ClusterVolume>, More...>;
 
 template <class State>
 using StatePtr = std::shared_ptr<const State>;
