@@ -1,6 +1,7 @@
 #include "runtime/volumes/backup/backup_jobs.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <system_error>
@@ -9,6 +10,7 @@
 #include "events/domain/backup.h"
 #include "runtime/input/json_text.h"
 #include "runtime/volumes/backup/cluster_backup.h"
+#include "runtime/volumes/backup/outdated_backups.h"
 #include "runtime/volumes/backup/restic.h"
 #include "runtime/volumes/backup/sealed_file.h"
 
@@ -16,7 +18,7 @@ namespace skein {
 namespace {
 
 constexpr const char* kNodeKeyUser = "skein-nodes";
-constexpr std::int64_t kBackupHourNs = 3600 * kSecondNs;
+constexpr std::size_t kForgottenAtOnce = 1000;  // ids in one command line
 
 std::string restic_text_field(const nlohmann::json& object, const char* name) {
   if (!object.is_object() || !object.contains(name) || !object[name].is_string()) return {};
@@ -100,6 +102,22 @@ Result<std::string> store_manager_backup(const Restic& restic, const BackupSite&
   return store_in_repository(restic, folder, name, std::string{kClusterBackupTag});
 }
 
+// `keep_ns` counts back from the snapshot `newest`.
+Result<void> forget_outdated(const Restic& restic, const std::string& newest, std::int64_t keep_ns) {
+  const auto all = restic.snapshots({"--host", restic.variable(backup::kHostVariable)});
+  if (!all) return all.refusal();
+  const auto last = std::ranges::find(*all, newest, &ResticSnapshot::id);
+  if (last == all->end()) return Refusal{Errc::fault, "restic does not list its snapshot " + newest};
+  std::vector<std::string> ids = outdated_backups(*all, WallTime{last->at.ns - keep_ns});
+  while (!ids.empty()) {
+    ResticCall forget{.words = {"forget"}, .is_long = true};
+    for (; !ids.empty() && forget.words.size() <= kForgottenAtOnce; ids.pop_back()) forget.words.push_back(ids.back());
+    if (ids.empty()) forget.words.emplace_back("--prune");
+    if (const auto done = restic.call(forget); !done) return done.refusal();
+  }
+  return {};
+}
+
 Result<std::string> back_up_cluster_and_forget(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
   if (auto answers = restic.call({.words = {"unlock"}}); !answers) return answers;
   const std::string folder = site.scratch + "/cluster";
@@ -110,10 +128,7 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
   auto id = store_manager_backup(restic, site, folder);
   std::filesystem::remove_all(folder, error);
   if (!id || order.keep_ns() <= 0) return id;
-  const std::string hours = std::to_string((order.keep_ns() - 1) / kBackupHourNs + 1) + "h";
-  const auto forgotten = restic.call({.words = {"forget", "--prune", "--host", restic.variable(backup::kHostVariable),
-                                                "--group-by", "host,tags", "--keep-within", hours},
-                                      .is_long = true});
+  const auto forgotten = forget_outdated(restic, *id, order.keep_ns());
   if (forgotten) return id;
   return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};
 }

@@ -221,7 +221,10 @@ Result<std::vector<ResticSnapshot>> Restic::snapshots(const std::vector<std::str
                                                                                : std::string{};
     };
     const auto at = parse_rfc3339(field("time"));
-    if (at && backup::is_snapshot_id(field("id"))) found.push_back({field("id"), field("hostname"), *at});
+    if (!at || !backup::is_snapshot_id(field("id"))) continue;
+    found.push_back({field("id"), field("hostname"), *at, {}});
+    for (const nlohmann::json& tag : each.value("tags", nlohmann::json::array()))
+      if (tag.is_string()) found.back().tags.insert(tag.get<std::string>());
   }
   std::ranges::stable_sort(found, {}, &ResticSnapshot::at);
   return found;

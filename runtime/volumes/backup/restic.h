@@ -5,6 +5,7 @@
 // Errors: not_found if there is no repository; forbidden if the password does not open it; otherwise fault.
 #pragma once
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,7 @@ struct ResticCall {
 struct ResticSnapshot {
   std::string id, host;
   WallTime at;
+  std::set<std::string> tags;
 };
 
 struct Restic {

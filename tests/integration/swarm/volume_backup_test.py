@@ -52,6 +52,12 @@ class VolumeBackupTest(unittest.TestCase):
         self.assertTrue(an_idle_volume_is_left_out() or an_idle_volume_is_left_out())
         manager.skein("backup", "--status")
 
+        before = {tag: self.stored(tag)[-1]["id"] for tag in ("name=rows", "cluster")}
+        manager.skein("setting", "set", "backup.keep", "1ms")
+        manager.skein("backup", "--now")
+        for tag, last in before.items():
+            self.assertEqual([each["id"] for each in self.stored(tag)][:-1], [last])
+
         wrong = use_repository(manager, "wrong", address, "another password")
         manager.skein("backup", "--now", status=1)
         self.assertIn("wrong password", manager.stderr)

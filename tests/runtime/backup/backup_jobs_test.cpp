@@ -3,6 +3,11 @@
 
 #include <gmock/gmock.h>
 
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "runtime/volumes/backup/outdated_backups.h"
 #include "runtime/volumes/backup/restic.h"
 
 namespace skein {
@@ -19,6 +24,26 @@ TEST(BackupJobs, ADrillWritesNoBackup) {
     ASSERT_FALSE(done);
     EXPECT_THAT(done.refusal().text, testing::HasSubstr("a drill"));
   }
+}
+
+TEST(BackupJobs, EachBackupOfTheClusterThatStaysKeepsItsVolumes) {
+  std::vector<ResticSnapshot> all;
+  const auto add = [&](const std::string& tag, std::int64_t at) {
+    all.push_back({tag + std::to_string(at), "skein-c", WallTime{at}, {tag}});
+  };
+  add("idle", 1);
+  add("busy", 2);
+  add("cluster", 3);
+  add("busy", 12);
+  add("cluster", 13);
+  add("busy", 22);
+  add("cluster", 23);
+  add("idle", 91);
+  add("cluster", 93);
+  EXPECT_THAT(outdated_backups(all, WallTime{12}), testing::IsEmpty());
+  EXPECT_THAT(outdated_backups(all, WallTime{22}), testing::ElementsAre("busy2", "cluster3"));
+  EXPECT_THAT(outdated_backups(all, WallTime{92}), testing::ElementsAre("busy2", "cluster3", "busy12", "cluster13"));
+  EXPECT_THAT(outdated_backups(all, WallTime{93}), testing::Contains("idle1"));
 }
 
 TEST(BackupJobs, ErrorsLoseSecrets) {

@@ -1,0 +1,16 @@
+// Which snapshots of the repository the setting backup.keep removes. Pure.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "events/base/clock.h"
+#include "runtime/volumes/backup/restic.h"
+
+namespace skein {
+
+// The ids of the snapshots that no moment after `since` needs. Snapshots with the same tags are of one volume, or of
+// the cluster. Each is needed until the next one: restic's own policies go by age, and would remove the only backup of
+// a volume that was idle for long as soon as its first change is stored. `snapshots`: the oldest is first.
+std::vector<std::string> outdated_backups(const std::vector<ResticSnapshot>& snapshots, WallTime since);
+
+}  // namespace skein
