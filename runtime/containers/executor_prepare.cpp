@@ -181,6 +181,7 @@ void CrunExecutor::Core::prepare_now(const Order& order, Turn turn) {
     attempts().forget(pull_subject(*order.request.task));
     return order.done(make(order, image->id));
   }
+  if (order.request.standalone) return order.done(image.refusal());  // only its client decides on a pull
   pullers_.post([this, order, turn = std::move(turn)] { pull_then_make(order); });
 }
 

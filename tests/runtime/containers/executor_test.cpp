@@ -161,6 +161,18 @@ TEST_F(ExecutorTest, TooMuchMemoryIsToldAsOomKilled) {
   EXPECT_TRUE(record(task).oom_killed);
 }
 
+// Its image may be removed after the route has found it.
+TEST_F(ExecutorTest, AStandaloneContainerPullsNoImage) {
+  StandaloneSpec spec;
+  spec.name = "alone";
+  spec.common = script_task("true");
+  spec.common.mutable_spec()->mutable_container()->set_image("missing:9");
+  const auto refused = prepare(spec);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.refusal().text, "No such image: missing:9");
+  EXPECT_EQ(images_->pulled, "");
+}
+
 TEST_F(ExecutorTest, MissingImageIsRefusedInDockersWordsWithTheRegistrysReason) {
   auto task = script_task("true");
   task.mutable_spec()->mutable_container()->set_image("missing:9");
