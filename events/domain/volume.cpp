@@ -128,9 +128,6 @@ Result<Decision> decide(const ClusterVolume& state, const UpdateVolume& command)
   if (command.expected_revision() != 0 && command.expected_revision() < state.spec_index())
     return Refusal{Errc::out_of_sequence, "update out of sequence"};
   if (command.spec().name() != state.spec().name()) return invalid("a volume cannot be renamed");
-  const std::int64_t size = options_of(state).size_bytes;
-  if (options->size_bytes != 0 && options->size_bytes < size)
-    return invalid("the size of volume " + state.spec().name() + " can only rise");
   Decision decision;
   if (!same(command.spec(), state.spec()))
     *decision.events.emplace_back(event_for(state.id())).mutable_volume_updated()->mutable_spec() = command.spec();

@@ -91,7 +91,8 @@ void VolumeDirector::plan_backups(std::int64_t now_ns, VolumePlan& plan) {
         if (report.key() == order.key()) input.reports[report.key()] = report;
   const std::vector<std::string> repository = backup_plan_.repository;
   backup_plan_ = backups_.plan(input);
-  facts_.repository_problem = backup_plan_.repository_problem;
+  if (std::exchange(facts_.repository_problem, backup_plan_.repository_problem) != backup_plan_.repository_problem)
+    touch_all();
   if (repository != backup_plan_.repository)
     for (const auto& [node_id, orders] : orders_) resend_.insert(node_id);
   const std::uint64_t run = facts_.cluster->backup().ended_at_ns() == 0 ? facts_.cluster->backup().run() : 0;

@@ -7,6 +7,7 @@
 #include "actors/plan/volume/director_parts.h"
 #include "events/domain/backup.h"
 #include "events/domain/local_moves.h"
+#include "events/domain/settings.h"
 
 namespace skein::plan {
 namespace {
@@ -135,6 +136,8 @@ Result<VolumeSource> source_of_restore(const VolumeFacts& facts, const ClusterVo
   if (command.number() == 0) {
     source.set_backup(command.backup().empty() ? volume.backup().id() : command.backup());
     const std::string& id = source.backup();
+    if (!settings::is_on(facts.cluster->spec(), settings::kBackupSecret))
+      return not_now("there is no repository for backups: the setting backup.secret is off");
     if (id.empty()) return not_now("volume " + volume.spec().name() + " has no backup");
     if (id.size() < 8 || id.size() > 64 || id.find_first_not_of("0123456789abcdef") != std::string::npos)
       return invalid("the id of a backup has 8 to 64 hexadecimal digits");
@@ -214,7 +217,7 @@ VolumeEvents decide_on(const VolumeFacts& facts, const ClusterVolume& volume, co
                                        : not_now("volume " + volume.spec().name() + " is being removed");
   switch (command.body_case()) {
     case Command::kUpdateVolume:
-      return events_of(volume::decide(volume, command.update_volume()));
+      return events_of(decide_update(facts, volume, command.update_volume()));
     case Command::kRemoveVolume:
       return decide_removal(facts, volume);
     case Command::kMoveVolume:

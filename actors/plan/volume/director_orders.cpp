@@ -31,6 +31,7 @@ std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, co
     return why;
   if (report == nullptr) return {};
   if (!report->error().empty()) return report->error();
+  if (std::string why = problem_of_options(facts, volume); !why.empty()) return why;
   if (report->short_of_space()) return "its pool is nearly full";
   for (const VolumeCopyStatus& copy : status.copies()) {
     if (!copy.error().empty()) return fmt::format("the copy on {} is not kept up: {}", copy.hostname(), copy.error());
@@ -93,6 +94,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
   std::set<std::string> addressed = holders;
   if (!former.empty()) addressed.insert(former);
   for (const std::string& node_id : addressed) {
+    if (facts.placer.node(node_id) == nullptr) continue;  // this tells the others that it was removed
     VolumeAddress& address = *order.add_addresses();
     address.set_node_id(node_id);
     address.set_host(host_of_node(facts, node_id));

@@ -99,7 +99,8 @@ class VolumeSteps {
   }
 
   void finish_opening() {
-    if (report_ == nullptr || report_->live_epoch() != volume_.epoch()) return;
+    if (report_ == nullptr) return;
+    if (report_->live_epoch() != volume_.epoch()) return take_back_failed_restore();
     const VolumeOpening& opening = volume_.opening();
     VolumeOpened& opened = *add().mutable_volume_opened();
     opened.set_reason(opening.reason());
@@ -111,6 +112,27 @@ class VolumeSteps {
       opened.set_lost_ns(std::max<std::int64_t>(0, opening.silent_since_ns() - opened.data_at_ns()));
     out_.cause =
         facts_.remembered(name_).opened_index != 0 ? facts_.remembered(name_).opened_index : volume_.revision();
+  }
+
+  // The id of the backup may be wrong, or the repository out of reach. The tasks go on with the data that they had.
+  void take_back_failed_restore() {
+    const bool has_failed = !report_->error().empty() && report_->failed_snapshot() == 0;
+    const std::string& failure = has_failed ? report_->error() : facts_.repository_problem;
+    if (volume_.opening().source().backup().empty() || volume_.opening().from() != volume_.owner() || failure.empty())
+      return;
+    const auto is_former_data = [&](const VolumeSnapshot& each) {
+      return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.at_ns() != 0 &&
+             each.index() > volume_.restored_index();
+    };
+    const auto former = std::ranges::find_if(volume_.snapshots(), is_former_data);
+    if (former == volume_.snapshots().end()) return;
+    VolumeOpening opening = volume_.opening();
+    opening.mutable_source()->Clear();
+    opening.mutable_source()->set_snapshot(volume::snapshot_name(*former));
+    out_.events = owner_change(facts_, volume_, volume_.owner(), opening, VolumeSnapshot::BEFORE_RESTORE);
+    out_.events.insert(out_.events.begin(),
+                       move_failed(volume_, "it keeps its data, because the backup cannot be restored: " + failure));
+    out_.cause = volume_.restored_index();
   }
 
   // Nothing was written in an epoch that is not open, so no lease has to end first.
@@ -189,31 +211,10 @@ class VolumeSteps {
     if (is_drained) out_.grounds = about_node(Cause::NODE_DRAINED, owner.id());
   }
 
-  // Docker ignores the options of a volume that exists. Here the newest spec that has options sets them.
   void follow_options() {
-    UpdateVolume update;
-    std::uint64_t version = volume_.spec_index();
-    for (const VolumeFacts::KnownService* known : facts_.services_of(name_)) {
-      const auto users = facts_.users.find(name_);
-      const std::uint64_t slot = users == facts_.users.end() ? 1 : users->second.begin()->second.task->slot();
-      for (const volume::Mounted& each : volume::mounted_by(known->service->spec(), slot)) {
-        if (each.name != name_ || each.mount->volume_options().empty() || known->spec->version() <= version) continue;
-        const bool is_changed = !known->service->has_previous_spec() || !had_options(*known->service, *each.mount);
-        if (!is_changed) continue;
-        version = known->spec->version();
-        *update.mutable_spec() = volume_.spec();
-        *update.mutable_spec()->mutable_options() = each.mount->volume_options();
-      }
-    }
-    if (!update.has_spec()) return;
-    if (Result<Decision> decision = volume::decide(volume_, update)) out_.events = std::move(decision->events);
-    if (!out_.events.empty()) out_.cause = version;
-  }
-
-  static bool had_options(const Service& service, const Mount& mount) {
-    return std::ranges::any_of(service.previous_spec().task().container().mounts(), [&](const Mount& before) {
-      return before.source() == mount.source() && same_list(before.volume_options(), mount.volume_options());
-    });
+    std::optional<ServiceOptions> wanted = options_of_services(facts_, volume_);
+    if (wanted && wanted->decision) out_.events = std::move(wanted->decision->events);
+    if (wanted && !out_.events.empty()) out_.cause = wanted->version;
   }
 
   VolumeFacts& facts_;
@@ -296,8 +297,10 @@ Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& 
   for (const VolumeCopy& copy : volume.copies()) {
     const VolumeReport* report = facts.report(copy.node_id(), volume);
     if (copy.standby_index() == 0 || !facts.is_ready(copy.node_id())) continue;
-    if (report == nullptr || report->epoch() != volume.epoch() || !report->owner_silent()) {
-      why = "a copy takes over when that machine has been silent for " + go_duration(options.failover_ns);
+    // Whoever has removed the owner has given it up, even if its machine still answers.
+    const bool is_removed = facts.placer.node(volume.owner()) == nullptr;
+    if (report == nullptr || report->epoch() != volume.epoch() || !(report->owner_silent() || is_removed)) {
+      why = "a copy takes over when that machine has been silent for " + go_duration(options.failover_ns) + by_hand;
       continue;
     }
     if (report->standby_index() != copy.standby_index() || report->data_at_ns() == 0) continue;

@@ -38,6 +38,16 @@ Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, s
 void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& decision);
 bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot);
 
+// ---- director_options.cpp ----
+Result<Decision> decide_update(const VolumeFacts& facts, const ClusterVolume& volume, const UpdateVolume& command);
+struct ServiceOptions {
+  std::string service;
+  std::uint64_t version = 0;  // of its spec
+  Result<Decision> decision;
+};
+std::optional<ServiceOptions> options_of_services(const VolumeFacts& facts, const ClusterVolume& volume);
+std::string problem_of_options(const VolumeFacts& facts, const ClusterVolume& volume);  // empty: they are in effect
+
 // ---- director_owners.cpp ----
 // `keeps_former`: the present owner's data is kept in a snapshot of this kind.
 std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,

@@ -103,6 +103,10 @@ std::string VolumeKeeper::host_of(const std::string& node_id) const {
   return found == order_.addresses().end() ? "" : found->host();
 }
 
+bool VolumeKeeper::is_owner_removed() const {
+  return std::ranges::count(order_.addresses(), volume().owner(), &VolumeAddress::node_id) == 0;
+}
+
 KeeperStep VolumeKeeper::step(KeeperTime& time) {
   KeeperStep step;
   step.timeout_ns = options_.period_ns();
@@ -212,6 +216,8 @@ VolumeGreetingReply VolumeKeeper::greeted(const std::string& caller, const Volum
                                           std::int64_t now_ns) {
   VolumeGreetingReply reply;
   if (!has_order_) return reply;
+  reply.set_superseded(caller == volume().owner() && is_owner_removed());
+  if (reply.superseded()) return reply;
   silence_.greeted(caller, now_ns);
   reply.set_superseded(greeting.epoch() < epoch_ && caller != volume().owner());
   if (caller != volume().owner() || greeting.epoch() != epoch_ || !is_copy()) return reply;
@@ -229,7 +235,8 @@ VolumeGreetingReply VolumeKeeper::greeted(const std::string& caller, const Volum
 }
 
 std::optional<KeeperObjection> VolumeKeeper::begin_receiving(const std::string& caller, const SnapshotOffered& offer) {
-  if (!is_copy() || caller != volume().owner() || offer.epoch() != epoch_ || offer.snapshot().epoch() > epoch_)
+  if (!is_copy() || caller != volume().owner() || is_owner_removed() || offer.epoch() != epoch_ ||
+      offer.snapshot().epoch() > epoch_)
     return KeeperObjection{{Errc::forbidden, "this node keeps no copy of the volume for the sender"}};
   if (pool_job_ || is_receiving_ || needs_look_)
     return KeeperObjection{{Errc::unavailable, "the pool of the copy is busy with another job"}, true};

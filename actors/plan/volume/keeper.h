@@ -97,6 +97,7 @@ class VolumeKeeper {
   bool is_open() const;  // this node owns it, and has its writable data
   bool takes_snapshots() const;
   std::string host_of(const std::string& node_id) const;
+  bool is_owner_removed() const;  // from the cluster
   std::optional<VolumeNote> next_note(KeeperTime& time);
   std::optional<VolumeUsersJob> next_users_job(KeeperTime& time);
   std::int64_t data_at_ns(const HeldSnapshot& snapshot) const;

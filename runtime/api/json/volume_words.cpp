@@ -52,8 +52,9 @@ std::string opened_words(const VolumeOpened& opened) {
   if (opened.reason() == VolumeOpening::RESTORED) text += " after a restore";
   if (!opened.snapshot().empty()) text += ", from snapshot " + opened.snapshot();
   if (opened.reason() != VolumeOpening::FAILED_OVER) return text;
-  return fmt::format("{} with the data of {}; {:.1f} seconds are lost", text, rfc3339(WallTime{opened.data_at_ns()}),
-                     static_cast<double>(opened.lost_ns()) / 1e9);
+  return fmt::format(
+      "{} with the data of {}; {:.1f} seconds are lost, and what the former owner wrote after it went silent", text,
+      rfc3339(WallTime{opened.data_at_ns()}), static_cast<double>(opened.lost_ns()) / 1e9);
 }
 
 std::string copies_change_words(const VolumeCopiesChanged& changed) {
@@ -66,7 +67,7 @@ std::string copies_change_words(const VolumeCopiesChanged& changed) {
 std::string dropped_snapshots_words(const VolumeSnapshotsDropped& dropped) {
   std::string text = fmt::format("snapshot{} {}", dropped.numbers_size() == 1 ? "" : "s",
                                  fmt::join(dropped.numbers().begin(), dropped.numbers().end(), ", "));
-  return dropped.failure().empty() ? text : text + " could not be taken: " + dropped.failure();
+  return dropped.failure().empty() ? text : text + ": " + dropped.failure();
 }
 
 std::string volume_backup_words(const VolumeBackup& ended) {

@@ -46,6 +46,19 @@ ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::stri
   return own && own->driver != volume::kDriver ? nullptr : found;
 }
 
+Result<void> check_cluster_volume_mounts(const ApiContext& context, const ContainerSpec& container) {
+  for (const Mount& mount : container.mounts()) {
+    const std::string& name = mount.source();
+    const ClusterVolumePtr meant =
+        mount.type() == Mount::VOLUME && !name.empty() ? cluster_volume_meant(context, name) : nullptr;
+    if (!meant || meant->spec().name() != name || context.volumes.find(name)) continue;
+    const std::string where = meant->owner().empty() ? "has no node yet" : "is on node " + meant->owner_hostname();
+    return Refusal{Errc::conflict,
+                   "volume " + name + " " + where + "; \"skein volume move " + name + " NODE\" brings it to another"};
+  }
+  return {};
+}
+
 Result<Response> show_cluster_volume(const ApiContext& context, const std::string& typed, int status) {
   const std::shared_ptr<Gateway> gateway = context.gateway();
   if (!gateway) return no_cluster_volume(typed);

@@ -11,6 +11,9 @@ namespace skein {
 // another driver with this name, which comes first as in Docker.
 ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::string& typed);
 
+// Refused: the container would get a new, empty volume in place of the cluster's, which is on other nodes.
+Result<void> check_cluster_volume_mounts(const ApiContext& context, const ContainerSpec& container);
+
 Result<Response> show_cluster_volume(const ApiContext& context, const std::string& typed, int status = 200);
 // A volume that exists stays as it is, and is shown.
 Result<Response> create_cluster_volume(const ApiContext& context, const Request& request, const JsonReader& from,

@@ -7,6 +7,7 @@
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/random_name.h"
+#include "runtime/api/routes/cluster_volume_calls.h"
 #include "runtime/api/routes/other_containers.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/logs/log_spool.h"
@@ -84,6 +85,7 @@ Result<void> complete(const ApiContext& context, const Image& image, StandaloneW
   for (const std::string& target : image.config.volumes)
     wanted.spec.options["Volumes"][target] = nlohmann::json::object();
   if (auto added = add_volumes_from(context.containers, wanted.volumes_from, spec); !added) return added;
+  if (auto fine = check_cluster_volume_mounts(context, spec); !fine) return fine;
   if (auto fine = check_links(context.containers, wanted.links); !fine) return fine;
   if (auto fine = check_lenders(context.containers, wanted.spec.options); !fine) return fine;
   expose_ports(image.config.exposed_ports, wanted);

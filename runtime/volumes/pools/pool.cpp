@@ -155,8 +155,7 @@ Result<PoolContents> Pool::contents(bool flushes) {
   now.pool_bytes = space->total_bytes;
   now.used_bytes = space->total_bytes - std::min(space->total_bytes, space->free_bytes);
   const bool is_nearly_full = space->free_bytes < std::max(kNearlyFullBytesMin, space->total_bytes / 20);
-  now.short_of_space =
-      size_bytes_ != 0 ? cannot_grow_ || is_nearly_full : cannot_grow_ && space->free_bytes < kKeptFreeBytesMin;
+  now.short_of_space = size_bytes_ != 0 ? is_nearly_full : cannot_grow_ && space->free_bytes < kKeptFreeBytesMin;
   return now;
 }
 

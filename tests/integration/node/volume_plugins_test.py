@@ -168,7 +168,7 @@ class FailingPluginTest(WithPlugin):
         del self.plugin.faults["Unmount", "data"]
         self.wait_for_mounted()
 
-        for driver, why in (("skein", "belong to a swarm"), ("../plugins/rec", "not found"), ("absent", "not found")):
+        for driver, why in (("skein", "on a manager"), ("../plugins/rec", "not found"), ("absent", "not found")):
             self.node.docker("volume", "create", "-d", driver, "new", status=1)
             self.assertIn(why, self.node.stderr)
         self.node.docker("plugin", "install", "localhost/x", status=1)

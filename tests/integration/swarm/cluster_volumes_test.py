@@ -142,6 +142,8 @@ class RowsTest(ClusterCase):
         first = self.owner()
         (second,) = [host for host in self.hosts[1:] if host is not first]
         self.has_standby()
+        self.manager.docker("run", "--rm", "-v", "db:/db", shell_image.NAME, "true", status=125)
+        self.assertIn("is on node " + first.name, self.manager.stderr)
 
         self.manager.docker("node", "update", "--availability", "drain", first.name)
         self.is_owned_by(second)
@@ -206,6 +208,13 @@ class OneNodeTest(ClusterCase):
         self.assertIn("No space left", self.inside("filler", "full", "dd if=/dev/zero of=/db/big bs=1M 2>&1", status=1))
         self.inside("db", "db", "echo 2 >>/db/rows")
         self.assertEqual(node.skein("volume", "snapshot", "create", "full"), "full@1")
+
+        node.skein("volume", "update", "db", "-o", "size=900T")
+        wait_until(lambda: "has not reserved its size of 900TiB" in self.status().get("Problem", ""), self.shown)
+        node.skein("volume", "update", "db", "-o", "size=300M")
+        wait_until(lambda: self.status()["PoolBytes"] == 300 << 20 and "Problem" not in self.status(), self.shown)
+        node.skein("volume", "update", "db", "-o", "size=256M", status=1)
+        self.assertIn("has 300MiB and cannot shrink", node.stderr)
 
         node.docker("run", "--detach", "--restart", "always", "--name", "alone", "-v", "db:/db", shell_image.NAME,
                     "sleep", "1000")

@@ -4,7 +4,7 @@ import os
 import subprocess
 import unittest
 
-from backup_steps import PASSWORD, ROWS, check_rebuild, use_repository, write_rows
+from backup_steps import PASSWORD, ROWS, check_rebuild, in_service, use_repository, write_rows
 from lab import Lab, wait_until
 
 
@@ -58,11 +58,19 @@ class VolumeBackupTest(unittest.TestCase):
         for tag, last in before.items():
             self.assertEqual([each["id"] for each in self.stored(tag)][:-1], [last])
 
+        def is_kept_by_a_failed_restore(why, *flags):
+            in_service(worker, "echo '%s' >/rows/latest" % why)
+            manager.skein("volume", "restore", "rows", "--from-backup", "--yes", *flags, status=1)
+            self.assertRegex(manager.stderr, "it keeps its data.*" + why)
+            self.assertEqual(in_service(worker, "cat /rows/latest"), why)
+
+        is_kept_by_a_failed_restore("deadbeef", "--backup", "deadbeef")
         wrong = use_repository(manager, "wrong", address, "another password")
         manager.skein("backup", "--now", status=1)
         self.assertIn("wrong password", manager.stderr)
         self.assertRegex(manager.skein("backup", "--status", status=1), r"rows .*wrong password")
         self.assertIn("wrong password", manager.skein("doctor", status=None))
+        is_kept_by_a_failed_restore("wrong password")
         for text in (manager.log(), worker.log(), manager.skein("log", "tail")):
             self.assertNotIn(PASSWORD, text)
 

@@ -177,7 +177,7 @@ TEST(VolumeWords, AFailoverStatesItsSnapshotAndItsLoss) {
   opened.set_lost_ns(6'500'000'000);
   EXPECT_THAT(what_happened(event),
               testing::MatchesRegex("on node4 after a failover, from snapshot round-7 with the data of "
-                                    "2026-11-20T12:00:00.*Z; 6.5 seconds are lost"));
+                                    "2026-11-20T12:00:00.*Z; 6.5 seconds are lost, and what the former owner .*"));
 }
 
 }  // namespace

@@ -156,6 +156,26 @@ TEST_F(VolumeScenario, ARestoreKeepsThePresent) {
   EXPECT_GE(rows[live.size()].at_ns, taken.at_ns());
 }
 
+TEST(VolumeOfARemovedNode, FailsOverWhetherItsMachineAnswersOrNot) {
+  for (const bool is_off : {false, true}) {
+    VolumeCluster cluster{{.on_workers = true}};
+    ASSERT_TRUE(cluster.settle()) << cluster.story();
+    cluster.pass(3s);
+    VolumeMachine& former = cluster.machine(cluster.volume().owner());
+    if (is_off) cluster.power_off(former);
+    Command command;
+    command.mutable_remove_node()->set_node_id(former.host.id());
+    command.mutable_remove_node()->set_force(true);
+    ASSERT_EQ(cluster.give(command).code(), 0U);
+    const auto writes_elsewhere = [&] {
+      return cluster.writer("data") != nullptr && cluster.writer("data") != &former;
+    };
+    EXPECT_TRUE(cluster.pass_until(writes_elsewhere, 20 * VolumeCluster::kPeriod)) << cluster.story();
+    cluster.pass(3s);
+    EXPECT_EQ(cluster.violation, "");
+  }
+}
+
 TEST(VolumeRemoval, LeavesNoPoolAndNoPort) {
   VolumeCluster cluster{{}};
   ASSERT_TRUE(cluster.settle()) << cluster.story();
