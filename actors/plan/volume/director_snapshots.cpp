@@ -76,6 +76,12 @@ const VolumeSnapshot* newest_kept(const ClusterVolume& volume) {
   return newest;
 }
 
+bool is_before_last_update(const ClusterVolume& volume, const VolumeSnapshot& snapshot) {
+  return snapshot.kind() == VolumeSnapshot::UPDATE && std::ranges::none_of(volume.snapshots(), [&](const auto& other) {
+           return other.kind() == VolumeSnapshot::UPDATE && other.at_ns() != 0 && other.number() > snapshot.number();
+         });
+}
+
 // The newest one stays, or an idle volume would get another one each time that it expires.
 void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
   const volume::Options options = volume::options_of(volume);
@@ -93,7 +99,7 @@ void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t 
     if (lifetime == 0) continue;
     if (now_ns >= each.asked_at_ns() + lifetime) return add_dropped(volume, each.number(), {}, out);
     out.look_again(each.asked_at_ns() + lifetime);
-    if (oldest == nullptr && is_automatic(each)) oldest = &each;
+    if (oldest == nullptr && is_automatic(each) && !is_before_last_update(volume, each)) oldest = &each;
   }
   if (oldest == nullptr) return;
   if (volume.snapshots_size() > volume::kSnapshotsMax - kSnapshotsReserved)
