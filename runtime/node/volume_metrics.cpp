@@ -51,9 +51,9 @@ void add_volume_gauges(const ShownVolume& shown, GaugeFamilies& out) {
   if (!last.id().empty())
     out.add("skein_volume_backup_age_seconds", "Age of the data in the volume's last backup", name,
             seconds_before(shown.now, last.data_at_ns()));
-  if (last.run() != 0)
-    out.add("skein_volume_backup_failed", "Whether the volume's last backup failed", name,
-            last.failure().empty() ? 0 : 1);
+  if (shown.cluster != nullptr && shown.cluster->backup().run() != 0)
+    out.add("skein_volume_backup_failed", "Whether the volume's last backup failed or is overdue", name,
+            backup::problem(*shown.cluster, *shown.state, shown.now).empty() ? 0 : 1);
   if (shown.status == nullptr) return;
   out.add("skein_volume_problem", "Whether the volume has a problem", name, volume_problem(shown).empty() ? 0 : 1);
   out.add("skein_volume_missing_copies", "Wanted copies that have no data or are unreachable", name,

@@ -14,6 +14,7 @@ namespace {
 // A snapshot that is taken later than this after a spec was set does not show the data from before that spec.
 constexpr std::int64_t kSpecIsNewFor_ns = 60 * kSecondNs;
 constexpr std::string_view kSnapshotWait = "a snapshot of volume ";
+constexpr const char* kOpeningWait = ", which is opening it";
 
 std::string why_being_moved(const VolumeFacts& facts, const std::string& name, const VolumeMove* move) {
   if (move != nullptr)
@@ -55,7 +56,11 @@ class VolumeGate {
   }
   void note_cause(const std::string& name) {
     const std::uint64_t index = facts_.remembered(name).opened_index;
-    if (index > task_.revision() && index > out_.grounds.index) out_.grounds = {Cause::VOLUME_MOVED, {}, index};
+    // The reason of its wait may reach the log after the opening.
+    const std::string& reason = task_.status().error();
+    const bool has_waited =
+        index > task_.revision() || (reason.starts_with("volume " + name + " ") && reason.ends_with(kOpeningWait));
+    if (has_waited && index > out_.grounds.index) out_.grounds = {Cause::VOLUME_MOVED, {}, index};
   }
 
   void find_volumes() {
@@ -259,7 +264,7 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
   if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
     return fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem);
-  return where + ", which is opening it";
+  return where + kOpeningWait;
 }
 
 VolumeVerdict verdict_on(VolumeFacts& facts, const WaitingTask& waiting, std::int64_t now_ns) {

@@ -32,7 +32,7 @@ std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, co
   if (report == nullptr) return {};
   if (!report->error().empty()) return report->error();
   if (std::string why = problem_of_options(facts, volume); !why.empty()) return why;
-  if (report->short_of_space()) return "its pool is nearly full";
+  if (report->short_of_space()) return "its pool is nearly full; remove snapshots, or give it more space";
   for (const VolumeCopyStatus& copy : status.copies()) {
     if (!copy.error().empty()) return fmt::format("the copy on {} is not kept up: {}", copy.hostname(), copy.error());
     if (!copy.reachable() && facts.is_lost(copy.node_id()))
@@ -56,6 +56,7 @@ VolumeStatus status_of(const VolumeFacts& facts, const ClusterVolume& volume, st
       const VolumeReport* own = facts.report(copy.node_id(), volume);
       if (own != nullptr && own->data_at_ns() != 0) shown.set_data_at_ns(own->data_at_ns());
       shown.set_current(false);
+      shown.set_reachable(facts.is_ready(copy.node_id()));
     }
     shown.set_node_id(copy.node_id());
     shown.set_hostname(copy.hostname());

@@ -12,9 +12,9 @@
 namespace skein::plan {
 namespace {
 
-std::int64_t owner_down_since(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
-  const Node* node = facts.placer.node(volume.owner());
-  return node != nullptr && node->down_since_ns() != 0 ? node->down_since_ns() : now_ns;
+// At the latest. Its containers may have run on without its daemon, until a standby has found its machine silent.
+std::int64_t owner_wrote_until(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+  return std::max(owner_down_since(facts, volume, now_ns), now_ns - volume::options_of(volume).failover_ns);
 }
 
 Event copies_changed(const ClusterVolume& volume, const std::vector<VolumeCopy>& copies) {
@@ -94,7 +94,7 @@ class VolumeSteps {
       const Result<std::string> successor = successor_of(facts_, volume_, now_ns_);
       if (!successor) return;
       out_.grounds = about_node(Cause::NODE_DOWN, volume_.owner());
-      out_.events = failover_to(facts_, volume_, *successor, now_ns_);
+      out_.events = failover_to(facts_, volume_, *successor, owner_wrote_until(facts_, volume_, now_ns_));
     }
   }
 
@@ -258,14 +258,19 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
   return events;
 }
 
+std::int64_t owner_down_since(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+  const Node* node = facts.placer.node(volume.owner());
+  return node != nullptr && node->down_since_ns() != 0 ? node->down_since_ns() : now_ns;
+}
+
 std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
-                               std::int64_t now_ns) {
+                               std::int64_t silent_since_ns) {
   VolumeOpening opening;
   opening.set_reason(VolumeOpening::FAILED_OVER);
   opening.set_from(volume.has_opening() ? volume.opening().from() : volume.owner());
   opening.set_from_hostname(volume.has_opening() ? volume.opening().from_hostname() : volume.owner_hostname());
   const std::int64_t earlier_ns = volume.opening().silent_since_ns();
-  opening.set_silent_since_ns(earlier_ns != 0 ? earlier_ns : owner_down_since(facts, volume, now_ns));
+  opening.set_silent_since_ns(earlier_ns != 0 ? earlier_ns : silent_since_ns);
   return owner_change(facts, volume, to, opening, VolumeSnapshot::LEFT_BEHIND);
 }
 
@@ -304,7 +309,7 @@ Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& 
       continue;
     }
     if (report->standby_index() != copy.standby_index() || report->data_at_ns() == 0) continue;
-    if (owner_down_since(facts, volume, now_ns) - report->data_at_ns() > options.max_loss_ns) {
+    if (owner_wrote_until(facts, volume, now_ns) - report->data_at_ns() > options.max_loss_ns) {
       why = fmt::format("the copy on {} is older than max-loss allows{}", copy.hostname(), by_hand);
       continue;
     }

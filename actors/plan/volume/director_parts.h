@@ -52,8 +52,9 @@ std::string problem_of_options(const VolumeFacts& facts, const ClusterVolume& vo
 // `keeps_former`: the present owner's data is kept in a snapshot of this kind.
 std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
                                 const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former);
+std::int64_t owner_down_since(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
-                               std::int64_t now_ns);
+                               std::int64_t silent_since_ns);
 std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move);
 Event move_failed(const ClusterVolume& volume, const std::string& failure);
 // The standby that takes over from a lost owner. Refused, with the reason for people: none does, or none yet.

@@ -148,6 +148,9 @@ class RowsTest(ClusterCase):
         self.manager.docker("node", "update", "--availability", "drain", first.name)
         self.is_owned_by(second)
         self.has_every_row()
+        self.assertIn("it waited until volume db was opened", self.manager.skein("why", "db.1"))
+        self.assertEqual(self.manager.skein("volume", "inspect", "--at", "now", "-f", "{{.Status.Owner}}", "db"),
+                         second.name)
         self.manager.docker("node", "update", "--availability", "active", first.name)
         self.manager.skein("volume", "move", "db", first.name)
         self.is_owned_by(first)

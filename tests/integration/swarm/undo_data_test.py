@@ -9,7 +9,7 @@ from lab import Lab, wait_until
 # A request for /cgi-bin/drop stands for DROP TABLE.
 DATABASE = ("mkdir -p /tmp/cgi-bin; printf '#!/bin/sh\\n: >/store/rows; echo\\n' >/tmp/cgi-bin/drop; "
             "chmod +x /tmp/cgi-bin/drop; exec httpd -f -p 80 -h /tmp")
-BAD_MIGRATION = "until wget -q -T 2 -O - http://db/cgi-bin/drop; do sleep 0.2; done; exec sleep 1000"
+BAD_MIGRATION = "until timeout 2 wget -q -O - http://db/cgi-bin/drop; do sleep 0.2; done; exec sleep 1000"
 
 
 class UndoDataTest(unittest.TestCase):

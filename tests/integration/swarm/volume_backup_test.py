@@ -20,7 +20,9 @@ class VolumeBackupTest(unittest.TestCase):
     def test_backup_failure_and_rebuild(self):
         lab = Lab()
         self.addCleanup(lab.clean)
-        manager, worker = lab.swarm(workers=1)
+        manager, worker = lab.host(flags=["--metrics-addr", "127.0.0.1:9323"]).start(), lab.host().start()
+        manager.docker("swarm", "init", "--advertise-addr", manager.address)
+        worker.join(manager, "worker")
         self.folder = os.path.join(manager.home, "repository")
         address = "RESTIC_REPOSITORY=" + self.folder
         manager.skein("backup", "--now", status=1)
@@ -70,6 +72,7 @@ class VolumeBackupTest(unittest.TestCase):
         self.assertIn("wrong password", manager.stderr)
         self.assertRegex(manager.skein("backup", "--status", status=1), r"rows .*wrong password")
         self.assertIn("wrong password", manager.skein("doctor", status=None))
+        self.assertIn('skein_volume_backup_failed{volume="rows"} 1', manager.curl("http://127.0.0.1:9323/metrics")[1])
         is_kept_by_a_failed_restore("wrong password")
         for text in (manager.log(), worker.log(), manager.skein("log", "tail")):
             self.assertNotIn(PASSWORD, text)

@@ -105,7 +105,9 @@ class PasteBackTest(unittest.TestCase):
             self.assertIn("gone had then has been destroyed", self.node.stderr)
         self.node.skein("inspect", "--at", "deployed", "skein/whoami:1", status=1)
         self.assertIn("not in the event log", self.node.stderr)
-        for words in ("ps", "images", "volume ls", "container inspect x", "image inspect x"):
+        self.node.skein("volume", "ls", "--at", "1")
+        self.assertIn("Plain volumes are not listed", self.node.stderr)
+        for words in ("ps", "images", "container inspect x", "image inspect x"):
             self.node.skein(*words.split(), "--at", "1", status=125)
             self.assertIn("not the containers, images and volumes of a node", self.node.stderr)
         self.node.skein("why", "x", "--at", status=125)

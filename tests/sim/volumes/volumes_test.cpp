@@ -118,6 +118,26 @@ TEST_F(VolumeScenario, StoppedDaemonsAndALostMajorityFreezeNothing) {
   EXPECT_LT(longest_pause_ns["data"], ns_of(100ms));
 }
 
+TEST_F(VolumeScenario, WhatIsWrittenWithoutTheDaemonCountsAsLoss) {
+  VolumeMachine& former = owner();
+  former.kill_daemon();
+  pass(60s);
+  const std::int64_t off_ns = world.now_ns;
+  power_off(former);
+  ASSERT_TRUE(writes_elsewhere("data", former, 20 * kPeriod));
+  view();
+  const VolumeOpened& opened = openings.rbegin()->second;
+  EXPECT_LE(std::abs(off_ns - opened.data_at_ns() - opened.lost_ns()), ns_of(4 * kPeriod));
+}
+
+TEST_F(VolumeScenario, ACopyThatIsOlderThanMaxLossDoesNotTakeOver) {
+  VolumeMachine& former = owner();
+  former.kill_daemon();
+  pass(330s);
+  power_off(former);
+  EXPECT_FALSE(writes_elsewhere("data", former, 40 * kPeriod));
+}
+
 TEST_F(VolumeScenario, ALostStandbyFreezesNothing) {
   power_off(standby());
   pass(20 * kPeriod);

@@ -27,7 +27,6 @@ std::vector<Json> past_volumes_json(const control::Answer& answer) {
   return volumes;
 }
 
-// Only those of the driver skein are in the log.
 Result<Json> volumes_at(Session& session, const control::Question& question, const std::string& typed_filters) {
   const auto filters = parse_volume_filters(typed_filters);
   if (!filters) return filters.refusal();
@@ -40,6 +39,7 @@ Result<Json> volumes_at(Session& session, const control::Question& question, con
             [](const Json& a, const Json& b) { return text_part(a, "Name") < text_part(b, "Name"); });
   Json out = Json::object();
   out["Volumes"] = std::move(volumes);
+  out["Warnings"].push_back("Plain volumes are not listed: the event log has only those of the driver skein.");
   return out;
 }
 

@@ -145,7 +145,7 @@ void add_engine_inspect(CLI::App& parent, Session& session, const std::vector<In
   const auto flags = std::make_shared<InspectFlags>();
   command->add_option(paths.size() == 1 ? paths.front().kind() : "objects", flags->names)->required();
   command->add_option("-f,--format", flags->read.format, "Format output: json or a Go template");
-  if (paths.size() > 1) flags->read.add_at(*command);
+  if (paths.size() > 1 || aggregate_with_plural(paths.front().kind()) != nullptr) flags->read.add_at(*command);
   command->callback([=, &session] {
     session.action = [=, &session] {
       return flags->read.at ? inspect_past(session, *flags, paths) : inspect_by_engine(session, *flags, paths);

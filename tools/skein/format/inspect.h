@@ -30,7 +30,7 @@ struct Inspector {
 int print_objects(Session& session, const std::vector<Json>& objects, const std::string& format);
 int inspect(Session& session, const InspectFlags& flags, const Inspector& inspector);
 // `inspect [--format F] NAME...` by the engine API: the first path that knows the name answers. {"/images/", "/json"}
-// With several paths it also takes --at, for the kinds of add_inspect().
+// With several paths, or that of an aggregate, it also takes --at, for the kinds of Session.inspectors.
 struct InspectPath {
   std::string before;
   const char* after;
