@@ -5,6 +5,7 @@
 
 #include <cstdlib>
 #include <exception>
+#include <string_view>
 
 namespace skein {
 
@@ -14,7 +15,8 @@ void crash_loudly(Self self) {
     try {
       std::rethrow_exception(thrown);
     } catch (const std::exception& error) {
-      spdlog::critical("daemon: stopping, an actor threw an exception actor={} error={:?}", name, error.what());
+      spdlog::critical("daemon: stopping, an actor threw an exception actor={} error={:?}", name,
+                       std::string_view{error.what()});
     } catch (...) {
       spdlog::critical("daemon: stopping, an actor threw an object of unknown type actor={}", name);
     }

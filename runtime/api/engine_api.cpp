@@ -69,7 +69,7 @@ struct EngineApi::State {
     try {
       return router.answer(request);
     } catch (const std::exception& error) {  // of a library; the connection must still get its answer
-      spdlog::error("api: request failed method={} error={:?}", request.method, error.what());
+      spdlog::error("api: request failed method={} error={:?}", request.method, std::string_view{error.what()});
       return error_response(500, "internal error");
     }
   }

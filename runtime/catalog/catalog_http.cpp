@@ -17,7 +17,7 @@ CatalogAnswer safe_answer(const CatalogState& state, const Request& request, con
   try {
     return answer(state, request, own);
   } catch (const std::exception& error) {  // thrown by a library; other requests must still be served
-    spdlog::error("catalog: request failed error={:?}", error.what());
+    spdlog::error("catalog: request failed error={:?}", std::string_view{error.what()});
     return text_answer(500, "internal error");
   }
 }

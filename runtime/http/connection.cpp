@@ -165,7 +165,7 @@ void Connection::run(ConnectionSeat& seat) {
     }
     state_->linger();
   } catch (const std::exception& error) {  // of Beast or of a library an action called
-    spdlog::error("http: connection closed after an error error={:?}", error.what());
+    spdlog::error("http: connection closed after an error error={:?}", std::string_view{error.what()});
   }
 }
 

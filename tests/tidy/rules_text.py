@@ -30,6 +30,8 @@ OPENS_STREAMS = "tools/skein/format/terminal.cpp"
 STREAM = re.compile(r"\bstd::(cout|cerr|clog|printf|puts|putchar)\b|\bf(printf|puts|putc|write)\("
                     r"|\bSTD(OUT|ERR)_FILENO\b")
 LOG_LINE = re.compile(r'spdlog::(?:debug|info|warn|error|critical)\(\s*"([^"]*)')
+# fmt 9 throws when "{:?}" gets a char pointer, and the line is lost.
+QUOTED_POINTER = re.compile(r'\{:\?\}",[^;]*?[ (]\w+\.(?:what|c_str)\(\)\);')
 SUBSYSTEM = re.compile(r"[a-z]+: ")
 WORDS_OF_DOCKER = ("API listen on", "Daemon has completed initialization", "Got signal to reload configuration",
                    "Reloaded configuration")
@@ -65,6 +67,8 @@ def log_lines(tree):
         for line in LOG_LINE.finditer(text):
             if not SUBSYSTEM.match(line[1]) and not line[1].startswith(WORDS_OF_DOCKER):
                 yield Violation(path, text.count("\n", 0, line.start()) + 1, "log-line", 'begin with "subsystem: "')
+        for line in QUOTED_POINTER.finditer(text):
+            yield Violation(path, text.count("\n", 0, line.start()) + 1, "log-line", "quote a std::string_view")
 
 
 def sizes(tree):

@@ -125,6 +125,7 @@ class TidyTest(unittest.TestCase):
 
     def test_log_lines_begin_with_their_subsystem(self):
         self.broken_by("runtime/node/x.cpp", 'spdlog::warn(\n    "node {} is gone", id);\n', 1, "log-line")
+        self.broken_by("runtime/node/x.cpp", 'spdlog::warn("nodes: failed error={:?}", error.what());\n', 1, "log-line")
         self.fine("runtime/node/x.cpp", 'spdlog::warn("nodes: gone node={}", id);\n')
 
     def test_files_and_headers_are_short(self):
