@@ -54,16 +54,16 @@ void VolumeDirector::plan_creation(const std::string& name, VolumePlan& plan) {
   }
 }
 
-void VolumeDirector::set_orders(const std::string& name, std::map<std::string, VolumeOrder> orders) {
+void VolumeDirector::set_orders(const std::string& name, const std::map<std::string, VolumeOrder>& orders) {
   for (const std::string& node_id : std::exchange(ordered_[name], {})) {
     if (orders.contains(node_id)) continue;
     if (orders_[node_id].erase(name); orders_[node_id].empty()) orders_.erase(node_id);
     resend_.insert(node_id);
   }
-  for (auto& [node_id, order] : orders) {
+  for (const auto& [node_id, order] : orders) {
     VolumeOrder& known = orders_[node_id][name];
     if (!same(known, order)) resend_.insert(node_id);
-    known = std::move(order);
+    known = order;
     ordered_[name].insert(node_id);
   }
   if (orders.empty()) ordered_.erase(name);

@@ -73,7 +73,7 @@ class VolumeDirector {
   void plan_creation(const std::string& name, VolumePlan& plan);
   void plan_backups(std::int64_t now_ns, VolumePlan& plan);
   void propose(const std::string& name, VolumeDecision decision, VolumePlan& plan);
-  void set_orders(const std::string& name, std::map<std::string, VolumeOrder> orders);
+  void set_orders(const std::string& name, const std::map<std::string, VolumeOrder>& orders);
   void gather_orders(VolumePlan& plan);
 
   VolumeFacts facts_;

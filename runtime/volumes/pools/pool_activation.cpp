@@ -62,7 +62,7 @@ Result<void> Pool::activate_filled(const Fill& fill, std::uint64_t epoch) {
 Result<void> Pool::activate_copy(const std::string& other_snapshot_folder, std::uint64_t epoch) {
   const auto build = [&](const std::filesystem::path& draft) {
     const std::filesystem::path folder = draft.parent_path();
-    const Result<void> copied = run_programs(
+    Result<void> copied = run_programs(
         {{"btrfs", "--quiet", "send", other_snapshot_folder}, {"btrfs", "--quiet", "receive", "--chroot", folder}},
         gate_);
     if (!copied) return copied;
@@ -75,8 +75,7 @@ Result<void> Pool::activate_copy(const std::string& other_snapshot_folder, std::
 Result<void> Pool::prepare_adoption(const std::string& plain_data) {
   if (Result<void> free = delete_tree(path("adopted")); !free) return free;
   const auto build = [&](const std::string& draft) {
-    const Result<void> made = create_subvolume(draft);
-    if (!made) return made;
+    if (Result<void> made = create_subvolume(draft); !made) return made;
     return run_programs({{"cp", "--archive", "--preserve=xattr", "--", plain_data + "/.", draft + "/_data"}}, gate_);
   };
   return build_draft(build, path("adopted"));

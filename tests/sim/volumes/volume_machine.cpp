@@ -280,6 +280,7 @@ VolumeStore::Done<Value> VolumeMachine::within(std::int64_t timeout_ns, VolumeSt
 
 void VolumeMachine::call(const std::string& other, const std::function<void(Refusal)>& refused,
                          const std::function<void(VolumeMachine&)>& arrives) {
+  if (other.empty()) return;  // a node that was removed
   after(kMillisecondNs, [this, &peer = *world_.machines.at(other), refused, arrives] {
     if (!connects(peer)) return;
     if (!peer.listens || !peer.authority_) return refused({Errc::unavailable, "connection refused"});

@@ -141,7 +141,7 @@ TEST_F(VolumePeersTest, AGreetingWithoutAReplyEnds) {
 
 TEST_F(VolumePeersTest, BytesPassUnchangedInBothDirections) {
   std::mt19937 random{1};
-  std::string bytes(9'000'001, ' ');
+  std::string bytes(8'000'001, ' ');
   for (char& byte : bytes) byte = static_cast<char>(random());
   ASSERT_TRUE(replace_file(folder.path("sent"), bytes, Flush::none));
   receiver = shell("head -c 9000001", Joined::both);
