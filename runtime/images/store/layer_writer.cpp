@@ -233,13 +233,16 @@ Result<void> LayerWriter::add_file(int folder, const LayerPath& path, struct arc
   constexpr int kFlags = O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
   const UniqueFd file{::openat(folder, path.name.c_str(), kFlags, 0600)};
   if (!file) return disk_fault("create " + path.text(), errno);
+  std::int64_t written_end = 0;
   const auto to_file = [&](const char* bytes, std::size_t size, std::int64_t offset) {
     const std::string_view block{bytes, size};
-    return over_ && is_zeros(block) ? Result<void>{} : write_at(file.get(), block, offset, path.text());
+    if (block.empty() || (over_ && is_zeros(block))) return Result<void>{};
+    written_end = std::max(written_end, offset + std::ssize(block));
+    return write_at(file.get(), block, offset, path.text());
   };
   if (auto r = content.data(to_file); !r) return r;
   const auto size = archive_entry_size(entry);  // a hole at the end has no block
-  if (::ftruncate(file.get(), size) != 0) return disk_fault("truncate " + path.text(), errno);
+  if (written_end != size && ::ftruncate(file.get(), size) != 0) return disk_fault("truncate " + path.text(), errno);
   size_bytes_ += static_cast<std::uint64_t>(size);
   if (auto r = set_metadata(file.get(), path.text(), entry, owner_of(entry)); !r) return r;
   return set_times(folder, path.name, mtime_of(entry));
