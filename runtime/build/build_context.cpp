@@ -81,20 +81,21 @@ Result<BuildContext> BuildContext::unpack(const ByteSource& archive, std::string
 }
 
 Result<BuildContext> BuildContext::fetch(const std::string& remote, std::string directory, const GitRules& git) {
-  const auto address = git_address(remote);
-  if (!address && !is_http_url(remote)) return invalid("remote must be a URL or the address of a Git repository");
+  if (!is_git_url(remote) && !is_http_url(remote))
+    return invalid("remote must be a URL or the address of a Git repository");
   auto folder = ScratchFolder::make(std::move(directory));
   if (!folder) return folder.refusal();
   BuildContext context{*std::move(folder)};
-  if (auto done = address ? context.clone(*address, git) : context.take_download(remote); !done) return done.refusal();
+  if (auto done = is_git_url(remote) ? context.clone(remote, git) : context.take_download(remote); !done)
+    return done.refusal();
   return context;
 }
 
-Result<void> BuildContext::clone(const GitAddress& address, const GitRules& git) {
-  if (auto commit = clone_repository(address, folder_.path(), git); !commit) return commit.refusal();
-  const std::string folder = clean_path(address.folder);
-  if (!open_in_root(files_, folder, O_PATH | O_DIRECTORY)) return invalid("the repository has no folder " + folder);
-  files_ += resolve_in_root(files_, folder);
+Result<void> BuildContext::clone(const std::string& url, const GitRules& git) {
+  const auto address = git_address(url);
+  if (!address) return address.refusal();
+  if (auto commit = clone_repository(*address, folder_.path(), git); !commit) return commit.refusal();
+  files_ += resolve_in_root(files_, clean_path(address->folder));
   is_clone_ = true;
   return {};
 }
@@ -103,7 +104,9 @@ Result<void> BuildContext::take_download(const std::string& url) {
   if (auto made = folder_.add_folder("files"); !made) return made.refusal();
   if (auto done = download(url, folder_.path(), "download"); !done) return done;
   const UniqueFd file = open_in_root(folder_.path(), "download", O_PATH);
-  if (is_archive(folder_.path(), "download")) {
+  const auto is_packed = is_archive(folder_.path(), "download");
+  if (!is_packed) return is_packed.refusal();
+  if (*is_packed) {
     const auto bytes = images::file_source("/proc/self/fd/" + std::to_string(file.get()));
     return bytes ? unpack_context(*bytes, files_) : bytes.refusal();
   }

@@ -30,7 +30,7 @@ class BuildContext {
 
  private:
   explicit BuildContext(ScratchFolder folder) : folder_{std::move(folder)}, files_{folder_.path() + "/files"} {}
-  Result<void> clone(const GitAddress& address, const GitRules& git);
+  Result<void> clone(const std::string& url, const GitRules& git);
   Result<void> take_download(const std::string& url);
   Result<void> remove_ignored(const std::string& dockerfile);
 

@@ -58,11 +58,12 @@ class Expansion {
       : rest_{text},
         variables_{variables},
         expander_{expander},
-        escape_{expander.escape()},
+        escape_{has_quotes ? expander.escape() : '\\'},
         has_quotes_{has_quotes},
         bytes_max_{has_quotes ? std::max(kWordBytesMax, text.size()) : kWordBytesMax + text.size()} {}
 
-  // Up to the end of the text, or up to `stop`, which is taken too. Patterns keep their escapes.
+  // Up to the end of the text, or up to `stop`, which is taken too. Patterns and their replacements keep their
+  // escapes.
   Result<std::string> take_until(char stop, bool keeps_escapes, int depth) {
     if (depth > kDepthMax) return invalid("variables are nested too deep: the limit is " + std::to_string(kDepthMax));
     std::string out;
@@ -160,7 +161,7 @@ class Expansion {
     const bool is_doubled = take_if(sign);
     auto pattern = take_until(sign == '/' ? '/' : '}', true, depth + 1);
     if (!pattern) return pattern;
-    auto by = sign == '/' ? take_until('}', false, depth + 1) : std::string{};
+    auto by = sign == '/' ? take_until('}', true, depth + 1) : std::string{};
     if (!by) return by;
     auto value = value_of(name);
     if (!value) return value;

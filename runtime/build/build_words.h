@@ -29,7 +29,7 @@ class WordExpander {
   // Removes quotes and escapes, and replaces $x, ${x}; ${x:-y}, ${x:+y}, ${x:?y} and their forms without a colon;
   // ${x#p}, ${x%p}, ${x/p/y} and their forms with two signs.
   Result<std::string> expand(const std::string& text, const Variables& variables);
-  // The same for a here-document, in which quotes are ordinary characters.
+  // The same for a here-document, in which quotes are ordinary characters, and the escape is always a backslash.
   Result<std::string> expand_document(const std::string& text, const Variables& variables);
   // Counts a value that is copied from a variable.
   Result<void> count_inserted(const std::string& value);

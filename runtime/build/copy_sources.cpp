@@ -35,8 +35,8 @@ Result<void> hash_bytes(int file, const std::string& path, images::Sha256& hash)
 
 void hash_text(const std::string& text, images::Sha256& hash) { hash.update(std::to_string(text.size()) + ":" + text); }
 
-Result<void> hash_entry(const std::string& root, const std::string& path, const ListedFile& entry,
-                        images::Sha256& hash) {
+// `folder`: the open folder above `path`.
+Result<void> hash_entry(int folder, const std::string& path, const ListedFile& entry, images::Sha256& hash) {
   const struct stat& info = entry.info;
   const bool is_file = S_ISREG(info.st_mode);
   const std::array<std::uint64_t, 5> facts{info.st_mode, info.st_uid, info.st_gid, info.st_rdev,
@@ -44,10 +44,29 @@ Result<void> hash_entry(const std::string& root, const std::string& path, const 
   hash_text(entry.name, hash);
   hash.update({reinterpret_cast<const char*>(facts.data()), sizeof facts});
   if (!is_file && !S_ISLNK(info.st_mode)) return {};
-  const UniqueFd file = open_in_root(root, path, (is_file ? O_RDONLY : O_PATH) | O_NOFOLLOW);
+  const UniqueFd file{
+      ::openat(folder, last_name_of(path).c_str(), (is_file ? O_RDONLY : O_PATH) | O_NOFOLLOW | O_CLOEXEC)};
   if (!file) return images::disk_fault("open " + path, errno);
   hash_text(is_file ? capabilities_of(file.get()) : link_at(file.get(), ""), hash);
   return is_file ? hash_bytes(file.get(), path, hash) : Result<void>{};
+}
+
+Result<void> hash_source(const CopySource& source, images::Sha256& hash) {
+  UniqueFd folder;
+  std::string folder_path;
+  const auto add = [&](const std::string& path, const ListedFile& entry) -> Result<void> {
+    if (std::string above = folder_above(path); above != folder_path) {
+      folder = open_in_root(source.root, above, O_PATH | O_DIRECTORY);
+      if (!folder) return images::disk_fault("open " + above, errno);
+      folder_path = std::move(above);
+    }
+    return hash_entry(folder.get(), path, entry, hash);
+  };
+  hash_text(std::to_string(source.content.size()), hash);
+  if (auto added = add(source.path, {source.is_folder() ? "" : source.name, source.info}); !added) return added;
+  for (const ListedFile& entry : source.content)
+    if (auto added = add(path_below(source.path, entry.name), entry); !added) return added;
+  return {};
 }
 
 }  // namespace
@@ -154,12 +173,7 @@ Result<std::string> hash_of(const std::vector<CopySource>& sources) {
     hash_text(source.identity, hash);
     hash_text(source.unpacks ? "unpack" : "", hash);
     if (!source.identity.empty()) continue;
-    hash_text(std::to_string(source.content.size()), hash);
-    const ListedFile top{source.is_folder() ? "" : source.name, source.info};
-    if (auto added = hash_entry(source.root, source.path, top, hash); !added) return added.refusal();
-    for (const ListedFile& entry : source.content)
-      if (auto added = hash_entry(source.root, path_below(source.path, entry.name), entry, hash); !added)
-        return added.refusal();
+    if (auto added = hash_source(source, hash); !added) return added.refusal();
   }
   const char* kind = sources.size() != 1 ? "multi:" : sources.front().is_folder() ? "dir:" : "file:";
   return kind + images::hex_of(hash.digest());

@@ -31,16 +31,19 @@ std::string flags_text(const Instruction& one) {
   std::string text;
   for (const char* name : {"chown", "chmod"})
     if (!one.flag(name).empty()) text += std::string{"--"} + name + "=" + one.flag(name) + " ";
-  return one.flag("link") == "true" ? text + "--link " : text;
+  return text;
 }
 
 Result<void> check_source_flags(const Instruction& one, const std::vector<std::string>& words) {
   if (words.size() < 2) return invalid(one.keyword + " requires at least two arguments, but only one was provided");
   if (!one.documents.empty() && words.back().starts_with("<<"))
     return invalid(one.keyword + " cannot accept a heredoc as a destination");
-  const auto is_remote = [](const std::string& word) { return is_http_url(word) || git_address(word); };
+  const auto is_remote = [](const std::string& word) { return is_http_url(word) || is_git_url(word); };
   if (!one.flag("checksum").empty() && (words.size() != 2 || !is_remote(words.front())))
     return invalid("--checksum requires exactly one source, with HTTP(S) or Git");
+  const auto is_document = [](const std::string& word) { return word.starts_with("<<"); };
+  if (!one.documents.empty() && std::count_if(words.begin(), words.end(), is_document) != std::ssize(one.documents))
+    return invalid("each source that begins with << must be a here-document");
   for (auto word = words.begin(); word + 1 != words.end(); ++word) {
     if (one.keyword == "COPY" && is_remote(*word)) return invalid("source can't be a URL for COPY");
     if (is_http_url(*word) && file_name_in(*word).empty() && words.back().ends_with('/') &&
@@ -58,16 +61,16 @@ Result<void> ImageBuilder::work_dir(const Instruction& one) {
   const std::string path = stage_->path_of(*typed);
   stage_->config["WorkingDir"] = path;
   const BuildStep step{kNoRun + ("WORKDIR " + path)};
-  if (is_cached(step)) return {};
+  if (is_cached(step)) return {};  // saves the mount
   auto files = files_of(stage_->image);
   if (!files) return files.refusal();
   if (open_in_root(files->root(), path, O_PATH | O_DIRECTORY)) return commit(step);
-  const auto imported = is_imported(step, true);
-  if (!imported || *imported) return imported ? Result<void>{} : imported.refusal();
-  // A USER that a later step creates cannot own it yet.
-  const auto owner = owner_named(stage_->config.value("User", ""), files->root());
-  if (auto made = make_folders(files->root(), path, owner ? *owner : images::Owner{}); !made) return made.refusal();
-  return commit(step, files->take_layer());
+  return reuse_or(step, true, [&]() -> Result<void> {
+    // A USER that a later step creates cannot own it yet.
+    const auto owner = owner_named(stage_->config.value("User", ""), files->root());
+    if (auto made = make_folders(files->root(), path, owner ? *owner : images::Owner{}); !made) return made.refusal();
+    return commit(step, files->take_layer());
+  });
 }
 
 // The root directory of `from`: a stage (name or number), another image, or the build context if it is empty.
@@ -86,20 +89,36 @@ Result<std::string> ImageBuilder::source_root(const std::string& from, OpenSourc
   return open.images.emplace_back(*std::move(files)).root();
 }
 
+bool ImageBuilder::is_unpacked(const CopySource& source) const {
+  const auto is_packed = is_archive(source.root, source.path);
+  if (!is_packed)
+    warn(source.name + " is copied as a file, because it cannot be unpacked: " + is_packed.refusal().text);
+  return is_packed && *is_packed;
+}
+
+Result<CopySource> ImageBuilder::git_source(const Instruction& one, const std::string& url, const std::string& folder,
+                                            OpenSources& open) {
+  auto address = git_address(url);
+  if (!address) return address.refusal();
+  if (const std::string checksum = one.flag("checksum"); !checksum.empty()) {
+    if (!address->checksum.empty() && address->checksum != checksum)
+      return invalid("checksum mismatch: " + checksum + " vs " + address->checksum);
+    address->checksum = checksum;
+  }
+  if (one.flag("keep-git-dir") == "true") address->keeps_git_folder = true;
+  const auto commit_id = clone_repository(*address, folder, {options_.git_environment, output_.gone});
+  if (!commit_id) return commit_id.refusal();
+  auto source = open.finder.source_at(folder + "/files", address->folder);
+  if (source && address->keeps_git_folder)  // whose files differ in each clone
+    source->identity = *commit_id + " " + with_hidden_logins(url) + " " + joined(one.all_flags("exclude"));
+  return source;
+}
+
 Result<CopySource> ImageBuilder::remote_source(const Instruction& one, const std::string& url, OpenSources& open) {
   auto scratch = context_.scratch();
   if (!scratch) return scratch.refusal();
   const std::string folder = open.folders.emplace_back(*std::move(scratch)).path(), checksum = one.flag("checksum");
-  if (const auto address = git_address(url)) {
-    const GitRules rules{options_.git_environment, one.flag("keep-git-dir") == "true", output_.gone};
-    const auto commit_id = clone_repository(*address, folder, rules);
-    if (!commit_id) return commit_id.refusal();
-    if (!commit_id->starts_with(checksum)) return invalid("expected checksum " + checksum + ", got " + *commit_id);
-    auto source = open.finder.source_at(folder + "/files", address->folder);
-    if (source && rules.keeps_git_folder)  // whose files differ in each clone
-      source->identity = *commit_id + " " + url + " " + joined(one.all_flags("exclude"));
-    return source;
-  }
+  if (is_git_url(url)) return git_source(one, url, folder, open);
   if (!checksum.empty() && !images::is_sha256(checksum))
     return invalid("--checksum=" + checksum + " is not supported: use sha256: and 64 digits in lower case");
   if (auto done = download(url, folder, "file"); !done) return done.refusal();
@@ -108,7 +127,7 @@ Result<CopySource> ImageBuilder::remote_source(const Instruction& one, const std
   if (*digest != checksum) return invalid("digest mismatch: expected " + checksum + ", got " + *digest);
   auto source = open.finder.source_at(folder, "file");
   if (source) source->name = file_name_in(url);
-  if (source) source->unpacks = one.flag("unpack") == "true" && is_archive(folder, "file");
+  if (source) source->unpacks = one.flag("unpack") == "true" && is_unpacked(*source);
   return source;
 }
 
@@ -125,7 +144,7 @@ Result<CopySource> ImageBuilder::document_source(const HereDocument& document, O
   return source;
 }
 
-// `words`: all but the target.
+// `words`: all but the target. Here-documents come last, so they replace files of the same name.
 Result<std::vector<CopySource>> ImageBuilder::sources(const Instruction& one, const std::vector<std::string>& words,
                                                       OpenSources& open) {
   const auto root = source_root(one.flag("from"), open);
@@ -133,19 +152,23 @@ Result<std::vector<CopySource>> ImageBuilder::sources(const Instruction& one, co
   const bool keeps_parents = one.flag("parents") == "true";
   const bool unpacks = one.keyword == "ADD" && one.flag("unpack") != "false";
   std::vector<CopySource> all;
-  auto document = one.documents.begin();
   for (const std::string& word : words) {
-    const bool is_document = document != one.documents.end() && word.starts_with("<<");
-    if (is_document || is_http_url(word) || git_address(word)) {
-      auto source = is_document ? document_source(*document++, open) : remote_source(one, word, open);
+    if (!one.documents.empty() && word.starts_with("<<")) continue;
+    if (is_http_url(word) || is_git_url(word)) {
+      auto source = remote_source(one, word, open);
       if (!source) return source.refusal();
       all.push_back(*std::move(source));
       continue;
     }
     auto found = keeps_parents ? open.finder.find_with_parents(*root, word) : open.finder.find(*root, word);
     if (!found) return found.refusal();
-    for (CopySource& source : *found) source.unpacks = unpacks && is_archive(source.root, source.path);
+    for (CopySource& source : *found) source.unpacks = unpacks && is_unpacked(source);
     std::move(found->begin(), found->end(), std::back_inserter(all));
+  }
+  for (const HereDocument& document : one.documents) {
+    auto source = document_source(document, open);
+    if (!source) return source.refusal();
+    all.push_back(*std::move(source));
   }
   return all;
 }
@@ -156,7 +179,7 @@ Result<Instruction> ImageBuilder::with_flag_values(Instruction one) {
     if (name != "chown" && name != "chmod" && name != "checksum" && name != "exclude") continue;
     auto value = words_.expand(text, visible);
     if (!value) return value.refusal();
-    if (name == "checksum" && value->empty()) return invalid("--checksum=" + text + " is empty");
+    if (name == "checksum" && value->empty()) warn("--checksum=" + text + " is empty, so nothing is checked");
     text = *std::move(value);
   }
   if (!one.documents.empty()) one.arguments = joined(argument_words(one.arguments, words_.escape()));
@@ -178,33 +201,30 @@ Result<void> ImageBuilder::copy(const Instruction& one) {
     if (auto added = open.finder.exclude(pattern); !added) return added;
   const auto found = sources(*typed, *words, open);
   if (!found) return found.refusal();
-  if (found->empty()) tell("[Warning] no file matches " + joined(*words) + "\n");
+  if (found->empty()) warn("no file matches " + joined(*words));
+  if (std::any_of(found->begin(), found->end(), [](const CopySource& source) { return source.unpacks; }))
+    for (const std::string name : {"chmod", "exclude"})
+      if (!typed->flag(name).empty()) warn("--" + name + " does not apply to the files in an archive");
   const auto hash = hash_of(*found);
   if (!hash) return hash.refusal();
   const BuildStep step{kNoRun + (one.keyword + " " + flags_text(*typed) + *hash + " in " + target)};
   if (found->empty()) return commit(step);
-  if (is_cached(step)) return {};
-  const auto imported = is_imported(step, true);
-  if (!imported || *imported) return imported ? Result<void>{} : imported.refusal();
-  return write_sources(*found, *typed, target, step);
+  return reuse_or(step, true, [&] { return write_sources(*found, *typed, target, step); });
 }
 
-// With --link, the layer does not depend on the files below it. BuildKit ignores that flag beside --chmod.
+// --link has no effect, as in a dockerd with the storage driver overlay2.
 Result<void> ImageBuilder::write_sources(const std::vector<CopySource>& sources, const Instruction& one,
                                          const std::string& target, const BuildStep& step) {
   auto mode = ModeChange::parse(one.flag("chmod"));
   if (!mode) return mode.refusal();
-  auto below = files_of(stage_->image);
-  if (!below) return below.refusal();
-  CopyTarget into{"", target, std::nullopt, *std::move(mode)};
+  auto files = files_of(stage_->image);
+  if (!files) return files.refusal();
+  CopyTarget into{files->root(), target, std::nullopt, *std::move(mode)};
   if (!one.flag("chown").empty()) {
-    const auto owner = owner_named(one.flag("chown"), below->root());
+    const auto owner = owner_named(one.flag("chown"), files->root());
     if (!owner) return owner.refusal();
     into.owner = *owner;
   }
-  auto files = one.flag("link") == "true" && one.flag("chmod").empty() ? files_of("") : std::move(below);
-  if (!files) return files.refusal();
-  into.root = files->root();
   if (auto copied = copy_into(sources, into); !copied) return copied;
   return commit(step, files->take_layer());
 }

@@ -11,6 +11,7 @@
 #include "events/base/ascii.h"
 #include "events/base/text_file.h"
 #include "runtime/build/build_words.h"
+#include "runtime/build/remote_source.h"
 
 namespace skein::build {
 namespace {
@@ -41,7 +42,7 @@ constexpr std::array<KnownFlag, 14> kKnownFlags{{{"platform", "FROM"},
                                                  {"security", "RUN"}}};
 
 Refusal parse_error(int line, const std::string& what) {
-  return {Errc::invalid, "dockerfile parse error line " + std::to_string(line) + ": " + what};
+  return {Errc::invalid, "dockerfile parse error line " + std::to_string(line) + ": " + with_hidden_logins(what)};
 }
 
 // Directives like "# escape=`" are at the beginning, each at most once; any other line ends them.
@@ -164,8 +165,9 @@ Result<void> read_document(std::istream& lines, int& number, HereDocument& docum
     ++number;
     if (line.ends_with('\r')) line.pop_back();
     if (!is_utf8(line)) return parse_error(number, kNotUtf8);
-    into.document_lines += "\n" + line;
+    const std::string typed = line;
     if (drops_tabs) line.erase(0, line.find_first_not_of('\t'));
+    into.document_lines += "\n" + (line == document.name ? line : typed);
     if (line == document.name) return {};
     document.content += line + "\n";
   }

@@ -14,6 +14,7 @@
 #include "runtime/containers/files/container_files.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/archive/decompressed_stream.h"
+#include "runtime/images/archive/gzip.h"
 #include "runtime/images/archive/tar_reader.h"
 #include "runtime/images/store/files.h"
 
@@ -137,8 +138,9 @@ Result<void> copy_content(const CopySource& source, const std::string& folder, c
 
 Result<void> copy_source(const CopySource& source, const CopyTarget& target) {
   const images::Owner owner = target.owner.value_or(images::Owner{});
+  const mode_t mode = source.unpacks ? 0755 : target.mode.folder_mode();
   if (source.is_folder() || source.unpacks || target.path.ends_with('/') || is_folder_in(target.root, target.path)) {
-    const auto folder = make_folders(target.root, target.path, owner);
+    const auto folder = make_folders(target.root, target.path, owner, mode);
     if (!folder) return folder.refusal();
     if (source.unpacks) return unpack_archive(source, target.root, *folder, target.owner);
     if (source.is_folder()) return copy_content(source, *folder, target);
@@ -146,30 +148,46 @@ Result<void> copy_source(const CopySource& source, const CopyTarget& target) {
     return EntryWriter{source, target}.write(source.path, path_below(*folder, source.name), source.info);
   }
   const auto file = without_links(target.root, target.path);
-  const auto above = file ? make_folders(target.root, folder_above(*file), owner) : file;
+  const auto above = file ? make_folders(target.root, folder_above(*file), owner, mode) : file;
   return above ? EntryWriter{source, target}.write(source.path, *file, source.info) : above.refusal();
+}
+
+// Ends at the first error, so that a reader that reads ahead gets the bytes before it.
+ByteSource until_damage(ByteSource source, std::optional<Refusal>& damage) {
+  return [source = std::move(source), &damage](char* into, std::size_t size_max) -> Result<std::size_t> {
+    const auto count = source(into, size_max);
+    if (!count && !damage) damage = count.refusal();
+    return count ? *count : std::size_t{0};
+  };
 }
 
 }  // namespace
 
-Result<std::string> make_folders(const std::string& root, const std::string& path, images::Owner owner) {
+Result<std::string> make_folders(const std::string& root, const std::string& path, images::Owner owner, mode_t mode) {
   auto folder = without_links(root, path);
   if (!folder || is_folder_in(root, *folder)) return folder;
   if (open_in_root(root, *folder, O_PATH)) return invalid("mkdir " + *folder + ": not a directory");
+  std::string present = *folder;
+  while (present != "/" && !is_folder_in(root, present)) present = folder_above(present);
   if (auto made = make_dirs_in_root(root, *folder, owner.uid, owner.gid); !made) return made.refusal();
+  for (std::string made = *folder; mode != 0755 && made != present; made = folder_above(made)) {
+    const UniqueFd opened = open_in_root(root, made, O_RDONLY | O_DIRECTORY);
+    if (!opened || ::fchmod(opened.get(), mode) != 0) return images::disk_fault("chmod " + made, errno);
+  }
   return folder;
 }
 
-bool is_archive(const std::string& root, const std::string& path) {
+Result<bool> is_archive(const std::string& root, const std::string& path) {
   struct stat info = {};
   const UniqueFd file = open_in_root(root, path, O_PATH);
   if (!file || ::fstat(file.get(), &info) != 0 || !S_ISREG(info.st_mode) || info.st_size == 0) return false;
   const auto bytes = images::file_source("/proc/self/fd/" + std::to_string(file.get()));
   if (!bytes) return false;
-  images::DecompressedStream plain{*bytes};
-  images::TarReader tar{plain.source()};
-  const auto first = tar.next();
-  return first && *first != nullptr;
+  std::optional<Refusal> damage;
+  images::DecompressedStream plain{until_damage(images::gunzipped(*bytes), damage)};
+  images::TarReader tar{until_damage(plain.source(), damage)};
+  if (const auto first = tar.next(); first && *first != nullptr) return true;
+  return damage ? Result<bool>{*damage} : Result<bool>{false};
 }
 
 Result<void> unpack_archive(const CopySource& source, const std::string& root, const std::string& folder,

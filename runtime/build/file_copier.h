@@ -1,8 +1,8 @@
 // Copies the sources of COPY and ADD into a root file system, by the rules of BuildKit.
 //
-// Links in the target's path are followed inside the root. Missing folders above are created with the mode 0755. A
-// folder's content is merged into the target; the target itself keeps its owner and mode. A folder does not replace
-// anything else, nor anything else a folder. Nothing else may write to the root meanwhile.
+// Links in the target's path are followed inside the root. Missing folders get ModeChange::folder_mode(). A folder's
+// content is merged into the target; the target itself keeps its owner and mode. A folder does not replace anything
+// else, nor anything else a folder. Nothing else may write to the root meanwhile.
 // Threads: any. Errors: Errc::invalid for a conflict, fault for the disk.
 #pragma once
 #include <optional>
@@ -24,9 +24,11 @@ struct CopyTarget {
 
 Result<void> copy_into(const std::vector<CopySource>& sources, const CopyTarget& target);
 // As mkdir -p, also through links that lead nowhere yet. Returns the path without links.
-Result<std::string> make_folders(const std::string& root, const std::string& path, images::Owner owner);
-// By its content, as Docker does: a tar file, which may be compressed.
-bool is_archive(const std::string& root, const std::string& path);
+Result<std::string> make_folders(const std::string& root, const std::string& path, images::Owner owner,
+                                 mode_t mode = 0755);
+// By its content, as Docker does: a tar file, which may be compressed. Its first header decides.
+// Refused: it is compressed, and damaged before the end of that header.
+Result<bool> is_archive(const std::string& root, const std::string& path);
 Result<void> unpack_archive(const CopySource& source, const std::string& root, const std::string& folder,
                             const std::optional<images::Owner>& owner);
 

@@ -20,7 +20,8 @@ constexpr std::size_t kHistoryStepBytes = 80;  // of an entry of the history, wi
 constexpr std::size_t kEmptyArchiveBytes = 1024;
 
 // Docker's "container_config": the text of the step, and the image on which it ran.
-std::string step_json(const std::string& text, const std::string& base) {
+std::string step_json(const BuildStep& step, const std::string& base) {
+  const std::string text = with_hidden_logins(step.text);
   const bool runs = !text.starts_with(kNoRun);
   return json{{"Cmd", runs ? json::array({text}) : json::array({"/bin/sh", "-c", text})}, {"Image", base}}.dump(
       -1, ' ', false, json::error_handler_t::replace);
@@ -53,16 +54,22 @@ void ImageBuilder::open_cache() {
   for (const std::string& name : options_.cache_from) {
     const auto image = claimed_image(name);
     if (const auto added = image ? cache_.add_steps_of(ports_.images, *image) : image.refusal(); !added)
-      tell("[Warning] --cache-from " + name + " is not used: " + added.refusal().text + "\n");
+      warn("--cache-from " + name + " is not used: " + added.refusal().text);
   }
 }
 
 Result<std::string> ImageBuilder::build(const Dockerfile& file) {
+  auto image = build_image(file);
+  if (image) return image;
+  return Refusal{image.refusal().code, with_hidden_logins(image.refusal().text)};
+}
+
+Result<std::string> ImageBuilder::build_image(const Dockerfile& file) {
   words_ = WordExpander{file.escape};
   auto plan = plan_build(file, {options_.target, options_.platform, options_.arguments}, words_);
   if (!plan) return plan.refusal();
   plan_ = *std::move(plan);
-  if (!context_.warning().empty()) tell("[Warning] " + context_.warning() + "\n");
+  if (!context_.warning().empty()) warn(context_.warning());
   open_cache();
   steps_total_ = plan_.preamble.size() + options_.labels.size();
   for (const PlannedStage& stage : plan_.stages) steps_total_ += stage.is_needed ? stage.steps.size() : 0;
@@ -125,7 +132,8 @@ Result<std::optional<std::size_t>> ImageBuilder::build_stage(std::size_t number)
 Result<void> ImageBuilder::announce(const std::string& text) {
   if (output_.gone()) return Refusal{Errc::unavailable, "build cancelled"};
   steps_total_ = std::max(steps_total_, ++steps_done_);
-  tell("Step " + std::to_string(steps_done_) + "/" + std::to_string(steps_total_) + " : " + text + "\n");
+  tell("Step " + std::to_string(steps_done_) + "/" + std::to_string(steps_total_) + " : " + with_hidden_logins(text) +
+       "\n");
   return {};
 }
 
@@ -159,7 +167,7 @@ Result<Image> ImageBuilder::base_image(const std::string& name, const std::strin
   if (fits()) return image;
   const std::string other = "image " + name + " is for " + platform_of(*image).text() + ", not for " + wanted->text();
   if (!platform.empty()) return Refusal{Errc::not_found, other};
-  tell("[Warning] " + other + "\n");
+  warn(other);
   return image;
 }
 
@@ -230,7 +238,7 @@ Result<ImageFiles> ImageBuilder::files_of(const std::string& image) {
 
 bool ImageBuilder::is_cached(const BuildStep& step) {
   const auto id =
-      cache_.made_by(step_key(step, stage_->layers, config_text(stage_->config)), step_json(step.text, stage_->image));
+      cache_.made_by(step_key(step, stage_->layers, config_text(stage_->config)), step_json(step, stage_->image));
   if (!id) return false;
   const auto image = claimed_image(*id);
   if (!image) return false;
@@ -255,6 +263,13 @@ Result<bool> ImageBuilder::is_imported(const BuildStep& step, bool has_layer) {
   return true;
 }
 
+Result<void> ImageBuilder::reuse_or(const BuildStep& step, bool has_layer, const std::function<Result<void>()>& make) {
+  if (is_cached(step)) return {};
+  const auto imported = is_imported(step, has_layer);
+  if (!imported) return imported.refusal();
+  return *imported ? Result<void>{} : make();
+}
+
 // Steps with a layer have asked the cache before they made it.
 Result<void> ImageBuilder::commit(const BuildStep& step, StepLayer layer) {
   stage_->history_bytes += kHistoryStepBytes + step.text.size();
@@ -263,10 +278,7 @@ Result<void> ImageBuilder::commit(const BuildStep& step, StepLayer layer) {
     return invalid("too many or too large steps: their configurations and histories may have " +
                    std::to_string(kBuildConfigBytesMax) + " bytes in all");
   if (layer.archive) return store(step, std::move(layer));
-  if (is_cached(step)) return {};
-  const auto imported = is_imported(step, false);
-  if (!imported) return imported.refusal();
-  return *imported ? Result<void>{} : store(step, {});
+  return reuse_or(step, false, [&] { return store(step, {}); });
 }
 
 Result<void> ImageBuilder::store(const BuildStep& step, StepLayer layer) {
@@ -276,8 +288,8 @@ Result<void> ImageBuilder::store(const BuildStep& step, StepLayer layer) {
   image.base = stage_->image;
   image.layer = std::move(layer.archive);
   image.layer_files = std::move(layer.files);
-  image.step_json = step_json(step.text, stage_->image);
-  image.created_by = step.text.starts_with(kNoRun) ? "/bin/sh -c " + step.text : step.text;
+  image.step_json = step_json(step, stage_->image);
+  image.created_by = (step.text.starts_with(kNoRun) ? "/bin/sh -c " : "") + with_hidden_logins(step.text);
   image.comment = step_key(step, stage_->layers, image.config_json);
   image.author = stage_->author;
   image.on_id = [this](const std::string& id) { ports_.claims.use({NodeResource::Kind::image, id}, id_); };

@@ -3,6 +3,7 @@
 // The language and the results are those of BuildKit; the output and the images of the steps are those of Docker's
 // classic builder. Each step makes an image based on that of the step before, unless the cache has it (step_cache.h).
 // RUN runs in a container of this node with the limits and the network of the build; other steps need none.
+// Logins in URLs are hidden in its own output, in errors and in histories.
 // Threads: one owner. Errors: Docker's texts; failed_code() after a RUN that failed.
 #pragma once
 #include <functional>
@@ -19,6 +20,7 @@
 #include "runtime/build/build_words.h"
 #include "runtime/build/copy_sources.h"
 #include "runtime/build/dockerfile.h"
+#include "runtime/build/remote_source.h"
 #include "runtime/build/step_cache.h"
 #include "runtime/build/step_container.h"
 #include "runtime/build/step_mounts.h"
@@ -69,6 +71,7 @@ class ImageBuilder {
   };
 
   // image_builder.cpp
+  Result<std::string> build_image(const Dockerfile& file);
   void open_cache();
   Result<void> build_stages();
   Result<std::optional<std::size_t>> build_stage(std::size_t number);
@@ -81,11 +84,14 @@ class ImageBuilder {
   Result<Image> empty_image(const std::string& platform);
   Result<Image> claimed_image(const std::string& reference) const;
   Result<ImageFiles> files_of(const std::string& image);
-  // Each of the three completes the step: with an image of this node, with one of --cache-from, with a new one.
+  // Each of these completes the step: with an image of this node; with one of --cache-from; with either, or else by
+  // calling `make`; with `layer`, or without one by reuse_or(); with a new image.
   bool is_cached(const BuildStep& step);
   Result<bool> is_imported(const BuildStep& step, bool has_layer);
+  Result<void> reuse_or(const BuildStep& step, bool has_layer, const std::function<Result<void>()>& make);
   Result<void> commit(const BuildStep& step, StepLayer layer = {});
   Result<void> store(const BuildStep& step, StepLayer layer);
+  void warn(const std::string& text) const { tell("[Warning] " + with_hidden_logins(text) + "\n"); }
   void tell(const std::string& text) const { output_.text(text); }
 
   // config_steps.cpp
@@ -104,6 +110,9 @@ class ImageBuilder {
   Result<std::vector<CopySource>> sources(const Instruction& one, const std::vector<std::string>& words,
                                           OpenSources& open);
   Result<CopySource> remote_source(const Instruction& one, const std::string& url, OpenSources& open);
+  Result<CopySource> git_source(const Instruction& one, const std::string& url, const std::string& folder,
+                                OpenSources& open);
+  bool is_unpacked(const CopySource& source) const;
   Result<CopySource> document_source(const HereDocument& document, OpenSources& open);
   Result<std::string> source_root(const std::string& from, OpenSources& open);
   Result<Instruction> with_flag_values(Instruction one);
@@ -112,6 +121,8 @@ class ImageBuilder {
   Result<void> run(const Instruction& one);
   Result<std::vector<StepMount>> mounts_of(const Instruction& one, OpenSources& open);
   Result<StandaloneSpec> run_spec(const Instruction& one) const;
+  Result<void> run_command(const Instruction& one, const std::vector<StepMount>& wanted, StandaloneSpec spec,
+                           const BuildStep& step);
   Result<void> run_container(StandaloneSpec spec, StepMounts& mounts, const BuildStep& step, bool may_stay);
 
   const BuildPorts& ports_;

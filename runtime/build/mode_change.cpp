@@ -12,7 +12,7 @@ namespace {
 
 constexpr mode_t kAllModeBits = 07777;
 constexpr std::string_view kClassLetters = "ugoa", kRightLetters = "rwxst";
-constexpr std::array<mode_t, 4> kClassBits{04700, 02070, 01007, kAllModeBits};
+constexpr std::array<mode_t, 4> kClassBits{04700, 02070, 00007, kAllModeBits};
 constexpr std::array<mode_t, 5> kRightBits{0444, 0222, 0111, 06000, 01000};
 
 }  // namespace
@@ -31,6 +31,7 @@ bool ModeChange::add_clause(const std::string& clause) {
       actions_.back().depends_on += c;
     else
       return false;
+    if (c == 't' && whom != S_IRWXO) actions_.back().whom |= S_ISVTX;
   }
   return true;
 }
@@ -44,6 +45,7 @@ Result<ModeChange> ModeChange::parse(const std::string& text) {
   const auto read = std::from_chars(text.data(), text.data() + text.size(), octal, 8);
   if (read.ec == std::errc{} && read.ptr == text.data() + text.size() && octal <= kAllModeBits) {
     change.actions_.push_back({kAllModeBits, '=', octal});
+    change.folder_mode_ = octal & 0755U;
     return change;
   }
   std::istringstream clauses{text};

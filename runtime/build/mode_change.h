@@ -1,6 +1,7 @@
 // ModeChange: the value of COPY --chmod: an octal mode, or clauses as for chmod(1), such as "u=rwX,go-w". Pure.
 //
-// A clause that names nobody applies to all; there is no umask. Errors: Errc::invalid.
+// A clause that names nobody applies to all; there is no umask. As in BSD, "o" alone does not cover the sticky bit.
+// Errors: Errc::invalid.
 #pragma once
 #include <sys/types.h>
 
@@ -20,6 +21,8 @@ class ModeChange {
   static Result<ModeChange> parse(const std::string& text);
   // The permissions of a file that has `mode`, which includes its kind.
   mode_t apply(mode_t mode) const;
+  // Of the missing folders in the target's path: 0755, without the bits that an octal mode lacks.
+  mode_t folder_mode() const { return folder_mode_; }
 
  private:
   struct Action {
@@ -31,6 +34,7 @@ class ModeChange {
   bool add_clause(const std::string& clause);
 
   std::vector<Action> actions_;
+  mode_t folder_mode_ = 0755;
 };
 
 }  // namespace skein::build

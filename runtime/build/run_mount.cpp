@@ -21,11 +21,11 @@ struct MountKind {
 
 Result<MountKind> mount_kind(const std::string& type) {
   using Type = RunMount::Type;
-  if (type == "bind") return MountKind{Type::bind, " from source target ro rw ", true, 0};
-  if (type == "tmpfs") return MountKind{Type::tmpfs, " target size ro rw ", false, 0};
+  if (type == "bind") return MountKind{Type::bind, " id from source target ro rw ", true, 0};
+  if (type == "tmpfs") return MountKind{Type::tmpfs, " id target size ro rw ", false, 0};
   if (type == "cache") return MountKind{Type::cache, " id from source target ro rw sharing mode uid gid ", false, 0755};
   if (type == "secret") return MountKind{Type::secret, " id source target ro env required mode uid gid ", true, 0400};
-  if (type == "ssh") return invalid("--mount=type=ssh is not supported: pass a key with --mount=type=secret");
+  if (type == "ssh") return MountKind{Type::ssh, " id target required mode uid gid ", true, 0600};
   return invalid("unsupported mount type \"" + type + "\"");
 }
 
@@ -70,10 +70,16 @@ bool set_mount_field(const std::string& key, const std::string& value, RunMount&
 }
 
 Result<RunMount> with_defaults(RunMount mount) {
+  if (mount.type == RunMount::Type::ssh) {
+    if (mount.required) return invalid("--mount=type=ssh is not supported: pass a key with --mount=type=secret");
+    return mount;
+  }
   if (mount.type != RunMount::Type::secret) {
     if (mount.target.empty()) return invalid("--mount needs a target");
     if (mount.type == RunMount::Type::cache && mount.from.empty() && clean_path(mount.source) != "/")
       return invalid("the key 'source' of a cache mount is supported only with 'from'");
+    if (mount.type == RunMount::Type::cache && mount.id.empty())  // whatever the working directory is
+      mount.id = (mount.target.starts_with('/') ? "" : ".") + clean_path(mount.target);
     return mount;
   }
   if (!mount.source.empty() && !mount.id.empty()) return invalid("both source and id can't be set");

@@ -17,11 +17,11 @@ namespace skein::build {
 inline constexpr std::size_t kRunMountsMax = 100;  // of one instruction
 
 struct RunMount {
-  enum class Type : unsigned char { bind, cache, tmpfs, secret };
+  enum class Type : unsigned char { bind, cache, tmpfs, secret, ssh };
   Type type = Type::bind;
   std::string from, source;
   std::string target;  // as typed; empty for a secret that is only a variable
-  std::string id;      // of a cache or a secret
+  std::string id;      // of a cache or a secret; never empty for these
   std::string env;     // the variable for a secret; empty: none
   bool read_only = true;
   bool required = false;   // a secret

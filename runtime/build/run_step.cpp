@@ -20,6 +20,11 @@ const HereDocument* script_of(const Instruction& one) {
   return is_alone ? &one.documents.front() : nullptr;
 }
 
+// As in BuildKit, "#!" after the tabs that "<<-" removes is a comment.
+bool has_interpreter(const Instruction& one) {
+  return script_of(one) != nullptr && one.document_lines.starts_with("\n#!");
+}
+
 std::vector<std::string> command_of(const Instruction& one, std::vector<std::string> shell) {
   if (std::vector<std::string> words; read_list(one.arguments, words)) return words;
   const HereDocument* script = script_of(one);
@@ -33,6 +38,7 @@ BuildStep run_step(const Instruction& one, const std::vector<std::string>& words
   std::string text = arguments.empty() ? "" : "|" + std::to_string(arguments.size()) + " ";
   for (const auto& [name, value] : arguments) text += name + "=" + value + " ";
   nlohmann::json detail = nlohmann::json::array({words, arguments, one.flag("network")});
+  if (has_interpreter(one)) detail.push_back(one.documents.front().name);
   for (const StepMount& mount : mounts) {
     const RunMount& flag = mount.flag;
     detail.push_back(
@@ -57,6 +63,10 @@ Result<std::vector<StepMount>> ImageBuilder::mounts_of(const Instruction& one, O
     }
     auto flag = read_mount(*fields);
     if (!flag) return flag.refusal();
+    if (flag->type == RunMount::Type::ssh) {
+      warn("--mount=type=ssh is left out: builds have no SSH agent. Pass a key with --mount=type=secret");
+      continue;
+    }
     if (!flag->target.empty()) flag->target = stage_->path_of(flag->target);
     if (flag->target == "/") return invalid("invalid mount target \"/\"");
     StepMount& mount = mounts.emplace_back(StepMount{*std::move(flag)});
@@ -129,8 +139,27 @@ Result<void> ImageBuilder::run_container(StandaloneSpec spec, StepMounts& mounts
   return {};
 }
 
-Result<void> ImageBuilder::run(const Instruction& one) {
+Result<void> ImageBuilder::run_command(const Instruction& one, const std::vector<StepMount>& wanted,
+                                       StandaloneSpec spec, const BuildStep& step) {
+  StepMounts mounts{ports_, context_};
+  if (auto added = mounts.add(wanted, options_.secrets, spec); !added) return added;
+  for (const StepMount& mount : wanted)
+    if (mount.flag.type == RunMount::Type::secret && !options_.secrets.contains(mount.flag.id))
+      warn("the secret " + mount.flag.id + " is not mounted: pass it with skein build --secret");
   std::vector<std::string> words = command_of(one, stage_->shell());
+  if (has_interpreter(one)) {
+    const auto path = mounts.add_script(one.documents.front(), spec);
+    if (!path) return path.refusal();
+    words.back() = *path;
+  }
+  for (const std::string& word : words) spec.common.mutable_spec()->mutable_container()->add_command(word);
+  // A container with mounts cannot start again without them, and may have a secret in its environment.
+  const bool may_stay = options_.keep_containers && wanted.empty() && !has_interpreter(one);
+  return run_container(std::move(spec), mounts, step, may_stay);
+}
+
+Result<void> ImageBuilder::run(const Instruction& one) {
+  const std::vector<std::string> words = command_of(one, stage_->shell());
   if (words.empty()) return invalid("RUN requires at least one argument");
   OpenSources open{SourceFinder{matcher_}};
   const auto wanted = mounts_of(one, open);
@@ -141,24 +170,7 @@ Result<void> ImageBuilder::run(const Instruction& one) {
   auto spec = run_spec(one);
   if (!spec) return spec.refusal();
   const BuildStep step = run_step(one, words, stage_->arguments, *wanted);
-  if (is_cached(step)) return {};
-  const auto imported = is_imported(step, true);
-  if (!imported || *imported) return imported ? Result<void>{} : imported.refusal();
-  StepMounts mounts{ports_, context_};
-  if (auto added = mounts.add(*wanted, options_.secrets, *spec); !added) return added;
-  for (const StepMount& mount : *wanted)
-    if (mount.flag.type == RunMount::Type::secret && !options_.secrets.contains(mount.flag.id))
-      tell("[Warning] the secret " + mount.flag.id + " is not mounted: pass it with skein build --secret\n");
-  const HereDocument* script = script_of(one);
-  const bool has_interpreter = script != nullptr && script->content.starts_with("#!");
-  if (has_interpreter) {
-    const auto path = mounts.add_script(script->content, *spec);
-    if (!path) return path.refusal();
-    words.back() = *path;
-  }
-  for (const std::string& word : words) spec->common.mutable_spec()->mutable_container()->add_command(word);
-  // A container with mounts cannot start again without them, and may have a secret in its environment.
-  return run_container(*std::move(spec), mounts, step, options_.keep_containers && wanted->empty() && !has_interpreter);
+  return reuse_or(step, true, [&] { return run_command(one, *wanted, *std::move(spec), step); });
 }
 
 }  // namespace skein::build

@@ -11,7 +11,7 @@ namespace skein::build {
 namespace {
 
 // Raise the number when a step gets another result: then nothing that was built before is taken from the cache.
-constexpr std::string_view kKeyPrefix = "skein.1:";
+constexpr std::string_view kKeyPrefix = "skein.2:";
 constexpr std::size_t kKeyDigits = 40;
 
 }  // namespace

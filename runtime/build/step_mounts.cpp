@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "events/base/text_file.h"
 #include "runtime/build/cache_mounts.h"
 #include "runtime/build/file_copier.h"
@@ -16,17 +17,14 @@
 namespace skein::build {
 namespace {
 
-constexpr const char* kScriptPath = "/dev/pipes/script";
 constexpr std::size_t kCacheKeyDigits = 24;
 constexpr mode_t kCrunFolderMode = 01755;  // of the folders that crun creates for a mount
-
-const std::string& cache_id(const RunMount& flag) { return flag.id.empty() ? flag.target : flag.id; }
 
 // As in BuildKit, a cache with another owner, mode or first content is another cache.
 std::string cache_key(const StepMount& mount) {
   const RunMount& flag = mount.flag;
   const std::string all = std::to_string(flag.uid) + " " + std::to_string(flag.gid) + " " + std::to_string(flag.mode) +
-                          " " + mount.hash + " " + cache_id(flag);
+                          " " + mount.hash + " " + flag.id;
   return images::hex_of(images::sha256_of(all)).substr(0, kCacheKeyDigits);
 }
 
@@ -91,7 +89,7 @@ Result<std::string> StepMounts::cache_source(const StepMount& mount) {
     const auto made = folder.add_folder("data", mount.flag.mode, {mount.flag.uid, mount.flag.gid});
     return made ? Result<void>{} : made.refusal();
   };
-  return CacheMounts{ports_.data_root}.open(cache_key(mount), cache_id(mount.flag), *std::move(scratch), fill);
+  return CacheMounts{ports_.data_root}.open(cache_key(mount), mount.flag.id, *std::move(scratch), fill);
 }
 
 // Empty: there is nothing to mount.
@@ -100,16 +98,16 @@ Result<std::string> StepMounts::secret_source(const RunMount& flag, const std::m
   const auto secret = secrets.find(flag.id);
   if (secret == secrets.end() && flag.required)
     return invalid("secret " + flag.id + ": not found; pass it with skein build --secret id=" + flag.id + ",src=FILE");
-  if (secret == secrets.end()) return std::string{};
   if (!flag.env.empty()) {
-    if (secret->second.find('\0') != std::string::npos || !is_utf8(secret->second))
+    const std::string value = secret == secrets.end() ? "" : secret->second;
+    if (value.find('\0') != std::string::npos || !is_utf8(value))
       return invalid("secret " + flag.id + " is no text, so it cannot be a variable");
     auto& env = *into.common.mutable_spec()->mutable_container()->mutable_env();
     const auto is_same = [&](const std::string& each) { return each.starts_with(flag.env + "="); };
     env.erase(std::remove_if(env.begin(), env.end(), is_same), env.end());
-    env.Add(flag.env + "=" + secret->second);
+    env.Add(flag.env + "=" + value);
   }
-  if (flag.target.empty()) return std::string{};
+  if (secret == secrets.end() || flag.target.empty()) return std::string{};
   const auto folder = new_folder();
   return folder ? (*folder)->add_file("secret", secret->second, flag.mode, {flag.uid, flag.gid}) : folder.refusal();
 }
@@ -138,12 +136,15 @@ Result<void> StepMounts::add(const std::vector<StepMount>& mounts, const std::ma
   return {};
 }
 
-Result<std::string> StepMounts::add_script(const std::string& content, StandaloneSpec& into) {
+Result<std::string> StepMounts::add_script(const HereDocument& script, StandaloneSpec& into) {
   const auto folder = new_folder();
-  auto file = folder ? (*folder)->add_file("script", content, 0755) : folder.refusal();
+  auto file = folder ? (*folder)->add_file("script", script.content, 0755) : folder.refusal();
   if (!file) return file;
-  add_bind(*file, kScriptPath, true, into);
-  return std::string{kScriptPath};
+  const bool is_plain = std::all_of(script.name.begin(), script.name.end(),
+                                    [](char c) { return is_alphanumeric(c) || c == '.' || c == '_' || c == '-'; });
+  std::string path = "/dev/pipes/" + (is_plain && !script.name.starts_with('.') ? script.name : "script");
+  add_bind(*file, path, true, into);
+  return path;
 }
 
 void StepMounts::note_mount_points(const std::string& root, const StandaloneSpec& spec) {

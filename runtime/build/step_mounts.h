@@ -12,6 +12,7 @@
 
 #include "runtime/build/build_context.h"
 #include "runtime/build/copy_sources.h"
+#include "runtime/build/dockerfile.h"
 #include "runtime/build/run_mount.h"
 #include "runtime/build/step_container.h"
 
@@ -34,7 +35,7 @@ class StepMounts {
   Result<void> add(const std::vector<StepMount>& mounts, const std::map<std::string, std::string>& secrets,
                    StandaloneSpec& into);
   // Returns the path of the script in the container.
-  Result<std::string> add_script(const std::string& content, StandaloneSpec& into);
+  Result<std::string> add_script(const HereDocument& script, StandaloneSpec& into);
 
   // Before the step, with the files of its image; and after it, with the directory of its changes.
   void note_mount_points(const std::string& root, const StandaloneSpec& spec);

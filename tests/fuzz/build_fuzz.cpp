@@ -45,11 +45,13 @@ SKEIN_FUZZ(ignore_rules, "# a\n**/*.[a-c]\r\n!sub/**\n[^\\]]?\n", "**.txt\n/a/..
 SKEIN_FUZZ_LARGE(ignore_rules, fuzz::repeated("*a"), fuzz::repeated("**/"), fuzz::repeated("!a\n"))
 
 SKEIN_FUZZ(build_flags, "type=cache,id=a,\"target=/a,b\",uid=1,mode=0755,sharing=locked,ro", "u=rwX,g+u-w,+t", "0755",
-           "https://a:b@host/a%20b.git#main:sub", R"({"Dockerfile":"YQ==","Secrets":{"a":"Yg=="},"Logins":{}})") {
+           "https://a:b@host/a%20b.git#main:sub", "git://host/a?tag=v1&submodules=0&subdir=a",
+           R"({"Dockerfile":"YQ==","Secrets":{"a":"Yg=="},"Logins":{}})") {
   const std::string text{input};
   if (const auto fields = build::mount_fields(text)) (void)build::read_mount(*fields);
   if (const auto change = build::ModeChange::parse(text)) CHECK(change->apply(0644) <= 07777);
-  (void)build::git_address(text);
+  if (build::is_git_url(text)) (void)build::git_address(text);
+  CHECK(build::with_hidden_logins(build::with_hidden_logins(text)) == build::with_hidden_logins(text));
   CHECK(build::file_name_in(text).find('/') == std::string::npos);
   (void)build::read_extras(text);
 }

@@ -1,4 +1,4 @@
-"""Dockerfiles and build contexts from a seed, in the language that Debian 12's dockerd knows.
+"""Dockerfiles and build contexts from a seed, in the language that Debian 12's dockerd knows or in today's.
 
 All trees use the same few names, so that every kind of file meets every other kind. Few cases have a RUN: it is slow.
 """
@@ -34,6 +34,8 @@ class Case(NamedTuple):
 
 
 class Generator:
+    modes = ["755", "0775", "777"]  # newer versions than this dockerd give fewer rights to missing folders
+
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)
         self.pick = self.random.choice
@@ -85,7 +87,7 @@ class Generator:
         if self.sometimes(0.3):
             flags.append("--chown=" + self.pick(["5", "5:6", "ana", "ana:staff", "1000", "${NONE:-3}:staff", "root"]))
         if self.changes_modes and self.sometimes(0.5):
-            flags.append("--chmod=" + self.pick(["755", "0640", "777"]))
+            flags.append("--chmod=" + self.pick(self.modes))
         sources = [self.source(files) for _ in range(self.pick([1, 1, 1, 2]))]
         if keyword == "ADD" and self.sometimes(0.6):
             sources, flags = ["packed"], []  # newer versions than this dockerd apply --chown to an archive
@@ -136,3 +138,53 @@ class Generator:
             mode = "775"
         return case._replace(context={**case.context, path: " ".join([kind, mode, owner, content])},
                              flags=case.flags + ["--build-arg", "W=other"])
+
+
+class NewerGenerator(Generator):
+    """Adds here-documents, mounts, the newer flags of COPY and the newer forms of variables."""
+
+    modes = ["755", "0640", "777", "2750", "${NONE:-700}", "+x", "u=rwX,go=rX", "g=u,o-r", "a-w,u+s", "+t"]
+
+    def __init__(self, seed: int) -> None:
+        super().__init__(seed)
+        self.runs, self.changes_modes = seed % 3 == 0, True
+
+    def word(self) -> str:
+        parts = ["*", "?", ".", "a", "g", "e", "$W", "\\*", "\\/"]
+        pattern = "".join(self.random.choices(parts, k=self.pick([1, 2])))
+        form = self.pick(["#%s", "##%s", "%%%s", "%%%%%s", "/%s/x", "//%s/$W", "//%s/", "-%s", "+%s", ":-%s"])
+        return self.pick(["%s", '"%s"', "a%s.", "${NONE-%s}"]) % ("${%s%s}" % (self.pick("VWP"), form % pattern))
+
+    def document(self, start: str, lines: List[str]) -> str:
+        """`start` has {} in the place of the here-document."""
+        word = self.pick(["<<EOF", "<<'EOF'", '<<-"EOF"', "<<-EOF"])
+        return "\n".join([start.format(word)] + [self.pick(["", "\t"]) + line for line in lines] + ["EOF"])
+
+    def mount(self, stages: int) -> str:
+        target = self.pick(["/m", "/m/n", "m", "/tmp/m", "/a/m"])
+        origin = self.pick(["", "", "from=BASE,"] + ["from=s%d," % number for number in range(stages)])
+        source = self.pick(["."] + sorted(self.base if origin else self.context))
+        kind = self.pick(["type=tmpfs", "type=cache,id=%d" % self.random.getrandbits(40)] +
+                         3 * ["%ssource=%s%s" % (origin, source, self.pick(["", ",rw"]))])
+        return 'RUN --mount="%s,target=%s" ls -A %s > /tmp/seen; rm -rf %s/* || true' % (kind, target, target, target)
+
+    def copy(self, stages: int) -> str:
+        keyword, rest = super().copy(stages).split(" ", 1)
+        flags = ["--link"] if self.sometimes(0.3) else []
+        if self.sometimes(0.4):  # only below the sources: see the differences in docs/user/building.md
+            rules = self.random.sample(["*/c.txt", "a/*", "**/b/**", "!a/a", "?/?"], 2)
+            flags += ["--exclude=" + rule for rule in rules]
+        return " ".join([keyword] + flags + [rest])
+
+    def instruction(self, stages: int) -> str:
+        kind = self.pick(["older"] * 5 + ["words", "words", "file"] + ["script", "mount", "mount"] * self.runs)
+        if kind == "words":
+            return "ENV P=a.g*/e.ga\n%s V=%s W=%s" % (self.pick(["ENV", "ARG", "LABEL"]), self.word(), self.word())
+        if kind == "file":
+            flags = self.pick(["", "", "--chmod=750 ", "--chown=ana ", "--link "])
+            return self.document("COPY " + flags + "{} " + self.path() + self.pick(["", "/"]),
+                                 [self.pick(WORDS + [self.word(), "# x", ""]) for _ in range(3)])
+        if kind == "script":
+            return self.document(self.pick(["RUN {}", "RUN --network=none sh {}"]),
+                                 self.pick([[], ["#!/bin/sh -e"]]) + self.random.sample(COMMANDS, 2))
+        return self.mount(stages) if kind == "mount" else super().instruction(stages)

@@ -13,6 +13,8 @@ from lab import Daemon, wait_until
 
 UNPACKED = "/var/cache/skein/docker-engine"  # by tools/install-deps: dockerd is not installed here
 PATH = ":".join([os.environ["PATH"], UNPACKED + "/usr/sbin", UNPACKED + "/usr/bin"])
+CLIENT = UNPACKED + "/usr/bin/docker"  # it has a client of BuildKit, without the plugin buildx
+NEWER = os.environ.get("SKEIN_NEWER_DOCKERD", "")  # a folder with the unpacked packages of a newer dockerd
 START = """
 mount -t tmpfs tmpfs /run
 echo %(name)s >/proc/sys/kernel/hostname
@@ -23,6 +25,8 @@ exec dockerd --host unix://%(home)s/docker.sock --data-root %(data)s --exec-root
 
 class DockerDaemon(Daemon):
     """As the lab's other daemons, but for its program."""
+
+    path = PATH
 
     def __init__(self, netns, name, flags=()):
         super().__init__(netns, name, flags)
@@ -36,7 +40,7 @@ class DockerDaemon(Daemon):
                    "--kill-child", "--mount-proc", "sh", "-c", script]
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, stdin=subprocess.DEVNULL,
-                                            env=dict(os.environ, PATH=PATH))
+                                            env=dict(os.environ, PATH=self.path))
         if wait:
             wait_until(self._answers, lambda: "dockerd is ready; its log:\n" + self.log(), 60)
         return self
@@ -56,6 +60,10 @@ class DockerDaemon(Daemon):
         """unshare takes the whole process namespace with it."""
         self.process.send_signal(signal.SIGKILL)
         self.process.wait()
+
+
+class NewerDockerDaemon(DockerDaemon):
+    path = ":".join([NEWER + "/usr/sbin", NEWER + "/usr/bin", PATH])
 
 
 def engine_kind():

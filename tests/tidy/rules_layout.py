@@ -78,7 +78,7 @@ MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actor
 MAY_INCLUDE["runtime/containers/standalone"] = (WIRE + PLAN + ["actors", "actors/ports",
                                                                "runtime/attempts"] + NET_PLAN +
                                                 CONTAINERS + ["runtime/containers/networks"])
-MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports"] + IMAGES + CONTAINERS
+MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports", "runtime/http"] + IMAGES + CONTAINERS
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/http", "runtime/identity", "runtime/build"] + IMAGES +
                     CONTAINERS + API for folder in API})
 MAY_INCLUDE.update({folder: seen + ["runtime/input"] for folder, seen in MAY_INCLUDE.items()

@@ -15,7 +15,7 @@ set(skein_release_tests
     # `skein machine`, of which machine_test stays in the plain check
     machine_tour_test machine_ecs_test tools_skein_ecs_driver_test
     # hundreds of builds, compared with those of dockerd
-    generated_builds_test
+    generated_builds_test recorded_builds_test
     # endurance
     age_test oversized_requests_test silent_machine_test
     # tests of the simulator itself

@@ -1,7 +1,7 @@
 """What each instruction of a Dockerfile does, and `skein build`.
 
-The expected values are those of dockerd's BuildKit, and of the Dockerfile reference for what Debian's dockerd does not
-know: here-documents, --link, --parents, --exclude, --checksum, --unpack and Git sources.
+The expected values are those of dockerd's BuildKit, and of the Dockerfile reference for --parents and for the files
+that --exclude leaves out. recorded_builds_test.py has more cases.
 """
 import concurrent.futures
 import gzip
@@ -14,6 +14,7 @@ import textwrap
 import unittest
 from urllib.parse import quote
 
+import build_sources
 import image_files
 import shell_image
 from lab import binary, wait_until
@@ -35,6 +36,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("WWW-Authenticate", 'Basic realm="test"')
         self.end_headers()
         self.wfile.write(b'{"errors":[{"code":"MANIFEST_UNKNOWN","message":"the login is right"}]}' * is_known)
+http.server.HTTPServer(("127.0.0.1", 8098), Handler).serve_forever()
+"""
+LISTS_ARGUMENTS = """
+import http.server, os
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        os.system("for pid in $(ip netns pids $(ip netns identify)); do cat /proc/$pid/cmdline; done >> arguments")
+        self.send_error(404)
 http.server.HTTPServer(("127.0.0.1", 8098), Handler).serve_forever()
 """
 
@@ -92,9 +101,9 @@ class FileStepsTest(Builds):
             "COPY --chown=9 --chmod=4711 f /": {"f": "f 4711 9:9 f"},
             "COPY --chmod=u=rwX,go=rX d /t": {**content, "t/sub": FOLDER},
             "USER ana:staff\nWORKDIR /t/w/\nCOPY f .": {"t": "d 755 1000:50", "t/w": "d 755 1000:50", "t/w/f": F},
-            "COPY --link f /lib/": {"lib": FOLDER, "lib/f": F},
             "COPY --exclude=*.txt --exclude=**/*.go d /t": {"t": FOLDER, "t/sub": "d 750 0:0", "t/up": UP},
             "COPY --exclude=*.txt d/[au]* /": {"up": F},
+            "ARG P=sub\nCOPY --exclude=/$P d /": {"a.txt": A, "up": UP},
             "COPY --parents d/**/*.go f /": {"d": "d 700 0:0", "d/sub": "d 750 0:0", "d/sub/b.go": B, "f": F},
             "COPY --parents d/./sub /": {"sub": "d 750 0:0", "sub/b.go": B},
             "ARG V=1\nCOPY <<A <<-'B' /\n\"$V\" \\$V\nA\n\t# $V\n\tB":
@@ -117,7 +126,7 @@ class FileStepsTest(Builds):
             "COPY --from=b f /\nFROM base AS b\nCOPY --from=0 f /": "must be defined before",
             "ADD --checksum=sha256:0 f /": "requires exactly one source",
             "ADD git@localhost:a.git /": "by SSH are not supported",
-            "RUN --mount=type=ssh true": "line 2: --mount=type=ssh is not supported",
+            "RUN --mount=type=ssh,required true": "line 2: --mount=type=ssh is not supported",
             "RUN --security=insecure true": "--security=insecure is not supported",
             "RUN --network=host true": "unless the build has --network host",
             "RUN --mount=type=secret,id=a,required true": "secret a: not found",
@@ -132,6 +141,13 @@ class FileStepsTest(Builds):
         self.assertEqual(self.changes("ADD t /", context=context), {"lib": "f 600 3:4 in"})
         self.assertEqual(self.changes("ADD --chown=1:2 t /", context=context), {"lib": "f 600 1:2 in"})
         self.assertEqual(list(self.changes("ADD --unpack=false t /", context=context)), ["t"])
+
+    def test_add_says_what_it_does_not_do(self):
+        packed = gzip.compress(image_files.archive({"in": A}))
+        context = {"t": file_of(packed), "cut": file_of(packed[:20])}
+        self.assertEqual(sorted(self.changes("ADD --chmod=700 --exclude=in t cut /", context=context)), ["cut", "in"])
+        for warning in ("--chmod does not apply", "--exclude does not apply", "cut is copied as a file"):
+            self.assertIn("[Warning] " + warning, self.said)
 
     def test_the_dockerfile_may_have_its_own_ignore_rules(self):
         context = {**CONTEXT, "Dockerfile.dockerignore": file_of("\xef\xbb\xbf*\r\n!d/**/*.go\r\n")}
@@ -166,7 +182,7 @@ class ConfigurationTest(Builds):
             ARG A=arg C=arg
             LABEL first=$A
             FROM base AS unused
-            RUN --mount=type=ssh false
+            RUN --mount=type=ssh,required false
             FROM first
             LABEL last=$A-$C
             """)[1]
@@ -235,7 +251,7 @@ class RunTest(Builds):
             echo $((1 << 2)) "<<X" > /data/a
             EOF
             RUN <<-EOF
-            \t#!/bin/awk -f
+            #!/bin/awk -f
             \tBEGIN { print "awk" > "/b" }
             \tEOF
             RUN cat <<A > /c && cat << 'B' >> /c
@@ -332,6 +348,35 @@ class RemoteSourcesTest(Builds):
         answer = self.post("", "remote=" + quote(url.replace("//", "//ana:hidden@") + "#none"))
         self.assertIn("git fetch of %s failed" % url, answer)
         self.assertNotIn("hidden", answer)
+        self.assertIn("has no folder none in commit " + commit, self.post("FROM base\nADD %s#v1:none /" % url))
+
+    def test_the_login_in_a_url_is_in_no_output_or_history(self):
+        folder, url = self.folder({}), build_sources.PRIVATE_URL
+        build_sources.write(folder, {"f": A})
+        self.addCleanup(build_sources.serve(self.node, folder))
+        steps = FROM_SHELL + "ARG U={0}\nADD $U/f /\nADD --keep-git-dir {0}/module.git /m\nRUN true {0}\n".format(url)
+        image = self.image_in(self.post(steps))
+        self.assertIn("Step 5/5 : RUN true http://xxxxx@127.0.0.1:8098/private", self.said)
+        self.assertNotEqual(self.image_in(self.post(steps.replace("true http://ana", "true http://bo"))), image)
+        texts = [self.said, self.node.docker("history", "--no-trunc", image), self.node.docker("inspect", image),
+                 repr(image_files.read_image(self.node.socket, image)[0]), self.node.log()]
+        for step in ("RUN false %s", "%s", "ADD %s/none /", "ADD %s/none.git /", "COPY --from=%s a /", "FROM %s"):
+            texts.append(self.post(FROM_SHELL + step % url))
+            self.assertIn("errorDetail" if step != "%s" else "unknown instruction", texts[-1])
+        for text in texts:
+            self.assertNotRegex(text, "(?i)hid.{1,3}den")
+        self.assertIn("Cannot locate specified Dockerfile", self.post("", "remote=" + quote(url + "/module.git")))
+        wait_until(lambda: not subprocess.run(["grep", "-rlsD", "skip", "hid%[25]*Fden", self.node.data_root],
+                                              capture_output=True, check=False).stdout, "no file has the password")
+
+    def test_the_login_of_a_repository_is_in_no_argument(self):
+        folder = self.folder({})
+        self.serve(folder, ("-c", LISTS_ARGUMENTS))
+        self.post("FROM base\nADD http://ana:hidden@127.0.0.1:8098/r.git /")
+        with open(folder + "/arguments", encoding="utf-8") as file:
+            arguments = file.read()
+        self.assertIn(self.URL + "r.git", arguments)
+        self.assertNotIn("hidden", arguments)
 
 
 class SkeinBuildTest(Builds):

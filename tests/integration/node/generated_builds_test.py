@@ -2,6 +2,7 @@
 
 The reference is dockerd's BuildKit. Where skeind differs from it, it must agree with dockerd's classic builder. Every
 fourth case is built again with a small change, and a full cache. SKEIN_BUILD_SEEDS=FIRST:END selects other cases.
+With SKEIN_NEWER_DOCKERD (docs/dev/hacking.md), that dockerd is the reference, and the cases use today's language.
 """
 import collections
 import concurrent.futures
@@ -11,11 +12,10 @@ import unittest
 
 import image_files
 import shell_image
-from generated_builds import Generator
+from generated_builds import Generator, NewerGenerator
 from lab import Lab
-from old_engine import UNPACKED, DockerDaemon
+from old_engine import CLIENT, NEWER, DockerDaemon, NewerDockerDaemon
 
-CLIENT = UNPACKED + "/usr/bin/docker"  # it has a client of BuildKit, without the plugin buildx
 FOLDERS = {name: "d 755 0:0" for name in ("bin", "dev", "proc", "sys")}
 MOUNT_POINTS = {"etc/" + name: "f 644 0:0" for name in ("hosts", "hostname", "resolv.conf")}
 
@@ -23,7 +23,7 @@ MOUNT_POINTS = {"etc/" + name: "f 644 0:0" for name in ("hosts", "hostname", "re
 def shell_files():
     with open(shell_image.BUSYBOX, "rb") as file:
         busybox = "f 755 0:0 " + file.read().decode("latin-1")
-    links = {"bin/" + name: "l 777 0:0 busybox" for name in "sh env grep sort id rm mkdir chmod".split()}
+    links = {"bin/" + name: "l 777 0:0 busybox" for name in "sh env grep sort id ls rm mkdir chmod".split()}
     return {**FOLDERS, **MOUNT_POINTS, **links, "bin/busybox": busybox, "tmp": "d 1777 0:0"}
 
 
@@ -51,7 +51,8 @@ class GeneratedBuildsTest(unittest.TestCase):
     def setUp(self):
         lab = Lab()
         self.addCleanup(lab.clean)
-        self.dockerd, self.skeind = lab.daemon("dockerd", kind=DockerDaemon).start(), lab.daemon("skeind").start()
+        self.dockerd = lab.daemon("dockerd", kind=NewerDockerDaemon if NEWER else DockerDaemon).start()
+        self.skeind = lab.daemon("skeind").start()
 
     def compare(self, name, case, base):
         """-> (the kind of the outcome, the case and its differences)"""
@@ -68,7 +69,7 @@ class GeneratedBuildsTest(unittest.TestCase):
         return kind, "%s: %s %s\n%s%s" % (kind, name, case.flags, dockerfile, difference(theirs, ours))
 
     def outcomes_of(self, seed):
-        generator = Generator(seed)
+        generator = NewerGenerator(seed) if NEWER else Generator(seed)
         case, base = generator.case(), "base:%d" % seed
         files = image_files.archive({**case.base, **(shell_files() if "RUN" in case.dockerfile else {})})
         for engine in (self.dockerd, self.skeind):

@@ -55,14 +55,14 @@ TEST(IgnoreRulesTest, TheLastPatternThatAppliesDecides) {
   EXPECT_TRUE(is_excluded("**.txt", "a/b.txt"));
 }
 
-// The values are those of chmod(1) with the umask 0.
+// The values are those of BSD's chmod(1) with the umask 0.
 TEST(ModeChangeTest, ReadsNumbersAndClauses) {
   const auto changed = [](const char* text, mode_t mode) { return ModeChange::parse(text)->apply(mode); };
   EXPECT_EQ(changed("0440", S_IFREG | 04755), 0440);
   EXPECT_EQ(changed("+x", S_IFREG | 0640), 0751);
   EXPECT_EQ(changed("u=rwX,go=rX", S_IFREG | 0600), 0644);
   EXPECT_EQ(changed("u=rwX,go=rX", S_IFDIR | 0600), 0755);
-  EXPECT_EQ(changed("g=u-w,u+s,o+t", S_IFREG | 0700), 05750);
+  EXPECT_EQ(changed("g=u-w,u+s,+t,o-t", S_IFREG | 0700), 05750);
   for (const char* text : {"8", "17777", "u", "x+u", "u+q", "-1"}) EXPECT_FALSE(ModeChange::parse(text)) << text;
 }
 

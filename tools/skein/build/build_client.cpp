@@ -154,9 +154,7 @@ Result<std::string> follow_build(Session& session, const EngineClient::Call& cal
 
 }  // namespace
 
-bool is_remote_context(const std::string& context) {
-  return build::is_http_url(context) || build::git_address(context);
-}
+bool is_remote_context(const std::string& context) { return build::is_http_url(context) || build::is_git_url(context); }
 
 Result<std::string> send_build(Session& session, const BuildOrder& order) {
   const bool is_remote = is_remote_context(order.context);
