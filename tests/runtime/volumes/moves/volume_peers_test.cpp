@@ -144,7 +144,7 @@ TEST_F(VolumePeersTest, BytesPassUnchangedInBothDirections) {
   std::string bytes(8'000'001, ' ');
   for (char& byte : bytes) byte = static_cast<char>(random());
   ASSERT_TRUE(replace_file(folder.path("sent"), bytes, Flush::none));
-  receiver = shell("head -c 9000001", Joined::both);
+  receiver = shell("head -c 8000001", Joined::both);
   const std::string script = "cat " + folder.path("sent") + " & cat >" + folder.path("back");
   EXPECT_EQ(why(client->transfer(peer, first, shell(script, Joined::both))), "");
   EXPECT_TRUE(read_text(folder.path("back")) == bytes);
