@@ -1,6 +1,7 @@
 #include "runtime/wire/tls.h"
 
 #include <grpc/grpc_security.h>
+#include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_certificate_verifier.h>
 #include <grpcpp/security/tls_credentials_options.h>
 
@@ -14,6 +15,17 @@ namespace {
 
 // Before main(), because gRPC reads it once and other threads may read the environment later.
 [[maybe_unused]] const int kFloor = ::setenv("GRPC_SSL_CIPHER_SUITES", "ECDHE-RSA-AES256-GCM-SHA384", 1);
+
+// gRPC 1.51 needs a root certificate even where it verifies none. Without one it reads /usr/share/grpc/roots.pem, which
+// only systems with Debian's package of gRPC have. The key of this one was not kept.
+constexpr const char* kUnusedRoot = R"(-----BEGIN CERTIFICATE-----
+MIHIMHwCAQEwBQYDK2VwMBExDzANBgNVBAMMBnVudXNlZDAeFw0yNjEyMjcwNDQz
+NTdaFw0yNjEyMjgwNDQzNTdaMBExDzANBgNVBAMMBnVudXNlZDAqMAUGAytlcAMh
+ADfkUYns57Y5Puyli3bLN+7MkBLimgZt/v9Q5sNjl4kaMAUGAytlcANBAB2/g/Ua
+Asw1Oz0QW54R1Fe9HVM3W4LvTIUWp3r+MIjfX3GPiY49XOUaQ4CZyHHEjDpNYwfY
+dm5fmGUncMoFeAE=
+-----END CERTIFICATE-----
+)";
 
 class ServerTls final : public grpc::ServerCredentials {
  public:
@@ -67,6 +79,8 @@ std::shared_ptr<grpc::ChannelCredentials> nameless_tls(const std::string& roots_
 
 std::shared_ptr<grpc::ChannelCredentials> trusting_tls() {
   grpc::experimental::TlsChannelCredentialsOptions options;
+  options.set_certificate_provider(std::make_shared<grpc::experimental::StaticDataCertificateProvider>(kUnusedRoot));
+  options.watch_root_certs();
   options.set_verify_server_certs(false);
   options.set_check_call_host(false);
   options.set_certificate_verifier(std::make_shared<grpc::experimental::NoOpCertificateVerifier>());
