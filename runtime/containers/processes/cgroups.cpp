@@ -82,9 +82,13 @@ Result<void> Cgroups::prepare_parent() const {
     if (error) return Refusal{Errc::fault, "cannot create cgroup " + at + ": " + error.message()};
     enable_controllers(at);
   }
+  // A controller that the system does not have is a warning of `docker info`, as with dockerd.
+  const auto offered = read_file(mount_ + "/cgroup.controllers").value_or("");
   const auto enabled = read_file(at + "/cgroup.subtree_control").value_or("");
-  if (enabled.find("memory") != std::string::npos && enabled.find("pids") != std::string::npos) return {};
-  return Refusal{Errc::fault, "the memory and pids controllers cannot be enabled in cgroup " + at};
+  for (const std::string name : {"memory", "pids"})
+    if (offered.find(name) != std::string::npos && enabled.find(name) == std::string::npos)
+      return Refusal{Errc::fault, "the " + name + " controller cannot be enabled in cgroup " + at};
+  return {};
 }
 
 std::string Cgroups::dir(const std::string& controller, const std::string& path) const {
