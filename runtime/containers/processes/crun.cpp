@@ -72,10 +72,19 @@ int read_pid(const std::string& path) {
   return pid;
 }
 
-// crun says "not permitted" of a folder.
+// The first two are the words of crun 1.8, which says "not permitted" of a folder; the others those of crun 1.21.
 bool cannot_be_executed(const std::string& crun_message) {
   return crun_message.starts_with("open executable: Permission denied") ||
-         crun_message.starts_with("open executable: Operation not permitted");
+         crun_message.starts_with("open executable: Operation not permitted") ||
+         (crun_message.starts_with("the path `") &&
+          (crun_message.find("` exists but it is not executable") != std::string::npos ||
+           crun_message.find("` is not a regular file") != std::string::npos));
+}
+
+// crun 1.21 adds "in $PATH" only to a name without a slash.
+bool executable_is_missing(const std::string& crun_message) {
+  return crun_message.find("executable file `") != std::string::npos &&
+         crun_message.find("` not found") != std::string::npos;
 }
 
 }  // namespace
@@ -206,7 +215,7 @@ std::vector<std::string> Crun::ids() const {
 
 std::string docker_error(const std::string& crun_message, const std::string& program) {
   std::string why = crun_message;
-  if (crun_message.find("not found in $PATH") != std::string::npos && !program.empty()) {
+  if (executable_is_missing(crun_message) && !program.empty()) {
     const bool path = program.find('/') != std::string::npos;
     why = "exec: \"" + program +
           "\": " + (path ? "stat " + program + ": no such file or directory" : "executable file not found in $PATH");

@@ -217,6 +217,13 @@ TEST(Crun, ErrorsAreSaidInDockersWords) {
   EXPECT_EQ(docker_error("executable file `x` not found in $PATH: No such file or directory", "x"),
             head + "exec: \"x\": executable file not found in $PATH: unknown");
   EXPECT_EQ(docker_error("something else", "x"), head + "something else: unknown");
+  // The words of crun 1.21.
+  EXPECT_EQ(docker_error("executable file `/x` not found: No such file or directory", "/x"),
+            head + "exec: \"/x\": stat /x: no such file or directory: unknown");
+  EXPECT_EQ(docker_error("the path `/x` is not a regular file: Operation not permitted", "/x"),
+            head + "exec: \"/x\": permission denied: unknown");
+  EXPECT_EQ(docker_error("the path `/x` exists but it is not executable: Operation not permitted", "/x"),
+            head + "exec: \"/x\": permission denied: unknown");
 }
 
 }  // namespace
