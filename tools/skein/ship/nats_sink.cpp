@@ -39,7 +39,8 @@ struct NatsLibrary {
   decltype(natsStatus_GetText)* text_of = nullptr;
 
   static Result<NatsLibrary> load() {
-    const auto library = ClientLibrary::load("libnats.so.3.4", "libnats3.4");
+    const std::string version = fmt::format("{}.{}", NATS_VERSION_MAJOR, NATS_VERSION_MINOR);  // each has its own ABI
+    const auto library = ClientLibrary::load("libnats.so." + version, "libnats" + version);
     if (!library) return library.refusal();
     NatsLibrary all;
     const bool found =
