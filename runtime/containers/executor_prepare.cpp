@@ -23,6 +23,7 @@
 #include "runtime/containers/standalone_spec.h"
 #include "runtime/containers/system_time.h"
 #include "runtime/containers/task_images.h"
+#include "runtime/system/host_paths.h"
 
 namespace skein {
 namespace {
@@ -55,8 +56,8 @@ void fill_programs(CrunExecutor::Options& options) {
   if (options.crun_path.empty()) options.crun_path = find_program("crun");
   if (options.conmon_path.empty()) options.conmon_path = find_program("conmon");
   if (!options.init_path.empty()) return;
-  options.init_path = first_program(
-      {"/usr/libexec/docker/docker-init", "/usr/bin/docker-init", "/usr/bin/tini-static", "/usr/bin/catatonit"});
+  options.init_path = first_program({bundled_programs_folder() + "/catatonit", "/usr/libexec/docker/docker-init",
+                                     "/usr/bin/docker-init", "/usr/bin/tini-static", "/usr/bin/catatonit"});
 }
 
 // A namespace's name is a mount, which the mount namespace that crun runs in may not have seen; a descriptor works

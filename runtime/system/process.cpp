@@ -17,6 +17,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "runtime/system/host_paths.h"
+
 // ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It does not intercept __clone.
 #ifdef __SANITIZE_THREAD__
 extern "C" decltype(clone) __clone;
@@ -203,6 +205,7 @@ std::vector<ProcessName> processes_naming(const std::string& word) {
 }
 
 std::string find_program(const std::string& name) {
+  if (std::string own = bundled_programs_folder() + "/" + name; ::access(own.c_str(), X_OK) == 0) return own;
   const char* path = ::getenv("PATH");
   std::istringstream dirs{path != nullptr ? path : kPath + 5};
   for (std::string dir; std::getline(dirs, dir, ':');) {

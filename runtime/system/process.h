@@ -57,7 +57,7 @@ bool signal_process(const ProcessName& name, int signal_number);
 // Those of which an argument is `word`. For words that are unique, as container ids are.
 std::vector<ProcessName> processes_naming(const std::string& word);
 
-// Where a program is on PATH; empty if it is not.
+// Where a program is: among those that came with Skein's archive, else on PATH. Empty if there is none.
 std::string find_program(const std::string& name);
 
 }  // namespace skein

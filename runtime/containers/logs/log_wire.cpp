@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "runtime/system/host_paths.h"
+
 namespace skein {
 namespace {
 
@@ -40,7 +42,7 @@ struct LogWire::Stream {
     ::curl_easy_setopt(curl, CURLOPT_PROXY, "");
     ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     ::curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kTimeout.count()));
-    if (!to.ca_file.empty()) ::curl_easy_setopt(curl, CURLOPT_CAINFO, to.ca_file.c_str());
+    ::curl_easy_setopt(curl, CURLOPT_CAINFO, to.ca_file.empty() ? system_authorities_file() : to.ca_file.c_str());
     if (!to.cert_file.empty()) ::curl_easy_setopt(curl, CURLOPT_SSLCERT, to.cert_file.c_str());
     if (!to.key_file.empty()) ::curl_easy_setopt(curl, CURLOPT_SSLKEY, to.key_file.c_str());
     ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, to.skip_verify ? 0L : 1L);

@@ -17,6 +17,7 @@
 #include "events/base/ascii.h"
 #include "events/base/check.h"
 #include "events/base/unique_fd.h"
+#include "runtime/system/host_paths.h"
 
 namespace skein::images {
 namespace {
@@ -190,6 +191,7 @@ void HttpFetch::prepare(Exchange& exchange, const std::string& url) {
   curl_easy_setopt(curl_, CURLOPT_HEADERDATA, &exchange);
   curl_easy_setopt(curl_, CURLOPT_WRITEFUNCTION, &Exchange::take_body);
   curl_easy_setopt(curl_, CURLOPT_WRITEDATA, &exchange);
+  curl_easy_setopt(curl_, CURLOPT_CAINFO, system_authorities_file());
   use_proxy(curl_, url);
   if (request.allow_http) {
     curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYPEER, 0L);
@@ -261,7 +263,9 @@ Result<HttpReply> HttpFetch::once(const HttpRequest& request, const std::string&
   std::string verb = request.form.empty() ? "Get" : "Post";
   if (!request.method.empty()) verb = request.method.front() + lower_case(request.method.substr(1));
   if (code != CURLE_OK) {
-    return Refusal{Errc::unavailable, verb + " \"" + shown_url(url) + "\": " + curl_easy_strerror(code)};
+    const bool no_authorities = code == CURLE_SSL_CACERT_BADFILE && ::access(system_authorities_file(), R_OK) != 0;
+    const char* const hint = no_authorities ? "; install the package ca-certificates" : "";
+    return Refusal{Errc::unavailable, verb + " \"" + shown_url(url) + "\": " + curl_easy_strerror(code) + hint};
   }
   curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &exchange.reply.status);
   return std::move(exchange.reply);

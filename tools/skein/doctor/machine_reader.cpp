@@ -17,6 +17,7 @@
 #include <sstream>
 
 #include "events/base/unique_fd.h"
+#include "runtime/system/host_paths.h"
 #include "tools/skein/client/subprocess.h"
 
 namespace skein::cli {
@@ -27,7 +28,8 @@ constexpr std::size_t kTrialBytes = 65536;
 
 // `command` is ours, never typed text.
 Ended shell_command(const char* command) {
-  Result<Ended> ended = run(Subprocess{{"/bin/sh", "-c", command}});
+  const std::string script = std::string{"PATH=$PATH:$1; "} + command;
+  Result<Ended> ended = run(Subprocess{{"/bin/sh", "-c", script, "sh", bundled_programs_folder()}});
   return ended ? *std::move(ended) : Ended{.code = 127, .out = {}, .err = {}};
 }
 std::string output_of(const char* command) { return shell_command(command).out; }
