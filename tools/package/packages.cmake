@@ -23,12 +23,15 @@ This package contains the daemon skeind and the client skein.")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_DEPENDS
     "crun, conmon, catatonit | tini, nftables, iproute2, procps, passwd, init-system-helpers (>= 1.54)")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS "ca-certificates, curl, btrfs-progs, rsync, restic")  # curl: for the tour
+pkg_check_modules(nats QUIET libnats)
+string(REGEX MATCH "^[0-9]+\\.[0-9]+" nats_abi "${nats_VERSION}")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_SUGGESTS
-    "skein-docker, docker-ce-cli | docker-cli, iptables, apparmor, git, librdkafka1, libnats3.4")
+    "skein-docker, docker-ce-cli | docker-cli, iptables, apparmor, git, librdkafka1, libnats${nats_abi}")
 set(CPACK_DEBIAN_SKEIN_DEBUGINFO_PACKAGE ON)
 set(CPACK_DEBIAN_SKEIN_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_SOURCE_DIR}/skein/conffiles;${CMAKE_CURRENT_SOURCE_DIR}/skein/postinst"
-    "${CMAKE_CURRENT_SOURCE_DIR}/skein/prerm;${CMAKE_CURRENT_SOURCE_DIR}/skein/postrm")
+    "${CMAKE_CURRENT_SOURCE_DIR}/skein/preinst;${CMAKE_CURRENT_SOURCE_DIR}/skein/prerm"
+    "${CMAKE_CURRENT_SOURCE_DIR}/skein/postrm")
 
 # Docker's own client, docker-ce-cli, may be installed beside it. That one conflicts with docker.io and docker-engine,
 # so these names are not provided.

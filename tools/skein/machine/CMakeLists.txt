@@ -10,6 +10,10 @@ foreach(name IN ITEMS host_setup local_host pack_installed daemon_unit daemon_so
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${${name}_file})
 endforeach()
 string(REGEX REPLACE ".*\nrun=\"([^\"]*)\".*" "\\1" runtime_packages "${install_deps}")
+cmake_host_system_information(RESULT debian_release QUERY DISTRIB_VERSION_ID)
+if(install_deps MATCHES "\nrun_${debian_release}=\"([^\"]*)\"")
+  string(APPEND runtime_packages " ${CMAKE_MATCH_1}")
+endif()
 string(REGEX REPLACE "[ \n]+" " " runtime_packages "${runtime_packages}")
 configure_file(provision/machine_files.cpp.in machine_files.cpp @ONLY)
 

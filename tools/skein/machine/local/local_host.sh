@@ -81,8 +81,8 @@ make_bridge() {
   # The way out, for images that are pulled.
   echo 1 >/proc/sys/net/ipv4/ip_forward
   lan=${ADDRESS%.*}.0/24
-  nft "add table ip $bridge; add chain ip $bridge out { type nat hook postrouting priority srcnat; }
-       flush chain ip $bridge out; add rule ip $bridge out ip saddr $lan ip daddr != $lan masquerade"
+  nft "add table ip $bridge; add chain ip $bridge leaving { type nat hook postrouting priority srcnat; }
+       flush chain ip $bridge leaving; add rule ip $bridge leaving ip saddr $lan ip daddr != $lan masquerade"
 }
 
 connect() { # $1: the host's first process
