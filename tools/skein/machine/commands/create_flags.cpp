@@ -17,7 +17,7 @@ std::vector<DriverFlag> general_flags() {
        .help = "URL of a script that installs the engine; without it, Skein is installed in this program's version"},
       {.name = "engine-package",
        .variable = "MACHINE_ENGINE_PACKAGE",
-       .help = "Path of the Debian package of Skein to install"},
+       .help = "Path of the Debian package or the archive of Skein to install"},
       {.name = "engine-opt", .variable = "", .help = "Flag of skeind, name=value; may be repeated", .kind = Kind::list},
       {.name = "engine-insecure-registry",
        .variable = "ENGINE_INSECURE_REGISTRY",

@@ -65,6 +65,8 @@ HostFacts parse_facts(const std::string& text) {
     at = end + 1;
     if (line == "settings:") break;
     if (line.starts_with("machine=")) facts.machine = line.substr(8);
+    if (line.starts_with("system=")) facts.system = line.substr(7);
+    if (line.starts_with("installed-by=")) facts.installed_by = line.substr(13);
     if (line.starts_with("name=")) facts.name = line.substr(5);
     if (line.starts_with("version=")) facts.version = line.substr(8);
     if (line == "shares-programs=yes") facts.shares_programs = true;

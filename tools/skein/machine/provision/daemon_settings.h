@@ -9,6 +9,8 @@ namespace skein::cli {
 // What provisioning has found on a host.
 struct HostFacts {
   std::string machine;             // "x86_64"
+  std::string system;              // ID and VERSION_ID of /etc/os-release: "debian 12"
+  std::string installed_by;        // "package", "archive", or ""
   std::string name;                // of the host
   std::string version;             // of skeind there; "": there is none
   bool shares_programs = false;    // with this computer: it has the programs that run here

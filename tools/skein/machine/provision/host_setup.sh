@@ -15,10 +15,16 @@ fail_to_write() { # $1: path
   fail "cannot write $1; its disk has $(df -h --output=avail "$(dirname "$1")" | tail -n 1 | tr -d ' ') bytes free"
 }
 has_systemd() { [ -d /run/systemd/system ]; }
+has_archive() { [ -e /usr/local/lib/skein/current ]; }
+has_package() { [ "$(dpkg-query -W -f '${db:Status-Status}' skein 2>/dev/null)" = installed ]; }
+# shellcheck disable=SC1091  # of the host
+system_name() { [ ! -r /etc/os-release ] || (. /etc/os-release && echo "${ID:-} ${VERSION_ID:-}"); }
 
 # key=value lines; after "settings:" what skeind.json says so far.
 facts() {
   echo "machine=$(uname -m)"
+  echo "system=$(system_name)"
+  if has_archive; then echo "installed-by=archive"; elif has_package; then echo "installed-by=package"; fi
   echo "name=$(uname -n)"
   echo "version=$(skeind --version 2>/dev/null | sed -n 's/.*version \([^ ,]*\).*/\1/p')"
   [ ! -e /run/programs/skeind ] || echo "shares-programs=yes"
@@ -53,20 +59,23 @@ visibly() {
   wait $!
 }
 
-# $1: URL of a script or of a Debian package; $2: "again", or nothing. Prints "kept" if it did not run the script, because
-# there is a Docker, which might be restarted.
+is_archive() { [ "$(head -c 2 "$1" | od -An -tx1 | tr -d ' ')" = 1f8b ]; }  # by the first bytes of gzip
+
+# $1: URL of a script, a Debian package or the archive; $2: "again", or nothing. Prints "kept" if it did not run the
+# script, because there is a Docker, which might be restarted.
 run_installer() {
   begin_installation
   command -v curl >/dev/null || install_packages curl
   curl -fsSL --connect-timeout 20 -o $uploads/installer "$1" 2>$uploads/log ||
     fail "cannot download $1: $(tail -n 1 $uploads/log | sed 's/^curl: ([0-9]*) //')"
-  case $(head -c 7 $uploads/installer | tr -d '\0') in
-    '!<arch>')
-      mv $uploads/installer $uploads/skein.deb
-      install_package ;;
-    '<'*) fail "$1 is a web page, not a script" ;;
-    *) run_script "$@" ;;
-  esac
+  first=$(head -c 7 $uploads/installer | tr -d '\0')
+  if [ "$first" = '!<arch>' ] || is_archive $uploads/installer; then
+    mv $uploads/installer $uploads/package
+    install_package
+    return
+  fi
+  case $first in '<'*) fail "$1 is a web page, not a script" ;; esac
+  run_script "$@"
 }
 
 run_script() {
@@ -98,17 +107,38 @@ install_packages() { # names, or paths of files
   }
 }
 
-# The uploaded package. It takes the place of programs that were copied earlier.
+# The uploaded Debian package or archive. It takes the place of programs that were copied earlier.
 install_package() {
   begin_installation
-  install_packages $uploads/skein.deb
-  rm -rf $uploads /usr/local/bin/skein /usr/local/bin/skeind /etc/systemd/system/skeind.service \
-    /etc/systemd/system/skeind.socket
+  if is_archive $uploads/package; then
+    install_archive
+  else
+    refuse_beside_archive
+    mv $uploads/package $uploads/skein.deb
+    install_packages $uploads/skein.deb
+    rm -f /usr/local/bin/skein /usr/local/bin/skeind
+  fi
+  rm -rf $uploads /etc/systemd/system/skeind.service /etc/systemd/system/skeind.socket
+}
+
+install_archive() {
+  if ! command -v nft >/dev/null && command -v apt-get >/dev/null; then install_packages nftables; fi
+  rm -rf $uploads/unpacked
+  mkdir $uploads/unpacked
+  tar -C $uploads/unpacked --strip-components=1 -xzf $uploads/package 2>$uploads/log ||
+    fail "cannot unpack the archive: $(grep -m 1 . $uploads/log)"
+  [ -f $uploads/unpacked/install ] || fail "this archive is not Skein's: it has no installer"
+  visibly sh $uploads/unpacked/install --no-start || fail "$(tail -n 1 $uploads/log)"
+}
+
+refuse_beside_archive() {
+  ! has_archive || fail "Skein was installed there from its archive; to change that, type there: skein-uninstall"
 }
 
 # The uploaded programs; $1, $2: content of their units; $3: packages that they need.
 install_programs() {
   begin_installation
+  refuse_beside_archive
   for name in skein skeind; do
     chmod 755 $uploads/$name
     mv $uploads/$name /usr/local/bin/$name

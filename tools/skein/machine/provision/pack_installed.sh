@@ -1,11 +1,24 @@
 #!/bin/sh
-# Makes the Debian package again that has installed Skein on this computer, for others.
+# Makes the Debian package or the archive again that has installed Skein on this computer, for others.
 # usage: sh -s FOLDER PROGRAM. Prints its path, in FOLDER; nothing if PROGRAM is of no package.
 set -eu
 folder=$1
 program=$2
 
 show() { dpkg-query --show --showformat "\${$1}" skein; }  # a field of the package
+
+case $program in /usr/local/lib/skein/*/bin/skeind)
+  release=$(basename "${program%/bin/skeind}")
+  package=$folder/skein-$release.tar.gz
+  if [ ! -e "$package" ]; then
+    mkdir -p "$folder"
+    trap 'rm -f "$package.$$"' EXIT
+    tar -C /usr/local/lib/skein --exclude="$release/host" -czf "$package.$$" "$release"  # host: links of the installer
+    mv "$package.$$" "$package"
+  fi
+  echo "$package"
+  exit
+esac
 
 dpkg-query --search "$program" 2>/dev/null | grep -q '^skein: ' || exit 0
 package=$folder/skein_$(show Version).deb

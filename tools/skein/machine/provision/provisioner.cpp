@@ -126,18 +126,24 @@ Result<void> Provisioner::install() {
     const auto has_skein = run_installer(url);
     if (!has_skein || *has_skein) return has_skein ? Result<void>{} : has_skein.refusal();
   }
-  std::string package = work_.record().engine().value("Package", "");
-  if (package.empty()) {
-    auto found = find_skein_package(work_.folder() + "/../../cache");
-    if (!found) return found.refusal();
-    package = std::move(*found);
-  }
-  if (!package.empty()) return install_package(package);
+  const std::string named = work_.record().engine().value("Package", "");
+  return named.empty() ? install_own(*facts) : install_package(named);
+}
+
+Result<void> Provisioner::install_own(const HostFacts& facts) {
   utsname here{};
-  if (::uname(&here) == 0 && facts->machine != here.machine)
-    return Refusal{Errc::unimplemented, "the host is " + facts->machine + ", but the programs here are for " +
+  if (::uname(&here) == 0 && facts.machine != here.machine)
+    return Refusal{Errc::unimplemented, "the host is " + facts.machine + ", but the programs here are for " +
                                             here.machine + "; name a package of skein by --engine-package"};
-  return install_programs(folder_of_this_program());
+  const bool other_system = facts.system != system_of_this_computer();
+  const bool prefer_archive = facts.installed_by.empty() ? other_system : facts.installed_by == "archive";
+  const auto package = find_skein_package(work_.folder() + "/../../cache", prefer_archive);
+  if (!package) return package.refusal();
+  auto done = package->empty() ? install_programs(folder_of_this_program()) : install_package(*package);
+  if (done || !prefer_archive || package->ends_with(kArchiveSuffix)) return done;
+  return Refusal{done.refusal().code, done.refusal().text +
+                                          "\nThis host needs the archive of Skein, which tools/package/package makes; "
+                                          "name it by --engine-package"};
 }
 
 Result<void> Provisioner::upload(const std::string& path, const char* name) {
@@ -151,7 +157,7 @@ Result<void> Provisioner::upload(const std::string& path, const char* name) {
 }
 
 Result<void> Provisioner::install_package(const std::string& path) {
-  if (auto sent = upload(path, "skein.deb"); !sent) return sent;
+  if (auto sent = upload(path, "package"); !sent) return sent;
   const auto done = call({"install_package"}, kInstallMax);
   return done ? Result<void>{} : done.refusal();
 }

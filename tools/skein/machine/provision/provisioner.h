@@ -30,8 +30,9 @@ class Provisioner {
   Result<void> wait_for_ssh();
   Result<void> name_host();  // as a step, if it is needed
   Result<void> install();
-  Result<bool> run_installer(const std::string& url);  // -> whether Skein is there now
-  Result<void> install_package(const std::string& path);
+  Result<bool> run_installer(const std::string& url);     // -> whether Skein is there now
+  Result<void> install_own(const HostFacts& facts);       // the Skein that runs here
+  Result<void> install_package(const std::string& path);  // a Debian package or the archive
   Result<void> install_programs(const std::string& folder);
   Result<void> configure_host();  // as a step
   Result<void> configure();

@@ -13,12 +13,12 @@ namespace {
 constexpr std::chrono::seconds kPackMax{300};
 
 // One that is older than the daemon beside this program was made of other sources.
-std::string built_package(const std::string& programs) {
+std::string built_package(const std::string& programs, std::string_view prefix, std::string_view suffix) {
   std::error_code none;
   const auto built = fs::last_write_time(programs + "/skeind", none);
   for (const auto& entry : fs::directory_iterator{programs + "/../packages", none}) {
     const std::string name = entry.path().filename().string();
-    if (name.starts_with("skein_" SKEIN_VERSION) && name.ends_with(".deb") && entry.last_write_time(none) >= built)
+    if (name.starts_with(prefix) && name.ends_with(suffix) && entry.last_write_time(none) >= built)
       return entry.path().string();
   }
   return {};
@@ -42,9 +42,15 @@ std::string folder_of_this_program() {
   return fs::read_symlink("/proc/self/exe", none).parent_path().string();
 }
 
-Result<std::string> find_skein_package(const std::string& cache) {
+std::string system_of_this_computer() {
+  const auto ended = run({.words = {"sh", "-s"}, .input = host_setup_script() + "system_name\n"});
+  return ended ? last_line(ended->out) : "";
+}
+
+Result<std::string> find_skein_package(const std::string& cache, bool prefer_archive) {
   const std::string programs = folder_of_this_program();
-  std::string built = built_package(programs);
+  std::string built = prefer_archive ? built_package(programs, "skein-" SKEIN_VERSION, kArchiveSuffix) : "";
+  if (built.empty()) built = built_package(programs, "skein_" SKEIN_VERSION, ".deb");
   return built.empty() ? packed_again(cache, programs + "/skeind") : built;
 }
 
