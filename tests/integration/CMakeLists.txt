@@ -6,6 +6,8 @@ foreach(file IN LISTS files)
   skein_time_limit(${name} 600)
   set_property(TEST ${name} APPEND PROPERTY LABELS integration)
 endforeach()
+skein_time_limit(archive_test 1200)
+skein_time_limit(debian_13_test 7200)  # its first run compiles both programs
 set_tests_properties(silent_machine_test PROPERTIES RUN_SERIAL ON)  # it keeps every core busy
 add_dependencies(sanitized_tests skeind skein whoami_image)
 # The example of docs/user/programs.md, for paste_back_test; package_test builds it from the package.

@@ -5,6 +5,7 @@ It is in the network of a MachineLab, and reaches no further.
 import os
 import shutil
 import subprocess
+from typing import Any
 
 from debian_machine import Machine, unpack
 from lab import wait_until
@@ -20,9 +21,9 @@ install -m 600 -o {0} /root/key.pub /home/{0}/.ssh/authorized_keys
 
 
 class DebianHost:
-    def __init__(self, lab: MachineLab) -> None:
+    def __init__(self, lab: MachineLab, system: str = "debian-root") -> None:
         self.lab = lab
-        self.root = unpack()
+        self.root = unpack(system)
         try:
             self.machine = Machine(self.root, systemd=True)
         except BaseException:
@@ -54,7 +55,7 @@ class DebianHost:
     def wait_for_ssh(self) -> None:
         wait_until(lambda: self.lab.run("ssh-keyscan", "-T", "1", self.address, status=None), "SSH on " + self.address)
 
-    def create(self, *flags: str, name: str = "host", status: int = 0, **variables: str) -> str:
+    def create(self, *flags: str, name: str = "host", status: int = 0, **variables: Any) -> str:
         """`skein machine create` with its address, user and key."""
         return self.lab.machine("create", "-d", "generic", "--generic-ip-address", self.address, "--generic-ssh-user",
                                 USER, "--generic-ssh-key", self.key, *flags, name, status=status, **variables)

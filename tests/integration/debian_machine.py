@@ -1,8 +1,8 @@
 """A Debian system with a root file system, namespaces and cgroups of its own: packages that are installed there are not
 installed here. Its network is a loopback device and no more. All that runs in it ends with clean().
 
-unpack() makes the root file system, of the archive that tools/install-deps leaves. Its apt has the packages that skein
-depends on, so it needs no network.
+unpack() makes the root file system, of an archive that tools/install-deps leaves. Its apt has the packages that the
+tests install, so it needs no network.
 """
 import glob
 import os
@@ -15,12 +15,13 @@ import time
 
 from lab import wait_until
 
-ROOT = "/var/cache/skein/debian-root.tar"
+ROOTS = "/var/cache/skein"
 WAIT = ["sh", "-c", "while sleep 1; do :; done"]  # a first process must also wait for those that lost their parents
-# Run by unshare. $1: root file system; the rest: the first process.
+# Run by unshare. $1: root file system; $2: "2" for cgroups of that version alone; $3: lines of options, a folder there
+# and a folder here to be mounted on it; the rest: the first process.
 BEGIN = r"""
 set -e
-root=$1; shift
+root=$1 cgroups=$2 shared=$3; shift 3
 mount --make-rprivate /
 mount --bind "$root" "$root"
 mount -t proc proc "$root/proc"
@@ -36,7 +37,11 @@ ln -s /proc/self/fd "$root/dev/fd"
 mkdir "$root/dev/pts" "$root/dev/shm"
 mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
+echo "$shared" | while read -r options there here; do
+  [ -z "$here" ] || { mkdir -p "$root$there"; mount -o "bind,$options" "$here" "$root$there"; }
+done
 cat /proc/mounts >"$root/run/mounts"  # it grows while we mount
+[ "$cgroups" != 2 ] || echo "cgroup2 /sys/fs/cgroup cgroup2" >"$root/run/mounts"
 while read -r _ point type options _; do  # the same cgroups as outside, from its own one down
   case $type in
     tmpfs) [ "$point" != /sys/fs/cgroup ] || mount -t tmpfs -o mode=755 tmpfs "$root$point" ;;
@@ -58,20 +63,34 @@ exec env -i container=other PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"
 """
 
 
-def unpack():
-    """-> a root file system, which the caller removes."""
-    if not os.path.exists(ROOT):
-        raise FileNotFoundError("no %s; run tools/install-deps" % ROOT)
+def root_file(name):
+    return "%s/%s.tar" % (ROOTS, name)
+
+
+def unpack(name="debian-root"):
+    """-> a root file system, which the caller removes. `name`: of each_root in tools/install-deps."""
+    if not os.path.exists(root_file(name)):
+        raise FileNotFoundError("no %s; run tools/install-deps" % root_file(name))
     folder = tempfile.mkdtemp(prefix="skein-root-")
     os.chmod(folder, 0o755)
-    subprocess.run(["tar", "-C", folder, "-xf", ROOT], check=True)
+    subprocess.run(["tar", "-C", folder, "-xf", root_file(name)], check=True)
     return folder
 
 
-class Machine:
-    """With systemd as its first process, or with one that does nothing. One machine at a time has the root."""
+def release_of(root):
+    with open(root + "/etc/debian_version", encoding="ascii") as file:
+        return int(file.read().split(".")[0])
 
-    def __init__(self, root, systemd):
+
+class Machine:
+    """With systemd as its first process, or with one that does nothing. One machine at a time has the root.
+
+    `only_cgroup2`: it gets cgroups of version 2 alone, with the controllers that version 1 does not hold here.
+    `shared`: (options of mount, folder there, folder here) for each folder that it shares with this machine.
+    """
+
+    def __init__(self, root, systemd, shared=(), only_cgroup2=False):
+        self.arguments = [root, "2" if only_cgroup2 else "", "\n".join(" ".join(each) for each in shared)]
         self.name = "skt-%08x" % random.getrandbits(32)
         self.folder = tempfile.mkdtemp(prefix=self.name + "-")
         self.root = root
@@ -89,8 +108,8 @@ class Machine:
         join = "for group in %s; do echo $$ >$group/cgroup.procs; done; " % " ".join(self._cgroups())
         namespaces = "exec unshare --mount --pid --net --uts --ipc --cgroup --fork --kill-child=SIGKILL "
         with open(os.path.join(self.folder, "console"), "wb") as console:
-            return subprocess.Popen(["sh", "-c", join + namespaces + 'sh -c "$0" begin "$@"', BEGIN, self.root] + first,
-                                    stdin=subprocess.DEVNULL, stdout=console, stderr=console)
+            return subprocess.Popen(["sh", "-c", join + namespaces + 'sh -c "$0" begin "$@"', BEGIN, *self.arguments,
+                                     *first], stdin=subprocess.DEVNULL, stdout=console, stderr=console)
 
     def _first_process(self):
         """unshare's child, once it is the program and not the shell that prepared everything."""

@@ -1,10 +1,13 @@
-"""The Debian packages of the build tree, for tests that install them. One test at a time makes them."""
+"""The Debian packages and the archive of the build tree, for tests that install them. One test at a time makes them.
+"""
 import fcntl
 import glob
 import os
 import subprocess
 
 from lab import BUILD, REPOSITORY
+
+ARCHIVE = "/packages/skein-*.tar.gz"
 
 
 def _is_current(package: str) -> bool:
@@ -19,8 +22,13 @@ def made_packages() -> str:
     """-> the folder with them"""
     with open(BUILD + "/packages.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        found = glob.glob(BUILD + "/packages/skein_*.deb")
+        found = glob.glob(BUILD + ARCHIVE)  # it is made last
         if not found or not _is_current(found[0]):
             subprocess.run([os.path.join(REPOSITORY, "tools/package/package"), BUILD], check=True,
                            stdout=subprocess.DEVNULL, timeout=300)
     return BUILD + "/packages"
+
+
+def made_archive() -> str:
+    made_packages()
+    return glob.glob(BUILD + ARCHIVE)[0]

@@ -9,9 +9,9 @@
 # These are slow or need large packages, and what they test rarely breaks. What users rely on with every change does
 # not belong here: stored data, upgrades and the commands of the README.
 set(skein_release_tests
-    # other systems: qemu, a fresh Debian with systemd, firewalls, Ansible, PostgreSQL, rclone, Node.js, SeaweedFS
+    # other systems: qemu, fresh Debians with systemd, firewalls, Ansible, PostgreSQL, rclone, Node.js, SeaweedFS
     netmesh_in_guest package_test machine_host_test real_firewalls_test automation_test database_test
-    real_volume_plugins_test javascript_clients_test s3_backup_test power_cut_test
+    real_volume_plugins_test javascript_clients_test s3_backup_test power_cut_test archive_test debian_13_test
     # `skein machine`, of which machine_test stays in the plain check
     machine_tour_test machine_ecs_test tools_skein_ecs_driver_test
     # hundreds of builds, compared with those of dockerd
@@ -32,7 +32,7 @@ set(skein_single_threaded_tests
 # These start first, so that the run does not end with one of them alone.
 set(skein_long_tests
     releases readme_test netmesh_test machine_test swarm_test client_test restored_swarm_test netmesh_in_guest
-    machine_tour_test machine_host_test age_test package_test)
+    machine_tour_test machine_host_test age_test package_test archive_test debian_13_test)
 
 add_custom_target(unit_tests)
 add_custom_target(release_tests)

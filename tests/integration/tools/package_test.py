@@ -2,32 +2,17 @@
 
 tools/package/package makes the packages of the build tree that the other tests use.
 """
-import re
 import shutil
 import subprocess
 import tempfile
-import threading
 import unittest
 
 from debian_machine import Machine, unpack
+from installed_skein import INSTALL, InstalledSkeinTest
 from lab import wait_until
 from packages import made_packages
-from readme_test import console_commands, pattern
 
-INSTALL = "apt-get install -q -y -o DPkg::Options::=--force-unsafe-io "  # nobody needs it after a power cut
 PACKAGE, NEWER = "/root/packages/skein_*.deb", "/root/newer/skein_*.deb"
-IMAGE = "/usr/share/skein/whoami.tar"
-# What a daemon puts into the system besides files on the disk; one line each.
-REMAINS = r"""
-ps -eo args= | grep -e '[s]kein' -e '[c]onmon' -e '[w]hoami'
-grep -e /var/lib/skein -e /run/skein /proc/mounts
-nft list ruleset
-ip -o link show | grep -v ': lo:'
-ip netns list
-find /sys/fs/cgroup -type d -name 'skein*'
-ls -d /run/skein* /run/docker.sock 2>/dev/null
-true
-"""
 
 
 def make_packages(folder):
@@ -41,32 +26,7 @@ def make_packages(folder):
         rm -r unpacked""", shell=True, cwd=folder, check=True, stdout=subprocess.DEVNULL)
 
 
-class Asking(threading.Thread):
-    """Asks a web server again and again, from inside the machine's network."""
-
-    def __init__(self, machine, url):
-        super().__init__()
-        self.command = ["nsenter", "--target", str(machine.first), "--net", "curl", "-sSf", "--max-time", "5", url]
-        self.enough = threading.Event()
-        self.answers, self.lost = 0, []
-
-    def run(self):
-        while not self.enough.is_set():
-            done = subprocess.run(self.command, capture_output=True, text=True, check=False)
-            self.answers += 1
-            if done.returncode:
-                self.lost.append(done.stderr)
-
-    def __enter__(self):
-        self.start()
-        return self
-
-    def __exit__(self, *_):
-        self.enough.set()
-        self.join()
-
-
-class PackageTest(unittest.TestCase):
+class PackageTest(InstalledSkeinTest):
     @classmethod
     def setUpClass(cls):
         cls.root = unpack()
@@ -77,11 +37,6 @@ class PackageTest(unittest.TestCase):
         machine = Machine(self.root, systemd)
         self.addCleanup(machine.clean)
         return machine
-
-    def assert_clean(self, machine):
-        with open(self.root + "/root/remains", "w", encoding="utf-8") as file:  # a file: ps would show a command
-            file.write(REMAINS)
-        self.assertEqual(machine.run("sh /root/remains"), "")
 
     def test_the_tour_then_an_upgrade_then_removal(self):
         machine = self.machine(systemd=True)
@@ -94,26 +49,12 @@ class PackageTest(unittest.TestCase):
         self.take_the_tour(machine)
         self.read_the_events_by_a_program(machine)
         machine.run("skein-quickstart --stop")
-        self.upgrade_beneath_a_container(machine)
+        self.upgrade_beneath_a_container(machine, INSTALL + NEWER)
         self.remove_and_install_again(machine)
         self.take_the_place_of_docker(machine)
         machine.run("apt-get purge -q -y skein")
         self.assert_clean(machine)
         self.assertEqual(machine.run("ls -d /var/lib/skein /etc/skein 2>/dev/null", status=2), "")
-
-    def take_the_tour(self, machine):
-        """All commands in one shell, as readme_test does it."""
-        commands = console_commands("README.md")
-        script = "set -m\n"
-        for number, (command, _) in enumerate(commands):
-            script += "{ %s\n} >/tmp/out.%d 2>&1 || exit 1\n" % (command, number)
-        machine.run(script.replace("tools/quickstart", "skein-quickstart"), status=None)
-        for number, (command, expected) in enumerate(commands):
-            with self.subTest(command):
-                printed = machine.run("cat /tmp/out.%d" % number)
-                # systemd may have started the daemon that was killed before the command does.
-                expected = [re.sub("^skeind started.*", "skeind ...", line) for line in expected]
-                self.assertRegex(printed + "\n" if printed else "", pattern(expected))
 
     def read_the_events_by_a_program(self, machine):
         """The example of skein-dev, compiled here as on a machine that has the package."""
@@ -125,19 +66,6 @@ class PackageTest(unittest.TestCase):
                            stdout=subprocess.DEVNULL)
             machine.copy(folder + "/build/follow")
         self.assertRegex(machine.run("/root/follow"), r"(?m)^\d+ .*service_created .*name: \"web\"")
-
-    def upgrade_beneath_a_container(self, machine):
-        machine.run("docker load -i %s && docker volume create kept && "
-                    "docker run -d --restart always --name web -v kept:/kept -p 8081:80 skein/whoami:1" % IMAGE,
-                    DOCKER_HOST="unix:///run/skein/docker.sock")
-        state = "skein inspect --format '{{.State.Pid}} {{.State.StartedAt}} {{.State.Status}}' web"
-        before, daemon = machine.run(state), machine.run("cat /run/skein/skeind.pid")
-        with Asking(machine, "http://127.0.0.1:8081/health") as asking:
-            machine.run(INSTALL + NEWER)
-        self.assertGreater(asking.answers, 10)
-        self.assertEqual(asking.lost, [])
-        self.assertNotEqual(machine.run("cat /run/skein/skeind.pid"), daemon)
-        self.assertEqual(machine.run(state), before)
 
     def remove_and_install_again(self, machine):
         machine.run("apt-get remove -q -y skein")
@@ -162,7 +90,7 @@ class PackageTest(unittest.TestCase):
         machine.run(INSTALL + PACKAGE + " /root/packages/skein-docker_*.deb")
         machine.run("setsid dockerd >/root/log 2>&1 &")
         wait_until(lambda: "Daemon has completed" in machine.run("cat /root/log"), lambda: machine.run("cat /root/log"))
-        machine.run("docker load -i %s && docker run -d --name web skein/whoami:1" % IMAGE)
+        machine.run("docker load -i %s && docker run -d --name web skein/whoami:1" % self.image)
         self.assertIn("web", machine.run("docker ps", DOCKER_HOST="unix:///var/run/docker.sock"))
         machine.run("apt-get remove -q -y skein")
         self.assert_clean(machine)
