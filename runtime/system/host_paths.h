@@ -7,11 +7,13 @@
 
 namespace skein {
 
-// The folder of the programs that come with Skein's archive (crun, conmon, ps ...). Other installations have no such
-// folder.
+// The folder of the programs that come with Skein's archive (crun, conmon, ps ...). For other installations the result
+// is a folder that does not exist, and that only root could make: a path beside the program might be in /tmp.
 inline std::string bundled_programs_folder() {
   std::error_code unreadable;
-  return std::filesystem::read_symlink("/proc/self/exe", unreadable).parent_path().parent_path() / "libexec/skein";
+  const std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe", unreadable);
+  if (!program.string().starts_with("/usr/local/lib/skein/")) return "/usr/libexec/skein";
+  return program.parent_path().parent_path() / "libexec/skein";
 }
 
 // The file with the certificate authorities that this system trusts. The libcurl in Skein's archive knows only Debian's
