@@ -17,6 +17,12 @@ constexpr const char* kTwoManagers =
     "         Refer to https://docs.docker.com/engine/swarm/admin_guide/ to configure the\n"
     "         Swarm for fault-tolerance.";
 
+// `docker version` has Go's name for the processor, and `docker info` the kernel's.
+std::string go_architecture(const std::string& machine) {
+  if (machine == "x86_64") return "amd64";
+  return machine == "aarch64" ? "arm64" : machine;
+}
+
 struct ClusterFacts {
   ClusterPtr cluster;
   std::vector<NodePtr> nodes;
@@ -199,7 +205,7 @@ Json info_json(const ApiContext& context) {
 Json version_json(const ApiContext& context) {
   const HostFacts facts = context.node.facts();
   Json details{{"ApiVersion", kApiVersionText},
-               {"Arch", facts.architecture == "x86_64" ? "amd64" : facts.architecture},
+               {"Arch", go_architecture(facts.architecture)},
                {"BuildTime", facts.build_time},
                {"Experimental", "false"},
                {"GitCommit", facts.git_commit},

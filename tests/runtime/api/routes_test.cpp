@@ -57,6 +57,14 @@ TEST(OutsideASwarm, InfoAndVersionAnswer) {
   EXPECT_EQ(world.ask("GET", "/version").json().at("ApiVersion"), "1.47");
 }
 
+TEST_F(RoutesTest, VersionNamesTheProcessorAsGoDoesAndInfoAsTheKernelDoes) {
+  for (const auto& [kernel, go] : {std::pair{"x86_64", "amd64"}, {"aarch64", "arm64"}, {"riscv64", "riscv64"}}) {
+    world.node.architecture = kernel;
+    EXPECT_EQ(world.ask("GET", "/version").json().at("Arch"), go);
+    EXPECT_EQ(world.ask("GET", "/info").json().at("Architecture"), kernel);
+  }
+}
+
 TEST_F(RoutesTest, InfoWarnsOfTwoManagers) {
   EXPECT_FALSE(world.ask("GET", "/info").json().at("Swarm").contains("Warnings"));
   Event raised = event_about(kNode4);

@@ -339,7 +339,7 @@ HostFacts FakeNode::facts() const {
   facts.hostname = "node1";
   facts.operating_system = "Debian GNU/Linux 12 (bookworm)";
   facts.kernel = "6.1.0";
-  facts.architecture = "x86_64";
+  facts.architecture = architecture;
   facts.cpus = 2;
   facts.memory_bytes = 25276502016;
   facts.cgroup_driver = "cgroupfs";

@@ -91,6 +91,7 @@ class FakeNode final : public NodeControl, public LocalNetworks {
   std::vector<NetworkPtr> carried_networks() const override { return carried; }
 
   std::string data_root = "/var/lib/skein";
+  std::string architecture = "x86_64";
   LocalState state_now;
   SwarmInit last_init;
   SwarmJoin last_join;
