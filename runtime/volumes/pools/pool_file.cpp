@@ -123,7 +123,11 @@ Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {
   if (!file) return cannot("create " + draft_);
   forbid_copy_on_write(file.get());
   Result<void> made = reserve(file.get(), bytes, bytes);
-  if (made) made = run_programs({{"mkfs.btrfs", "--quiet", "--nodiscard", "--metadata", "single", draft_}}, gate);
+  // The default is this kernel's page size. A kernel with smaller pages could not mount such a pool, and a pool with
+  // larger sectors than the sender's refuses the streams that share extents.
+  const std::vector<std::string> mkfs{"mkfs.btrfs",        "--quiet",           "--nodiscard",
+                                      "--metadata=single", "--sectorsize=4096", draft_};
+  if (made) made = run_programs({mkfs}, gate);
   if (made && (::fsync(file.get()) != 0 || ::rename(draft_.c_str(), image_.c_str()) != 0))
     made = cannot("create " + image_);
   if (made) return flush_folder(folder_);
