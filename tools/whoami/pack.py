@@ -11,7 +11,7 @@ import os
 import sys
 import tarfile
 
-ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
+ARCHITECTURES = {62: "amd64", 183: "arm64"}  # by e_machine of ELF
 
 
 def tar_of(files):
@@ -25,9 +25,9 @@ def tar_of(files):
     return out.getvalue()
 
 
-def image_config(version, layer_digest):
+def image_config(version, layer_digest, architecture):
     return {
-        "architecture": ARCHITECTURES[os.uname().machine],
+        "architecture": architecture,
         "os": "linux",
         "created": "2000-01-01T00:00:00Z",
         "config": {
@@ -44,12 +44,14 @@ def image_config(version, layer_digest):
 def main():
     program, archive = sys.argv[1:]
     with open(program, "rb") as file:
-        layer = tar_of([("whoami", file.read(), 0o755)])
+        content = file.read()
+    architecture = ARCHITECTURES[int.from_bytes(content[18:20], "little")]
+    layer = tar_of([("whoami", content, 0o755)])
     layer_digest = hashlib.sha256(layer).hexdigest()
     files = [(layer_digest + "/layer.tar", layer, 0o644)]
     manifest = []
     for version in ("1", "2"):
-        config = json.dumps(image_config(version, layer_digest)).encode()
+        config = json.dumps(image_config(version, layer_digest, architecture)).encode()
         name = hashlib.sha256(config).hexdigest() + ".json"
         files.append((name, config, 0o644))
         manifest.append({"Config": name, "RepoTags": ["skein/whoami:" + version], "Layers": [files[0][0]]})
