@@ -1,4 +1,4 @@
-"""Finds a value in an LMDB data file and damages it. Reads the format of LMDB 0.9 on 64-bit machines with 4 KiB pages.
+"""Finds a value in an LMDB data file and damages it. Reads the format of LMDB 0.9 on 64-bit machines.
 
 LMDB copies pages on write and leaves the old ones behind, so a byte flipped anywhere may be of no consequence; this one
 is of the value that a reader of today will be given.
@@ -6,7 +6,7 @@ is of the value that a reader of today will be given.
 import os
 import struct
 
-PAGE = 4096
+PAGE = min(os.sysconf("SC_PAGE_SIZE"), 32768)  # of a file that was created on this machine
 BRANCH, LEAF = 0x01, 0x02
 BIG, SUBTREE = 0x01, 0x02
 

@@ -10,7 +10,9 @@ from collections.abc import Iterator
 
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
-PAGE = 4096
+from lmdb_file import PAGE
+
+JOURNAL_BLOCK = 4096
 # The end of a node's header: the size of the key, after the value's size (4) and the flags (2).
 NODE = re.compile(rb"[\x08\x0c](?<=..\x00\x00\x00\x00.)\x00", re.DOTALL)
 ZSTD = ctypes.CDLL("libzstd.so.1")
@@ -22,7 +24,7 @@ def _sealed_values(data: bytes) -> Iterator[bytes]:
     for node in NODE.finditer(data):
         start = node.end() + data[node.start()]
         yield data[start:start + int.from_bytes(data[node.start() - 6:node.start() - 4], "little")]
-    for start in range(0, len(data), PAGE):
+    for start in range(0, len(data), JOURNAL_BLOCK):
         if data[start:start + 8] == b"skein j\n":
             yield data[start + 20:start + 20 + int.from_bytes(data[start + 16:start + 20], "little")]
         elif data[start + 8:start + 12] == b"\x00\x00\x04\x00":  # the first page of a large value

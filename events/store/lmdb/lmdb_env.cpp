@@ -49,7 +49,7 @@ std::size_t map_bytes_for(const std::string& directory, std::size_t wanted) {
   std::error_code none_yet;
   const auto size = std::filesystem::file_size(directory + "/data.mdb", none_yet);
   const std::size_t doubled = none_yet ? 0 : std::size_t{size} * 2;
-  constexpr std::size_t kPage = 4096;
+  constexpr std::size_t kPage = std::size_t{64} << 10;  // the largest of any system
   return (std::max({wanted, doubled, kMapBytesMin}) + kPage - 1) / kPage * kPage;
 }
 

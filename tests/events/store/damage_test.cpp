@@ -12,11 +12,12 @@
 #include "events/store/lmdb/lmdb_codec.h"
 #include "events/store/lmdb/lmdb_log.h"
 #include "tests/events/store/store_fixture.h"
+#include "tests/support/lmdb_page.h"
 
 namespace skein {
 namespace {
 
-constexpr std::size_t kPage = 4096;
+const std::size_t kPage = lmdb_page_bytes();
 constexpr std::uint64_t kRecords = 150;
 
 class DamageTest : public testing::Test {

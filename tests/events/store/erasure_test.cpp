@@ -19,6 +19,7 @@
 #include "events/store/lmdb/compression.h"
 #include "events/store/lmdb/lmdb_codec.h"
 #include "tests/events/store/store_fixture.h"
+#include "tests/support/lmdb_page.h"
 
 namespace skein {
 namespace {
@@ -63,8 +64,8 @@ class ErasureOnDiskTest : public testing::Test {
       const bool leaks = with_leaks && rng.below(10) == 0;
       Event event;
       event.set_id("s1");
-      *event.mutable_service_updated()->mutable_spec() =
-          spec_with_value(leaks ? kLeaked : kNotLeaked, rng.below(8) == 0 ? rng.below(9000) : rng.below(200));
+      *event.mutable_service_updated()->mutable_spec() = spec_with_value(
+          leaks ? kLeaked : kNotLeaked, rng.below(8) == 0 ? rng.below(lmdb_page_bytes() * 9 / 4) : rng.below(200));
       group.push_back(next_record(event));
       if (leaks) leaked.push_back(group.back()->index());
       if (rng.below(40) > 0 && i + 1 < count) continue;
@@ -104,6 +105,7 @@ class ErasureOnDiskTest : public testing::Test {
   int sealed_copies(const std::string& file) {
     const std::string bytes = file_bytes(directory.path() + file);
     const Sealer sealer{key()};
+    const std::size_t page_bytes = lmdb_page_bytes();
     int copies = 0;
     const auto look = [&](std::string_view key, std::size_t at, std::size_t size) {
       for (const char* database : {"log", "blocks", "snapshots", "states 2", "journal"})
@@ -117,7 +119,7 @@ class ErasureOnDiskTest : public testing::Test {
       const auto key_bytes = static_cast<std::size_t>(static_cast<unsigned char>(here[6]));
       if ((key_bytes != 8 && key_bytes != 12) || here[7] != 0 || here[5] != 0 || here[3] != 0) continue;
       const std::uint64_t page = decode_u64(here.substr(8 + key_bytes)) % (1U << 20);
-      look(here.substr(8, key_bytes), here[4] == 1 ? page * 4096 + 16 : at + 8 + key_bytes, decode_u32(here));
+      look(here.substr(8, key_bytes), here[4] == 1 ? page * page_bytes + 16 : at + 8 + key_bytes, decode_u32(here));
     }
     return copies;
   }
@@ -224,13 +226,13 @@ TEST_F(ErasureOnDiskTest, AppendsAndReadsGoOnMeanwhile) {
 
 TEST_F(ErasureOnDiskTest, ADamagedCountOfPagesDoesNotMakeTheScrubOverwriteOtherPages) {
   Event event;
-  *event.mutable_service_updated()->mutable_spec() = spec_with_value(kNotLeaked, 3000);
+  *event.mutable_service_updated()->mutable_spec() = spec_with_value(kNotLeaked, lmdb_page_bytes() * 3 / 4);
   ASSERT_TRUE(log->append(group_of({next_record(event), next_record(event), next_record(event)})));
   const std::vector<RecordPtr> written = read_all(*log);
   log->settle();
   const std::string path = directory.path("log/data.mdb");
   const std::size_t header = file_bytes(path).find(std::string_view{"\0\0\4\0\1\0\0\0", 8});  // one overflow page
-  ASSERT_EQ(header % 4096, 8U);
+  ASSERT_EQ(header % lmdb_page_bytes(), 8U);
   ASSERT_TRUE(DiskFile::open(path, O_RDWR)->write_at(header + 4, "\2"));
   EXPECT_FALSE(log->scrub());
   expect_only_the_leaked_erased(written);

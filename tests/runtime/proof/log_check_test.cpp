@@ -13,6 +13,7 @@
 #include "events/store/lmdb/lmdb_codec.h"
 #include "runtime/proof/log_repair.h"
 #include "tests/runtime/proof/audited_manager.h"
+#include "tests/support/lmdb_page.h"
 
 namespace skein {
 namespace {
@@ -21,8 +22,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 constexpr std::size_t kDiskRecords = 900;
-constexpr std::size_t kPage = 4096;  // LMDB's
-constexpr std::size_t kDamagedMin = 35;
+const std::size_t kPage = lmdb_page_bytes();
+const std::size_t kDamagedMin = (std::size_t{140} << 10) / kPage;
 
 std::string bytes_of(const std::string& path) {
   std::ifstream file{path, std::ios::binary};
