@@ -1,9 +1,9 @@
 cmake_minimum_required(VERSION 3.25)
 project(skein VERSION 0.3.0 LANGUAGES C CXX)
 
-# Build kinds: -DSKEIN_KIND=release (default), debug, asan, tsan.
-set(SKEIN_KIND "release" CACHE STRING "release, debug, asan or tsan")
-set_property(CACHE SKEIN_KIND PROPERTY STRINGS release debug asan tsan)
+# Build kinds: -DSKEIN_KIND=release (default), debug, asan, tsan, arm64 (by tools/build/build).
+set(SKEIN_KIND "release" CACHE STRING "release, debug, asan, tsan or arm64")
+set_property(CACHE SKEIN_KIND PROPERTY STRINGS release debug asan tsan arm64)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -16,3 +16,7 @@ skein_python_test(power_cut_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
                   ${CMAKE_CURRENT_SOURCE_DIR}/power_cut_test.py)
 set_tests_properties(power_cut_test PROPERTIES TIMEOUT 600)
 set_property(TEST power_cut_test APPEND PROPERTY LABELS guest)
+
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")  # the guest is such a machine; counted as skipped
+  set_tests_properties(netmesh_in_guest power_cut_test PROPERTIES DISABLED ON)
+endif()

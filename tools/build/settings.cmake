@@ -15,7 +15,9 @@ endif()
 
 # Test programs link in a fifth of the time with mold. The programs that are shipped use the default linker.
 find_program(SKEIN_MOLD mold)
-if(SKEIN_MOLD)
+if(SKEIN_MOLD AND CMAKE_CROSSCOMPILING)
+  set(skein_quick_link -B/usr/libexec/mold)  # a cross compiler looks for mold under another name
+elseif(SKEIN_MOLD)
   set(skein_quick_link -fuse-ld=mold)
 endif()
 
@@ -35,8 +37,11 @@ elseif(SKEIN_KIND STREQUAL "tsan")
   # GCC warns that the sanitizer ignores fences, which Asio and copy_on_write use.
   set(skein_kind_flags ${skein_quick_flags} -g1 -fsanitize=thread -fno-omit-frame-pointer -Wno-tsan)
   add_link_options(-fsanitize=thread ${skein_quick_link})
+elseif(SKEIN_KIND STREQUAL "arm64")  # cross-compiled with arm64.cmake, to be run under qemu
+  set(skein_kind_flags ${skein_quick_flags} -g0)
+  add_link_options(${skein_quick_link} ${skein_sysroot_link})
 else()
-  message(FATAL_ERROR "SKEIN_KIND is '${SKEIN_KIND}'; use release, debug, asan or tsan")
+  message(FATAL_ERROR "SKEIN_KIND is '${SKEIN_KIND}'; use release, debug, asan, tsan or arm64")
 endif()
 add_compile_options(${skein_kind_flags})
 add_compile_definitions(SKEIN_VERSION="${PROJECT_VERSION}")
@@ -59,6 +64,12 @@ set(skein_warnings -Wall -Wextra -Wconversion -Wshadow)
 # header, and batches include sources (libraries.cmake).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND skein_warnings -Werror -Wno-subobject-linkage)
+endif()
+
+# The same results as on x86-64, where most tests run: on arm64, char would be unsigned, and a * b + c would be rounded
+# once instead of twice. GCC would also note each argument that it passed differently before version 10.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)
 endif()
 
 find_package(PkgConfig REQUIRED)

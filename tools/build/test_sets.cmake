@@ -71,10 +71,12 @@ function(skein_add_to_sets name)
   endif()
 endfunction()
 
-# skein_time_limit(NAME SECONDS): of a test. A sanitizer makes a program several times slower.
+# skein_time_limit(NAME SECONDS): of a test. A sanitizer makes a program several times slower, and qemu more so.
 function(skein_time_limit name seconds)
   if(SKEIN_KIND MATCHES "asan|tsan")
     math(EXPR seconds "${seconds} * 4")
+  elseif(SKEIN_KIND STREQUAL "arm64")
+    math(EXPR seconds "${seconds} * 20")
   endif()
   set_tests_properties(${name} PROPERTIES TIMEOUT ${seconds})
 endfunction()

@@ -29,8 +29,9 @@ Writer start_writer(const std::string& directory, std::uint64_t seed) {
   const pid_t pid = fork();
   if (pid == 0) {
     close(ends[0]);
-    execl("/proc/self/exe", "store_test", "--append-until-killed", directory.c_str(), fd.c_str(), seed_text.c_str(),
-          static_cast<char*>(nullptr));
+    const char* words[] = {"store_test", "--append-until-killed", directory.c_str(),
+                           fd.c_str(),   seed_text.c_str(),       nullptr};
+    execv("/proc/self/exe", const_cast<char* const*>(words));  // tests/arm64 replaces execv, but not execl
     _exit(127);
   }
   CHECK(pid > 0);  // kill(-1) would be for everybody

@@ -319,16 +319,20 @@ INSTANTIATE_TEST_SUITE_P(Kinds, EventLogDeathTest, testing::Values(Kind::memory,
 TEST_P(EventLogDeathTest, ARecordThatDoesNotFollowIsABug) {
   const auto records = maker.make_many(3);
   append({records[0]});
-  EXPECT_DEATH((void)log->append(group_of({records[2]})), "gap in the log");
+  const auto expect_death = [this](const RecordPtr& record, const char* message) {
+    EXPECT_DEATH((void)log->append(group_of({record})), message);
+    open();  // the child held LMDB's lock, which qemu does not release when a process dies
+  };
+  expect_death(records[2], "gap in the log");
   auto early = std::make_shared<Record>(*records[1]);
   early->set_at_ns(1);
-  EXPECT_DEATH((void)log->append(group_of({early})), "time falls");
+  expect_death(early, "time falls");
   auto unchained = std::make_shared<Record>(*records[1]);
   unchained->set_digest(std::string(32, 'z'));
-  EXPECT_DEATH((void)log->append(group_of({unchained})), "breaks the hash chain");
+  expect_death(unchained, "breaks the hash chain");
   auto old_term = std::make_shared<Record>(*records[1]);
   old_term->set_term(0);
-  EXPECT_DEATH((void)log->append(group_of({old_term})), "term falls");
+  expect_death(old_term, "term falls");
 }
 
 }  // namespace
