@@ -97,8 +97,7 @@ class DamageTest : public testing::Test {
 
 TEST_F(DamageTest, AnUntouchedLogIsAsItWas) { EXPECT_EQ(look(), as_it_was); }
 
-// Where a record's sealed value lies in the file.
-std::size_t offset_of(const std::string& directory, std::uint64_t index, std::size_t& size) {
+std::string sealed_value_of(const std::string& directory, std::uint64_t index) {
   auto env = LmdbEnv::open(directory, 1 << 26);
   LmdbTxn txn;
   EXPECT_TRUE((*env)->begin_read(txn));
@@ -106,19 +105,22 @@ std::size_t offset_of(const std::string& directory, std::uint64_t index, std::si
   const IntegerKey key{LogIndex{index}};
   std::optional<std::string_view> value;
   EXPECT_EQ(txn.get(*dbi, key.bytes(), value), 0);
-  size = value->size();
-  return file_bytes(directory + "/data.mdb").find(*value);
+  return std::string{*value};
+}
+
+// Changes every copy of the value, because pages that LMDB has freed may have one too.
+std::string with_flip_in(std::string file, const std::string& value, std::size_t inside, char bits) {
+  for (std::size_t at = file.find(value); at != std::string::npos; at = file.find(value, at + 1))
+    file[at + inside] = static_cast<char>(file[at + inside] ^ bits);
+  return file;
 }
 
 TEST_F(DamageTest, AChangedRecordIsNamedWhenItIsRead) {
   for (const std::uint64_t index : {1u, 10u, 50u, 85u}) {
-    std::size_t size = 0;
-    const std::size_t at = offset_of(options.directory, index, size);
+    const std::string value = sealed_value_of(options.directory, index);
     const std::string whole = file_bytes(data_path());
-    for (const std::size_t inside : {std::size_t{0}, size / 2, size - 1}) {
-      std::string bytes = whole;
-      bytes[at + inside] = static_cast<char>(bytes[at + inside] ^ 0x10);
-      write_data(bytes);
+    for (const std::size_t inside : {std::size_t{0}, value.size() / 2, value.size() - 1}) {
+      write_data(with_flip_in(whole, value, inside, 0x10));
       const auto log = LmdbLog::open(options);
       ASSERT_TRUE(log) << log.refusal().text;
       const auto read = (*log)->read(LogIndex{index}, {});
@@ -133,12 +135,9 @@ TEST_F(DamageTest, AChangedRecordIsNamedWhenItIsRead) {
 
 TEST_F(DamageTest, AChangedRecordNearTheEndKeepsTheLogFromOpening) {
   for (const std::uint64_t index : {kRecords - 60, kRecords}) {
-    std::size_t size = 0;
-    const std::size_t at = offset_of(options.directory, index, size);
+    const std::string value = sealed_value_of(options.directory, index);
     const std::string whole = file_bytes(data_path());
-    std::string bytes = whole;
-    bytes[at + size / 2] = static_cast<char>(bytes[at + size / 2] ^ 1);
-    write_data(bytes);
+    write_data(with_flip_in(whole, value, value.size() / 2, 1));
     const auto log = LmdbLog::open(options);
     ASSERT_FALSE(log);
     EXPECT_NE(log.refusal().text.find("record " + std::to_string(index) + ":"), std::string::npos);

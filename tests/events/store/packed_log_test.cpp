@@ -13,6 +13,7 @@
 #include "events/store/memory_log.h"
 #include "tests/events/store/golden_records.h"
 #include "tests/events/store/store_fixture.h"
+#include "tests/support/lmdb_page.h"
 
 namespace skein {
 namespace {
@@ -197,7 +198,8 @@ TEST_F(PackedLogTest, TheFileGrowsByAFractionOfWhatSingleRecordsNeed) {
     return std::filesystem::file_size(path_ + "/data.mdb") - before;
   };
   const auto packed = growth(true);
-  EXPECT_LT(4 * packed, growth(false));
+  const unsigned factor = lmdb_page_bytes() == 4096 ? 4 : 3;  // more of a larger page stays unused
+  EXPECT_LT(factor * packed, growth(false));
 }
 
 TEST_F(PackedLogTest, RecordsThatAreFilledInArePackedOnceThatWasAskedFor) {
