@@ -12,11 +12,12 @@ target_link_options(pool_writer PRIVATE ${skein_quick_link})
 target_link_libraries(pool_writer PRIVATE skein_volumes)
 set_target_properties(pool_writer PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 skein_release_only(pool_writer)
-skein_python_test(power_cut_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
-                  ${CMAKE_CURRENT_SOURCE_DIR}/power_cut_test.py)
-set_tests_properties(power_cut_test PROPERTIES TIMEOUT 600)
-set_property(TEST power_cut_test APPEND PROPERTY LABELS guest)
+foreach(name IN ITEMS power_cut_test guest_pools_test)
+  skein_python_test(${name} ${PROJECT_SOURCE_DIR}/tests/support/cases.py ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600)
+  set_property(TEST ${name} APPEND PROPERTY LABELS guest)
+endforeach()
 
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")  # the guest is such a machine; counted as skipped
-  set_tests_properties(netmesh_in_guest power_cut_test PROPERTIES DISABLED ON)
+  set_tests_properties(netmesh_in_guest power_cut_test guest_pools_test PROPERTIES DISABLED ON)
 endif()

@@ -24,6 +24,8 @@ REPOSITORY = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..")
 MODULES = ("kernel/net", "kernel/lib", "kernel/crypto", "kernel/arch/x86/crypto", "kernel/drivers/net/vxlan",
            "kernel/drivers/net/veth.ko", "kernel/drivers/net/macvlan.ko", "kernel/drivers/net/ipvlan", "modules.order",
            "modules.builtin", "modules.builtin.modinfo")
+BTRFS_MODULES = ("kernel/lib", "kernel/crypto", "kernel/arch/x86/crypto", "kernel/fs/btrfs", "kernel/drivers/virtio",
+                 "kernel/drivers/block", "modules.order", "modules.builtin", "modules.builtin.modinfo")
 NEVER_NEEDED = shutil.ignore_patterns("bluetooth", "wireless", "mac80211", "sunrpc", "ceph", "openvswitch", "tipc",
                                       "batman-adv", "rxrpc", "can", "vmw_vsock", "9p", "sched", "dccp", "rds")
 PROCESSOR = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes"  # what Debian's programs need; more of it boots slower
@@ -41,6 +43,7 @@ echo >/dev/ttyS3
 mount -t tmpfs tmp /tmp; mount -t tmpfs run /run
 ln -s /bin/busybox /sbin/modprobe
 ip link set lo up
+%(prelude)s
 cd /repository
 %(command)s >/dev/ttyS0 2>&1
 echo $? >/dev/ttyS1
@@ -84,8 +87,9 @@ def pack(root, archive):
                        check=True)
 
 
-def make_guest(folder, program, arguments, tools=(), modules=MODULES):
-    """-> the kernel; the rest is in folder/initrd. `tools`: programs of this machine that the guest gets too."""
+def make_guest(folder, program, arguments, tools=(), modules=MODULES, prelude=""):
+    """-> the kernel; the rest is in folder/initrd. `tools`: programs of this machine that the guest gets too.
+    `prelude`: commands of the shell that run before the program."""
     root = os.path.join(folder, "root")
     environment = {name: value for name, value in os.environ.items() if name.startswith("SKEIN_TEST_")}
     environment["GTEST_OUTPUT"] = "json:/tmp/results.json"
@@ -100,6 +104,7 @@ def make_guest(folder, program, arguments, tools=(), modules=MODULES):
         add(root, shutil.which(tool), "/bin/" + tool)
     add(root, shutil.which("busybox"), "/bin/busybox")
     words = {"environment": " ".join("%s=%s" % (name, shlex.quote(value)) for name, value in environment.items()),
+             "prelude": prelude,
              "command": " ".join(["/program"] + [shlex.quote(argument) for argument in arguments])}
     with open(os.path.join(root, "init"), "w", encoding="utf-8") as init:
         init.write(INIT % words)
@@ -125,6 +130,8 @@ def qemu(folder, kernel):
                "-m", str(MEMORY_MIB), "-nodefaults", "-no-user-config", "-display", "none", "-no-reboot",
                "-kernel", kernel, "-initrd", os.path.join(folder, "initrd"),
                "-append", "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check"]
+    if os.path.exists(os.path.join(folder, "disk")):
+        command += ["-drive", "file=%s/disk,format=raw,if=virtio" % folder]
     for output in ("console", "status", "results", "booted"):
         command += ["-serial", "file:" + os.path.join(folder, output)]
     return command

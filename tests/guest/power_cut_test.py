@@ -10,8 +10,6 @@ import unittest
 
 import in_guest
 
-MODULES = ("kernel/lib", "kernel/crypto", "kernel/arch/x86/crypto", "kernel/fs/btrfs", "kernel/drivers/virtio",
-           "kernel/drivers/block", "modules.order", "modules.builtin", "modules.builtin.modinfo")
 # The power is cut after the first such line that follows a whole round. The last boot only shows what is left.
 CUTS = ("rows", "owner", "streamed", "copy", "rows")
 
@@ -26,11 +24,10 @@ class PowerCutTest(unittest.TestCase):
             kinds = [words[0] for words in lines()]
             return "copy" in kinds and cut in kinds[kinds.index("copy") + 1:]
 
-        disk = ["-drive", "file=%s/disk,format=raw,if=virtio" % folder]
         for _ in range(in_guest.BOOTS):
             for name in ("console", "booted"):
                 open(os.path.join(folder, name), "wb").close()
-            with subprocess.Popen(in_guest.qemu(folder, kernel) + disk, stdin=subprocess.DEVNULL) as guest:
+            with subprocess.Popen(in_guest.qemu(folder, kernel), stdin=subprocess.DEVNULL) as guest:
                 has_booted = in_guest.has_booted(folder, guest)
                 end = time.monotonic() + 180
                 while has_booted and not is_due() and guest.poll() is None and time.monotonic() < end:
@@ -44,7 +41,8 @@ class PowerCutTest(unittest.TestCase):
     def test_rows_and_snapshots_that_were_reported_survive(self):
         with tempfile.TemporaryDirectory(prefix="skein-guest-") as folder:
             program = os.path.join(os.environ["SKEIN_BUILD_DIR"], "bin", "pool_writer")
-            kernel = in_guest.make_guest(folder, program, [], tools=("btrfs", "mkfs.btrfs"), modules=MODULES)
+            kernel = in_guest.make_guest(folder, program, [], tools=("btrfs", "mkfs.btrfs"),
+                                         modules=in_guest.BTRFS_MODULES)
             subprocess.run(["mkfs.ext4", "-q", folder + "/disk", "4G"], check=True, stdout=subprocess.DEVNULL)
             rows, snapshots = 0, set()
             for cut in CUTS:

@@ -57,7 +57,8 @@ std::optional<SubvolumeInfo> subvolume_info(const std::string& path) {
   const UniqueFd folder = is_subvolume(path) ? open_folder(path) : UniqueFd{};
   btrfs_ioctl_get_subvol_info_args info = {};
   std::uint64_t flags = 0;
-  if (!folder || ::ioctl(folder.get(), BTRFS_IOC_GET_SUBVOL_INFO, &info) != 0 ||
+  // Linux 6.1 returns 1 for success.
+  if (!folder || ::ioctl(folder.get(), BTRFS_IOC_GET_SUBVOL_INFO, &info) < 0 ||
       ::ioctl(folder.get(), BTRFS_IOC_SUBVOL_GETFLAGS, &flags) != 0)
     return std::nullopt;
   const auto bytes = [](const auto& uuid) { return std::string(std::begin(uuid), std::end(uuid)); };
@@ -72,7 +73,7 @@ bool is_same_content(const SubvolumeInfo& one, const SubvolumeInfo& other) {
 Result<bool> contains_subvolume(const std::string& path) {
   const UniqueFd folder = open_folder(path);
   btrfs_ioctl_get_subvol_rootref_args inside = {};
-  if (!folder || (::ioctl(folder.get(), BTRFS_IOC_GET_SUBVOL_ROOTREF, &inside) != 0 && errno != EOVERFLOW))
+  if (!folder || (::ioctl(folder.get(), BTRFS_IOC_GET_SUBVOL_ROOTREF, &inside) < 0 && errno != EOVERFLOW))
     return cannot("look for subvolumes in " + path);
   return inside.num_items > 0;
 }
