@@ -58,8 +58,8 @@ class Database:
         return float(said.split("tps = ")[1].split()[0])
 
     def host(self) -> lab.Daemon:
-        self.manager.wait_running(self.name, 1, 180)
-        name = self.manager.docker("service", "ps", "-f", "desired-state=running", "--format", "{{.Node}}", self.name)
+        (task,) = self.manager.wait_running(self.name, 1, 180)
+        name = self.manager.get("/nodes/" + task["NodeID"])["Description"]["Hostname"]
         return next(host for host in self.hosts if host.name == name)
 
     def wait_copied(self, since_now: bool = False) -> None:
