@@ -99,6 +99,8 @@ class LogLevelTest(unittest.TestCase):
         self.first.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "A=1", "night")
         self.first.skein("setting", "set", "volumes.wait", "off", status=1)
         self.assertIn("needs a newer version of skein on all managers", self.first.stderr)
+        self.first.docker("volume", "create", "--driver", "skein", "copied", status=1)
+        self.assertIn("needs a newer version of skein on all managers", self.first.stderr)
 
         self.first.docker("secret", "create", "pw", "-", typed="one")
         self.first.skein("secret", "update", "pw", self.write("two"), status=1)
