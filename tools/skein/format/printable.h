@@ -50,7 +50,9 @@ const Number& argument(const Number& number) { return number; }
 // Like fmt::format; arguments with foreign text are escaped.
 template <class... Arguments>
 Printable printable(fmt::format_string<Arguments...> form, const Arguments&... arguments) {
-  return Printable::as_it_is(fmt::vformat(form, fmt::make_format_args(printing::argument(arguments)...)));
+  // fmt 10 takes no temporaries as arguments.
+  const auto format = [&form](const auto&... named) { return fmt::vformat(form, fmt::make_format_args(named...)); };
+  return Printable::as_it_is(format(printing::argument(arguments)...));
 }
 
 }  // namespace skein::cli
