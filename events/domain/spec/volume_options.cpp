@@ -94,9 +94,8 @@ Options options_of(const LabelList& typed) {
 }
 
 Result<void> check_name(const std::string& name) {
-  const auto is_word = [](char c) { return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
-  const auto is_allowed = [&](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
-  if (name.size() >= 2 && name.size() <= kNameBytesMax && is_word(name.front()) &&
+  const auto is_allowed = [](char c) { return is_alphanumeric(c) || c == '_' || c == '.' || c == '-'; };
+  if (name.size() >= 2 && name.size() <= kNameBytesMax && is_alphanumeric(name.front()) &&
       std::ranges::all_of(name, is_allowed))
     return {};
   return invalid("the name of a volume of the driver skein has 2 to 200 characters, [a-zA-Z0-9][a-zA-Z0-9_.-]+; \"" +

@@ -15,6 +15,7 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "events/base/ascii.h"
 #include "events/base/sizes.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/volumes/pools/loop_device.h"
@@ -55,11 +56,8 @@ Result<void> flush_folder(const std::string& path) {
 }  // namespace
 
 bool is_plain_name(const std::string& name) {
-  const auto is_word = [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  };
-  const auto is_allowed = [&](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
-  return !name.empty() && name.size() <= kPlainNameBytesMax && is_word(name[0]) &&
+  const auto is_allowed = [](char c) { return is_alphanumeric(c) || c == '_' || c == '.' || c == '-'; };
+  return !name.empty() && name.size() <= kPlainNameBytesMax && is_alphanumeric(name[0]) &&
          std::ranges::all_of(name, is_allowed);
 }
 
