@@ -233,5 +233,25 @@ class OneNodeTest(ClusterCase):
         self.assertEqual(node.docker("run", "--rm", "-v", "db:/db", shell_image.NAME, "ls", "/db"), "")
 
 
+class UnfitNodeTest(ClusterCase):
+    def is_named_by_a_waiting_task(self, hide):
+        """`hide` runs in the daemon's own mount namespace, with its folder as $0."""
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        self.manager = node = lab.daemon()
+        node.wrapper = ["unshare", "--mount", "sh", "-ec", hide + '; exec "$@"', node.home]
+        node.start().swarm()
+        self.service("db", "--mount", mount("db"))
+        wait_until(lambda: "lacks btrfs-progs, or a kernel with btrfs" in self.shown(), self.shown)
+
+    def test_a_missing_program(self):
+        self.is_named_by_a_waiting_task('mount --bind /dev/null "$(command -v mkfs.btrfs)"')
+
+    def test_a_kernel_without_btrfs(self):
+        self.is_named_by_a_waiting_task('grep -v btrfs /proc/filesystems >"$0/known"; '
+                                        'mount --bind "$0/known" /proc/filesystems; '
+                                        '[ ! -d /lib/modules ] || mount -t tmpfs none /lib/modules')
+
+
 if __name__ == "__main__":
     unittest.main()
