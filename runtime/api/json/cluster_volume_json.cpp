@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include "events/domain/backup.h"
@@ -24,6 +25,8 @@ constexpr Unsupported kClusterVolumeUnsupported[] = {
     {"ClusterVolumeSpec.AccessMode.Secrets", kNoVolumeSecrets},
     {"ClusterVolumeSpec.AccessMode.MountVolume.FsType", kPoolIsBtrfs},
     {"ClusterVolumeSpec.AccessMode.MountVolume.MountFlags", kPoolIsBtrfs}};
+constexpr Unsupported kVolumeUpdateUnsupported[] = {
+    {"AccessibilityRequirements", kNoTopology}, {"Secrets", kNoVolumeSecrets}, {"MountVolume", kPoolIsBtrfs}};
 
 // The limit if there is one, since the pool's size is also the most that the volume can hold.
 void read_volume_capacity(const JsonReader& range, VolumeSpec& spec) {
@@ -205,6 +208,24 @@ VolumeSpec::Availability read_volume_availability(const JsonReader& cluster_volu
     if (text == volume_availability_name(each)) return each;
   if (!text.empty()) from.complain("invalid Availability: \"" + text + "\"; use active, pause or drain");
   return VolumeSpec::ACTIVE;
+}
+
+void refuse_volume_changes(const JsonReader& given, const ClusterVolume& state) {
+  const auto refuse = [&given](bool differs, const std::string& field) {
+    if (differs) given.complain(field + " cannot be updated: only Availability can");
+  };
+  const auto is_other = [](const auto& value, const auto& kept) {
+    return value != std::decay_t<decltype(value)>{} && value != kept;
+  };
+  const JsonReader mode = given.object("AccessMode");
+  refuse(is_other(given.text("Group"), state.spec().group()), "Group");
+  refuse(is_other(mode.text("Scope"), "single"), "Scope");
+  refuse(is_other(mode.text("Sharing"), state.spec().sharing().empty() ? "all" : state.spec().sharing()), "Sharing");
+  for (const JsonReader& holder : {given, mode}) {
+    refuse_unsupported(holder, kVolumeUpdateUnsupported);
+    for (const char* bound : {"RequiredBytes", "LimitBytes"})
+      refuse(is_other(holder.object("CapacityRange").integer(bound), volume::options_of(state).size_bytes), bound);
+  }
 }
 
 VolumeSpec volume_spec_from_json(const JsonReader& create_options) {

@@ -37,5 +37,6 @@ bool cluster_volume_matches(const Filters& filters, const Json& shown);
 // These complain to the reader.
 VolumeSpec volume_spec_from_json(const JsonReader& create_options);
 VolumeSpec::Availability read_volume_availability(const JsonReader& cluster_volume_spec);
+void refuse_volume_changes(const JsonReader& given, const ClusterVolume& state);  // of all but the availability
 
 }  // namespace skein

@@ -110,6 +110,7 @@ Result<Response> update_cluster_volume(const ApiContext& context, const Request&
                    "volume " + request.capture("name") + " not found: only volumes of the driver skein can be updated"};
   ReadFault fault;
   const JsonReader from = JsonReader{*body, "UpdateOptions", fault}.object("Spec");
+  refuse_volume_changes(from, *state);
   Command command;
   UpdateVolume& update = *command.mutable_update_volume();
   update.set_volume_id(state->id());

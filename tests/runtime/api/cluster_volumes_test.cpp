@@ -158,6 +158,30 @@ TEST_F(ClusterVolumes, UpdatesTheAvailabilityOfTheSpecThatWasRead) {
               testing::HasSubstr("out of sequence"));
 }
 
+TEST_F(ClusterVolumes, RefusesAnUpdateOfAnythingButTheAvailability) {
+  ASSERT_EQ(create(R"(,"DriverOpts":{"size":"1g"},"ClusterVolumeSpec":{"Group":"a"})").status, 201);
+  const auto put_spec = [this](const std::string& changes) {
+    const nlohmann::json volume = shown()["ClusterVolume"];
+    nlohmann::json spec = volume["Spec"];
+    spec.merge_patch(nlohmann::json::parse(changes));
+    return world.ask("PUT", "/volumes/db?version=" + volume["Version"]["Index"].dump(),
+                     nlohmann::json{{"Spec", spec}}.dump());
+  };
+  EXPECT_THAT(put_spec(R"({"Group":"b"})").message(), testing::HasSubstr("Group cannot be updated"));
+  for (const auto& [field, value] : std::vector<std::pair<std::string, std::string>>{
+           {"Scope", R"("multi")"},
+           {"Sharing", R"("none")"},
+           {"MountVolume", R"({"FsType":"xfs"})"},
+           {"Secrets", R"([{"Key":"a"}])"},
+           {"AccessibilityRequirements", R"({"Preferred":[{"zone":"a"}]})"},
+           {"CapacityRange", R"({"RequiredBytes":7})"},
+           {"CapacityRange", R"({"LimitBytes":7})"}})
+    EXPECT_EQ(put_spec(R"({"AccessMode":{")" + field + "\":" + value + "}}").status, 400) << field;
+  EXPECT_EQ(put_spec(R"({"Availability":"pause"})").status, 200);
+  EXPECT_EQ(put_spec(R"({"Availability":null,"AccessMode":{"Availability":"drain"}})").status, 200);
+  EXPECT_EQ(shown()["ClusterVolume"]["Spec"]["Availability"], "drain");
+}
+
 TEST_F(ClusterVolumes, AReaderGetsTheStatusAndChangesNothing) {
   ASSERT_EQ(create().status, 201);
   const auto reader = reader_gateway(world.gateway);

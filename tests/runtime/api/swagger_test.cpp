@@ -1,5 +1,5 @@
 // The table of parameters (parameter_table.h) has all that Docker's own description of the API has. That description is
-// no part of this repository: without it beside the work tree the table is taken as it is, and the test says so.
+// no part of this repository: without it beside the work tree, the test is skipped.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <yaml-cpp/yaml.h>
@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <iostream>
 #include <map>
 #include <regex>
 #include <set>
@@ -101,10 +100,7 @@ TEST(Swagger, HasNoParameterThatTheTableLacks) {
   for (DocumentedRoute& route : read_parameter_table(SKEIN_TEST_DATA "/api/parameters.json"))
     table.emplace(route.method + " " + route.pattern, std::move(route));
   ASSERT_FALSE(table.empty());
-  if (!std::filesystem::exists(path)) {
-    std::cout << path << " is not there: tests/data/api/parameters.json was not compared with it\n";
-    return;
-  }
+  if (!std::filesystem::exists(path)) GTEST_SKIP() << path << " is not there";
   for (const auto& [route, parameters] : Description{path}.routes()) {
     const auto known = table.find(route);
     ASSERT_NE(known, table.end()) << route;
