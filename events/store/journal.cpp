@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
 #include <map>
 
 #include "events/base/check.h"
@@ -40,7 +41,21 @@ Result<void> Journal::clear() {
   const std::string zeros(std::size_t{1} << 20, '\0');
   for (std::size_t at = 0; at < kBytes; at += zeros.size())
     if (auto written = file_.write_at(at, zeros); !written) return written;
-  return file_.sync();
+  if (auto synced = file_.sync(); !synced) return synced;
+  erasable_.clear();
+  return {};
+}
+
+Result<void> Journal::wipe() {
+  const auto is_released = [upto = released_.load()](const auto& block) { return block.second <= upto; };
+  if (std::ranges::none_of(erasable_, is_released)) return {};
+  const std::string zeros(kBlock, '\0');
+  for (const auto& block : erasable_)
+    if (auto written = is_released(block) ? file_.write_at(block.first * kBlock, zeros) : Result<void>{}; !written)
+      return written;
+  if (auto synced = file_.sync(); !synced) return synced;
+  std::erase_if(erasable_, is_released);
+  return {};
 }
 
 Result<std::vector<std::string>> Journal::read(const std::string& path, const Sealer& sealer, std::uint64_t last) {
@@ -59,6 +74,7 @@ Result<std::unique_ptr<Journal>> Journal::open(const std::string& path, const Se
   if (auto recovered = journal->recover(found); !recovered) return recovered.refusal();
   // A process that was killed may have written what it did not flush.
   if (auto synced = journal->file_.sync(); !synced) return synced.refusal();
+  for (std::size_t block = 0; block < kBytes / kBlock; ++block) journal->erasable_[block] = 0;
   return journal;
 }
 
@@ -103,7 +119,7 @@ bool Journal::has_room(std::size_t content) const {
   return start_of(bytes) + bytes - released_ <= kBytes;
 }
 
-Result<void> Journal::append(std::string_view content) {
+Result<void> Journal::append(std::string_view content, bool erasable) {
   CHECK(content.size() <= kContentMax && has_room(content.size()));
   const std::size_t bytes = bytes_of(content.size());
   const std::uint64_t start = start_of(bytes);
@@ -113,6 +129,8 @@ Result<void> Journal::append(std::string_view content) {
   buffer_ += encode_u32(static_cast<std::uint32_t>(content.size() + kSealBytes));
   buffer_.resize(bytes, '\0');
   sealer_.seal({"journal", number}, content, buffer_.data() + kHeadBytes);
+  for (std::size_t at = start % kBytes; at < start % kBytes + bytes; at += kBlock)
+    erasable ? void(erasable_[at / kBlock] = start + bytes) : void(erasable_.erase(at / kBlock));
   if (auto written = file_.write_at(start % kBytes, buffer_); !written) return written;
   if (auto synced = file_.sync(); !synced) return synced;
   mark_ = {mark_.number + 1, start + bytes};

@@ -13,6 +13,7 @@
 #pragma once
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -45,14 +46,17 @@ class Journal {
   // The contents of the entries after `last`, without changing the file.
   static Result<std::vector<std::string>> read(const std::string& path, const Sealer& sealer, std::uint64_t last);
 
-  bool has_room(std::size_t content) const;       // always, once everything is released
-  Result<void> append(std::string_view content);  // durable on return. REQUIRES has_room, at most kContentMax
+  bool has_room(std::size_t content) const;  // always, once everything is released
+  // Durable on return. REQUIRES has_room, at most kContentMax. `erasable`: wipe() is to overwrite it.
+  Result<void> append(std::string_view content, bool erasable = false);
   Mark mark() const { return mark_; }
 
   std::size_t used() const { return mark_.end - released_; }  // bytes
 
   void release(const Mark& upto) { released_ = upto.end; }
   Result<void> clear();  // overwrites the old entries with zeros. REQUIRES: all are released
+  // Does so only with released entries that are erasable, and with all that open() has found in the file.
+  Result<void> wipe();
   Result<void> check_in_place() const { return file_.check_in_place(); }
 
  private:
@@ -67,6 +71,7 @@ class Journal {
   Mark mark_;
   std::atomic<std::uint64_t> released_ = 0;
   std::string buffer_;
+  std::map<std::size_t, std::uint64_t> erasable_;  // number of a block -> Mark::end of its entry
 };
 
 }  // namespace skein

@@ -1,6 +1,8 @@
-// How a group lies in the journal, before sealing: consecutive records, as they lie in LMDB, and a hard state.
+// How a group lies in the journal, before sealing: payloads, consecutive records as in LMDB, and a hard state.
 //
-//   count (4) | for each record: size (4), head and canonical bytes (lmdb_codec.h) | the hard state, or nothing
+//   count of records (4); its highest bit is set if there are payloads
+//   if so: their count (4) | for each: size (4), the Payload
+//   for each record: size (4), head and canonical bytes (lmdb_codec.h) | the hard state, or nothing
 //
 // Encoding CHECKs that the records may follow `last` (append_rules.h); decoding verifies that they do. Pure; any
 // thread.

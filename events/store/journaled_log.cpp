@@ -1,5 +1,7 @@
 #include "events/store/journaled_log.h"
 
+#include <openssl/crypto.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -73,7 +75,7 @@ Result<void> JournaledLog::begin(const LmdbLog::Options& options, const std::opt
 }
 
 Result<JournaledLog::Pending> JournaledLog::recover(const LmdbLog& store, const std::vector<std::string>& entries) {
-  Pending pending{{}, store.hard_state(), {}};
+  Pending pending{{}, store.hard_state(), {}, {}};
   LogPosition last = store.last_position();
   for (const std::string& entry : entries) {
     auto group = decode_group(last, entry);
@@ -84,6 +86,7 @@ Result<JournaledLog::Pending> JournaledLog::recover(const LmdbLog& store, const 
               " of the event log; restore both from a backup, or remove this manager from the swarm and join it again"};
     if (group->hard_state) pending.hard_state = std::move(*group->hard_state);
     for (RecordPtr& record : group->records) pending.records.push_back(std::move(record));
+    for (const Payload& payload : group->payloads) pending.payloads[payload.digest()] = {0, payload};
     if (!group->records.empty()) last = position_of(*pending.records.back());
   }
   return pending;
@@ -98,6 +101,7 @@ void JournaledLog::close() {
     closing_ = true;
   }
   (void)take_up();  // what the store refuses stays in the journal
+  for (const std::string& digest : std::exchange(erasures_due_, {})) (void)erase_now(digest);
 }
 
 // ---- writing -------------------------------------------------------------------------------------------------------
@@ -105,7 +109,16 @@ void JournaledLog::close() {
 Result<void> JournaledLog::append(const AppendGroup& group) {
   const std::lock_guard writing{writing_};
   if (halted_) return *halted_;
-  if (group.restart_after || group.truncate_from || !group.payloads.empty()) return append_straight(group);
+  Result<void> appended = append_now(group);
+  if (!group.payloads.empty()) OPENSSL_cleanse(content_.data(), content_.size());
+  if (appended && !erasures_due_.empty())
+    for (const std::string& digest : std::exchange(erasures_due_, {})) (void)erase_now(digest);
+  return appended;
+}
+
+Result<void> JournaledLog::append_now(const AppendGroup& group) {
+  if (group.restart_after || group.truncate_from || (!group.payloads.empty() && !store_->journal().has_payloads))
+    return append_straight(group);
   if (auto fit = check_group(group); !fit) return fit;
   encode_group(group, last_position(), content_);
   if (content_.size() > Journal::kContentMax) return append_straight(group);
@@ -116,7 +129,7 @@ Result<void> JournaledLog::append(const AppendGroup& group) {
 }
 
 Result<void> JournaledLog::append_journaled(const AppendGroup& group) {
-  if (auto written = journal_->append(content_); !written) {
+  if (auto written = journal_->append(content_, !group.payloads.empty()); !written) {
     halted_ = Refusal{Errc::fault, written.refusal().text + "; check the disk, then restart"};
     return *halted_;
   }
@@ -125,9 +138,27 @@ Result<void> JournaledLog::append_journaled(const AppendGroup& group) {
     pending_.records.insert(pending_.records.end(), group.records.begin(), group.records.end());
     if (group.hard_state) pending_.hard_state = *group.hard_state;
     pending_.mark = journal_->mark();
+    for (const Payload& payload : group.payloads) pending_.payloads[payload.digest()] = {pending_.mark.number, payload};
   }
   note_position();
   return {};
+}
+
+Result<void> JournaledLog::erase_payload(const std::string& digest) {
+  const std::lock_guard writing{writing_};
+  return erase_now(digest);
+}
+
+// The journal first: once the store lacks the payload, nothing shows that it has still to be erased.
+Result<void> JournaledLog::erase_now(const std::string& digest) {
+  std::unique_lock lock{mutex_};
+  const bool needs_journal = due_ || pending_.payloads.contains(digest);
+  lock.unlock();
+  Result<void> wiped = needs_journal ? take_up() : Result<void>{};
+  if (wiped) wiped = journal_->wipe();
+  if (!wiped) erasures_due_.insert(digest);
+  const Result<void> erased = store_->erase_payload(digest);
+  return wiped ? erased : wiped;
 }
 
 Result<void> JournaledLog::append_straight(const AppendGroup& group) {
@@ -155,13 +186,15 @@ Result<void> JournaledLog::take_up() {
 Result<void> JournaledLog::take_up_with(const AppendGroup& more) {
   std::unique_lock lock{mutex_};
   const Journal::Mark upto = pending_.mark;
-  const JournalMark mark{!closing_, upto.number};
+  const JournalMark noted = store_->journal();
+  const JournalMark mark{!closing_, upto.number, !closing_ && (noted.has_payloads || !more.payloads.empty())};
   const std::size_t count = pending_.records.size();
-  const bool behind = mark != store_->journal();
+  const bool behind = mark != noted;
   AppendGroup all;
   if (behind) {
     all = more;
     all.records.insert(all.records.begin(), pending_.records.begin(), pending_.records.end());
+    for (const auto& [digest, entry] : pending_.payloads) all.payloads.push_back(entry.second);
     if (!all.hard_state) all.hard_state = pending_.hard_state;
   }
   lock.unlock();
@@ -170,6 +203,7 @@ Result<void> JournaledLog::take_up_with(const AppendGroup& more) {
   due_ = behind && !put;
   if (!put) return put;
   pending_.records.erase(pending_.records.begin(), pending_.records.begin() + static_cast<std::ptrdiff_t>(count));
+  std::erase_if(pending_.payloads, [&upto](const auto& each) { return each.second.first <= upto.number; });
   if (more.hard_state) pending_.hard_state = *more.hard_state;
   journal_->release(upto);
   return {};
@@ -229,6 +263,15 @@ std::vector<RecordPtr> JournaledLog::pending_from(LogIndex from, std::size_t rec
   const std::size_t skipped = std::min<std::size_t>(from.value() - records.front()->index(), records.size());
   const auto first = records.begin() + static_cast<std::ptrdiff_t>(skipped);
   return {first, first + static_cast<std::ptrdiff_t>(std::min(records_max, records.size() - skipped))};
+}
+
+Result<Payload> JournaledLog::payload(const std::string& digest) const {
+  {
+    const std::lock_guard lock{mutex_};
+    if (const auto found = pending_.payloads.find(digest); found != pending_.payloads.end())
+      return found->second.second;
+  }
+  return store_->payload(digest);
 }
 
 LogPosition JournaledLog::last_position() const {

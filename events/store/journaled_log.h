@@ -1,11 +1,12 @@
 // JournaledLog: the EventLog of a manager. A journal in front of an LmdbLog, so that an append costs one flush, not
 // two.
 //
-//   append   records and hard state go into the journal: one write, one flush, acknowledged
+//   append   records, payloads and hard state go into the journal: one write, one flush, acknowledged
 //   take up  what is pending goes into the store, all of it in one transaction, which also notes up to which entry
+//   erase    a payload is taken up, overwritten in the journal, and then erased in the store
 //
-// Readers see both as one log. Groups with payloads never touch the journal, because erasing a payload must leave no
-// copy; they, truncations, restarts and very large groups go straight to the store, with what is pending before them.
+// Readers see both as one log. Truncations, restarts and very large groups go straight to the store, with what is
+// pending before them. So does the first group with payloads, which notes in the store that the journal may have some.
 // A log that was closed needs no journal, and versions that know of none can open it. One that was not is refused by
 // them, and by this one if its journal is missing.
 //
@@ -15,10 +16,13 @@
 // Threads: as EventLog and LmdbLog; settle() beside append. Errors: as EventLog.
 #pragma once
 #include <deque>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "events/store/event_log.h"
@@ -48,8 +52,8 @@ class JournaledLog final : public EventLog {
   Result<Term> term_at(LogIndex index) const override;
   Result<LogIndex> index_at(std::int64_t at_ns) const override;
 
-  Result<Payload> payload(const std::string& digest) const override { return store_->payload(digest); }
-  Result<void> erase_payload(const std::string& digest) override { return store_->erase_payload(digest); }
+  Result<Payload> payload(const std::string& digest) const override;
+  Result<void> erase_payload(const std::string& digest) override;  // if refused, later appends try again
 
   Result<void> save_snapshot(LogIndex index, std::string_view bytes) override {
     return store_->save_snapshot(index, bytes);
@@ -88,7 +92,9 @@ class JournaledLog final : public EventLog {
   struct Pending {
     std::deque<RecordPtr> records;  // consecutive, the first one follows the store's last
     HardState hard_state;           // the newest there is, whether pending or not
-    Journal::Mark mark;             // behind the last acknowledged entry
+    // By digest, each with the number of its entry.
+    std::map<std::string, std::pair<std::uint64_t, Payload>> payloads;
+    Journal::Mark mark;  // behind the last acknowledged entry
   };
 
   JournaledLog(std::unique_ptr<LmdbLog> store, std::unique_ptr<Journal> journal, Pending pending)
@@ -103,6 +109,8 @@ class JournaledLog final : public EventLog {
   Result<void> append_straight(const AppendGroup& group);
   Result<void> take_up();
   Result<void> take_up_with(const AppendGroup& more);  // REQUIRES moving_
+  Result<void> append_now(const AppendGroup& group);   // REQUIRES writing_
+  Result<void> erase_now(const std::string& digest);   // REQUIRES writing_
   void note_position();                                // REQUIRES writing_
 
   const std::unique_ptr<LmdbLog> store_;
@@ -111,6 +119,7 @@ class JournaledLog final : public EventLog {
   std::string content_;                     // guarded by writing_
   std::optional<Refusal> halted_;           // likewise; why nothing can be appended any more
   std::optional<PositionFile> position_;    // likewise
+  std::set<std::string> erasures_due_;      // likewise; digests of payloads that may still be in the journal
   bool refused_ = false;                    // while it was opened, or only read: what lies on the disk stays as it is
   std::mutex moving_;                       // held while what is pending goes into the store; taken before mutex_
 

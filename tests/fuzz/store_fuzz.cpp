@@ -23,6 +23,9 @@ std::string journal_entry() {
   AppendGroup group;
   group.records = {std::make_shared<Record>(first_record())};
   group.hard_state = HardState{Term{1}, "node", LogIndex{1}, "members"};
+  Payload& payload = group.payloads.emplace_back();
+  payload.set_data("secret");
+  payload.set_digest(payload_digest(payload.salt(), payload.data()));
   std::string out;
   encode_group(group, log_start(), out);
   return out;

@@ -16,11 +16,14 @@ namespace {
 // What a release must know to read the log. A new format is added only when an old release could not read the layout.
 struct LogFormat {
   std::string_view name;
-  bool journal;  // a journal may hold more records
-  bool blocks;   // older records may be in blocks
+  bool journal;           // a journal may hold more records
+  bool blocks;            // older records may be in blocks
+  bool payloads = false;  // the journal may hold payloads
 };
-constexpr std::array kFormats{LogFormat{"skein log 1\n", false, false}, LogFormat{"skein log 2\n", true, false},
-                              LogFormat{"skein log 3\n", false, true}, LogFormat{"skein log 4\n", true, true}};
+constexpr std::array kFormats{
+    LogFormat{"skein log 1\n", false, false},      LogFormat{"skein log 2\n", true, false},
+    LogFormat{"skein log 3\n", false, true},       LogFormat{"skein log 4\n", true, true},
+    LogFormat{"skein log 5\n", true, false, true}, LogFormat{"skein log 6\n", true, true, true}};
 constexpr std::string_view kKeyCheck = "the key fits\n";  // sealed: tells a wrong key from damage
 constexpr std::uint64_t kTailChecked = 64;                // records verified on open
 constexpr std::uint64_t kDropsPerCommit = 10'000;
@@ -30,8 +33,9 @@ Result<DataKey> key_for(const LmdbLog::Options& options) {
   return DataKey::load_or_create(options.data_key_file);
 }
 
-std::string_view format_name(bool journal, bool blocks) {
-  return kFormats.at((journal ? 1U : 0U) + (blocks ? 2U : 0U)).name;
+std::string_view format_name(const JournalMark& journal, bool blocks) {
+  if (journal.has_payloads) return kFormats.at(blocks ? 5 : 4).name;
+  return kFormats.at((journal.in_use ? 1U : 0U) + (blocks ? 2U : 0U)).name;
 }
 
 Result<LogFormat> load_format(const LmdbEnv& env, const LmdbTxn& txn, MDB_dbi meta) {
@@ -53,7 +57,7 @@ Result<void> forget_journal(const std::string& directory) {
   if (!meta) return meta.refusal();
   const Result<LogFormat> format = load_format(**env, txn, *meta);
   if (!format) return format.refusal();
-  if (const int code = txn.put(*meta, "format", format_name(false, format->blocks)); code != 0)
+  if (const int code = txn.put(*meta, "format", format_name({}, format->blocks)); code != 0)
     return (*env)->refusal(code);
   return (*env)->commit(txn);
 }
@@ -133,7 +137,7 @@ Result<void> LmdbLog::check_format(LmdbTxn& txn) {
 }
 
 Result<void> LmdbLog::put_format(LmdbTxn& txn) {
-  int code = txn.put(meta_, "format", format_name(false, false));
+  int code = txn.put(meta_, "format", format_name({}, false));
   if (code == 0) code = txn.put(meta_, "key_check", sealer_.seal({"meta", "key_check"}, kKeyCheck));
   if (code != 0) return env_->refusal(code);
   return {};
@@ -165,7 +169,7 @@ Result<JournalMark> LmdbLog::load_journal(const LmdbTxn& txn) const {
   if (!sealed) return in_use ? Result<JournalMark>{env_->refusal(MDB_CORRUPTED)} : JournalMark{};
   std::string plain;
   if (!sealer_.unseal({"meta", "journal"}, *sealed, plain) || plain.size() != 8) return env_->refusal(MDB_CORRUPTED);
-  return JournalMark{in_use, decode_u64(plain)};
+  return JournalMark{in_use, decode_u64(plain), format->payloads};
 }
 
 Result<HardState> LmdbLog::load_hard_state(const LmdbTxn& txn) const {
@@ -268,7 +272,7 @@ Result<void> LmdbLog::put_journal(LmdbTxn& txn, const JournalMark& journal) {
 Result<void> LmdbLog::note_format(LmdbTxn& txn, const JournalMark& journal) {
   const Result<bool> blocks = records_->has_blocks(txn);
   if (!blocks) return blocks.refusal();
-  const int code = txn.put(meta_, "format", format_name(journal.in_use, *blocks));
+  const int code = txn.put(meta_, "format", format_name(journal, *blocks));
   return code == 0 ? Result<void>{} : env_->refusal(code);
 }
 

@@ -7,8 +7,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
+#include <map>
+#include <random>
+#include <set>
 #include <thread>
 
 #include "events/store/chain.h"
@@ -66,17 +70,101 @@ TEST_F(JournaledLogTest, ACrashLosesNothingThatWasAppended) {
   }
 }
 
-TEST_F(JournaledLogTest, AGroupWithPayloadsNeverTouchesTheJournal) {
-  ASSERT_TRUE(log->append(group_of(maker.make_many(2))));
-  const std::string journal = journal_bytes();
-  AppendGroup group = group_of({maker.make()});
-  group.payloads = {payload_of("salt", "secret")};
-  ASSERT_TRUE(log->append(group));
-  EXPECT_TRUE(journal_bytes() == journal);
-  ASSERT_TRUE(log->append(group_of({maker.make()})));
-  const auto back = open_journaled(*crashed());
-  EXPECT_EQ(read_all(*back).size(), 4u);
-  EXPECT_EQ(back->payload(group.payloads[0].digest())->data(), "secret");
+class JournaledPayloadTest : public JournaledLogTest {
+ protected:
+  static std::string append_payload(JournaledLog& into, RecordMaker& records, const std::string& data) {
+    AppendGroup group = group_of({records.make()});
+    group.payloads = {payload_of("salt", data)};
+    EXPECT_TRUE(into.append(group));
+    return group.payloads[0].digest();
+  }
+  // The pieces of 64 bytes that an append of this payload has written to the journal, without its padding.
+  std::vector<std::string> written_for(const std::string& data, std::string& digest) {
+    const std::string before = journal_bytes();
+    digest = append_payload(*log, maker, data);
+    const std::string after = journal_bytes(), zeros(64, '\0');
+    std::vector<std::string> pieces;
+    for (std::size_t at = 0; at < after.size(); at += 64)
+      if (after.compare(at, 64, before, at, 64) != 0 && after.compare(at, 64, zeros) != 0)
+        pieces.push_back(after.substr(at, 64));
+    return pieces;
+  }
+  static std::size_t count_in(const ScratchDirectory& where, const std::vector<std::string>& pieces) {
+    const std::string journal = file_bytes(where.path("log/journal"));
+    std::set<std::string_view> there;
+    for (std::size_t at = 0; at < journal.size(); at += 64) there.insert(std::string_view{journal}.substr(at, 64));
+    return static_cast<std::size_t>(
+        std::ranges::count_if(pieces, [&](const auto& one) { return there.contains(one); }));
+  }
+
+  const std::string first = append_payload(*log, maker, "first");
+};
+
+TEST_F(JournaledPayloadTest, AllButTheFirstTakeOneWriteAndSurviveACrash) {
+  const std::string store = store_bytes(), keys = file_bytes(directory.path("log/payload.keys"));
+  EXPECT_NE(store.find("skein log 5\n"), std::string::npos) << "release 0.2 could not read this journal";
+  const std::string digest = append_payload(*log, maker, "a secret text");
+  EXPECT_TRUE(store_bytes() == store && file_bytes(directory.path("log/payload.keys")) == keys);
+  EXPECT_EQ(journal_bytes().find("a secret text"), std::string::npos);
+  EXPECT_EQ(log->payload(digest)->data(), "a secret text");
+  const auto after = crashed();
+  EXPECT_EQ(open_journaled(*after)->payload(digest)->data(), "a secret text");
+  EXPECT_EQ(open_lmdb(*after)->payload(digest)->data(), "a secret text");
+  EXPECT_EQ(open_lmdb(*after)->payload(first)->data(), "first");
+}
+
+TEST_F(JournaledPayloadTest, ErasingOverwritesItInTheJournalAndKeepsTheOthers) {
+  for (const bool settled : {false, true}) {
+    std::string erased;
+    const std::vector<std::string> pieces = written_for(std::string(10'000, settled ? 'a' : 'b'), erased);
+    ASSERT_GT(pieces.size(), 150U);
+    if (settled) log->settle();
+    const std::string kept = append_payload(*log, maker, settled ? "kept" : "kept, too");
+    ASSERT_EQ(count_in(directory, pieces), pieces.size());
+    ASSERT_TRUE(log->erase_payload(erased));
+    EXPECT_EQ(count_in(directory, pieces), 0U);
+    EXPECT_EQ(log->payload(erased).refusal().code, Errc::not_found);
+    const auto after = crashed();
+    const auto back = open_journaled(*after);
+    EXPECT_EQ(back->payload(erased).refusal().code, Errc::not_found);
+    EXPECT_TRUE(back->payload(kept));
+    EXPECT_EQ(back->last(), maker.last().index);
+  }
+}
+
+TEST_F(JournaledPayloadTest, ErasingOverwritesWhatWasWrittenBeforeACrash) {
+  std::string erased;
+  const std::vector<std::string> pieces = written_for(std::string(30'000, 'a'), erased);
+  const auto after = crashed();
+  const auto back = open_journaled(*after);
+  const std::string kept = append_payload(*back, maker, "over the beginning of the other");
+  ASSERT_GT(count_in(*after, pieces), 0U);
+  ASSERT_TRUE(back->erase_payload(erased));
+  EXPECT_EQ(count_in(*after, pieces), 0U);
+  const ScratchDirectory again;
+  for (const char* name : {"log", "data.key"}) fs::copy(after->path(name), again.path(name));
+  EXPECT_TRUE(open_journaled(again)->payload(kept));
+}
+
+TEST_F(JournaledPayloadTest, RandomHistoriesAgreeWithAMapAcrossTheEndOfTheRing) {
+  std::mt19937 random{7};
+  std::map<std::string, std::optional<std::string>> truth;
+  for (int step = 1; step <= 400; ++step) {
+    const std::string data = std::to_string(step) + std::string(random() % 60'000, 'x');
+    truth[append_payload(*log, maker, data)] = data;
+    if (random() % 9 == 0) log->settle();
+    if (auto& [digest, kept] = *std::next(truth.begin(), static_cast<long>(random() % truth.size())); step % 3 == 0) {
+      ASSERT_TRUE(log->erase_payload(digest));
+      kept.reset();
+    }
+    if (step % 67 != 0) continue;
+    const auto after = crashed();
+    const auto back = open_journaled(*after);
+    for (const auto& [digest, kept] : truth) {
+      const Result<Payload> found = back->payload(digest);
+      ASSERT_TRUE((found ? std::optional{found->data()} : std::nullopt) == kept) << "after step " << step;
+    }
+  }
 }
 
 TEST_F(JournaledLogTest, SettlingIsDueByTheMegabyteAndEmptiesTheJournal) {
