@@ -73,6 +73,12 @@ void ApiContext::tell_image(const std::string& id, const std::string& name, cons
 
 std::string ApiContext::random_id() const { return skein::random_id(rng); }
 
+Result<std::shared_ptr<Gateway>> manager_for_command(const ApiContext& context) {
+  auto gateway = context.gateway();
+  if (!gateway) return not_a_manager(context.node.state());
+  return gateway;
+}
+
 Result<std::shared_ptr<Gateway>> manager_of(const ApiContext& context) {
   auto gateway = context.gateway();
   if (!gateway) return not_a_manager(context.node.state());

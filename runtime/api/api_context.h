@@ -52,6 +52,8 @@ struct ApiContext {
 // The cluster, at least as new as anything that anybody was told before this request; or why it cannot be asked (503,
 // with Docker's exact texts). Once a request.
 Result<std::shared_ptr<Gateway>> manager_of(const ApiContext& context);
+// The same for a request that only submits a command, which the leader decides: it needs no read barrier.
+Result<std::shared_ptr<Gateway>> manager_for_command(const ApiContext& context);
 
 // Finds a container and, if it is a standalone one, takes its turn.
 Result<ContainerTurn> container_in_turn(const ApiContext& context, const std::string& typed);

@@ -1,6 +1,7 @@
 // skeind: the Skein daemon. `skeind cleanup` ends what a stopped one has left running; it takes the same flags, because
 // they say where that is. `skeind operations` lists what clients can ask for. The daemon starts `skeind check-log`
 // (runtime/proof/log_check.h) and `skeind network-proxy` (netmesh/proxy/proxy_process.h) itself.
+#include <absl/synchronization/mutex.h>
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -31,6 +32,8 @@ skein::Result<skein::DaemonConfig> read_again(int argc, const char* const* argv)
 }  // namespace
 
 int main(int argc, char** argv) {
+  // Debian's Abseil records the order of gRPC's locks at each use unless it is told not to.
+  absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   if (argc > 1 && std::string_view{argv[1]} == skein::kCheckLogWord)
     return skein::run_log_check({argv + 2, argv + argc});
   if (argc > 1 && std::string_view{argv[1]} == skein::kNetworkProxyWord)

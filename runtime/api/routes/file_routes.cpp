@@ -109,7 +109,7 @@ void fill_create(Create* into, SentFile& sent) {
 
 template <const Kind& kind>
 Result<Response> create_file(const ApiContext& context, const Request& request) {
-  auto gateway = manager_of(context);
+  auto gateway = manager_for_command(context);
   if (!gateway) return gateway.refusal();
   auto sent = sent_file(request, kind);
   if (!sent) return sent.refusal();

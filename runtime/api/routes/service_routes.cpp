@@ -80,7 +80,7 @@ Json warnings_json(const Outcome& outcome, std::vector<std::string> of_spec) {
 }
 
 Result<Response> create_service(const ApiContext& context, const Request& request) {
-  auto gateway = manager_of(context);
+  auto gateway = manager_for_command(context);
   if (!gateway) return gateway.refusal();
   auto spec = spec_of(request, nullptr);
   if (!spec) return spec.refusal();
