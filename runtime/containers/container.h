@@ -30,6 +30,7 @@ struct Container {
   std::string start_error;  // why it cannot be started, known since it was created
   std::string netns_path;
   std::string netns_for_crun;  // the same by an open descriptor of ours; while it is created, not saved
+  std::string seccomp_key;     // likewise; see SeccompCache
   std::vector<std::string> anonymous_volumes;
   LogSettings log;
   int stop_signal = 15;

@@ -51,6 +51,7 @@ void CrunExecutor::exec_health(const TaskId& task, std::vector<std::string> argv
 void CrunExecutor::health_is(const TaskId& task, Health health, std::uint64_t failing) {
   core_->health_is(task.str(), health, failing);
 }
+void CrunExecutor::set_image_source(ImageSource get) { core_->set_image_source(std::move(get)); }
 void CrunExecutor::set_image_fallback(ImageFallback fetch) { core_->set_image_fallback(std::move(fetch)); }
 void CrunExecutor::on_exit(std::function<void(ContainerExit)> told) { core_->on_exit(std::move(told)); }
 Result<std::vector<FoundContainer>> CrunExecutor::recover() { return core_->recover(); }

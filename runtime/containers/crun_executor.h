@@ -69,6 +69,10 @@ class CrunExecutor final : public Executor {
   // Called for an image that could not be pulled: stores it, or says why not. Blocks while the one before it runs.
   using ImageFallback = std::function<Result<void>(const std::string& reference)>;
   void set_image_fallback(ImageFallback fetch);
+  // Called in the place of a pull: stores the image in another way, or calls `pull`. Blocks likewise.
+  using ImageSource =
+      std::function<Result<void>(const std::string& reference, const std::function<Result<void>()>& pull)>;
+  void set_image_source(ImageSource get);
   Result<std::vector<FoundContainer>> recover() override;
 
   // The node's addresses that `--add-host NAME:host-gateway` stands for, in tasks and in standalone containers. Before

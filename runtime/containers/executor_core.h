@@ -5,6 +5,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -60,6 +61,7 @@ class CrunExecutor::Core {
   }
   void on_exit(std::function<void(ContainerExit)> told) { on_exit_.set(std::move(told)); }
   void set_image_fallback(ImageFallback fetch);
+  void set_image_source(ImageSource get);
   Result<std::vector<FoundContainer>> recover();
   const ContainerTable& table() const { return table_; }
   LiveContainers& live() { return live_; }
@@ -132,13 +134,14 @@ class CrunExecutor::Core {
   const Cgroups cgroups_;
   const std::unique_ptr<RuntimeNamespace> runtime_namespace_;
   Volumes volumes_;
-  BundleBuilder builder_;
   Crun crun_;
+  BundleBuilder builder_;
   ContainerTable table_;
   LogCopier copier_;
   CallbackSlot<ContainerExit> on_exit_;
   CallbackSlot<const std::string&, ContainerEnd> on_standalone_end_;
   CallbackSlot<const std::string&, Result<void>&> image_fallback_;
+  CallbackSlot<const std::string&, const std::function<Result<void>()>&, std::optional<Result<void>>&> image_source_;
   Published<Prepares> prepares_;
   bool has_resumed_standalone_ = false;  // recover() is called again whenever the node's agent starts
   WorkPool workers_;

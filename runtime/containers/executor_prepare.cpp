@@ -111,8 +111,8 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
       cgroups_{std::move(cgroups)},
       runtime_namespace_{std::move(runtime_namespace)},
       volumes_{options_.data_root + "/volumes", *options_.claims, options_.plugins},
-      builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_},
       crun_{options_.crun_path, options_.conmon_path, options_.exec_root + "/crun", *runtime_namespace_},
+      builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_, crun_},
       workers_{options_.workers, WorkPool::Stalls::replaced},
       pullers_{options_.pullers, WorkPool::Stalls::replaced},
       lanes_{workers_},
@@ -167,6 +167,12 @@ void CrunExecutor::Core::set_image_fallback(ImageFallback fetch) {
       [fetch = std::move(fetch)](const std::string& reference, Result<void>& fetched) { fetched = fetch(reference); });
 }
 
+void CrunExecutor::Core::set_image_source(ImageSource get) {
+  if (!get) return image_source_.set({});
+  image_source_.set([get = std::move(get)](const std::string& reference, const std::function<Result<void>()>& pull,
+                                           std::optional<Result<void>>& got) { got = get(reference, pull); });
+}
+
 Result<void> CrunExecutor::Core::admit(const AssignedTask& task) const {
   if (task.service_id().empty()) return {};
   return attempts().admit(start_subject(task, {}), "service " + task.service_name(), "starting its tasks");
@@ -192,7 +198,12 @@ Result<void> CrunExecutor::Core::pull(const PrepareRequest& request) {
   auto credentials = parse_registry_auth(request.registry_auth);
   if (!credentials) return credentials.refusal();
   const auto attempt = attempts().begin(pull_subject(*request.task), "pull");
-  const Result<void> pulled = pull_task_image(request.task->spec().container(), *credentials, *options_.images);
+  const auto from_registry = [&] {
+    return pull_task_image(request.task->spec().container(), *credentials, *options_.images);
+  };
+  std::optional<Result<void>> got;
+  image_source_(reference, from_registry, got);
+  const Result<void> pulled = got ? *got : from_registry();
   if (pulled) return {};
   Result<void> fetched = pulled.refusal();
   image_fallback_(reference, fetched);
@@ -304,7 +315,8 @@ void CrunExecutor::Core::create(Container& container) {
                     .tty = spec.tty(),
                     .in = spec.open_stdin(),
                     .in_once = container.record.standalone && container.record.standalone->stdin_once && !spec.tty(),
-                    .program = argv.front()});
+                    .program = argv.front(),
+                    .seccomp_key = std::exchange(container.seccomp_key, {})});
   if (!created) {
     container.start_error = created.refusal().text;
     crun_.remove(container.record.id);

@@ -134,6 +134,7 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
   if (!config) return config.refusal();
   if (auto applied = apply_run_options(options, cgroups_.swap_accounting(), *config); !applied) return applied;
   join_others(request, *config);
+  container.seccomp_key = crun_.add_compiled_filter(*config);
   return write_text(container.dir + "/config.json",
                     config->dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
 }

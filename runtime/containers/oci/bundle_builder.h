@@ -16,6 +16,7 @@
 #include "runtime/containers/oci/process_plan.h"
 #include "runtime/containers/oci/templates.h"
 #include "runtime/containers/processes/cgroups.h"
+#include "runtime/containers/processes/crun.h"
 #include "runtime/images/image_store.h"
 
 namespace skein {
@@ -28,8 +29,9 @@ struct BundleSettings {
 
 class BundleBuilder {
  public:
-  BundleBuilder(BundleSettings settings, const ImageStore& images, const Cgroups& cgroups, Volumes& volumes)
-      : settings_{std::move(settings)}, images_{images}, cgroups_{cgroups}, volumes_{volumes} {}
+  BundleBuilder(BundleSettings settings, const ImageStore& images, const Cgroups& cgroups, Volumes& volumes,
+                const Crun& crun)
+      : settings_{std::move(settings)}, images_{images}, cgroups_{cgroups}, volumes_{volumes}, crun_{crun} {}
 
   void gateways_are(std::string of_tasks, std::string of_own) {  // before make()
     settings_.node.task_gateway = std::move(of_tasks);
@@ -52,6 +54,7 @@ class BundleBuilder {
   const ImageStore& images_;
   const Cgroups& cgroups_;
   Volumes& volumes_;
+  const Crun& crun_;
   mutable AppArmor apparmor_{{}};
 };
 

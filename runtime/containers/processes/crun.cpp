@@ -5,11 +5,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <thread>
 #include <utility>
@@ -23,8 +25,10 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int kAnswerTimeoutMs = 120'000;
-constexpr std::chrono::microseconds kProgramLookEvery{200};
-constexpr int kProgramLooksMax = 10'000;
+// The pause between two looks begins with one step and grows by one, up to ten: two seconds in all.
+constexpr std::chrono::microseconds kProgramLookStep{200};
+constexpr int kProgramLookStepsMax = 10;
+constexpr int kProgramLooksMax = 1000;
 
 std::string without_line_end(std::string text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
@@ -51,6 +55,15 @@ std::pair<dev_t, ino_t> program_of(pid_t pid) {
   struct stat info = {};
   ::stat(("/proc/" + std::to_string(pid) + "/exe").c_str(), &info);
   return {info.st_dev, info.st_ino};
+}
+
+// All that `crun start` does for a container without hooks. False: nothing was done.
+bool release_first_process(const std::string& state_folder) {
+  const std::string path = state_folder + "/exec.fifo";
+  const UniqueFd reader_is_there{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
+  const UniqueFd fifo{reader_is_there ? ::open(path.c_str(), O_RDWR | O_CLOEXEC) : -1};  // cannot cause SIGPIPE
+  const char word = 0;
+  return fifo && ::unlink(path.c_str()) == 0 && ::write(fifo.get(), &word, 1) == 1;
 }
 
 Result<pid_t> created_pid(const std::string& answer, const CreateCommand& command) {
@@ -95,7 +108,16 @@ Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, Run
       root_{std::move(root)},
       runtime_namespace_{runtime_namespace} {}
 
+std::string Crun::add_compiled_filter(nlohmann::json& config) const {
+  return filters_.apply(config, sealed_.current()->version);
+}
+
 Result<Created> Crun::create(const CreateCommand& command) const {
+  const auto program = sealed_.current();
+  const std::string link = command.bundle + "/crun";  // gives its processes their name
+  ::unlink(link.c_str());
+  const bool has_link = program->memory && ::symlink(program->path.c_str(), link.c_str()) == 0;
+  const std::shared_ptr<void> unlinks{nullptr, [&link](void*) { ::unlink(link.c_str()); }};
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return Refusal{Errc::fault, "cannot create a pipe for conmon"};
   const UniqueFd ours{ends[0]};
@@ -111,7 +133,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "-n",
                               command.id,
                               "-r",
-                              crun_path_,
+                              has_link ? link : program->path,
                               "-b",
                               command.bundle,
                               "-p",
@@ -148,6 +170,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
   if (!answer) return answer.refusal();
   const auto pid = created_pid(*answer, command);
   if (!pid) return pid.refusal();
+  filters_.learn(command.seccomp_key, folder(command.id));
   return Created{name_process(*pid), name_process(read_pid(command.bundle + "/conmon.pid"))};
 }
 
@@ -160,15 +183,17 @@ ProcessSpec Crun::crun(const std::vector<std::string>& arguments) const {
 
 Result<void> Crun::start(const std::string& id, const std::string& bundle, const ProcessName& init) const {
   const auto runtime = program_of(init.pid);
-  const auto space = runtime_namespace_.current();
-  auto command = crun({"start", id});
-  command.mount_namespace = space->get();
-  command.output_path = bundle + "/crun.log";
-  const auto code = run(command);
-  if (!code) return code.refusal();
-  if (*code != 0) return Refusal{Errc::fault, docker_error(without_line_end(read_text(command.output_path)), {})};
-  for (int look = 0; look < kProgramLooksMax && init.alive() && program_of(init.pid) == runtime; ++look)
-    std::this_thread::sleep_for(kProgramLookEvery);
+  if (!init.alive() || !release_first_process(folder(id))) {  // then crun says why
+    const auto space = runtime_namespace_.current();
+    auto command = crun({"start", id});
+    command.mount_namespace = space->get();
+    command.output_path = bundle + "/crun.log";
+    const auto code = run(command);
+    if (!code) return code.refusal();
+    if (*code != 0) return Refusal{Errc::fault, docker_error(without_line_end(read_text(command.output_path)), {})};
+  }
+  for (int look = 1; look <= kProgramLooksMax && program_of(init.pid) == runtime && init.alive(); ++look)
+    std::this_thread::sleep_for(std::min(look, kProgramLookStepsMax) * kProgramLookStep);
   return {};
 }
 

@@ -12,7 +12,9 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "runtime/containers/oci/seccomp_cache.h"
 #include "runtime/containers/processes/mount_namespace.h"
+#include "runtime/containers/processes/sealed_program.h"
 #include "runtime/system/process.h"
 
 namespace skein {
@@ -23,9 +25,10 @@ struct CreateCommand {
   std::string log_path;           // empty: output is thrown away
   std::int64_t log_size_max = 0;  // bytes; 0: unbounded
   bool tty = false;
-  bool in = false;       // who attaches can type; else it reads nothing
-  bool in_once = false;  // its input ends when a client that typed goes
-  std::string program;   // argv[0], for the error text
+  bool in = false;            // who attaches can type; else it reads nothing
+  bool in_once = false;       // its input ends when a client that typed goes
+  std::string program;        // argv[0], for the error text
+  std::string seccomp_key{};  // from add_compiled_filter()
 };
 
 // A process to start inside a running container.
@@ -48,6 +51,8 @@ class Crun {
   // `root`: crun's own state, absolute, on a file system that a reboot empties.
   Crun(std::string crun_path, std::string conmon_path, std::string root, RuntimeNamespace& runtime_namespace);
 
+  // To the configuration that create() is to use, if crun has compiled its seccomp profile before.
+  std::string add_compiled_filter(nlohmann::json& config) const;
   Result<Created> create(const CreateCommand& command) const;
   // Returns once `init` runs the container's program, not the runtime's any more: then it gets what signals are sent.
   Result<void> start(const std::string& id, const std::string& bundle, const ProcessName& init) const;
@@ -68,6 +73,8 @@ class Crun {
 
   const std::string crun_path_, conmon_path_, root_;
   RuntimeNamespace& runtime_namespace_;
+  const SealedProgram sealed_{crun_path_};
+  mutable SeccompCache filters_;
 };
 
 // "executable file `x' not found in $PATH..." as Docker says it.

@@ -1,10 +1,25 @@
 #include "runtime/containers/processes/listening.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sched.h>
+#include <sys/socket.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
+#include <optional>
 #include <string_view>
+
+#include "events/base/unique_fd.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 namespace {
@@ -18,6 +33,46 @@ bool is_listening_on(const std::string& line, const std::set<std::uint32_t>& por
   const std::size_t state = remote == std::string::npos ? remote : line.find(' ', remote + 1);
   if (state == std::string::npos || line.compare(state + 1, kListen.size(), kListen) != 0) return false;
   return ports.contains(static_cast<std::uint32_t>(std::strtoul(line.c_str() + colon + 1, nullptr, 16)));
+}
+
+// Lists only listening sockets. /proc lists connections, too, for which it walks a table of the whole machine.
+UniqueFd open_socket_diagnostics(pid_t process) {
+  const UniqueFd netns{::open(fmt::format("/proc/{}/ns/net", process).c_str(), O_RDONLY | O_CLOEXEC)};
+  return on_scratch_thread([&netns] {
+    const bool is_inside = netns && ::setns(netns.get(), CLONE_NEWNET) == 0;
+    return UniqueFd{is_inside ? ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG) : -1};
+  });
+}
+
+// sock_diag(7). nullopt: the kernel does not answer it.
+std::optional<bool> has_listener(int diagnostics, unsigned char family, const std::set<std::uint32_t>& ports) {
+  struct {
+    nlmsghdr head;
+    inet_diag_req_v2 body;
+  } question{};
+  question.head = {sizeof question, SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0};
+  question.body.sdiag_family = family;
+  question.body.sdiag_protocol = IPPROTO_TCP;
+  question.body.idiag_states = 1U << TCP_LISTEN;
+  if (::send(diagnostics, &question, sizeof question, 0) < 0) return std::nullopt;
+  std::array<char, 8192> answer{};
+  for (ssize_t size = 0; (size = ::recv(diagnostics, answer.data(), answer.size(), MSG_DONTWAIT)) > 0;) {
+    nlmsghdr head{};
+    for (std::string_view rest{answer.data(), static_cast<std::size_t>(size)}; rest.size() >= sizeof head;
+         rest.remove_prefix(std::min<std::size_t>(rest.size(), NLMSG_ALIGN(head.nlmsg_len)))) {
+      std::memcpy(&head, rest.data(), sizeof head);
+      int error = 0;  // a dump ends with its error number
+      if (head.nlmsg_type == NLMSG_DONE && rest.size() >= sizeof head + sizeof error) {
+        std::memcpy(&error, rest.substr(sizeof head).data(), sizeof error);
+        return error == 0 ? std::optional{false} : std::nullopt;
+      }
+      inet_diag_msg socket{};
+      if (head.nlmsg_type != SOCK_DIAG_BY_FAMILY || rest.size() < sizeof head + sizeof socket) return std::nullopt;
+      std::memcpy(&socket, rest.substr(sizeof head).data(), sizeof socket);
+      if (ports.contains(ntohs(socket.id.idiag_sport))) return true;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -34,8 +89,12 @@ std::set<std::uint32_t> ports_of(const AssignedTask& task, const std::vector<std
 }
 
 bool listens_on_any(pid_t process, const std::set<std::uint32_t>& ports) {
-  for (const char* family : {"tcp", "tcp6"}) {
-    std::ifstream sockets{fmt::format("/proc/{}/net/{}", process, family)};
+  const UniqueFd diagnostics = open_socket_diagnostics(process);
+  for (const bool of_ipv6 : {false, true}) {
+    const std::optional<bool> found = has_listener(diagnostics.get(), of_ipv6 ? AF_INET6 : AF_INET, ports);
+    if (found.value_or(false)) return true;
+    if (found) continue;
+    std::ifstream sockets{fmt::format("/proc/{}/net/tcp{}", process, of_ipv6 ? "6" : "")};
     for (std::string line; std::getline(sockets, line);)
       if (is_listening_on(line, ports)) return true;
   }

@@ -1,6 +1,6 @@
 // Whether a container's program accepts connections yet: a TCP socket listens in its network namespace.
 //
-// Reads the kernel's list of connections, so the cost grows with their number. Meant for containers that are starting.
+// Without sock_diag it reads the kernel's list of connections, which takes milliseconds. For containers that start.
 // Threads: any. A process that has ended listens on no port.
 #pragma once
 #include <sys/types.h>
