@@ -34,9 +34,12 @@ namespace skein {
 struct KernelPlane::State {
   explicit State(const Options& options)
       : firewall{options.exec_root + "/forwarding", options.allows_routing, options.run_program},
-        proxy{options.exec_root + "/proxy", options.resolv_conf, options.start_proxy} {}
+        proxy{options.exec_root + "/proxy", options.resolv_conf, options.start_proxy},
+        keeps_reading{options.keeps_reading} {}
   mesh::HostFirewall firewall;
   mesh::ProxyClient proxy;
+  const std::chrono::seconds keeps_reading;
+  std::chrono::steady_clock::time_point read_all_at;
   std::unique_ptr<mesh::KernelHandles> handles;
   mesh::Subnet subnet;
   mesh::Memory memory;  // as on disk
@@ -46,6 +49,7 @@ struct KernelPlane::State {
   std::shared_ptr<const NetworkState> last_word;
   std::string file_problem;
   std::vector<std::string> last_steps;
+  std::map<std::string, mesh::SeenNetns> last_seen;  // empty unless the last apply() has left nothing to do
   std::atomic<std::chrono::steady_clock::time_point> swept_at{std::chrono::steady_clock::now()};
 };
 
@@ -198,7 +202,10 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
     if (mesh::is_bridge(network)) bridges.push_back(mesh::bridge_link_of(network));
   const mesh::Transit transit = state_->firewall.update(bridges);
   state_->handles->listeners.leave_out(state_->proxy.inodes());
-  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory);
+  const auto now = std::chrono::steady_clock::now();
+  if (now >= state_->read_all_at + state_->keeps_reading) state_->last_seen.clear();
+  if (state_->last_seen.empty()) state_->read_all_at = now;
+  auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory, std::exchange(state_->last_seen, {}));
   if (seen) seen->transit = transit;
   return seen;
 }
@@ -236,6 +243,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
   NetworkSeen report_now = report(wanted, plan, *seen);
+  if (plan.steps.empty()) state_->last_seen = std::move(seen->spaces);
   report_now.problems = std::move(problems);
   return report_now;
 }
@@ -335,6 +343,7 @@ const char* KernelPlane::balancer() const { return mesh::name_of(state_->handles
 Result<void> KernelPlane::clear() {
   mesh::KernelHandles& handles = *state_->handles;
   state_->proxy.clear();
+  state_->last_seen.clear();
   Result<void> firewall = state_->firewall.clear();
   for (mesh::Nft* table : {&handles.nft_ip, &handles.nft_ip6, &handles.nft_bridge})
     if (auto dropped = table->drop(); !dropped) return dropped;

@@ -8,6 +8,7 @@
 // <data_root>/network.json, network.state. Several daemons with different namespaces and roots share a machine without
 // meeting. Needs CAP_NET_ADMIN and CAP_SYS_ADMIN. One thread at a time; blocks for the length of the kernel's work.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -37,6 +38,8 @@ class KernelPlane final : public NetworkPlane {
     std::function<Result<std::string>(const std::vector<std::string>&, const std::string&)> run_program = {};
     // Starts the network proxy (mesh::ProxyClient::Start); empty: names and IPv6 ports are served by this process.
     std::function<Result<void>(const std::string&, const std::string&)> start_proxy = {};
+    // For so long after it has read everything, apply() reads only those namespaces of tasks again that it changes.
+    std::chrono::seconds keeps_reading{0};
   };
 
   static Result<std::unique_ptr<KernelPlane>> open(Options options);

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <sstream>
+#include <utility>
 #include <vector>
 
 #include "netmesh/kernel/ipsec.h"
@@ -103,29 +105,68 @@ std::map<std::string, Subnet> uplinks_of(const std::map<std::string, SeenLink>& 
   return uplinks;
 }
 
+using VethEnds = std::set<std::pair<int, int>>;  // index inside, index outside
+
+// Those that `before` has and `now` lacks.
+void add_lost_veths(const SeenNetns& before, const SeenNetns& now, VethEnds& lost) {
+  for (const auto& [name, link] : before.links)
+    if (const auto kept = now.links.find(name); kept == now.links.end() || kept->second.index != link.index)
+      lost.emplace(link.peer_index, link.index);
+}
+
+bool has_one_of(const SeenNetns& space, const VethEnds& lost) {
+  return std::ranges::any_of(space.links, [&lost](const auto& each) {
+    return lost.contains({each.second.index, each.second.peer_index});
+  });
+}
+
 class Reading {
  public:
-  Reading(KernelHandles& handles, const WantedNetwork& wanted, const std::set<std::string>* only)
-      : handles_{handles}, only_{only} {
+  Reading(KernelHandles& handles, const WantedNetwork& wanted) : handles_{handles} {
     for (const WantedSandbox& sandbox : wanted.sandboxes) tasks_.emplace(sandbox.task.str(), &sandbox);
   }
 
-  Result<void> run(Seen& seen) {
+  // The node and the overlays first: the other ends of the tasks' links are there. `changed`: null if any overlay
+  // may have.
+  Result<void> run(Seen& seen, const std::set<std::string>* changed) {
+    std::map<std::string, SeenNetns> known = std::exchange(seen.spaces, {});
     if (auto read = node(seen); !read) return read;
     const auto listed = handles_.sandboxes.list();
     if (!listed) return listed.refusal();
-    std::erase_if(seen.spaces,
-                  [&](const auto& entry) { return entry.first != kNodeSpace && !listed->contains(entry.first); });
     for (const auto& [name, bound] : *listed) {
-      if (only_ == nullptr || only_->contains(name)) seen.spaces[name] = space(name, bound);
+      if (!is_overlay_space(name)) continue;
+      const bool is_known = changed != nullptr && !changed->contains(name) && known.contains(name);
+      seen.spaces[name] = is_known ? known.at(name) : space(name, bound);
+    }
+    VethEnds lost;
+    for (const auto& [name, before] : known) {
+      if (name != kNodeSpace && !is_overlay_space(name)) continue;
+      const auto now = seen.spaces.find(name);
+      now == seen.spaces.end() ? add_lost_veths(before, {}, lost) : add_lost_veths(before, now->second, lost);
+    }
+    for (const auto& [name, bound] : *listed) {
+      if (is_overlay_space(name)) continue;
+      SeenNetns& before = known[name];
+      const bool is_known = bound && before.bound && (changed == nullptr || !changed->contains(name)) &&
+                            before.read_for == needs_of(name) && !has_one_of(before, lost);
+      seen.spaces[name] = is_known ? std::move(before) : space(name, bound);
     }
     return {};
   }
 
  private:
+  // All that decides what space() reads of a task's namespace.
+  std::string needs_of(const std::string& name) const {
+    const auto task = tasks_.find(name);
+    if (task == tasks_.end()) return {};
+    return fmt::format("{} {}", has_names(*task->second),
+                       fmt::join(keys_of(name, task->second, handles_.balancer), " "));
+  }
+
   SeenNetns space(const std::string& name, bool bound) {
     SeenNetns space;
     space.bound = bound;
+    space.read_for = needs_of(name);
     const auto task = tasks_.find(name);
     const WantedSandbox* sandbox = task == tasks_.end() ? nullptr : task->second;
     const bool overlay = is_overlay_space(name);
@@ -177,7 +218,6 @@ class Reading {
   }
 
   KernelHandles& handles_;
-  const std::set<std::string>* only_;
   std::map<std::string, const WantedSandbox*> tasks_;
 };
 
@@ -203,11 +243,13 @@ std::set<std::string> absent_addresses(const WantedNetwork& wanted) {
 
 }  // namespace
 
-Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory) {
+Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory,
+                         std::map<std::string, SeenNetns> known) {
   Seen seen;
+  seen.spaces = std::move(known);
   seen.memory = memory;
   seen.can_seal = handles.can_seal;
-  if (auto read = Reading{handles, wanted, nullptr}.run(seen); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted}.run(seen, nullptr); !read) return read.refusal();
   seen.filters_bridged = static_cast<bool>(read_sysctl(kFiltersBridged));
   const auto range = read_sysctl("net.ipv4.ip_local_port_range");
   if (!range) return range.refusal();
@@ -223,7 +265,7 @@ Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, co
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,
                         const std::set<std::string>& spaces) {
   before.memory = memory;
-  if (auto read = Reading{handles, wanted, &spaces}.run(before); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted}.run(before, &spaces); !read) return read.refusal();
   return before;
 }
 

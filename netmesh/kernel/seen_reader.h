@@ -3,6 +3,7 @@
 // What cannot be read fails the whole reading (Errc::fault): planning on half a picture would remove what is right.
 // One exception: a space that cannot be entered is seen as not bound, and so made anew.
 #pragma once
+#include <map>
 #include <set>
 #include <string>
 
@@ -14,7 +15,10 @@ namespace skein::mesh {
 
 struct KernelHandles;
 
-Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory);
+// Takes the namespaces of tasks from `known`, unless one of their links has lost its other end, or what is wanted
+// needs more of them than was read.
+Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory,
+                         std::map<std::string, SeenNetns> known = {});
 
 // What has become of these spaces; the others are as `before`.
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,

@@ -105,7 +105,8 @@ struct Contents {
 };
 using Netns = Contents<Link>;
 struct SeenNetns : Contents<SeenLink> {
-  bool bound = false;  // a namespace is mounted on its file; false: a file left over
+  bool bound = false;    // a namespace is mounted on its file; false: a file left over
+  std::string read_for;  // the reader's note of what it has looked at
 };
 
 }  // namespace skein::mesh

@@ -180,7 +180,7 @@ Result<void> Daemon::open_networks(const std::string& id) {
   const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
   Result<std::unique_ptr<KernelPlane>> plane =
       KernelPlane::open({config_.exec_root, config_.data_root, others, config_.balancer, *resolvers,
-                         config_.allows_routing, run_host_program, start_network_proxy});
+                         config_.allows_routing, run_host_program, start_network_proxy, std::chrono::seconds{10}});
   if (!plane) return plane.refusal();
   plane_ = std::move(*plane);
   Result<NetworkSpec> bridge = default_bridge(config_);

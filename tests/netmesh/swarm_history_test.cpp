@@ -50,6 +50,17 @@ class SwarmHistory {
     check(1 + pick(kNodes));
   }
 
+  // A plane that has just started reads everything, so it finds what the one before has missed.
+  void step_and_compare_with_a_whole_reading() {
+    for (int i = 0; i < kChangesInAStep; ++i) change();
+    swarm_.apply();
+    resting_.clear();
+    const int node = 1 + pick(kNodes);
+    swarm_.restart(node);
+    swarm_.apply();
+    for (const std::string& step : swarm_.last_steps(node)) ADD_FAILURE() << "missed: " << step;
+  }
+
   void finish() {
     for (const auto& [number, home] : std::map<int, Home>{homes_}) remove(number);
     swarm_.apply();
@@ -175,6 +186,17 @@ TEST_P(SwarmHistoryTest, EveryKernelIsAsWantedAfterEachStepAndNothingIsLeft) {
       SCOPED_TRACE(fmt::format("step {}", i));
       history.step();
     }
+    history.finish();
+    EXPECT_EQ(swarm.objects_left(), 0U);
+  });
+}
+
+TEST(SwarmHistoryWithKeptReadings, LeavesNothingForAWholeReading) {
+  if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
+  in_lab([](Lab& lab) {
+    SwarmLab swarm{lab, kNodes, "nftables", std::chrono::hours{1}};
+    SwarmHistory history{lab, swarm, 2};
+    for (int i = 0; i < 15 && !testing::Test::HasFailure(); ++i) history.step_and_compare_with_a_whole_reading();
     history.finish();
     EXPECT_EQ(swarm.objects_left(), 0U);
   });

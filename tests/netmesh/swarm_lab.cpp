@@ -52,7 +52,8 @@ struct SwarmLab::Node {
   std::vector<std::string> last_steps;
 };
 
-SwarmLab::SwarmLab(Lab& lab, int nodes, std::string balancer) : lab_{lab}, balancer_{std::move(balancer)} {
+SwarmLab::SwarmLab(Lab& lab, int nodes, std::string balancer, std::chrono::seconds keeps_reading)
+    : lab_{lab}, balancer_{std::move(balancer)}, keeps_reading_{keeps_reading} {
   auto links = Links::open();
   must(links->make_bridge("lan"));
   must(links->add_address(*links->index_of("lan"), std::string{kClientAddress} + "/24"));
@@ -96,6 +97,7 @@ SwarmLab::~SwarmLab() {
 void SwarmLab::open(Node& node) {
   lab_.in(node.netns, [&] {
     KernelPlane::Options options{node.root + "/exec", node.root + "/data", {}, balancer_, lab_.root() + "/resolv.conf"};
+    options.keeps_reading = keeps_reading_;
     auto plane = KernelPlane::open(std::move(options));
     CHECK(static_cast<bool>(plane), plane ? "" : plane.refusal().text);
     node.plane = *std::move(plane);

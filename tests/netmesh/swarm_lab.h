@@ -19,7 +19,7 @@ inline constexpr char kClientAddress[] = "10.9.1.100";
 
 class SwarmLab {
  public:
-  SwarmLab(Lab& lab, int nodes, std::string balancer);
+  SwarmLab(Lab& lab, int nodes, std::string balancer, std::chrono::seconds keeps_reading = {});
   ~SwarmLab();
 
   // "blue" on 10.0.<number>.0/24; number 0 is the ingress network.
@@ -58,6 +58,7 @@ class SwarmLab {
   std::string node_id(int node) const;
   Lab& lab_;
   std::string balancer_;
+  std::chrono::seconds keeps_reading_;
   std::vector<std::unique_ptr<Node>> nodes_;
   NetworkState state_;
   std::map<std::string, std::vector<int>> networks_of_;  // by service
