@@ -97,12 +97,27 @@ void Placer::release(ByTask<Holding>::iterator at) {
 
 Placements Placer::place(std::span<const WaitingTask> tasks, WallTime now) {
   Placements out;
+  // A task that is held back starts after the one that it replaces has stopped, so that one does not count here.
+  const auto count = [this](const Key& key, bool active) {
+    Holding& holding = holdings_.at(key);
+    const Demand demand{*holding.spec};
+    table_.give_back(holding.node, holding.spec->service_id(), demand, items_of(key, holding), holding.active);
+    table_.take(holding.node, table_.service(holding.spec->service_id()), demand, items_of(key, holding), active);
+    holding.active = active;
+  };
+  std::vector<Key> replaced;
+  for (const WaitingTask& waiting : tasks) {
+    if (!waiting.task || waiting.task->desired() != TASK_READY || waiting.task->replaces().empty()) continue;
+    const auto old = holdings_.find(Key{waiting.task->replaces()});
+    if (old != holdings_.end() && old->second.active) count(replaced.emplace_back(old->first), false);
+  }
   table_.settle();
   const std::vector<Group> groups = split(tasks, out);
   for (const Group& group : groups) {
     table_.settle();
     place_group(group, now, out);
   }
+  for (const Key& key : replaced) count(key, true);
   table_.settle();
   return out;
 }

@@ -236,9 +236,13 @@ void Reconciler::settle(const Slot& slot) {
   bool first_in_line = true;
   for (const TaskWithSpec& entry : slot.tasks) {
     if (entry.task == best->task || !live(*entry.task) || astray(entry)) continue;
-    if (outlived(entry, *best)) {
+    const bool is_replaced = entry.task->id() == best->task->replaces();
+    if (waits_for_image(entry, *best)) {
+      first_in_line = false;
+    } else if (outlived(entry, *best)) {
       desire(*entry.task, TASK_SHUTDOWN, why_outlived(entry, *best));
-    } else if (entry.task->id() == best->task->replaces()) {
+      first_in_line = first_in_line && (is_replaced || !running(*entry.task));  // promotion() sees it in the next plan
+    } else if (is_replaced) {
       first_in_line = false;
     }
   }
@@ -264,6 +268,16 @@ bool Reconciler::better(const Task& a, const Task& b) {
 bool Reconciler::comes_after(const Task& other, const Task& best) {
   const bool stuck = other.status().state() == TASK_PENDING && !other.status().error().empty();
   return other.replaces() == best.id() && other.desired() >= TASK_RUNNING && !stuck;
+}
+
+// With stop-first, the old task runs until the new one is prepared, so that the slot is not empty during a pull. Not if
+// the scheduler has found no node for the new one: it may need what the old one holds.
+bool Reconciler::waits_for_image(const TaskWithSpec& old, const TaskWithSpec& next) const {
+  const TaskStatus& status = next.task->status();
+  const bool is_stuck = status.state() == TASK_PENDING && !status.error().empty();
+  return dirty_(old) && running(*old.task) && next.task->desired() < up() && status.state() < TASK_READY && !is_stuck &&
+         policy_of(*in_.service).order() != UpdateConfig::START_FIRST &&
+         old.spec->spec().task().container().image() != next.spec->spec().task().container().image();
 }
 
 bool Reconciler::outlived(const TaskWithSpec& other, const TaskWithSpec& best) {

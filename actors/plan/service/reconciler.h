@@ -103,6 +103,7 @@ class Reconciler {
   const TaskWithSpec* best_of(const Slot& slot, bool dirty) const;
   static bool better(const Task& a, const Task& b);
   static bool comes_after(const Task& other, const Task& best);
+  bool waits_for_image(const TaskWithSpec& old, const TaskWithSpec& next) const;
   bool outlived(const TaskWithSpec& other, const TaskWithSpec& best);
   bool makes_room(const TaskWithSpec& old, const TaskWithSpec& waiting);
   bool takes_its_place(const TaskWithSpec& old, const TaskWithSpec& waiting);

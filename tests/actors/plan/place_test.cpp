@@ -91,6 +91,17 @@ TEST_F(PlaceTest, SpreadsAServiceBeforeItEvensOutTheTotal) {
   EXPECT_EQ(place("web", 4), "n3 n1 n2 n3");
 }
 
+TEST_F(PlaceTest, ATaskThatIsHeldBackGetsThePlaceOfTheOneThatItReplaces) {
+  know({"n1", "n2", "n3"});
+  running("web", "n1");
+  running("web", "n2");
+  Task next = task("web");
+  next.set_desired(TASK_READY);
+  next.set_replaces(running("web", "n3").id());
+  EXPECT_EQ(place({waiting(next)}), "n3");
+  EXPECT_EQ(place("web", 3), "n1 n2 n1") << "the old one counts again";
+}
+
 TEST_F(PlaceTest, TiesGoToTheSmallerNodeId) {
   know({"n3", "n1", "n2"});
   EXPECT_EQ(place("web", 3), "n1 n2 n3");

@@ -126,6 +126,10 @@ void PlannerScript::service_line(Words& words) {
   if (words.has("force")) spec.mutable_task()->set_force_update(spec.task().force_update() + 1);
   if (words.has("rebalance")) replace_labels(spec, "skein.rebalance", "true");
   if (words.take("image", value)) spec.mutable_task()->mutable_container()->set_image(value);
+  if (words.take("env", value)) {
+    spec.mutable_task()->mutable_container()->clear_env();
+    spec.mutable_task()->mutable_container()->add_env("VERSION=" + value);
+  }
   if (words.take("constraint", value)) {
     spec.mutable_task()->mutable_placement()->clear_constraints();
     if (value != "none") spec.mutable_task()->mutable_placement()->add_constraints(value);
