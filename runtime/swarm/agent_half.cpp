@@ -112,6 +112,7 @@ void AgentHalf::stop_watches() {
   disk_watch_.reset();
   enroll_.stop();
   shared_images_->stop();
+  image_exchange_.stop();
   restore_watch_.reset();
   describer_.close();
   rules_writer_.close();

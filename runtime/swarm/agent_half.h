@@ -16,6 +16,7 @@
 #include "runtime/identity/renewal.h"
 #include "runtime/swarm/certificate_source.h"
 #include "runtime/swarm/disk_watch.h"
+#include "runtime/swarm/image_exchange.h"
 #include "runtime/swarm/restore_watch.h"
 #include "runtime/swarm/shared_images.h"
 #include "runtime/swarm/swarm_parts.h"
@@ -41,6 +42,7 @@ class AgentHalf {
   std::shared_ptr<Gateway> gateway() const { return system_->gateway(); }  // null unless a manager
   std::shared_ptr<const Credentials> credentials() const { return identity_->credentials(); }
   const std::shared_ptr<SharedImages>& shared_images() const { return shared_images_; }
+  ImageExchange& image_exchange() { return image_exchange_; }
 
   NodeSystem& system() { return *system_; }
   NodeIdentity& identity() { return *identity_; }
@@ -65,6 +67,8 @@ class AgentHalf {
   std::unique_ptr<NodeSystem> system_;
   const std::shared_ptr<SharedImages> shared_images_ =
       std::make_shared<SharedImages>(parts_.images, [this] { return gateway(); });
+  ImageExchange image_exchange_{{parts_.images, *shared_images_, parts_.clock, [this] { return credentials(); },
+                                 [this] { return role_.status().get()->file; }}};
   NodeLogOrders logs_{parts_.executor.directory(), parts_.images};
   EnrollClient enroll_;
   CertificateSource certificates_{{*identity_, enroll_, role_, parts_.clock, [this] { return gateway(); }}};

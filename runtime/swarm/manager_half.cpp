@@ -121,6 +121,7 @@ Result<void> ManagerHalf::listen(const NodeFile& file) {
       role.input([&](plan::RoleMachine& machine) { may = machine.admit_caller(certified(caller)); });
       return may;
     };
+  port_ = agent_.image_exchange().yield_port();
   Result<std::unique_ptr<WireServer>> server = WireServer::start(
       {file.listen_addr, credentials, [this] { return endpoint_for_others(); },
        std::make_shared<SwarmEnroller>(SwarmEnroller::Parts{gateway, parts_.clock}), revocations_, parts_.clock,

@@ -59,6 +59,7 @@ class ManagerHalf {
   std::unique_ptr<ManagerKeys> keys_;
   const std::shared_ptr<Revocations> revocations_ = std::make_shared<Revocations>();
   std::unique_ptr<GrpcPeerWire> peers_;
+  std::shared_ptr<const void> port_;  // keeps the image exchange from listening
   std::unique_ptr<WireServer> server_;
   WorkPool archive_pool_{1};  // an archive on a slow file system must not delay the threads of the log
 };

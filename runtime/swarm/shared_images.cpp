@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "events/domain/image_pins.h"
+#include "runtime/system/host_address.h"
 
 namespace skein {
 namespace {
@@ -23,14 +24,43 @@ Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Ga
   return taken;
 }
 
-bool runs_a_task_with(const View& view, const std::string& node_id, const std::string& image) {
-  const std::vector<TaskPtr> tasks = view.tasks_on_node(node_id);
-  return std::any_of(tasks.begin(), tasks.end(), [&](const TaskPtr& task) {
-    const SpecPtr service = view.spec_of(*task);
-    if (!service) return false;
+// The spec of one of the node's tasks that has this image; nullptr if there is none.
+SpecPtr spec_with_image(const View& view, const std::string& node_id, const std::string& image) {
+  for (const TaskPtr& task : view.tasks_on_node(node_id)) {
+    SpecPtr service = view.spec_of(*task);
+    if (!service) continue;
     const ExactImage* pinned = image_pins::pinned(service->spec().task());
-    return image == (pinned != nullptr ? pinned->id() : service->spec().task().container().image());
+    if (image == (pinned != nullptr ? pinned->id() : service->spec().task().container().image())) return service;
+  }
+  return nullptr;
+}
+
+struct ImageNeed {
+  NodePtr node;
+  SpecPtr spec;
+};
+
+// A follower may not have folded the task's assignment yet.
+Result<ImageNeed> need_of(Gateway& gateway, const std::string& node_id, const std::string& image) {
+  ImageNeed need;
+  const auto look = [&] {
+    gateway.read([&](const View& view) { need = {view.node(node_id), spec_with_image(view, node_id, image)}; });
+    return need.node && need.spec;
+  };
+  if (look() || (gateway.barrier() && look())) return need;
+  return Refusal{Errc::forbidden, "node " + node_id + " has no task with image " + image};
+}
+
+bool uses_only_registries(const Node& node) {
+  return std::ranges::any_of(node.spec().labels(), [](const Label& label) {
+    return label.key() == "skein.images" && label.value() == "registry";
   });
+}
+
+std::string address_with_port(const Node& node, std::uint32_t port) {
+  constexpr std::uint32_t kPortMax = 65535;
+  if (port == 0 || port > kPortMax || node.status().addr().empty()) return {};
+  return join_host_port(split_host_port(node.status().addr()).host, std::to_string(port));
 }
 
 }  // namespace
@@ -38,9 +68,7 @@ bool runs_a_task_with(const View& view, const std::string& node_id, const std::s
 Result<std::string> SharedImages::find_for(const std::string& node_id, const std::string& reference) {
   const std::shared_ptr<Gateway> gateway = gateway_();
   if (!gateway) return Refusal{Errc::unavailable, "this node is not a manager"};
-  bool needs = false;
-  gateway->read([&](const View& view) { needs = runs_a_task_with(view, node_id, reference); });
-  if (!needs) return Refusal{Errc::forbidden, "node " + node_id + " has no task with image " + reference};
+  if (const Result<ImageNeed> need = need_of(*gateway, node_id, reference); !need) return need.refusal();
   auto image = images_.find(reference);
   if (!image && image.refusal().code == Errc::not_found) {
     if (const auto found = search_.look_for(reference, gateway); !found) return found.refusal();
@@ -53,6 +81,27 @@ Result<std::string> SharedImages::find_for(const std::string& node_id, const std
 Result<void> SharedImages::send(const std::string& reference, const std::set<std::string>& layers_there,
                                 const std::function<bool(std::string_view)>& sink) {
   return images_.send(reference, layers_there, sink);
+}
+
+Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const wire::ImageQuestion& question) {
+  const std::shared_ptr<Gateway> gateway = gateway_();
+  const Gate::Pass pass = gate_.enter();
+  if (!gateway || !pass) return Refusal{Errc::unavailable, "this node is not a manager"};
+  const bool is_about_other = question.kind() == wire::ImageQuestion::MAY_SEND;
+  const Result<ImageNeed> need = need_of(*gateway, is_about_other ? question.node_id() : node_id, question.reference());
+  if (!need) return need.refusal();
+  const ServiceSpec& spec = need->spec->spec();
+  const bool is_alone = spec.has_replicated() && spec.replicated().replicas() <= 1;
+  if (is_about_other || is_alone || uses_only_registries(*need->node)) return wire::ImageAdvice{};
+  const std::string image = need->node->description().platform().architecture() + " " + question.reference();
+  return tracker_owner_.call([&] {
+    const auto now = std::chrono::steady_clock::now();
+    if (question.kind() == wire::ImageQuestion::WHERE) return tracker_.ask(image, node_id, now);
+    const bool has_it = question.kind() == wire::ImageQuestion::HAVE;
+    const std::string addr = has_it ? address_with_port(*need->node, question.port()) : std::string{};
+    addr.empty() ? tracker_.failed(image, node_id, now) : tracker_.has(image, node_id, addr, now);
+    return wire::ImageAdvice{};
+  });
 }
 
 Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials& mine,

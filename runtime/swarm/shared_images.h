@@ -1,6 +1,6 @@
 // SharedImages: images that nodes of a swarm fetch from each other. A manager sends its images to nodes that are to run
 // a task with them. If it lacks an image, it searches for it on other nodes (image_search.h). A node asks the managers
-// for an image that it could not pull.
+// for an image that it could not pull. A manager also tells nodes which other node has an image (image_tracker.h).
 //
 // References outlive this object. Threads: any at once; calls block while an image is transferred.
 #pragma once
@@ -14,6 +14,7 @@
 #include "events/proto/wire.pb.h"
 #include "runtime/images/image_store.h"
 #include "runtime/swarm/image_search.h"
+#include "runtime/swarm/image_tracker.h"
 #include "runtime/system/gate.h"
 #include "runtime/wire/images/image_client.h"
 #include "runtime/wire/images/image_provider.h"
@@ -28,6 +29,7 @@ class SharedImages final : public ImageProvider {
   Result<std::string> find_for(const std::string& node_id, const std::string& reference) override;
   Result<void> send(const std::string& reference, const std::set<std::string>& layers_there,
                     const std::function<bool(std::string_view)>& sink) override;
+  Result<wire::ImageAdvice> locate(const std::string& node_id, const wire::ImageQuestion& question) override;
 
   // Fetches the image from the first of these managers that has it or can get it; a busy one is asked again. If this
   // node is a manager, it then searches itself. Refused: with the last error.
@@ -43,6 +45,8 @@ class SharedImages final : public ImageProvider {
   ImageClient client_;
   ImageSearch search_{images_};
   Gate gate_;
+  ImageTracker tracker_;  // used by jobs of tracker_owner_ only
+  WorkPool tracker_owner_{1};
 };
 
 }  // namespace skein

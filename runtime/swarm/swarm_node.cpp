@@ -46,6 +46,10 @@ SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
       effects_{std::make_unique<EffectRunner>(parts_, role_, std::move(found))} {
   parts_.executor.volumes().drivers().built_in().set_notes_folder(volume_notes_folder(parts_.settings.data_root));
   parts_.executor.set_image_fallback([this](const std::string& reference) { return fetch_image(reference); });
+  parts_.executor.set_image_source([this](const std::string& reference, const ImageExchange::Pull& pull) {
+    const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+    return agent ? agent->image_exchange().get(reference, pull) : pull();
+  });
 }
 
 Result<std::unique_ptr<SwarmNode>> SwarmNode::open(SwarmParts parts, std::vector<FoundContainer> found) {
@@ -58,6 +62,7 @@ SwarmNode::~SwarmNode() {
   stop();
   role_.close();
   parts_.executor.set_image_fallback({});
+  parts_.executor.set_image_source({});
 }
 
 void SwarmNode::stop() {

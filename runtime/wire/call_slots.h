@@ -18,8 +18,9 @@ class CallSlots {
   static constexpr int kStrangersMax = 64;
   static constexpr int kPerAddressMax = 8;
   static constexpr int kImagesMax = 8;
+  static constexpr int kImageQuestionsMax = 16;
   static constexpr int kHeadsMax = 8;
-  static constexpr std::size_t kTotal = kNodesMax + kStrangersMax + kImagesMax + kHeadsMax;
+  static constexpr std::size_t kTotal = kNodesMax + kStrangersMax + kImagesMax + kImageQuestionsMax + kHeadsMax;
 
   // Occupied until it is destroyed; nullptr: none is free. Shared, because std::function copies its captures.
   using Slot = std::shared_ptr<const void>;
@@ -27,13 +28,14 @@ class CallSlots {
   Slot for_node() { return take(nodes_, kNodesMax); }  // to enrol
   Slot for_stranger(const std::string& from);          // `from`: an address
   Slot for_image() { return take(images_, kImagesMax); }
+  Slot for_image_question() { return take(image_questions_, kImageQuestionsMax); }
   Slot for_head() { return take(heads_, kHeadsMax); }
 
  private:
   static constexpr std::size_t kAddressCounters = 1024;
   static Slot take(std::atomic<int>& taken, int max);
 
-  std::atomic<int> nodes_{0}, strangers_{0}, images_{0}, heads_{0};
+  std::atomic<int> nodes_{0}, strangers_{0}, images_{0}, image_questions_{0}, heads_{0};
   std::array<std::atomic<int>, kAddressCounters> by_address_{};
 };
 

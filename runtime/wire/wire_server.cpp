@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include "runtime/wire/acceptor.h"
@@ -35,6 +36,7 @@ struct Limits {
   std::size_t bytes;  // of memory, for all its connections; 0: any number
 };
 constexpr Limits kForNodes{Callers::certified, kMessageBytesMax, 0, 0, 0};
+constexpr Limits kForImages{Callers::certified, 4 * 1024 * 1024, 16, 30'000, 0};
 constexpr Limits kForStrangers{Callers::all, 4 * 1024 * 1024, 16, 30'000, 128 * 1024 * 1024};
 
 void set_limits(grpc::ServerBuilder& builder, const Limits& limits) {
@@ -64,7 +66,7 @@ class Face {
         grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD, tls_);
     for (grpc::Service* service :
          std::initializer_list<grpc::Service*>{&raft_, &leader_, &session_, &enroll_, &images_, &heads_})
-      builder.RegisterService(service);
+      if (!options.only_images || service == &images_) builder.RegisterService(service);
     server_ = builder.BuildAndStart();
   }
   bool started() const { return server_ != nullptr; }
@@ -97,15 +99,16 @@ struct WireServer::State {
       : credentials{options.credentials},
         authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter,
                     [this](const std::string& peer) { strangers.is_of_node(peer); }}},
-        for_nodes{options, authorizer, calls, kForNodes},
-        for_strangers{options, authorizer, calls, kForStrangers} {}
+        for_nodes{options, authorizer, calls, options.only_images ? kForImages : kForNodes} {
+    if (!options.only_images) for_strangers.emplace(options, authorizer, calls, kForStrangers);
+  }
 
   void take(int fd, const std::string& server_name) {
     const int on = 1;
     ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     const bool certified = server_name == kManagerForNodes || server_name == credentials()->self.node_id;
     strangers.add(fd);
-    (certified ? for_nodes : for_strangers).take(fd);
+    (certified || !for_strangers ? for_nodes : *for_strangers).take(fd);
   }
 
   const CredentialsSource credentials;
@@ -113,7 +116,7 @@ struct WireServer::State {
   const CallAuthorizer authorizer;
   BlockingCalls calls;
   Face for_nodes;
-  Face for_strangers;
+  std::optional<Face> for_strangers;
   std::unique_ptr<Acceptor> acceptor;
 };
 
@@ -122,7 +125,7 @@ WireServer::WireServer(std::unique_ptr<State> state) : state_{std::move(state)} 
 Result<std::unique_ptr<WireServer>> WireServer::start(Options options) {
   limit_grpc_log();
   auto state = std::make_unique<State>(options);
-  if (!state->for_nodes.started() || !state->for_strangers.started())
+  if (!state->for_nodes.started() || (state->for_strangers && !state->for_strangers->started()))
     return Refusal{Errc::fault, "the server for other nodes could not be started"};
   auto acceptor = Acceptor::listen(options.listen,
                                    [taker = state.get()](int fd, const std::string& name) { taker->take(fd, name); });
@@ -135,7 +138,7 @@ int WireServer::port() const { return state_->acceptor->port(); }
 
 void WireServer::stop() {
   state_->acceptor->stop();
-  state_->for_strangers.stop();
+  if (state_->for_strangers) state_->for_strangers->stop();
   state_->for_nodes.stop();
 }
 

@@ -40,6 +40,7 @@ class WireServer {
     std::shared_ptr<HeadCosigner> heads = {};    // null: it signs none
     OnCertificateRefused on_refused = {};        // may be empty
     CallerFilter filter = {};                    // likewise
+    bool only_images = false;                    // of a worker: no other service, and no caller without a certificate
   };
   static Result<std::unique_ptr<WireServer>> start(Options options);
   ~WireServer();

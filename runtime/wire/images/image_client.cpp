@@ -1,6 +1,7 @@
 #include "runtime/wire/images/image_client.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstring>
 
 #include "events/proto/images.grpc.pb.h"
@@ -9,6 +10,8 @@
 
 namespace skein {
 namespace {
+
+constexpr std::chrono::seconds kImageAdviceTime{2};
 
 // The parts of one stream as an archive that can be read at any pace.
 class PartReader {
@@ -54,9 +57,25 @@ ImageClient::ImageClient() : calls_{std::make_unique<LiveCalls>()} {}
 ImageClient::~ImageClient() { stop(); }
 void ImageClient::stop() { calls_->end(); }
 
+ImageClient::Locate ImageClient::locator(const std::string& addr, const Credentials& mine) {
+  const std::shared_ptr<wire::Images::Stub> stub =
+      wire::Images::NewStub(open_channel(addr, kManagerForNodes, client_tls(mine)));
+  return [this, stub, addr](const wire::ImageQuestion& question) -> Result<wire::ImageAdvice> {
+    grpc::ClientContext context;
+    say_versions(context);
+    context.set_deadline(std::chrono::system_clock::now() + kImageAdviceTime);
+    const LiveCalls::Entry entry{*calls_, context};
+    wire::ImageAdvice advice;
+    if (const grpc::Status status = stub->Locate(&context, question, &advice); !status.ok())
+      return refusal_of(status, addr);
+    return advice;
+  };
+}
+
 Result<void> ImageClient::fetch(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,
-                                const Take& take) {
-  const auto stub = wire::Images::NewStub(open_channel(addr, kManagerForNodes, client_tls(mine)));
+                                const Take& take, const std::string& node_id) {
+  const auto stub =
+      wire::Images::NewStub(open_channel(addr, node_id.empty() ? kManagerForNodes : node_id, client_tls(mine)));
   grpc::ClientContext context;
   say_versions(context);
   const LiveCalls::Entry entry{*calls_, context};

@@ -1,4 +1,4 @@
-// ImageClient: fetches images from other managers with this node's certificate.
+// ImageClient: fetches images from other nodes with this node's certificate.
 //
 // Calls block while the image is transferred; stop() ends them from another thread and refuses new ones. Threads: any.
 // Errors: the manager's refusal; exhausted: it is busy, try again; unavailable: it does not answer.
@@ -23,7 +23,10 @@ class ImageClient {
   ImageClient();
   ~ImageClient();
   Result<void> fetch(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,
-                     const Take& take);
+                     const Take& take, const std::string& node_id = {});  // empty: any manager is right
+  // Asks a manager, over one connection for all calls of the result. That must not outlive this object.
+  using Locate = std::function<Result<wire::ImageAdvice>(const wire::ImageQuestion&)>;
+  Locate locator(const std::string& addr, const Credentials& mine);
   void stop();
 
  private:

@@ -1,4 +1,4 @@
-// ImageProvider: a manager's images for ImageService. Threads: any at once; calls block.
+// ImageProvider: a node's images for ImageService. Threads: any at once; calls block.
 #pragma once
 #include <functional>
 #include <set>
@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "events/base/result.h"
+#include "events/proto/images.pb.h"
 
 namespace skein {
 
@@ -18,6 +19,10 @@ class ImageProvider {
   // Sends it as `docker save` does, without the layers with these chain ids. `sink` returns false: the reader has gone.
   virtual Result<void> send(const std::string& reference, const std::set<std::string>& layers_there,
                             const std::function<bool(std::string_view)>& sink) = 0;
+  // Refused: this node is no manager, or the asking node has no task with the image.
+  virtual Result<wire::ImageAdvice> locate(const std::string& /*node_id*/, const wire::ImageQuestion& /*question*/) {
+    return Refusal{Errc::unavailable, "this node is not a manager"};
+  }
 };
 
 }  // namespace skein

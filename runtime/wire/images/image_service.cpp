@@ -5,6 +5,7 @@
 
 #include "runtime/attempts/caught.h"
 #include "runtime/grpc/status.h"
+#include "runtime/grpc/unary_call.h"
 #include "runtime/system/queue.h"
 
 namespace skein {
@@ -20,7 +21,7 @@ class RefusedImage final : public grpc::ServerWriteReactor<wire::ImagePart> {
 
 struct Transfer {
   std::shared_ptr<ImageProvider> images;
-  std::string reference, id;
+  std::string node_id, reference;
   std::set<std::string> layers_there;
 };
 
@@ -33,7 +34,10 @@ class ImageStream final : public grpc::ServerWriteReactor<wire::ImagePart> {
   void OnDone() override { delete this; }
 
   void run() {
-    next_.set_image_id(transfer_.id);
+    const Result<std::string> id =
+        caught([&] { return transfer_.images->find_for(transfer_.node_id, transfer_.reference); });
+    if (!id) return Finish(to_status(id.refusal()));
+    next_.set_image_id(*id);
     const auto take = [this](std::string_view bytes) {
       next_.mutable_archive()->append(bytes);
       return next_.archive().size() < kPartBytes || send();
@@ -74,14 +78,30 @@ grpc::ServerWriteReactor<wire::ImagePart>* ImageService::Fetch(grpc::CallbackSer
   const Result<PeerIdentity> caller = authorizer_.admit(*context, WireCall::fetch);
   if (!caller) return new RefusedImage{caller.refusal()};
   if (!images_) return new RefusedImage{{Errc::unavailable, "this node does not share images"}};
-  const Result<std::string> id = images_->find_for(caller->node_id, request->reference());
-  if (!id) return new RefusedImage{id.refusal()};
   CallSlots::Slot slot = calls_.slots.for_image();
   if (!slot) return new RefusedImage{{Errc::exhausted, "too many nodes fetch images at once; try again"}};
   const std::set<std::string> there{request->layers_there().begin(), request->layers_there().end()};
-  auto* const stream = new ImageStream{{images_, request->reference(), *id, there}};
+  auto* const stream = new ImageStream{{images_, caller->node_id, request->reference(), there}};
   calls_.threads.post([stream, slot = std::move(slot)] { stream->run(); });
   return stream;
+}
+
+grpc::ServerUnaryReactor* ImageService::Locate(grpc::CallbackServerContext* context,
+                                               const wire::ImageQuestion* question, wire::ImageAdvice* advice) {
+  auto* const call = new UnaryCall<wire::ImageAdvice>{advice};
+  const auto answer = call->answer();
+  if (const Result<PeerIdentity> caller = authorizer_.admit(*context, WireCall::fetch); !caller) {
+    answer(caller.refusal());
+  } else if (!images_) {
+    answer(Refusal{Errc::unavailable, "this node does not share images"});
+  } else if (CallSlots::Slot slot = calls_.slots.for_image_question()) {
+    calls_.threads.post([answer, images = images_, slot = std::move(slot), node = caller->node_id, asked = *question] {
+      answer(caught([&] { return images->locate(node, asked); }));
+    });
+  } else {
+    answer(Refusal{Errc::exhausted, "too many nodes ask for images at once; try again"});
+  }
+  return call;
 }
 
 }  // namespace skein

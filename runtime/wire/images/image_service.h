@@ -1,4 +1,4 @@
-// ImageService: Images in events/proto/images.proto: sends a manager's images to nodes that need them for a task.
+// ImageService: Images in events/proto/images.proto: sends this node's images to nodes that need them for a task.
 //
 // Each transfer needs a slot of BlockingCalls (exhausted: try again), and reads the image no faster than the other node
 // receives it. Threads: gRPC's.
@@ -19,6 +19,8 @@ class ImageService final : public wire::Images::CallbackService {
       : authorizer_{authorizer}, images_{std::move(images)}, calls_{calls} {}
   grpc::ServerWriteReactor<wire::ImagePart>* Fetch(grpc::CallbackServerContext* context,
                                                    const wire::ImageWanted* request) override;
+  grpc::ServerUnaryReactor* Locate(grpc::CallbackServerContext* context, const wire::ImageQuestion* question,
+                                   wire::ImageAdvice* advice) override;
 
  private:
   const CallAuthorizer& authorizer_;
