@@ -5,7 +5,7 @@
 //
 // A network never changes after it was created (Docker: no field can be updated).
 // Not here: unique names (the admission), addresses of tasks and services (actors/plan), the kernel (netmesh).
-// Subnets are given lowest first: ingress is founded with the first of the pool, then 10.0.1.0/24 and so on.
+// Subnets are given lowest first, from 10.0.1.0/24 on in the default pool; its last /16 is for the ingress network.
 // Source: swarmkit manager/controlapi/network.go, libnetwork ipam; swarm-features section 17. Pure: any thread.
 #pragma once
 #include <cstdint>
@@ -49,7 +49,7 @@ Result<Decision> decide(const Network& state, const CreateNetwork& command, cons
 Result<Decision> decide(const Network& state, const RemoveNetwork& command, const NetworkUse& use,
                         const DecideContext& context);
 
-// The ingress network of a new cluster: overlay, first subnet of the pool, first VNI. Refused: no room in the pool.
+// The ingress network of a new cluster: an overlay with the first VNI. Refused: no room in the pool.
 Result<Event> ingress(const std::vector<std::string>& pool, std::uint32_t subnet_size, const DecideContext& context);
 
 void evolve(Network& state, const Event& event, const RecordHead& head);

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "events/domain/cluster.h"
 #include "events/domain/ip_prefix.h"
 
 namespace skein::network {
@@ -82,8 +83,22 @@ std::vector<IpPrefix> parsed(const std::vector<std::string>& subnets) {
   return result;
 }
 
-Result<IpamConfig> plan_one(IpamConfig config, const NetworkFacts& facts, std::vector<IpPrefix>& taken) {
-  const auto subnet = config.subnet().empty() ? pool_subnet(facts, taken) : given_subnet(config, taken);
+// Each node and each task with a published port needs an address on the ingress network. With the default pool it
+// gets the last /16, because the first ones are common in the networks around a cluster, which tasks must reach.
+// Other networks begin with the second subnet, as in Docker.
+Result<IpPrefix> chosen_subnet(bool is_ingress, const NetworkFacts& facts, std::vector<IpPrefix> taken) {
+  if (facts.default_pool != std::vector{std::string{cluster::kDefaultPool}} ||
+      facts.subnet_size != cluster::kDefaultSubnetSize)
+    return pool_subnet(facts, taken);
+  const IpPrefix pool = *IpPrefix::parse(cluster::kDefaultPool);
+  if (const IpPrefix large = *pool.subnet(16, 255); is_ingress && !overlaps_any(large, taken)) return large;
+  if (!is_ingress) taken.push_back(*pool.subnet(facts.subnet_size, 0));
+  return pool_subnet(facts, taken);
+}
+
+Result<IpamConfig> plan_one(IpamConfig config, bool is_ingress, const NetworkFacts& facts,
+                            std::vector<IpPrefix>& taken) {
+  const auto subnet = config.subnet().empty() ? chosen_subnet(is_ingress, facts, taken) : given_subnet(config, taken);
   if (!subnet) return subnet.refusal();
   config.set_subnet(subnet->text());
   if (auto inside = check_inside(*subnet, config); !inside) return inside.refusal();
@@ -122,7 +137,7 @@ Result<std::vector<IpamConfig>> plan_subnets(const NetworkSpec& spec, const Netw
   std::vector<IpamConfig> wished(spec.ipam().begin(), spec.ipam().end());
   if (!has_v4(spec)) wished.insert(wished.begin(), IpamConfig{});
   for (IpamConfig& config : wished) {
-    auto one = plan_one(std::move(config), facts, taken);
+    auto one = plan_one(std::move(config), spec.ingress(), facts, taken);
     if (!one) return one.refusal();
     planned.push_back(*std::move(one));
   }
