@@ -1,63 +1,75 @@
 #!/usr/bin/env python3
-"""Commands a second through the Engine API of skeind and of dockerd, with one manager and with three.
+"""Commands a second by HTTP to skeind, dockerd and Nomad, with one manager and with three.
 
-usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/command_rates.py [skeind] [dockerd]     (default: both)
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/command_rates.py [skeind] [dockerd] [nomad]   (default: skeind)
 
-The command is POST /configs/create with 100 bytes, sent to the leader's unix socket. Each client has one connection,
-and sends its next request when the last one is answered. Each round has a new swarm. A refused command ends the run.
+The commands create a config with 100 bytes (Nomad: a variable), or a service without replicas (Nomad: a job). They are
+sent to the leader: by its unix socket, or to Nomad by TCP on its own host. Each client has one connection, and sends its
+next request when the last one is answered. Each round has a new cluster. A refused command ends the run.
 """
 import base64
+import collections
+import contextlib
 import itertools
 import json
 import select
 import socket
 import sys
 import time
+from collections.abc import Callable, Iterator
 
-from daemons import chosen, report, start_managers
+from daemons import report, start_managers
 import lab
+import nomad_servers
 
 ROUNDS = 3
 SECONDS = 2.0
 MANAGERS = (1, 3)
 CLIENTS = (1, 16)
-BODY = json.dumps({"Name": "c%09d", "Data": base64.b64encode(b"x" * 100).decode()})
-REQUEST = ("POST /v1.41/configs/create HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
-           "Content-Length: %d\r\n\r\n%s" % (len(BODY % 0), BODY)).encode()
+NAME = "n" * 10  # each request has another one of this length
 NUMBERS = itertools.count()
+Connect = Callable[[], socket.socket]
 
 
-def send(connection: socket.socket) -> None:
-    connection.sendall(REQUEST % next(NUMBERS))
+def request(method: str, path: str, body: object) -> bytes:
+    text = json.dumps(body)
+    return ("%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s" %
+            (method, path, len(text), text)).encode()
+
+
+ENGINE = {
+    "config create": request("POST", "/v1.41/configs/create",
+                             {"Name": NAME, "Data": base64.b64encode(b"x" * 100).decode()}),
+    "service create": request("POST", "/v1.41/services/create", {
+        "Name": NAME, "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}}})}
+NOMAD = {
+    "config create": request("PUT", "/v1/var/" + NAME, {"Items": {"v": "x" * 100}}),
+    "service create": request("PUT", "/v1/jobs", {"Job": {"ID": NAME, "TaskGroups": [
+        {"Name": "g", "Count": 0, "Tasks": [{"Name": "t", "Driver": "docker", "Config": {"image": "web:1"}}]}]}})}
+
+
+def send(connection: socket.socket, command: bytes) -> None:
+    connection.sendall(command.replace(NAME.encode(), b"c%09d" % next(NUMBERS)))
 
 
 def receive(connection: socket.socket) -> None:
     """Reads one answer. http.client would take a large part of a core from the daemons."""
     answer = b""
-    while not answer.rstrip().endswith(b"}"):  # both daemons send one JSON object, with a Content-Length
+    while not answer.rstrip().endswith(b"}"):  # all send one JSON object, with a Content-Length
         more = connection.recv(4096)
-        if not more:
-            raise ConnectionError("the daemon has closed the connection: %r" % answer)
         answer += more
-    if not answer.startswith(b"HTTP/1.1 201"):
-        raise RuntimeError("a command was refused: %r" % answer)
+        if not more or not answer.startswith(b"HTTP/1.1 20"):
+            raise RuntimeError("a command was refused: %r" % answer)
 
 
-def connect(path: str) -> socket.socket:
-    """The connection has carried one command, so its setup is not measured."""
-    connection = socket.socket(socket.AF_UNIX)
-    connection.settimeout(60)
-    connection.connect(path)
-    send(connection)
-    receive(connection)
-    return connection
-
-
-def commands_a_second(path: str, clients: int) -> float:
-    waiting = [connect(path) for _ in range(clients)]
+def commands_a_second(connect: Connect, command: bytes, clients: int) -> float:
+    waiting = [connect() for _ in range(clients)]
+    for connection in waiting:  # so that its setup is not measured
+        send(connection, command)
+        receive(connection)
     answered, began = 0, time.monotonic()
     for connection in waiting:
-        send(connection)
+        send(connection, command)
     while waiting:
         ready = select.select(waiting, [], [], 60)[0]
         if not ready:
@@ -66,25 +78,51 @@ def commands_a_second(path: str, clients: int) -> float:
             receive(connection)
             answered += 1
             if time.monotonic() - began < SECONDS:
-                send(connection)
+                send(connection, command)
             else:
                 waiting.remove(connection)
                 connection.close()
     return answered / (time.monotonic() - began)
 
 
-def measure(name: str, managers: int) -> None:
-    rates: dict[int, list[float]] = {clients: [] for clients in CLIENTS}
-    for _ in range(ROUNDS):
-        with lab.Lab() as place:
+def connect_to(daemon: lab.Daemon) -> socket.socket:
+    connection = socket.socket(socket.AF_UNIX)
+    connection.settimeout(60)
+    connection.connect(daemon.socket)
+    return connection
+
+
+@contextlib.contextmanager
+def cluster(name: str, managers: int) -> Iterator[Connect]:
+    with lab.Lab() as place:
+        if name == "nomad":
+            with nomad_servers.servers(place, managers) as leader:
+                yield lambda: nomad_servers.connect(leader)
+        else:
             leader = start_managers(place, name, managers)[0]
-            for clients in CLIENTS:
-                rates[clients].append(commands_a_second(leader.socket, clients))
-    for clients in CLIENTS:
-        report(name, "managers: %d, clients: %d" % (managers, clients), rates[clients], "commands/s", 0)
+            yield lambda: connect_to(leader)
+
+
+def one_round(name: str) -> dict[str, float]:
+    """The rates by their descriptions."""
+    rates = {}
+    for managers in MANAGERS:
+        with cluster(name, managers) as connect:
+            for what, command in (NOMAD if name == "nomad" else ENGINE).items():
+                for clients in CLIENTS:
+                    row = "`%s` a second, %d manager%s, %d client%s" % (what, managers, "s" * (managers > 1), clients,
+                                                                        "s" * (clients > 1))
+                    rates[row] = commands_a_second(connect, command, clients)
+    return dict(sorted(rates.items(), key=lambda each: each[0].split(",")[0]))
 
 
 if __name__ == "__main__":
-    for daemon in chosen(sys.argv[1:]):
-        for count in MANAGERS:
-            measure(daemon, count)
+    if not set(sys.argv[1:]) <= {"skeind", "dockerd", "nomad"}:
+        sys.exit(__doc__)
+    for system in sys.argv[1:] or ["skeind"]:
+        rows = collections.defaultdict(list)
+        for _ in range(ROUNDS):
+            for description, rate in one_round(system).items():
+                rows[description].append(rate)
+        for description, values in rows.items():
+            report(system, description, values, "", 0)

@@ -5,6 +5,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
 import lab  # noqa: E402
@@ -32,6 +33,21 @@ def wait_for(condition: Callable[[], object], what: str) -> None:
         if waited > 120:
             raise TimeoutError("not within two minutes: " + what)
         time.sleep(max(0.005, 0.03 * waited))
+
+
+def call(daemon: lab.Daemon, method: str, path: str, body: object = None) -> Any:
+    """The answer of the Engine API. Raises if the request is refused."""
+    status, answer = daemon.http(method, path, body, timeout=120)
+    if status >= 400:
+        raise RuntimeError("%s %s: %d %s" % (method, path, status, answer))
+    return answer
+
+
+def machine_cpu_seconds() -> float:
+    """Of all processes but this one, and of the kernel."""
+    with open("/proc/stat", encoding="ascii") as stat:
+        user, nice, system, _, _, interrupts, soft_interrupts = map(int, stat.readline().split()[1:8])
+    return (user + nice + system + interrupts + soft_interrupts) / os.sysconf("SC_CLK_TCK") - time.process_time()
 
 
 def start_managers(place: lab.Lab, name: str, count: int) -> list[lab.Daemon]:

@@ -15,7 +15,7 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/takeover_times.py WHAT ...
                             (Debian's etcd-server; three members, no TLS), and calls that do nothing
   join RECORDS              a manager joins a swarm with so long a log, then starts again: until it answers, and
                             until it has every record
-`load` and `join` need the target skein_load, `workers` needs skein_idle_workers.
+`load` and `join` need the target skein_load, `workers` needs skein_simulated_workers.
 """
 import http.client
 import itertools
@@ -247,7 +247,7 @@ def idle_workers(here, count):
     one = here.swarm(managers=1)[0]
     token = one.docker("swarm", "join-token", "-q", "worker")
     command = ["nsenter", "--net=/run/netns/" + one.netns,
-               lab.binary("../tools/load/skein_idle_workers"), one.address + ":2377", token, str(count)]
+               lab.binary("../tools/load/skein_simulated_workers"), one.address + ":2377", token, str(count)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as workers:
         try:
             assert workers.stdout.readline() == "ready\n", "all have joined"

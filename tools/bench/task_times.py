@@ -8,7 +8,7 @@ Prints median (min - max). Containers stop by SIGKILL, and restart without a del
 import sys
 import time
 
-from daemons import KINDS, chosen, report, wait_for
+from daemons import call, chosen, report, start_managers, wait_for
 import lab
 
 MANY = 100
@@ -26,10 +26,7 @@ class Bench:
         self.daemon = daemon
 
     def ask(self, method, path, body=None):
-        status, answer = self.daemon.http(method, path, body)
-        if status >= 400:
-            raise RuntimeError("%s %s: %d %s" % (method, path, status, answer))
-        return answer
+        return call(self.daemon, method, path, body)
 
     def tasks(self, name):
         return self.ask("GET", '/tasks?filters={"service":{"%s":true}}' % name)
@@ -37,10 +34,16 @@ class Bench:
     def running(self, name):
         return [t for t in self.tasks(name) if t["Status"]["State"] == "running" and t["DesiredState"] == "running"]
 
-    def create(self, name, replicas):
+    def create(self, name, replicas, network=None):
+        """With a network, it also publishes a port."""
+        wanted = spec(name, replicas)
+        if network:
+            wanted["TaskTemplate"]["Networks"] = [{"Target": network}]
+            wanted["EndpointSpec"] = {"Ports": [{"TargetPort": 80, "PublishedPort": 8080}]}
         began = time.monotonic()
-        self.ask("POST", "/services/create", spec(name, replicas))
-        wait_for(lambda: len(self.running(name)) == replicas, "tasks run")
+        self.ask("POST", "/services/create", wanted)
+        wait_for(lambda: self.ask("GET", "/services?status=1")[0]["ServiceStatus"]["RunningTasks"] == replicas,
+                 "tasks run")
         return time.monotonic() - began
 
     def change(self, name, replicas, force=0):
@@ -75,12 +78,18 @@ def one_round(bench, note):
     note("scale %d to 10" % MANY, bench.change("many", 10))
     note("update 10 tasks, 2 at a time", bench.change("many", 10, force=1))
     bench.remove("many")
+    note("create 1 task on an overlay, with a port", bench.create("one", 1, "overlay"))
+    bench.remove("one")
+    note("create %d such tasks" % MANY, bench.create("many", MANY, "overlay"))
+    bench.remove("many")
 
 
 def measure(name, rounds):
     times = {}
     with lab.Lab() as place:
-        daemon = place.daemon(kind=KINDS[name]).start().swarm()
+        daemon = start_managers(place, name, 1)[0]
+        daemon.docker("load", "-i", lab.binary("whoami.tar"))
+        daemon.docker("network", "create", "--driver", "overlay", "overlay")
         for _ in range(rounds):
             one_round(Bench(daemon), lambda what, seconds: times.setdefault(what, []).append(seconds))
     for what, seconds in times.items():

@@ -15,7 +15,7 @@ target_include_directories(skein_load PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BI
 target_compile_options(skein_load PRIVATE ${skein_warnings})
 target_link_libraries(skein_load PRIVATE skein_control_wire skein_grpc skein_base skein_etcd_stubs fmt::fmt)
 
-add_executable(skein_idle_workers EXCLUDE_FROM_ALL idle_workers.cpp)
-target_include_directories(skein_idle_workers PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-target_compile_options(skein_idle_workers PRIVATE ${skein_warnings})
-target_link_libraries(skein_idle_workers PRIVATE skein_node)
+add_executable(skein_simulated_workers EXCLUDE_FROM_ALL simulated_workers.cpp)
+target_include_directories(skein_simulated_workers PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+target_compile_options(skein_simulated_workers PRIVATE ${skein_warnings})
+target_link_libraries(skein_simulated_workers PRIVATE skein_node)

@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+"""Three real managers with simulated workers, each of which has a real TLS session, and 100 tasks for each worker.
+
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...     (for example: 100 1000)
+
+Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
+leader's API says so. Needs the target skein_simulated_workers, which shares the machine with the managers.
+"""
+import concurrent.futures
+import contextlib
+import json
+import resource
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from daemons import call, start_managers
+import lab
+import takeover_times
+
+TASKS_OF_A_WORKER = 100
+REPLICAS = 50
+STEP_SECONDS = 900
+
+
+class Workers:
+    def __init__(self, place: lab.Lab, leader: lab.Daemon, count: int) -> None:
+        self.netns = place.outside()
+        token = leader.docker("swarm", "join-token", "-q", "worker")
+        self.process = subprocess.Popen(
+            ["nsenter", "--net=/run/netns/" + self.netns, lab.binary("../tools/load/skein_simulated_workers"),
+             leader.address + ":2377", token, str(count)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        if not self.process.stdout or self.process.stdout.readline() != "ready\n":
+            raise RuntimeError("the workers have not joined")
+
+    def ask(self, line: str = "count") -> list[int]:
+        assert self.process.stdin and self.process.stdout
+        print(line, file=self.process.stdin, flush=True)
+        return [int(word) for word in self.process.stdout.readline().split()]
+
+    def bytes_received(self) -> int:
+        link = json.loads(subprocess.check_output(["ip", "-n", self.netns, "-s", "-j", "link", "show", "eth0"]))
+        return int(link[0]["stats64"]["rx"]["bytes"])
+
+    def close(self) -> None:
+        self.process.communicate(timeout=60)
+
+
+def spec(number: int, force: int) -> dict[str, Any]:
+    return {"Name": "s%d" % number, "Mode": {"Replicated": {"Replicas": REPLICAS}},
+            "TaskTemplate": {"ContainerSpec": {"Image": "skein/whoami:1"}, "ForceUpdate": force,
+                             "Networks": [{"Target": "n%d" % number}]},
+            "UpdateConfig": {"Parallelism": 10, "Monitor": 1000000}}
+
+
+def anonymous_mib(daemon: lab.Daemon) -> int:
+    with open("/proc/%d/status" % daemon.process.pid, encoding="ascii") as status:
+        return next(int(line.split()[1]) for line in status if line.startswith("RssAnon:")) // 1024
+
+
+def poll(condition: Callable[[], object]) -> None:
+    began = time.monotonic()
+    while not condition():
+        if time.monotonic() - began > STEP_SECONDS:
+            raise TimeoutError("a step has not ended within %d s" % STEP_SECONDS)
+        time.sleep(max(0.02, 0.02 * (time.monotonic() - began)))
+
+
+class Cluster:
+    def __init__(self, managers: list[lab.Daemon], workers: Workers, size: int) -> None:
+        self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
+        self.tasks = size * TASKS_OF_A_WORKER
+
+    @contextlib.contextmanager
+    def step(self, name: str) -> Iterator[None]:
+        cpu = {each: takeover_times.cpu(each.process) for each in self.managers}
+        received, began = self.workers.bytes_received(), time.monotonic()
+        yield
+        seconds, used = time.monotonic() - began, takeover_times.cpu(self.leader.process) - cpu[self.leader]
+        print("%5d workers, %-26s %7.2f s; leader: %6.2f s of CPU, %5d MiB; %6.0f kB to each worker" % (
+            self.size, name + ":", seconds, used, anonymous_mib(self.leader),
+            (self.workers.bytes_received() - received) / self.size / 1000), flush=True)
+
+    def for_each_service(self, work: Callable[[int], None]) -> None:
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            list(pool.map(work, range(self.tasks // REPLICAS)))
+
+    def wait_until_running(self, expected: list[int]) -> None:
+        def is_logged() -> bool:
+            services = call(self.leader, "GET", "/services?status=1")
+            return all(each["ServiceStatus"]["RunningTasks"] == REPLICAS for each in services)
+        poll(lambda: self.workers.ask()[:2] == expected and is_logged())
+
+    def create(self, number: int) -> None:
+        call(self.leader, "POST", "/networks/create", {"Name": "n%d" % number, "Driver": "overlay"})
+        call(self.leader, "POST", "/services/create", spec(number, 0))
+
+    def update(self, number: int) -> None:
+        version = call(self.leader, "GET", "/services/s%d" % number)["Version"]["Index"]
+        call(self.leader, "POST", "/services/s%d/update?version=%d" % (number, version), spec(number, 1))
+
+    def measure(self) -> None:
+        with self.step("place all tasks"):
+            self.for_each_service(self.create)
+            self.wait_until_running([self.tasks, 0])
+        with self.step("update all tasks"):
+            self.for_each_service(self.update)
+            self.wait_until_running([0, self.tasks])
+        with self.step("replace a tenth of them"):
+            self.workers.ask("replace %d" % (self.size // 10))
+            self.wait_until_running([0, self.tasks])
+        sessions = self.workers.ask()[2]
+        with self.step("kill the leader"):
+            self.leader.kill()
+            self.managers.remove(self.leader)
+            takeover_times.write(self.managers[0])
+            self.leader = takeover_times.leader_of(self.managers)
+            poll(lambda: self.workers.ask()[2] >= sessions + self.size)
+            self.wait_until_running([0, self.tasks])
+        terms = sum(each.log().count("leader: term started") for each in self.managers)
+        if terms != 1:
+            print("the two other managers have led %d terms, where one is expected" % terms)
+
+
+def measure(size: int) -> None:
+    with lab.Lab() as place:
+        managers = start_managers(place, "skeind", 3)
+        for each in managers:
+            managers[0].docker("node", "update", "--availability", "drain", each.name)
+        with contextlib.closing(Workers(place, managers[0], size)) as workers:
+            poll(lambda: all(node["Status"]["State"] == "ready" for node in call(managers[0], "GET", "/nodes")))
+            Cluster(managers, workers, size).measure()
+
+
+if __name__ == "__main__":
+    if not sys.argv[1:] or not all(word.isdigit() for word in sys.argv[1:]):
+        sys.exit(__doc__)
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    for word in sys.argv[1:]:
+        measure(int(word))
