@@ -31,10 +31,11 @@ std::vector<const CLI::App*> commands_of(const CLI::App& app) {
 
 bool takes_several(const CLI::Option& argument) { return argument.get_expected_max() > 1; }
 
-// "services" -> "service"
+// "services" -> "service". CLI11 2.4 refuses ':' and '=' in a name, so such an argument has an option_text().
 std::string noun_of(const CLI::Option& argument) {
+  if (!argument.get_option_text().empty()) return argument.get_option_text();
   const std::string name = argument.get_name(true);
-  const bool plural = takes_several(argument) && name.ends_with('s') && name.find('=') == std::string::npos;
+  const bool plural = takes_several(argument) && name.ends_with('s');
   return plural ? name.substr(0, name.size() - 1) : name;
 }
 

@@ -221,7 +221,7 @@ void add_scale(CLI::App& service, Session& session) {
   const auto flags = std::make_shared<ChangeFlags>();
   const auto typed = std::make_shared<std::vector<std::string>>();
   add_change_flags(*command, *flags);
-  command->add_option("service=replicas", *typed)->required();
+  command->add_option("scales", *typed)->option_text("service=replicas")->required();
   command->callback([=, &session] { session.action = [=, &session] { return scale(session, *flags, *typed); }; });
 }
 

@@ -156,7 +156,7 @@ void add_join(CLI::App& swarm, Session& session) {
   command->add_option("--advertise-addr", flags->advertise_addr, "Advertised address (format: <ip|interface>[:port])");
   command->add_option("--data-path-addr", flags->data_path_addr, "Address or interface for data path traffic");
   command->add_option("--availability", flags->availability, "Availability of the node (active, pause, drain)");
-  command->add_option("host:port", flags->remote)->required();
+  command->add_option("manager", flags->remote)->option_text("host:port")->required();
   act(*command, session, [=, &session] { return join(session, *flags); });
 }
 
