@@ -8,7 +8,6 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <optional>
 #include <set>
-#include <utility>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/plan/network/network_fold.h"
@@ -113,9 +112,8 @@ void send_sandbox(MeshSelf self, const WaitingSandbox& waiting, Result<SandboxSe
 void serve(MeshSelf self, const MeshServe& message) {
   MeshState& state = self->state;
   const auto wanted = state.wanted.find(message.task);
-  const bool changes =
-      wanted != state.wanted.end() && std::exchange(wanted->second.serving, message.serving) != message.serving;
-  if (changes && !(wanted->second.ports.empty() && wanted->second.networks.empty())) {  // else nothing leads to it
+  if (wanted != state.wanted.end() && wanted->second.serving != message.serving) {
+    wanted->second.serving = message.serving;
     want(self);
     if (message.user) state.waiting.push_back({state.generation, message.task, message.user, false});
   } else if (message.user) {
