@@ -63,7 +63,7 @@ class NetworksTest : public testing::Test {
 using Texts = std::set<std::string>;
 
 TEST_F(NetworksTest, EachNodeHasAnAddressOnTheIngressNetwork) {
-  node.read([&](const View& view) { EXPECT_EQ(view.node(kNodeId)->ingress_address(), "10.0.0.2/24"); });
+  node.read([&](const View& view) { EXPECT_EQ(view.node(kNodeId)->ingress_address(), "10.255.0.2/16"); });
 }
 
 class NewIngressTest : public NetworksTest {
@@ -101,7 +101,7 @@ class NewIngressTest : public NetworksTest {
 
 TEST_F(NewIngressTest, NodesMoveThereAsItHasRoom) {
   EXPECT_EQ(address_of("a-worker"), "172.28.0.2/30");
-  EXPECT_EQ(address_of(kNodeId), "10.0.0.2/24") << "of the network before: of no use, and of no harm";
+  EXPECT_EQ(address_of(kNodeId), "10.255.0.2/16") << "of the network before: of no use, and of no harm";
   remove_worker();
   EXPECT_EQ(address_of(kNodeId), "172.28.0.2/30");
 }
@@ -109,7 +109,7 @@ TEST_F(NewIngressTest, NodesMoveThereAsItHasRoom) {
 TEST_F(NewIngressTest, NobodyWaitsForAnAddressOnANetworkThatIsGone) {
   remove_ingress();
   remove_worker();
-  EXPECT_EQ(address_of(kNodeId), "10.0.0.2/24");
+  EXPECT_EQ(address_of(kNodeId), "10.255.0.2/16");
 }
 
 TEST_F(NetworksTest, AServiceHasAVirtualIpAndItsTasksAnAddressOnEachNetwork) {
@@ -136,8 +136,8 @@ TEST_F(NetworksTest, PublishedPortsPutAServiceOnTheIngressNetwork) {
   const std::string web =
       node.create("web", [](ServiceSpec& spec) { spec.mutable_endpoint()->add_ports()->set_target_port(80); });
   settle();
-  EXPECT_EQ(virtual_ips(web), "ingress=10.0.0.3/24");
-  EXPECT_EQ(addresses(web), Texts{"ingress=10.0.0.4/24"});
+  EXPECT_EQ(virtual_ips(web), "ingress=10.255.0.3/16");
+  EXPECT_EQ(addresses(web), Texts{"ingress=10.255.0.4/16"});
   EXPECT_EQ(node.service(web)->endpoint().ports(0).published_port(), 30000U);
 }
 

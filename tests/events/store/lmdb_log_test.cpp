@@ -182,7 +182,7 @@ TEST_F(LmdbLogTest, ALaterFormatIsRefused) {
   LmdbTxn txn;
   ASSERT_TRUE((*env)->begin_write(txn));
   const auto meta = (*env)->database(txn, "meta", 0);
-  ASSERT_EQ(txn.put(*meta, "format", "skein log 5\n"), 0);
+  ASSERT_EQ(txn.put(*meta, "format", "skein log 7\n"), 0);
   ASSERT_TRUE((*env)->commit(txn));
   env = Refusal{};
   EXPECT_NE(open().refusal().text.find("start a newer version"), std::string::npos);

@@ -47,7 +47,7 @@ TABLE = [
     ("unknown network", "POST", CREATE, spec(TaskTemplate=dict(SPEC["TaskTemplate"], Networks=[{"Target": "nope"}])),
      404, "network nope not found"),
     ("overlapping subnet", "POST", "/v1.44/networks/create",
-     {"Name": "clash", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "10.0.0.0/16"}]}},
+     {"Name": "clash", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "10.0.0.0/8"}]}},
      403, "Pool overlaps with other one on this address space"),
     ("taken network name", "POST", "/v1.44/networks/create", {"Name": "ingress", "Driver": "overlay"},
      409, "network with name ingress already exists"),
