@@ -1,7 +1,7 @@
 // ImageExchange: gets the image of a task from where a manager advises (image_tracker.h), and then offers it to others.
 //
-// Only for names with a digest, which proves what another node sends. If anything fails, the registry is asked. A worker
-// listens on its swarm port only while it offers an image, and asks a manager about each caller.
+// Only for names with a digest, which proves what another node sends. If anything fails, the registry is asked. A
+// worker listens on its swarm port only while it offers an image, and asks a manager about each caller.
 // References outlive this object. Threads: any at once; get() blocks.
 #pragma once
 #include <chrono>

@@ -1,8 +1,8 @@
 // ImageTracker: tells the nodes that need an image where to get it, so that its registry sends it about once.
 //
-// The first node pulls, the others wait, and then fetch it from those that have it. A source that fails is forgotten; if
-// none is left, all go to the registry for a while. What it knows is only a hint: nodes verify what they get, and a manager that has forgotten
-// everything causes one more pull. Pure; one owner.
+// The first node pulls, the others wait, and then fetch it from those that have it. A source that fails is forgotten;
+// if none is left, all go to the registry for a while. What it knows is only a hint: nodes verify what they get, and a
+// manager that has forgotten everything causes one more pull. Pure; one owner.
 #pragma once
 #include <chrono>
 #include <cstddef>

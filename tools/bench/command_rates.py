@@ -4,8 +4,8 @@
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/command_rates.py [skeind] [dockerd] [nomad]   (default: skeind)
 
 The commands create a config with 100 bytes (Nomad: a variable), or a service without replicas (Nomad: a job). They are
-sent to the leader: by its unix socket, or to Nomad by TCP on its own host. Each client has one connection, and sends its
-next request when the last one is answered. Each round has a new cluster. A refused command ends the run.
+sent to the leader: by its unix socket, or to Nomad by TCP on its own host. Each client has one connection, and sends
+its next request when the last one is answered. Each round has a new cluster. A refused command ends the run.
 """
 import base64
 import collections

@@ -100,6 +100,14 @@ bool executable_is_missing(const std::string& crun_message) {
          crun_message.find("` not found") != std::string::npos;
 }
 
+void add_stream_options(const CreateCommand& command, std::vector<std::string>& argv) {
+  if (command.tty) argv.emplace_back("-t");
+  if (command.in) argv.emplace_back("-i");
+  if (command.in && !command.in_once) argv.emplace_back("--leave-stdin-open");
+  if (command.log_size_max > 0 && !command.log_path.empty())
+    argv.insert(argv.end(), {"--log-size-max", std::to_string(command.log_size_max)});
+}
+
 }  // namespace
 
 Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, RuntimeNamespace& runtime_namespace)
@@ -154,12 +162,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                      .mount_namespace = space->get(),
                      .sync_fd = theirs.get(),
                      .output_path = command.bundle + "/conmon.log"};
-  if (command.tty) conmon.argv.emplace_back("-t");
-  if (command.in) conmon.argv.emplace_back("-i");
-  if (command.in && !command.in_once) conmon.argv.emplace_back("--leave-stdin-open");
-  if (command.log_size_max > 0 && !command.log_path.empty()) {
-    conmon.argv.insert(conmon.argv.end(), {"--log-size-max", std::to_string(command.log_size_max)});
-  }
+  add_stream_options(command, conmon.argv);
   for (const char* argument : {"--root", root_.c_str(), "--cgroup-manager", "cgroupfs"}) {
     conmon.argv.insert(conmon.argv.end(), {"--runtime-arg", argument});
   }

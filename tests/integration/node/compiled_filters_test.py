@@ -22,7 +22,8 @@ class CompiledFiltersTest(unittest.TestCase):
         """-> what its first process may do, which an exec must equal; whether its filter was compiled before"""
         name = self.node.docker("run", "-d", "--network", "none", *flags, shell_image.NAME, "sh", "-c",
                                 "(%s) >/tmp/new; mv /tmp/new /tmp/may; exec sleep 99" % TRY)
-        may = self.node.docker("exec", name, "timeout", "30", "sh", "-c", "until cat /tmp/may 2>&-; do sleep 0.01; done")
+        show = "until cat /tmp/may 2>&-; do sleep 0.01; done"
+        may = self.node.docker("exec", name, "timeout", "30", "sh", "-c", show)
         self.assertEqual(self.node.docker("exec", name, "sh", "-c", TRY), may)
         with open("%s/containers/%s/config.json" % (self.node.data_root, name), encoding="utf-8") as file:
             return may.split()[:-1], "run.oci.seccomp_bpf_data" in json.load(file).get("annotations", {})
@@ -39,7 +40,8 @@ class CompiledFiltersTest(unittest.TestCase):
         self.assertEqual(self.run_with("--security-opt", "seccomp=unconfined"), (["unshare", "mkdir"], False))
 
     def test_a_filter_of_a_user_is_given_to_no_other_container(self):
-        self.assertEqual(self.run_with("--annotation", "run.oci.seccomp_bpf_data=" + ALLOW_ALL)[0], ["unshare", "mkdir"])
+        own_filter = ("--annotation", "run.oci.seccomp_bpf_data=" + ALLOW_ALL)
+        self.assertEqual(self.run_with(*own_filter)[0], ["unshare", "mkdir"])
         self.assertEqual(self.run_with(), (["mkdir"], False))
 
 
