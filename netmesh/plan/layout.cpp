@@ -243,7 +243,7 @@ class LayingOut {
     }
     BackendsByPort ports;
     for (const auto& [port, backends] : ingress_ports_) ports[port] = serving(backends);
-    space.rules = ingress_rules(ports, facts_.balancer);
+    space.rules = ingress_rules(ports, others, facts_.balancer);
     space.bridge_rules = ingress_frame_rules(others);
     if (facts_.balancer == Balancer::ipvs) add_services(space);
   }

@@ -94,7 +94,7 @@ void add_marks(RuleSet& rules) {
   rules.chains["returning"] = {rule(to_this_space(), match(meta("mark"), 0, "!="), set(meta("mark"), 0))};
 }
 
-// Bytes of an address as they stand in a frame, read as one number of this machine.
+// The byte order is that of earlier releases, whose connections outlast an upgrade.
 std::uint32_t as_mark(Ipv4 node) { return htonl(node.value); }
 
 }  // namespace
@@ -141,15 +141,19 @@ RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vi
   return rules;
 }
 
-RuleSet ingress_rules(const BackendsByPort& ports, Balancer balancer) {
+RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& nodes, Balancer balancer) {
   RuleSet rules;
+  // A map, because versions of nftables differ in the byte order with which they copy bits of a frame into a mark.
+  add_map(rules, "routers", "ether_addr", "mark");
+  for (const Ipv4 node : nodes) rules.elements["routers"][json(router_mac(node)).dump()] = json(as_mark(node)).dump();
+  const json sender = looked_up(field("ether", "saddr"), "@routers");
   add_base_chain(rules, "marking", "filter", "prerouting", -150);
   add_base_chain(rules, "prerouting", "nat", "prerouting", -100);
   add_base_chain(rules, "forward", "filter", "forward", 0);
   const json from_node = match(meta("iifname"), kIngressLink);
   const json from_overlay = match(meta("iifname"), kOverlayBridge);
   rules.chains["marking"] = {rule(is_original(), from_node, set(ct("mark"), kByThisNodeMark)),
-                             rule(is_original(), from_overlay, from_router(), set(ct("mark"), frame_bits(64, 32))),
+                             rule(is_original(), from_overlay, set(ct("mark"), sender)),
                              rule(is_reply(), restored_mark())};
   if (balancer == Balancer::nftables) {
     add_published_ports(rules, ports);

@@ -29,7 +29,8 @@ struct SandboxRules {
 RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer);
 // Family ip6: virtual IPs only, balanced by nftables always. By IPv6 address; nothing at all if there are none.
 RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vips);
-RuleSet ingress_rules(const BackendsByPort& ports, Balancer balancer);
+// `nodes`: the others.
+RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& nodes, Balancer balancer);
 // Family bridge: answers to the other nodes; nothing of IPv6, by which no port is published.
 RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes);
 
