@@ -64,7 +64,7 @@ def rows(host):
     return nodes if status == 200 else []
 
 
-def leader_of(hosts):
+def leader_of(hosts: list[lab.Daemon]) -> lab.Daemon | None:
     names = {node["Description"]["Hostname"] for node in rows(hosts[0])
              if (node.get("ManagerStatus") or {}).get("Leader")}
     return next((host for host in hosts if host.name in names), None)
@@ -80,7 +80,7 @@ def well(hosts):
     return True
 
 
-def write(host):
+def write(host: lab.Daemon) -> float:
     """Creates a config by the API; -> when it was accepted.
 
     A request to a lost leader may hang, so attempts overlap: one begins every 10 ms, later after 5 % of the time.
@@ -217,7 +217,7 @@ def lose_machine(here, rounds):
         print_spread(what + "'s machine cut off -> its tasks run elsewhere", moved)
 
 
-def cpu(process):
+def cpu(process: subprocess.Popen[bytes]) -> float:
     """Seconds it has worked. nsenter becomes what it starts, so the number is the daemon's."""
     with open("/proc/%d/stat" % process.pid, encoding="ascii") as file:
         fields = file.read().rsplit(")", 1)[1].split()

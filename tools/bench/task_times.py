@@ -22,7 +22,7 @@ def spec(name, replicas, force=0):
 
 
 class Bench:
-    def __init__(self, daemon):
+    def __init__(self, daemon: lab.Daemon) -> None:
         self.daemon = daemon
 
     def ask(self, method, path, body=None):
@@ -34,7 +34,7 @@ class Bench:
     def running(self, name):
         return [t for t in self.tasks(name) if t["Status"]["State"] == "running" and t["DesiredState"] == "running"]
 
-    def create(self, name, replicas, network=None):
+    def create(self, name: str, replicas: int, network: str | None = None) -> float:
         """With a network, it also publishes a port."""
         wanted = spec(name, replicas)
         if network:
@@ -58,7 +58,7 @@ class Bench:
             wait_for(lambda: len(self.ask("GET", "/containers/json")) == replicas, "the service is scaled")
         return time.monotonic() - began
 
-    def remove(self, name):
+    def remove(self, name: str) -> None:
         self.ask("DELETE", "/services/" + name)
         wait_for(lambda: not self.ask("GET", "/containers/json?all=1"), "no container is left")
 

@@ -28,7 +28,10 @@ class DataRootTest(unittest.TestCase):
         pid = int(node.docker("inspect", "-f", "{{.State.Pid}}", "ends"))
         node.docker("config", "create", "before", "-", typed="x")
         disk.fill()
-        node.docker("config", "create", "large", "-", typed="x" * 400_000, status=1)
+        large = {"large%02d" % number: {"Data": "eHh4" * 130_000} for number in range(20)}  # the journal takes some
+        kept = [name for name, spec in large.items()
+                if node.http("POST", "/v1.44/configs/create", dict(spec, Name=name))[0] == 201]
+        self.assertNotIn("large19", kept)
         node.kill()
         disk.fill()
         os.kill(pid, 15)
@@ -37,7 +40,7 @@ class DataRootTest(unittest.TestCase):
         self.assertEqual(node.docker("wait", "ends"), "7")
         wait_until(lambda: node.docker("ps", "-qf", "health=healthy"), lambda: node.docker("inspect", "runs"))
         self.assertEqual(node.docker("exec", "runs", "echo", "here"), "here")
-        self.assertEqual(node.docker("config", "ls", "--format", "{{.Name}}"), "before")
+        self.assertEqual(node.docker("config", "ls", "--format", "{{.Name}}").split(), ["before"] + kept)
         self.assertIn("Containers", node.docker("system", "df"))
         node.docker("create", SHELL, "true", status=1)
         self.assertIn("no space left", node.stderr.lower())
