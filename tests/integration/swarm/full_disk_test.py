@@ -53,7 +53,7 @@ class FullDiskTest(unittest.TestCase):
     def test_it_answers_what_needs_no_log_and_refuses_the_rest_with_the_reason(self):
         (full,), (one, two) = self.swarm_with_full_disks(1, 2)
         ballast = self.fill(full)
-        make_configs(one, "c", 5, os.urandom(400_000))
+        make_configs(one, "c", 12, os.urandom(400_000))  # more than the journal holds
         wait_until(lambda: "Unreachable" in one.nodes()[full.name], lambda: "the others show it: %s" % one.nodes())
         self.assertIn("no space left", one.docker("node", "inspect", full.name, "--format", "{{.Status.Message}}"))
         self.assert_waits_for_no_timeout(lambda: full.docker("ps"), 10)
@@ -62,7 +62,7 @@ class FullDiskTest(unittest.TestCase):
         make_configs(two, "more", 1)
         os.remove(ballast)
         wait_until(lambda: "Reachable" in one.nodes()[full.name], lambda: "it follows again: %s" % one.nodes())
-        self.assertEqual(len(full.get("/v1.44/configs")), 6)
+        self.assertEqual(len(full.get("/v1.44/configs")), 13)
 
     def test_a_backup_needs_no_room_for_a_copy_of_the_log_in_the_data_root(self):
         (full,), _ = self.swarm_with_full_disks(1, 0)
@@ -78,8 +78,12 @@ class FullDiskTest(unittest.TestCase):
         full, (one,) = self.swarm_with_full_disks(2, 1)
         one.docker("config", "create", "before", "-", typed="x")
         ballast = [self.fill(host) for host in full]
-        large = {"Name": "large", "Data": base64.b64encode(os.urandom(900_000)).decode()}
-        status, answer = one.http("POST", "/v1.44/configs/create", large, timeout=60)
+        data = base64.b64encode(os.urandom(900_000)).decode()
+        for number in range(6):  # more than the journal holds
+            large = {"Name": "large%d" % number, "Data": data}
+            status, answer = one.http("POST", "/v1.44/configs/create", large, timeout=60)
+            if status != 201:
+                break
         self.assertEqual(status, 500, answer)
         wait_until(lambda: sum("Unreachable" in state[2] for state in one.nodes().values()) == 2,
                    lambda: "the leader shows both: %s" % one.nodes())
