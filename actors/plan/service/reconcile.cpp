@@ -237,12 +237,11 @@ void Reconciler::settle(const Slot& slot) {
   for (const TaskWithSpec& entry : slot.tasks) {
     if (entry.task == best->task || !live(*entry.task) || astray(entry)) continue;
     const bool is_replaced = entry.task->id() == best->task->replaces();
-    if (waits_for_image(entry, *best)) {
-      first_in_line = false;
-    } else if (outlived(entry, *best)) {
+    const bool waits = waits_for_image(entry, *best);
+    if (!waits && outlived(entry, *best)) {
       desire(*entry.task, TASK_SHUTDOWN, why_outlived(entry, *best));
       first_in_line = first_in_line && (is_replaced || !running(*entry.task));  // promotion() sees it in the next plan
-    } else if (is_replaced) {
+    } else if (waits || is_replaced) {
       first_in_line = false;
     }
   }
