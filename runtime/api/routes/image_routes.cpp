@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 
@@ -225,6 +226,18 @@ Json kept_image_json(const Image& image, const std::string& reason) {
   return Json{{"Id", image.id}, {"RepoTags", image.tags}, {"Size", image.size_bytes}, {"Reason", reason}};
 }
 
+// An image cannot be removed before those that were built on it, and their times of creation may be equal.
+std::vector<Image> children_first(std::vector<Image> images) {
+  std::map<std::string, std::string> parents;
+  for (const Image& image : images) parents[image.id] = image.parent;
+  std::map<std::string, std::size_t> depths;
+  for (const auto& [id, parent] : parents)
+    for (auto at = parents.find(parent); at != parents.end() && depths[id] < parents.size(); ++depths[id])
+      at = parents.find(at->second);
+  std::ranges::stable_sort(images, std::greater{}, [&depths](const Image& image) { return depths[image.id]; });
+  return images;
+}
+
 // Images without a name, or with dangling=false all that no container has, and further names of the others.
 Result<Response> prune_images(const ApiContext& context, const Request& request) {
   auto filters = Filters::parse(request.target.query.get("filters"), {"dangling", "label", "label!", "until"});
@@ -241,7 +254,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   for (const ContainerRecord& container : context.containers.list()) used.insert(container.image_id);
   const Result<KeptReasons> needed = kept_for_reverts(context);
   if (!needed) return needed.refusal();
-  for (const Image& image : context.images.list()) {
+  for (const Image& image : children_first(context.images.list())) {
     const bool kept = image.intermediate || (*dangling && !image.tags.empty()) || created_ns(image) >= until->ns;
     if (kept || !filters->labels("label", labels_of(image))) continue;
     const bool is_used = used.contains(image.id) || !user_of(context, image.id).empty();
