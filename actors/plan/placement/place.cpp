@@ -68,6 +68,12 @@ void Placer::task_is(const Task& task, const SpecPtr& spec) {
   GenericItems items{task.generic().begin(), task.generic().end()};
   table_.take(node, table_.service(spec->service_id()), Demand{*spec}, items, active);
   hold(key, {spec, node, active}, std::move(items));
+  note_if_held_back(task);
+}
+
+void Placer::note_if_held_back(const Task& task) {
+  if (task.desired() == TASK_READY && !task.replaces().empty())
+    held_back_.insert_or_assign(Key{task.id()}, Key{task.replaces()});
 }
 
 void Placer::note_failure(const Holding& holding, const Task& task) {
@@ -106,11 +112,15 @@ Placements Placer::place(std::span<const WaitingTask> tasks, WallTime now) {
     holding.active = active;
   };
   std::vector<Key> replaced;
-  for (const WaitingTask& waiting : tasks) {
-    if (!waiting.task || waiting.task->desired() != TASK_READY || waiting.task->replaces().empty()) continue;
-    const auto old = holdings_.find(Key{waiting.task->replaces()});
-    if (old != holdings_.end() && old->second.active) count(replaced.emplace_back(old->first), false);
-  }
+  const auto is_active = [this](const Key& key) {
+    const auto at = holdings_.find(key);
+    return at != holdings_.end() && at->second.active;
+  };
+  std::erase_if(held_back_, [&](const auto& each) { return !is_active(each.first) || !is_active(each.second); });
+  for (const WaitingTask& waiting : tasks)
+    if (waiting.task) note_if_held_back(*waiting.task);
+  for (const auto& [next, old] : held_back_)
+    if (is_active(old)) count(replaced.emplace_back(old), false);
   table_.settle();
   const std::vector<Group> groups = split(tasks, out);
   for (const Group& group : groups) {

@@ -117,6 +117,7 @@ class Placer {
   void hold(const Key& key, Holding holding, GenericItems items);
   const GenericItems& items_of(const Key& key, const Holding& holding) const;
   void release(ByTask<Holding>::iterator at);
+  void note_if_held_back(const Task& task);
   void note_failure(const Holding& holding, const Task& task);
   std::vector<Group> split(std::span<const WaitingTask> tasks, Placements& out);
   void place_preset(const WaitingTask& waiting, Placements& out);
@@ -125,6 +126,7 @@ class Placer {
 
   PlacementTable table_;
   ByTask<Holding> holdings_;
+  ByTask<Key> held_back_;       // -> the task that it replaces; place() removes an entry when either has stopped
   ByTask<GenericItems> items_;  // generic resources, of those that hold some
 };
 

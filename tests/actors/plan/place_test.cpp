@@ -99,7 +99,19 @@ TEST_F(PlaceTest, ATaskThatIsHeldBackGetsThePlaceOfTheOneThatItReplaces) {
   next.set_desired(TASK_READY);
   next.set_replaces(running("web", "n3").id());
   EXPECT_EQ(place({waiting(next)}), "n3");
-  EXPECT_EQ(place("web", 3), "n1 n2 n1") << "the old one counts again";
+  EXPECT_EQ(place("web", 3), "n1 n2 n3") << "the two count as one";
+}
+
+TEST_F(PlaceTest, TasksThatAreHeldBackOneAfterTheOtherKeepTheSpread) {
+  know({"n1", "n2"});
+  running("web", "n1");
+  running("web", "n1");
+  for (const Task& old : {running("web", "n2"), running("web", "n2")}) {
+    Task next = task("web");
+    next.set_desired(TASK_READY);
+    next.set_replaces(old.id());
+    EXPECT_EQ(place({waiting(next)}), "n2");
+  }
 }
 
 TEST_F(PlaceTest, TiesGoToTheSmallerNodeId) {
