@@ -75,7 +75,8 @@ take_address() {
 }
 
 make_bridge() {
-  is_link $bridge || ip link add $bridge type bridge
+  # Without an address of its own it takes the lowest of its ports, and each change cuts off the machines that run.
+  is_link $bridge || ip link add name $bridge address 02:53:4b:00:00:01 type bridge
   ip -4 -o addr show dev $bridge | grep -qF " $(first_of)/24 " || ip addr add "$(first_of)/24" dev $bridge
   ip link set $bridge up
   # The way out, for images that are pulled.
