@@ -1,0 +1,41 @@
+// Route labels: the HTTP routes that a service asks for with labels `skein.http.KEY`, or `skein.http.NAME.KEY` for
+// further routes. docs/user/routes.md lists the keys. Only strict forms are accepted, because the values reach the
+// proxy of every entry node. Pure.
+#pragma once
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "events/base/result.h"
+#include "events/proto/routes.pb.h"
+#include "events/proto/types.pb.h"
+
+namespace skein::route {
+
+inline constexpr std::string_view kLabelPrefix = "skein.http.";
+inline constexpr std::string_view kEntryLabel = "skein.entry";  // of nodes
+inline constexpr std::size_t kRoutesMax = 20;                   // of a service
+inline constexpr std::size_t kListMax = 100;                    // hosts, paths or addresses of a route
+inline constexpr std::size_t kPlacesMax = 1000;                 // hosts times paths, of a service
+inline constexpr std::int64_t kDrainDefault_ns = 30'000'000'000;
+
+bool has_routes(const ServiceSpec& spec);  // cheap: it has such a label
+
+// The routes, by name. Refused: an unknown key, a malformed value, a route without a host or a port, two routes with
+// one host and path, routes of a job or of a service on the network `host`. The text names the label.
+Result<std::vector<RouteSpec>> parse_routes(const ServiceSpec& spec);
+std::vector<RouteSpec> routes_of(const ServiceSpec& spec);  // none if they are refused
+
+// A host and a path prefix as one text, "shop.example.com/api". Each belongs to one service.
+std::vector<std::string> places_of(const RouteSpec& route);
+std::vector<std::string> places_of(const ServiceSpec& spec);
+
+// The names under which a secret or config of a label is looked for, in order: in the service's stack, then as typed.
+std::vector<std::string> file_names(const ServiceSpec& spec, const std::string& typed);
+
+// "10.0.0.0/8, ::1" as CIDRs in canonical form.
+Result<std::vector<std::string>> parse_addresses(std::string_view text);
+
+}  // namespace skein::route
