@@ -23,6 +23,7 @@
 #include "events/base/ids.h"
 #include "events/base/result.h"
 #include "events/domain/decision.h"
+#include "events/proto/routes.pb.h"
 #include "events/raft/membership.h"
 #include "events/views/view.h"
 
@@ -152,6 +153,11 @@ struct RollBack {
 struct RollBackEnded {
   Outcome outcome;
 };
+// For a service's actor, while its canary is active: what one entry node has counted since its last report.
+struct TrafficCounted {
+  std::string service_id;
+  std::vector<TaskTraffic> tasks;
+};
 struct ReconcileNow {
   std::uint64_t generation = 0;
 };
@@ -160,11 +166,12 @@ struct ReconcileNow {
 inline constexpr std::chrono::seconds kPassivateAfter{3};
 
 using TaskRouter = serves<void(AskTask)>;
+using TrafficRouter = serves<void(TrafficCounted)>;
 using NodeRouter =
     serves<void(AskTask), void(ImageSeen), void(ManagerOffer), void(ReadLogsOf), void(LogCreditFor), void(Submit)>;
 using ServiceActor = serves<void(Ask<Service>), void(StateChanged<Service>), void(TaskChanged), void(NodesChanged),
                             void(AskTask), void(ReconcileNow), void(Passivated), void(RollBackEnded), void(TasksRead),
-                            void(PassivateIfQuiet), void(ProposalResult)>;
+                            void(PassivateIfQuiet), void(TrafficCounted), void(ProposalResult)>;
 // For a service that is being created: its endpoint with all ports and virtual IPs, or why it gets none.
 struct EndpointChosen {
   Term term;  // the command was begun in
@@ -180,7 +187,7 @@ using LeadershipActor =
     serves<void(Submit), void(Lead), void(LeadLost), void(Folded), void(AskTask), void(AskAggregate), void(Passivated),
            void(ServiceGone), void(RollBack), void(EndpointChosen), void(ImageSeen), void(ManagerOffer),
            void(CommandEnded), void(Attends), void(NodeSaid), void(NodeHungUp), void(ReadLogsOf), void(LogCreditFor),
-           void(ProposalResult), void(Resume)>;
+           void(TrafficCounted), void(ProposalResult), void(Resume)>;
 using AggregateRouter = serves<void(AskAggregate)>;
 
 }  // namespace skein
@@ -210,5 +217,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ImageSeen)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ServiceGone)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::TasksRead)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::PassivateIfQuiet)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::TrafficCounted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ReconcileNow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::FoldedRecords)

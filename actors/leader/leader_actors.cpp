@@ -239,6 +239,11 @@ void LeaderActors::ended(const Outcome& outcome) {
   for (const std::string& id : std::exchange(gone_services_, {})) service_gone({id});
 }
 
+void LeaderActors::hear(const TrafficCounted& counted) {
+  if (const auto service = service_actors_.find(counted.service_id); service != service_actors_.end())
+    caf::anon_send(service->second, counted);
+}
+
 void LeaderActors::ask(const AskTask& ask) {
   const auto service = service_actors_.find(ask.service_id);
   if (service != service_actors_.end()) {

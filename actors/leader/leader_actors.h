@@ -73,6 +73,7 @@ class LeaderActors {
   void hear(const NodeSaid& said);
   void hear(const NodeHungUp& hung_up);
   void hear(const ImageSeen& seen);
+  void hear(const TrafficCounted& counted);
   void route(const ReadLogsOf& read);
   void route(const LogCreditFor& credit);
 

@@ -160,6 +160,9 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
       [self](const ImageSeen& seen) {
         if (self->state.group) self->state.group->hear(seen);
       },
+      [self](const TrafficCounted& counted) {
+        if (self->state.group) self->state.group->hear(counted);
+      },
       [self](const ManagerOffer& offer) {
         if (self->state.group) self->state.group->offers(offer);
       },

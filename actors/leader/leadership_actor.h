@@ -7,6 +7,7 @@
 //                               then each proposer gets its result
 //              Submit           from the forwarder: a command. Answered once; "unavailable" if this node does not lead
 //              AskTask          for a task, by way of its service's actor
+//              TrafficCounted   from the routes actor, for a service's actor
 //              AskAggregate     for any other aggregate: starts its actor if it has none
 //              Attends, NodeSaid, NodeHungUp   from the endpoint: an agent's session, for the node's actor
 //              ReadLogsOf, LogCreditFor        from one node's actor to another's

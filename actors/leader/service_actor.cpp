@@ -384,6 +384,7 @@ ServiceActor::behavior_type service_behavior(ServiceSelf self, const ServiceArgs
       [self](const PassivateIfQuiet& quiet) { passivate_if_quiet(self, quiet); },
       [self](const Passivated& actor) { self->state.streams->passivated(actor); },
       [self](const RollBackEnded& ended) { on_rolled_back(self, ended.outcome); },
+      [self](const TrafficCounted&) { queue_reconcile(self); },
       [self](const ProposalResult& result) { self->state.writer->result(self, result); },
   };
 }

@@ -9,6 +9,7 @@
 //              ReconcileNow          from itself: changes have been taken in, look at the whole
 //              Passivated                 a task's actor has nothing left to do
 //              RollBackEnded         leadership has carried out its RollBack, or says why not
+//              TrafficCounted        requests of its tasks, by which its canary is judged
 //              ProposalResult        of its own proposals
 // sends        Propose to the log; Ask<Task> to its tasks' actors; to leadership RollBack, and ServiceGone when nothing
 //              is left
