@@ -11,10 +11,13 @@
 
 namespace skein {
 
+struct CertificatePorts;
+
 struct World {
   const Clock* clock = nullptr;                                       // outlives the actor system
   std::function<std::unique_ptr<Rng>()> make_rng;                     // one generator an actor
   std::function<Result<Payload>(const std::string& digest)> payload;  // detached data; short reads only
+  std::shared_ptr<const CertificatePorts> certificates = {};          // null: a leader makes and orders none
 };
 using WorldPtr = std::shared_ptr<const World>;
 

@@ -16,6 +16,8 @@
 
 namespace skein {
 
+struct CertificatePorts;
+
 // What a node has while it is a manager.
 struct ManagerParts {
   std::shared_ptr<EventLog> log;
@@ -37,6 +39,7 @@ struct ManagerParts {
   // For the retention (retention/retention_actor.h); both may be empty. Neither is called after the actors have ended.
   std::function<void(std::function<void()>)> archive_thread = {};
   std::function<std::vector<std::uint64_t>()> signed_sizes = {};
+  std::shared_ptr<const CertificatePorts> certificates = {};  // null: it makes and orders none while it leads
 };
 
 }  // namespace skein

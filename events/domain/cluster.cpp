@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "events/domain/backup.h"
+#include "events/domain/certificate.h"
 #include "events/domain/ip_prefix.h"
 #include "events/domain/kept_contents.h"
 #include "events/domain/local_moves.h"
@@ -349,6 +350,11 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     case Event::kTagCreated:
     case Event::kTagRemoved:
       tags::evolve(state, event);
+      break;
+    case Event::kSiteRootCreated:
+    case Event::kAcmeKeyCreated:
+    case Event::kAcmeAccountChanged:
+      certificate::evolve_authority(*state.mutable_http_authority(), event);
       break;
     default:
       evolve_storage(state, event, head);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "events/domain/certificate.h"
 #include "events/domain/config.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
@@ -110,6 +111,19 @@ constexpr std::array<AggregateRow, kAggregateCount + 1> kAggregateRows{{
      .digest = DigestKind::volume,
      .evolve = volume::evolve,
      .created_name = name_in_spec<&Event::volume_created>,
+     .generic = true},
+    {.kind = Aggregate::certificate,
+     .name = "certificate",
+     .plural = "certificates",
+     .title = "Certificates of routes",
+     .events = {200, 219},
+     .commands = {120, 139},
+     .created_by = Event::kCertificateCreated,
+     .removed_by = Event::kCertificateRemoved,
+     .listed_as = control::CERTIFICATES,
+     .digest = DigestKind::certificate,
+     .evolve = certificate::evolve,
+     .created_name = name_in_spec<&Event::certificate_created>,
      .generic = true},
     {.kind = Aggregate::unknown},
 }};

@@ -21,7 +21,19 @@ struct RecordHead;
 
 // The numbers are stored in the log's search index (terms.h): append only, before `unknown`.
 // `log` stands for events that change no object. `unknown` has no row.
-enum class Aggregate : unsigned char { log, cluster, node, service, task, network, secret, config, volume, unknown };
+enum class Aggregate : unsigned char {
+  log,
+  cluster,
+  node,
+  service,
+  task,
+  network,
+  secret,
+  config,
+  volume,
+  certificate,
+  unknown
+};
 inline constexpr std::size_t kAggregateCount = static_cast<std::size_t>(Aggregate::unknown);
 
 // The numbers are part of the state digest (digest_sum.h): append only.
@@ -37,12 +49,13 @@ enum class DigestKind : unsigned char {
   command = 9,
   removal = 10,
   volume = 11,
+  certificate = 12,
 };
 
 // One alternative for each state message that the View keeps in an AggregateTable.
 template <template <class> class Of, class... More>
-using OfEachTable =
-    std::variant<std::monostate, Of<Node>, Of<Service>, Of<Network>, Of<File>, Of<ClusterVolume>, More...>;
+using OfEachTable = std::variant<std::monostate, Of<Node>, Of<Service>, Of<Network>, Of<File>, Of<ClusterVolume>,
+                                 Of<SiteCertificate>, More...>;
 
 template <class State>
 using StatePtr = std::shared_ptr<const State>;

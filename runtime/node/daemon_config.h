@@ -47,6 +47,7 @@ struct DaemonConfig {
   std::vector<std::string> authorization_plugins;      // names, in the order in which they are asked
   std::string plugin_dir;                              // with sockets and addresses of plugins; empty: Docker's folders
   std::string access_rules;                            // a file (runtime/access/access_rules.h); empty: none
+  std::string dns_programs = "/etc/skein/acme-dns";    // the folder of programs that the setting acme.dns may name
   int failure_lines = 10;                              // of a failed task's output that the log keeps
   std::string log_driver = "json-file";                // of containers that name none
   std::vector<std::string> log_opts;                   // key=value, of that driver

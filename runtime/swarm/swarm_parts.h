@@ -22,6 +22,7 @@ struct SwarmSettings {
   std::string advertise_addr;              // for requests that name none
   std::chrono::seconds restart_grace{15};  // of nodes whose daemon was killed
   HeadSettings heads = {};
+  std::string dns_programs = {};  // a folder; see DaemonConfig
 };
 
 struct SwarmParts {

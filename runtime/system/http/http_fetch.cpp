@@ -114,6 +114,10 @@ struct HttpFetch::Exchange {
     return line.size();
   }
 
+  static int is_cancelled(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+    return static_cast<Exchange*>(self)->request.cancelled() ? 1 : 0;
+  }
+
   static std::size_t take_body(char* bytes, std::size_t size, std::size_t count, void* self) {
     return static_cast<Exchange*>(self)->take({bytes, size * count}) ? size * count : 0;
   }
@@ -198,6 +202,19 @@ void HttpFetch::prepare(Exchange& exchange, const std::string& url) {
     curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYHOST, 0L);
   }
   if (!request.certificates.empty()) use_certificates(request.certificates);
+  if (!request.roots.empty()) {
+    std::string roots = request.roots;
+    curl_blob blob{roots.data(), roots.size(), CURL_BLOB_COPY};
+    curl_easy_setopt(curl_, CURLOPT_CAINFO_BLOB, &blob);
+    curl_easy_setopt(curl_, CURLOPT_CAPATH, nullptr);
+  }
+  if (request.direct) curl_easy_setopt(curl_, CURLOPT_PROXY, "");
+  curl_easy_setopt(curl_, CURLOPT_TIMEOUT, static_cast<long>(request.limit_s));
+  if (request.cancelled) {
+    curl_easy_setopt(curl_, CURLOPT_XFERINFOFUNCTION, &Exchange::is_cancelled);
+    curl_easy_setopt(curl_, CURLOPT_XFERINFODATA, &exchange);
+    curl_easy_setopt(curl_, CURLOPT_NOPROGRESS, 0L);
+  }
   if (request.from > 0) curl_easy_setopt(curl_, CURLOPT_RANGE, (std::to_string(request.from) + "-").c_str());
   if (!request.form.empty()) {
     curl_easy_setopt(curl_, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.form.size()));
@@ -278,7 +295,7 @@ Result<HttpReply> HttpFetch::run(const HttpRequest& request) {
     const bool with_authorization = !request.authorization.empty() && origin_of(url) == home;
     auto reply = once(request, url, with_authorization);
     if (reply) reply->from_elsewhere = origin_of(url) != home;
-    if (!reply || !is_redirect(reply->status)) return reply;
+    if (!reply || !request.follows || !is_redirect(reply->status)) return reply;
     char* next = nullptr;
     curl_easy_getinfo(curl_, CURLINFO_REDIRECT_URL, &next);
     const Refusal refused{Errc::invalid, "Get \"" + shown_url(request.url) + "\": bad redirect"};

@@ -1,0 +1,22 @@
+// The certificate of one host of HTTP routes, and the cluster's authority for them.
+//
+//   RenewCertificate  -> CertificateRenewalRequested   refused: no route uses it; it is from a secret
+//   RemoveCertificate -> CertificateRemoved            refused: a route uses it
+//
+// All other events are the leader's own decisions (actors/plan/certificate). Invariant: a key is erased in the record
+// that removes it from the state. Design: docs/dev/design/certificates.md. Pure.
+#pragma once
+#include "events/domain/decision.h"
+#include "events/proto/state.pb.h"
+
+namespace skein::certificate {
+
+inline constexpr int kTimesKept = 10;  // of `ordered_ns`, and of `issued_ns`
+
+Result<Decision> decide(const SiteCertificate& state, const RenewCertificate& command);
+Result<Decision> decide(const SiteCertificate& state, const RemoveCertificate& command);
+
+void evolve(SiteCertificate& state, const Event& event, const RecordHead& head);
+void evolve_authority(HttpAuthority& state, const Event& event);
+
+}  // namespace skein::certificate
