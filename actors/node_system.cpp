@@ -104,7 +104,7 @@ void NodeSystem::Impl::start() {
   session_ = spawn_session(system_, {parts_.node_id, std::move(first), parts_.sessions, parts_.managers, parts_.on_news,
                                      AgentSession{agent_}, NetworkFollower{mesh_}, world, parts_.logs,
                                      [this](const wire::AttachAnswer& answer) { attached_.answered(answer); },
-                                     parts_.catalog, parts_.access, parts_.ignored_managers, volumes_});
+                                     parts_.catalog, parts_.access, parts_.ignored_managers, volumes_, parts_.entry});
   follow_containers();
   follow_accesses();
   shared_->set_swarm(weak_from_this());

@@ -36,6 +36,7 @@
 
 namespace skein {
 
+class EntryProxy;
 class NodeActors;
 class VolumeStore;
 
@@ -48,6 +49,7 @@ struct NodeParts {
   CatalogFeed* catalog = nullptr;  // as long as this; null: the leader hears of no standalone containers
   AccessFeed* access = nullptr;    // likewise; null: nobody is told who did what here
   VolumeStore* volumes = nullptr;  // likewise; null: this node keeps no volumes of the cluster
+  EntryProxy* entry = nullptr;     // likewise; null: this node serves no routes
   const Clock* clock = nullptr;
   std::function<std::unique_ptr<Rng>()> make_rng;
   NodeDescription description;

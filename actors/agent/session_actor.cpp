@@ -28,6 +28,7 @@ struct SessionState {
   static inline const char* name = "session";
   ~SessionState() {
     if (logs) logs->session_ended();
+    if (args.entry != nullptr) args.entry->report_to({});
     if (to_manager) to_manager->end({Errc::unavailable, "this node is stopping"});
   }
 
@@ -100,6 +101,7 @@ void say_hello(SessionSelf self) {
     message.mutable_hello()->set_instance(self->state.instance);
     message.mutable_hello()->set_watches_nodes(self->state.watch->able());
     message.mutable_hello()->set_keeps_volumes(static_cast<bool>(self->state.args.volumes));
+    message.mutable_hello()->set_serves_routes(self->state.args.entry != nullptr);
     const CatalogFeed* const catalog = self->state.args.catalog;
     message.mutable_hello()->set_follows_catalog(catalog != nullptr && catalog->follows());
   });
@@ -111,6 +113,7 @@ void session_ended(SessionState& state) {
   state.logs->session_ended();
   if (state.args.catalog != nullptr) state.args.catalog->leader_lost();
   if (state.args.volumes) caf::anon_send(state.args.volumes, VolumeSessionOpened{});
+  if (state.args.entry != nullptr) state.args.entry->report_to({});
 }
 
 void drop(SessionSelf self, const char* why) {
@@ -180,6 +183,7 @@ void end_all_tasks(SessionSelf self, const Refusal& why) {
   auto none = std::make_shared<Assignments>();
   none->set_complete(true);
   self->send(state.args.agent, AssignmentsFor{std::move(none)});
+  if (state.args.entry != nullptr) state.args.entry->clear();
   wire::SwarmNews news;
   news.set_removed(true);
   if (state.args.on_news) state.args.on_news(news);
@@ -259,6 +263,15 @@ void say_containers(SessionSelf self, CatalogReport report) {
   put(self, [&](wire::FromAgent& message) { *message.mutable_catalog_report() = std::move(report); });
 }
 
+void report_routes_to(EntryProxy& entry, const FromAgentSink& leader, const WorldPtr& world) {
+  entry.report_to([leader, world](RouteReport report) {
+    auto message = std::make_shared<wire::FromAgent>();
+    *message->mutable_route_report() = std::move(report);
+    message->set_wall_ns(world->clock->now().ns);
+    leader->put(std::move(message));
+  });
+}
+
 // A working majority wins, so the other managers that this node knows get time to answer first.
 bool may_attend_unconfirmed(SessionSelf self) {
   const SessionState& state = self->state;
@@ -292,6 +305,7 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   if (state.args.catalog != nullptr) say_containers(self, state.args.catalog->own_containers());
   if (state.args.access != nullptr) state.args.access->session_opened();
   if (state.args.volumes) self->send(state.args.volumes, VolumeSessionOpened{state.to_manager});
+  if (state.args.entry != nullptr) report_routes_to(*state.args.entry, state.to_manager, state.args.world);
 }
 
 void heartbeat(SessionSelf self) {
@@ -367,6 +381,10 @@ void on_message(SessionSelf self, const FromManager& from) {
     case wire::ToAgent::kVolumeOrders:
       if (state.phase == Phase::attending && state.args.volumes)
         self->send(state.args.volumes, VolumeOrdersTold{{from.message, &message.volume_orders()}});
+      return;
+    case wire::ToAgent::kRoutes:
+      if (state.phase == Phase::attending && state.args.entry != nullptr)
+        state.args.entry->apply({from.message, &message.routes()});
       return;
     default:
       return;  // of a later version

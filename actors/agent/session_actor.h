@@ -31,6 +31,7 @@
 #include "actors/base/volume_messages.h"
 #include "actors/ports/access_feed.h"
 #include "actors/ports/catalog_feed.h"
+#include "actors/ports/entry_proxy.h"
 
 namespace caf {
 class actor_system;
@@ -59,6 +60,7 @@ struct SessionArgs {
   // session with them would displace the node that the backup was taken from.
   std::vector<std::string> ignored_managers = {};
   VolumeOrderTaker volumes = {};  // null: this node keeps none
+  EntryProxy* entry = nullptr;    // outlives the actor system; null: this node serves no routes
 };
 
 SessionActor spawn_session(caf::actor_system& system, SessionArgs args);

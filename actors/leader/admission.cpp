@@ -8,6 +8,7 @@
 #include "events/domain/access.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/object_limits.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/service_spec.h"
 #include "events/store/log_level.h"
 
@@ -226,7 +227,7 @@ Result<void> Admission::check_references(const ServiceSpec& spec) const {
       return Refusal{Errc::invalid, "Service cannot be explicitly attached to the ingress network \"" +
                                         network->second->spec().name() + "\""};
   }
-  if (plan::publishes_by_ingress(spec.endpoint()) && ingress_id().empty())
+  if (route::needs_ingress(spec) && ingress_id().empty())
     return Refusal{Errc::failed_precondition, "service needs ingress network, but no ingress network is present"};
   if (Result<void> ok = check_files(spec.task().container().secrets(), Aggregate::secret); !ok) return ok;
   if (Result<void> ok = check_files(spec.task().container().configs(), Aggregate::config); !ok) return ok;

@@ -1,5 +1,6 @@
 #include "events/domain/service_dirty.h"
 
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 
 namespace skein {
@@ -13,7 +14,9 @@ TaskSpec essence(const TaskSpec& spec) {
   return task;
 }
 
-bool endpoint_differs(const ServiceSpec& a, const ServiceSpec& b) { return !same(a.endpoint(), b.endpoint()); }
+bool endpoint_differs(const ServiceSpec& a, const ServiceSpec& b) {
+  return !same(a.endpoint(), b.endpoint()) || route::needs_ingress(a) != route::needs_ingress(b);
+}
 
 }  // namespace
 

@@ -8,6 +8,7 @@
 #include "events/base/ascii.h"
 #include "events/base/duration.h"
 #include "events/base/sizes.h"
+#include "events/domain/spec/route_labels.h"
 
 namespace skein::settings {
 namespace {
@@ -20,6 +21,8 @@ constexpr std::array kSettings{
     Setting{kBackupEvery, Kind::duration, "", "the cluster and its volumes are backed up this often", ""},
     Setting{kBackupKeep, Kind::duration, "", "older backups are removed from the repository", ""},
     Setting{kBackupSecret, Kind::name, "", "this secret names the repository for backups, and its password", ""},
+    Setting{kHttpProxyProtocol, Kind::toggle, "", "trusted proxies begin each connection with the PROXY protocol", ""},
+    Setting{kHttpTrustedProxies, Kind::addresses, "", "these proxies name the clients of routes", ""},
     Setting{kImagesKeep, Kind::duration, "7d", "prune keeps an image for this long after a service has run it",
             "After an image prune, a revert cannot bring back the image that a service ran."},
     Setting{kLogArchive, Kind::folder, "", "records are written to this folder before they are dropped", ""},
@@ -81,6 +84,10 @@ Result<void> check_value(const Setting& setting, const std::string& value) {
       break;
     case Kind::name:
       if (value.empty() || value.size() > kNameBytesMax || !is_folder("/" + value)) return wrong("a name");
+      break;
+    case Kind::addresses:
+      if (!route::parse_addresses(value))
+        return wrong("a list of at most 100 addresses or networks, such as 10.0.0.0/8,");
       break;
     case Kind::folder:
       if (!is_folder(value)) return wrong("an absolute path of at most 1024 bytes");

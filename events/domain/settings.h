@@ -14,8 +14,8 @@
 
 namespace skein::settings {
 
-// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive", the name of an object.
-enum class Kind : std::uint8_t { toggle, duration, size, folder, name };
+// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive", the name of an object, "10.0.0.0/8,::1".
+enum class Kind : std::uint8_t { toggle, duration, size, folder, name, addresses };
 
 struct Setting {
   std::string_view name;
@@ -28,6 +28,8 @@ struct Setting {
 inline constexpr std::string_view kBackupEvery = "backup.every";
 inline constexpr std::string_view kBackupKeep = "backup.keep";
 inline constexpr std::string_view kBackupSecret = "backup.secret";
+inline constexpr std::string_view kHttpProxyProtocol = "http.proxy-protocol";
+inline constexpr std::string_view kHttpTrustedProxies = "http.trusted-proxies";
 inline constexpr std::string_view kImagesKeep = "images.keep";
 inline constexpr std::string_view kLogArchive = "log.archive";
 inline constexpr std::string_view kLogKeepAge = "log.keep-age";

@@ -68,6 +68,7 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
   node.actors = &parts_.actors;
   node.logs = &logs_;
   node.catalog = parts_.catalog;
+  node.entry = parts_.entry;
   node.access = parts_.access;
   node.clock = &parts_.clock;
   node.make_rng = parts_.make_rng;

@@ -104,6 +104,7 @@ void EffectRunner::remove_folder() {
   if (error) spdlog::error("swarm: cannot remove folder folder={:?} error={:?}", parts_.dir(), error.message());
   kept_key_.reset();
   if (parts_.catalog != nullptr) parts_.catalog->alone();
+  if (parts_.entry != nullptr) parts_.entry->clear();
 }
 
 Result<void> EffectRunner::keep_log_aside() const {

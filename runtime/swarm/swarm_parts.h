@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/node_system.h"
+#include "actors/ports/entry_proxy.h"
 #include "runtime/api/node_control.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/images/image_store.h"
@@ -39,6 +40,7 @@ struct SwarmParts {
   CatalogFeed* catalog = nullptr;
   AccessFeed* access = nullptr;
   OnCertificateRefused on_refused = {};  // may be empty
+  EntryProxy* entry = nullptr;
 
   std::string dir() const { return settings.data_root + "/swarm"; }
 };

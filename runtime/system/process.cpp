@@ -46,7 +46,9 @@ struct ChildPlan {
   int err_fd;
   std::string_view oom_score_adj;
   bool outlives;
-  int failed_errno;  // written by the child; its memory is ours until exec
+  int network_namespace;
+  const std::vector<UniqueFd>* passed;  // copies with numbers above those that they get
+  int failed_errno;                     // written by the child; its memory is ours until exec
 };
 
 void default_signals() {
@@ -70,10 +72,13 @@ void default_signals() {
     ::syscall(SYS_close, score);
   }
   bool ok = plan->mount_namespace < 0 || ::setns(plan->mount_namespace, CLONE_NEWNS) == 0;
+  ok = ok && (plan->network_namespace < 0 || ::setns(plan->network_namespace, CLONE_NEWNET) == 0);
   ok = ok && ::dup2(plan->in_fd, 0) == 0 && ::dup2(plan->out_fd, 1) == 1 && ::dup2(plan->err_fd, 2) == 2;
   if (plan->sync_fd >= 0) ok = ok && (plan->sync_fd == 3 || ::dup2(plan->sync_fd, 3) == 3);
   ok = ok && ::syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC) == 0;
   if (plan->sync_fd >= 0) ok = ok && ::fcntl(3, F_SETFD, 0) == 0;
+  int number = 3;
+  for (const UniqueFd& fd : *plan->passed) ok = ok && ::dup2(fd.get(), number++) >= 0;
   if (ok) ::execve(plan->argv[0], plan->argv, plan->envp);
   plan->failed_errno = errno;
   ::_exit(127);
@@ -124,6 +129,10 @@ Result<pid_t> spawn(const ProcessSpec& command) {
   const auto envp = c_strings(env);
   const int written = output ? output.get() : null.get();
   const auto given = [](int fd, int otherwise) { return fd >= 0 ? fd : otherwise; };
+  std::vector<UniqueFd> passed;
+  for (const int fd : command.passed_fds)
+    if (!passed.emplace_back(::fcntl(fd, F_DUPFD_CLOEXEC, 3 + static_cast<int>(command.passed_fds.size()))))
+      return fault_of(program, errno);
   ChildPlan plan{.parent = ::getpid(),
                  .argv = argv.data(),
                  .envp = envp.data(),
@@ -134,6 +143,8 @@ Result<pid_t> spawn(const ProcessSpec& command) {
                  .err_fd = given(command.err_fd, written),
                  .oom_score_adj = command.oom_score_adj,
                  .outlives = command.outlives,
+                 .network_namespace = command.network_namespace,
+                 .passed = &passed,
                  .failed_errno = 0};
   const pid_t pid = clone_child(plan);
   if (pid < 0) return fault_of(program, errno);

@@ -6,7 +6,7 @@
 // The exception is a caller that brings its own descriptors and watches the child instead (live exec).
 // A child dies with the thread that started it, so a daemon that is killed leaves no half-started program behind. What
 // must live on, as conmon does, forks away. A thread of a WorkPool stays as long as it has children, until the pool
-// closes. A child has its own session, default signals, and of our descriptors only `sync_fd`, as number 3.
+// closes. A child has its own session, default signals, and of our descriptors only `sync_fd` or `passed_fds`.
 // Threads: any at once. Errors: Errc::fault naming the program.
 #pragma once
 #include <sys/types.h>
@@ -30,6 +30,8 @@ struct ProcessSpec {
   int in_fd = -1, out_fd = -1, err_fd = -1;  // become 0, 1 and 2; -1: as said above
   std::string oom_score_adj = {};            // a number; empty: the daemon's
   bool outlives = false;                     // does not die with the thread that started it
+  int network_namespace = -1;                // enter this one first; -1: stay
+  std::vector<int> passed_fds = {};          // become 3, 4 and so on, in place of sync_fd
 };
 
 // The child's pid; the caller must wait for it.

@@ -14,7 +14,7 @@ WIRE = BASE + ["events/proto"]
 DOMAIN = WIRE + ["events/domain", "events/domain/spec"]
 STORE = ["events/store", "events/store/archive", "events/store/lmdb"]
 EVENTS = DOMAIN + STORE + ["events/proof", "events/raft", "events/views"]
-PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "revert",
+PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "revert", "route",
                                            "service", "volume")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]

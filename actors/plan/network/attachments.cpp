@@ -3,21 +3,15 @@
 #include <algorithm>
 
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 
 namespace skein::plan {
 
-bool publishes_by_ingress(const EndpointSpec& endpoint) {
-  return std::any_of(endpoint.ports().begin(), endpoint.ports().end(),
-                     [](const PortConfig& port) { return port.publish_mode() == PortConfig::INGRESS; });
-}
-
-bool needs_networks(const ServiceSpec& spec) {
-  return publishes_by_ingress(spec.endpoint()) || !service::networks(spec).empty();
-}
+bool needs_networks(const ServiceSpec& spec) { return route::needs_ingress(spec) || !service::networks(spec).empty(); }
 
 std::vector<TaskNetwork> attachments_of(const ServiceSpec& spec, const std::string& ingress_id) {
   std::vector<TaskNetwork> attached;
-  if (!ingress_id.empty() && publishes_by_ingress(spec.endpoint())) attached.emplace_back().set_network_id(ingress_id);
+  if (!ingress_id.empty() && route::needs_ingress(spec)) attached.emplace_back().set_network_id(ingress_id);
   for (const NetworkAttachmentConfig& config : service::networks(spec)) {
     const bool twice = std::any_of(attached.begin(), attached.end(),
                                    [&](const TaskNetwork& network) { return network.network_id() == config.target(); });

@@ -10,7 +10,6 @@
 
 namespace skein::plan {
 
-bool publishes_by_ingress(const EndpointSpec& endpoint);
 bool needs_networks(const ServiceSpec& spec);  // its tasks are on at least one
 
 // One entry a network, with the service's aliases there and no addresses yet. `ingress_id` may be empty.

@@ -7,6 +7,7 @@
 #include "actors/plan/network/attachments.h"
 #include "events/domain/network.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 #include "events/domain/task_state.h"
 
@@ -71,6 +72,7 @@ MeshService mesh_service(const Service& service) {
   *shown.mutable_virtual_ips() = service.endpoint().virtual_ips();
   for (const PortConfig& port : service.endpoint().ports())
     if (port.publish_mode() == PortConfig::INGRESS) *shown.add_ports() = port;
+  shown.set_routed(route::has_routes(service.spec()));
   return shown;
 }
 

@@ -17,6 +17,7 @@
 #include "events/domain/secret.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/object_limits.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/service_spec.h"
 #include "events/domain/volume.h"
 
@@ -85,7 +86,7 @@ Result<void> RevertTrial::check_references(const ServiceSpec& spec) const {
     if (!exists && !refused_.contains({kind, name}))
       return cannot(fmt::format("{} {} does not exist", aggregate_name(kind), name));
   }
-  if (publishes_by_ingress(spec.endpoint()) && !ingress_) return cannot("there is no ingress network");
+  if (route::needs_ingress(spec) && !ingress_) return cannot("there is no ingress network");
   Result<void> contents;
   file_versions::each_reference(spec, [&](const FileReference& reference, bool secret) {
     const ObjectName object{secret ? Aggregate::secret : Aggregate::config, reference.name()};

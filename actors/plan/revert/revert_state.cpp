@@ -9,6 +9,7 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/network.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
 #include "events/views/ran_images.h"
 
@@ -101,8 +102,7 @@ std::vector<ObjectName> references_of(const ServiceSpec& portable) {
 
 std::vector<ObjectName> objects_used_by(const ServiceSpec& portable, const NetworkPtr& ingress) {
   std::vector<ObjectName> used = references_of(portable);
-  if (ingress && publishes_by_ingress(portable.endpoint()))
-    used.emplace_back(Aggregate::network, ingress->spec().name());
+  if (ingress && route::needs_ingress(portable)) used.emplace_back(Aggregate::network, ingress->spec().name());
   return used;
 }
 

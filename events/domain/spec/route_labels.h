@@ -20,8 +20,13 @@ inline constexpr std::size_t kRoutesMax = 20;                   // of a service
 inline constexpr std::size_t kListMax = 100;                    // hosts, paths or addresses of a route
 inline constexpr std::size_t kPlacesMax = 1000;                 // hosts times paths, of a service
 inline constexpr std::int64_t kDrainDefault_ns = 30'000'000'000;
+inline constexpr std::uint16_t kHttpPort = 80;
+inline constexpr std::uint16_t kHttpsPort = 443;
 
-bool has_routes(const ServiceSpec& spec);  // cheap: it has such a label
+std::string label_of(const RouteSpec& route, std::string_view key);  // "skein.http.api.port"
+bool has_routes(const ServiceSpec& spec);                            // cheap: it has such a label
+// Its tasks are on the ingress network: it has routes, or publishes a port by the routing mesh.
+bool needs_ingress(const ServiceSpec& spec);
 
 // The routes, by name. Refused: an unknown key, a malformed value, a route without a host or a port, two routes with
 // one host and path, routes of a job or of a service on the network `host`. The text names the label.

@@ -4,6 +4,7 @@
 
 #include "events/base/duration.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 
 namespace skein::service {
 namespace {
@@ -40,6 +41,7 @@ Result<void> validate_skein_labels(const ServiceSpec& spec) {
     return invalid(kVolumes, "must be disposable, not '" + *text + "'");
   if (const std::string* text = find(spec, kFailoverAfter); text != nullptr && !failover_after_ns(spec))
     return invalid(kFailoverAfter, "must be a time such as 0s, 30s or 5m, and 24h at most, not '" + *text + "'");
+  if (const auto routes = route::parse_routes(spec); !routes) return routes.refusal();
   return {};
 }
 

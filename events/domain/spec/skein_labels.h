@@ -5,6 +5,7 @@
 //   skein.rebalance       "true"         running tasks move, one after the other, to nodes that have fewer
 //   skein.volumes         "disposable"   its tasks do not stay with their volumes (owned_volumes.h)
 //   skein.failover-after  "2m"           its tasks are replaced when their node has been down for this long
+//   skein.http.*                         its HTTP routes (route_labels.h)
 //
 // A name in depends-on is first looked for in the service's own stack. Pure.
 #pragma once

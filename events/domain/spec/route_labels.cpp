@@ -1,0 +1,315 @@
+#include "events/domain/spec/route_labels.h"
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "events/base/ascii.h"
+#include "events/base/duration.h"
+#include "events/base/nearest_word.h"
+#include "events/base/text_encoding.h"
+#include "events/domain/network.h"
+#include "events/domain/service.h"
+#include "events/domain/spec/skein_labels.h"
+
+namespace skein::route {
+namespace {
+
+constexpr std::size_t kHostBytesMax = 253;
+constexpr std::size_t kHostPartBytesMax = 63;
+constexpr std::size_t kPathBytesMax = 200;
+constexpr std::size_t kWordBytesMax = 64;
+constexpr std::size_t kQuotedBytesMax = 80;
+constexpr std::int64_t kTimeMin_ns = 1'000'000;
+constexpr std::int64_t kTimeMax_ns = std::int64_t{7} * 86'400 * 1'000'000'000;
+constexpr std::string_view kCookieDefault = "skein-task";
+
+using Texts = google::protobuf::RepeatedPtrField<std::string>;
+
+Refusal expected(const std::string& what, std::string_view value) {
+  return {Errc::invalid, "must be " + what + ", not '" + bounded_text(value, kQuotedBytesMax) + "'"};
+}
+
+bool consists_of(std::string_view text, std::string_view others) {
+  return std::ranges::all_of(text, [&](char c) { return is_alphanumeric(c) || others.find(c) != others.npos; });
+}
+
+std::vector<std::string> split_list(std::string_view text, std::string_view separators) {
+  std::vector<std::string> items;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find_first_of(separators, at), text.size());
+    if (end > at) items.emplace_back(text.substr(at, end - at));
+    at = end + 1;
+  }
+  return items;
+}
+
+std::optional<unsigned> whole_number(std::string_view text) {
+  unsigned number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size() ? std::optional{number} : std::nullopt;
+}
+
+Result<std::string> canonical_host(const std::string& typed) {
+  if (std::ranges::any_of(typed, [](unsigned char c) { return c > 0x7f; }))
+    return expected("a name in ASCII (an international one begins with xn--)", typed);
+  std::string host = lower_case(typed);
+  if (host.ends_with('.')) host.pop_back();
+  const std::string_view name = std::string_view{host}.substr(host.starts_with("*.") ? 2 : 0);
+  const auto is_part = [](const std::string& part) {
+    return part.size() <= kHostPartBytesMax && part.front() != '-' && part.back() != '-' && consists_of(part, "-");
+  };
+  if (name.empty() || host.size() > kHostBytesMax || name.starts_with('.') || name.ends_with('.') ||
+      name.find("..") != name.npos || !std::ranges::all_of(split_list(name, "."), is_part))
+    return expected("a name such as shop.example.com or *.example.com, without scheme, port or path", typed);
+  return host;
+}
+
+Result<std::string> canonical_path(const std::string& typed) {
+  const std::string path = lower_case(typed.ends_with('/') ? typed : typed + "/");
+  const auto has = [&path](std::string_view part) { return path.find(part) != path.npos; };
+  if (!path.starts_with('/') || path.size() > kPathBytesMax || !consists_of(path, "/-._~@+") || has("//") ||
+      has("/./") || has("/../"))
+    return expected("a prefix such as /api, of letters, digits and - . _ ~ @ +", typed);
+  return path.substr(0, path.size() - 1);
+}
+
+Result<std::string> canonical_cidr(const std::string& typed) {
+  const std::size_t slash = typed.find('/');
+  const int family = typed.find(':') == typed.npos ? AF_INET : AF_INET6;
+  const unsigned bits = family == AF_INET ? 32 : 128;
+  const std::optional<unsigned> length = slash == typed.npos ? bits : whole_number(typed.substr(slash + 1));
+  std::array<unsigned char, sizeof(in6_addr)> bytes{};
+  if (!length || *length > bits || !consists_of(typed, ".:/") ||
+      ::inet_pton(family, typed.substr(0, slash).c_str(), bytes.data()) != 1)
+    return expected("an address or a network such as 10.0.0.0/8", typed);
+  for (unsigned bit = *length; bit < bits; ++bit) bytes.at(bit / 8) &= static_cast<unsigned char>(~(0x80U >> bit % 8));
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  ::inet_ntop(family, bytes.data(), text.data(), text.size());
+  return std::string{text.data()} + "/" + std::to_string(*length);
+}
+
+Result<void> set_list(Texts& list, std::string_view value, Result<std::string> (*canonical)(const std::string&)) {
+  const std::vector<std::string> items = split_list(value, ", \t\r\n");
+  if (items.empty()) return Refusal{Errc::invalid, "must not be empty"};
+  if (items.size() > kListMax) return Refusal{Errc::invalid, "has more than " + std::to_string(kListMax) + " entries"};
+  for (const std::string& item : items) {
+    Result<std::string> one = canonical(item);
+    if (!one) return one.refusal();
+    if (std::ranges::find(list, *one) == list.end()) list.Add(*std::move(one));
+  }
+  return {};
+}
+
+// Compose files turn `true` into "true", and people type "True".
+std::optional<bool> truth_of(const std::string& value) {
+  const std::string word = lower_case(value);
+  return word == "true" || word == "false" ? std::optional{word == "true"} : std::nullopt;
+}
+
+template <void (RouteSpec::*set)(bool)>
+Result<void> set_flag(RouteSpec& route, const std::string& value) {
+  const std::optional<bool> flag = truth_of(value);
+  if (!flag) return expected("true or false", value);
+  (route.*set)(*flag);
+  return {};
+}
+
+template <void (RouteSpec::*set)(std::int64_t), std::int64_t least_ns>
+Result<void> set_time(RouteSpec& route, const std::string& value) {
+  const Result<std::int64_t> ns = parse_duration(value);
+  if (!ns || *ns < least_ns || *ns > kTimeMax_ns) return expected("a time such as 30s or 5m, and 7d at most", value);
+  (route.*set)(*ns);
+  return {};
+}
+
+template <std::string* (RouteSpec::*field)()>
+Result<void> set_file_name(RouteSpec& route, const std::string& value) {
+  // The value is not repeated, because it may be a password or a key in place of the name.
+  if (value.empty() || value.size() > kWordBytesMax || !consists_of(value, "-_."))
+    return Refusal{Errc::invalid, "must be the name of a secret or config, not its content"};
+  *(route.*field)() = value;
+  return {};
+}
+
+Result<void> set_hosts(RouteSpec& route, const std::string& value) {
+  return set_list(*route.mutable_hosts(), value, canonical_host);
+}
+
+Result<void> set_paths(RouteSpec& route, const std::string& value) {
+  return set_list(*route.mutable_paths(), value, canonical_path);
+}
+
+Result<void> set_allowed(RouteSpec& route, const std::string& value) {
+  return set_list(*route.mutable_allowed(), value, canonical_cidr);
+}
+
+Result<void> set_port(RouteSpec& route, const std::string& value) {
+  const std::optional<unsigned> port = whole_number(value);
+  if (!port || *port == 0 || *port > UINT16_MAX) return expected("a number from 1 to 65535", value);
+  route.set_port(*port);
+  return {};
+}
+
+Result<void> set_https(RouteSpec& route, const std::string& value) {
+  if (value != "redirect" && value != "optional" && value != "off") return expected("redirect, optional or off", value);
+  if (value != "redirect") route.set_https(value == "off" ? RouteSpec::OFF : RouteSpec::OPTIONAL);
+  return {};
+}
+
+Result<void> set_protocol(RouteSpec& route, const std::string& value) {
+  if (value != "http" && value != "h2c" && value != "grpc") return expected("http, h2c or grpc", value);
+  route.set_h2c(value != "http");
+  return {};
+}
+
+Result<void> set_sticky(RouteSpec& route, const std::string& value) {
+  const std::optional<bool> flag = truth_of(value);
+  if (!flag && (value.empty() || value.size() > kWordBytesMax || !consists_of(value, "-_.")))
+    return expected("true, false or the name of a cookie", value);
+  if (flag.value_or(true)) route.set_sticky_cookie(flag ? std::string{kCookieDefault} : value);
+  return {};
+}
+
+struct RouteKey {
+  std::string_view key;
+  Result<void> (*set)(RouteSpec&, const std::string&);
+};
+constexpr std::array kRouteKeys{
+    RouteKey{"allow", set_allowed},
+    RouteKey{"certificate", set_file_name<&RouteSpec::mutable_certificate>},
+    RouteKey{"drain-timeout", set_time<&RouteSpec::set_drain_ns, 0>},
+    RouteKey{"host", set_hosts},
+    RouteKey{"https", set_https},
+    RouteKey{"idle-timeout", set_time<&RouteSpec::set_idle_ns, kTimeMin_ns>},
+    RouteKey{"maintenance", set_flag<&RouteSpec::set_maintenance>},
+    RouteKey{"maintenance-page", set_file_name<&RouteSpec::mutable_maintenance_page>},
+    RouteKey{"passwords", set_file_name<&RouteSpec::mutable_passwords>},
+    RouteKey{"path", set_paths},
+    RouteKey{"port", set_port},
+    RouteKey{"protocol", set_protocol},
+    RouteKey{"sticky", set_sticky},
+    RouteKey{"strip-path", set_flag<&RouteSpec::set_strips_path>},
+    RouteKey{"timeout", set_time<&RouteSpec::set_timeout_ns, kTimeMin_ns>},
+};
+
+Result<void> take_label(const Label& label, std::map<std::string, RouteSpec>& routes) {
+  const std::string rest = label.key().substr(kLabelPrefix.size());
+  const std::size_t dot = rest.find('.');
+  const std::string name = dot == rest.npos ? "" : rest.substr(0, dot);
+  const std::string key = dot == rest.npos ? rest : rest.substr(dot + 1);
+  if (dot == 0 || name.size() > kWordBytesMax || name != lower_case(name) || !consists_of(name, "-"))
+    return Refusal{Errc::invalid, "the name of a route consists of lower-case letters, digits and hyphens"};
+  const auto* known = std::ranges::find(kRouteKeys, key, &RouteKey::key);
+  if (known == kRouteKeys.end()) {
+    std::vector<std::string> keys;
+    for (const RouteKey& each : kRouteKeys) keys.emplace_back(each.key);
+    return Refusal{Errc::invalid, "routes have no such label" + did_you_mean(bounded_text(key, kWordBytesMax), keys)};
+  }
+  const auto [entry, is_new] = routes.try_emplace(name);
+  if (routes.size() > kRoutesMax)
+    return Refusal{Errc::invalid, "a service has at most " + std::to_string(kRoutesMax) + " routes"};
+  if (is_new) {
+    entry->second.set_name(name);
+    entry->second.set_drain_ns(kDrainDefault_ns);
+  }
+  return known->set(entry->second, trimmed(label.value()));
+}
+
+Refusal about(const RouteSpec& route, const char* key, const std::string& why) {
+  return {Errc::invalid, "label " + label_of(route, key) + why};
+}
+
+Result<void> complete(RouteSpec& route) {
+  if (route.hosts().empty()) return about(route, "host", " is missing: it names the route's hosts");
+  if (route.port() == 0) return about(route, "port", " is missing: it names the port on which the tasks listen");
+  if (route.https() == RouteSpec::OFF && !route.certificate().empty())
+    return about(route, "certificate", ": HTTPS is off for this route");
+  if (route.paths().empty()) route.add_paths("");
+  return {};
+}
+
+Result<void> check_places(const std::vector<RouteSpec>& routes) {
+  std::set<std::string> places;
+  for (const RouteSpec& route : routes) {
+    for (const std::string& place : places_of(route))
+      if (!places.insert(place).second) return about(route, "host", ": another route of the service has " + place);
+    if (places.size() > kPlacesMax)
+      return about(route, "host", ": a service has at most " + std::to_string(kPlacesMax) + " pairs of host and path");
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string label_of(const RouteSpec& route, std::string_view key) {
+  return std::string{kLabelPrefix} + (route.name().empty() ? "" : route.name() + ".") + std::string{key};
+}
+
+bool has_routes(const ServiceSpec& spec) {
+  return std::ranges::any_of(spec.labels(), [](const Label& label) { return label.key().starts_with(kLabelPrefix); });
+}
+
+bool needs_ingress(const ServiceSpec& spec) {
+  const auto is_by_mesh = [](const PortConfig& port) { return port.publish_mode() == PortConfig::INGRESS; };
+  return std::ranges::any_of(spec.endpoint().ports(), is_by_mesh) || has_routes(spec);
+}
+
+Result<std::vector<RouteSpec>> parse_routes(const ServiceSpec& spec) {
+  std::map<std::string, RouteSpec> by_name;
+  for (const Label& label : spec.labels()) {
+    if (!label.key().starts_with(kLabelPrefix)) continue;
+    if (const Result<void> taken = take_label(label, by_name); !taken)
+      return Refusal{Errc::invalid, "label " + bounded_text(label.key(), kHostBytesMax) + ": " + taken.refusal().text};
+  }
+  std::vector<RouteSpec> routes;
+  for (auto& [name, route] : by_name) {
+    if (const Result<void> whole = complete(route); !whole) return whole.refusal();
+    routes.push_back(std::move(route));
+  }
+  if (routes.empty()) return routes;
+  if (service::is_job(spec)) return about(routes.front(), "host", ": a job cannot have routes");
+  for (const NetworkAttachmentConfig& attachment : service::networks(spec))
+    if (attachment.target() == network::kHost)
+      return about(routes.front(), "host", ": a service on the network host cannot have routes");
+  if (const Result<void> distinct = check_places(routes); !distinct) return distinct.refusal();
+  return routes;
+}
+
+std::vector<RouteSpec> routes_of(const ServiceSpec& spec) {
+  Result<std::vector<RouteSpec>> routes = parse_routes(spec);
+  return routes ? *std::move(routes) : std::vector<RouteSpec>{};
+}
+
+std::vector<std::string> places_of(const RouteSpec& route) {
+  std::vector<std::string> places;
+  for (const std::string& host : route.hosts())
+    for (const std::string& path : route.paths()) places.push_back(host + path);
+  return places;
+}
+
+std::vector<std::string> places_of(const ServiceSpec& spec) {
+  std::vector<std::string> places;
+  for (const RouteSpec& route : routes_of(spec))
+    for (std::string& place : places_of(route)) places.push_back(std::move(place));
+  return places;
+}
+
+std::vector<std::string> file_names(const ServiceSpec& spec, const std::string& typed) {
+  const std::string prefix = service::stack_prefix(spec);
+  if (prefix.empty()) return {typed};
+  return {prefix + typed, typed};
+}
+
+Result<std::vector<std::string>> parse_addresses(std::string_view text) {
+  Texts list;
+  if (const Result<void> taken = set_list(list, text, canonical_cidr); !taken) return taken.refusal();
+  return std::vector<std::string>{list.begin(), list.end()};
+}
+
+}  // namespace skein::route
