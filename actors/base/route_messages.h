@@ -1,7 +1,6 @@
 // Route messages: to and from the leader's routes actor. They follow the rules in messages.h.
 #pragma once
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,6 +10,10 @@
 
 namespace skein {
 
+struct RouteStates {
+  std::uint64_t index = 0;  // of the record after which they hold; 0: it is not known
+  std::shared_ptr<const std::vector<FoldedChange>> states;
+};
 // After each hello of a node's agent, and when its session ends.
 struct NodeServesRoutes {
   std::string node_id;
@@ -29,11 +32,12 @@ struct DrainRequests {
 struct TellEntries {};
 struct LookAtDrains {};
 
-using RoutesActor = serves<void(FoldedRecords), void(NodeServesRoutes), void(RoutesReported), void(DrainRequests),
-                           void(Submit), void(TellEntries), void(LookAtDrains)>;
+using RoutesActor = serves<void(FoldedRecords), void(RouteStates), void(NodeServesRoutes), void(RoutesReported),
+                           void(DrainRequests), void(Submit), void(TellEntries), void(LookAtDrains)>;
 
 }  // namespace skein
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::RouteStates)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NodeServesRoutes)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::RoutesReported)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::DrainRequests)

@@ -139,7 +139,11 @@ Result<Endpoint> Admission::claim_ports(const std::string& service_id, const Ser
   Result<Endpoint> endpoint = ports_.resolve(service_id, spec.endpoint(), preferred);
   if (!endpoint) return endpoint;
   endpoint->clear_virtual_ips();
-  claimed_ports_[service_id] = {spec.name(), *endpoint};
+  ServiceSpec outline;  // what PlaceTable reads
+  outline.set_name(spec.name());
+  *outline.mutable_endpoint() = spec.endpoint();
+  if (route::has_routes(spec)) *outline.mutable_labels() = spec.labels();
+  claimed_ports_[service_id] = {std::move(outline), *endpoint};
   hold_ports(service_id);
   return endpoint;
 }
@@ -152,12 +156,14 @@ void Admission::settle_ports(const std::string& service_id) {
 void Admission::hold_ports(const std::string& service_id) {
   const ServicePtr logged = service(service_id);
   const auto claimed = claimed_ports_.find(service_id);
+  places_.hold(service_id, {logged ? &logged->spec() : nullptr,
+                            claimed == claimed_ports_.end() ? nullptr : &claimed->second.first});
   if (claimed == claimed_ports_.end()) {
     return logged ? ports_.hold(service_id, logged->spec().name(), logged->endpoint()) : ports_.release(service_id);
   }
   Endpoint both = claimed->second.second;
   if (logged) both.mutable_ports()->MergeFrom(logged->endpoint().ports());
-  ports_.hold(service_id, claimed->second.first, both);
+  ports_.hold(service_id, claimed->second.first.name(), both);
 }
 
 // ---- references ----------------------------------------------------------------------------------------------------
@@ -283,7 +289,8 @@ std::vector<std::string> Admission::services_using(Aggregate kind, const std::st
   each_spec([&](const ServiceSpec& spec) {
     const ContainerSpec& container = spec.task().container();
     const auto& files = kind == Aggregate::secret ? container.secrets() : container.configs();
-    if (std::ranges::any_of(files, [&](const FileReference& file) { return file.id() == id; }))
+    if (std::ranges::any_of(files, [&](const FileReference& file) { return file.id() == id; }) ||
+        has_route_with(spec, id))
       names.insert(spec.name());
   });
   return {names.begin(), names.end()};

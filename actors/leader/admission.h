@@ -16,6 +16,8 @@
 #include "actors/leader/claims.h"
 #include "actors/leader/content_gate.h"
 #include "actors/plan/network/port_table.h"
+#include "actors/plan/route/place_table.h"
+#include "actors/plan/route/route_files.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/network.h"
 
@@ -61,10 +63,15 @@ class Admission {
   // Would all services together ask for too many tasks if `service_id` (empty: a new one) had `spec`? Services that are
   // being created are not counted: the limit stops a mistake, it does not share out a resource.
   Result<void> check_replicas(const std::string& service_id, const ServiceSpec& spec) const;
-  // The endpoint of `spec` without virtual IPs. Its ports stay the service's until settle_ports().
+  // The endpoint of `spec` without virtual IPs. Its ports and routes stay the service's until settle_ports().
   // `command` may be null; its preferred ports are taken if they are free.
   Result<Endpoint> claim_ports(const std::string& service_id, const ServiceSpec& spec, const Command* command);
   void settle_ports(const std::string& service_id);  // the log shows what came of it
+
+  // ---- routes (admission_routes.cpp) ----
+  // Refused: PlaceTable::check(); a secret or config of a route is missing or malformed; a node's release is too old.
+  Result<void> check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const;
+  std::vector<FoldedChange> states_for_routes() const;  // of all but services and tasks
 
   // ---- networks, secrets, configs ----
   network::NetworkFacts network_facts() const;
@@ -87,6 +94,9 @@ class Admission {
   std::string network_id(const std::string& id_or_name) const;  // empty: there is none
   std::string ingress_id() const;                               // likewise
   Result<void> check_files(const google::protobuf::RepeatedPtrField<FileReference>& files, Aggregate kind) const;
+  FilePtr route_file(const plan::RouteFile& wanted) const;  // null: there is none
+  bool has_route_with(const ServiceSpec& spec, const std::string& file_id) const;
+  Result<void> check_route_files(const ServiceSpec& spec, const World& world) const;
   template <class Visit>
   void each_spec(const Visit& visit) const;  // of services, also of those that a command under way may create or update
 
@@ -104,7 +114,8 @@ class Admission {
   ById<Object> objects_;  // of the generic kinds
   std::set<std::pair<Aggregate, std::string>> names_;
   plan::PortTable ports_;
-  std::map<std::string, std::pair<std::string, Endpoint>> claimed_ports_;  // by service: its name, what it may get
+  plan::PlaceTable places_;
+  std::map<std::string, std::pair<ServiceSpec, Endpoint>> claimed_ports_;  // by service: what it may get
   Claims claims_;
   ContentGate content_gate_;
 };

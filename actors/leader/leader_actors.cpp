@@ -14,6 +14,7 @@
 #include "actors/leader/networks_actor.h"
 #include "actors/leader/node_actor.h"
 #include "actors/leader/reaper_actor.h"
+#include "actors/leader/routes_actor.h"
 #include "actors/leader/scheduler_actor.h"
 #include "actors/leader/service_actor.h"
 #include "actors/leader/watch_actor.h"
@@ -21,6 +22,7 @@
 #include "events/base/check.h"
 #include "events/domain/cluster.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 #include "events/domain/tags.h"
 #include "events/domain/task.h"
@@ -62,6 +64,7 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   revert_ = spawn_revert(parent_, {args_.node_id, args_.world, args_.self, read_});
   catalog_ = spawn_catalog(parent_, {read_, args_.node_id, args_.seed->index});
   tell_nodes();
+  start_routes();
   start_services();
   start_nodes();
   args_.seed.reset();
@@ -76,6 +79,7 @@ LeaderActors::~LeaderActors() {
   end_actor(watch_);
   end_actor(revert_);
   end_actor(catalog_);
+  end_actor(routes_);
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
   for (const auto& [id, actor] : service_actors_) end_actor(actor);
   cluster_pool_.end();
@@ -101,6 +105,19 @@ CommandParts LeaderActors::command_parts() {
 }
 
 // ---- starting ------------------------------------------------------------------------------------------------------
+
+void LeaderActors::start_routes() {
+  routes_ = spawn_routes(parent_, {args_.world, read_, networks_actor_, TrafficRouter{args_.self}});
+  const auto& services = args_.seed->services;
+  has_had_routes_ = std::ranges::any_of(services, [](const ServicePtr& one) { return route::has_routes(one->spec()); });
+  if (!has_had_routes_) return;
+  auto states = std::make_shared<std::vector<FoldedChange>>(admission_.states_for_routes());
+  for (const ServicePtr& service : services)
+    states->push_back({{Aggregate::service, service->id(), false, service}, {}});
+  for (const auto& [task, spec] : args_.seed->tasks)
+    states->push_back({{Aggregate::task, task->id(), false, task}, spec});
+  caf::anon_send(routes_, RouteStates{index_, std::move(states)});
+}
 
 void LeaderActors::start_services() {
   std::map<std::string, std::vector<std::pair<TaskPtr, SpecPtr>>> tasks;
@@ -147,9 +164,10 @@ void LeaderActors::start_node(const NodePtr& node, std::vector<TaskForNode> task
   const bool hung_up = peer != nullptr && !peer->reachable && !self;
   // What the log says of it was found out by managers before --force-new-cluster.
   const bool unheard = node->revision() < peers->epoch_began.value() && !self;
-  node_actors_[node->id()] = spawn_node(
-      parent_, {node, std::move(tasks), facts_, args_.restart_grace_ns, args_.log, args_.world, NodeRouter{args_.self},
-                networks_actor_, term_, read_, hung_up, watch_, catalog_, unheard, VolumeListener{scheduler_}});
+  node_actors_[node->id()] =
+      spawn_node(parent_, {node, std::move(tasks), facts_, args_.restart_grace_ns, args_.log, args_.world,
+                           NodeRouter{args_.self}, networks_actor_, term_, read_, hung_up, watch_, catalog_, unheard,
+                           VolumeListener{scheduler_}, routes_});
   if (self) caf::anon_send(args_.agent, LookForLeader{term_});
 }
 
@@ -233,6 +251,10 @@ void LeaderActors::route(const LogCreditFor& credit) {
 
 // ---- commands ------------------------------------------------------------------------------------------------------
 
+void LeaderActors::submit(const Submit& submit) {
+  submit.command->has_read_route_status() ? caf::anon_send(routes_, submit) : commands_->submit(submit);
+}
+
 // An actor whose service is gone may still be asked for an update that waited for virtual IPs.
 void LeaderActors::ended(const Outcome& outcome) {
   commands_->ended(outcome);
@@ -307,6 +329,7 @@ void LeaderActors::follow(const FoldedRecord& record) {
 }
 
 void LeaderActors::tell(const FoldedRecords& records) {
+  if (has_had_routes_) caf::anon_send(routes_, records);
   const auto concerns_networks = [](const FoldedChange& folded) { return !row_of(folded.change.kind).generic; };
   const auto has_such = [&](const FoldedRecordPtr& record) {
     return std::ranges::any_of(record->changes, concerns_networks);
@@ -375,6 +398,11 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
 void LeaderActors::follow_service(const Change& change) {
   if (change.removed) images_->service_gone(change.id);
   const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed, index_};
+  if (!has_had_routes_ && route::has_routes(told.state->spec())) {
+    has_had_routes_ = true;
+    caf::anon_send(routes_,
+                   RouteStates{0, std::make_shared<std::vector<FoldedChange>>(admission_.states_for_routes())});
+  }
   caf::anon_send(scheduler_, told);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {

@@ -17,6 +17,7 @@
 #include "actors/base/network_messages.h"
 #include "actors/base/node_messages.h"
 #include "actors/base/peer_table.h"
+#include "actors/base/route_messages.h"
 #include "actors/base/scheduler_messages.h"
 #include "actors/base/watch_messages.h"
 #include "actors/leader/admission.h"
@@ -52,7 +53,7 @@ class LeaderActors {
   LeaderActors(const LeaderActors&) = delete;
   LeaderActors& operator=(const LeaderActors&) = delete;
 
-  void submit(const Submit& submit) { commands_->submit(submit); }
+  void submit(const Submit& submit);
   void ended(const Outcome& outcome);  // of a command that was submitted; what it did is folded
   void roll_back(const RollBack& request) { commands_->services().roll_back(request); }
   void endpoint_chosen(const EndpointChosen& chosen) { commands_->services().endpoint_chosen(chosen); }
@@ -80,6 +81,7 @@ class LeaderActors {
  private:
   CommandParts command_parts();
   void start_nodes();
+  void start_routes();
   void start_services();
   void start_service(const std::string& id, ServicePtr service, std::vector<std::pair<TaskPtr, SpecPtr>> tasks);
   void start_node(const NodePtr& node, std::vector<TaskForNode> tasks);
@@ -108,6 +110,8 @@ class LeaderActors {
   ReaperActor reaper_;
   WatchActor watch_;
   CatalogActor catalog_;
+  RoutesActor routes_;
+  bool has_had_routes_ = false;  // in this term; until then the routes actor gets no records
   RevertActor revert_;
   std::map<std::string, NodeActor, std::less<>> node_actors_;
   std::map<std::string, ServiceActor, std::less<>> service_actors_;

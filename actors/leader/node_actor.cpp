@@ -33,7 +33,7 @@ void on_networks(Self self, const NetworksTold& told) {
 void drain(Self self, const TaskForNode& item) {
   const std::string& id = item.task->id();
   if (self->state.draining.insert_or_assign(id, item).second)
-    self->send(self->state.args.networks, DrainTask{id, item.task->revision(), NetworkListener{self}});
+    self->send(self->state.args.routes, DrainRequests{{id, item.task->revision(), NetworkListener{self}}});
 }
 
 void pass_on(Self self, const TaskForNode& item) {

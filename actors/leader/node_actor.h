@@ -37,6 +37,7 @@
 
 #include "actors/base/catalog_messages.h"
 #include "actors/base/node_messages.h"
+#include "actors/base/route_messages.h"
 #include "actors/base/volume_messages.h"
 #include "actors/base/watch_messages.h"
 #include "actors/plan/node/liveness.h"
@@ -65,6 +66,7 @@ struct NodeArgs {
   CatalogActor catalog;
   bool unheard = false;  // since the swarm was begun anew: Unknown until it is heard of
   VolumeListener volumes = {};
+  RoutesActor routes = {};
 };
 
 NodeActor spawn_node(caf::local_actor& parent, NodeArgs args);

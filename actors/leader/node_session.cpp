@@ -46,10 +46,16 @@ static void follow_catalog(Self self, bool follows) {
   self->send(self->state.args.catalog, FollowCatalog{node_of(self).id(), listener});
 }
 
+static void serve_routes(Self self, bool serves) {
+  const NodeState& state = self->state;
+  self->send(state.args.routes, NodeServesRoutes{node_of(self).id(), state.session, serves ? state.to_agent : nullptr});
+}
+
 void hang_up(Self self, const Refusal& why) {
   if (ToAgentSink to = std::exchange(self->state.to_agent, nullptr)) to->end(why);
   self->state.logs->session_ended(node_of(self).id());
   follow_catalog(self, false);
+  serve_routes(self, false);
   stand(self);
 }
 
@@ -112,6 +118,7 @@ static void on_hello(Self self, const wire::AgentHello& hello) {
   arm(self);
   state.watches = hello.watches_nodes();
   follow_catalog(self, hello.follows_catalog());
+  serve_routes(self, hello.serves_routes());
   self->send(state.args.volumes,
              NodeKeepsVolumes{node_of(self).id(), hello.keeps_volumes() ? state.to_agent : nullptr});
   stand(self);
@@ -247,6 +254,10 @@ static void hear(Self self, const NodeSaid& said) {
     case wire::FromAgent::kVolumeReports:
       return self->send(state.args.volumes,
                         VolumesReported{node_of(self).id(), {said.message, &said.message->volume_reports()}});
+    case wire::FromAgent::kRouteReport:
+      return self->send(
+          state.args.routes,
+          RoutesReported{node_of(self).id(), state.session, {said.message, &said.message->route_report()}});
     default:
       return;  // from a newer version
   }
@@ -280,6 +291,7 @@ void on_hung_up(Self self, const NodeHungUp& hung_up) {
   state.to_agent.reset();
   state.logs->session_ended(hung_up.node_id);
   follow_catalog(self, false);
+  serve_routes(self, false);
   state.liveness->closed(steady_ns(self));
   arm(self);
   stand(self);

@@ -144,6 +144,7 @@ void ServiceCommands::begin_creation(Submit submit) {
   Result<void> admitted = admission_.check_references(*spec);
   if (admitted) admitted = admission_.check_replicas({}, *spec);
   if (admitted) admitted = admission_.claim_name(command, Aggregate::service, spec->name());
+  if (admitted) admitted = admission_.check_routes({}, *spec, *parts_.world);
   if (!admitted) return submit.reply(refused(command, admitted.refusal()));
   const NewService service{submit, creator_.new_id()};
   service_of_[command] = service.id;
@@ -231,6 +232,8 @@ void ServiceCommands::begin_roll_back(const RollBack& request, const std::string
 void ServiceCommands::set_spec(const NextSpec& next) {
   const auto refuse = [&next](const Refusal& why) { next.reply(refused(next.origin.command_id(), why)); };
   if (Result<void> ok = admission_.check_references(*next.spec); !ok) return refuse(ok.refusal());
+  if (Result<void> ok = admission_.check_routes(next.service_id, *next.spec, *parts_.world); !ok)
+    return refuse(ok.refusal());
   const ServiceActor actor = parts_.service_actor(next.service_id);
   if (!actor) return refuse({Errc::not_found, "service " + next.service_id + " not found"});
   admission_.claims().refer(next.command, next.spec);

@@ -84,6 +84,10 @@ class LayingOut {
 
   void publish(const Overlay& overlay, const MeshService& service) {
     const auto tasks = overlay.services.find(service.id());
+    has_routes_ |= service.routed();
+    if (service.routed() && tasks != overlay.services.end())
+      for (const OverlayTask* task : tasks->second)
+        if (task->local) routed_tasks_.insert(task->task->id());
     for (const PortConfig& port : service.ports()) {
       if (port.publish_mode() != PortConfig::INGRESS) continue;
       const PortKey key{port.protocol(), static_cast<std::uint16_t>(port.published_port())};
@@ -246,6 +250,15 @@ class LayingOut {
     space.rules = ingress_rules(ports, others, facts_.balancer);
     space.bridge_rules = ingress_frame_rules(others);
     if (facts_.balancer == Balancer::ipvs) add_services(space);
+    if (has_routes_) add_entry(space);
+  }
+
+  // The proxy of routes runs in this namespace. All nodes have the gateway's address, so it connects from the node's own.
+  void add_entry(Netns& space) const {
+    guard_routes(space.rules, space.bridge_rules);
+    for (const MeshNode& node : wanted_.state->nodes())
+      if (const Ipv4 own = address_in(node.ingress_address()); node.id() == wanted_.node_id && !own.none())
+        space.links[kOverlayBridge].addresses.insert(own.text() + "/32");
   }
 
   void add_services(Netns& space) {
@@ -372,6 +385,7 @@ class LayingOut {
       rules.ingress_link = inside;
       rules.ingress_address = address;
       rules.published = own_ports(sandbox);
+      if (routed_tasks_.contains(name)) rules.entry_nodes = own.subnet;
     } else if (const auto vips = vips_.find(attachment.network_id()); vips != vips_.end()) {
       add_vips(name, vips->second, rules);
     }
@@ -416,6 +430,8 @@ class LayingOut {
   std::map<std::string, std::string> impossible_;        // networks that this kernel cannot carry, and why
   std::map<PortKey, Weights> ingress_ports_;
   std::map<std::string, std::map<PortKey, std::uint16_t>> own_ports_;  // by task here: its service's now
+  bool has_routes_ = false;
+  std::set<std::string> routed_tasks_;  // on this node
   Layout layout_;
 };
 

@@ -64,11 +64,13 @@ class ReaderGateway final : public Gateway {
   }
 
   void submit_then(Command command, const Caller& caller, std::function<void(const Outcome&)> reply) override {
-    if (command.has_read_volume_status()) return inner_->submit_then(std::move(command), caller, std::move(reply));
+    if (command.has_read_volume_status() || command.has_read_route_status())
+      return inner_->submit_then(std::move(command), caller, std::move(reply));
     reply(submit(std::move(command), caller));
   }
   Outcome submit(Command command, const Caller& caller) override {
-    if (command.has_read_volume_status()) return inner_->submit(std::move(command), caller);
+    if (command.has_read_volume_status() || command.has_read_route_status())
+      return inner_->submit(std::move(command), caller);
     Outcome outcome;
     outcome.set_command_id(command.id());
     outcome.set_code(static_cast<std::uint32_t>(Errc::forbidden));

@@ -21,7 +21,7 @@ bool hides_values(Gateway* gateway);  // true without a gateway
 // The key with which to hide values; empty: the cluster has none. nullopt: the setting is off.
 std::optional<std::string> value_key(Gateway& gateway);
 
-// Refuses payloads, and all commands but ReadVolumeStatus.
+// Refuses payloads, and all commands but those that read a status.
 std::shared_ptr<Gateway> reader_gateway(std::shared_ptr<Gateway> gateway);
 // `gateway` itself, unless is_reader().
 std::shared_ptr<Gateway> gateway_for_reader(const Request& request, std::shared_ptr<Gateway> gateway);

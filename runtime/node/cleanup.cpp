@@ -20,6 +20,7 @@
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/processes/cgroups.h"
+#include "runtime/entry/node_entry.h"
 #include "runtime/images/image_store.h"
 #include "runtime/node/daemon_config.h"
 #include "runtime/node/root_lock.h"
@@ -148,6 +149,7 @@ Result<void> clean_up(const DaemonConfig& config) {
   const Result<RootLock> exec = RootLock::take(config.exec_root);
   if (!exec) return exec.refusal();
   std::string problems;
+  entry::end_entry_proxy(config.exec_root);
   const Result<void> ended = end_containers(config);
   unmount_volume_pools(config.data_root);
   for (const Result<void>& step : {ended, end_networks(config), unmount_below(config.data_root),

@@ -27,6 +27,7 @@
 #include "runtime/containers/standalone/standalone_sandboxes.h"
 #include "runtime/containers/task_sandboxes.h"
 #include "runtime/control/control_server.h"
+#include "runtime/entry/node_entry.h"
 #include "runtime/event_stream/stream_api.h"
 #include "runtime/http/listener.h"
 #include "runtime/http/passed_sockets.h"
@@ -99,6 +100,7 @@ class Daemon {
   SystemRng rng_;
   RootLock data_lock_, exec_lock_;
   std::shared_ptr<Attempts> attempts_;
+  std::unique_ptr<entry::NodeEntry> entry_;  // outlives the actors
   std::unique_ptr<NodeActors> actors_;
   std::unique_ptr<ImageStore> images_;
   std::unique_ptr<CrunExecutor> executor_;
@@ -243,7 +245,8 @@ SwarmParts Daemon::swarm_parts() {
           &Daemon::give_up,
           catalog_.get(),
           access_log_.get(),
-          [this](const std::string& from, NodeAccess access) { access_log_->note_stranger(from, std::move(access)); }};
+          [this](const std::string& from, NodeAccess access) { access_log_->note_stranger(from, std::move(access)); },
+          entry_.get()};
 }
 
 // What is refused leaves rules and plugins as they are.
@@ -272,6 +275,7 @@ Result<void> Daemon::open_components() {
                                                                  .attempts = attempts_});
   if (!images) return images.refusal();
   images_ = std::move(*images);
+  entry_ = std::make_unique<entry::NodeEntry>(config_.exec_root);
   actors_ = std::make_unique<NodeActors>();
   if (Result<void> opened = open_executor(facts); !opened) return opened;
   facts.cgroups = read_cgroup_support(config_.cgroup_parent);  // REQUIRES the parent, which the executor has made

@@ -52,6 +52,7 @@ MAY_INCLUDE = {
     "runtime/identity": WIRE + STORE,
     "runtime/grpc": BASE,
     "runtime/template": BASE,
+    "runtime/entry": DOMAIN + ["actors/ports", "netmesh/plan"],
     "runtime/catalog": WIRE + ["netmesh/base", "runtime/http"],
     "runtime/control": EVENTS + ["actors/ports", "runtime/http", "runtime/grpc"] + IMAGES + CONTAINERS + API,
     "runtime/console": EVENTS + ["actors/ports", "runtime/http", "runtime/control"] + IMAGES + CONTAINERS + API,

@@ -27,7 +27,6 @@ constexpr std::size_t kWordBytesMax = 64;
 constexpr std::size_t kQuotedBytesMax = 80;
 constexpr std::int64_t kTimeMin_ns = 1'000'000;
 constexpr std::int64_t kTimeMax_ns = std::int64_t{7} * 86'400 * 1'000'000'000;
-constexpr std::string_view kCookieDefault = "skein-task";
 
 using Texts = google::protobuf::RepeatedPtrField<std::string>;
 
@@ -298,6 +297,18 @@ std::vector<std::string> places_of(const ServiceSpec& spec) {
   for (const RouteSpec& route : routes_of(spec))
     for (std::string& place : places_of(route)) places.push_back(std::move(place));
   return places;
+}
+
+std::string key_of(const std::string& service_id, const RouteSpec& route) { return service_id + "." + route.name(); }
+
+bool has_entry_label(const NodeSpec& node) {
+  return std::ranges::any_of(node.labels(), [](const Label& label) {
+    return label.key() == kEntryLabel && (label.value().empty() || truth_of(label.value()).value_or(false));
+  });
+}
+
+bool can_serve_routes(const NodeDescription& node) {
+  return !node.engine_version().starts_with("0.1.") && !node.engine_version().starts_with("0.2.");
 }
 
 std::vector<std::string> file_names(const ServiceSpec& spec, const std::string& typed) {

@@ -20,6 +20,7 @@ inline constexpr std::size_t kRoutesMax = 20;                   // of a service
 inline constexpr std::size_t kListMax = 100;                    // hosts, paths or addresses of a route
 inline constexpr std::size_t kPlacesMax = 1000;                 // hosts times paths, of a service
 inline constexpr std::int64_t kDrainDefault_ns = 30'000'000'000;
+inline constexpr std::string_view kCookieDefault = "skein-task";
 inline constexpr std::uint16_t kHttpPort = 80;
 inline constexpr std::uint16_t kHttpsPort = 443;
 
@@ -36,6 +37,11 @@ std::vector<RouteSpec> routes_of(const ServiceSpec& spec);  // none if they are 
 // A host and a path prefix as one text, "shop.example.com/api". Each belongs to one service.
 std::vector<std::string> places_of(const RouteSpec& route);
 std::vector<std::string> places_of(const ServiceSpec& spec);
+
+std::string key_of(const std::string& service_id, const RouteSpec& route);  // EntryRoute.key
+
+bool has_entry_label(const NodeSpec& node);
+bool can_serve_routes(const NodeDescription& node);  // by its release
 
 // The names under which a secret or config of a label is looked for, in order: in the service's stack, then as typed.
 std::vector<std::string> file_names(const ServiceSpec& spec, const std::string& typed);

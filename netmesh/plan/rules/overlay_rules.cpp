@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/rules/expressions.h"
@@ -82,6 +83,11 @@ void add_ingress_filter(RuleSet& rules, const SandboxRules& wanted) {
   rules.chains["entering"] = {rule(by_ingress, match(ct("state"), {"established", "related"}, "in"), verdict("accept")),
                               rule(by_ingress, match(port_fields(), "@open"), verdict("accept")),
                               rule(by_ingress, verdict("drop"))};
+  if (wanted.entry_nodes.none()) return;
+  auto& entering = rules.chains["entering"];
+  entering.insert(
+      std::prev(entering.end()),
+      rule(by_ingress, from_router(), match(field("ip", "saddr"), prefix(wanted.entry_nodes)), verdict("accept")));
 }
 
 // IPVS balances what is marked with a virtual IP. It leaves a packet that it turned back to this very task on its old
@@ -176,6 +182,17 @@ RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes) {
   rules.chains["output"] = {rule(match(target, router_mac({})), set(target, looked_up(meta("mark"), "@routers")))};
   for (const Ipv4 node : nodes) rules.elements["routers"][json(as_mark(node)).dump()] = json(router_mac(node)).dump();
   return rules;
+}
+
+// A task accepts what a router sends from the network's own subnet. So no task may use a router's MAC address, or begin
+// a connection through the router.
+void guard_routes(RuleSet& rules, RuleSet& frame_rules) {
+  const json from_task = match(meta("iifname"), std::string{kTaskLinkPrefix} + "*");
+  add_base_chain(frame_rules, "prerouting", "filter", "prerouting", 0);
+  frame_rules.chains["prerouting"] = {rule(from_task, from_router(), verdict("drop"))};
+  rules.chains["marking"].push_back(
+      rule(is_original(), match(meta("iifname"), kOverlayBridge), match(frame_bits(48, 16), kRouterMacStart, "!="),
+           match({{"fib", {{"result", "type"}, {"flags", {"daddr"}}}}}, "local", "!="), verdict("drop")));
 }
 
 }  // namespace skein::mesh

@@ -24,6 +24,7 @@ struct SandboxRules {
   Ipv4 ingress_address;                        // there
   std::map<PortKey, std::uint16_t> published;  // port -> the task's own one behind it: what is reached by that network
   Ipv4 egress_address;                         // on docker_gwbridge
+  Subnet entry_nodes;  // the proxies of routes connect from there; none: its service has no routes
 };
 
 RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer);
@@ -33,5 +34,7 @@ RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vi
 RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& nodes, Balancer balancer);
 // Family bridge: answers to the other nodes; nothing of IPv6, by which no port is published.
 RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes);
+// Keeps tasks from passing for the proxy of an entry node, whose connections the tasks behind routes accept.
+void guard_routes(RuleSet& rules, RuleSet& frame_rules);
 
 }  // namespace skein::mesh

@@ -1,0 +1,70 @@
+// The checks of Admission that concern HTTP routes.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "actors/leader/admission.h"
+#include "actors/plan/route/route_files.h"
+#include "events/domain/spec/route_labels.h"
+
+namespace skein {
+
+FilePtr Admission::route_file(const plan::RouteFile& wanted) const {
+  for (const std::string& name : wanted.names) {
+    if (!names_.contains({wanted.kind(), name})) continue;
+    for (const auto& [id, each] : objects_)
+      if (each.kind() == wanted.kind() && each.name() == name) return each.as<File>();
+  }
+  return nullptr;
+}
+
+bool Admission::has_route_with(const ServiceSpec& spec, const std::string& file_id) const {
+  return std::ranges::any_of(plan::route_files(spec), [&](const plan::RouteFile& wanted) {
+    const FilePtr found = route_file(wanted);
+    return found && found->id() == file_id;
+  });
+}
+
+// A content that cannot be read, as in a rehearsal, is not checked.
+Result<void> Admission::check_route_files(const ServiceSpec& spec, const World& world) const {
+  for (const plan::RouteFile& wanted : plan::route_files(spec)) {
+    const FilePtr found = route_file(wanted);
+    const std::string subject =
+        fmt::format("label {}: {} {}", wanted.label, aggregate_name(wanted.kind()), wanted.names.back());
+    if (!found || claims_.is_going(found->id())) return Refusal{Errc::invalid, subject + " not found"};
+    const Result<Payload> content = world.payload(found->spec().payload());
+    if (const Result<void> valid = content ? plan::check_route_file(wanted.use, content->data()) : Result<void>{};
+        !valid)
+      return Refusal{Errc::invalid, subject + ": " + valid.refusal().text};
+  }
+  return {};
+}
+
+Result<void> Admission::check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const {
+  if (Result<void> free = places_.check(service_id, spec); !free) return free;
+  if (!route::has_routes(spec)) return {};
+  if (Result<void> valid = check_route_files(spec, world); !valid) return valid;
+  Result<void> able;
+  if (places_.has_routes()) return able;
+  nodes_->each([&able](const NodePtr& node) {
+    const NodeDescription& machine = node->description();
+    if (node->status().state() == NodeStatus::DOWN || route::can_serve_routes(machine)) return;
+    able = Refusal{Errc::failed_precondition, fmt::format("routes need skein 0.3 on all nodes, but node {} runs {}",
+                                                          machine.hostname(), machine.engine_version())};
+  });
+  return able;
+}
+
+std::vector<FoldedChange> Admission::states_for_routes() const {
+  std::vector<FoldedChange> states;
+  const auto add = [&states](Aggregate kind, const std::string& id, AnyState state) {
+    states.push_back({{kind, id, false, std::move(state)}, nullptr});
+  };
+  if (cluster_) add(Aggregate::cluster, cluster_->id(), cluster_);
+  nodes_->each([&add](const NodePtr& node) { add(Aggregate::node, node->id(), node); });
+  for (const auto& [id, each] : networks_) add(Aggregate::network, id, each);
+  for (const auto& [id, each] : objects_) add(each.kind(), id, each.state());
+  return states;
+}
+
+}  // namespace skein

@@ -1,0 +1,60 @@
+// EntryNodes: which nodes serve the routes, what each has been told, and what it has confirmed. One owner, no threads.
+//
+// Entry nodes are those with the label skein.entry=true, or all if no node has it.
+#pragma once
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "events/proto/routes.pb.h"
+#include "events/views/view.h"
+
+namespace skein::plan {
+
+class EntryNodes {
+ public:
+  // Who gets which message next. A node is in one list at most.
+  struct Audience {
+    std::vector<std::string> changes;  // have all earlier ones
+    std::vector<std::string> whole;
+    std::vector<std::string> nothing;  // are to end their proxy
+  };
+
+  void set_node(const NodePtr& node, bool removed);
+  void set_session(const std::string& node_id, bool is_open);
+  // The nodes in the result count as told up to `number`. Without routes, or without news, others are not visited.
+  Audience take(std::uint64_t number, bool has_routes, bool has_news);
+  void confirm(const std::string& node_id, const RouteReport& report);
+
+  // No proxy sends requests to the task, which is no target since the changes with this number.
+  // Entry nodes whose daemon is restarting count, because their proxy goes on.
+  bool is_drained(const std::string& task_id, std::uint64_t number) const;
+  bool has_routes(const std::string& node_id) const;  // it was told them in its present session
+  std::string own_address(const std::string& node_id) const;
+  std::vector<EntryStatus> status() const;
+
+ private:
+  enum class Holds : unsigned char { unknown, routes, nothing };
+  struct Entry {
+    NodePtr node;  // null until the first route exists
+    bool has_session = false;
+    Holds holds = Holds::unknown;
+    std::uint64_t told = 0;
+    std::uint64_t confirmed = 0;
+    std::set<std::string> busy;
+    std::string problem;
+  };
+  bool is_entry(const Entry& entry) const;
+  void sort_in(const std::string& id, Entry& entry, bool has_news, Audience& audience) const;
+
+  std::map<std::string, Entry> nodes_;
+  std::size_t labelled_ = 0;
+  bool had_routes_ = false;
+  bool visits_all_ = false;
+  std::set<std::string> changed_;
+};
+
+}  // namespace skein::plan

@@ -1,0 +1,89 @@
+#include "runtime/entry/haproxy_answers.h"
+
+#include <algorithm>
+#include <charconv>
+#include <initializer_list>
+#include <utility>
+
+#include "runtime/entry/haproxy_config.h"
+
+namespace skein::entry {
+namespace {
+
+std::vector<std::string_view> fields_of(std::string_view text, char separator) {
+  std::vector<std::string_view> fields;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find(separator, at), text.size());
+    fields.push_back(text.substr(at, end - at));
+    at = end + 1;
+  }
+  return fields;
+}
+
+std::uint64_t leading_number(std::string_view text) {
+  std::uint64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+}  // namespace
+
+std::optional<Workers> parse_workers(std::string_view answer) {
+  Workers workers;
+  bool is_old = false;
+  for (const std::string_view line : fields_of(answer, '\n')) {
+    is_old |= line.starts_with("# old workers");
+    std::vector<std::string_view> words = fields_of(line, ' ');
+    std::erase(words, "");
+    if (words.size() < 3) continue;
+    if (words[1] == "master") workers.reloads = leading_number(words[2]);
+    if (words[1] == "worker" && is_old) workers.old.push_back(leading_number(words[0]));
+    if (words[1] == "worker" && !is_old) workers.current = leading_number(words[0]);
+  }
+  return workers.current == 0 ? std::nullopt : std::optional{workers};
+}
+
+std::vector<ServerFigures> parse_servers(std::string_view answer) {
+  std::vector<ServerFigures> servers;
+  std::map<std::string_view, std::size_t> columns;
+  for (const std::string_view line : fields_of(answer, '\n')) {
+    const std::vector<std::string_view> fields = fields_of(line, ',');
+    if (line.starts_with("# "))
+      for (std::size_t i = 0; i < fields.size(); ++i) columns[fields[i]] = i;
+    if (line.starts_with("# ") || fields.size() < 2 || fields[1].find('_') == std::string_view::npos) continue;
+    const auto sum = [&](std::initializer_list<std::string_view> names) {
+      std::uint64_t total = 0;
+      for (const std::string_view name : names)
+        if (const auto column = columns.find(name); column != columns.end() && column->second < fields.size())
+          total += leading_number(fields[column->second]);
+      return total;
+    };
+    const std::uint64_t failed = sum({"hrsp_5xx", "eresp", "econ", "wretr", "wredis"});
+    servers.push_back({std::string{fields[0]}, std::string{fields[1]}, sum({"scur"}),
+                       failed + sum({"hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx"}), failed});
+  }
+  return servers;
+}
+
+std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, const std::vector<ServerFigures>& now) {
+  const bool is_first = !last_.contains(backend);
+  auto before = std::exchange(last_[backend], {});
+  std::vector<TaskTraffic> traffic;
+  for (const ServerFigures& server : now) {
+    last_[backend][server.server] = server;
+    ServerFigures old = before[server.server];
+    if (old.requests > server.requests || old.failed > server.failed) old = {};  // it was deleted and added again
+    if (is_first || server.requests == old.requests) continue;
+    TaskTraffic& one = traffic.emplace_back();
+    one.set_task_id(task_of_server(server.server));
+    one.set_requests(server.requests - old.requests);
+    one.set_failed(server.failed - old.failed);
+  }
+  return traffic;
+}
+
+void TrafficMeter::restart() {
+  for (auto& [backend, servers] : last_) servers.clear();
+}
+
+}  // namespace skein::entry

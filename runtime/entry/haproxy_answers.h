@@ -1,0 +1,44 @@
+// Reads what HAProxy answers to `show proc` and `show stat`, and turns its counters into increments. Pure.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "events/proto/routes.pb.h"
+
+namespace skein::entry {
+
+struct Workers {
+  std::uint64_t reloads = 0;  // of the master, failed ones included
+  std::uint64_t current = 0;  // process ids
+  std::vector<std::uint64_t> old;
+};
+std::optional<Workers> parse_workers(std::string_view answer);  // nullopt: there is no worker yet
+
+struct ServerFigures {
+  std::string backend;
+  std::string server;
+  std::uint64_t active = 0;  // requests in progress
+  std::uint64_t requests = 0;
+  std::uint64_t failed = 0;  // answers 5xx, and attempts without an answer
+};
+std::vector<ServerFigures> parse_servers(std::string_view answer);  // without those that hold requests
+
+class TrafficMeter {
+ public:
+  // What the servers of one backend have done since the last call for it. The first call only notes the counters.
+  std::vector<TaskTraffic> increments(const std::string& backend, const std::vector<ServerFigures>& now);
+  void restart();  // a new worker counts from 0
+  template <class Names>
+  void keep_only(const Names& backends) {
+    std::erase_if(last_, [&](const auto& each) { return !backends.contains(each.first); });
+  }
+
+ private:
+  std::map<std::string, std::map<std::string, ServerFigures>> last_;
+};
+
+}  // namespace skein::entry

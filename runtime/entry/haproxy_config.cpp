@@ -1,0 +1,234 @@
+#include "runtime/entry/haproxy_config.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "events/domain/spec/route_labels.h"
+
+namespace skein::entry {
+namespace {
+
+constexpr int kProxyHopsMax = 3;
+constexpr std::size_t kCookieSuffixBytes = 6;
+
+// Old workers stay for their WebSockets. Without a task, a request is tried on `hold`, which refuses, once a second.
+constexpr const char* kGlobalPart = R"(global
+  fd-hard-limit 200000
+  hard-stop-after 24h
+  mworker-max-reloads 30
+  ssl-default-bind-options ssl-min-ver TLSv1.2
+  ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20
+defaults
+  mode http
+  balance roundrobin
+  option idle-close-on-response
+  option redispatch 1
+  retries 30
+  timeout connect 2s
+  timeout http-request 30s
+  timeout http-keep-alive 75s
+  timeout client 1h
+  timeout client-fin 30s
+  timeout server 60s
+  timeout tunnel 1h
+backend unknown
+  http-request return status 404 content-type text/plain string "No route has this host and path.\n"
+backend unavailable
+  http-request return status 503 content-type text/plain string "This service is not available.\n"
+)";
+
+// A worker that was replaced cannot be told of other tasks, so it passes the requests of kept connections on.
+constexpr const char* kSuccessorPart = R"(backend to-{0}
+  timeout server 7d
+  timeout tunnel 7d
+  server next unix@{1}run/{0} send-proxy-v2
+)";
+
+constexpr const char* kLookUpPart = R"(  http-request set-var(txn.{0}) var(txn.host),concat(,txn.{1}),map_beg({2}) {3}
+  http-request set-var(txn.{0}) str(*.),concat(,txn.domain),concat(,txn.{1}),map_beg({2}) {4}
+)";
+
+// A task may read "/a/../admin" or "//%61dmin" as "/admin", whose route may need a password.
+constexpr const char* kOddPathPart = R"(  acl odd var(txn.path) -m reg '[%;\\]|/[./]'
+  http-request set-var(txn.plain) 'var(txn.path),url_dec,lower,regsub("\\\\",/,g),regsub(";[^/]*",,g),regsub("/[.]?/([.]?/)*",/,g)' if odd
+)";
+
+std::string path_of(std::string_view name) { return std::string{kFolderPath} + std::string{name}; }
+std::string page_file(std::size_t number) { return fmt::format("load/{}.html", backend_name(number)); }
+std::int64_t milliseconds_of(std::int64_t ns) { return ns / 1'000'000; }
+
+// Services of one host must not overwrite each other's cookie.
+std::string cookie_of(const EntryRoute& route) {
+  const RouteSpec& spec = route.spec();
+  if (spec.sticky_cookie() != route::kCookieDefault) return spec.sticky_cookie();
+  return spec.sticky_cookie() + "-" + route.key().substr(0, kCookieSuffixBytes) + spec.name();
+}
+
+std::string bind_lines(bool has_ipv6) {
+  const std::string tls = fmt::format("ssl crt-list {} strict-sni alpn h2,http/1.1", path_of(kCertificateList));
+  std::string text;
+  for (int fd = kFirstSocket; fd < kFirstSocket + (has_ipv6 ? 4 : 2); fd += 2)
+    text += fmt::format("  bind fd@{} name http\n  bind fd@{} name https {}\n", fd, fd + 1, tls);
+  for (const char* name : {"http", "https"})
+    text += fmt::format("  bind unix@{0}run/{1} name {1} accept-proxy\n", kFolderPath, name);
+  return text;
+}
+
+// Afterwards `src` is the client, and txn.scheme what it has used.
+std::string client_rules(const EntrySettings& settings) {
+  std::string text;
+  for (const std::string& cidr : settings.trusted_proxies()) text += fmt::format("  acl trusted src {}\n", cidr);
+  const bool has_proxies = !text.empty();
+  if (has_proxies && settings.proxy_protocol()) text += "  tcp-request connection expect-proxy layer4 if trusted\n";
+  text += "  http-request allow if { stopping }\n  http-request set-var(txn.scheme) so_name\n";
+  if (!has_proxies || settings.proxy_protocol()) return text;
+  text += "  http-request set-var(txn.scheme) str(https) if trusted { req.hdr(x-forwarded-proto) -i https }\n";
+  for (int hop = 1; hop <= kProxyHopsMax; ++hop)
+    text += fmt::format("  http-request set-src req.hdr_ip(x-forwarded-for,-{}) if trusted\n", hop);
+  return text;
+}
+
+std::string fixed_answers(const EntrySettings& settings) {
+  std::string text =
+      "  http-request return status 200 content-type text/plain string ok if { path /.well-known/skein/health }\n";
+  if (settings.account_thumbprint().empty()) return text;
+  return text + fmt::format(
+                    "  http-request return status 200 content-type text/plain lf-string \"%[path,field(-1,/)].{}\" "
+                    "if {{ path_beg /.well-known/acme-challenge/ }} {{ path_reg ^/[^/]+/[^/]+/[A-Za-z0-9_-]+$ }}\n",
+                    settings.account_thumbprint());
+}
+
+std::string routing_rules() {
+  const std::string map = path_of(kMapFile);
+  return R"(  http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower
+  http-request deny deny_status 400 if { var(txn.host) -m sub / }
+  http-request set-var(txn.domain) var(txn.host),field(2,.,0)
+  http-request set-var(txn.path) path,lower,concat(/)
+)" + fmt::format(kLookUpPart, "route", "path", map, "", "if !{ var(txn.route) -m found }") +
+         kOddPathPart +
+         fmt::format(kLookUpPart, "other", "plain", map, "if { var(txn.plain) -m found }",
+                     "if { var(txn.plain) -m found } !{ var(txn.other) -m found }") +
+         R"(  http-request deny deny_status 400 if { var(txn.plain) -m sub /../ }
+  http-request deny deny_status 400 if { var(txn.route) -m found } odd !{ var(txn.route),strcmp(txn.other) eq 0 }
+  http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if { var(txn.route) -m end :redirect } { var(txn.scheme) -m str http }
+  http-request del-header x-forwarded- -m beg
+  http-request del-header forwarded
+  http-request add-header x-forwarded-for %[src]
+  http-request add-header x-forwarded-proto %[var(txn.scheme)]
+  http-request add-header x-forwarded-host %[req.fhdr(host)]
+  http-request set-header x-real-ip %[src]
+  use_backend to-%[so_name] if !{ var(txn.scheme) -m found }
+  use_backend %[var(txn.route),field(1,:)] if { var(txn.route) -m found }
+  default_backend unknown
+)";
+}
+
+std::string strip_rules(const RouteSpec& spec) {
+  std::vector<std::string> paths{spec.paths().begin(), spec.paths().end()};
+  std::erase(paths, "");
+  std::ranges::sort(paths, {}, &std::string::size);
+  std::string text;
+  for (const std::string& path : paths)
+    text += fmt::format("  http-request set-header x-forwarded-prefix {0} if {{ var(txn.path) -m beg {0}/ }}\n", path);
+  for (const std::string& path : paths)
+    text += fmt::format(
+        "  http-request replace-path '^.{{{}}}/?(.*)' '/\\1' if {{ req.fhdr(x-forwarded-prefix) -m str {} }}\n",
+        path.size(), path);
+  return text;
+}
+
+std::string maintenance_rule(const Backend& backend) {
+  return "  http-request return status 503 hdr retry-after 60 hdr cache-control no-store " +
+         (backend.route.page().empty()
+              ? std::string{"content-type text/plain string \"This service is down for maintenance.\\n\"\n"}
+              : fmt::format("content-type \"text/html; charset=utf-8\" file {}\n", path_of(page_file(backend.number))));
+}
+
+std::string backend_section(std::size_t number, const std::string& rules, const EntryRoute& route) {
+  std::string text =
+      fmt::format("backend {}\n{}  server {} 127.0.0.1:1 backup\n", backend_name(number), rules, kHoldServer);
+  for (const RouteTarget& target : route.targets())
+    text += fmt::format("  server {} {}\n", server_name(target), server_settings(target));
+  if (!route.users().empty()) text += fmt::format("userlist {}\n", backend_name(number));
+  for (const RouteUser& user : route.users()) text += fmt::format("  user {} password {}\n", user.name(), user.hash());
+  return text;
+}
+
+}  // namespace
+
+std::string backend_name(std::size_t number) { return fmt::format("b{}", number); }
+
+std::string backend_rules(const Backend& backend) {
+  const RouteSpec& spec = backend.route.spec();
+  std::string text;
+  for (const std::string& cidr : spec.allowed()) text += fmt::format("  acl allowed src {}\n", cidr);
+  if (!spec.allowed().empty()) text += "  http-request deny unless allowed\n";
+  if (spec.maintenance()) text += maintenance_rule(backend);
+  if (!backend.route.users().empty())
+    text +=
+        fmt::format("  http-request auth realm Restricted unless {{ http_auth({}) }}\n", backend_name(backend.number));
+  if (spec.strips_path()) text += strip_rules(spec);
+  if (spec.timeout_ns() != 0) text += fmt::format("  timeout server {}ms\n", milliseconds_of(spec.timeout_ns()));
+  if (spec.idle_ns() != 0) text += fmt::format("  timeout tunnel {}ms\n", milliseconds_of(spec.idle_ns()));
+  if (spec.sticky_cookie().empty()) return text;
+  return text + fmt::format(
+                    "  http-request set-var(txn.task) req.cook({0})\n"
+                    "  use-server %[var(txn.task)] if {{ var(txn.task) -m sub _ }}\n"
+                    "  http-response add-header set-cookie \"{0}=%s; Path=/; HttpOnly; SameSite=Lax\" "
+                    "unless {{ srv_name,strcmp(txn.task) eq 0 }}\n",
+                    cookie_of(backend.route));
+}
+
+std::string server_name(const RouteTarget& target) {
+  return fmt::format("{}_{}{}", target.task_id(), target.port(), target.h2c() ? "h2" : "");
+}
+
+std::string task_of_server(const std::string& name) { return name.substr(0, name.rfind('_')); }
+
+std::string server_settings(const RouteTarget& target) {
+  return fmt::format("{}:{} weight {}{}", target.addr(), target.port(), target.weight(),
+                     target.h2c() ? " proto h2" : "");
+}
+
+std::map<std::string, std::string> map_entries(const Backend& backend) {
+  const RouteSpec& spec = backend.route.spec();
+  const bool refuses = backend.route.refuses() && !spec.maintenance();
+  const std::string value = (refuses ? "unavailable" : backend_name(backend.number)) +
+                            (spec.https() == RouteSpec::REDIRECT ? ":redirect" : ":");
+  std::map<std::string, std::string> entries;
+  for (const std::string& place : route::places_of(spec)) entries[place + "/"] = value;
+  return entries;
+}
+
+std::string certificate_file(const std::string& host) {
+  return "load/" + (host.starts_with('*') ? "_" + host.substr(1) : host);
+}
+
+std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6) {
+  std::map<std::string, std::string> files;
+  std::string& config = files[kConfigFile];
+  std::string& map = files[kMapFile];
+  std::string& list = files[kCertificateList];
+  config = kGlobalPart;
+  config.insert(config.find("  balance"), fmt::format("  source {}\n", content.own_address));
+  for (const char* name : {"http", "https"}) config += fmt::format(kSuccessorPart, name, kFolderPath);
+  config += "frontend entry\n" + bind_lines(has_ipv6) + client_rules(content.settings) +
+            fixed_answers(content.settings) + routing_rules();
+  for (const auto& [key, backend] : content.backends) {
+    config += backend_section(backend.number, backend_rules(backend), backend.route);
+    for (const auto& [place, value] : map_entries(backend)) map += fmt::format("{} {}\n", place, value);
+    if (!backend.route.page().empty()) files[page_file(backend.number)] = backend.route.page();
+  }
+  for (std::size_t number = content.next_backend; number < content.backend_end; ++number)
+    config += backend_section(number, {}, {});
+  for (const auto& [host, pem] : content.certificates) {
+    files[certificate_file(host)] = pem;
+    list += fmt::format("{} {}\n", path_of(certificate_file(host)), host);
+  }
+  return files;
+}
+
+}  // namespace skein::entry

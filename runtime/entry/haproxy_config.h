@@ -1,0 +1,49 @@
+// HAProxy's configuration for a set of routes (docs/dev/design/routes.md). Pure.
+//
+// Hosts and paths are entries of a map, and certificates of a list, so they change without a reload. Each route has a
+// backend, and spare backends wait for new routes. REQUIRES: values are checked (route_labels.h, route_files.h).
+#pragma once
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "events/proto/routes.pb.h"
+
+namespace skein::entry {
+
+// HAProxy inherits its folder as this descriptor, because its user cannot enter the folders above it.
+inline constexpr std::string_view kFolderPath = "/proc/self/fd/3/";
+inline constexpr int kFirstSocket = 4;  // HTTP, HTTPS; then both for IPv6
+inline constexpr const char* kConfigFile = "haproxy.cfg";
+inline constexpr const char* kMapFile = "routes.map";
+inline constexpr const char* kCertificateList = "load/certificates.list";
+inline constexpr const char* kHoldServer = "hold";
+
+struct Backend {
+  std::size_t number = 0;
+  EntryRoute route;
+};
+
+struct ProxyContent {
+  EntrySettings settings;
+  std::string own_address;
+  std::map<std::string, Backend> backends;          // by EntryRoute.key
+  std::map<std::string, std::string> certificates;  // PEM by host
+  std::size_t next_backend = 0;                     // this one and those up to `backend_end` are spare
+  std::size_t backend_end = 0;
+};
+
+// The files by their names in the folder. Those below load/ are needed only until HAProxy has read them.
+std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6);
+
+std::string backend_name(std::size_t number);
+// The lines of a backend that only a reload can change; empty for a route that fits a spare backend.
+std::string backend_rules(const Backend& backend);
+std::string server_name(const RouteTarget& target);
+std::string task_of_server(const std::string& name);
+std::string server_settings(const RouteTarget& target);                  // what follows the name
+std::map<std::string, std::string> map_entries(const Backend& backend);  // "host/path/" -> backend and flag
+std::string certificate_file(const std::string& host);
+
+}  // namespace skein::entry

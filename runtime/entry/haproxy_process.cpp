@@ -1,0 +1,274 @@
+#include "runtime/entry/haproxy_process.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/magic.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <pwd.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <filesystem>
+#include <sstream>
+#include <system_error>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "events/base/files.h"
+#include "events/domain/spec/route_labels.h"
+#include "netmesh/plan/names.h"
+
+namespace skein::entry {
+namespace {
+
+constexpr std::chrono::milliseconds kLoadPoll{5};
+constexpr std::chrono::seconds kLoadTime{60};
+constexpr int kEndTime_ms = 3000;
+constexpr timeval kAnswerTime{5, 0};
+constexpr off_t kLogBytesMax = 1 << 20;
+constexpr std::size_t kAccountBytes = 4096;
+constexpr uid_t kNobody = 65534;
+constexpr const char* kLogFile = "/haproxy.log";
+constexpr const char* kProcessFile = "/process";
+
+Refusal failure(const std::string& what) { return {Errc::fault, what + ": " + std::generic_category().message(errno)}; }
+
+// Debian's package makes the user haproxy.
+std::pair<uid_t, gid_t> proxy_account() {
+  passwd account{};
+  passwd* found = nullptr;
+  std::array<char, kAccountBytes> buffer{};
+  ::getpwnam_r("haproxy", &account, buffer.data(), buffer.size(), &found);
+  if (found == nullptr || account.pw_uid == 0) return {kNobody, kNobody};
+  return {account.pw_uid, account.pw_gid};
+}
+
+template <class Address>
+const sockaddr* as_socket_address(const Address& address) {
+  return static_cast<const sockaddr*>(static_cast<const void*>(&address));
+}
+
+// Empty, with errno, if it fails.
+UniqueFd listen_on(int family, std::uint16_t port) {
+  UniqueFd fd{::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  if (!fd) return fd;
+  const int on = 1;
+  ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (family == AF_INET6) ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
+  const sockaddr_in four{AF_INET, htons(port), {INADDR_ANY}, {}};
+  const sockaddr_in6 six{AF_INET6, htons(port), 0, in6addr_any, 0};
+  const int bound = family == AF_INET ? ::bind(fd.get(), as_socket_address(four), sizeof four)
+                                      : ::bind(fd.get(), as_socket_address(six), sizeof six);
+  if (bound == 0 && ::listen(fd.get(), SOMAXCONN) == 0) return fd;
+  const int error = errno;
+  fd.reset();
+  errno = error;
+  return fd;
+}
+
+Result<std::vector<UniqueFd>> web_sockets() {
+  std::vector<UniqueFd> sockets;
+  for (const int family : {AF_INET, AF_INET6}) {
+    for (const std::uint16_t port : {route::kHttpPort, route::kHttpsPort}) {
+      UniqueFd fd = listen_on(family, port);
+      if (!fd && errno == EAFNOSUPPORT) return sockets;
+      if (!fd) return failure(fmt::format("cannot listen on port {}", port));
+      sockets.push_back(std::move(fd));
+    }
+  }
+  return sockets;
+}
+
+bool make_folder(const std::string& path, uid_t user, gid_t group) {
+  return (::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST) && ::chown(path.c_str(), user, group) == 0 &&
+         ::chmod(path.c_str(), 0750) == 0;
+}
+
+bool is_in_namespace(const ProcessName& process, int network_namespace) {
+  struct stat has = {};
+  struct stat wanted = {};
+  // If the namespace of a process cannot be read, it is not restarted for that.
+  if (::stat(fmt::format("/proc/{}/ns/net", process.pid).c_str(), &has) != 0) return true;
+  return ::fstat(network_namespace, &wanted) == 0 && has.st_ino == wanted.st_ino;
+}
+
+bool await_end(const ProcessName& process) {
+  const UniqueFd fd = open_process(process);
+  pollfd ended{fd.get(), POLLIN, 0};
+  return !fd || ::poll(&ended, 1, kEndTime_ms) == 1;
+}
+
+}  // namespace
+
+HaproxyProcess::HaproxyProcess(std::string exec_root, const Gate& gate)
+    : exec_root_{std::move(exec_root)}, folder_{exec_root_ + "/entry"}, gate_{gate} {
+  std::istringstream{read_text(folder_ + kProcessFile)} >> master_.pid >> master_.start_time >> has_ipv6_;
+}
+
+// ---- commands ------------------------------------------------------------------------------------------------------
+
+// The path goes through a descriptor, because that of a socket has at most 107 bytes.
+Result<std::string> HaproxyProcess::ask_master(const std::string& command) const {
+  const UniqueFd folder{::open(folder_.c_str(), O_PATH | O_CLOEXEC)};
+  const UniqueFd fd{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  sockaddr_un address{AF_UNIX, {}};
+  fmt::format("/proc/self/fd/{}/run/master", folder.get()).copy(&address.sun_path[0], sizeof address.sun_path - 1);
+  for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO})
+    ::setsockopt(fd.get(), SOL_SOCKET, option, &kAnswerTime, sizeof kAnswerTime);
+  const std::string line = command + "\n";
+  if (::connect(fd.get(), as_socket_address(address), sizeof address) != 0 ||
+      ::send(fd.get(), line.data(), line.size(), MSG_NOSIGNAL) != std::ssize(line) ||
+      ::shutdown(fd.get(), SHUT_WR) != 0)
+    return failure("cannot reach haproxy");
+  std::optional<std::string> answer = read_all(fd.get());
+  if (!answer) return failure("haproxy does not answer");
+  return *std::move(answer);
+}
+
+Result<std::string> HaproxyProcess::ask(std::uint64_t worker, const std::string& command) const {
+  Result<std::string> answer = ask_master(fmt::format("@!{} {}", worker, command));
+  if (answer && answer->empty()) return Refusal{Errc::fault, "haproxy does not answer"};
+  return answer;
+}
+
+std::optional<Workers> HaproxyProcess::workers() const {
+  const Result<std::string> answer = ask_master("show proc");
+  return answer ? parse_workers(*answer) : std::nullopt;
+}
+
+void HaproxyProcess::limit_log() const {
+  struct stat log = {};
+  if (::stat((folder_ + kLogFile).c_str(), &log) == 0 && log.st_size > kLogBytesMax)
+    std::ignore = ::truncate((folder_ + kLogFile).c_str(), 0);
+}
+
+// ---- starting and reloading ----------------------------------------------------------------------------------------
+
+Result<void> HaproxyProcess::write_files(const ProxyContent& content, gid_t group) const {
+  if (!make_folder(folder_ + "/load", 0, group)) return failure("cannot make " + folder_ + "/load");
+  for (const auto& [name, text] : proxy_files(content, has_ipv6_)) {
+    const std::string path = folder_ + "/" + name;
+    const UniqueFd fd{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+    if (!fd || ::fchown(fd.get(), 0, group) != 0 || ::fchmod(fd.get(), 0640) != 0 || !write_all(fd.get(), text))
+      return failure("cannot write " + path);
+  }
+  std::ignore = ::truncate((folder_ + kLogFile).c_str(), 0);  // for alerts()
+  return {};
+}
+
+Refusal HaproxyProcess::alerts() const {
+  std::istringstream log{read_text(folder_ + kLogFile)};
+  std::string last = "it has not begun to serve";
+  for (std::string line; std::getline(log, line); last = line)
+    if (line.starts_with("[ALERT]") && line.find("the sockets from the old") == line.npos)
+      return {Errc::invalid, "haproxy: " + line.substr(std::min(line.find(" : ") + 3, line.size()))};
+  return {Errc::fault, "haproxy: " + last};
+}
+
+Result<void> HaproxyProcess::await_worker(const std::optional<Workers>& before) const {
+  const auto deadline = std::chrono::steady_clock::now() + kLoadTime;
+  while (master_.alive() && std::chrono::steady_clock::now() < deadline && gate_.wait_for(kLoadPoll)) {
+    const std::optional<Workers> now = workers();
+    if (now && (!before || now->current != before->current)) return {};
+    if (now && now->reloads > before->reloads) break;
+  }
+  return alerts();
+}
+
+Result<void> HaproxyProcess::start(const ProxyContent& content, int network_namespace) {
+  const std::string haproxy = find_program("haproxy");
+  const std::string setpriv = find_program("setpriv");
+  if (haproxy.empty()) return Refusal{Errc::not_found, "haproxy is not installed; type: apt install haproxy"};
+  if (setpriv.empty()) return Refusal{Errc::not_found, "setpriv is not installed; type: apt install util-linux"};
+  const auto [user, group] = proxy_account();
+  if (!make_folder(folder_, 0, group) || !make_folder(folder_ + "/run", user, group))
+    return failure("cannot make " + folder_);
+  const Result<std::vector<UniqueFd>> sockets = web_sockets();
+  if (!sockets) return sockets.refusal();
+  has_ipv6_ = sockets->size() > 2;
+  if (Result<void> written = write_files(content, group); !written) return written;
+  const UniqueFd folder{::open(folder_.c_str(), O_PATH | O_CLOEXEC)};
+  ProcessSpec spec;
+  // HAProxy must be able to enter its working directory.
+  spec.argv = {setpriv,
+               fmt::format("--reuid={}", user),
+               fmt::format("--regid={}", group),
+               "--clear-groups",
+               "--no-new-privs",
+               "env",
+               "--chdir=/",
+               haproxy,
+               "-W",
+               "-f",
+               fmt::format("{}{}", kFolderPath, kConfigFile),
+               "-S",
+               fmt::format("{}run/master", kFolderPath)};
+  spec.output_path = folder_ + kLogFile;
+  spec.outlives = true;
+  spec.network_namespace = network_namespace;
+  spec.passed_fds = {folder.get()};
+  for (const UniqueFd& socket : *sockets) spec.passed_fds.push_back(socket.get());
+  const Result<pid_t> pid = spawn(spec);
+  if (!pid) return pid.refusal();
+  master_ = name_process(*pid);
+  master_.pid = *pid;
+  is_child_ = true;
+  const std::string noted = fmt::format("{} {} {:d}\n", master_.pid, master_.start_time, has_ipv6_);
+  Result<void> started = replace_file(folder_ + kProcessFile, noted, Flush::none);
+  if (started) started = await_worker(std::nullopt);
+  if (!started) terminate();
+  return started;
+}
+
+Result<void> HaproxyProcess::reload(const ProxyContent& content) {
+  if (Result<void> ready = await_worker(std::nullopt); !ready) return ready;
+  const std::optional<Workers> before = workers();
+  if (!before) return alerts();
+  if (Result<void> written = write_files(content, proxy_account().second); !written) return written;
+  std::ignore = ask_master("reload");  // version 2.6 closes the connection without an answer
+  return await_worker(before);
+}
+
+Result<void> HaproxyProcess::load(const ProxyContent& content) {
+  const std::string path = exec_root_ + "/netns/" + mesh::overlay_space(content.settings.network_id());
+  const UniqueFd space{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  struct statfs kind = {};
+  if (content.own_address.empty() || !space || ::fstatfs(space.get(), &kind) != 0 || kind.f_type != NSFS_MAGIC)
+    return Refusal{Errc::unavailable, "this node is not on the ingress network yet"};
+  const bool runs = master_.alive() && is_in_namespace(master_, space.get());
+  if (!runs) terminate();
+  Result<void> loaded = runs ? reload(content) : start(content, space.get());
+  std::error_code ignored;
+  if (!gate_.is_closed()) std::filesystem::remove_all(folder_ + "/load", ignored);  // else it may still be read
+  return loaded;
+}
+
+// ---- ending --------------------------------------------------------------------------------------------------------
+
+// The workers are in the master's process group, and would keep the ports if only the master was killed.
+void HaproxyProcess::terminate() {
+  const bool runs = signal_process(master_, SIGTERM);
+  const bool hangs = runs && !await_end(master_);
+  if (hangs || is_child_) ::kill(-master_.pid, SIGKILL);
+  if (is_child_) wait_for(master_.pid);
+  if (hangs) await_end(master_);
+  master_ = {};
+  is_child_ = false;
+}
+
+void HaproxyProcess::end() {
+  terminate();
+  std::error_code ignored;
+  std::filesystem::remove_all(folder_, ignored);
+}
+
+}  // namespace skein::entry
