@@ -257,11 +257,13 @@ class Daemon:
                         time.sleep(0.05)
 
     def _watchers(self):
-        """The conmon processes of this daemon's containers, and its network proxies: those that name its roots."""
+        """The conmon processes of this daemon's containers, and its proxies: those that name its roots."""
         for path in glob.glob("/proc/[0-9]*/cmdline"):
             try:
                 with open(path, "rb") as file:
                     words = file.read().split(b"\0")
+                if words[0].endswith(b"haproxy") and os.readlink(path[:-7] + "fd/3") == self.exec_root + "/entry":
+                    yield int(path.split("/")[2])
             except OSError:
                 continue
             roots = (self.home.encode(), self.exec_root.encode())

@@ -8,6 +8,7 @@
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/cluster_state.h"
+#include "tools/skein/commands/route_commands.h"
 #include "tools/skein/completion.h"
 #include "tools/skein/docker_client.h"
 #include "tools/skein/flags/credentials.h"
@@ -43,6 +44,7 @@ void describe(CLI::App& app, Session& session) {
   add_swarm_commands(app, session);
   add_setting_commands(app, session);
   add_aggregate_commands(app, session);
+  add_route_commands(app, session);
   add_log_commands(app, session);
   add_backup_commands(app, session);
   add_why_command(app, session);

@@ -8,6 +8,7 @@
 
 #include "actors/plan/network/attachments.h"
 #include "actors/plan/network/port_table.h"
+#include "actors/plan/route/place_table.h"
 #include "events/base/rng.h"
 #include "events/domain/config.h"
 #include "events/domain/erased_values.h"
@@ -45,6 +46,7 @@ class RevertTrial {
         ingress_{state_.ingress()} {
     for (const auto& [name, service] : state_.services) {
       ports_.hold(service->id(), name, service->endpoint());
+      places_.hold(service->id(), {&service->spec()});
       replicas_ += service::replicas_of(service->spec());
     }
   }
@@ -70,6 +72,7 @@ class RevertTrial {
   std::map<ObjectName, std::set<std::string>> users_;
   NetworkPtr ingress_;
   PortTable ports_;
+  PlaceTable places_;
   std::uint64_t replicas_ = 0;
   std::uint64_t records_ = 0;
   std::set<ObjectName> refused_;  // what follows from their absence is not reported
@@ -81,7 +84,7 @@ Result<void> RevertTrial::check_unused(const ObjectName& object) {
 }
 
 Result<void> RevertTrial::check_references(const ServiceSpec& spec) const {
-  for (const auto& [kind, name] : references_of(spec)) {
+  for (const auto& [kind, name] : objects_used_by(state_, spec, nullptr)) {
     const bool exists = kind == Aggregate::network ? state_.networks.contains(name) : state_.files(kind).contains(name);
     if (!exists && !refused_.contains({kind, name}))
       return cannot(fmt::format("{} {} does not exist", aggregate_name(kind), name));
@@ -104,10 +107,11 @@ Result<void> RevertTrial::check_references(const ServiceSpec& spec) const {
 }
 
 void RevertTrial::forget_service(const Service& service) {
-  for (const ObjectName& object : objects_used_by(state_.portable(service.spec()), ingress_))
+  for (const ObjectName& object : objects_used_by(state_, state_.portable(service.spec()), ingress_))
     users_[object].erase(service.spec().name());
   replicas_ -= service::replicas_of(service.spec());
   ports_.release(service.id());
+  places_.hold(service.id(), {});
 }
 
 template <class Body>
@@ -124,7 +128,9 @@ Result<void> RevertTrial::put_service(const RevertStep& step, const Body& body) 
   *preferred.mutable_ports() = body.preferred_ports();
   const Result<Endpoint> endpoint = ports_.resolve(after->id(), spec.endpoint(), preferred);
   if (endpoint) ports_.hold(after->id(), spec.name(), *endpoint);
-  for (const ObjectName& object : objects_used_by(spec, ingress_)) users_[object].insert(spec.name());
+  const Result<void> places = places_.check(after->id(), spec);
+  if (places) places_.hold(after->id(), {&spec});
+  for (const ObjectName& object : objects_used_by(state_, spec, ingress_)) users_[object].insert(spec.name());
   replicas_ += service::replicas_of(spec);
   state_.services[spec.name()] = after;
   if (Result<void> whole = check_not_erased(spec); !whole) return whole;
@@ -132,6 +138,7 @@ Result<void> RevertTrial::put_service(const RevertStep& step, const Body& body) 
   set_ids(with_ids, [](const ObjectName& object) { return object.second; });
   if (Result<void> valid = service::validate(with_ids); !valid) return valid;
   if (!endpoint) return endpoint.refusal();
+  if (!places) return places.refusal();
   const bool grows = !before || service::replicas_of(spec) > service::replicas_of(before->spec());
   if (grows && replicas_ > kSwarmReplicasMax)
     return cannot(fmt::format("a swarm has at most {} replicas", kSwarmReplicasMax));

@@ -5,6 +5,7 @@
 
 #include "actors/plan/revert/revert_planner.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 
 namespace skein::plan {
 namespace {
@@ -111,6 +112,7 @@ void RevertPlanner::add_service_command(const ServiceTarget& target, const Servi
                                         PortTable& ports) {
   const std::string& name = spec.name();
   ports.hold(port_holder(name), name, endpoint);
+  places_.hold(name, {&spec});
   if (!target.updated)
     return fill_service_command(*add_step(name, {}, {}).mutable_command()->mutable_create_service(), spec, endpoint);
   const std::string& id = target.updated->id();
@@ -120,11 +122,11 @@ void RevertPlanner::add_service_command(const ServiceTarget& target, const Servi
   fill_service_command(update, spec, endpoint);
 }
 
-// False: one of the ports that it had is taken, perhaps only until another service was updated.
+// False: one of the ports or routes that it had is taken, perhaps only until another service was updated.
 bool RevertPlanner::add_with_old_ports(const ServiceTarget& target, PortTable& ports) {
   const Endpoint& old = target.past->endpoint();
   const Result<Endpoint> endpoint = ports.resolve(port_holder(target.spec.name()), target.spec.endpoint(), old);
-  if (!endpoint) return false;
+  if (!endpoint || !places_.check(target.spec.name(), target.spec)) return false;
   for (int i = 0; i < endpoint->ports_size(); ++i)
     if (!has_old_port(*endpoint, old, i)) return false;
   add_service_command(target, target.spec, *endpoint, ports);
@@ -155,11 +157,33 @@ void RevertPlanner::release_ports(const ServiceTarget& target, PortTable& ports)
       "it is updated twice, and has no published ports in between, because another service needs one of them");
 }
 
+// Likewise for routes. False: no other service waits for one that it has.
+bool RevertPlanner::release_routes(const ServiceTarget& holder, const std::vector<const ServiceTarget*>& waiting,
+                                   PortTable& ports) {
+  const std::string& name = holder.spec.name();
+  if (!holder.updated || stepped_.contains(name) || !route::has_routes(holder.updated->spec())) return false;
+  PlaceTable own;
+  own.hold(name, {&holder.updated->spec()});
+  const auto conflicts = [&](const ServiceTarget* other) { return other != &holder && !own.check({}, other->spec); };
+  if (std::ranges::none_of(waiting, conflicts)) return false;
+  ServiceSpec without = holder.spec;
+  without.mutable_endpoint()->clear_ports();
+  auto& labels = *without.mutable_labels();
+  const auto is_of_route = [](const Label& label) { return label.key().starts_with(route::kLabelPrefix); };
+  labels.erase(std::remove_if(labels.begin(), labels.end(), is_of_route), labels.end());
+  add_service_command(holder, without, {}, ports);
+  items_[{Aggregate::service, name}].add_notes(
+      "it is updated twice, and has no routes or published ports in between, because another service needs a route");
+  return true;
+}
+
 void RevertPlanner::add_service_steps() {
   PortTable ports;
   for (const auto& [name, service] : now_.services)
-    if (!items_.contains({Aggregate::service, name}) || has_action({Aggregate::service, name}, RevertPart::UPDATE))
+    if (!items_.contains({Aggregate::service, name}) || has_action({Aggregate::service, name}, RevertPart::UPDATE)) {
       ports.hold(port_holder(name), name, service->endpoint());
+      places_.hold(name, {&service->spec()});
+    }
   std::vector<const ServiceTarget*> waiting;
   for (const auto& [name, target] : targets_) waiting.push_back(&target);
   const auto add_possible = [&] {
@@ -167,6 +191,8 @@ void RevertPlanner::add_service_steps() {
     }
   };
   add_possible();
+  for (const ServiceTarget* holder : std::vector{waiting})
+    if (release_routes(*holder, waiting, ports)) add_possible();
   std::map<std::uint32_t, std::set<const ServiceTarget*>> wanted_by;
   for (const ServiceTarget* target : waiting)
     for (const PortConfig& port : target->past->endpoint().ports()) wanted_by[port.published_port()].insert(target);

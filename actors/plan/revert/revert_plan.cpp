@@ -65,7 +65,7 @@ void RevertPlanner::select_dependencies() {
   const NetworkPtr missing_ingress = now_.ingress() ? nullptr : past_.ingress();
   for (const auto& [name, service] : past_.services) {
     if (!selected_.contains({Aggregate::service, name})) continue;
-    for (const ObjectName& object : objects_used_by(past_.portable(service->spec()), missing_ingress))
+    for (const ObjectName& object : objects_used_by(past_, past_.portable(service->spec()), missing_ingress))
       if (!exists(object) && selected_.insert(object).second) needed_by_[object] = name;
   }
 }

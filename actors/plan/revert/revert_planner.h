@@ -13,6 +13,7 @@
 
 #include "actors/plan/network/port_table.h"
 #include "actors/plan/revert/revert_plan.h"
+#include "actors/plan/route/place_table.h"
 
 namespace skein::plan {
 
@@ -62,6 +63,7 @@ class RevertPlanner {
   void add_service_steps();
   bool add_with_old_ports(const ServiceTarget& target, PortTable& ports);
   void add_with_free_ports(const ServiceTarget& target, PortTable& ports);
+  bool release_routes(const ServiceTarget& holder, const std::vector<const ServiceTarget*>& waiting, PortTable& ports);
   void release_ports(const ServiceTarget& target, PortTable& ports);
   void add_service_command(const ServiceTarget& target, const ServiceSpec& spec, const Endpoint& endpoint,
                            PortTable& ports);
@@ -81,6 +83,7 @@ class RevertPlanner {
   std::map<std::string, ServiceTarget> targets_;
   std::map<ObjectName, std::set<std::string>> users_;  // the present services of each network and file, by name
   std::set<std::string> stepped_;                      // services that an earlier step has updated
+  PlaceTable places_;                                  // after the steps so far
   RevertDraft draft_;
 };
 

@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "actors/plan/network/attachments.h"
+#include "actors/plan/route/route_files.h"
 #include "actors/plan/service/start_order.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/network.h"
@@ -100,8 +101,18 @@ std::vector<ObjectName> references_of(const ServiceSpec& portable) {
   return names;
 }
 
-std::vector<ObjectName> objects_used_by(const ServiceSpec& portable, const NetworkPtr& ingress) {
+std::vector<ObjectName> route_objects_of(const RevertState& state, const ServiceSpec& spec) {
+  std::vector<ObjectName> objects;
+  for (const RouteFile& file : route_files(spec))
+    objects.emplace_back(
+        file.kind(), state.files(file.kind()).contains(file.names.front()) ? file.names.front() : file.names.back());
+  return objects;
+}
+
+std::vector<ObjectName> objects_used_by(const RevertState& state, const ServiceSpec& portable,
+                                        const NetworkPtr& ingress) {
   std::vector<ObjectName> used = references_of(portable);
+  for (ObjectName& object : route_objects_of(state, portable)) used.push_back(std::move(object));
   if (ingress && route::needs_ingress(portable)) used.emplace_back(Aggregate::network, ingress->spec().name());
   return used;
 }
@@ -110,7 +121,7 @@ std::map<ObjectName, std::set<std::string>> users_of_objects(const RevertState& 
   std::map<ObjectName, std::set<std::string>> users;
   const NetworkPtr ingress = state.ingress();
   for (const auto& [name, service] : state.services)
-    for (const ObjectName& object : objects_used_by(state.portable(service->spec()), ingress))
+    for (const ObjectName& object : objects_used_by(state, state.portable(service->spec()), ingress))
       users[object].insert(name);
   return users;
 }

@@ -75,7 +75,10 @@ std::vector<ObjectName> references_of(const ServiceSpec& portable);
 
 // The names of the services that use each network, secret and config. Published ports use the ingress network.
 std::map<ObjectName, std::set<std::string>> users_of_objects(const RevertState& state);
-std::vector<ObjectName> objects_used_by(const ServiceSpec& portable, const NetworkPtr& ingress);
+std::vector<ObjectName> objects_used_by(const RevertState& state, const ServiceSpec& portable,
+                                        const NetworkPtr& ingress);
+// The secrets and configs that its routes name; those that `state` lacks by the names that were typed.
+std::vector<ObjectName> route_objects_of(const RevertState& state, const ServiceSpec& spec);
 
 // Sets the ids in a portable spec. `id_of` returns an empty id for an unknown name, which then stays.
 using FindId = std::function<std::string(const ObjectName&)>;

@@ -93,6 +93,26 @@ TEST_F(RevertOfShop, ARemovedStackComesBackWithItsPortsWhenItsOldTasksHaveStoppe
     }
 }
 
+TEST_F(RevertOfShop, ServicesThatExchangedRoutesGetThemBackWithTheirPasswords) {
+  const auto routed = [](ServiceSpec spec, const std::map<std::string, std::string>& labels) {
+    for (const auto& [name, value] : labels) {
+      spec.add_labels()->set_key("skein.http." + name);
+      spec.mutable_labels()->rbegin()->set_value(value);
+    }
+    return spec;
+  };
+  ok(cluster.put_file(Aggregate::secret, "shop_users", "ann:$6$salt$hash"));
+  ok(cluster.put_service(routed(web, {{"host", "a.test"}, {"passwords", "users"}, {"port", "80"}})));
+  ok(cluster.put_service(routed(db, {{"host", "b.test"}, {"port", "80"}})));
+  const std::uint64_t before = cluster.index();
+  ok(cluster.put_service(web));
+  ok(cluster.remove(Aggregate::secret, "shop_users"));
+  ok(cluster.put_service(routed(db, {{"host", "a.test"}, {"port", "80"}})));
+  ok(cluster.put_service(routed(web, {{"host", "b.test"}, {"port", "80"}})));
+  EXPECT_EQ(cluster.revert(revert_to(before, "shop")).failure(), "");
+  EXPECT_EQ(cluster.specs(), cluster.specs_at(before));
+}
+
 TEST_F(RevertOfShop, AServiceGetsTheImageThatItRanAlsoInTheTasksThatItGains) {
   const auto containers_of = [this](const std::string& service) {
     std::map<std::string, std::string> images;

@@ -10,6 +10,7 @@
 #include "runtime/system/system_ports.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/node_findings.h"
+#include "tools/skein/commands/route_commands.h"
 #include "tools/skein/commands/volume_findings.h"
 #include "tools/skein/doctor/diagnosis.h"
 #include "tools/skein/doctor/machine_reader.h"
@@ -78,6 +79,7 @@ int examine(Session& session, const DoctorFlags& flags) {
   if (flags.join.empty()) {
     std::ranges::move(node_findings(session), std::back_inserter(findings));
     std::ranges::move(volume_findings(session), std::back_inserter(findings));
+    std::ranges::move(route_findings(session), std::back_inserter(findings));
     std::ranges::move(setting_findings(session), std::back_inserter(findings));
   }
   bool has_fault = false;

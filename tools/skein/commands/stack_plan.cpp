@@ -80,6 +80,8 @@ Json effects_json(const RehearsalEffects& effects) {
       out["waiting"].push_back(Json{{"service", name}, {"tasks", count}, {"reason", reason}});
   for (const auto& [name, move] : effects.moves)
     out["moves"].push_back(Json{{"volume", name}, {"from", move.from}, {"to", move.to}});
+  for (const auto& [place, service] : effects.routes)
+    out["routes"].push_back(Json{{"route", place}, {"service", service}});
   for (const VolumeHome& home : effects.left_behind)
     out["left_behind"].push_back(
         Json{{"service", home.service()}, {"volume", home.volume()}, {"node", home.hostname()}});

@@ -6,10 +6,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "runtime/api/json/record_json.h"
 #include "tools/skein/commands/log_tail.h"
+#include "tools/skein/commands/route_commands.h"
 #include "tools/skein/commands/why_search.h"
 #include "tools/skein/format/record_text.h"
 #include "tools/skein/format/rows.h"
@@ -24,6 +27,7 @@ struct WhyFlags {
   std::string typed;
   ReadFlags read;
   bool records = false;
+  bool is_route = false;
 };
 
 void print_why_records(Terminal& console, const WhyReport& report) {
@@ -50,6 +54,26 @@ void print_explanation(Terminal& console, const control::Explanation& explanatio
   }
 }
 
+// A name with a dot or a slash that is no other object may be that of a route.
+Result<WhyReport> ask_why_or_route(Session& session, control::WhyRequest request, std::optional<control::Kind> kind,
+                                   bool is_route) {
+  Result<WhyReport> report = is_route ? Refusal{} : ask_why(session, request, kind);
+  const bool may_be_route = !kind && request.typed().find_first_of("./") != std::string::npos;
+  if (!is_route && (report || !may_be_route)) return report;
+  const Result<ExplainedRoute> route = explain_route(session, request);
+  if (!route) return is_route ? route.refusal() : report.refusal();
+  request.set_typed(route->service_id);
+  report = ask_why(session, request, control::SERVICES);
+  if (!report) return report;
+  control::Explanation& explanation = report->explanation;
+  std::vector<std::string> notes{route->sentences.begin() + 1, route->sentences.end()};
+  notes.push_back(explanation.sentence());
+  notes.insert(notes.end(), explanation.notes().begin(), explanation.notes().end());
+  explanation.set_sentence(route->sentences.front());
+  explanation.mutable_notes()->Assign(notes.begin(), notes.end());
+  return report;
+}
+
 int answer_why(Session& session, std::optional<control::Kind> kind, const WhyFlags& flags) {
   const auto format = parse_format(flags.read.format);
   if (!format) return session.misuse(format.refusal().text);
@@ -58,7 +82,7 @@ int answer_why(Session& session, std::optional<control::Kind> kind, const WhyFla
   control::WhyRequest request;
   request.set_typed(flags.typed);
   if (moment.has_at()) *request.mutable_at() = moment.at();
-  const auto report = ask_why(session, request, kind);
+  const auto report = ask_why_or_route(session, request, kind, flags.is_route);
   if (!report) return session.fail(report.refusal());
   Terminal& console = session.console;
   if (*format == Format::json) {
@@ -76,6 +100,7 @@ int answer_why(Session& session, std::optional<control::Kind> kind, const WhyFla
 
 void add_why_flags(CLI::App& command, Session& session, std::optional<control::Kind> kind, const char* name) {
   const auto flags = std::make_shared<WhyFlags>();
+  flags->is_route = std::string_view{name} == "route";
   command.add_option(name, flags->typed);
   command.add_option("--format", flags->read.format, "Format output: table, or json for the events");
   command.add_flag("--records", flags->records, "List every record with its ids, without the sentence");
@@ -103,6 +128,8 @@ void add_why_command(CLI::App& app, Session& session) {
                                    {"config", control::CONFIGS},
                                    {"network", control::NETWORKS}})
     add_why_flags(*why->add_subcommand(name, std::string{"Explain the state of a "} + name), session, kind, name);
+  add_why_flags(*why->add_subcommand("route", "Explain where requests for a host and path go"), session, std::nullopt,
+                "route");
   why->require_subcommand(0, 1);
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/rehearsal/rehearsal.h"
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
 #include "events/domain/volume_homes.h"
 
@@ -41,7 +42,10 @@ RehearsalPicture take_picture(const ReadCopy& read) {
       if (task->status().state() == TASK_PENDING && !task->status().error().empty())
         ++picture.waiting[service][task->status().error()];
     }
-    for (const ServicePtr& service : view.services()) count_outdated(view, *service, picture);
+    for (const ServicePtr& service : view.services()) {
+      count_outdated(view, *service, picture);
+      for (const std::string& place : route::places_of(service->spec())) picture.routes[place] = service->spec().name();
+    }
   });
   return picture;
 }
@@ -80,6 +84,9 @@ RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after
     if (tasks.start + tasks.stop > 0 || tasks.later > before.outdated[name]) effects.tasks[name] = tasks;
   }
   effects.waiting = std::move(after.waiting);
+  for (const auto& [place, service] : before.routes) after.routes.try_emplace(place);
+  for (const auto& [place, service] : after.routes)
+    if (before.routes[place] != service) effects.routes[place] = service;
   for (const VolumeHome& was : before.cluster->volumes()) {
     const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
     if (was.node_id().empty() || now == nullptr || now->node_id() == was.node_id()) continue;
@@ -104,6 +111,9 @@ void print_effects(Output& out, const RehearsalEffects& effects) {
   }
   for (const auto& [name, reasons] : effects.waiting)
     for (const auto& [reason, count] : reasons) out << printable("{}: {} wait: {}\n", name, count, reason);
+  for (const auto& [place, service] : effects.routes)
+    out << (service.empty() ? printable("route {} ends\n", place)
+                            : printable("route {} leads to {}\n", place, service));
   for (const auto& [name, move] : effects.moves)
     out << printable("volume {} moves from {} to {}\n", name, move.from, move.to);
   for (const VolumeHome& was : effects.left_behind)

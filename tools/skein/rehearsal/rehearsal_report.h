@@ -21,6 +21,7 @@ struct RehearsalPicture {
   std::map<std::string, std::set<std::string>> running;       // task ids
   std::map<std::string, std::map<std::string, int>> waiting;  // how many for each reason
   std::map<std::string, std::size_t> outdated;                // running tasks that a rollout has yet to replace
+  std::map<std::string, std::string> routes;                  // the service of each host and path
 };
 
 // Waits until the copy has logged nothing for 1.5 s, but at most 30 s: a rollout may take an hour.
@@ -37,7 +38,8 @@ struct RehearsalEffects {
   struct Move {
     std::string from, to;  // host names
   };
-  std::map<std::string, Move> moves;  // by the name of the volume
+  std::map<std::string, Move> moves;          // by the name of the volume
+  std::map<std::string, std::string> routes;  // the new service of a host and path; empty: none
 };
 RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after);
 // "web: 3 tasks start, 3 stop" and "web: 1 wait: no suitable node (...)".

@@ -1,0 +1,49 @@
+// Labels of routes and files of passwords: whatever is accepted adds no section, comment or variable to HAProxy's files.
+#include <algorithm>
+#include <sstream>
+#include <string>
+#include <tuple>
+
+#include "actors/plan/route/route_files.h"
+#include "events/base/check.h"
+#include "events/domain/spec/route_labels.h"
+#include "runtime/entry/haproxy_answers.h"
+#include "runtime/entry/haproxy_config.h"
+#include "tests/fuzz/fuzz.h"
+
+namespace {
+
+// Rules may quote, but a value must not.
+void check_route_text(const std::string& value) { CHECK(value.find_first_of(" \t\r\n\"'#\\{}%,;", 0) == value.npos); }
+
+}  // namespace
+
+SKEIN_FUZZ(route_labels, "host=a.test,*.b.test|port=80|path=/api,/v1.0|strip-path=true|sticky=id|allow=10.0.0.0/8,::1",
+           "x.host=a.test|x.port=1|x.timeout=5s|x.https=off|x.passwords=users|x.maintenance=true") {
+  skein::ServiceSpec spec;
+  std::istringstream labels{std::string{input}};
+  for (std::string key, value; std::getline(labels, key, '=') && std::getline(labels, value, '|');) {
+    spec.add_labels()->set_key("skein.http." + key);
+    spec.mutable_labels()->rbegin()->set_value(value);
+  }
+  for (const skein::RouteSpec& route : skein::route::routes_of(spec)) {
+    for (const auto* list : {&route.hosts(), &route.paths(), &route.allowed()})
+      std::ranges::for_each(*list, check_route_text);
+    check_route_text(route.name() + route.sticky_cookie());
+    skein::entry::Backend backend;
+    *backend.route.mutable_spec() = route;
+    std::istringstream rules{skein::entry::backend_rules(backend)};
+    for (std::string line; std::getline(rules, line);) CHECK(line.starts_with("  ") && line.find('$') == line.npos);
+  }
+}
+
+SKEIN_FUZZ(route_users, "# staff\r\nann:$6$rounds=5000$salt$hash./\nbob@x:$1$a$b\n") {
+  if (const auto users = skein::plan::parse_route_users(input))
+    for (const skein::RouteUser& user : *users) check_route_text(user.name() + user.hash());
+}
+
+SKEIN_FUZZ(haproxy_answers, "1 master 2 [failed: 0]\n# workers\n5 worker 0 1s\n# old workers\n4 worker 1 9s\n",
+           "# pxname,svname,scur,hrsp_2xx,hrsp_5xx,\nb1,t_80,1,5,2,\n") {
+  std::ignore = skein::entry::parse_workers(input);
+  std::ignore = skein::entry::parse_servers(input);
+}

@@ -1,0 +1,77 @@
+"""A server for the tasks behind routes. It runs with the machine's Python, which is mounted into the container.
+
+Port $PORT (80): every path answers the request as JSON. /slow/N waits N seconds first, /socket is a WebSocket that
+echoes. With $GRPC, port 50051 answers /site.Site/Echo. On SIGTERM it ends at once, without finishing its requests.
+"""
+import base64
+import concurrent.futures
+import hashlib
+import http.server
+import json
+import os
+import signal
+import socket
+import time
+
+
+class Site(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    wbufsize = -1
+
+    def do_GET(self):
+        if self.path == "/socket":
+            self.echo_frames()
+            return
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.path.startswith("/slow/"):
+            time.sleep(float(self.path[len("/slow/"):]))
+        answer = json.dumps({"name": os.environ["NAME"], "task": socket.gethostname(), "path": self.requestline.split()[1],
+                             "version": os.environ.get("VERSION"), "body": len(body),
+                             "headers": [[key.lower(), value] for key, value in self.headers.items()]}).encode()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(answer)))
+        self.end_headers()
+        self.wfile.write(answer)
+
+    do_POST = do_GET
+
+    def echo_frames(self):
+        digest = hashlib.sha1((self.headers["Sec-WebSocket-Key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").encode())
+        self.send_response(101)
+        self.send_header("Upgrade", "websocket")
+        self.send_header("Connection", "Upgrade")
+        self.send_header("Sec-WebSocket-Accept", base64.b64encode(digest.digest()).decode())
+        self.end_headers()
+        self.wfile.flush()
+        self.close_connection = True
+        while head := self.rfile.read(6):
+            text = bytes(byte ^ head[2 + i % 4] for i, byte in enumerate(self.rfile.read(head[1] & 127)))
+            self.connection.sendall(bytes([head[0], len(text)]) + text)
+
+    def log_message(self, *_):
+        pass
+
+
+class Server(http.server.ThreadingHTTPServer):
+    request_queue_size = 128
+
+    def server_bind(self):  # without the look-up of its own name
+        self.socket.bind(self.server_address)
+
+    def handle_error(self, *_):
+        pass
+
+
+def serve_grpc():
+    import grpc
+    server = grpc.server(concurrent.futures.ThreadPoolExecutor(2))
+    echo = grpc.stream_stream_rpc_method_handler(lambda requests, _: (b"echo " + each for each in requests))
+    server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("site.Site", {"Echo": echo})])
+    server.add_insecure_port("0.0.0.0:50051")
+    server.start()
+    return server
+
+
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+GRPC = serve_grpc() if "GRPC" in os.environ else None
+Server(("", int(os.environ.get("PORT", 80))), Site).serve_forever()

@@ -1,0 +1,122 @@
+"""No request of a route is lost while tasks, proxies, daemons and the leader change."""
+import json
+import os
+import signal
+import unittest
+
+from lab import Lab, wait_until
+from route_lab import Client, Load, create_site, proxy_pid, proxy_workers, route_labels
+
+
+class RouteChangesTest(unittest.TestCase):
+    def setUp(self):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+
+    def start(self, managers, workers, replicas):
+        self.nodes = self.lab.swarm(managers, workers)
+        self.manager = self.nodes[0]
+        self.client = Client(self.lab.outside())
+        create_site(self.manager, "shop", "--replicas", str(replicas), "--update-monitor", "1s", host="shop.test", port=80,
+                    https="optional", drain_timeout="10s")
+        self.manager.wait_running("shop", replicas)
+        for node in self.nodes:
+            self.client.wait_for(node, "shop.test")
+
+    def update(self, load, version, *flags, manager=None):
+        manager = manager or self.manager
+        manager.docker("service", "update", "--detach", "--env-add", "VERSION=" + version, *flags, "shop")
+
+        def is_complete():
+            versions = [task["Spec"]["ContainerSpec"]["Env"] for task in manager.tasks("shop", running=False)
+                        if task["Status"]["State"] == "running"]
+            return versions and all("VERSION=" + version in each for each in versions)
+        wait_until(is_complete, "only tasks of version " + version + " run", 90)
+        wait_until(lambda: load.answers[-1]["version"] == version, lambda: load.failures[:5])
+
+    def open_socket(self, node):
+        connection = self.client.connect(node.address)
+        self.addCleanup(connection.close)
+        connection.sock.sendall(b"GET /socket HTTP/1.1\r\nHost: shop.test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                                b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
+        self.assertIn(b"s3pPLMBiTxaQ9kYGzzhZRbK+xOo=", connection.sock.recv(4096))  # the example of RFC 6455
+        return connection.sock
+
+    def assert_echoes(self, socket):
+        socket.sendall(b"\x81\x82\0\0\0\0hi")
+        self.assertEqual(socket.recv(100), b"\x81\x02hi")
+
+    def test_updates_scaling_a_drain_and_a_new_leader_lose_nothing(self):
+        self.start(3, 0, 3)
+        with Load(self.client, self.nodes, "shop.test") as load:
+            load.wait_for_more()
+            self.update(load, "2", "--env-add", "PORT=81", "--label-add", "skein.http.port=81")
+            self.manager.docker("node", "update", "--availability", "drain", self.nodes[1].name)
+            wait_until(lambda: not self.nodes[1].docker("ps", "-q"), "the node is drained")
+            self.manager.docker("service", "scale", "--detach", "shop=1")
+            wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1, "one task is left")
+            self.update(load, "3")  # no task runs for a moment
+            self.manager.docker("service", "update", "--detach", "--force", "shop")
+            self.manager.kill()
+            self.manager.start()
+            wait_until(lambda: self.nodes[1].http("GET", "/v1.44/services/shop")[0] == 200, "a new leader")
+            self.update(load, "4", manager=self.nodes[1])
+            load.wait_for_more()
+        self.assertEqual(load.failures, [])
+
+    def test_reloads_and_restarts_of_the_daemon_keep_requests_and_connections(self):
+        self.start(1, 1, 1)
+        worker = self.nodes[1]
+        pid, socket = proxy_pid(worker), self.open_socket(worker)
+        idle = self.client.connect(worker.address, "shop.test" if self.client.wait_for(worker, "shop.test", tls=True) else "")
+        self.addCleanup(idle.close)
+        self.client.ask_on(idle, "shop.test")
+        with Load(self.client, self.nodes, "shop.test") as load:
+            for seconds in range(61, 64):
+                workers = proxy_workers(worker)
+                self.manager.docker("service", "update", "--detach", *route_labels("--label-add", timeout="%ds" % seconds), "shop")
+                wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
+                load.wait_for_more()
+            for end in (worker.stop, worker.kill):
+                workers = proxy_workers(worker)
+                end()
+                load.wait_for_more()
+                worker.start()
+                wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
+            self.assert_echoes(socket)
+            self.manager.docker("service", "update", "--detach", "--env-add", "VERSION=2", "--update-order", "start-first",
+                                "--label-add", "skein.http.drain-timeout=5m", "shop")
+            wait_until(lambda: load.answers[-1]["version"] == "2", "the new task answers")
+            load.wait_for_more(100)
+            self.assert_echoes(socket)  # the old task waits for it
+            socket.close()
+            wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1, "the old task stops")
+        self.assertEqual(load.failures, [])
+        self.assertEqual(proxy_pid(worker), pid)
+        seen = json.loads(self.client.ask_on(idle, "shop.test").text)  # by the first worker, which knows only the old task
+        self.assertEqual(seen["version"], "2")
+        self.assertIn(["x-forwarded-proto", "https"], seen["headers"])
+        self.assertIn(["x-forwarded-for", self.client.address], seen["headers"])
+
+    def test_the_proxy_is_restarted_and_ends_with_the_last_route(self):
+        self.start(1, 1, 1)
+        worker = self.nodes[1]
+        for victim in (lambda: proxy_pid(worker), lambda: int(proxy_workers(worker).pop())):
+            pid = proxy_pid(worker)
+            os.kill(victim(), signal.SIGKILL)
+            wait_until(lambda before=pid: proxy_pid(worker) not in (None, before), "another proxy")
+            self.client.wait_for(worker, "shop.test", tls=True)
+        socket = self.open_socket(worker)
+        self.manager.docker("service", "update", "--detach", "--label-add", "skein.http.drain-timeout=1s", "--replicas", "0", "shop")
+        self.assertEqual(socket.recv(100), b"", "a connection delays the stop only for the drain timeout")
+        self.assertEqual(self.client.wait_for(worker, "shop.test", status=503).text, "This service is not available.\n")
+        worker.docker("swarm", "leave")
+        wait_until(lambda: proxy_pid(worker) is None, "the proxy ends when its node leaves")
+        self.manager.docker("service", "rm", "shop")
+        wait_until(lambda: proxy_pid(self.manager) is None, "the proxy ends with the last route")
+        for node in self.nodes:
+            self.assertIn("ConnectionRefused", self.client.ask(node, "shop.test").text)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,1 @@
+skein_test(runtime_entry_test DEPS skein_entry)
