@@ -171,6 +171,9 @@ class GitClone {
     const std::string said = trimmed(read_in_root(folder_, "output").value_or(""));
     if (code == 0) return said;
     is_given_up_ = !in_time;
+    if (said.find("terminal prompts disabled") != std::string::npos)
+      return Refusal{Errc::unavailable, "git " + words.front() + " of " + address_.repository +
+                                            " failed: the server needs a login in the URL, or has refused it"};
     return Refusal{Errc::unavailable, "git " + words.front() + " of " + address_.repository + " failed: " +
                                           (in_time ? bounded_text(said, kGitTextBytesMax) : "timed out or cancelled")};
   }

@@ -155,6 +155,10 @@ Result<Platform> parse_platform(const std::string& text) {
                  [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   if (rest.find_first_not_of(" /") == std::string::npos)
     return Refusal{Errc::invalid, "\"\" is an invalid OS component of \"" + text + "\": invalid argument"};
+  if (rest.find(',') != std::string::npos)
+    return Refusal{Errc::invalid, "\"" + text + "\": name one platform; images for several are not supported"};
+  if (rest.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-./()+") != std::string::npos)
+    return Refusal{Errc::invalid, "\"" + text + "\": unknown operating system or architecture: invalid argument"};
   std::vector<std::string> parts;
   for (std::size_t at = 0; at <= rest.size();) {
     const std::size_t end = std::min(rest.find('/', at), rest.size());

@@ -27,6 +27,19 @@ std::string check_reason(const std::string& text) {
   return is_line ? "" : "must be one line";
 }
 
+// As in docker, the last one counts if a flag with one value is repeated.
+void allow_repeated_flags(CLI::App& app) {
+  for (std::vector<CLI::App*> left{&app}; !left.empty();) {
+    CLI::App* command = left.back();
+    left.pop_back();
+    for (CLI::Option* option : command->get_options())
+      if (option->nonpositional() && option->get_expected_max() == 1 &&
+          option->get_multi_option_policy() == CLI::MultiOptionPolicy::Throw)
+        option->take_last();
+    for (CLI::App* inner : command->get_subcommands({})) left.push_back(inner);
+  }
+}
+
 void describe(CLI::App& app, Session& session) {
   app.name("skein");
   set_help_style(app);
@@ -58,6 +71,7 @@ void describe(CLI::App& app, Session& session) {
   add_machine_commands(app, session);
   add_completion_command(app, session);
   add_help_command(app, session);
+  allow_repeated_flags(app);
 }
 
 // Inside a rehearsal, whatever was typed or set: the copy alone.
@@ -114,6 +128,8 @@ int run(const std::vector<std::string>& arguments, Terminal& console, ProgramNam
   }
   try_docker_client();
   if (!context.empty()) return with_advice(session.complain(printable("cannot use the context {}", context)));
+  if (const std::string why = needs_docker ? other_meaning(app) : ""; !why.empty())
+    return with_advice(session.misuse(why));
   return with_advice(run_action(app, session, archive));
 }
 

@@ -25,17 +25,34 @@ bool creates_local_network(const CLI::App& command) {
   return drivers.empty() || drivers.back() != "overlay";
 }
 
-}  // namespace
-
-bool needs_docker_client(const CLI::App& app) {
-  const auto is_flag = [](const std::string& word) { return word.starts_with('-'); };
+const CLI::App& chosen_command(const CLI::App& app) {
   const CLI::App* command = &app;
   while (command->remaining().empty() && !command->get_subcommands().empty())
     command = command->get_subcommands().front();
+  return *command;
+}
+
+bool builds_from_input(const CLI::App& command) {
+  return command.get_name() == "build" && command.get_option("path")->results() == std::vector<std::string>{"-"};
+}
+
+}  // namespace
+
+std::string other_meaning(const CLI::App& app) {
+  const CLI::App& command = chosen_command(app);
+  if (creates_local_network(command)) return "only overlay networks can be created: add --driver overlay";
+  if (path_of(command) == "skein tag" && command.get_option("target")->empty())
+    return "tag needs a source and a target image; \"skein tag NAME\" names a moment of the cluster";
+  return {};
+}
+
+bool needs_docker_client(const CLI::App& app) {
+  const auto is_flag = [](const std::string& word) { return word.starts_with('-'); };
+  const CLI::App* command = &chosen_command(app);
   const std::vector<std::string> unknown = command->remaining();
   // The words after the image or container are those of the container's program.
   if (command->get_prefix_command()) return !unknown.empty() && is_flag(unknown.front());
-  return !unknown.empty() || creates_local_network(*command);
+  return !unknown.empty() || !other_meaning(app).empty() || builds_from_input(*command);
 }
 
 void become_docker_client(const std::vector<std::string>& arguments, const Terminal& console) {

@@ -104,7 +104,9 @@ bool reads_this_node(const CLI::App& command) {
 
 // Names the flag without its value.
 std::string words_of_extras(const CLI::App& command) {
-  const auto words = command.remaining();
+  auto words = command.remaining();
+  for (const CLI::App* outer = command.get_parent(); words.empty() && outer != nullptr; outer = outer->get_parent())
+    words = outer->remaining();
   const auto flag = std::ranges::find_if(words, [](const std::string& word) { return word.starts_with('-'); });
   if (flag == words.end()) return "unexpected argument: " + (words.empty() ? "" : words.front());
   const std::string name = flag->substr(0, flag->find('='));
@@ -194,6 +196,8 @@ int report(const CLI::App& app, const CLI::ParseError& error, Terminal& console)
   const bool group = !commands_of(command).empty();
   if (group && !words.empty() && !words.front().starts_with('-'))
     return refuse_command(command, words.front(), console);
+  if (const auto first = app.remaining(); !first.empty() && !first.front().starts_with('-'))
+    return refuse_command(app, first.front(), console);
   if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
     const bool version = dynamic_cast<const CLI::CallForVersion*>(&error) != nullptr;
     console.out << (version ? printable("{}\n", std::string{error.what()}) : help_of(command));

@@ -1,4 +1,6 @@
 // docker build, by the API of Docker's classic builder.
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -34,6 +36,17 @@ Result<nlohmann::json> json_in(const Query& query, const char* key) {
   return value;
 }
 
+// A core dump would bring the secrets of a step into its layer. A step may still raise the limit.
+nlohmann::json without_core_dumps(nlohmann::json ulimits) {
+  for (const nlohmann::json& each : ulimits)
+    if (each.is_object() && each.contains("Name") && each["Name"] == "core") return ulimits;
+  rlimit own{};
+  ::getrlimit(RLIMIT_CORE, &own);
+  const std::int64_t hard = own.rlim_max == RLIM_INFINITY ? -1 : static_cast<std::int64_t>(own.rlim_max);
+  ulimits.push_back({{"Name", "core"}, {"Soft", 0}, {"Hard", hard}});
+  return ulimits;
+}
+
 // The options of RUN's containers, as for `docker run`.
 Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query, bool has_network) {
   nlohmann::json host = nlohmann::json::object();
@@ -53,7 +66,7 @@ Result<StandaloneSpec> step_in(const ApiContext& context, const Query& query, bo
   if (const auto hosts = query.all("extrahosts"); !hosts.empty()) host["ExtraHosts"] = hosts;
   auto ulimits = json_in(query, "ulimits");
   if (!ulimits) return ulimits.refusal();
-  if (ulimits->is_array()) host["Ulimits"] = *ulimits;
+  host["Ulimits"] = without_core_dumps(ulimits->is_array() ? *ulimits : nlohmann::json::array());
   const nlohmann::json config = {{"HostConfig", host}};
   ReadFault fault;
   StandaloneWanted wanted = standalone_from_json(JsonReader{config, "Build", fault}, context.node.facts().cgroups);

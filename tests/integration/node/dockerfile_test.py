@@ -424,7 +424,7 @@ class SkeinBuildTest(Builds):
 
     def test_a_stack_is_updated_when_its_image_changes(self):
         node = self.node
-        node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        node.docker("swarm", "init", "--advertise-addr", "127.0.0.1", status=None)
         folder = self.folder({"app/Dockerfile": file_of(FROM_SHELL + 'ARG V\nENV V=$V\nCMD ["sleep", "600"]')})
 
         def deploy(more, status=0):
@@ -443,6 +443,23 @@ class SkeinBuildTest(Builds):
         self.assertNotEqual(deploy({"args": {"V": "2"}}), first)
         deploy({"ssh": ["default"]}, status=1)
         self.assertIn("services.web.build.ssh: it is not supported", node.stderr)
+
+    def test_the_images_of_a_stack_are_built_after_their_bases(self):
+        def service(text, **more):
+            return {"build": {"context": ".", "dockerfile_inline": text, "no_cache": "${UNSET:-false}"},
+                    "deploy": {"replicas": 0}, **more}
+        self.node.docker("swarm", "init", "--advertise-addr", "127.0.0.1", status=None)
+        for version in ("old", "new"):
+            services = {"app": service("FROM own-base"), "base": service("FROM scratch\nLABEL v=" + version, image="own-base")}
+            folder = self.folder({"stack.yml": json.dumps({"services": services})})
+            self.node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "layers")
+            self.assertEqual(self.node.docker("inspect", "-f", "{{.Config.Labels.v}}", "layers_app:latest"), version)
+
+    def test_several_platforms_are_refused_and_steps_write_no_core_dumps(self):
+        folder = self.folder({"Dockerfile": file_of(FROM_SHELL + 'RUN test "$(ulimit -c)" = 0')})
+        self.node.skein("build", "--platform", "linux/amd64,linux/arm64", folder, status=1)
+        self.assertIn("name one platform", self.node.stderr)
+        self.node.skein("build", "--progress=plain", "--load", "-f", "none", "-f", folder + "/Dockerfile", folder)
 
     def test_the_doctor_names_the_command_for_buildx(self):
         folder = self.folder({"cli-plugins/docker-buildx": B})

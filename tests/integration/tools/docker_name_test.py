@@ -54,7 +54,8 @@ class DockerNameTest(OneNodeTest):
 
     def test_arguments_are_passed_unchanged(self):
         self.other_is('printf "[%s]" "$@"')
-        for words in (["push", "a b", "", "$HOME"], ["--config", "x", "ps"], ["run", "-d", "--mount", "m", "-x"]):
+        for words in (["push", "a b", "", "$HOME"], ["--config", "x", "ps"], ["run", "-d", "--mount", "m", "-x"],
+                      ["build", "-"]):
             self.assertEqual(self.docker(*words), "".join("[%s]" % word for word in words))
 
     def test_commands_for_another_daemon(self):
@@ -72,6 +73,12 @@ class DockerNameTest(OneNodeTest):
         self.assertRegex(self.docker("push", "app", status=1), "(?s)unknown command.*" + ADVICE)
         self.assertRegex(self.docker("run", "--mount", "x", "app", status=125), "(?s)unknown flag: --mount.*" + ADVICE)
         self.assertIn(ADVICE + " and docker-compose-plugin", self.docker("compose", "up", status=1))
+        self.assertIn("unknown command: skein buildx", self.docker("buildx", "build", ".", status=1))
+        self.assertIn("unknown flag: -D", self.docker("-D", "ps", status=125))
+
+    def test_a_line_that_means_something_else_to_skein_is_refused(self):
+        self.assertIn("only overlay networks", self.docker("network", "create", "plain", status=125))
+        self.assertIn("needs a source and a target", self.docker("tag", "app", status=125))
 
     def test_a_script_that_calls_skein_again_ends(self):
         self.other_is('exec %s/docker "$@"' % self.ours)

@@ -49,7 +49,8 @@ Result<void> add_build_secret(const std::string& typed, const Environment& envir
 
 int build_image(Session& session, BuildFlags flags) {
   BuildOrder& order = flags.order;
-  if (order.context == "-") return session.misuse("a context from standard input is not supported: use docker build");
+  if (order.context == "-")
+    return session.misuse("a context from standard input is not supported: use Docker's client");
   const Environment environment = environment_of(session.console);
   for (const std::string& typed : flags.arguments) {
     const std::size_t equals = typed.find('=');
@@ -95,6 +96,8 @@ void add_build_command(CLI::App& parent, Session& session) {
   command->add_flag("--no-cache", order.no_cache, "Do not use cache when building the image");
   command->add_flag("--pull", order.pull, "Always attempt to pull a newer version of the image");
   command->add_flag("-q,--quiet", order.quiet, "Suppress the build output and print image ID on success");
+  command->add_option("--progress", "Accepted for scripts: the output is always plain");
+  command->add_flag("--load", "Accepted for scripts: the image is always stored on the node");
   command->add_option("--iidfile", flags->id_file, "Write the image ID to the file");
   command->add_option("path", order.context, "A folder, or the URL of a Git repository, an archive or a Dockerfile")
       ->required();

@@ -1,7 +1,10 @@
 #include "tools/skein/build/stack_builds.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -69,8 +72,8 @@ Result<void> read_build_key(const std::string& key, const YamlValue& value, cons
     (key == "cache_from" ? into.cache_from : into.hosts) = value.get<std::vector<std::string>>();
   } else if (key == "dockerfile_inline" && value.is_string()) {
     into.dockerfile_text = value.get<std::string>();
-  } else if ((key == "no_cache" || key == "pull") && value.is_boolean()) {
-    (key == "pull" ? into.pull : into.no_cache) = value;
+  } else if ((key == "no_cache" || key == "pull") && (value.is_boolean() || value == "true" || value == "false")) {
+    (key == "pull" ? into.pull : into.no_cache) = value.is_boolean() ? value.get<bool>() : value == "true";
   } else if (key == "secrets" && value.is_array()) {
     return add_compose_secrets(value, document, into);
   } else if (!key.starts_with("x-")) {
@@ -96,6 +99,46 @@ Result<BuildOrder> order_of(const std::string& name, const YamlValue& document, 
   return order;
 }
 
+// Whether the image is a word in the Dockerfile or in an argument, as after FROM and --from=.
+bool names_image(const BuildOrder& order, const std::string& dockerfile, const std::string& image) {
+  const auto is_it = [&image](const std::string& word) {
+    return word == image || word + ":latest" == image || word == image + ":latest";
+  };
+  std::string text = dockerfile;
+  for (const auto& [name, value] : order.arguments) text += " " + value;
+  std::ranges::replace_if(
+      text, [](char c) { return c == '=' || c == ',' || c == '"'; }, ' ');
+  std::istringstream words{text};
+  return std::any_of(std::istream_iterator<std::string>{words}, {}, is_it);
+}
+
+std::string dockerfile_of(const BuildOrder& order) {
+  if (order.dockerfile_text) return *order.dockerfile_text;
+  if (is_remote_context(order.context)) return {};
+  const auto text = read_text_file(order.dockerfile.empty() ? order.context + "/Dockerfile" : order.dockerfile);
+  return text ? *text : std::string{};
+}
+
+// A service comes after those whose image it names or that it depends on; otherwise, and in a cycle, by name.
+std::vector<std::string> build_sequence(const std::map<std::string, BuildOrder>& orders, const YamlValue& services) {
+  std::map<std::string, std::set<std::string>> waits_for;
+  for (const auto& [name, order] : orders) {
+    const std::string dockerfile = dockerfile_of(order);
+    std::set<std::string>& bases = waits_for[name];
+    for (const auto& [other, its] : orders)
+      if (other != name && names_image(order, dockerfile, its.tags.front())) bases.insert(other);
+    for (const YamlValue& other : services[name].value("depends_on", YamlValue::array()))
+      if (other.is_string() && orders.contains(other.get<std::string>())) bases.insert(other.get<std::string>());
+  }
+  std::vector<std::string> sequence;
+  while (!waits_for.empty()) {
+    auto next = std::ranges::find_if(waits_for, [](const auto& each) { return each.second.empty(); });
+    sequence.push_back(waits_for.extract(next == waits_for.end() ? waits_for.begin() : next).key());
+    for (auto& [name, bases] : waits_for) bases.erase(sequence.back());
+  }
+  return sequence;
+}
+
 }  // namespace
 
 Result<std::set<std::string>> build_stack_images(Session& session, const StackBuilds& builds, YamlValue& document) {
@@ -109,7 +152,8 @@ Result<std::set<std::string>> build_stack_images(Session& session, const StackBu
   drop_build_secrets(document);
   std::set<std::string> built;
   std::map<std::string, std::string> renamed;
-  for (const auto& [name, order] : orders) {
+  for (const std::string& name : build_sequence(orders, document["services"])) {
+    const BuildOrder& order = orders.at(name);
     session.console.out << "Building " << name << std::endl;
     const auto id = send_build(session, order);
     if (!id) return id.refusal();
