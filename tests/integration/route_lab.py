@@ -25,7 +25,8 @@ def create_site(manager, name, *flags, status=0, **labels):
     mounts = [word for source, target in (("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"),
                                           (SITE, "/site.py"))
               for word in ("--mount", "type=bind,readonly,src=%s,dst=%s" % (source, target))]
-    return manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--env", "NAME=" + name,
+    return manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--env",
+                          "NAME=" + name,
                           "--entrypoint", "/usr/bin/python3 -B /site.py", *mounts, *route_labels(**labels), *flags,
                           "skein/whoami:1", status=status)
 
@@ -82,7 +83,8 @@ class Client:
         def has_status():
             last[:] = [self.ask(node, host, path, **more)]
             return last[0].status == status
-        wait_until(has_status, lambda: "%s%s answers %d, not %s\n%s" % (host, path, status, last, node.log()[-3000:]), 60)
+        wait_until(has_status, lambda: "%s%s answers %d, not %s\n%s" % (host, path, status, last, node.log()[-3000:]),
+                   60)
         return last[0]
 
     def site(self, node, host, path="/", **more):

@@ -25,7 +25,8 @@ class Site(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if self.path.startswith("/slow/"):
             time.sleep(float(self.path[len("/slow/"):]))
-        answer = json.dumps({"name": os.environ["NAME"], "task": socket.gethostname(), "path": self.requestline.split()[1],
+        answer = json.dumps({"name": os.environ["NAME"], "task": socket.gethostname(),
+                             "path": self.requestline.split()[1],
                              "version": os.environ.get("VERSION"), "body": len(body),
                              "headers": [[key.lower(), value] for key, value in self.headers.items()]}).encode()
         self.send_response(200)

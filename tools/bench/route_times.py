@@ -109,7 +109,8 @@ def change(lab: Lab, sizes: list[int]) -> None:
     for size in sizes:
         for number in range(count, size):
             nodes[0].http("POST", "/v1.44/services/create", {
-                "Name": "s%d" % number, "Labels": labelled("s%d.test" % number), "Mode": {"Replicated": {"Replicas": 0}},
+                "Name": "s%d" % number, "Labels": labelled("s%d.test" % number),
+                "Mode": {"Replicated": {"Replicas": 0}},
                 "TaskTemplate": {"ContainerSpec": {"Image": "skein/whoami:1"}}})
         count = size
         for node in nodes:

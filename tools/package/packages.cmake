@@ -26,7 +26,7 @@ set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS "ca-certificates, curl, btrfs-progs, r
 pkg_check_modules(nats QUIET libnats)
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" nats_abi "${nats_VERSION}")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_SUGGESTS
-    "skein-docker, docker-ce-cli | docker-cli, haproxy (>= 2.6), iptables, apparmor, git, librdkafka1, libnats${nats_abi}")
+    "skein-docker, docker-ce-cli | docker-cli, haproxy, iptables, apparmor, git, librdkafka1, libnats${nats_abi}")
 set(CPACK_DEBIAN_SKEIN_DEBUGINFO_PACKAGE ON)
 set(CPACK_DEBIAN_SKEIN_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_SOURCE_DIR}/skein/conffiles;${CMAKE_CURRENT_SOURCE_DIR}/skein/postinst"

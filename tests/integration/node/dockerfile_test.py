@@ -450,7 +450,8 @@ class SkeinBuildTest(Builds):
                     "deploy": {"replicas": 0}, **more}
         self.node.docker("swarm", "init", "--advertise-addr", "127.0.0.1", status=None)
         for version in ("old", "new"):
-            services = {"app": service("FROM own-base"), "base": service("FROM scratch\nLABEL v=" + version, image="own-base")}
+            services = {"app": service("FROM own-base"), "base": service("FROM scratch\nLABEL v=" + version,
+                                                                         image="own-base")}
             folder = self.folder({"stack.yml": json.dumps({"services": services})})
             self.node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "layers")
             self.assertEqual(self.node.docker("inspect", "-f", "{{.Config.Labels.v}}", "layers_app:latest"), version)

@@ -17,7 +17,8 @@ class RouteChangesTest(unittest.TestCase):
         self.nodes = self.lab.swarm(managers, workers)
         self.manager = self.nodes[0]
         self.client = Client(self.lab.outside())
-        create_site(self.manager, "shop", "--replicas", str(replicas), "--update-monitor", "1s", host="shop.test", port=80,
+        create_site(self.manager, "shop", "--replicas", str(replicas), "--update-monitor", "1s", host="shop.test",
+                    port=80,
                     https="optional", drain_timeout="10s")
         self.manager.wait_running("shop", replicas)
         for node in self.nodes:
@@ -37,7 +38,8 @@ class RouteChangesTest(unittest.TestCase):
     def open_socket(self, node):
         connection = self.client.connect(node.address)
         self.addCleanup(connection.close)
-        connection.sock.sendall(b"GET /socket HTTP/1.1\r\nHost: shop.test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+        connection.sock.sendall(b"GET /socket HTTP/1.1\r\nHost: shop.test\r\n"
+                                b"Connection: Upgrade\r\nUpgrade: websocket\r\n"
                                 b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
         self.assertIn(b"s3pPLMBiTxaQ9kYGzzhZRbK+xOo=", connection.sock.recv(4096))  # the example of RFC 6455
         return connection.sock
@@ -54,7 +56,8 @@ class RouteChangesTest(unittest.TestCase):
             self.manager.docker("node", "update", "--availability", "drain", self.nodes[1].name)
             wait_until(lambda: not self.nodes[1].docker("ps", "-q"), "the node is drained")
             self.manager.docker("service", "scale", "--detach", "shop=1")
-            wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1, "one task is left")
+            wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1,
+                       "one task is left")
             self.update(load, "3")  # no task runs for a moment
             self.manager.docker("service", "update", "--detach", "--force", "shop")
             self.manager.kill()
@@ -68,13 +71,15 @@ class RouteChangesTest(unittest.TestCase):
         self.start(1, 1, 1)
         worker = self.nodes[1]
         pid, socket = proxy_pid(worker), self.open_socket(worker)
-        idle = self.client.connect(worker.address, "shop.test" if self.client.wait_for(worker, "shop.test", tls=True) else "")
+        self.client.wait_for(worker, "shop.test", tls=True)
+        idle = self.client.connect(worker.address, "shop.test")
         self.addCleanup(idle.close)
         self.client.ask_on(idle, "shop.test")
         with Load(self.client, self.nodes, "shop.test") as load:
             for seconds in range(61, 64):
                 workers = proxy_workers(worker)
-                self.manager.docker("service", "update", "--detach", *route_labels("--label-add", timeout="%ds" % seconds), "shop")
+                self.manager.docker("service", "update", "--detach",
+                                    *route_labels("--label-add", timeout="%ds" % seconds), "shop")
                 wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
                 load.wait_for_more()
             for end in (worker.stop, worker.kill):
@@ -84,16 +89,18 @@ class RouteChangesTest(unittest.TestCase):
                 worker.start()
                 wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
             self.assert_echoes(socket)
-            self.manager.docker("service", "update", "--detach", "--env-add", "VERSION=2", "--update-order", "start-first",
+            self.manager.docker("service", "update", "--detach", "--env-add", "VERSION=2", "--update-order",
+                                "start-first",
                                 "--label-add", "skein.http.drain-timeout=5m", "shop")
             wait_until(lambda: load.answers[-1]["version"] == "2", "the new task answers")
             load.wait_for_more(100)
             self.assert_echoes(socket)  # the old task waits for it
             socket.close()
-            wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1, "the old task stops")
+            wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1,
+                       "the old task stops")
         self.assertEqual(load.failures, [])
         self.assertEqual(proxy_pid(worker), pid)
-        seen = json.loads(self.client.ask_on(idle, "shop.test").text)  # by the first worker, which knows only the old task
+        seen = json.loads(self.client.ask_on(idle, "shop.test").text)  # its worker knows only the old task
         self.assertEqual(seen["version"], "2")
         self.assertIn(["x-forwarded-proto", "https"], seen["headers"])
         self.assertIn(["x-forwarded-for", self.client.address], seen["headers"])
@@ -107,7 +114,8 @@ class RouteChangesTest(unittest.TestCase):
             wait_until(lambda before=pid: proxy_pid(worker) not in (None, before), "another proxy")
             self.client.wait_for(worker, "shop.test", tls=True)
         socket = self.open_socket(worker)
-        self.manager.docker("service", "update", "--detach", "--label-add", "skein.http.drain-timeout=1s", "--replicas", "0", "shop")
+        self.manager.docker("service", "update", "--detach", "--label-add", "skein.http.drain-timeout=1s", "--replicas",
+                            "0", "shop")
         self.assertEqual(socket.recv(100), b"", "a connection delays the stop only for the drain timeout")
         self.assertEqual(self.client.wait_for(worker, "shop.test", status=503).text, "This service is not available.\n")
         worker.docker("swarm", "leave")

@@ -45,7 +45,8 @@ class RoutesTest(unittest.TestCase):
 
     def relabel(self, **labels):
         """Gives shop a route `extra`, until the end of the test."""
-        labels = {"extra__" + key: value for key, value in {"host": "extra.test", "port": 80, "https": "off", **labels}.items()}
+        labels = {"extra__" + key: value for key, value in {"host": "extra.test", "port": 80, "https": "off",
+                                                            **labels}.items()}
         self.manager.docker("service", "update", "--detach", *route_labels("--label-add", **labels), "shop")
         self.addCleanup(self.remove_labels, [word.split("=")[0] for word in route_labels("--label-rm", **labels)])
         self.wait_for_nodes()
@@ -73,7 +74,8 @@ class RoutesTest(unittest.TestCase):
 
     def test_hosts_and_paths_choose_the_service_on_every_node(self):
         workers = proxy_workers(self.worker)
-        self.create("api", "--env", "PORT=8000", host="shop.test,a.shops.test", path="/api/,/v2", port=8000, https="off")
+        self.create("api", "--env", "PORT=8000", host="shop.test,a.shops.test", path="/api/,/v2", port=8000,
+                    https="off")
         self.addCleanup(self.manager.docker, "service", "rm", "api")
         self.manager.wait_running("api", 1)
         self.wait_for_nodes()
@@ -90,7 +92,8 @@ class RoutesTest(unittest.TestCase):
         self.assertLessEqual(proxy_workers(self.worker), workers, "a new route needs no reload")
 
     def test_the_task_sees_the_client_and_not_what_the_client_claims(self):
-        claims = {"X-Forwarded-For": "1.2.3.4", "X-Real-IP": "1.2.3.4", "X-Forwarded-Proto": "https", "Forwarded": "for=x"}
+        claims = {"X-Forwarded-For": "1.2.3.4", "X-Real-IP": "1.2.3.4", "X-Forwarded-Proto": "https",
+                  "Forwarded": "for=x"}
         for name, values in (("x-forwarded-for", [self.client.address]), ("x-real-ip", [self.client.address]),
                              ("x-forwarded-proto", ["http"]), ("x-forwarded-host", ["shop.test"]), ("forwarded", [])):
             self.assertEqual(self.seen_headers(self.client, name, headers=claims), values)
@@ -102,7 +105,8 @@ class RoutesTest(unittest.TestCase):
         self.relabel(https="redirect")
         self.setting("http.trusted-proxies", self.client.address + ",192.0.2.0/24")
         claims = {"X-Forwarded-For": "6.6.6.6, 198.51.100.7, 192.0.2.9", "X-Forwarded-Proto": "https"}
-        self.assertEqual(self.seen_headers(self.client, "x-forwarded-for", "extra.test", headers=claims), ["198.51.100.7"])
+        self.assertEqual(self.seen_headers(self.client, "x-forwarded-for", "extra.test", headers=claims),
+                         ["198.51.100.7"])
         self.assertEqual(self.seen_headers(self.client, "x-forwarded-for"), [self.client.address])
         self.assertEqual(self.other.ask(self.worker, "extra.test", headers=claims).status, 308)
         self.setting("http.proxy-protocol", "on")
@@ -125,7 +129,8 @@ class RoutesTest(unittest.TestCase):
         self.create("rpc", "--env", "GRPC=1", host="rpc.test", port=50051, protocol="grpc")
         self.addCleanup(self.manager.docker, "service", "rm", "rpc")
         self.manager.wait_running("rpc", 1)
-        done = subprocess.run(["nsenter", "--net=/run/netns/" + self.client.netns, "/usr/bin/python3", "-c", GRPC_CLIENT,
+        done = subprocess.run(["nsenter", "--net=/run/netns/" + self.client.netns, "/usr/bin/python3", "-c",
+                               GRPC_CLIENT,
                                self.worker.address], input=self.manager.skein("certificate", "root"), text=True,
                               capture_output=True, check=False, timeout=60, env={"PATH": os.environ["PATH"]})
         self.assertEqual(done.stdout.strip(), "[b'echo a', b'echo b']", done.stderr)
@@ -173,7 +178,8 @@ class RoutesTest(unittest.TestCase):
     def test_a_cookie_keeps_a_client_with_its_task_while_that_runs(self):
         self.create("cart", "--replicas", "2", host="cart.test", port=80, https="off", sticky="true")
         self.addCleanup(self.manager.docker, "service", "rm", "cart")
-        wait_until(lambda: len({self.client.site(self.worker, "cart.test")["task"] for _ in range(2)}) == 2, "two tasks")
+        wait_until(lambda: len({self.client.site(self.worker, "cart.test")["task"] for _ in range(2)}) == 2,
+                   "two tasks")
         first = self.client.ask(self.worker, "cart.test")
         cookie = {"Cookie": first.headers["Set-Cookie"].split(";")[0]}
         for node in (self.manager, self.worker) * 3:
@@ -217,7 +223,8 @@ class RoutesTest(unittest.TestCase):
         self.client.wait_for(self.manager, "shop.test")
         with in_namespace(self.worker.netns, lambda: socket.create_server(("", 443))):
             self.manager.docker("node", "update", "--label-rm", "skein.entry", self.manager.name)
-            wait_until(lambda: "cannot listen on port 443: Address already in use" in self.manager.skein("route", "nodes"),
+            wait_until(lambda: "cannot listen on port 443: Address already in use" in self.manager.skein("route",
+                                                                                                         "nodes"),
                        lambda: self.manager.skein("route", "nodes"))
             self.manager.skein("route", "ls")
             self.assertIn("Entry node %s: cannot listen" % self.worker.name, self.manager.stderr)
@@ -236,7 +243,8 @@ class RoutesTest(unittest.TestCase):
         self.assertEqual(found.stdout, "")
 
     def test_the_log_knows_routes(self):
-        before = self.manager.skein("tag", "create", "before-extra") and "before-extra"
+        before = "before-extra"
+        self.manager.skein("tag", before)
         self.manager.skein("--reason", "launch", "service", "update", "--detach",
                            *route_labels("--label-add", extra__host="new.test", extra__port=80), "shop")
         routes = ("route", "ls", "--format", "{{.Route}} {{.Service}} {{.HTTPS}}")
