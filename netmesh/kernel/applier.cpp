@@ -113,7 +113,9 @@ class Applying {
     return handles_.in(step.space, [&](Links& links) -> Result<void> {
       if (!step.link.parent.empty())
         if (auto prepared = prepare_announcement(links, step); !prepared) return prepared;
-      if (auto dressed = links.dress(step.name, step.link); !dressed) return dressed;
+      Link link = step.link;
+      if (step.has_mac) link.mac.clear();
+      if (auto dressed = links.dress(step.name, link); !dressed) return dressed;
       const auto index = links.index_of(step.name);
       if (!index) return index.refusal();
       for (const std::string& cidr : step.strange) {

@@ -193,9 +193,10 @@ class Planning {
     // The kernel removes the routes of a link together with its last address.
     if (!strange.empty()) std::erase_if(have_[space].routes, [&](const Route& route) { return route.link == name; });
     // It removes the neighbours of a link whose MAC address changes.
-    if (found != links.end() && !want.mac.empty() && want.mac != found->second.mac)
+    const bool has_mac = found != links.end() && want.mac == found->second.mac;
+    if (found != links.end() && !want.mac.empty() && !has_mac)
       std::erase_if(have_[space].neighbours.macs, [&](const auto& entry) { return entry.first.first == name; });
-    add(DressLink{space, name, want, std::move(strange)});
+    add(DressLink{space, name, want, std::move(strange), has_mac});
   }
 
   void join(const Leg& leg) {

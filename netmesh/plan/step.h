@@ -41,6 +41,7 @@ struct DressLink {
   std::string name;
   Link link;
   std::vector<std::string> strange;
+  bool has_mac = false;  // already; setting it again would remove the neighbours of the link
 };
 struct SetSysctl {
   std::string space;

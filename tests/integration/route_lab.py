@@ -22,8 +22,9 @@ def route_labels(flag="--label", **labels):
 
 
 def create_site(manager, name, *flags, status=0, **labels):
-    mounts = [word for source, target in (("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"),
-                                          (SITE, "/site.py"))
+    # Sorted as `docker service update` sorts them, which would otherwise replace the tasks.
+    places = sorted((("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"), (SITE, "/site.py")))
+    mounts = [word for source, target in places
               for word in ("--mount", "type=bind,readonly,src=%s,dst=%s" % (source, target))]
     return manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--env",
                           "NAME=" + name,

@@ -189,7 +189,9 @@ RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes) {
 void guard_routes(RuleSet& rules, RuleSet& frame_rules) {
   const json from_task = match(meta("iifname"), std::string{kTaskLinkPrefix} + "*");
   add_base_chain(frame_rules, "prerouting", "filter", "prerouting", 0);
-  frame_rules.chains["prerouting"] = {rule(from_task, from_router(), verdict("drop"))};
+  // A range, because versions of nftables list a mask differently in this family.
+  const json routers = {{"range", {router_mac({}), router_mac(Ipv4{UINT32_MAX})}}};
+  frame_rules.chains["prerouting"] = {rule(from_task, match(field("ether", "saddr"), routers), verdict("drop"))};
   rules.chains["marking"].push_back(
       rule(is_original(), match(meta("iifname"), kOverlayBridge), match(frame_bits(48, 16), kRouterMacStart, "!="),
            match({{"fib", {{"result", "type"}, {"flags", {"daddr"}}}}}, "local", "!="), verdict("drop")));

@@ -195,7 +195,7 @@ class RoutesTest(unittest.TestCase):
         for flags, labels, text in (
                 ((), {"host": "shop.test."}, "route shop.test is already in use by service 'shop'"),
                 ((), {"host": "a.test\nbackend x{"}, "label skein.http.host: must be a name such as"),
-                ((), {"hots": "a.test"}, 'did you mean "host"'),
+                ((), {"hosts": "a.test"}, 'did you mean "host"'),
                 ((), {"host": "a.test", "passwords": "none"}, "label skein.http.passwords: secret none not found"),
                 (("-p", "443:80"), {"host": "a.test"}, "the TCP ports 80 and 443 cannot be published")):
             create_site(self.manager, "refused", *flags, status=1, port=80, **labels)
