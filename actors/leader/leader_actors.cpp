@@ -61,6 +61,8 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
   watch_ = spawn_watch(parent_, args_.node_id);
+  if (args_.world->certificates)
+    certificates_ = spawn_certificates(parent_, {args_.node_id, args_.world, args_.log, args_.seed});
   revert_ = spawn_revert(parent_, {args_.node_id, args_.world, args_.self, read_});
   catalog_ = spawn_catalog(parent_, {read_, args_.node_id, args_.seed->index});
   tell_nodes();
@@ -78,6 +80,7 @@ LeaderActors::~LeaderActors() {
   end_actor(reaper_);
   end_actor(watch_);
   end_actor(revert_);
+  if (certificates_) end_actor(certificates_);
   end_actor(catalog_);
   end_actor(routes_);
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
@@ -252,7 +255,10 @@ void LeaderActors::route(const LogCreditFor& credit) {
 // ---- commands ------------------------------------------------------------------------------------------------------
 
 void LeaderActors::submit(const Submit& submit) {
-  submit.command->has_read_route_status() ? caf::anon_send(routes_, submit) : commands_->submit(submit);
+  if (submit.command->has_read_route_status()) return caf::anon_send(routes_, submit);
+  if (aggregate_of(*submit.command) != Aggregate::certificate) return commands_->submit(submit);
+  if (certificates_) return caf::anon_send(certificates_, submit);
+  submit.reply(refused(submit.command->id(), {Errc::unimplemented, "a rehearsal does not change certificates"}));
 }
 
 // An actor whose service is gone may still be asked for an update that waited for virtual IPs.
@@ -330,6 +336,8 @@ void LeaderActors::follow(const FoldedRecord& record) {
 
 void LeaderActors::tell(const FoldedRecords& records) {
   if (has_had_routes_) caf::anon_send(routes_, records);
+  for (const FoldedRecordPtr& record : *records)
+    if (certificates_ && concerns_certificates(*record)) caf::anon_send(certificates_, CertificateInputs{record});
   const auto concerns_networks = [](const FoldedChange& folded) { return !row_of(folded.change.kind).generic; };
   const auto has_such = [&](const FoldedRecordPtr& record) {
     return std::ranges::any_of(record->changes, concerns_networks);

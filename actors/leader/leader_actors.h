@@ -21,6 +21,7 @@
 #include "actors/base/scheduler_messages.h"
 #include "actors/base/watch_messages.h"
 #include "actors/leader/admission.h"
+#include "actors/leader/certificates_actor.h"
 #include "actors/leader/command_router.h"
 #include "actors/leader/image_recorder.h"
 #include "actors/leader/membership_actor.h"
@@ -113,6 +114,7 @@ class LeaderActors {
   RoutesActor routes_;
   bool has_had_routes_ = false;  // in this term; until then the routes actor gets no records
   RevertActor revert_;
+  CertificatesActor certificates_;  // null: the World has no ports for them
   std::map<std::string, NodeActor, std::less<>> node_actors_;
   std::map<std::string, ServiceActor, std::less<>> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)

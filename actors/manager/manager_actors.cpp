@@ -23,9 +23,9 @@ constexpr std::chrono::seconds kHandOverWait{2};
 // The World of a manager's actors, with the clock that it refers to.
 struct ManagerWorld {
   explicit ManagerWorld(const ManagerArgs& args)
-      : clock{*args.clock}, world{&clock, args.make_rng, [log = args.parts.log](const std::string& digest) {
-                                    return log->payload(digest);
-                                  }} {}
+      : clock{*args.clock},
+        world{&clock, args.make_rng, [log = args.parts.log](const std::string& digest) { return log->payload(digest); },
+              args.parts.certificates} {}
   ClusterClock clock;
   World world;
 };

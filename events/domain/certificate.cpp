@@ -1,5 +1,6 @@
 #include "events/domain/certificate.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -8,6 +9,8 @@
 
 namespace skein::certificate {
 namespace {
+
+constexpr std::int64_t kIssuedWeek_ns = kSecondNs * 7 * 24 * 3600;
 
 void add_recent_time(google::protobuf::RepeatedField<std::int64_t>& times, std::int64_t at_ns) {
   if (times.size() >= kTimesKept) times.erase(times.begin());
@@ -41,12 +44,18 @@ void fold_order(SiteCertificate& state, const Event& event) {
 
 }  // namespace
 
-Result<Decision> decide(const SiteCertificate& state, const RenewCertificate& /*command*/) {
+Result<Decision> decide(const SiteCertificate& state, const RenewCertificate& /*command*/, WallTime now) {
   const std::string& host = state.spec().name();
   if (state.services().empty()) return Refusal{Errc::conflict, "no route uses the certificate of " + host};
   if (state.facts().source() == CertificateFacts::SECRET) {
     return Refusal{Errc::conflict, "the certificate of " + host + " is from the secret " + state.facts().origin() +
                                        "; put a new certificate into that secret"};
+  }
+  const auto is_recent = [&](std::int64_t at_ns) { return at_ns > now.ns - kIssuedWeek_ns; };
+  if (state.facts().source() == CertificateFacts::AUTHORITY && !state.has_problem() &&
+      std::ranges::count_if(state.issued_ns(), is_recent) >= kRenewalsPerWeek) {
+    return Refusal{Errc::exhausted, "the certificate of " + host + " was issued " + std::to_string(kRenewalsPerWeek) +
+                                        " times within a week; authorities limit that"};
   }
   Decision decision;
   decision.events.push_back(event_for(state.id()));

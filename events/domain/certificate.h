@@ -1,6 +1,7 @@
 // The certificate of one host of HTTP routes, and the cluster's authority for them.
 //
-//   RenewCertificate  -> CertificateRenewalRequested   refused: no route uses it; it is from a secret
+//   RenewCertificate  -> CertificateRenewalRequested   refused: no route uses it; it is from a secret; it was
+//                                                      issued kRenewalsPerWeek times in the last week
 //   RemoveCertificate -> CertificateRemoved            refused: a route uses it
 //
 // All other events are the leader's own decisions (actors/plan/certificate). Invariant: a key is erased in the record
@@ -12,8 +13,10 @@
 namespace skein::certificate {
 
 inline constexpr int kTimesKept = 10;  // of `ordered_ns`, and of `issued_ns`
+// Let's Encrypt issues five for one name in a week. One is left for the scheduled renewal.
+inline constexpr int kRenewalsPerWeek = 4;
 
-Result<Decision> decide(const SiteCertificate& state, const RenewCertificate& command);
+Result<Decision> decide(const SiteCertificate& state, const RenewCertificate& command, WallTime now);
 Result<Decision> decide(const SiteCertificate& state, const RemoveCertificate& command);
 
 void evolve(SiteCertificate& state, const Event& event, const RecordHead& head);

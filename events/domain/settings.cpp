@@ -18,6 +18,13 @@ constexpr std::size_t kNameBytesMax = 64;
 constexpr std::int64_t kDurationNsMax = std::int64_t{100} * 366 * 86'400 * 1'000'000'000;  // can be added to a time
 
 constexpr std::array kSettings{
+    Setting{kAcmeAgreeTos, Kind::toggle, "", "you accept the terms of service of the authority", ""},
+    Setting{kAcmeBinding, Kind::name, "", "this secret has the key id and HMAC key of your account there", ""},
+    Setting{kAcmeDirectory, Kind::url, "", "certificates of routes are ordered from this ACME authority", ""},
+    Setting{kAcmeDns, Kind::program, "", "this program of the managers publishes proofs in DNS", ""},
+    Setting{kAcmeDnsZones, Kind::zones, "", "that program is used only for hosts in these zones", ""},
+    Setting{kAcmeEmail, Kind::email, "", "the authority can write to this address", ""},
+    Setting{kAcmeRoots, Kind::name, "", "this config has the root certificate of a private authority", ""},
     Setting{kBackupEvery, Kind::duration, "", "the cluster and its volumes are backed up this often", ""},
     Setting{kBackupKeep, Kind::duration, "", "older backups are removed from the repository", ""},
     Setting{kBackupSecret, Kind::name, "", "this secret names the repository for backups, and its password", ""},
@@ -63,6 +70,25 @@ bool is_folder(std::string_view path) {
          std::ranges::none_of(path, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
 }
 
+bool is_word_with(std::string_view text, std::string_view signs) {
+  return !text.empty() && text.size() <= kFolderBytesMax && is_alphanumeric(text.front()) &&
+         std::ranges::all_of(text,
+                             [&](char c) { return is_alphanumeric(c) || signs.find(c) != std::string_view::npos; });
+}
+
+// Null if the value is of this kind; else what is expected. A URL has no user and password, because it is logged.
+const char* expected_text(Kind kind, std::string_view value) {
+  if (kind == Kind::url && !(value.starts_with("https://") && is_word_with(value.substr(8), "-._~:/?=&%+[]")))
+    return "a URL that begins with https://";
+  if (kind == Kind::email &&
+      !(is_word_with(value, "-._+'=@") && std::ranges::count(value, '@') == 1 && !value.ends_with('@')))
+    return "one email address";
+  if (kind == Kind::program && !(is_word_with(value, "-._") && value.size() <= kNameBytesMax))
+    return "the name of a program in the folder of \"skeind --acme-dns-dir\", without the folder,";
+  if (kind == Kind::zones && !is_word_with(value, "-., ")) return "a list of domains, such as example.com,example.org,";
+  return nullptr;
+}
+
 // A number without a unit is refused: "30" could be meant as days or gigabytes, and would drop the whole log.
 Result<void> check_value(const Setting& setting, const std::string& value) {
   const auto wrong = [&](const char* expected) {
@@ -92,6 +118,8 @@ Result<void> check_value(const Setting& setting, const std::string& value) {
     case Kind::folder:
       if (!is_folder(value)) return wrong("an absolute path of at most 1024 bytes");
       break;
+    default:
+      if (const char* expected = expected_text(setting.kind, value)) return wrong(expected);
   }
   return {};
 }

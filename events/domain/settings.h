@@ -14,8 +14,9 @@
 
 namespace skein::settings {
 
-// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive", the name of an object, "10.0.0.0/8,::1".
-enum class Kind : std::uint8_t { toggle, duration, size, folder, name, addresses };
+// What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive", the name of an object, "10.0.0.0/8,::1",
+// an https URL, an email address, a file name without a folder, "example.com,example.org".
+enum class Kind : std::uint8_t { toggle, duration, size, folder, name, addresses, url, email, program, zones };
 
 struct Setting {
   std::string_view name;
@@ -25,6 +26,13 @@ struct Setting {
   std::string_view risk;         // when it is off, although another value is recommended
 };
 
+inline constexpr std::string_view kAcmeAgreeTos = "acme.agree-tos";
+inline constexpr std::string_view kAcmeBinding = "acme.binding";
+inline constexpr std::string_view kAcmeDirectory = "acme.directory";
+inline constexpr std::string_view kAcmeDns = "acme.dns";
+inline constexpr std::string_view kAcmeDnsZones = "acme.dns-zones";
+inline constexpr std::string_view kAcmeEmail = "acme.email";
+inline constexpr std::string_view kAcmeRoots = "acme.roots";
 inline constexpr std::string_view kBackupEvery = "backup.every";
 inline constexpr std::string_view kBackupKeep = "backup.keep";
 inline constexpr std::string_view kBackupSecret = "backup.secret";

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <unordered_map>
 
+#include "runtime/api/json/certificate_json.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/volume_words.h"
@@ -104,11 +105,19 @@ void add_volume_columns(const ClusterVolume& state, Json& row) {
   put(row, "backupFailure", state.backup().failure());
 }
 
+void add_certificate_columns(const SiteCertificate& state, Json& row) {
+  row["source"] = certificate_source_name(state);
+  row["services"] = texts_json(state.services());
+  row["expires"] = time_json(state.facts().not_after_ns());
+  put(row, "error", state.secret_problem().empty() ? state.problem().text() : state.secret_problem());
+}
+
 Json objects_json(const std::vector<Object>& objects) {
   Json out = Json::array();
   for (const Object& each : objects) {
     out.push_back(Json{{"id", each.id()}, {"name", each.name()}, {"created", time_json(each.created_at_ns())}});
     if (const auto state = each.as<ClusterVolume>()) add_volume_columns(*state, out.back());
+    if (const auto state = each.as<SiteCertificate>()) add_certificate_columns(*state, out.back());
   }
   return out;
 }

@@ -57,6 +57,8 @@ constexpr std::array kControlOperations{
     grpc_call("Submit/ReadRouteStatus", "service ls", Effect::quiet),
     grpc_call("Submit/ReadVolumeStatus", "volume ls", Effect::quiet),
     submitted("Submit/BeginBackup", "backup"),
+    submitted("Submit/RenewCertificate", "certificate renew"),
+    submitted("Submit/RemoveCertificate", "certificate rm"),
     submitted("Submit/CreateTag", "tag create"),
     submitted("Submit/RemoveTag", "tag rm"),
     submitted("Submit/UpdateNode", "node update"),

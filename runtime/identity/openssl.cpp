@@ -100,7 +100,8 @@ std::string to_pem(EVP_PKEY* key, const std::string& pass_phrase) {
 WallTime to_time(const ASN1_TIME* time) {
   std::tm parts{};
   if (ASN1_TIME_to_tm(time, &parts) != 1) return {};
-  return {static_cast<std::int64_t>(timegm(&parts)) * kSecond};
+  // Certificates without an end name the year 9999. The bound, in 2200, leaves room to add to a time.
+  return {std::clamp<std::int64_t>(timegm(&parts), 0, 7'258'118'400) * kSecond};
 }
 
 bool set_time(ASN1_TIME* into, WallTime time) {

@@ -1,4 +1,4 @@
-// What the files of this folder share of OpenSSL: owners, PEM both ways, a refusal. Not for others to include.
+// What this folder and runtime/acme share of OpenSSL: owners, PEM both ways, a refusal. Not for others to include.
 //
 // Readers take what anybody may have sent: nullptr or an empty list is "makes no sense", never a crash and never a
 // question for a pass phrase on the terminal. Threads: any.

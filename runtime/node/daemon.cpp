@@ -228,7 +228,8 @@ Result<void> Daemon::open_catalog(const HostFacts& facts) {
 SwarmParts Daemon::swarm_parts() {
   const HeadSettings heads{std::chrono::seconds{config_.head_interval_s}, config_.head_file, config_.head_urls,
                            config_.witness_keys};
-  return {{config_.data_root, config_.advertise_addr, std::chrono::seconds{config_.restart_grace_s}, heads},
+  return {{config_.data_root, config_.advertise_addr, std::chrono::seconds{config_.restart_grace_s}, heads,
+           config_.dns_programs},
           [this] {
             HostFacts facts = facts_->get();
             facts.volume_drivers = executor_->volumes().drivers().active_names();

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "events/domain/task_state.h"
+#include "runtime/node/certificate_metrics.h"
 #include "runtime/node/volume_metrics.h"
 #include "runtime/system/system_ports.h"
 
@@ -18,6 +19,8 @@ struct Numbers {
   std::map<std::string_view, std::size_t> tasks;  // by observed state
   std::map<Aggregate, std::size_t> objects;       // of the kinds that have names
   std::uint64_t index = 0;
+  ClusterPtr cluster;
+  std::vector<Object> certificates;
 };
 
 const char* name_of_state(NodeStatus::State state) {
@@ -32,6 +35,8 @@ Numbers count(const View& view) {
   for (const AggregateRow& row : aggregate_rows())
     if (row.is_named()) numbers.objects[row.kind] = view.count(row.kind);
   numbers.index = view.index().value();
+  numbers.cluster = view.cluster();
+  numbers.certificates = view.objects(Aggregate::certificate);
   return numbers;
 }
 
@@ -71,6 +76,7 @@ std::string metrics_text(Gateway* gateway) {
   gauge(out, "skein_log_index", "Index of the last record applied to the state", numbers.index);
   log_gauges(out, gateway->log_status());
   const SystemClock clock;
+  if (numbers.cluster) out += certificate_metrics_text(numbers.certificates, *numbers.cluster, clock.now());
   return out + volume_metrics_text(survey_volumes(*gateway, clock.now()));
 }
 

@@ -141,7 +141,8 @@ SpecState spec_state_of(const View& view) {
       state.log_level = std::min(state.log_level, level_of_release(node->description().engine_version()));
   if (view.cluster()) state.objects.emplace_back(Aggregate::cluster, view.cluster());
   for (const AggregateRow& row : aggregate_rows())
-    for (Object& object : view.objects(row.kind)) state.objects.push_back(std::move(object));
+    if (row.kind != Aggregate::certificate)  // they follow from the routes of services
+      for (Object& object : view.objects(row.kind)) state.objects.push_back(std::move(object));
   for (const ServicePtr& service : view.services())
     if (const ImageRun* run = last_image_of(view, *service)) state.last_images.emplace(service->id(), *run);
   return state;
@@ -160,6 +161,8 @@ bool may_change_spec(int event_type) {
     case Aggregate::volume:
       return event_type == Event::kVolumeCreated || event_type == Event::kVolumeUpdated ||
              event_type == Event::kVolumeRemoved;
+    case Aggregate::certificate:
+      return false;
     default:
       return row_of(kind).has_table();
   }

@@ -1,4 +1,5 @@
 #include "runtime/swarm/manager_half.h"
+#include "runtime/acme/site_crypto.h"
 
 #include <spdlog/spdlog.h>
 
@@ -158,6 +159,10 @@ Result<void> ManagerHalf::start(const NodeFile& file, plan::LogStart start) {
   manager.force_new_cluster = start == plan::LogStart::found_anew;
   manager.archive_thread = [this](WorkPool::Job job) { archive_pool_.post(std::move(job)); };
   manager.signed_sizes = [heads = heads_.get()] { return heads->signed_sizes(); };
+  acme_ = std::make_shared<acme::AcmeService>(
+      acme::DnsPrograms{parts_.settings.dns_programs, parts_.dir() + "/acme-dns.log"});
+  manager.certificates =
+      std::make_shared<const CertificatePorts>(CertificatePorts{std::make_shared<acme::OpenSslSiteCrypto>(), acme_});
   manager.on_state = [keys = keys_.get(), revocations = revocations_](const View& view) {
     keys->restart(view);
     revocations->restart(view);
@@ -177,6 +182,7 @@ void ManagerHalf::stop() {
   agent_.system().hand_over();
   if (server_) server_->stop();
   if (heads_) heads_->stop();
+  if (acme_) acme_->stop();
   archive_pool_.close();
   agent_.system().stop_manager();
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "events/store/journaled_log.h"
+#include "runtime/acme/acme_service.h"
 #include "runtime/proof/log_heads.h"
 #include "runtime/swarm/agent_half.h"
 #include "runtime/swarm/manager_keys.h"
@@ -61,6 +62,7 @@ class ManagerHalf {
   std::unique_ptr<GrpcPeerWire> peers_;
   std::shared_ptr<const void> port_;  // keeps the image exchange from listening
   std::unique_ptr<WireServer> server_;
+  std::shared_ptr<acme::AcmeService> acme_;
   WorkPool archive_pool_{1};  // an archive on a slow file system must not delay the threads of the log
 };
 

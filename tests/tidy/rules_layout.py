@@ -14,8 +14,8 @@ WIRE = BASE + ["events/proto"]
 DOMAIN = WIRE + ["events/domain", "events/domain/spec"]
 STORE = ["events/store", "events/store/archive", "events/store/lmdb"]
 EVENTS = DOMAIN + STORE + ["events/proof", "events/raft", "events/views"]
-PLAN = ["actors/plan/" + part for part in ("catalog", "container", "network", "node", "placement", "revert", "route",
-                                           "service", "volume")]
+PLAN = ["actors/plan/" + part for part in ("catalog", "certificate", "container", "network", "node", "placement",
+                                           "revert", "route", "service", "volume")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]
 CONTAINERS = ["runtime/containers" + part for part in ("", "/drivers", "/files", "/logs", "/oci", "/processes")]
@@ -73,6 +73,8 @@ MAY_INCLUDE.update({folder: MAY_INCLUDE["runtime/proof"] + ["runtime/attempts", 
                     for folder in VOLUMES})
 MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS + VOLUMES +
                                 ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])
+MAY_INCLUDE["runtime/swarm"] = MAY_INCLUDE["runtime/swarm"] + ["runtime/acme"]
+MAY_INCLUDE["runtime/acme"] = WIRE + ["actors/ports", "runtime/identity"]
 MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
 MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/ports", "netmesh/kernel",
                                               "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)

@@ -29,6 +29,8 @@ Term term_after_restore(Term of_backup, WallTime now) {
   return Term{std::max(of_backup.value() + kTermsSinceBackupMax, (epoch_of(of_backup) << kEpochShift) + by_clock)};
 }
 
+bool is_term_of_restore(Term term) { return term.value() - (epoch_of(term) << kEpochShift) >= kTermsSinceBackupMax; }
+
 Term term_after_all_epochs(Term of_backup, WallTime now) {
   return std::max(of_backup, Term{restore_minutes(now) << kEpochShift});
 }

@@ -30,6 +30,8 @@ struct RestoreStatus {
 
 // The term in which a log with the term `of_backup` continues. Later restores of one backup get higher terms.
 Term term_after_restore(Term of_backup, WallTime now);
+// Whether the log continues a backup without having replaced its cluster. Every manager of that log can tell.
+bool is_term_of_restore(Term term);
 // A term of an epoch that is later than all that the cluster may have begun since the backup. These are unknown, so
 // the number is computed from the clock.
 Term term_after_all_epochs(Term of_backup, WallTime now);

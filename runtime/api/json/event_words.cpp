@@ -1,4 +1,5 @@
 #include "runtime/api/json/event_words.h"
+#include "runtime/api/json/certificate_json.h"
 
 #include <fmt/format.h>
 
@@ -240,8 +241,8 @@ std::string mode_name(const ServiceSpec& spec) {
 }
 
 std::string what_happened(const Event& event) {
-  for (const auto& text :
-       {task_text(event), node_text(event), service_text(event), cluster_text(event), volume_event_words(event)})
+  for (const auto& text : {task_text(event), node_text(event), service_text(event), cluster_text(event),
+                           certificate_event_words(event), volume_event_words(event)})
     if (!text.empty()) return text;
   return other_text(event);
 }

@@ -238,6 +238,10 @@ void EventNarrator::State::tell_one(const Event& event, const RecordHead& head) 
       return task(event);
     case Aggregate::volume:
       return cluster_volume(event);
+    case Aggregate::certificate:  // the steps of an order are left to the log
+      if (creates_object(event) || removes_object(event) || event.has_certificate_installed())
+        named(row_of(Aggregate::certificate), event);
+      return;
     case Aggregate::cluster:
       if (const LocalMoveAdvanced& moved = event.local_move_advanced(); moved.phase() == VolumeMove::CLEANING)
         say("volume", "move", moved.volume(), {{"driver", "local"}, {"node", moved.hostname()}});

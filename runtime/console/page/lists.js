@@ -1,4 +1,4 @@
-// The shorter lists: networks, images in use, cluster volumes, secrets and configs (their names only).
+// The shorter lists: networks, images in use, cluster volumes, certificates, secrets and configs (their names only).
 import { Fragment, Link, Search, Table, h, imageName, timeText, useMemo } from "./base.js";
 
 function List({ title, label, columns, rows, query, empty }) {
@@ -55,6 +55,18 @@ function Volumes({ cluster, query }) {
     empty: "There are no volumes of the driver skein." });
 }
 
+const CERTIFICATE_COLUMNS = [
+  { name: "Host", of: (row) => row.name },
+  { name: "Source", of: (row) => row.source },
+  { name: "Services", of: (row) => row.services.join(", ") },
+  { name: "Expires", of: (row) => row.expires, show: (row) => timeText(row.expires) },
+  { name: "Error", of: (row) => row.error || "" },
+];
+function Certificates({ cluster, query }) {
+  return h(List, { title: "Certificates", label: "Host or service", columns: CERTIFICATE_COLUMNS,
+    rows: cluster.certificates, query, empty: "No route has HTTPS." });
+}
+
 const FILE_COLUMNS = [
   { name: "Name", of: (row) => row.name },
   { name: "Kind", of: (row) => row.kind },
@@ -72,5 +84,6 @@ export const LIST_PAGES = [
   ["networks", "Networks", Networks, "network ls"],
   ["images", "Images", Images, "service ls"],
   ["volumes", "Volumes", Volumes, "volume ls"],
+  ["certificates", "Certificates", Certificates, "certificate ls"],
   ["files", "Secrets and configs", Files, "secret ls"],
 ];

@@ -43,6 +43,7 @@ Result<void> add_objects_of(Gateway& gateway, const Record& record, std::set<pla
   for (const Event& event : record.events()) {
     const Aggregate kind = aggregate_of(event);
     if (event.has_cluster_founded()) return {};
+    if (kind == Aggregate::certificate) continue;
     if (kind == Aggregate::volume && !event.volume_move_begun().move().has_restores()) continue;
     if (event.has_node_spec_changed()) objects.emplace(kind, event.id());
     if (const std::string* name = created_name(event))

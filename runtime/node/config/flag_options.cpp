@@ -38,6 +38,8 @@ void describe_sockets(CLI::App& app, DaemonConfig& config) {
                  "Docker's authorization plugin to ask about each request");
   app.add_option("--plugin-dir", config.plugin_dir,
                  "Folder with the sockets and address files of plugins, instead of Docker's folders");
+  app.add_option("--acme-dns-dir", config.dns_programs, "Folder with the programs that the setting acme.dns may name")
+      ->capture_default_str();
 }
 
 void describe_log(CLI::App& app, DaemonConfig& config) {

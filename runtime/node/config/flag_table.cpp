@@ -31,6 +31,7 @@ constexpr FlagRow kRows[] = {
     {"log-failure-lines", "log-failure-lines"},
     {"access-rules", "access-rules"},
     {"plugin-dir", "plugin-dir"},
+    {"acme-dns-dir", "acme-dns-dir"},
     {"balancer", "balancer"},
     {"catalog-addr", "catalog-addr"},
     {"catalog-dns", "catalog-dns"},

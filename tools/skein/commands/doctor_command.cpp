@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "runtime/system/system_ports.h"
+#include "tools/skein/commands/certificate_findings.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/node_findings.h"
 #include "tools/skein/commands/route_commands.h"
@@ -80,6 +81,7 @@ int examine(Session& session, const DoctorFlags& flags) {
     std::ranges::move(node_findings(session), std::back_inserter(findings));
     std::ranges::move(volume_findings(session), std::back_inserter(findings));
     std::ranges::move(route_findings(session), std::back_inserter(findings));
+    std::ranges::move(certificate_findings(session), std::back_inserter(findings));
     std::ranges::move(setting_findings(session), std::back_inserter(findings));
   }
   bool has_fault = false;

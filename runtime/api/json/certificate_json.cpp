@@ -1,0 +1,121 @@
+#include "runtime/api/json/certificate_json.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "events/domain/settings.h"
+
+namespace skein {
+namespace {
+
+constexpr std::int64_t kExpiryNotice_ns = kSecondNs * 14 * 86'400;
+
+const char* name_of_source(const CertificateFacts& facts) {
+  if (facts.source() == CertificateFacts::SECRET) return "secret";
+  return facts.source() == CertificateFacts::AUTHORITY ? "authority" : "cluster";
+}
+
+bool awaits_authority(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
+  if (!settings::is_on(cluster.spec(), settings::kAcmeDirectory) || !state.secret_problem().empty()) return false;
+  const CertificateFacts& facts = state.facts();
+  if (facts.source() != CertificateFacts::AUTHORITY) return facts.source() == CertificateFacts::CLUSTER;
+  return state.renewal_requested() || state.renew_ns() <= now.ns ||
+         facts.origin() != settings::value_of(cluster.spec(), settings::kAcmeDirectory);
+}
+
+// Within two weeks, or a sixth of a shorter lifetime, although nothing has failed.
+std::string expiry_error(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
+  const CertificateFacts& facts = state.facts();
+  const std::int64_t left_ns = facts.not_after_ns() - now.ns;
+  if (left_ns > std::min(kExpiryNotice_ns, (facts.not_after_ns() - facts.not_before_ns()) / 6)) return {};
+  const std::string when =
+      left_ns > 0 ? "it expires at " + rfc3339({facts.not_after_ns()}).substr(0, 19) + "Z" : "it has expired";
+  if (facts.source() == CertificateFacts::SECRET)
+    return when + "; put a new certificate into the secret " + facts.origin();
+  if (facts.source() == CertificateFacts::AUTHORITY && !settings::is_on(cluster.spec(), settings::kAcmeDirectory))
+    return when + ", and is not renewed; name an authority in the setting acme.directory";
+  return state.warning().empty() ? when : when + "; " + state.warning();
+}
+
+Json facts_json(const CertificateFacts& facts) {
+  Json out{{"Source", name_of_source(facts)}};
+  put(out, facts.source() == CertificateFacts::SECRET ? "Secret" : "Directory", facts.origin());
+  out["Issuer"] = facts.issuer();
+  out["Names"] = texts_json(facts.names());
+  out["Serial"] = facts.serial();
+  out["Fingerprint"] = facts.fingerprint();
+  out["NotBefore"] = time_json(facts.not_before_ns());
+  out["NotAfter"] = time_json(facts.not_after_ns());
+  return out;
+}
+
+}  // namespace
+
+std::string authority_error(const Cluster& cluster) { return cluster.http_authority().account().problem().text(); }
+
+const char* certificate_source_name(const SiteCertificate& state) {
+  return state.has_facts() ? name_of_source(state.facts()) : "";
+}
+
+CertificateHealth health_of_certificate(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
+  if (state.services().empty()) return {"unused", {}, {}};
+  const bool awaits = awaits_authority(state, cluster, now);
+  CertificateHealth health{"valid", state.secret_problem(), state.warning()};
+  if (health.error.empty()) health.error = state.problem().text();
+  if (health.error.empty() && awaits && cluster.http_authority().account().url().empty())
+    health.error = authority_error(cluster);
+  if (health.error.empty()) health.error = expiry_error(state, cluster, now);
+  if (state.has_order() || (awaits && state.warning().empty())) health.state = "ordering";
+  if (!health.error.empty()) health.state = "error";
+  if (state.has_facts() && state.facts().not_after_ns() <= now.ns) health.state = "expired";
+  return health;
+}
+
+Json certificate_to_json(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
+  Json out = object_head(state);
+  out["Spec"] = Json{{"Name", state.spec().name()}, {"Labels", labels_json(state.spec().labels())}};
+  out["Services"] = texts_json(state.services());
+  if (state.has_facts()) out["Certificate"] = facts_json(state.facts());
+  const CertificateHealth health = health_of_certificate(state, cluster, now);
+  Json status{{"State", health.state}};
+  put(status, "Error", health.error);
+  put(status, "Warning", health.warning);
+  put(status, "Failures", std::uint64_t{state.problem().failures()});
+  if (state.has_problem()) status["RetryAt"] = time_json(state.problem().retry_ns());
+  if (state.renew_ns() != 0) status["RenewAt"] = time_json(state.renew_ns());
+  put(status, "Order", state.order().url());
+  out["Status"] = std::move(status);
+  return out;
+}
+
+std::string certificate_event_words(const Event& event) {
+  switch (event.body_case()) {
+    case Event::kAcmeAccountChanged: {
+      const AcmeAccount& account = event.acme_account_changed().account();
+      return account.has_problem() ? account.problem().text() : account.url();
+    }
+    case Event::kCertificateUseChanged:
+      return event.certificate_use_changed().services().empty() ? "no route uses it" : "";
+    case Event::kCertificateInstalled: {
+      const CertificateFacts& facts = event.certificate_installed().facts();
+      return (facts.source() == CertificateFacts::SECRET ? "from the secret " + facts.origin()
+                                                         : "by " + facts.issuer()) +
+             ", valid until " + rfc3339({facts.not_after_ns()}).substr(0, 19) + "Z";
+    }
+    case Event::kCertificateOrderBegun:
+      return "at " + event.certificate_order_begun().order().directory();
+    case Event::kCertificateOrderAdvanced:
+      return event.certificate_order_advanced().url();
+    case Event::kCertificateAttemptFailed:
+      return event.certificate_attempt_failed().problem().text();
+    case Event::kCertificateNoted: {
+      const CertificateNoted& noted = event.certificate_noted();
+      return noted.secret_problem().empty() ? noted.warning() : noted.secret_problem();
+    }
+    default:
+      return {};
+  }
+}
+
+}  // namespace skein
