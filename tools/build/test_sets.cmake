@@ -17,6 +17,8 @@ set(skein_release_tests
     machine_tour_test machine_ecs_test tools_skein_ecs_driver_test
     # hundreds of builds, compared with those of dockerd
     generated_builds_test recorded_builds_test
+    # a leader killed at each step of an order, a renewal under load, Chromium
+    acme_orders_test
     # endurance
     age_test oversized_requests_test silent_machine_test
     # tests of the simulator itself

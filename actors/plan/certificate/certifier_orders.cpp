@@ -251,8 +251,12 @@ void Certifier::look_at_window(const SiteCertificate& state) {
     return static_cast<std::int64_t>(parts_.rng.below(static_cast<std::uint64_t>(span_ns)));
   };
   Window& window = windows_[host];
-  if (window.renewal_id != facts.renewal_id())
-    window = {facts.renewal_id(), now_.ns + kAcmeHour_ns + some_of(kWindowPause_ns)};
+  if (window.renewal_id != facts.renewal_id()) {
+    // The pause after an issue bounds the orders if every window is in the past. A new leader spreads its questions.
+    const std::int64_t issued_ns = state.issued_ns().empty() ? 0 : std::min(*state.issued_ns().rbegin(), now_.ns);
+    const auto spread_ns = static_cast<std::int64_t>(facts_.certificates().size()) * kSecondNs;
+    window = {facts.renewal_id(), std::max(issued_ns + kWindowPause_ns, now_.ns + some_of(spread_ns))};
+  }
   if (const std::optional<AcmeAnswer> answer = std::exchange(window.answer, std::nullopt)) {
     const std::int64_t pause_ns = answer->retry_after_ns == 0 ? kWindowPause_ns : answer->retry_after_ns;
     window.ask_ns = now_.ns + std::clamp(pause_ns, kAcmeHour_ns, 24 * kAcmeHour_ns);

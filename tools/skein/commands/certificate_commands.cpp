@@ -103,7 +103,7 @@ int print_site_root(Session& session) {
   const std::string& pem = answer->cluster().http_authority().root_cert_pem();
   if (pem.empty())
     return session.complain("the cluster has no root for sites yet; the first route with HTTPS makes it");
-  session.console.out.as_it_is(pem);
+  session.console.out << Printable::lines(pem);
   return kDone;
 }
 

@@ -1,0 +1,1 @@
+skein_test(plan_certificate_test DEPS skein_plan)
