@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "events/domain/file_versions.h"
-#include "events/domain/settings.h"
 #include "events/domain/spec/route_labels.h"
 
 namespace skein::plan {
@@ -15,12 +14,6 @@ template <class Ptr>
 Ptr found_or_null(const std::map<std::string, Ptr>& all, const std::string& key) {
   const auto found = all.find(key);
   return found == all.end() ? nullptr : found->second;
-}
-
-bool has_entry_label(const Node& node) {
-  return std::ranges::any_of(node.spec().labels(), [](const Label& label) {
-    return label.key() == route::kEntryLabel && label.value() == "true";
-  });
 }
 
 }  // namespace
@@ -132,12 +125,15 @@ SiteCertificatePtr SiteFacts::certificate_with_id(const std::string& id) const {
 }
 
 std::vector<std::string> SiteFacts::entry_addresses(std::size_t most) const {
-  const bool labelled = std::ranges::any_of(nodes_, [](const auto& each) { return has_entry_label(*each.second); });
+  const bool labelled =
+      std::ranges::any_of(nodes_, [](const auto& each) { return route::has_entry_label(each.second->spec()); });
   std::vector<std::string> addresses;
   for (const auto& [id, node] : nodes_) {
     if (addresses.size() == most) break;
     const std::string& addr = node->status().addr();
-    if (node->status().state() != NodeStatus::READY || addr.empty() || (labelled && !has_entry_label(*node))) continue;
+    if (node->status().state() != NodeStatus::READY || addr.empty() ||
+        (labelled && !route::has_entry_label(node->spec())))
+      continue;
     addresses.push_back((addr.find(':') == std::string::npos ? addr : "[" + addr + "]") + ":80");
   }
   return addresses;
