@@ -51,10 +51,11 @@ class CertificatesTest(unittest.TestCase):
         self.assertNotEqual(certificate_of(node, SHOP)["Certificate"], own["Certificate"])
         self.wait_served(root, certificate_of(node, SHOP))
 
+        self.put("create", "tls", root)
         node.docker("service", "update", "-d", "--label-add", "skein.http.certificate=tls", "web")
-        self.wait_error("the secret tls does not exist")
+        self.wait_error("the secret tls is not used: it has no private key")
         mine = self.self_signed(SHOP)
-        self.put("create", "tls", mine)
+        self.put("update", "tls", mine)
         first = wait_for_source(node, SHOP, "secret")
         self.wait_served(mine, first)
         self.put("update", "tls", self.self_signed("other.test"))
