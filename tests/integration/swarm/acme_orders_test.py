@@ -156,7 +156,8 @@ class AcmeOrdersTest(unittest.TestCase):
         backup = os.path.join(one.home, "backup")
         one.skein("backup", backup)
         asked = len(self.authority.paths)
-        one.skein("rehearse", "service", "update", "--label-add", "skein.http.host=new.example.test", "web")
+        one.skein("rehearse", "docker", "service", "update", "-d", "--label-add", "skein.http.host=new.example.test",
+                  "web")
         one.kill()
         spare = self.lab.host().start()
         self.authority.point("new.example.test", spare.address)
