@@ -96,6 +96,29 @@ class AcmeOrdersTest(unittest.TestCase):
         self.assertEqual([len(set(serials)) for serials in seen], [2] * 6)
         self.assertEqual(self.authority.orders_of(SHOP), 2)
 
+    def test_an_authority_that_hangs_delays_neither_routes_nor_the_daemons_stop(self):
+        one = self.start(managers=1)
+        asked, released = threading.Event(), threading.Event()
+        self.addCleanup(released.set)
+
+        def hang(path, answer):
+            if path.startswith("/finalize-order/"):
+                asked.set()
+                released.wait(300)
+            return answer
+        self.authority.rewrite = hang
+        self.authority.name_in(one)
+        route(one, "web", SHOP)
+        self.assertTrue(asked.wait(90))
+        route(one, "other", "10.77.0.1")
+        wait_for_source(one, "10.77.0.1", "cluster")
+        begun = time.monotonic()
+        self.assertEqual(one.stop(), 0)
+        self.assertLess(time.monotonic() - begun, 20, "the exchange would end after 30 s")
+        one.start()
+        self.wait_all_serve(SHOP)
+        self.assertEqual(len(self.authority.orders), 1)
+
     def browse(self, root):
         """Chromium with a new home, which trusts `root`. -> the page"""
         home = os.path.join(self.nodes[0].home, "browser-%d" % time.monotonic_ns())
