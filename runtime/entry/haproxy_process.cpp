@@ -31,7 +31,7 @@ namespace skein::entry {
 namespace {
 
 constexpr std::chrono::milliseconds kLoadPoll{5};
-constexpr std::chrono::seconds kLoadTime{60};
+constexpr std::chrono::seconds kLoadTime{30};
 constexpr int kEndTime_ms = 3000;
 constexpr timeval kAnswerTime{5, 0};
 constexpr off_t kLogBytesMax = 1 << 20;
@@ -225,12 +225,11 @@ Result<void> HaproxyProcess::start(const ProxyContent& content, int network_name
   const std::string noted = fmt::format("{} {} {:d}\n", master_.pid, master_.start_time, has_ipv6_);
   Result<void> started = replace_file(folder_ + kProcessFile, noted, Flush::none);
   if (started) started = await_worker(std::nullopt);
-  if (!started) terminate();
+  if (!started && !gate_.is_closed()) terminate();
   return started;
 }
 
 Result<void> HaproxyProcess::reload(const ProxyContent& content) {
-  if (Result<void> ready = await_worker(std::nullopt); !ready) return ready;
   const std::optional<Workers> before = workers();
   if (!before) return alerts();
   if (Result<void> written = write_files(content, proxy_account().second); !written) return written;
@@ -244,7 +243,8 @@ Result<void> HaproxyProcess::load(const ProxyContent& content) {
   struct statfs kind = {};
   if (content.own_address.empty() || !space || ::fstatfs(space.get(), &kind) != 0 || kind.f_type != NSFS_MAGIC)
     return Refusal{Errc::unavailable, "this node is not on the ingress network yet"};
-  const bool runs = master_.alive() && is_in_namespace(master_, space.get());
+  const bool runs = master_.alive() && is_in_namespace(master_, space.get()) && await_worker(std::nullopt);
+  if (gate_.is_closed()) return Refusal{Errc::unavailable, "the daemon is stopping"};
   if (!runs) terminate();
   Result<void> loaded = runs ? reload(content) : start(content, space.get());
   std::error_code ignored;

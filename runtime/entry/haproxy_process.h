@@ -21,7 +21,7 @@ class HaproxyProcess {
   HaproxyProcess(std::string exec_root, const Gate& gate);
 
   const ProcessName& master() const { return master_; }
-  // Starts or reloads it. If that fails, a process that ran before serves what it served before.
+  // Starts or reloads it; replaces one that does not answer. If a reload fails, it serves what it served before.
   Result<void> load(const ProxyContent& content);
   // Ends it with all its connections, and removes its folder.
   void end();

@@ -76,13 +76,17 @@ TEST_F(StrangersTest, HangingJoinsDoNotKeepNodesFromRenewing) {
   EnrollClient strangers;
   std::vector<std::thread> hanging;
   hanging.reserve(64);
-  std::atomic<int> refused{0};
-  for (int i = 0; i < 64; ++i)
+  std::atomic<int> refused{0}, ended{0};
+  for (int i = 0; i < 64; ++i) {
     hanging.emplace_back([&] {
       const auto joined = strangers.join(host_.addr(), swarm_.root().cert_pem, {});
       if (!joined && joined.refusal().code == Errc::exhausted) ++refused;
+      ++ended;
     });
-  while (enroller_->under_way + refused < 64) std::this_thread::yield();
+    // One at a time, because a slow machine does not finish 64 handshakes within their time limit.
+    while (enroller_->under_way + ended <= i) std::this_thread::yield();
+  }
+  EXPECT_EQ(refused, 64 - CallSlots::kPerAddressMax);
   EXPECT_EQ(enroller_->under_way, CallSlots::kPerAddressMax);
   EnrollClient node;
   const auto renewed = node.renew(host_.addr(), *node_, "csr");
