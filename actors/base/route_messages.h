@@ -18,7 +18,8 @@ struct RouteStates {
 struct NodeServesRoutes {
   std::string node_id;
   std::uint64_t session = 0;
-  ToAgentSink to_agent;  // null: there is no session, or its agent does not serve routes
+  ToAgentSink to_agent;      // null: there is no session, or its agent does not serve routes
+  bool lacks_proxy = false;  // the latter
 };
 struct RoutesReported {
   std::string node_id;

@@ -48,7 +48,8 @@ static void follow_catalog(Self self, bool follows) {
 
 static void serve_routes(Self self, bool serves) {
   const NodeState& state = self->state;
-  self->send(state.args.routes, NodeServesRoutes{node_of(self).id(), state.session, serves ? state.to_agent : nullptr});
+  self->send(state.args.routes, NodeServesRoutes{node_of(self).id(), state.session, serves ? state.to_agent : nullptr,
+                                                 !serves && state.to_agent});
 }
 
 void hang_up(Self self, const Refusal& why) {

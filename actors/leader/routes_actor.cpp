@@ -155,6 +155,7 @@ void on_entry_session(RoutesSelf self, const NodeServesRoutes& node) {
     return;  // another hello in the same session
   }
   state.entries.set_session(node.node_id, node.to_agent != nullptr);
+  if (node.lacks_proxy) state.entries.set_without_proxy(node.node_id);
   queue_route_changes(self);
 }
 

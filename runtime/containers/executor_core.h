@@ -110,6 +110,7 @@ class CrunExecutor::Core {
     ProcessName init;
     std::set<std::uint32_t> ports;
     int looks = 0;
+    bool has_routes = false;
   };
   void answer_when_listening(Started started, Done done);
   void stop_now(const std::string& task, Done done);

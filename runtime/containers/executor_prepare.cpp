@@ -33,6 +33,7 @@ namespace fs = std::filesystem;
 // For a program that begins to open its ports: 1 ms, 2 ms ... up to the longest pause, a second in all.
 constexpr int kListenPauseMsMax = 10;
 constexpr int kListenLooks = 105;
+constexpr int kRouteLooks = 290, kRoutePauseMs = 100;  // further ones for a task with routes: 30 s in all
 
 std::string first_program(const std::vector<std::string>& candidates) {
   for (const auto& path : candidates) {
@@ -334,17 +335,26 @@ void CrunExecutor::Core::start(const std::string& task, Done done) {
     if (!container || is_standalone(container->record)) return done(std::move(started));
     const auto image = options_.images->find(container->record.image_id);
     const std::vector<std::string> exposed = image ? image->config.exposed_ports : std::vector<std::string>{};
-    answer_when_listening({std::move(*started), container->init, ports_of(*container->record.task, exposed)}, done);
+    const AssignedTask& assigned = *container->record.task;
+    Started waiting{std::move(*started), container->init, route_ports_of(assigned)};
+    waiting.has_routes = !waiting.ports.empty();
+    if (!waiting.has_routes) waiting.ports = ports_of(assigned, exposed);
+    answer_when_listening(std::move(waiting), done);
   });
 }
 
 // Connections are led to a task of a service from this answer on, so its program gets a moment to open its ports. It
 // may never open any, or have ended already.
 void CrunExecutor::Core::answer_when_listening(Started started, Done done) {
-  const bool waits = !started.ports.empty() && started.looks < kListenLooks && started.init.alive() &&
-                     !listens_on_any(started.init.pid, started.ports);
+  const bool is_closed =
+      !started.ports.empty() && started.init.alive() && !listens_on_any(started.init.pid, started.ports);
+  const bool waits = is_closed && started.looks < kListenLooks + (started.has_routes ? kRouteLooks : 0);
+  if (is_closed && !waits && started.has_routes)
+    spdlog::warn("routes: a task does not listen on the port of its route pid={} port={}", started.init.pid,
+                 *started.ports.begin());
   if (!waits) return done(std::move(started.info));
-  const std::int64_t delay_ms = std::min(++started.looks, kListenPauseMsMax);
+  const std::int64_t delay_ms =
+      ++started.looks > kListenLooks ? kRoutePauseMs : std::min(started.looks, kListenPauseMsMax);
   port_checks_.post_after(
       std::chrono::milliseconds{delay_ms},
       [this, started = std::move(started), done = std::move(done)] { answer_when_listening(started, done); });

@@ -34,6 +34,7 @@ defaults
   timeout client-fin 30s
   timeout server 60s
   timeout tunnel 1h
+  http-error status 503 content-type text/plain string "No task accepts connections on the port of this route.\n"
 backend unknown
   http-request return status 404 content-type text/plain string "No route has this host and path.\n"
 backend unavailable
@@ -174,12 +175,14 @@ std::string backend_rules(const Backend& backend) {
   if (spec.timeout_ns() != 0) text += fmt::format("  timeout server {}ms\n", milliseconds_of(spec.timeout_ns()));
   if (spec.idle_ns() != 0) text += fmt::format("  timeout tunnel {}ms\n", milliseconds_of(spec.idle_ns()));
   if (spec.sticky_cookie().empty()) return text;
-  return text + fmt::format(
-                    "  http-request set-var(txn.task) req.cook({0})\n"
-                    "  use-server %[var(txn.task)] if {{ var(txn.task) -m sub _ }}\n"
-                    "  http-response add-header set-cookie \"{0}=%s; Path=/; HttpOnly; SameSite=Lax\" "
-                    "unless {{ srv_name,strcmp(txn.task) eq 0 }}\n",
-                    cookie_of(backend.route));
+  return text +
+         fmt::format(
+             "  http-request set-var(txn.task) req.cook({0})\n"
+             "  http-request set-var-fmt(txn.secure) \"; Secure\" if {{ var(txn.scheme) -m str https }}\n"
+             "  use-server %[var(txn.task)] if {{ var(txn.task) -m sub _ }}\n"
+             "  http-response add-header set-cookie \"{0}=%s; Path=/; HttpOnly; SameSite=Lax%[var(txn.secure)]\" "
+             "unless {{ srv_name,strcmp(txn.task) eq 0 }}\n",
+             cookie_of(backend.route));
 }
 
 std::string server_name(const RouteTarget& target) {

@@ -179,9 +179,17 @@ Result<void> HaproxyProcess::await_worker(const std::optional<Workers>& before) 
   while (master_.alive() && std::chrono::steady_clock::now() < deadline && gate_.wait_for(kLoadPoll)) {
     const std::optional<Workers> now = workers();
     if (now && (!before || now->current != before->current)) return {};
-    if (now && now->reloads > before->reloads) break;
+    if (now && now->reloads > before->reloads) return alerts();
   }
-  return alerts();
+  return master_.alive() ? Refusal{Errc::fault, "haproxy does not answer"} : alerts();
+}
+
+// A master that has just reloaded may close the first connections.
+bool HaproxyProcess::answers() const {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{kAnswerTime.tv_sec};
+  while (!workers())
+    if (!master_.alive() || std::chrono::steady_clock::now() >= deadline || !gate_.wait_for(kLoadPoll)) return false;
+  return true;
 }
 
 Result<void> HaproxyProcess::start(const ProxyContent& content, int network_namespace) {
@@ -243,7 +251,7 @@ Result<void> HaproxyProcess::load(const ProxyContent& content) {
   struct statfs kind = {};
   if (content.own_address.empty() || !space || ::fstatfs(space.get(), &kind) != 0 || kind.f_type != NSFS_MAGIC)
     return Refusal{Errc::unavailable, "this node is not on the ingress network yet"};
-  const bool runs = master_.alive() && is_in_namespace(master_, space.get()) && await_worker(std::nullopt);
+  const bool runs = master_.alive() && is_in_namespace(master_, space.get()) && answers();
   if (gate_.is_closed()) return Refusal{Errc::unavailable, "the daemon is stopping"};
   if (!runs) terminate();
   Result<void> loaded = runs ? reload(content) : start(content, space.get());

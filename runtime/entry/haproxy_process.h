@@ -36,6 +36,7 @@ class HaproxyProcess {
   Result<void> start(const ProxyContent& content, int network_namespace);
   Result<void> reload(const ProxyContent& content);
   Result<void> await_worker(const std::optional<Workers>& before) const;
+  bool answers() const;
   Refusal alerts() const;
   void terminate();
 

@@ -14,6 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 constexpr milliseconds kBusyPoll{100};
 constexpr milliseconds kCountPoll{1000};
+constexpr milliseconds kAlivePoll{5000};
 constexpr milliseconds kRetryFirst{50};
 constexpr milliseconds kRetryMax{5000};
 constexpr std::size_t kSingleQuestionsMax = 20;
@@ -81,17 +82,17 @@ Result<void> NodeEntry::carry_out(const ProxySteps& steps) {
   if (runs && is_loaded_ && !steps.reloads) {
     const Result<void> done = run_commands(steps);
     if (done) return done;
-    spdlog::warn("routes: a command has failed, reloading the proxy error={:?}", done.refusal().text);
+    spdlog::warn("routes: reloading the proxy error={:?}", done.refusal().text);
   }
   is_loaded_ = false;
   return plan_.content().backends.empty() ? Result<void>{} : load();
 }
 
 Result<void> NodeEntry::run_commands(const ProxySteps& steps) {
-  if (steps.commands.empty()) return {};
   haproxy_.limit_log();
   const std::optional<Workers> workers = haproxy_.workers();
-  if (!workers) return Refusal{Errc::fault, "haproxy does not answer"};
+  if (!workers || !haproxy_.ask(workers->current, "show version"))
+    return Refusal{Errc::fault, "haproxy does not answer"};
   for (const ProxyCommand& command : steps.commands) {
     const Result<std::string> answer = haproxy_.ask(workers->current, command.text);
     if (!answer) return answer.refusal();
@@ -201,7 +202,8 @@ void NodeEntry::look() {
   if (report_ && served_ != 0 && (is_news || !report.traffic().empty())) report_(std::move(report));
   ++timer_;
   if (retry_.count() > 0) return look_after(retry_);
-  if (is_busy || !shrunk_.empty() || !plan_.counted().empty()) look_after(is_busy ? kBusyPoll : kCountPoll);
+  if (is_busy || !shrunk_.empty() || !plan_.counted().empty()) return look_after(is_busy ? kBusyPoll : kCountPoll);
+  if (is_loaded_) look_after(kAlivePoll);
 }
 
 void NodeEntry::look_after(milliseconds pause) {

@@ -74,5 +74,6 @@ def serve_grpc():
 
 
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+time.sleep(float(os.environ.get("DELAY", 0)))
 GRPC = serve_grpc() if "GRPC" in os.environ else None
 Server(("", int(os.environ.get("PORT", 80))), Site).serve_forever()

@@ -131,8 +131,7 @@ std::vector<std::string> SiteFacts::entry_addresses(std::size_t most) const {
   for (const auto& [id, node] : nodes_) {
     if (addresses.size() == most) break;
     const std::string& addr = node->status().addr();
-    if (node->status().state() != NodeStatus::READY || addr.empty() ||
-        (labelled && !route::has_entry_label(node->spec())))
+    if (node->status().state() != NodeStatus::READY || addr.empty() || !route::is_entry_node(node->spec(), labelled))
       continue;
     addresses.push_back((addr.find(':') == std::string::npos ? addr : "[" + addr + "]") + ":80");
   }

@@ -35,12 +35,15 @@ void EntryNodes::set_session(const std::string& node_id, bool is_open) {
   if (!is_open && !nodes_.contains(node_id)) return;
   Entry& entry = nodes_[node_id];
   entry.has_session = is_open;
+  entry.lacks_proxy = false;
   if (is_open) entry.holds = Holds::unknown;
   changed_.insert(node_id);
 }
 
+void EntryNodes::set_without_proxy(const std::string& node_id) { nodes_[node_id].lacks_proxy = true; }
+
 bool EntryNodes::is_entry(const Entry& entry) const {
-  return entry.node && (labelled_ == 0 || has_entry_label(entry.node));
+  return entry.node && route::is_entry_node(entry.node->spec(), labelled_ > 0);
 }
 
 void EntryNodes::sort_in(const std::string& id, Entry& entry, bool has_news, Audience& audience) const {
@@ -77,7 +80,8 @@ bool EntryNodes::is_drained(const std::string& task_id, std::uint64_t number) co
   return std::ranges::all_of(nodes_, [&](const auto& each) {
     const Entry& entry = each.second;
     if (!entry.node || !machine_responds(*entry.node)) return true;
-    if (!entry.has_session) return !is_entry(entry) || !route::can_serve_routes(entry.node->description());
+    if (!entry.has_session)
+      return !is_entry(entry) || entry.lacks_proxy || !route::can_serve_routes(entry.node->description());
     return entry.holds != Holds::unknown && entry.confirmed >= std::min(entry.told, number) &&
            !entry.busy.contains(task_id);
   });
@@ -96,7 +100,7 @@ std::string EntryNodes::own_address(const std::string& node_id) const {
 std::vector<EntryStatus> EntryNodes::status() const {
   std::vector<EntryStatus> all;
   for (const auto& [id, entry] : nodes_) {
-    if (!is_entry(entry)) continue;
+    if (!is_entry(entry) || (entry.lacks_proxy && route::can_serve_routes(entry.node->description()))) continue;
     EntryStatus& one = all.emplace_back();
     one.set_node_id(id);
     one.set_hostname(entry.node->description().hostname());

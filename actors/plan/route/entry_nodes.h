@@ -1,6 +1,6 @@
 // EntryNodes: which nodes serve the routes, what each has been told, and what it has confirmed. One owner, no threads.
 //
-// Entry nodes are those with the label skein.entry=true, or all if no node has it.
+// Entry nodes are those with the label skein.entry=true, or all without that label if no node has it.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -25,6 +25,7 @@ class EntryNodes {
 
   void set_node(const NodePtr& node, bool removed);
   void set_session(const std::string& node_id, bool is_open);
+  void set_without_proxy(const std::string& node_id);  // its agent is simulated, or of an earlier release
   // The nodes in the result count as told up to `number`. Without routes, or without news, others are not visited.
   Audience take(std::uint64_t number, bool has_routes, bool has_news);
   void confirm(const std::string& node_id, const RouteReport& report);
@@ -41,6 +42,7 @@ class EntryNodes {
   struct Entry {
     NodePtr node;  // null until the first route exists
     bool has_session = false;
+    bool lacks_proxy = false;
     Holds holds = Holds::unknown;
     std::uint64_t told = 0;
     std::uint64_t confirmed = 0;

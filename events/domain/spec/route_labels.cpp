@@ -131,7 +131,8 @@ template <std::string* (RouteSpec::*field)()>
 Result<void> set_file_name(RouteSpec& route, const std::string& value) {
   // The value is not repeated, because it may be a password or a key in place of the name.
   if (value.empty() || value.size() > kWordBytesMax || !consists_of(value, "-_."))
-    return Refusal{Errc::invalid, "must be the name of a secret or config, not its content"};
+    return Refusal{Errc::invalid,
+                   value.empty() ? "must not be empty" : "must be the name of a secret or config, not its content"};
   *(route.*field)() = value;
   return {};
 }
@@ -169,7 +170,9 @@ Result<void> set_protocol(RouteSpec& route, const std::string& value) {
 
 Result<void> set_sticky(RouteSpec& route, const std::string& value) {
   const std::optional<bool> flag = truth_of(value);
-  if (!flag && (value.empty() || value.size() > kWordBytesMax || !consists_of(value, "-_.")))
+  const bool is_meant_as_flag =
+      std::set<std::string>{"", "0", "1", "no", "yes", "off", "on"}.contains(lower_case(value));
+  if (!flag && (is_meant_as_flag || value.size() > kWordBytesMax || !consists_of(value, "-_.")))
     return expected("true, false or the name of a cookie", value);
   if (flag.value_or(true)) route.set_sticky_cookie(flag ? std::string{kCookieDefault} : value);
   return {};
@@ -244,6 +247,25 @@ Result<void> check_places(const std::vector<RouteSpec>& routes) {
   return {};
 }
 
+// A label that was meant to guard a route must not be ignored.
+Result<void> check_misplaced(const ServiceSpec& spec, bool has_any) {
+  const auto wrong = [](const Label& label, const std::string& why) {
+    return Refusal{Errc::invalid, "label " + bounded_text(label.key(), kHostBytesMax) + why};
+  };
+  for (const Label& label : spec.task().container().labels())
+    if (label.key().starts_with(kLabelPrefix))
+      return wrong(label,
+                   " is on the container, but routes need a label of the service: use --label, or deploy.labels");
+  for (const Label& label : spec.labels()) {
+    if (!has_any || label.key().starts_with(kLabelPrefix)) continue;
+    const std::string key = lower_case(label.key());
+    const auto lacks_http = [&key](const RouteKey& known) { return key == "skein." + std::string{known.key}; };
+    if (key.starts_with(kLabelPrefix) || std::ranges::any_of(kRouteKeys, lacks_http))
+      return wrong(label, ": the labels of routes begin with " + std::string{kLabelPrefix});
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string label_of(const RouteSpec& route, std::string_view key) {
@@ -266,6 +288,7 @@ Result<std::vector<RouteSpec>> parse_routes(const ServiceSpec& spec) {
     if (const Result<void> taken = take_label(label, by_name); !taken)
       return Refusal{Errc::invalid, "label " + bounded_text(label.key(), kHostBytesMax) + ": " + taken.refusal().text};
   }
+  if (const Result<void> placed = check_misplaced(spec, !by_name.empty()); !placed) return placed.refusal();
   std::vector<RouteSpec> routes;
   for (auto& [name, route] : by_name) {
     if (const Result<void> whole = complete(route); !whole) return whole.refusal();
@@ -303,8 +326,14 @@ std::string key_of(const std::string& service_id, const RouteSpec& route) { retu
 
 bool has_entry_label(const NodeSpec& node) {
   return std::ranges::any_of(node.labels(), [](const Label& label) {
-    return label.key() == kEntryLabel && (label.value().empty() || truth_of(label.value()).value_or(false));
+    return label.key() == kEntryLabel &&
+           std::set<std::string>{"", "true", "yes", "on", "1"}.contains(lower_case(label.value()));
   });
+}
+
+bool is_entry_node(const NodeSpec& node, bool any_has_label) {
+  const auto is_it = [](const Label& label) { return label.key() == kEntryLabel; };
+  return has_entry_label(node) || (!any_has_label && std::ranges::none_of(node.labels(), is_it));
 }
 
 bool can_serve_routes(const NodeDescription& node) {

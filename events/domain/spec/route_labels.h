@@ -40,7 +40,9 @@ std::vector<std::string> places_of(const ServiceSpec& spec);
 
 std::string key_of(const std::string& service_id, const RouteSpec& route);  // EntryRoute.key
 
-bool has_entry_label(const NodeSpec& node);
+bool has_entry_label(const NodeSpec& node);  // with the value true
+// A node without the label is one only if no other has it; a node with the value false never is.
+bool is_entry_node(const NodeSpec& node, bool any_has_label);
 bool can_serve_routes(const NodeDescription& node);  // by its release
 
 // The names under which a secret or config of a label is looked for, in order: in the service's stack, then as typed.

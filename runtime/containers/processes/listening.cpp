@@ -19,6 +19,7 @@
 #include <string_view>
 
 #include "events/base/unique_fd.h"
+#include "events/domain/spec/route_labels.h"
 #include "runtime/system/work_pool.h"
 
 namespace skein {
@@ -85,6 +86,14 @@ std::set<std::uint32_t> ports_of(const AssignedTask& task, const std::vector<std
   if (task.networks().empty()) return ports;
   for (const std::string& port : exposed)
     if (port.ends_with(kTcp)) ports.insert(static_cast<std::uint32_t>(std::strtoul(port.c_str(), nullptr, 10)));
+  return ports;
+}
+
+std::set<std::uint32_t> route_ports_of(const AssignedTask& task) {
+  ServiceSpec spec;
+  *spec.mutable_labels() = task.service_labels();
+  std::set<std::uint32_t> ports;
+  for (const RouteSpec& route : route::routes_of(spec)) ports.insert(route.port());
   return ports;
 }
 

@@ -18,6 +18,8 @@ namespace skein {
 // those that its image exposes ("80/tcp").
 std::set<std::uint32_t> ports_of(const AssignedTask& task, const std::vector<std::string>& exposed);
 
+std::set<std::uint32_t> route_ports_of(const AssignedTask& task);
+
 bool listens_on_any(pid_t process, const std::set<std::uint32_t>& ports);
 
 }  // namespace skein

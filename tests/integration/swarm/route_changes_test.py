@@ -52,13 +52,13 @@ class RouteChangesTest(unittest.TestCase):
         self.start(3, 0, 3)
         with Load(self.client, self.nodes, "shop.test") as load:
             load.wait_for_more()
-            self.update(load, "2", "--env-add", "PORT=81", "--label-add", "skein.http.port=81")
+            self.update(load, "2", "--env-add", "DELAY=3", "--env-add", "PORT=81", "--label-add", "skein.http.port=81")
             self.manager.docker("node", "update", "--availability", "drain", self.nodes[1].name)
             wait_until(lambda: not self.nodes[1].docker("ps", "-q"), "the node is drained")
             self.manager.docker("service", "scale", "--detach", "shop=1")
             wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1,
                        "one task is left")
-            self.update(load, "3")  # no task runs for a moment
+            self.update(load, "3", "--env-rm", "DELAY")  # no task runs for a moment
             self.manager.docker("service", "update", "--detach", "--force", "shop")
             self.manager.kill()
             self.manager.start()
@@ -108,10 +108,10 @@ class RouteChangesTest(unittest.TestCase):
     def test_the_proxy_is_restarted_and_ends_with_the_last_route(self):
         self.start(1, 1, 1)
         worker = self.nodes[1]
-        for victim in (lambda: proxy_pid(worker), lambda: int(proxy_workers(worker).pop())):
+        for is_master, sent in ((True, signal.SIGKILL), (False, signal.SIGKILL), (True, signal.SIGSTOP)):
             pid = proxy_pid(worker)
-            os.kill(victim(), signal.SIGKILL)
-            wait_until(lambda before=pid: proxy_pid(worker) not in (None, before), "another proxy")
+            os.kill(pid if is_master else int(proxy_workers(worker).pop()), sent)
+            wait_until(lambda before=pid: proxy_pid(worker) not in (None, before), "another proxy", 60)
             self.client.wait_for(worker, "shop.test", tls=True)
         socket = self.open_socket(worker)
         self.manager.docker("service", "update", "--detach", "--label-add", "skein.http.drain-timeout=1s", "--replicas",

@@ -182,6 +182,7 @@ class RoutesTest(unittest.TestCase):
                    "two tasks")
         first = self.client.ask(self.worker, "cart.test")
         cookie = {"Cookie": first.headers["Set-Cookie"].split(";")[0]}
+        self.assertRegex(first.headers["Set-Cookie"], "; HttpOnly; SameSite=Lax$")
         for node in (self.manager, self.worker) * 3:
             answer = self.client.ask(node, "cart.test", headers=cookie)
             self.assertEqual((json.loads(answer.text)["task"], answer.headers["Set-Cookie"]),
@@ -197,6 +198,9 @@ class RoutesTest(unittest.TestCase):
                 ((), {"host": "a.test\nbackend x{"}, "label skein.http.host: must be a name such as"),
                 ((), {"hosts": "a.test"}, 'did you mean "host"'),
                 ((), {"host": "a.test", "passwords": "none"}, "label skein.http.passwords: secret none not found"),
+                ((), {"host": "a.test", "sticky": "off"}, "must be true, false or the name of a cookie"),
+                (("--container-label", "skein.http.allow=::1"), {"host": "a.test"}, "is on the container"),
+                (("--label", "skein.allow=::1"), {"host": "a.test"}, "the labels of routes begin with skein.http."),
                 (("-p", "443:80"), {"host": "a.test"}, "the TCP ports 80 and 443 cannot be published")):
             create_site(self.manager, "refused", *flags, status=1, port=80, **labels)
             self.assertIn(text, self.manager.stderr)
@@ -222,7 +226,9 @@ class RoutesTest(unittest.TestCase):
         self.assertEqual(self.status("shop.test"), 0)
         self.client.wait_for(self.manager, "shop.test")
         with in_namespace(self.worker.netns, lambda: socket.create_server(("", 443))):
-            self.manager.docker("node", "update", "--label-rm", "skein.entry", self.manager.name)
+            self.manager.docker("node", "update", "--label-add", "skein.entry=false", self.manager.name)
+            self.addCleanup(self.manager.docker, "node", "update", "--label-rm", "skein.entry", self.manager.name)
+            wait_until(lambda: proxy_pid(self.manager) is None, "the manager's proxy ends")
             wait_until(lambda: "cannot listen on port 443: Address already in use" in self.manager.skein("route",
                                                                                                          "nodes"),
                        lambda: self.manager.skein("route", "nodes"))
@@ -253,6 +259,10 @@ class RoutesTest(unittest.TestCase):
         why = self.manager.skein("why", "https://new.test/a/b").splitlines()
         self.assertEqual(why[0], "Route new.test leads to port 80 of service shop.")
         self.assertRegex(why[1], r"Its labels were last set by root .*reason: launch")
+        said = self.manager.skein("rehearse", "sh", "-c", "docker service update -d --label-add skein.http.allow=::1 "
+                                  "--label-rm skein.http.extra.host --label-rm skein.http.extra.port shop")
+        for line in ("route new.test ends", "route shop.test gets allow=::1"):
+            self.assertIn(line, said + self.manager.stderr)
         self.manager.skein("revert", "--yes", "--service", "shop", "--to", before)
         self.client.wait_for(self.worker, "new.test", status=404)
 

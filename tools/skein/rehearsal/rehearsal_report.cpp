@@ -29,6 +29,35 @@ void count_outdated(const View& view, const Service& service, RehearsalPicture& 
   }
 }
 
+void note_routes(const ServiceSpec& spec, RehearsalPicture& picture) {
+  for (const RouteSpec& route : route::routes_of(spec)) {
+    const std::string prefix = route::label_of(route, "");
+    std::set<std::string> options;
+    for (const Label& label : spec.labels()) {
+      const std::string key = label.key().starts_with(prefix) ? label.key().substr(prefix.size()) : ".";
+      if (key != "host" && key != "path" && key.find('.') == key.npos) options.insert(key + "=" + label.value());
+    }
+    for (const std::string& place : route::places_of(route)) {
+      picture.routes[place] = spec.name();
+      picture.route_options[place] = options;
+    }
+  }
+}
+
+void compare_routes(RehearsalPicture& before, RehearsalPicture& after, RehearsalEffects& effects) {
+  for (const auto& [place, had] : before.route_options) {
+    const auto has = after.route_options.find(place);
+    if (has == after.route_options.end()) continue;
+    for (const std::string& option : had)
+      if (!has->second.contains(option)) effects.route_options.emplace_back(place, "loses " + option);
+    for (const std::string& option : has->second)
+      if (!had.contains(option)) effects.route_options.emplace_back(place, "gets " + option);
+  }
+  for (const auto& [place, service] : before.routes) after.routes.try_emplace(place);
+  for (const auto& [place, service] : after.routes)
+    if (before.routes[place] != service) effects.routes[place] = service;
+}
+
 RehearsalPicture take_picture(const ReadCopy& read) {
   RehearsalPicture picture;
   read([&](const View& view) {
@@ -44,7 +73,7 @@ RehearsalPicture take_picture(const ReadCopy& read) {
     }
     for (const ServicePtr& service : view.services()) {
       count_outdated(view, *service, picture);
-      for (const std::string& place : route::places_of(service->spec())) picture.routes[place] = service->spec().name();
+      note_routes(service->spec(), picture);
     }
   });
   return picture;
@@ -84,9 +113,7 @@ RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after
     if (tasks.start + tasks.stop > 0 || tasks.later > before.outdated[name]) effects.tasks[name] = tasks;
   }
   effects.waiting = std::move(after.waiting);
-  for (const auto& [place, service] : before.routes) after.routes.try_emplace(place);
-  for (const auto& [place, service] : after.routes)
-    if (before.routes[place] != service) effects.routes[place] = service;
+  compare_routes(before, after, effects);
   for (const VolumeHome& was : before.cluster->volumes()) {
     const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
     if (was.node_id().empty() || now == nullptr || now->node_id() == was.node_id()) continue;
@@ -114,6 +141,7 @@ void print_effects(Output& out, const RehearsalEffects& effects) {
   for (const auto& [place, service] : effects.routes)
     out << (service.empty() ? printable("route {} ends\n", place)
                             : printable("route {} leads to {}\n", place, service));
+  for (const auto& [place, change] : effects.route_options) out << printable("route {} {}\n", place, change);
   for (const auto& [name, move] : effects.moves)
     out << printable("volume {} moves from {} to {}\n", name, move.from, move.to);
   for (const VolumeHome& was : effects.left_behind)

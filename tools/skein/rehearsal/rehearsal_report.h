@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "events/views/view.h"
@@ -17,11 +18,12 @@ namespace skein::cli {
 struct RehearsalPicture {
   LogIndex index;
   ClusterPtr cluster;
-  std::map<std::string, StatePtr<ClusterVolume>> volumes;     // by id
-  std::map<std::string, std::set<std::string>> running;       // task ids
-  std::map<std::string, std::map<std::string, int>> waiting;  // how many for each reason
-  std::map<std::string, std::size_t> outdated;                // running tasks that a rollout has yet to replace
-  std::map<std::string, std::string> routes;                  // the service of each host and path
+  std::map<std::string, StatePtr<ClusterVolume>> volumes;      // by id
+  std::map<std::string, std::set<std::string>> running;        // task ids
+  std::map<std::string, std::map<std::string, int>> waiting;   // how many for each reason
+  std::map<std::string, std::size_t> outdated;                 // running tasks that a rollout has yet to replace
+  std::map<std::string, std::string> routes;                   // the service of each host and path
+  std::map<std::string, std::set<std::string>> route_options;  // by host and path: "allow=10.0.0.0/8"
 };
 
 // Waits until the copy has logged nothing for 1.5 s, but at most 30 s: a rollout may take an hour.
@@ -38,8 +40,9 @@ struct RehearsalEffects {
   struct Move {
     std::string from, to;  // host names
   };
-  std::map<std::string, Move> moves;          // by the name of the volume
-  std::map<std::string, std::string> routes;  // the new service of a host and path; empty: none
+  std::map<std::string, Move> moves;                               // by the name of the volume
+  std::map<std::string, std::string> routes;                       // the new service of a host and path; empty: none
+  std::vector<std::pair<std::string, std::string>> route_options;  // of routes that stay: "loses allow=10.0.0.0/8"
 };
 RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after);
 // "web: 3 tasks start, 3 stop" and "web: 1 wait: no suitable node (...)".
