@@ -1,7 +1,7 @@
 // The routes actor: tells entry nodes the HTTP routes, and delays the stop of tasks that work on their requests.
 //
 // stands for   the routes of the cluster, on the leader, for one term
-// receives     RouteStates       states that no record has brought: all when the first route exists, or a service's tasks
+// receives     RouteStates       states that no record has brought: all at the first route, or a service's tasks
 //              FoldedRecords     every record from then on
 //              NodeServesRoutes  from a node actor; answered with all routes, then changes
 //              RoutesReported    likewise: what its proxy serves, and what it has counted

@@ -1,4 +1,4 @@
-// EntryProxy: the HTTP proxy of this node, which serves the routes that the leader tells it (events/proto/routes.proto).
+// EntryProxy: the HTTP proxy of this node, which serves the routes from the leader (events/proto/routes.proto).
 // A port: no CAF here. Threads: any; no call blocks.
 #pragma once
 #include <functional>

@@ -253,7 +253,7 @@ class LayingOut {
     if (has_routes_) add_entry(space);
   }
 
-  // The proxy of routes runs in this namespace. All nodes have the gateway's address, so it connects from the node's own.
+  // The proxy of routes runs here. All nodes have the gateway's address, so it connects from the node's own.
   void add_entry(Netns& space) const {
     guard_routes(space.rules, space.bridge_rules);
     for (const MeshNode& node : wanted_.state->nodes())

@@ -54,7 +54,8 @@ constexpr const char* kLookUpPart = R"(  http-request set-var(txn.{0}) var(txn.h
 
 // A task may read "/a/../admin" or "//%61dmin" as "/admin", whose route may need a password.
 constexpr const char* kOddPathPart = R"(  acl odd var(txn.path) -m reg '[%;\\]|/[./]'
-  http-request set-var(txn.plain) 'var(txn.path),url_dec,lower,regsub("\\\\",/,g),regsub(";[^/]*",,g),regsub("/[.]?/([.]?/)*",/,g)' if odd
+  http-request set-var(txn.plain) 'var(txn.path),url_dec,lower,regsub("\\\\",/,g),regsub(";[^/]*",,g)' if odd
+  http-request set-var(txn.plain) 'var(txn.plain),regsub("/[.]?/([.]?/)*",/,g)' if { var(txn.plain) -m found }
 )";
 
 std::string path_of(std::string_view name) { return std::string{kFolderPath} + std::string{name}; }
@@ -114,7 +115,9 @@ std::string routing_rules() {
                      "if { var(txn.plain) -m found } !{ var(txn.other) -m found }") +
          R"(  http-request deny deny_status 400 if { var(txn.plain) -m sub /../ }
   http-request deny deny_status 400 if { var(txn.route) -m found } odd !{ var(txn.route),strcmp(txn.other) eq 0 }
-  http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if { var(txn.route) -m end :redirect } { var(txn.scheme) -m str http }
+  acl is_http var(txn.scheme) -m str http
+  acl redirects var(txn.route) -m end :redirect
+  http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if redirects is_http
   http-request del-header x-forwarded- -m beg
   http-request del-header forwarded
   http-request add-header x-forwarded-for %[src]

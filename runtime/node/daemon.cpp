@@ -91,7 +91,6 @@ class Daemon {
   Result<void> open_metrics();
   Result<void> open_console();
   void serve_remote_catalog();
-  [[noreturn]] static void give_up(const Refusal& why);
 
   const DaemonConfig& config_;
   PassedSockets passed_;
@@ -132,13 +131,6 @@ class Daemon {
   catalog::Catalog* served_catalog_ = nullptr;  // catalog_'s
   std::unique_ptr<HttpServer> catalog_server_;
 };
-
-void Daemon::give_up(const Refusal& why) {
-  spdlog::critical("log: unusable error={:?}", why.text);
-  spdlog::critical("daemon: stopping, because the event log is unusable; see docs/user/troubleshooting.md");
-  spdlog::shutdown();
-  ::_exit(1);
-}
 
 Result<void> Daemon::open_roots() {
   Result<RootLock> data = RootLock::take(config_.data_root);
@@ -243,7 +235,7 @@ SwarmParts Daemon::swarm_parts() {
           *actors_,
           clock_,
           [] { return std::make_unique<SystemRng>(); },
-          &Daemon::give_up,
+          end_for_unusable_log,
           catalog_.get(),
           access_log_.get(),
           [this](const std::string& from, NodeAccess access) { access_log_->note_stranger(from, std::move(access)); },

@@ -3,9 +3,11 @@
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_color_sinks.h>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include <nlohmann/json.hpp>
 
+#include "events/base/result.h"
 #include "runtime/node/daemon_config.h"
 
 namespace skein {
@@ -41,6 +43,13 @@ void set_up_log(const DaemonConfig& config) {
 void set_log_level(const DaemonConfig& config) {
   const std::string level = config.debug ? "debug" : config.log_level;
   spdlog::set_level(level == "fatal" ? spdlog::level::critical : spdlog::level::from_str(level));
+}
+
+void end_for_unusable_log(const Refusal& why) {
+  spdlog::critical("log: unusable error={:?}", why.text);
+  spdlog::critical("daemon: stopping, because the event log is unusable; see docs/user/troubleshooting.md");
+  spdlog::shutdown();
+  ::_exit(1);
 }
 
 }  // namespace skein

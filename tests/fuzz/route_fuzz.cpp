@@ -1,4 +1,4 @@
-// Labels of routes and files of passwords: whatever is accepted adds no section, comment or variable to HAProxy's files.
+// Labels of routes and passwords: whatever is accepted adds no section, comment or variable to HAProxy's files.
 #include <algorithm>
 #include <sstream>
 #include <string>

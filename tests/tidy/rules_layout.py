@@ -62,7 +62,7 @@ MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["runtime/contr
 MAY_INCLUDE["runtime/event_stream"] = MAY_INCLUDE["runtime/control"] + ["runtime/control"]
 MAY_INCLUDE.update({folder: DOMAIN + PLAN + ["events/views", "actors/ports"] for folder in PLAN})
 MAY_INCLUDE.update({folder: DOMAIN for folder in DOMAIN if folder.startswith("events/domain")})
-MAY_INCLUDE.update({folder: WIRE + STORE + ["events/domain"] for folder in STORE})
+MAY_INCLUDE.update({folder: DOMAIN + STORE for folder in STORE})
 MAY_INCLUDE.update({folder: WIRE + ["actors/ports"] + NET_PLAN for folder in NET_PLAN})
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/identity"] + NODE_WIRE
                     for folder in NODE_WIRE})

@@ -1,7 +1,5 @@
 #include "events/domain/spec/route_labels.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -13,6 +11,7 @@
 #include "events/base/duration.h"
 #include "events/base/nearest_word.h"
 #include "events/base/text_encoding.h"
+#include "events/domain/ip_prefix.h"
 #include "events/domain/network.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
@@ -79,18 +78,9 @@ Result<std::string> canonical_path(const std::string& typed) {
 }
 
 Result<std::string> canonical_cidr(const std::string& typed) {
-  const std::size_t slash = typed.find('/');
-  const int family = typed.find(':') == typed.npos ? AF_INET : AF_INET6;
-  const unsigned bits = family == AF_INET ? 32 : 128;
-  const std::optional<unsigned> length = slash == typed.npos ? bits : whole_number(typed.substr(slash + 1));
-  std::array<unsigned char, sizeof(in6_addr)> bytes{};
-  if (!length || *length > bits || !consists_of(typed, ".:/") ||
-      ::inet_pton(family, typed.substr(0, slash).c_str(), bytes.data()) != 1)
-    return expected("an address or a network such as 10.0.0.0/8", typed);
-  for (unsigned bit = *length; bit < bits; ++bit) bytes.at(bit / 8) &= static_cast<unsigned char>(~(0x80U >> bit % 8));
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  ::inet_ntop(family, bytes.data(), text.data(), text.size());
-  return std::string{text.data()} + "/" + std::to_string(*length);
+  const auto prefix = typed.find('/') == typed.npos ? IpPrefix::parse_address(typed) : IpPrefix::parse(typed);
+  if (!prefix || !consists_of(typed, ".:/")) return expected("an address or a network such as 10.0.0.0/8", typed);
+  return prefix->network().text();
 }
 
 Result<void> set_list(Texts& list, std::string_view value, Result<std::string> (*canonical)(const std::string&)) {
