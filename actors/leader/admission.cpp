@@ -117,7 +117,10 @@ void Admission::follow_named(const Change& change, Held state, ById<Held>& by_id
 
 template <class Visit>
 void Admission::each_spec(const Visit& visit) const {
-  for (const auto& [id, service] : services_) visit(service->spec());
+  for (const auto& [id, service] : services_) {
+    visit(service->spec());
+    if (service->canary().active()) visit(service->previous_spec());
+  }
   claims_.each_service(visit);
 }
 

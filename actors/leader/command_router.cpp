@@ -6,6 +6,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/origin.h"
 #include "events/domain/access.h"
+#include "events/domain/canary.h"
 #include "events/domain/cluster.h"
 #include "events/domain/config.h"
 #include "events/domain/erasure.h"
@@ -55,6 +56,8 @@ void CommandRouter::submit(const Submit& submit) {
       return services_.update(submit);
     case Command::kRemoveService:
       return services_.remove(submit);
+    case Command::kPromoteService:
+      return promote_service(submit);
     case Command::kFoundCluster:
     case Command::kUpdateCluster:
     case Command::kChangeSetting:
@@ -136,6 +139,13 @@ void CommandRouter::ask_object(const Submit& submit, const std::string& id, Aggr
   ask<Object>(submit, id, kind, [decide = std::move(decide)](const Object& object, const DecideContext& context) {
     return decide(*object.as<State>(), context);
   });
+}
+
+void CommandRouter::promote_service(const Submit& submit) {
+  ask<Service>(submit, submit.command->promote_service().service_id(), Aggregate::service,
+               [kept = submit.command](const Service& now, const DecideContext&) {
+                 return canary::decide(now, kept->promote_service());
+               });
 }
 
 // ---- access --------------------------------------------------------------------------------------------------------

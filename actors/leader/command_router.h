@@ -57,6 +57,7 @@ class CommandRouter {
   void change_tags(const Submit& submit);
   void submit_to_node(const Submit& submit);
   node::NodeFacts node_facts(const std::string& id) const;
+  void promote_service(const Submit& submit);
   void join_node(const Submit& submit);
   void create_network(const Submit& submit);
   void remove_network(const Submit& submit);

@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -15,10 +16,12 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
 #include "actors/base/passivation.h"
+#include "actors/plan/service/canary_watch.h"
 #include "actors/plan/service/cause_memory.h"
 #include "actors/plan/service/reconcile.h"
 #include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/task_batches.h"
+#include "events/domain/canary.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
@@ -51,6 +54,7 @@ struct ServiceState {
   std::uint64_t generation = 0;                     // of the timer
   bool has_timer = false;                           // the last plan has left something for later
   plan::CauseMemory memory;
+  std::unique_ptr<plan::CanaryWatch> watch;  // while its canary is active
 };
 
 using ServiceSelf = ServiceActor::stateful_pointer<ServiceState>;
@@ -181,7 +185,7 @@ void ask_self(ServiceSelf self, const plan::Grounds& grounds,
 TaskCreated created(const Service& service, const plan::NewTask& task) {
   TaskCreated created;
   created.set_service_id(service.id());
-  created.set_spec_version(service.spec_version());
+  created.set_spec_version(task.spec_version != 0 ? task.spec_version : service.spec_version());
   created.set_slot(task.key.slot);
   created.set_node_id(task.key.node);
   created.set_desired(task.desired);
@@ -265,6 +269,40 @@ void run_on_schedule(ServiceSelf self, std::int64_t due_at_ns) {
       });
 }
 
+// ---- its canary ----------------------------------------------------------------------------------------------------
+
+plan::CanaryWatch* watch_canary(ServiceState& state) {
+  const Service& service = *state.writer->state();
+  if (!service.canary().active()) {
+    state.watch.reset();
+    return nullptr;
+  }
+  if (!state.watch) state.watch = std::make_unique<plan::CanaryWatch>();
+  state.watch->follow(service, state.args.world->clock->now().ns);
+  return state.watch.get();
+}
+
+void log_canary(ServiceSelf self, const Canary& next, const plan::Grounds& grounds) {
+  self->state.progress_under_way = true;
+  ask_self(
+      self, grounds, [next](const Service& service, const DecideContext&) { return canary::progress(service, next); },
+      [self](const Outcome& outcome) {
+        self->state.progress_under_way = false;
+        look_after(self, outcome);
+      });
+}
+
+void on_traffic(ServiceSelf self, const TrafficCounted& counted) {
+  ServiceState& state = self->state;
+  plan::CanaryWatch* watch = watch_canary(state);
+  if (watch == nullptr) return;
+  for (const TaskTraffic& traffic : counted.tasks)
+    if (const auto member = state.tasks.find(traffic.task_id()); member != state.tasks.end())
+      watch->count(*state.writer->state(), {member->second.task.get(), member->second.spec.get()}, traffic);
+  if (watch->figures().failed() > 0 || state.writer->state()->canary().phase() == Canary::WAITING)
+    queue_reconcile(self);
+}
+
 // ---- reconciling ---------------------------------------------------------------------------------------------------
 
 plan::ReconcileInput look(ServiceSelf self) {
@@ -278,6 +316,7 @@ plan::ReconcileInput look(ServiceSelf self) {
     state.args.nodes->each([&](const NodePtr& node) { input.nodes.push_back(node.get()); });
   input.now_ns = state.args.world->clock->now().ns;
   input.memory = &state.memory;
+  input.watch = watch_canary(state);
   return input;
 }
 
@@ -286,6 +325,7 @@ void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
   for (const plan::DesiredChange& change : plan.desired_changes) desire(self, change);
   if (plan.progress && !self->state.progress_under_way)
     (plan.roll_back ? roll_back : log_progress)(self, *plan.progress, plan.progress_grounds);
+  if (plan.canary) log_canary(self, *plan.canary, plan.progress_grounds);
   run_on_schedule(self, plan.job_due_at_ns);
   arm(self, plan.look_again_at_ns);
 }
@@ -301,7 +341,8 @@ void reconcile(ServiceSelf self, const ReconcileNow& now) {
   plan::ReconcilePlan plan = plan::reconcile(look(self));
   state.calm = plan.calm;
   state.has_timer = plan.look_again_at_ns != 0;
-  if (plan.new_tasks.empty() && plan.desired_changes.empty() && !plan.progress && plan.look_again_at_ns == 0)
+  if (plan.new_tasks.empty() && plan.desired_changes.empty() && !plan.progress && plan.look_again_at_ns == 0 &&
+      !state.watch)
     queue_passivation(self);
   carry_out(self, std::move(plan));
 }
@@ -384,7 +425,7 @@ ServiceActor::behavior_type service_behavior(ServiceSelf self, const ServiceArgs
       [self](const PassivateIfQuiet& quiet) { passivate_if_quiet(self, quiet); },
       [self](const Passivated& actor) { self->state.streams->passivated(actor); },
       [self](const RollBackEnded& ended) { on_rolled_back(self, ended.outcome); },
-      [self](const TrafficCounted&) { queue_reconcile(self); },
+      [self](const TrafficCounted& counted) { with_tasks(self, [self, counted] { on_traffic(self, counted); }); },
       [self](const ProposalResult& result) { self->state.writer->result(self, result); },
   };
 }

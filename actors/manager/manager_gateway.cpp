@@ -44,8 +44,8 @@ class Inflow final : public LogInflow {
 
 class ManagerGateway final : public Gateway, public std::enable_shared_from_this<ManagerGateway> {
  public:
-  ManagerGateway(ManagerHandles manager, std::shared_ptr<const void> keep)
-      : keep_{std::move(keep)}, manager_{std::move(manager)} {}
+  ManagerGateway(ManagerHandles manager, std::shared_ptr<const void> keep, bool skips_canaries)
+      : keep_{std::move(keep)}, manager_{std::move(manager)}, skips_canaries_{skips_canaries} {}
 
   Outcome submit(Command command, const Caller& caller) override;
   void submit_then(Command command, const Caller& caller, std::function<void(const Outcome&)> reply) override;
@@ -87,6 +87,7 @@ class ManagerGateway final : public Gateway, public std::enable_shared_from_this
 
   std::shared_ptr<const void> keep_;  // first: destroyed last
   ManagerHandles manager_;
+  const bool skips_canaries_;
 };
 
 // Waits for what an actor promised. An actor that ended before it answered breaks its promise.
@@ -104,6 +105,7 @@ void ManagerGateway::submit_then(Command command, const Caller& caller, std::fun
     const auto rng = manager_.world->make_rng();
     command.set_id(random_id(*rng));
   }
+  if (skips_canaries_ && command.has_update_service()) command.mutable_update_service()->set_skips_canary(true);
   caf::anon_send(manager_.forwarder,
                  Submit{std::make_shared<const Command>(std::move(command)), caller, std::move(reply)});
 }
@@ -273,7 +275,11 @@ Result<ReplayReport> ManagerGateway::replay_once(const LogWatch& watch) {
 }  // namespace
 
 std::shared_ptr<Gateway> make_gateway(ManagerHandles manager, std::shared_ptr<const void> keep) {
-  return std::make_shared<ManagerGateway>(std::move(manager), std::move(keep));
+  return std::make_shared<ManagerGateway>(std::move(manager), std::move(keep), false);
+}
+
+std::shared_ptr<Gateway> make_rehearsal_gateway(ManagerHandles manager) {
+  return std::make_shared<ManagerGateway>(std::move(manager), nullptr, true);
 }
 
 }  // namespace skein

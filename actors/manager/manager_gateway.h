@@ -10,5 +10,7 @@ namespace skein {
 
 // `keep`: what must outlive the handles in `manager` (the actor system).
 std::shared_ptr<Gateway> make_gateway(ManagerHandles manager, std::shared_ptr<const void> keep);
+// For a rehearsal, which has no requests to judge a canary by: updates skip theirs.
+std::shared_ptr<Gateway> make_rehearsal_gateway(ManagerHandles manager);
 
 }  // namespace skein

@@ -149,7 +149,7 @@ void Rehearsal::Impl::start() {
   manager_->wait_until_folded();
   nodes_ = std::make_unique<SimulatedNodes>(make_endpoint(manager_->handles(), nullptr), ready_nodes(*args_.state),
                                             *args_.clock);
-  gateway_ = make_gateway(manager_->handles(), nullptr);
+  gateway_ = make_rehearsal_gateway(manager_->handles());
 }
 
 Rehearsal::Rehearsal(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}

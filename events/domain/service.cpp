@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "events/domain/canary.h"
 #include "events/domain/erased_values.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/sequence.h"
@@ -75,7 +76,7 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
   const bool brings_auth = !command.registry_auth().empty();
   set_auth(wanted,
            brings_auth ? detach_into(decision, command.registry_auth(), context.rng) : inherited_auth(state, command));
-  const bool keeps_previous = says_the_same(wanted, state.spec());
+  const bool keeps_previous = state.canary().active() || says_the_same(wanted, state.spec());
   const std::string& dropped = auth_of(keeps_previous ? state.spec() : state.previous_spec());
   const std::string& kept = auth_of(keeps_previous ? state.previous_spec() : state.spec());
   const bool orphaned = dropped != auth_of(wanted) && dropped != kept;
@@ -84,9 +85,10 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
   const bool forced = wanted.task().force_update() > state.spec().task().force_update();
   event.mutable_service_updated()->set_keeps_run(command.skips_run() ? is_job(wanted) : cron_of(wanted) && !forced);
   event.mutable_service_updated()->set_skips_run(command.skips_run() && is_job(wanted) && !cron_of(wanted));
-  *event.mutable_service_updated()->mutable_spec() = std::move(wanted);
+  *event.mutable_service_updated()->mutable_spec() = wanted;
   *event.mutable_service_updated()->mutable_endpoint() = endpoint;
   decision.events.push_back(std::move(event));
+  if (!command.skips_canary()) canary::follow_update(state, wanted, context.now.ns, decision);
   if (orphaned) erase_payload(dropped, decision);
   return decision;
 }
@@ -153,6 +155,7 @@ void fold(Service& state, const ServiceUpdated& updated, const RecordHead& head)
   *state.mutable_endpoint() = updated.endpoint();
   state.set_spec_version(head.index);
   state.clear_update_status();
+  state.clear_canary();
   if (!updated.keeps_run()) run_job_again(state, head);
   if (updated.skips_run()) state.mutable_job_status()->set_skipped(true);
 }
@@ -164,6 +167,7 @@ void fold(Service& state, const ServiceRolledBack& rolled, const RecordHead& hea
   state.set_spec_version(head.index);
   *state.mutable_endpoint() = rolled.endpoint();
   state.clear_update_status();
+  state.clear_canary();
   if (!rolled.keeps_run()) run_job_again(state, head);
   if (!rolled.automatic()) return;
   state.clear_previous_spec();  // the spec that failed is not one to go back to
@@ -254,6 +258,7 @@ Result<Decision> roll_back_automatically(const Service& state, const Endpoint& e
   Decision decision;
   decision.events.push_back(rolled_back(state, endpoint, true));
   decision.events.push_back(progressed(state, rollback_started(began != 0 ? began : context.now.ns, message)));
+  canary::follow_rollback(state, message, decision);
   if (auth_of(state.spec()) != auth_of(state.previous_spec())) erase_payload(auth_of(state.spec()), decision);
   return decision;
 }
@@ -267,7 +272,11 @@ Result<Decision> refresh(const Service& state, const ServiceSpec& pinned) {
   *updated.mutable_endpoint() = state.endpoint();
   updated.set_keeps_run(is_job(pinned));
   updated.set_refreshes(true);
-  if (auth_of(state.previous_spec()) != auth_of(pinned)) erase_payload(auth_of(state.previous_spec()), decision);
+  updated.set_keeps_previous(state.canary().active());
+  if (state.canary().active())  // it begins again, for which it needs a later time of its start
+    canary::follow_update(state, pinned, state.updated_at_ns() + 1, decision);
+  else if (auth_of(state.previous_spec()) != auth_of(pinned))
+    erase_payload(auth_of(state.previous_spec()), decision);
   return decision;
 }
 
@@ -294,6 +303,10 @@ void evolve(Service& state, const Event& event, const RecordHead& head) {
       break;
     case Event::kServiceUpdateProgressed:
       *state.mutable_update_status() = event.service_update_progressed().status();
+      break;
+    case Event::kServiceCanaryProgressed:
+      *state.mutable_canary() = event.service_canary_progressed().canary();
+      state.mutable_canary()->set_index(head.index);
       break;
     case Event::kServiceJobDue:
       run_job_again(state, head);

@@ -28,6 +28,7 @@ std::uint32_t level_of(const Event& event) {
     case Event::kRevertEnded:
     case Event::kValueKeyCreated:
     case Event::kRecordsDropped:
+    case Event::kServiceCanaryProgressed:
       return 2;
     case Event::kServiceUpdated:
       return event.service_updated().keeps_run() ? 2 : kFirstLogLevel;

@@ -70,6 +70,7 @@ constexpr std::array kControlOperations{
     submitted("Submit/CreateService", "service create"),
     submitted("Submit/UpdateService", "service update"),
     submitted("Submit/UpdateService?rollback", "service rollback"),
+    submitted("Submit/PromoteService", "service promote"),
     submitted("Submit/RemoveService", "service rm"),
     submitted("Submit/CancelRevert", "revert"),
     submitted("Submit/CreateNetwork", "network create"),

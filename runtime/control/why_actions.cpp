@@ -81,6 +81,17 @@ std::string user_action(const Event& event, Cause::Kind kind, const std::string&
   }
 }
 
+std::string canary_action(const Origin& origin, const Canary& canary, const std::string& noun) {
+  const std::string subject = noun == "it" ? "its canary" : "the canary of " + noun;
+  if (canary.order() != Canary::NONE)
+    return person_words(origin) + (canary.order() == Canary::REJECT ? " rejected " : " promoted ") + subject;
+  const char* verb = canary.phase() == Canary::FAILED    ? "failed"
+                     : canary.phase() == Canary::PASSED  ? "passed"
+                     : canary.phase() == Canary::SKIPPED ? "was skipped"
+                                                         : "went on";
+  return fmt::format("{} {} ({})", subject, verb, canary.message());
+}
+
 bool is_step_of_volume(const Event& event) {
   return event.has_volume_move_begun() || event.has_volume_owner_changed() || event.has_volume_opened() ||
          event.has_volume_move_failed() || event.has_local_move_begun() || event.has_local_move_advanced() ||
@@ -173,6 +184,8 @@ std::string Narrator::action(const Record& record, const Event& event, Cause::Ki
   if (aggregate_of(event) == Aggregate::node) return node_action(record, event, noun);
   if (is_step_of_volume(event)) return volume_action(origin, event, noun);
   if (event.has_service_job_due()) return "the schedule of " + this->noun(record, event, false) + " was due";
+  if (event.has_service_canary_progressed())
+    return canary_action(origin, event.service_canary_progressed().canary(), noun);
   if (event.service_rolled_back().automatic()) return noun + " was rolled back automatically";
   if (event.service_updated().refreshes()) return noun + " was updated to the new content of a secret or config";
   const std::string done = user_action(event, kind, noun);
@@ -202,7 +215,9 @@ std::string Narrator::deed(const Record& record, const std::string& id, Cause::K
       causes_.insert(earlier->index());
       return text + ", after " + deed(*earlier, origin.cause().object());
     }
-  if (!event.service_rolled_back().automatic() || !origin.has_cause()) return text;
+  const bool is_failure =
+      event.service_rolled_back().automatic() || event.service_canary_progressed().canary().phase() == Canary::FAILED;
+  if (!is_failure || !origin.has_cause()) return text;
   const std::string failure = clause(facts_.cause_of(record, event.id(), nullptr));
   return failure.empty() ? text : text + ", after " + failure;
 }

@@ -176,6 +176,8 @@ std::string Narrator::clause_without_record(const FoundCause& cause) {
       return "a run of " + service() + " had begun";
     case Cause::REBALANCE:
       return service() + " was rebalanced (skein.rebalance)";
+    case Cause::CANARY:
+      return service() + " had a canary";
     case Cause::VOLUME_MOVED:
       return "a volume of " + service() + " had another node";
     case Cause::VOLUME_STOPS:

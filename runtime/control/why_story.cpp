@@ -7,6 +7,7 @@
 #include <span>
 
 #include "actors/plan/service/roll_out.h"
+#include "events/domain/canary.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "runtime/api/json/enum_names.h"
@@ -68,6 +69,13 @@ std::string paused_words(Narrator& narrator, const Service& service) {
   return fmt::format("; its {} is paused because {}", is_rollback ? "rollback" : "update", cause);
 }
 
+// That of a service that was rolled back is part of the rollback's cause.
+std::string canary_words(const Service& service) {
+  const Canary& canary = service.canary();
+  const bool is_told = canary.phase() == Canary::FAILED && !canary.active();
+  return service.has_canary() && !is_told ? "; " + canary::words(canary) : "";
+}
+
 std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
   const Service& service = *standing.service;
   const std::string spec =
@@ -85,7 +93,7 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
                                              waiting_words(*standing.witness.task))
                                : "";
   return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + next +
-         paused_words(narrator, service);
+         paused_words(narrator, service) + canary_words(service);
 }
 
 std::string node_story(Narrator& narrator, const Node& node, const std::string& joined) {

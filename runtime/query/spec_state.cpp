@@ -157,7 +157,8 @@ bool may_change_spec(int event_type) {
       return event_type == Event::kNodeJoined || event_type == Event::kNodeSpecChanged ||
              event_type == Event::kNodeRemoved;
     case Aggregate::service:
-      return event_type != Event::kServiceUpdateProgressed && event_type != Event::kServiceJobDue;
+      return event_type != Event::kServiceUpdateProgressed && event_type != Event::kServiceJobDue &&
+             event_type != Event::kServiceCanaryProgressed;
     case Aggregate::volume:
       return event_type == Event::kVolumeCreated || event_type == Event::kVolumeUpdated ||
              event_type == Event::kVolumeRemoved;

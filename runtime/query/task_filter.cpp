@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/task_state.h"
 
@@ -10,6 +11,11 @@ namespace {
 
 bool is_up_to_date(const JoinedTask& joined) {
   if (!joined.service || !joined.spec) return false;
+  // The docker client ends its wait when enough such tasks run, whatever the update's state is. For a global service,
+  // none are enough once it has seen one.
+  if (canary::has_task(*joined.service, *joined.task) &&
+      (joined.service->spec().has_global() || joined.task->status().state() == TASK_RUNNING))
+    return false;
   // If only the placement differs, the task's node decides. A task that must move does so during the update.
   return !tasks_dirty(*joined.spec, *joined.service) || only_placement_differs(*joined.spec, *joined.service);
 }

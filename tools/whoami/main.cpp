@@ -1,6 +1,7 @@
 // whoami: a tiny HTTP server that says which container answered. Port 80, or $PORT; with $BEGIN_AFTER_MS it opens the
 // port so many milliseconds after its start, like a server that has much to load. SIGTERM and SIGINT end it as soon as
 // who has connected is answered; as process 1 of a container it would otherwise get neither.
+// With $FAIL_EVERY=N it answers every Nth request with status 500, like a faulty version that is still healthy.
 #include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <netinet/in.h>
@@ -27,6 +28,7 @@ constexpr int kPatienceSeconds = 10;
 constexpr std::size_t kMaxHead = 16 * 1024;
 
 std::atomic<int> being_served = 0;
+std::atomic<unsigned> requests_read = 0;
 
 std::string variable(const char* name, const std::string& otherwise) {
   const char* value = std::getenv(name);
@@ -85,8 +87,10 @@ void serve(int client, const sockaddr_in& from) {
   const std::string remote = text_of(from) + ":" + std::to_string(ntohs(from.sin_port));
   const std::string hostname = own_hostname();
   if (const std::string head = read_head(client); !head.empty()) {
+    const auto every = static_cast<unsigned>(std::atoi(variable("FAIL_EVERY", "0").c_str()));
+    const bool fails = every != 0 && ++requests_read % every == 0;
     const Answer said =
-        answer(head, {hostname, variable("TASK", hostname), variable("VERSION", ""), own_addresses(), remote});
+        answer(head, {hostname, variable("TASK", hostname), variable("VERSION", ""), own_addresses(), remote, fails});
     send_all(client, said.text);
     std::printf("%s from %s\n", head.substr(0, head.find("\r\n")).c_str(), remote.c_str());
     if (said.exit_status) ::_exit(*said.exit_status);

@@ -38,7 +38,7 @@ std::string path_of(const std::string& head) {
 Answer answer(const std::string& head, const Whereabouts& here) {
   const std::string path = path_of(head);
   const std::string leave = "/exit/";
-  if (path == "/") return {response("200 OK", about(head, here)), {}};
+  if (path == "/") return {response(here.fails ? "500 Internal Server Error" : "200 OK", about(head, here)), {}};
   if (path == "/health") return {response("200 OK", "ok\n"), {}};
   if (path.starts_with(leave)) return {response("200 OK", "leaving\n"), std::atoi(path.c_str() + leave.size()) & 0xff};
   return {response("404 Not Found", "no such page\n"), {}};

@@ -16,6 +16,7 @@ struct Whereabouts {
   std::string version;
   std::vector<std::string> addresses;  // of this container, without loopback
   std::string remote;                  // address:port of the client
+  bool fails = false;                  // "/" answers 500
 };
 
 struct Answer {

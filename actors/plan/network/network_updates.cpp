@@ -222,12 +222,25 @@ void NetworkUpdates::network_gone(const std::string& id) {
   for (const auto& [node_id, node] : nodes_) turn(node_id, id, false);
 }
 
+// With routes, the canary's share is that of the requests that the entry nodes count.
+void NetworkUpdates::canary_is(const Service& service, KnownService& known) {
+  const Canary& canary = service.canary();
+  const bool withholds = canary.active() && (canary.percent() == 0 || route::has_routes(service.spec()));
+  if (std::exchange(known.withholds_canary, withholds) != withholds)
+    for (const std::string& id : known.canary_tasks)
+      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(task->second);
+  known.canary_above = canary.active() ? canary.baseline_version() : 0;
+  if (!canary.active()) known.canary_tasks.clear();
+}
+
 void NetworkUpdates::service_is(const Service& service) {
-  KnownService known{mesh_service(service), {}};
+  KnownService known;
+  known.shown = mesh_service(service);
   for (const VirtualIp& vip : service.endpoint().virtual_ips()) known.networks.insert(vip.network_id());
   for (const ServiceSpec* spec : {&service.spec(), &service.previous_spec()})  // tasks of either may run
     for (const TaskNetwork& network : attachments_of(*spec, ingress_id_)) known.networks.insert(network.network_id());
   KnownService& before = services_[service.id()];
+  canary_is(service, before);
   if (same(known.shown, before.shown) && known.networks == before.networks) return;
   std::set<std::string> touched = before.networks;
   touched.insert(known.networks.begin(), known.networks.end());
@@ -238,7 +251,8 @@ void NetworkUpdates::service_is(const Service& service) {
     std::set<std::string>& there = networks_.at(id).services;
     known.networks.contains(id) ? void(there.insert(service.id())) : void(there.erase(service.id()));
   }
-  before = std::move(known);
+  before.shown = std::move(known.shown);
+  before.networks = std::move(known.networks);
 }
 
 void NetworkUpdates::service_gone(const std::string& id) {
@@ -257,6 +271,9 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   if (!may_hold_resources(task) || !nodes_.contains(task.node_id())) return forget_task(task.id());
   MeshTask shown = mesh_task(task, spec);
   if (shown.networks().empty()) return;
+  if (const auto service = services_.find(task.service_id()); service != services_.end())
+    if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above)
+      of.canary_tasks.insert(task.id());
   auto known = tasks_.find(task.id());
   if (known != tasks_.end() && known->second.service_id().empty()) {  // a container was logged by a task's id
     nodes_.at(known->second.node_id()).attached.erase(task.id());
@@ -360,7 +377,10 @@ NetworkUpdates::Names NetworkUpdates::names_for(const Interest& interest) const 
 
 MeshTask NetworkUpdates::as_told(const MeshTask& task) const {
   MeshTask told = task;
-  told.set_serving(task.serving() && !nodes_.at(task.node_id()).silent);
+  const auto service = services_.find(task.service_id());
+  const bool is_withheld = service != services_.end() && service->second.withholds_canary &&
+                           service->second.canary_tasks.contains(task.id());
+  told.set_serving(task.serving() && !is_withheld && !nodes_.at(task.node_id()).silent);
   return told;
 }
 

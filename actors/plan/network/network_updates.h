@@ -85,11 +85,15 @@ class NetworkUpdates {
   struct KnownService {
     MeshService shown;
     std::set<std::string> networks;
+    std::uint64_t canary_above = 0;  // Canary.baseline_version while it is active
+    bool withholds_canary = false;   // its tasks get no connections by virtual IP, name or published port
+    std::set<std::string> canary_tasks;
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
   void note_task(const MeshTask& task);
   void turn(const std::string& node_id, const std::string& network_id, bool joins);
+  void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);
   void join(const MeshTask& task);
   void leave(const MeshTask& task);

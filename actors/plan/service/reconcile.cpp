@@ -9,6 +9,7 @@
 
 #include "actors/plan/placement/place_filter.h"
 #include "actors/plan/placement/rebalance.h"
+#include "actors/plan/service/reconcile_canary.h"
 #include "actors/plan/service/reconciler.h"
 #include "actors/plan/service/restart.h"
 #include "actors/plan/service/roll_out.h"
@@ -323,6 +324,7 @@ void Reconciler::promote(const Slot& slot, const Task& held) {
 }
 
 ReconcilePlan reconcile(const ReconcileInput& input) {
+  if (input.service != nullptr && input.service->canary().active()) return reconcile_canary(input);
   const CauseMemory none;
   const CauseMemory& memory = input.memory == nullptr ? none : *input.memory;
   return input.service == nullptr ? remove_all(input, memory.of_removal()) : Reconciler{input, memory}.run();

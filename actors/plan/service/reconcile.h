@@ -19,6 +19,7 @@
 
 namespace skein::plan {
 
+class CanaryWatch;
 class CauseMemory;
 
 struct NewTask {
@@ -27,7 +28,8 @@ struct NewTask {
   std::int64_t start_not_before_ns = 0;
   std::string replaces;
   Grounds grounds = {};
-  bool implies_cause = false;  // the object of `grounds` is its node, its predecessor, or the node of that one
+  bool implies_cause = false;      // the object of `grounds` is its node, its predecessor, or the node of that one
+  std::uint64_t spec_version = 0;  // 0: the service's
 };
 struct DesiredChange {
   std::string task_id;
@@ -43,12 +45,14 @@ struct ReconcileInput {
   std::vector<const Node*> nodes;  // all, in id order; read for global and rebalanced services only
   std::int64_t now_ns = 0;
   const CauseMemory* memory = nullptr;  // only for the grounds; it changes no decision
+  const CanaryWatch* watch = nullptr;   // nullptr: nothing was counted, and no time has passed
 };
 
 struct ReconcilePlan {
   std::vector<NewTask> new_tasks;
   std::vector<DesiredChange> desired_changes;
   std::optional<UpdateStatus> progress;
+  std::optional<Canary> canary;  // never together with `progress`
   Grounds progress_grounds;
   bool roll_back = false;
   std::int64_t job_due_at_ns = 0;     // set: a job's schedule says that it runs once more

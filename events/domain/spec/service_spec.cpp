@@ -8,6 +8,7 @@
 
 #include "events/base/ascii.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/canary_labels.h"
 #include "events/domain/spec/constraint_expression.h"
 #include "events/domain/spec/container_spec.h"
 #include "events/domain/spec/object_limits.h"
@@ -185,6 +186,7 @@ Result<void> validate(const ServiceSpec& spec) {
   if (auto valid = validate_mode(spec); !valid) return valid;
   if (auto valid = validate_updates(spec); !valid) return valid;
   if (auto valid = validate_skein_labels(spec); !valid) return valid;
+  if (auto valid = canary::validate_labels(spec); !valid) return valid;
   return validate_endpoint(spec.endpoint());
 }
 

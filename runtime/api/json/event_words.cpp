@@ -7,6 +7,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/clock.h"
+#include "events/domain/canary.h"
 #include "events/views/aggregates.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/volume_words.h"
@@ -103,6 +104,11 @@ std::string node_text(const Event& event) {
   }
 }
 
+std::string canary_text(const Canary& canary) {
+  if (canary.order() == Canary::NONE) return canary::words(canary);
+  return canary.order() == Canary::REJECT ? "the canary is to be rolled back" : "the canary is to go on";
+}
+
 std::string service_text(const Event& event) {
   switch (event.body_case()) {
     case Event::kServiceCreated:
@@ -113,6 +119,8 @@ std::string service_text(const Event& event) {
       return event.service_rolled_back().automatic() ? "because the update failed" : "as requested";
     case Event::kServiceUpdateProgressed:
       return progress_text(event.service_update_progressed().status());
+    case Event::kServiceCanaryProgressed:
+      return canary_text(event.service_canary_progressed().canary());
     default:
       return "";
   }

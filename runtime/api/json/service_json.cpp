@@ -1,5 +1,6 @@
 #include "runtime/api/json/service_json.h"
 
+#include "events/domain/canary.h"
 #include "events/domain/service.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/service_spec_json.h"
@@ -26,6 +27,18 @@ Json update_status_to_json(const UpdateStatus& status) {
   return out;
 }
 
+Json canary_to_json(const Canary& canary) {
+  std::string phase = Canary::Phase_Name(canary.phase());
+  for (char& letter : phase) letter = static_cast<char>(letter - 'A' + 'a');
+  Json out{{"Phase", phase}, {"Step", canary.step() + 1}, {"Percent", canary.percent()}, {"Message", canary.message()}};
+  if (const CanaryFigures& figures = canary.figures(); canary.has_figures())
+    out["Figures"] = Json{{"Requests", figures.requests()},
+                          {"Failed", figures.failed()},
+                          {"OldRequests", figures.old_requests()},
+                          {"OldFailed", figures.old_failed()}};
+  return out;
+}
+
 }  // namespace
 
 Json service_to_json(const Service& service, const ServiceShow& show) {
@@ -36,7 +49,8 @@ Json service_to_json(const Service& service, const ServiceShow& show) {
   if (service.has_previous_spec()) out["PreviousSpec"] = service_spec_to_json(service.previous_spec());
   out["Endpoint"] = endpoint_to_json(service.endpoint());
   if (service.has_update_status() && service.update_status().state() != UpdateStatus::NONE)
-    out["UpdateStatus"] = update_status_to_json(service.update_status());
+    out["UpdateStatus"] = update_status_to_json(canary::status_for_clients(service));
+  if (service.has_canary()) out["Canary"] = canary_to_json(service.canary());
   if (show.counts)
     out["ServiceStatus"] = Json{{"RunningTasks", show.counts->running},
                                 {"DesiredTasks", show.counts->desired},

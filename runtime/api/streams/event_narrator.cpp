@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "events/domain/canary.h"
 #include "events/domain/node.h"
 #include "events/domain/service.h"
 #include "events/domain/task_state.h"
@@ -32,6 +33,8 @@ Attributes changes_of(const Service& before, const Service& after) {
   if (after.has_update_status())
     put_change(out, "updatestate", std::string{name_of(before.update_status().state())},
                std::string{name_of(after.update_status().state())});
+  if (after.has_canary() && canary::words(after.canary()) != canary::words(before.canary()))
+    out["canary"] = canary::words(after.canary());
   return out;
 }
 

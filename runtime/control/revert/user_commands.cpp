@@ -22,7 +22,7 @@ bool is_revertible(Aggregate kind) {
 
 bool changes_a_spec(int event) {
   return is_revertible(aggregate_of_event(event)) && event != Event::kServiceUpdateProgressed &&
-         event != Event::kServiceJobDue;
+         event != Event::kServiceJobDue && event != Event::kServiceCanaryProgressed;
 }
 
 TermQuery terms_of_commands(const plan::RevertScope& scope) {

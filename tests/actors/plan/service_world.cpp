@@ -4,6 +4,7 @@
 
 #include "actors/plan/service/dirty.h"
 #include "actors/plan/service/retention.h"
+#include "events/domain/canary.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
@@ -22,7 +23,27 @@ void ServiceWorld::record(const Decision& decision) {
       task::evolve(tasks[event.id()], event, head);
     }
   }
-  if (service_) keep_spec();
+  if (!service_) return;
+  keep_spec();
+  watch.follow(*service_, now_ns);
+}
+
+Result<void> ServiceWorld::update(UpdateService command) {
+  command.set_expected_revision(service_->revision());
+  SeededRng rng{1};
+  const Result<Decision> decision = service::decide(*service_, command, {}, {{now_ns}, rng});
+  if (!decision) return decision.refusal();
+  record(*decision);
+  return {};
+}
+
+Result<void> ServiceWorld::promote(Canary::Order order) {
+  PromoteService command;
+  command.set_order(order);
+  const Result<Decision> decision = canary::decide(*service_, command);
+  if (!decision) return decision.refusal();
+  record(*decision);
+  return {};
 }
 
 void ServiceWorld::keep_spec() {
@@ -77,6 +98,7 @@ ReconcilePlan ServiceWorld::plan() const {
   input.find_node = finder();
   for (const auto& [id, node] : nodes) input.nodes.push_back(&node);
   input.now_ns = now_ns;
+  input.watch = &watch;
   return reconcile(input);
 }
 
@@ -85,7 +107,7 @@ void ServiceWorld::carry_out(const ReconcilePlan& plan) {
   for (const NewTask& task : plan.new_tasks) {
     TaskCreated created;
     created.set_service_id(service_->id());
-    created.set_spec_version(service_->spec_version());
+    created.set_spec_version(task.spec_version != 0 ? task.spec_version : service_->spec_version());
     created.set_slot(task.key.slot);
     created.set_node_id(task.key.node);
     created.set_desired(task.desired);
@@ -101,6 +123,7 @@ void ServiceWorld::carry_out(const ReconcilePlan& plan) {
     record(*(change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why)));
   }
   if (plan.job_due_at_ns != 0) record(*service::run_on_schedule(*service_, plan.job_due_at_ns));
+  if (plan.canary) record(*canary::progress(*service_, *plan.canary));
   if (!plan.progress) return;
   SeededRng rng{1};
   const DecideContext context{{now_ns}, rng};

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/plan/service/canary_watch.h"
 #include "actors/plan/service/reconcile.h"
 #include "events/domain/decision.h"
 #include "events/proto/state.pb.h"
@@ -19,6 +20,9 @@ class ServiceWorld {
  public:
   // Both become records: the first creates the service, later ones update it.
   void set_spec(const ServiceSpec& spec);
+  // As a user's commands, which the domain decides.
+  Result<void> update(UpdateService command);
+  Result<void> promote(Canary::Order order);
   void remove_service() { service_.reset(); }
 
   ReconcilePlan plan() const;
@@ -38,6 +42,7 @@ class ServiceWorld {
   std::map<std::string, Task> tasks;
   std::map<std::string, Node> nodes;
   std::int64_t now_ns = 0;
+  CanaryWatch watch;  // the leader's; it follows each record
 
  private:
   void record(const Decision& decision);

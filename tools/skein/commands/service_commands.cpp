@@ -1,4 +1,4 @@
-// service create, update, scale, rollback, rm.
+// service create, update, scale, rollback, promote, rm.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -37,7 +37,7 @@ void warn(Session& session, const Outcome& outcome) {
 }
 
 int wait(Session& session, const ChangeFlags& flags, const std::string& service_id, const std::string& shown) {
-  return flags.detach || flags.quiet ? kDone : converge(session, service_id, shown);
+  return flags.detach ? kDone : converge(session, service_id, shown, flags.quiet);
 }
 
 Printable pin(Session& session, const ChangeFlags& flags, ServiceSpec& spec) {
@@ -166,6 +166,25 @@ int scale(Session& session, const ChangeFlags& flags, const std::vector<std::str
   return code;
 }
 
+struct PromoteFlags {
+  bool all = false;
+  bool reject = false;
+  std::string service;
+};
+
+int promote(Session& session, const PromoteFlags& flags) {
+  const auto service = find_service(session, flags.service);
+  if (!service) return session.fail(service.refusal());
+  Command command;
+  PromoteService& body = *command.mutable_promote_service();
+  body.set_service_id(service->id());
+  body.set_expected_revision(service->revision());
+  body.set_order(flags.reject ? Canary::REJECT : flags.all ? Canary::ALL_STEPS : Canary::NEXT_STEP);
+  if (const auto outcome = session.client->submit(std::move(command)); !outcome) return session.fail(outcome.refusal());
+  session.console.out << flags.service << '\n';
+  return kDone;
+}
+
 int remove(Session& session, const std::vector<std::string>& names) {
   int code = kDone;
   for (const std::string& name : names) {
@@ -216,6 +235,15 @@ void add_rollback(CLI::App& service, Session& session) {
   command->callback([=, &session] { session.action = [=, &session] { return update(session, SpecFlags{}, *flags); }; });
 }
 
+void add_promote(CLI::App& service, Session& session) {
+  CLI::App* command = service.add_subcommand("promote", "End the present step of a service's canary");
+  const auto flags = std::make_shared<PromoteFlags>();
+  CLI::Option* all = command->add_flag("--all", flags->all, "Leave out the remaining steps, too");
+  command->add_flag("--reject", flags->reject, "Roll the update back as one that has failed")->excludes(all);
+  command->add_option("service", flags->service)->required();
+  command->callback([=, &session] { session.action = [=, &session] { return promote(session, *flags); }; });
+}
+
 void add_scale(CLI::App& service, Session& session) {
   CLI::App* command = service.add_subcommand("scale", "Scale one or multiple replicated services");
   const auto flags = std::make_shared<ChangeFlags>();
@@ -238,6 +266,7 @@ void add_service_change_commands(CLI::App& service, Session& session) {
   add_create_service(service, session);
   add_update_service(service, session);
   add_rollback(service, session);
+  add_promote(service, session);
   add_scale(service, session);
   add_remove_service(service, session);
 }

@@ -1,3 +1,4 @@
+#include "events/domain/canary.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/service_spec_json.h"
 #include "tools/skein/format/pretty.h"
@@ -119,7 +120,8 @@ Printable pretty_service(const Service& service, const control::Answer& answer) 
   Printable out = printable("\nID:\t\t{}\nName:\t\t{}\n", service.id(), spec.name());
   if (!spec.labels().empty()) out += "Labels:\n";
   for (const Label& label : spec.labels()) out += printable(" {}={}\n", label.key(), label.value());
-  out += mode_text(spec) + update_status_text(service.update_status()) + placement_text(spec.task().placement());
+  out += mode_text(spec) + update_status_text(canary::status_for_clients(service)) +
+         placement_text(spec.task().placement());
   out += update_text("UpdateConfig", "Update order:      ", spec.update());
   out += update_text("RollbackConfig", "Rollback order:    ", spec.rollback());
   out += container_text(container) + mounts_text(container);

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/skein_labels.h"
 #include "tools/skein/format/rows.h"
@@ -32,7 +33,9 @@ bool was_rolled_back(const Service& service) {
 }
 
 std::optional<std::string> stuck(const Service& service) {
-  const UpdateStatus& status = service.update_status();
+  if (const Canary& canary = service.canary(); canary.phase() == Canary::FAILED && !canary.active())
+    return "service " + service.spec().name() + " was " + canary::words(canary);
+  const UpdateStatus status = canary::status_for_clients(service);
   if (status.state() == UpdateStatus::PAUSED) return "service update paused: " + status.message();
   if (status.state() == UpdateStatus::ROLLBACK_PAUSED) return "service rollback paused: " + status.message();
   if (was_rolled_back(service))
@@ -80,6 +83,18 @@ ProgressLine Progress::look(const Seen& seen, WallTime now) {
   const ServiceSpec& spec = seen.service.spec();
   if (spec.has_replicated_job() || spec.has_global_job()) return look_at_job(seen);
   if (auto why = stuck(seen.service)) return {*why, true, why};
+  const Canary& canary = seen.service.canary();
+  const auto state = seen.service.update_status().state();
+  if (saw_canary_ && (state == UpdateStatus::ROLLBACK_STARTED || state == UpdateStatus::ROLLBACK_COMPLETED)) {
+    const std::string why = "service " + spec.name() + " was rolled back by a user";
+    return {why, true, why};
+  }
+  saw_canary_ = canary.active();
+  if (canary.active() || (seen.service.has_canary() && canary.index() != told_canary_)) {
+    told_canary_ = canary.index();
+    since_.reset();
+    return {canary::words(canary), false, std::nullopt};
+  }
   const Settled settled = count_settled(seen);
   const bool well = settled.running == settled.wanted && !updating(seen.service);
   if (!well) {

@@ -36,6 +36,8 @@ class Progress {
   const std::string service_;  // as typed
   const std::int64_t monitor_ns_;
   std::optional<WallTime> since_;  // all well since then
+  bool saw_canary_ = false;        // active, at the last look
+  std::uint64_t told_canary_ = 0;  // Canary.index
 };
 
 // Tasks that run and are up to date, of how many.

@@ -6,6 +6,7 @@
 
 #include "actors/rehearsal/rehearsal.h"
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/canary_labels.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
 #include "events/domain/volume_homes.h"
@@ -58,6 +59,12 @@ void compare_routes(RehearsalPicture& before, RehearsalPicture& after, Rehearsal
     if (before.routes[place] != service) effects.routes[place] = service;
 }
 
+bool has_skipped_canary(const Service& service) {
+  const UpdateStatus::State state = service.update_status().state();
+  return (state == UpdateStatus::UPDATING || state == UpdateStatus::COMPLETED) && service.user_spec_version() == 0 &&
+         canary::policy_of(service.spec());
+}
+
 RehearsalPicture take_picture(const ReadCopy& read) {
   RehearsalPicture picture;
   read([&](const View& view) {
@@ -74,6 +81,7 @@ RehearsalPicture take_picture(const ReadCopy& read) {
     for (const ServicePtr& service : view.services()) {
       count_outdated(view, *service, picture);
       note_routes(service->spec(), picture);
+      if (has_skipped_canary(*service)) picture.with_canary[service->spec().name()] = service->spec_version();
     }
   });
   return picture;
@@ -109,7 +117,8 @@ RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after
   for (const auto& [name, tasks] : after.running) services.insert(name);
   for (const std::string& name : services) {
     const RehearsalEffects::Tasks tasks{count_lacking(after.running[name], before.running[name]),
-                                        count_lacking(before.running[name], after.running[name]), after.outdated[name]};
+                                        count_lacking(before.running[name], after.running[name]), after.outdated[name],
+                                        after.with_canary[name] > before.index.value()};
     if (tasks.start + tasks.stop > 0 || tasks.later > before.outdated[name]) effects.tasks[name] = tasks;
   }
   effects.waiting = std::move(after.waiting);
@@ -134,6 +143,7 @@ void print_effects(Output& out, const RehearsalEffects& effects) {
   for (const auto& [name, tasks] : effects.tasks) {
     out << printable("{}: {} tasks start, {} stop", name, tasks.start, tasks.stop);
     if (tasks.later > 0) out << printable("; the rollout has {} more to replace", tasks.later);
+    if (tasks.lacks_canary) out << "; a rehearsal leaves out the canary";
     out << '\n';
   }
   for (const auto& [name, reasons] : effects.waiting)

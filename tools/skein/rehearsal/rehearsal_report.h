@@ -24,6 +24,7 @@ struct RehearsalPicture {
   std::map<std::string, std::size_t> outdated;                 // running tasks that a rollout has yet to replace
   std::map<std::string, std::string> routes;                   // the service of each host and path
   std::map<std::string, std::set<std::string>> route_options;  // by host and path: "allow=10.0.0.0/8"
+  std::map<std::string, std::uint64_t> with_canary;            // the spec_version of each service that has the label
 };
 
 // Waits until the copy has logged nothing for 1.5 s, but at most 30 s: a rollout may take an hour.
@@ -33,6 +34,7 @@ RehearsalPicture picture_at_rest(const Terminal& console, const ReadCopy& read);
 struct RehearsalEffects {
   struct Tasks {
     std::size_t start = 0, stop = 0, later = 0;  // `later`: replaced after the rehearsal has ended
+    bool lacks_canary = false;                   // the cluster would run one first
   };
   std::map<std::string, Tasks> tasks;  // only of services with any
   std::map<std::string, std::map<std::string, int>> waiting;

@@ -1,0 +1,131 @@
+#include "actors/plan/service/canary_steps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+
+#include "actors/plan/service/canary_verdict.h"
+#include "events/base/duration.h"
+#include "events/domain/spec/route_labels.h"
+
+namespace skein::plan {
+namespace {
+
+class CanaryStepper {
+ public:
+  CanaryStepper(const Service& service, const canary::Policy& policy, const CanaryWatch& watch)
+      : canary_{service.canary()},
+        policy_{policy},
+        watch_{watch},
+        step_{step_of(canary_, policy)},
+        has_routes_{route::has_routes(service.spec())},
+        is_counted_{has_routes_ && canary_.percent() > 0},
+        verdict_{is_counted_ ? judge_requests(watch.figures(), policy.max_errors) : CanaryVerdict::good} {}
+
+  CanaryProgress run(bool tasks_run, std::int64_t now_ns) const {
+    const Grounds by_record{Cause::CANARY, {}, canary_.index()};
+    const Grounds observed{Cause::CANARY_OBSERVED};
+    if (verdict_ == CanaryVerdict::worse) return {concluded(with_figures(), Canary::FAILED, figures()), observed};
+    if (canary_.order() != Canary::NONE) return {obey(), by_record};
+    if (canary_.phase() == Canary::STARTING) return tasks_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
+    if (step_.time_ns == 0) return {};
+    if (const std::int64_t end_ns = watch_.since_ns() + step_.time_ns; now_ns < end_ns) return {{}, {}, end_ns};
+    if (!tasks_run) return {};
+    const bool waits =
+        verdict_ == CanaryVerdict::doubtful || (verdict_ == CanaryVerdict::too_few && policy_.waits_for_traffic);
+    if (!waits) return {pass(findings(), false), observed};
+    return canary_.phase() == Canary::WAITING ? CanaryProgress{} : CanaryProgress{wait(), observed};
+  }
+
+ private:
+  std::string figures() const { return figures_words(watch_.figures()); }
+  std::string step_name() const {
+    return fmt::format("step {} of {}", std::min<std::size_t>(canary_.step() + 1, policy_.steps.size()),
+                       policy_.steps.size());
+  }
+
+  Canary with_figures() const {
+    Canary next = canary_;
+    next.clear_order();
+    next.clear_figures();
+    if (is_counted_) *next.mutable_figures() = watch_.figures();
+    return next;
+  }
+
+  std::string findings() const {
+    if (!is_counted_) return "the new tasks kept running; no requests were counted";
+    if (verdict_ == CanaryVerdict::good) return figures();
+    if (verdict_ == CanaryVerdict::doubtful) return "too little traffic to judge: " + figures();
+    return fmt::format("too little traffic to judge ({} requests are needed): {}", requests_needed(policy_.max_errors),
+                       figures());
+  }
+
+  Canary begin() const {
+    Canary next = canary_;
+    next.set_phase(Canary::OBSERVING);
+    next.set_percent(step_.percent);
+    next.clear_figures();
+    const std::string share = has_routes_ || step_.percent == 0
+                                  ? fmt::format("new tasks get {}% of the requests", step_.percent)
+                                  : "new tasks run beside the old ones";
+    const std::string time =
+        step_.time_ns == 0 ? "until \"skein service promote\"" : "for " + go_duration(step_.time_ns);
+    next.set_message(fmt::format("{}: {} {}", step_name(), share, time));
+    return next;
+  }
+
+  Canary wait() const {
+    Canary next = with_figures();
+    next.set_phase(Canary::WAITING);
+    next.set_message(
+        fmt::format("{} waits for more requests or \"skein service promote\": {}", step_name(), findings()));
+    return next;
+  }
+
+  Canary pass(const std::string& why, bool all_steps) const {
+    Canary next = with_figures();
+    if (all_steps || canary_.step() + 1 >= policy_.steps.size()) return concluded(next, Canary::PASSED, why);
+    next.set_phase(Canary::STARTING);
+    next.set_step(canary_.step() + 1);
+    next.set_message(fmt::format("{} is over: {}", step_name(), why));
+    return next;
+  }
+
+  Canary obey() const {
+    const std::string counted = is_counted_ ? "; " + figures() : "";
+    if (canary_.order() == Canary::REJECT)
+      return concluded(with_figures(), Canary::FAILED, "rejected by a user" + counted);
+    return pass("promoted by a user" + counted, canary_.order() == Canary::ALL_STEPS);
+  }
+
+  const Canary& canary_;
+  const canary::Policy& policy_;
+  const CanaryWatch& watch_;
+  const canary::Step& step_;
+  const bool has_routes_;
+  const bool is_counted_;
+  const CanaryVerdict verdict_;
+};
+
+}  // namespace
+
+const canary::Step& step_of(const Canary& canary, const canary::Policy& policy) {
+  return policy.steps[std::min<std::size_t>(canary.step(), policy.steps.size() - 1)];
+}
+
+CanaryProgress next_canary_step(const Service& service, const canary::Policy& policy, const CanaryWatch& watch,
+                                bool tasks_run, std::int64_t now_ns) {
+  return CanaryStepper{service, policy, watch}.run(tasks_run, now_ns);
+}
+
+Canary concluded(Canary canary, Canary::Phase phase, const std::string& message) {
+  canary.set_phase(phase);
+  canary.set_active(phase == Canary::FAILED);
+  canary.clear_percent();
+  canary.clear_order();
+  canary.set_message(message);
+  return canary;
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,28 @@
+// Canary steps: when a canary takes its next step, waits, passes or fails, and the words for it. Pure.
+#pragma once
+#include <cstdint>
+#include <optional>
+
+#include "actors/plan/service/canary_watch.h"
+#include "actors/plan/service/grounds.h"
+#include "events/domain/spec/canary_labels.h"
+
+namespace skein::plan {
+
+struct CanaryProgress {
+  std::optional<Canary> next;  // to be logged
+  Grounds grounds = {};
+  std::int64_t look_again_at_ns = 0;
+};
+
+// The step that the canary is in; the last one if the label has lost steps since.
+const canary::Step& step_of(const Canary& canary, const canary::Policy& policy);
+
+// `tasks_run`: all new tasks that the step needs are running. REQUIRES that the canary is active and has not failed.
+CanaryProgress next_canary_step(const Service& service, const canary::Policy& policy, const CanaryWatch& watch,
+                                bool tasks_run, std::int64_t now_ns);
+
+// `canary` with its verdict. One that has failed stays active, without requests, until the service is rolled back.
+Canary concluded(Canary canary, Canary::Phase phase, const std::string& message);
+
+}  // namespace skein::plan

@@ -1,0 +1,39 @@
+#include "actors/plan/service/canary_watch.h"
+
+#include <algorithm>
+
+#include "events/domain/canary.h"
+#include "events/domain/service_dirty.h"
+
+namespace skein::plan {
+namespace {
+
+constexpr std::uint64_t kReportedRequestsMax = 100'000'000;  // of one task in one report; keeps the sums exact
+
+}  // namespace
+
+void CanaryWatch::follow(const Service& service, std::int64_t now_ns) {
+  const Canary& canary = service.canary();
+  const bool is_starting = canary.phase() == Canary::STARTING;  // the share is still that of the step before
+  decltype(step_) step;
+  if (canary.active() && (!is_starting || canary.step() > 0))
+    step.emplace(service.update_status().started_at_ns(), canary.step() - (is_starting ? 1 : 0));
+  if (std::exchange(step_, step) == step) return;
+  since_ns_ = now_ns;
+  figures_.Clear();
+}
+
+void CanaryWatch::count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic) {
+  if (!step_) return;
+  const std::uint64_t requests = std::min(traffic.requests(), kReportedRequestsMax);
+  const std::uint64_t failed = std::min(traffic.failed(), requests);
+  if (!canary::has_task(service, *task.task)) {
+    figures_.set_old_requests(figures_.old_requests() + requests);
+    figures_.set_old_failed(figures_.old_failed() + failed);
+  } else if (!tasks_dirty(*task.spec, service)) {
+    figures_.set_requests(figures_.requests() + requests);
+    figures_.set_failed(figures_.failed() + failed);
+  }
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,31 @@
+// CanaryWatch: the requests and the time of a canary's present share, in the leader's memory.
+//
+// Both begin anew with each step, because figures of different shares cannot be added: an outage during the larger
+// share would count against the new tasks. A new leader begins with none. One owner, no threads.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "actors/plan/service/slots.h"
+#include "events/proto/canary.pb.h"
+#include "events/proto/routes.pb.h"
+
+namespace skein::plan {
+
+class CanaryWatch {
+ public:
+  // Before each plan, and before requests are counted.
+  void follow(const Service& service, std::int64_t now_ns);
+  void count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic);
+
+  const CanaryFigures& figures() const { return figures_; }
+  std::int64_t since_ns() const { return since_ns_; }
+
+ private:
+  std::optional<std::pair<std::int64_t, std::uint32_t>> step_;  // the start of the update, and the step that is watched
+  std::int64_t since_ns_ = 0;
+  CanaryFigures figures_;
+};
+
+}  // namespace skein::plan

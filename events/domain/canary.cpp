@@ -1,0 +1,114 @@
+#include "events/domain/canary.h"
+
+#include <utility>
+
+#include "events/domain/sequence.h"
+#include "events/domain/service_dirty.h"
+#include "events/domain/spec/canary_labels.h"
+#include "events/domain/stamp.h"
+
+namespace skein::canary {
+namespace {
+
+// Would tasks of `before` run another program, or the same one in another way, than those of `after`?
+bool needs_other_tasks(const ServiceSpec& before, const ServiceSpec& after) {
+  SpecVersion born_with;
+  born_with.set_version(1);
+  *born_with.mutable_spec() = before;
+  Service now;
+  *now.mutable_spec() = after;
+  return tasks_dirty(born_with, now) && !only_placement_differs(born_with, now);
+}
+
+void add_canary_event(const Service& state, Canary canary, Decision& decision) {
+  canary.clear_index();
+  Event& event = decision.events.emplace_back(event_for(state.id()));
+  *event.mutable_service_canary_progressed()->mutable_canary() = std::move(canary);
+}
+
+}  // namespace
+
+bool has_task(const Service& service, const Task& task) {
+  return service.canary().active() && task.spec_version() > service.canary().baseline_version();
+}
+
+void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, Decision& decision) {
+  const bool is_active = state.canary().active();
+  if (!policy_of(wanted) || !needs_other_tasks(is_active ? state.previous_spec() : state.spec(), wanted)) return;
+  Canary canary = state.canary();
+  UpdateStatus status = state.update_status();
+  if (!is_active || canary.phase() == Canary::FAILED || needs_other_tasks(state.spec(), wanted)) {
+    canary.Clear();
+    canary.set_active(true);
+    canary.set_baseline_version(is_active ? state.previous_spec_version() : state.spec_version());
+    canary.set_message("new tasks are starting");
+    status.Clear();
+    status.set_state(UpdateStatus::UPDATING);
+    status.set_started_at_ns(now_ns);
+    status.set_message("update in progress");
+  }
+  add_canary_event(state, std::move(canary), decision);
+  *decision.events.emplace_back(event_for(state.id())).mutable_service_update_progressed()->mutable_status() = status;
+}
+
+void follow_rollback(const Service& state, const std::string& why, Decision& decision) {
+  if (!state.has_canary()) return;
+  Canary canary = state.canary();
+  if (canary.phase() != Canary::FAILED) canary.set_message(why);
+  canary.set_phase(Canary::FAILED);
+  canary.set_active(false);
+  canary.clear_percent();
+  add_canary_event(state, std::move(canary), decision);
+}
+
+Result<Decision> decide(const Service& state, const PromoteService& command) {
+  if (state.revision() == 0) return Refusal{Errc::not_found, "service " + command.service_id() + " not found"};
+  if (!Canary::Order_IsValid(command.order())) return Refusal{Errc::invalid, "the order for the canary is not known"};
+  Canary canary = state.canary();
+  if (!canary.active() || canary.phase() == Canary::FAILED)
+    return Refusal{Errc::failed_precondition, "service " + state.spec().name() + " has no canary under way" +
+                                                  (state.has_canary() ? "; " + words(canary) : "")};
+  if (command.expected_revision() != 0)
+    if (auto in_sequence = check_sequence(command.expected_revision(), state.spec_version(), state.revision());
+        !in_sequence)
+      return in_sequence.refusal();
+  if (canary.order() == Canary::REJECT && command.order() != Canary::REJECT)
+    return Refusal{Errc::failed_precondition, "the canary of service " + state.spec().name() + " was rejected"};
+  canary.set_order(command.order() == Canary::NONE ? Canary::NEXT_STEP : command.order());
+  Decision decision;
+  add_canary_event(state, std::move(canary), decision);
+  return decision;
+}
+
+Result<Decision> progress(const Service& state, const Canary& next) {
+  Decision decision;
+  if (state.canary().active() && state.canary().index() == next.index()) add_canary_event(state, next, decision);
+  return decision;
+}
+
+std::string words(const Canary& canary) {
+  switch (canary.phase()) {
+    case Canary::PASSED:
+      return "canary passed: " + canary.message();
+    case Canary::FAILED:
+      return (canary.active() ? "canary failed: " : "rolled back: ") + canary.message();
+    case Canary::SKIPPED:
+      return "canary skipped: " + canary.message();
+    default:
+      return "canary: " + canary.message();
+  }
+}
+
+UpdateStatus status_for_clients(const Service& service) {
+  UpdateStatus status = service.update_status();
+  if (!service.has_canary()) return status;
+  const Canary& canary = service.canary();
+  const bool is_rolled_back = canary.phase() == Canary::FAILED && !canary.active();
+  const bool is_stuck = status.state() == UpdateStatus::PAUSED || status.state() == UpdateStatus::ROLLBACK_PAUSED;
+  const bool says_more = is_stuck || (!canary.active() && !is_rolled_back);
+  status.set_message((says_more ? status.message() + "; " : "") + words(canary));
+  if (is_rolled_back) status.set_state(UpdateStatus::ROLLBACK_PAUSED);
+  return status;
+}
+
+}  // namespace skein::canary

@@ -1,0 +1,38 @@
+// The canary of a service: its part of the service aggregate (docs/dev/design/canary.md).
+//
+//   UpdateService  -> ServiceUpdated, ServiceCanaryProgressed, ServiceUpdateProgressed   it begins, or goes on
+//   PromoteService -> ServiceCanaryProgressed                                            a user's order
+//   (planner)         ServiceCanaryProgressed                                            a step or a verdict
+//
+// Setting a spec clears Service.canary, so a canary that goes on is logged again in the same record. While it is
+// active, the previous spec is the baseline and stays so. Pure: any thread.
+#pragma once
+#include <cstdint>
+#include <string>
+
+#include "events/domain/decision.h"
+#include "events/proto/canary.pb.h"
+#include "events/proto/state.pb.h"
+
+namespace skein::canary {
+
+// Was the task created for the active canary, or for one that it has replaced?
+bool has_task(const Service& service, const Task& task);
+
+// Adds the events that follow the ServiceUpdated that sets `wanted`.
+void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, Decision& decision);
+// Adds the event that follows an automatic ServiceRolledBack. `why`: the message of its status.
+void follow_rollback(const Service& state, const std::string& why, Decision& decision);
+
+// Refused: not found; no canary is under way; another spec was set since expected_revision; an unknown order.
+Result<Decision> decide(const Service& state, const PromoteService& command);
+// Nothing if the canary has changed since `next` was made of it (Canary.index).
+Result<Decision> progress(const Service& state, const Canary& next);
+
+// The update's status with the canary's message. After a rollback its state is ROLLBACK_PAUSED, because the docker
+// client exits with 0 in the other states of a rollback.
+UpdateStatus status_for_clients(const Service& service);
+// "canary failed: ...", "canary step 1 of 2: ..."
+std::string words(const Canary& canary);
+
+}  // namespace skein::canary

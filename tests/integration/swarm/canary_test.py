@@ -1,0 +1,136 @@
+"""Canaries with real requests through the entry node, and both clients."""
+import collections
+import json
+import os
+import re
+import subprocess
+import unittest
+from typing import Any
+
+from lab import Lab, wait_until
+
+FIGURES = r"(\d+) of (\d+) requests failed, 0 of \d+ on the old tasks"
+# Asks for each host of its arguments until its input ends.
+CLIENT = """
+import http.client, select, sys
+while not select.select([sys.stdin], [], [], 0.003)[0]:
+    for host in sys.argv[1:]:
+        connection = http.client.HTTPConnection("127.0.0.1", 80, timeout=10)
+        connection.request("GET", "/", headers={"Host": host})
+        connection.getresponse().read()
+        connection.close()
+"""
+STACK = """
+version: "3.8"
+services:
+  web:
+    image: skein/whoami:1
+    environment: {FAIL_EVERY: "%d"}
+    deploy:
+      labels: {skein.http.host: shop.example, skein.http.port: "80", skein.http.https: "off", skein.canary: "30%%:2m"}
+"""
+
+
+class CanaryTest(unittest.TestCase):
+    def setUp(self) -> None:
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        self.node = lab.daemon().start()
+        self.node.swarm()
+
+    def create(self, steps: str, *flags: str) -> None:
+        labels = ("http.host=web.example", "http.port=80", "http.https=off", "canary=" + steps)
+        self.node.create("web", "--env", "VERSION=old", "--update-monitor", "1s", *flags,
+                         *["--label=skein." + label for label in labels])
+        self.wait_for_route("web.example")
+
+    def wait_for_route(self, host: str) -> None:
+        wait_until(lambda: "Hostname: " in self.node.curl("-H", "Host: " + host, "http://127.0.0.1/")[1], "the route")
+
+    def send_requests(self, host: str) -> None:
+        command = ["nsenter", "--net=/run/netns/" + self.node.netns, "python3", "-c", CLIENT, host]
+        client = subprocess.Popen(command, stdin=subprocess.PIPE)
+        self.addCleanup(client.communicate, timeout=30)
+
+    def service(self, name: str = "web") -> Any:
+        return self.node.get("/v1.44/services/" + name)
+
+    def versions(self, port: int, count: int = 40) -> dict[str, int]:
+        text = self.node.curl("-H", "Host: web.example", *["http://127.0.0.1:%d/" % port] * count)[1]
+        return collections.Counter(re.findall(r"Version: (\w+)", text))
+
+    def test_a_healthy_version_that_fails_one_request_in_five_is_rolled_back(self) -> None:
+        node = self.node
+        self.create("10%:2m,50%:5m", "--replicas", "2")
+        before = {task["ID"] for task in node.wait_running("web", 2)}
+        self.send_requests("web.example")
+        update = ("service", "update", "--quiet", "--env-add", "FAIL_EVERY=5", "web")
+        for client in (node.docker, node.skein):
+            client(*update, status=1)
+            self.assertRegex(node.stderr, "rolled back: " + FIGURES)
+            self.assertEqual({task["ID"] for task in node.tasks("web")}, before)
+        service = self.service()
+        self.assertEqual(service["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"], ["VERSION=old"])
+        self.assertLess(service["Canary"]["Figures"]["Requests"], 300)
+        self.assertRegex(node.skein("why", "web"),
+                         r"rolled back automatically at .*, after its canary failed \(" + FIGURES)
+        self.assertRegex(node.docker("service", "inspect", "--pretty", "web"), FIGURES)
+        self.assertRegex(node.docker("events", "--since", "1", "--until", "0s", "--filter", "type=service"),
+                         "canary=canary failed: " + FIGURES)
+
+    def test_the_deployment_of_a_stack_fails(self) -> None:
+        node = self.node
+        path = os.path.join(node.home, "stack.yml")
+
+        def deploy(client: Any, fail_every: int, status: int) -> str:
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(STACK % fail_every)
+            wait = "--detach=false" if status else "--detach=true"
+            said = client("stack", "deploy", wait, "--resolve-image=never", "-c", path, "shop", status=status)
+            return str(said + node.stderr)
+
+        deploy(node.docker, 0, 0)
+        self.wait_for_route("shop.example")
+        self.send_requests("shop.example")
+        for client in (node.docker, node.skein):
+            self.assertRegex(deploy(client, 2, 1), "rolled back: " + FIGURES)
+
+    def test_a_user_promotes_and_published_ports_stay_with_the_old_tasks(self) -> None:
+        node = self.node
+        self.create("0%:manual,50%:manual", "--publish", "8080:80")
+        node.skein("service", "promote", "web", status=1)
+        self.assertIn("has no canary under way", node.stderr)
+        environment = dict(os.environ, DOCKER_HOST="unix://" + node.socket, DOCKER_CONFIG=node.home)
+        waiting = subprocess.Popen(["docker", "service", "update", "--quiet", "--env-add", "VERSION=new", "web"],
+                                   env=environment, stdout=subprocess.DEVNULL)
+        self.addCleanup(waiting.wait)
+        self.addCleanup(waiting.kill)
+        wait_until(lambda: self.service().get("Canary", {}).get("Phase") == "observing", "the first step")
+        self.assertEqual((self.versions(80), self.versions(8080)), ({"old": 40}, {"old": 40}))
+        node.skein("service", "promote", "web")
+        wait_until(lambda: 15 <= self.versions(80)["new"] <= 25, "half of the requests")
+        self.assertEqual(self.versions(8080), {"old": 40})
+        self.assertIsNone(waiting.poll())
+        node.skein("service", "promote", "web")
+        self.assertEqual(waiting.wait(timeout=30), 0)
+        self.assertEqual((self.versions(80), self.versions(8080)), ({"new": 40}, {"new": 40}))
+
+    def test_too_little_traffic_is_said_and_a_revert_does_not_wait(self) -> None:
+        node = self.node
+        self.create("10%:1s")
+        said = node.skein("service", "update", "--env-add", "VERSION=new", "web")
+        self.assertIn("canary passed: too little traffic to judge (300 requests are needed): 0 of 0", said)
+        self.assertIn("too little traffic", self.service()["UpdateStatus"]["Message"])
+        node.skein("service", "update", "-d", "--label-add", "skein.canary=manual", "web")
+        index = str(self.service()["Version"]["Index"])
+        node.skein("service", "update", "-d", "--env-add", "VERSION=third", "web")
+        node.skein("service", "promote", "web")
+        wait_until(lambda: self.versions(80, 4) == {"third": 4}, "the promoted version")
+        said = node.skein("rehearse", "docker", "service", "update", "--quiet", "--env-add", "VERSION=fourth", "web")
+        self.assertIn("web: 1 tasks start, 1 stop; a rehearsal leaves out the canary", said + node.stderr)
+        node.skein("revert", "--yes", "--service", "web", "--to", index)
+        wait_until(lambda: self.versions(80, 4) == {"new": 4}, lambda: json.dumps(self.service()))
+
+
+if __name__ == "__main__":
+    unittest.main()
