@@ -18,7 +18,7 @@ using State = MigrationStep::State;
 
 struct MigrateFlags {
   std::string from, format;
-  std::vector<std::string> kinds, secrets;
+  std::vector<std::string> kinds, secrets, entry_points;
   MigrationChoice choice;
   bool dry_run = false, yes = false, secrets_from_tasks = false, registry_auth = false;
   ListingOptions listing{};  // of `format`
@@ -28,7 +28,11 @@ bool asks(const Session& session, const MigrateFlags& flags) {
   return session.console.terminal && !flags.yes && !flags.dry_run;
 }
 
-Result<void> read_kinds(MigrateFlags& flags) {
+Result<void> read_choice(MigrateFlags& flags) {
+  auto entries = parse_entry_points(flags.entry_points);
+  if (!entries) return entries.refusal();
+  flags.choice.traefik_entries = *std::move(entries);
+  for (const std::string& typed : flags.secrets) flags.choice.given_secrets.insert(typed.substr(0, typed.find('=')));
   for (const std::string& typed : flags.kinds) {
     const auto kind = parse_kind(typed);
     if (!kind) return kind.refusal();
@@ -50,9 +54,10 @@ Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListi
 Result<void> prepare(Session& session, const MigrateFlags& flags, SecretValues& secrets,
                      std::vector<MigrationStep>& steps) {
   if (auto read = secrets.read_files(flags.secrets); !read) return read;
+  secrets.read_steps(steps);
   if (flags.secrets_from_tasks) secrets.read_tasks(steps);
   secrets.check(steps, asks(session, flags));
-  return try_on_copy(session, steps);
+  return try_on_copy(session, secrets, steps);
 }
 
 int finish(Session& session, const MigrateFlags& flags, const std::vector<MigrationStep>& steps) {
@@ -107,7 +112,7 @@ Result<EngineClient> engine_at(const std::string& typed) {
 }
 
 int migrate(Session& session, MigrateFlags flags) {
-  if (auto read = read_kinds(flags); !read) return session.misuse(read.refusal().text);
+  if (auto read = read_choice(flags); !read) return session.misuse(read.refusal().text);
   auto listing = parse_listing(flags.format, false);
   if (!listing) return session.misuse(listing.refusal().text);
   flags.listing = *std::move(listing);
@@ -130,6 +135,13 @@ void add_flags(CLI::App& command, MigrateFlags& flags) {
   command.add_flag("--secrets-from-tasks", flags.secrets_from_tasks,
                    "Read secrets in tasks that run on the old engine");
   command.add_flag("--start", flags.choice.start, "Start containers that run on the old engine, and run jobs again");
+  command.add_flag("--keep-traefik", flags.choice.keeps_traefik,
+                   "Take over Traefik and its labels instead of making routes of them");
+  command
+      .add_option("--traefik-entrypoints", flags.entry_points,
+                  "Traefik's public entry points without middlewares, if its flags do not show them: NAME=80,NAME=443")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   command.add_flag("--with-registry-auth", flags.registry_auth, "Send registry authentication details to the nodes");
   command.add_flag("--dry-run", flags.dry_run, "Show the plan without changing anything");
   command.add_flag("-y,--yes", flags.yes, "Do not ask for confirmation");

@@ -8,6 +8,7 @@
 #include "runtime/containers/oci/templates.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/format/json_part.h"
+#include "tools/skein/migrate/secret_values.h"
 #include "tools/skein/rehearsal/cluster_copy.h"
 
 namespace skein::cli {
@@ -133,7 +134,7 @@ Result<void> ClusterObjects::add_labels(const MigrationStep& step) {
   return done ? Result<void>{} : done.refusal();
 }
 
-Result<void> try_on_copy(Session& session, std::vector<MigrationStep>& steps) {
+Result<void> try_on_copy(Session& session, const SecretValues& secrets, std::vector<MigrationStep>& steps) {
   const auto is_tried = [](const MigrationStep& step) {
     return step.of_cluster && step.state == MigrationStep::State::wanted;
   };
@@ -143,7 +144,7 @@ Result<void> try_on_copy(Session& session, std::vector<MigrationStep>& steps) {
   ClusterObjects objects{(*copy)->access(), [](const std::string&) { return std::string{}; }};
   for (MigrationStep& step : steps) {
     if (!is_tried(step)) continue;
-    const auto made = objects.create(step, "content");
+    const auto made = objects.create(step, secrets.knows(step.name) ? secrets.value(step.name) : "content");
     if (made) continue;
     step.state = MigrationStep::State::impossible;
     step.note = made.refusal().text;

@@ -12,6 +12,8 @@
 
 namespace skein::cli {
 
+class SecretValues;
+
 class ClusterObjects {
  public:
   // `auth_of`: the registry credentials for an image; empty: none.
@@ -37,6 +39,6 @@ bool is_subnet_taken(const Refusal& refusal);
 std::string other_subnet_note(const Json& network);
 
 // Marks steps that a copy of the cluster refuses as impossible. Refused: the cluster cannot be copied.
-Result<void> try_on_copy(Session& session, std::vector<MigrationStep>& steps);
+Result<void> try_on_copy(Session& session, const SecretValues& secrets, std::vector<MigrationStep>& steps);
 
 }  // namespace skein::cli

@@ -115,6 +115,7 @@ Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, con
   plan_files(engines, ObjectKind::secret, steps);
   plan_containers(engines, choice.start, steps);
   plan_services(engines, choice.start, steps);
+  if (!choice.keeps_traefik) plan_routes(engines, choice, steps);
   std::ranges::stable_sort(steps, comes_before);
   if (auto chosen = Choosing{steps, choice}.run(); !chosen) return chosen.refusal();
   if (!to.is_manager) refuse_for_cluster(steps);

@@ -11,13 +11,17 @@
 #include "events/base/result.h"
 #include "tools/skein/migrate/engine_listing.h"
 #include "tools/skein/migrate/migration_step.h"
+#include "tools/skein/migrate/traefik_setup.h"
 
 namespace skein::cli {
 
 struct MigrationChoice {
-  std::set<ObjectKind> kinds;      // empty: all
-  std::vector<std::string> names;  // with * and ?; also takes over what these need. Empty: all
-  bool start = false;              // containers that are running there, and jobs
+  std::set<ObjectKind> kinds;             // empty: all
+  std::vector<std::string> names;         // with * and ?; also takes over what these need. Empty: all
+  bool start = false;                     // containers that are running there, and jobs
+  bool keeps_traefik = false;             // its service and its labels stay as they are
+  TraefikEntries traefik_entries{};       // as the user has stated them
+  std::set<std::string> given_secrets{};  // the user has named a file for them
 };
 
 // Returns the steps in the order in which they must be carried out.

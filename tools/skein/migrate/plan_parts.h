@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "tools/skein/migrate/engine_listing.h"
+#include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_step.h"
 
 namespace skein::cli {
@@ -23,6 +24,8 @@ void plan_networks(const BothEngines& engines, MigrationSteps& into);
 void plan_node_labels(const BothEngines& engines, MigrationSteps& into);
 void plan_files(const BothEngines& engines, ObjectKind kind, MigrationSteps& into);  // secrets or configs
 void plan_services(const BothEngines& engines, bool start, MigrationSteps& into);
+// After plan_services().
+void plan_routes(const BothEngines& engines, const MigrationChoice& choice, MigrationSteps& into);
 
 // The object with this name; nullptr: none.
 const Json* find_named(const std::vector<Json>& list, const std::string& name, const char* key = "Name");

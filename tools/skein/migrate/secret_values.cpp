@@ -102,6 +102,11 @@ void SecretValues::read_task(const std::string& secret) {
   }
 }
 
+void SecretValues::read_steps(const std::vector<MigrationStep>& steps) {
+  for (const MigrationStep& step : steps)
+    if (!step.content.empty()) values_.try_emplace(step.name, step.content);
+}
+
 void SecretValues::read_tasks(const std::vector<MigrationStep>& steps) {
   for (const MigrationStep& step : steps)
     if (is_wanted(step) && !knows(step.name)) read_task(step.name);

@@ -20,6 +20,8 @@ class SecretValues {
 
   // `typed`: "NAME=FILE" each. invalid: another form, or the file cannot be read.
   Result<void> read_files(const std::vector<std::string>& typed);
+  // Takes the values that the steps have themselves.
+  void read_steps(const std::vector<MigrationStep>& steps);
   // Runs `cat` in the containers of tasks that run on the old engine.
   void read_tasks(const std::vector<MigrationStep>& steps);
   // Asks for the values on a terminal without echo.
