@@ -5,6 +5,7 @@
 
 #include "actors/leader/admission.h"
 #include "actors/plan/route/route_files.h"
+#include "events/domain/decision.h"
 #include "events/domain/spec/route_labels.h"
 
 namespace skein {
@@ -25,7 +26,7 @@ bool Admission::has_route_with(const ServiceSpec& spec, const std::string& file_
   });
 }
 
-// A content that cannot be read, as in a rehearsal, is not checked.
+// A content that cannot be read, or the stand-in for it in a rehearsal, is not checked.
 Result<void> Admission::check_route_files(const ServiceSpec& spec, const World& world) const {
   for (const plan::RouteFile& wanted : plan::route_files(spec)) {
     const FilePtr found = route_file(wanted);
@@ -33,8 +34,8 @@ Result<void> Admission::check_route_files(const ServiceSpec& spec, const World& 
         fmt::format("label {}: {} {}", wanted.label, aggregate_name(wanted.kind()), wanted.names.back());
     if (!found || claims_.is_going(found->id())) return Refusal{Errc::invalid, subject + " not found"};
     const Result<Payload> content = world.payload(found->spec().payload());
-    if (const Result<void> valid = content ? plan::check_route_file(wanted.use, content->data()) : Result<void>{};
-        !valid)
+    if (!content || !payload_matches(*content)) continue;
+    if (const Result<void> valid = plan::check_route_file(wanted.use, content->data()); !valid)
       return Refusal{Errc::invalid, subject + ": " + valid.refusal().text};
   }
   return {};

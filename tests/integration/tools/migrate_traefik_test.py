@@ -42,6 +42,8 @@ class MigrateTraefikTest(unittest.TestCase):
         wait_until(lambda: status("/") == "200", "the route")
         self.assertEqual([status("/admin/", *user) for user in ((), ("-u", "ana:wrong"), ("-u", "ana:secret"))],
                          ["401", "401", "200"])
+        new.docker("service", "rm", "shop")
+        new.skein(*migrate, "shop")  # its secret is there already, and its content is not in the copy of the cluster
         new.skein(*migrate, "--keep-traefik", "wiki")
         self.assertEqual(new.docker("service", "ls", "--format", "{{.Name}}").split(), ["shop", "wiki"])
 
