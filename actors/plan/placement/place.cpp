@@ -73,7 +73,32 @@ void Placer::task_is(const Task& task, const SpecPtr& spec) {
 
 void Placer::note_if_held_back(const Task& task) {
   if (task.desired() == TASK_READY && !task.replaces().empty())
-    held_back_.insert_or_assign(Key{task.id()}, Key{task.replaces()});
+    unlinked_.insert_or_assign(Key{task.id()}, Key{task.replaces()});
+}
+
+void Placer::set_replaced(const Key& key, bool replaced) {
+  Holding& holding = holdings_.at(key);
+  const Demand demand{*holding.spec};
+  const GenericItems& items = items_of(key, holding);
+  table_.give_back(holding.node, holding.spec->service_id(), demand, items, holding.counts());
+  holding.replaced = replaced;
+  table_.take(holding.node, table_.service(holding.spec->service_id()), demand, items, holding.counts());
+}
+
+void Placer::link(const Key& next, const Key& old) {
+  const auto holding = holdings_.find(old);
+  if (holding == holdings_.end() || !holding->second.active) return;
+  if (const auto earlier = successors_.find(old); earlier != successors_.end()) unlink(Key{earlier->second});
+  held_back_.insert_or_assign(next, old);
+  successors_.insert_or_assign(old, next);
+  set_replaced(old, true);
+}
+
+void Placer::unlink(const Key& next) {
+  const auto old = held_back_.extract(next);
+  if (!old) return;
+  successors_.erase(old.mapped());
+  set_replaced(old.mapped(), false);
 }
 
 void Placer::note_failure(const Holding& holding, const Task& task) {
@@ -95,39 +120,29 @@ void Placer::withdraw(std::string_view task_id) {
 
 void Placer::release(ByTask<Holding>::iterator at) {
   const auto& [key, holding] = *at;
+  unlinked_.erase(key);
+  unlink(key);
+  if (holding.replaced) held_back_.erase(successors_.extract(key).mapped());
   table_.give_back(holding.node, holding.spec->service_id(), Demand{*holding.spec}, items_of(key, holding),
-                   holding.active);
+                   holding.counts());
   if (holding.has_items) items_.erase(key);
   holdings_.erase(at);
 }
 
 Placements Placer::place(std::span<const WaitingTask> tasks, WallTime now) {
   Placements out;
-  // A task that is held back starts after the one that it replaces has stopped, so that one does not count here.
-  const auto count = [this](const Key& key, bool active) {
-    Holding& holding = holdings_.at(key);
-    const Demand demand{*holding.spec};
-    table_.give_back(holding.node, holding.spec->service_id(), demand, items_of(key, holding), holding.active);
-    table_.take(holding.node, table_.service(holding.spec->service_id()), demand, items_of(key, holding), active);
-    holding.active = active;
-  };
-  std::vector<Key> replaced;
-  const auto is_active = [this](const Key& key) {
-    const auto at = holdings_.find(key);
-    return at != holdings_.end() && at->second.active;
-  };
-  std::erase_if(held_back_, [&](const auto& each) { return !is_active(each.first) || !is_active(each.second); });
   for (const WaitingTask& waiting : tasks)
     if (waiting.task) note_if_held_back(*waiting.task);
-  for (const auto& [next, old] : held_back_)
-    if (is_active(old)) count(replaced.emplace_back(old), false);
+  const ByTask<Key> linked = std::exchange(unlinked_, {});
+  for (const auto& [next, old] : linked) link(next, old);
   table_.settle();
   const std::vector<Group> groups = split(tasks, out);
   for (const Group& group : groups) {
     table_.settle();
     place_group(group, now, out);
   }
-  for (const Key& key : replaced) count(key, true);
+  for (const auto& [next, old] : linked)
+    if (!holdings_.contains(next)) unlink(next);  // it has found no node
   table_.settle();
   return out;
 }
@@ -188,7 +203,8 @@ void Placer::claim(const WaitingTask& waiting, PlacementTable::Number node, cons
   GenericItems items = table_.ledger(node).choose(demand);
   table_.take(node, table_.service(waiting.spec->service_id()), demand, items, true);
   out.placed.push_back(Placed{waiting.task->id(), table_.ledger(node).id(), items});
-  hold(Key{waiting.task->id()}, {waiting.spec, node, true, true}, std::move(items));
+  hold(Key{waiting.task->id()}, {.spec = waiting.spec, .node = node, .active = true, .claimed = true},
+       std::move(items));
 }
 
 void Placer::place_on(const WaitingTask& waiting, std::string_view node_id, Placements& out) {

@@ -99,8 +99,10 @@ class Placer {
     SpecPtr spec;
     PlacementTable::Number node = 0;
     bool active = false;
+    bool replaced = false;   // in successors_: it does not count as active
     bool claimed = false;    // placed, but not yet known to be assigned
     bool has_items = false;  // in items_
+    bool counts() const { return active && !replaced; }
   };
   struct Key {
     explicit Key(std::string_view task_id);
@@ -118,6 +120,9 @@ class Placer {
   const GenericItems& items_of(const Key& key, const Holding& holding) const;
   void release(ByTask<Holding>::iterator at);
   void note_if_held_back(const Task& task);
+  void set_replaced(const Key& key, bool replaced);
+  void link(const Key& next, const Key& old);
+  void unlink(const Key& next);
   void note_failure(const Holding& holding, const Task& task);
   std::vector<Group> split(std::span<const WaitingTask> tasks, Placements& out);
   void place_preset(const WaitingTask& waiting, Placements& out);
@@ -126,7 +131,10 @@ class Placer {
 
   PlacementTable table_;
   ByTask<Holding> holdings_;
-  ByTask<Key> held_back_;       // -> the task that it replaces; place() removes an entry when either has stopped
+  // A task that is held back starts after the one that it replaces has stopped, so that one does not count.
+  ByTask<Key> held_back_;       // -> the task that it replaces, until either is released
+  ByTask<Key> successors_;      // the reverse
+  ByTask<Key> unlinked_;        // like held_back_, since the last place(): the other task may not be known yet
   ByTask<GenericItems> items_;  // generic resources, of those that hold some
 };
 

@@ -114,6 +114,44 @@ TEST_F(PlaceTest, TasksThatAreHeldBackOneAfterTheOtherKeepTheSpread) {
   }
 }
 
+TEST_F(PlaceTest, AReplacedTaskCountsUnlessItsSuccessorHasANode) {
+  know({"n1"});
+  Task old = running("web", "n1");
+  const auto successor = [&](const std::string& service) {
+    Task next = task(service);
+    next.set_desired(TASK_READY);
+    next.set_replaces(old.id());
+    place({waiting(next)});
+    return next.id();
+  };
+  spec("nowhere").mutable_spec()->mutable_task()->mutable_placement()->add_constraints("node.id==n2");
+  successor("nowhere");
+  EXPECT_EQ(placer_.active_tasks("n1"), 1U) << "the old one";
+  placer_.withdraw(successor("web"));
+  EXPECT_EQ(placer_.active_tasks("n1"), 1U) << "the old one";
+  const std::string first = successor("web");
+  const std::string second = successor("web");
+  placer_.task_gone(first);
+  EXPECT_EQ(placer_.active_tasks("n1"), 1U) << "the second successor";
+  old.set_desired(TASK_SHUTDOWN);
+  placer_.task_is(old, spec_ptr("web"));
+  EXPECT_EQ(placer_.active_tasks("n1"), 1U) << "the second successor";
+  placer_.task_gone(second);
+  EXPECT_EQ(placer_.active_tasks("n1"), 0U);
+}
+
+TEST_F(PlaceTest, ANewLeaderMayLearnOfTheSuccessorFirst) {
+  know({"n1", "n2"});
+  Task next = task("web");
+  next.set_desired(TASK_READY);
+  next.set_node_id("n2");
+  next.mutable_status()->set_state(TASK_READY);
+  next.set_replaces("task2");
+  placer_.task_is(next, spec_ptr("web"));
+  ASSERT_EQ(running("web", "n1").id(), "task2");
+  EXPECT_EQ(place("web", 2), "n1 n1");
+}
+
 TEST_F(PlaceTest, TiesGoToTheSmallerNodeId) {
   know({"n3", "n1", "n2"});
   EXPECT_EQ(place("web", 3), "n1 n2 n3");
