@@ -1,5 +1,7 @@
 #include "actors/plan/service/failover.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "events/domain/spec/owned_volumes.h"
@@ -23,6 +25,15 @@ bool FailoverView::waits_for(const Node& node) {
 }
 
 const Node* FailoverView::find(std::string_view id) {
+  std::size_t hash = 0;  // ids are random, so their last characters are enough
+  for (const char each : id.substr(id.size() - std::min<std::size_t>(id.size(), 3)))
+    hash = hash * 37 + static_cast<unsigned char>(each);
+  const Node*& found = found_[hash % found_.size()];
+  if (found == nullptr || found->id() != id) found = look_up(id);
+  return found;
+}
+
+const Node* FailoverView::look_up(std::string_view id) {
   const Node* node = find_node_(id);
   if (node == nullptr || !waits_for(*node)) return node;
   const auto [awaited, is_new] = awaited_.try_emplace(node->id(), *node);

@@ -4,6 +4,7 @@
 // can stand in for each other. All other tasks must not run twice because of a short cut, so they wait until the node
 // has also missed its heartbeats, as in Swarm. The label skein.failover-after sets a time instead. Pure.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -26,12 +27,14 @@ class FailoverView {
 
  private:
   bool waits_for(const Node& node);
+  const Node* look_up(std::string_view id);
 
   FindNode find_node_;
   std::int64_t now_ns_;
   std::optional<std::int64_t> after_ns_;
   bool is_redundant_;
   std::map<std::string, Node, std::less<>> awaited_;
+  std::array<const Node*, 256> found_{};  // by a hash of the id: a plan asks many times for the node of each task
   std::int64_t look_again_at_ns_ = 0;
 };
 
