@@ -13,6 +13,7 @@
 #include "actors/agent/node_watch.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/base/watch_messages.h"
+#include "actors/plan/network/encoded_changes.h"
 #include "actors/plan/node/leader_search.h"
 #include "actors/plan/node/liveness.h"
 
@@ -356,7 +357,7 @@ void on_message(SessionSelf self, const FromManager& from) {
         self->send(state.args.agent, AssignmentsFor{{from.message, &message.assignments()}});
       return;
     case wire::ToAgent::kNetworks:
-      return on_networks(self, {from.message, &message.networks()});
+      return on_networks(self, plan::network_changes_in(from.message));
     case wire::ToAgent::kHeartbeat:
       state.unanswered = 0;
       return state.search->found();

@@ -10,8 +10,8 @@
 #include "actors/base/origin.h"
 #include "actors/leader/networks_state.h"
 #include "actors/plan/network/attached_addresses.h"
+#include "actors/plan/network/encoded_changes.h"
 #include "actors/plan/network/freed_addresses.h"
-#include "actors/plan/network/network_fold.h"
 #include "events/domain/cluster.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
@@ -21,7 +21,11 @@ namespace networks_actor {
 namespace {
 
 constexpr std::chrono::minutes kLookAtKeys{10};
-constexpr std::size_t kPartBytes = 1 << 20;  // of what a node is told at a time
+// A message and its confirmation cost both ends much more than a further change in it. So a round that reaches many
+// nodes is followed by a pause, in which changes gather. It is repeated until half of those nodes have confirmed.
+constexpr std::size_t kNodesOfALargeRound = 10;
+constexpr std::chrono::nanoseconds kPauseForANode = std::chrono::microseconds{500};
+constexpr std::chrono::nanoseconds kPausesOfARoundMax = std::chrono::milliseconds{500};
 
 // ---- keys of encrypted networks ------------------------------------------------------------------------------------
 
@@ -145,20 +149,35 @@ void note_told(NetworksState& state, const std::string& node_id, bool complete) 
 
 void tell(Self self, plan::NetworkTelling telling) {
   NetworksState& state = self->state;
-  telling.changes.set_index(state.index);
-  for (const std::string& node_id : telling.node_ids) note_told(state, node_id, telling.changes.complete());
-  for (NetworkChanges& part : plan::in_parts(std::move(telling.changes), kPartBytes)) {
-    auto message = std::make_shared<wire::ToAgent>();
-    *message->mutable_networks() = std::move(part);
+  for (const std::string& node_id : telling.node_ids) note_told(state, node_id, telling.complete);
+  for (const auto& message : plan::network_messages(std::move(telling.parts), telling.complete, state.index))
     for (const std::string& node_id : telling.node_ids) self->send(state.listeners.at(node_id), NetworksTold{message});
-  }
+}
+
+// False: the next round may begin.
+bool pause_after_round(Self self) {
+  NetworksState& state = self->state;
+  const std::chrono::nanoseconds left{state.pauses_end_ns - state.args.world->clock->steady_ns()};
+  if (state.round_nodes < kNodesOfALargeRound || left.count() <= 0) return false;
+  if (state.confirmations.nodes_behind() <= state.round_nodes / 2) return false;
+  state.tell_queued = true;
+  self->delayed_send(self, std::min(kPauseForANode * static_cast<int>(state.round_nodes), left), TellNodes{});
+  return true;
 }
 
 void tell_nodes(Self self) {
-  self->state.tell_queued = false;
-  for (plan::NetworkTelling& telling : self->state.news.take()) tell(self, std::move(telling));
-  self->state.told = self->state.index;
+  NetworksState& state = self->state;
+  state.tell_queued = false;
+  if (pause_after_round(self)) return;
+  state.round_nodes = 0;
+  state.pauses_end_ns = state.args.world->clock->steady_ns() + kPausesOfARoundMax.count();
+  for (plan::NetworkTelling& telling : state.news.take()) {
+    state.round_nodes += telling.node_ids.size();
+    tell(self, std::move(telling));
+  }
+  state.told = state.index;
   look_at_leases(self);
+  pause_after_round(self);
 }
 
 void on_listener(Self self, const NodeListens& message) {
@@ -217,7 +236,7 @@ NetworksActor::behavior_type networks(Self self, const NetworksArgs& args) {
       },
       [self](const DrainTask& task) {
         const std::int64_t lease = std::chrono::nanoseconds{kDrainLease}.count();
-        self->state.draining.push_back({task, self->state.args.world->clock->now().ns + lease});
+        self->state.draining.insert({task.index, {task, self->state.args.world->clock->now().ns + lease}});
         look_at_leases(self);
       },
       [self](const AttachContainers& all) { attach_all(self, all); },
@@ -228,6 +247,7 @@ NetworksActor::behavior_type networks(Self self, const NetworksArgs& args) {
       },
       [self](LookAtLeases) {
         self->state.look_queued = false;
+        end_drain_leases(self);
         look_at_leases(self);
       },
   };

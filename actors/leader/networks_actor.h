@@ -9,7 +9,7 @@
 //              NodeIsTrue        from a node actor: how far its node's kernel is true
 //              DrainTask         from a node actor: a task is to stop; answered when all nodes know, or it takes long
 //              AttachContainers  from a node actor: containers of its node alone that want to be on networks
-//              TellNodes         from itself: changes have gathered
+//              TellNodes         from itself: changes have gathered, or the pause after a large round is over
 //              LookAtLeases      from itself: a quarantine or a lease may be over
 //              LookAtKeys        from itself: the keys of encrypted networks may be old
 // sends        AskTask{assign, hold_back}, AskAggregate{address of a node, of its containers, new keys} to leadership;

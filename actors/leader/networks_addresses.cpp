@@ -47,12 +47,10 @@ void free_addresses(Self self, std::uint64_t known, std::int64_t now_ns) {
   while (!waiting.empty() && give_node_address(self, *state.nodes.at(*waiting.begin()))) waiting.erase(waiting.begin());
 }
 
-void release_drained(Self self, std::uint64_t known, std::int64_t now_ns) {
-  std::erase_if(self->state.draining, [&](const Draining& one) {
-    const bool over = one.task.index <= known || one.lease_over_ns <= now_ns;
-    if (over) self->send(one.task.listener, TaskDrained{one.task.task_id});
-    return over;
-  });
+void release_drained(Self self, std::uint64_t known) {
+  auto& draining = self->state.draining;
+  for (auto at = draining.begin(); at != draining.end() && at->first <= known; at = draining.erase(at))
+    self->send(at->second.task.listener, TaskDrained{at->second.task.task_id});
 }
 
 }  // namespace
@@ -120,12 +118,21 @@ void hold_node_address(Self self, const Node& node) {
   if (state.book.fits(ingress, node.ingress_address())) hold(self, node.id(), {{ingress, node.ingress_address()}});
 }
 
+void end_drain_leases(Self self) {
+  const std::int64_t now_ns = self->state.args.world->clock->now().ns;
+  std::erase_if(self->state.draining, [&](const auto& each) {
+    const Draining& one = each.second;
+    if (one.lease_over_ns <= now_ns) self->send(one.task.listener, TaskDrained{one.task.task_id});
+    return one.lease_over_ns <= now_ns;
+  });
+}
+
 void look_at_leases(Self self) {
   NetworksState& state = self->state;
   const std::uint64_t known = state.confirmations.all_true_to(state.told);
   const std::int64_t now_ns = state.args.world->clock->now().ns;
   free_addresses(self, known, now_ns);
-  release_drained(self, known, now_ns);
+  release_drained(self, known);
   if ((!state.book.has_quarantine() && state.draining.empty()) || std::exchange(state.look_queued, true)) return;
   self->delayed_send(self, kLookAtLeases, LookAtLeases{});
 }

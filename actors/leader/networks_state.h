@@ -7,8 +7,8 @@
 #pragma once
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -36,13 +36,15 @@ struct NetworksState {
   ClusterPtr cluster;
   std::map<std::string, NetworkListener> listeners;  // by node
   plan::AttachedNames attached;
-  std::uint64_t index = 0;        // of the newest record that was followed
-  std::uint64_t told = 0;         // all nodes that listen have been sent the changes up to this index
-  std::deque<Draining> draining;  // in the order of the requests
-  PlacementSource refused;        // the scheduler whose tasks wait for an address
+  std::uint64_t index = 0;                          // of the newest record that was followed
+  std::uint64_t told = 0;                           // all nodes that listen have been sent the changes up to this index
+  std::multimap<std::uint64_t, Draining> draining;  // by the index that all nodes must know
+  PlacementSource refused;                          // the scheduler whose tasks wait for an address
   std::map<std::string, NodePtr> nodes;
   std::set<std::string> unaddressed;                               // nodes that wait for an ingress address
   std::map<std::string, std::vector<AttachContainers>> postponed;  // by node: until the chosen address is free
+  std::size_t round_nodes = 0;                                     // that the last round of messages went to
+  std::int64_t pauses_end_ns = 0;  // after that round, at the latest; by the steady clock
   bool tell_queued = false;
   bool look_queued = false;
 };
@@ -58,6 +60,7 @@ void hold(Self self, const std::string& holder, const Addresses& addresses);  //
 void address_node(Self self, const Node& node);
 void hold_node_address(Self self, const Node& node);
 void look_at_leases(Self self);
+void end_drain_leases(Self self);  // visits all draining tasks, so only the timer calls it
 
 // ---- networks_attached.cpp -----------------------------------------------------------------------------------------
 

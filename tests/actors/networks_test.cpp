@@ -2,9 +2,12 @@
 #include <gtest/gtest.h>
 
 #include <caf/send.hpp>
+#include <deque>
 #include <set>
 #include <utility>
 
+#include "actors/plan/network/encoded_changes.h"
+#include "tests/actors/test_agent.h"
 #include "tests/actors/test_node.h"
 
 namespace skein::test {
@@ -208,6 +211,55 @@ TEST_F(NetworksTest, ANewLeaderGivesNoAddressThatIsHeld) {
   EXPECT_EQ(after.size(), 6U);
   EXPECT_TRUE(std::includes(after.begin(), after.end(), before.begin(), before.end()));
   EXPECT_FALSE(after.contains("back=10.0.1.2/24")) << "that is the virtual IP";
+}
+
+// Its workers confirm nothing by themselves.
+class NetworkRoundsTest : public NetworksTest {
+ protected:
+  using Counts = std::vector<int>;
+
+  void publish_three_with(std::size_t workers) {
+    while (agents.size() < workers) agents.emplace_back(node, "worker" + std::to_string(agents.size()));
+    node.actors.pass(std::chrono::seconds{2});
+    agents.front().sent.clear();
+    for (const char* name : {"a", "b", "c"})
+      node.create(name, [](ServiceSpec& spec) {
+        replicas(spec, 0);
+        spec.mutable_endpoint()->add_ports()->set_target_port(80);
+      });
+  }
+  // The number of services in each message about networks that a worker has got, after so much more time.
+  Counts services_after(int milliseconds) {
+    node.actors.pass(std::chrono::milliseconds{milliseconds});
+    Counts counts;
+    for (const auto& message : agents.front().sent) {
+      if (!message->has_networks()) continue;
+      counts.push_back(plan::network_changes_in(message)->services_size());
+      index = message->networks().index();
+    }
+    return counts;
+  }
+
+  std::deque<TestAgent> agents;
+  std::uint64_t index = 0;  // of the last such message
+};
+
+TEST_F(NetworkRoundsTest, FewNodesGetEachChangeAtOnce) {
+  publish_three_with(2);
+  EXPECT_EQ(services_after(0), (Counts{1, 1, 1}));
+}
+
+TEST_F(NetworkRoundsTest, ChangesForManyNodesGatherUntilHalfOfThemHaveConfirmed) {
+  publish_three_with(12);
+  EXPECT_EQ(services_after(100), Counts{1}) << "the first change does not wait";
+  for (std::size_t at = 0; at < 6; ++at) caf::anon_send(agents[at].session, MeshIsTrue{index});
+  EXPECT_EQ(services_after(20), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, NodesThatDoNotConfirmDelayChangesForHalfASecond) {
+  publish_three_with(12);
+  EXPECT_EQ(services_after(450), Counts{1});
+  EXPECT_EQ(services_after(150), (Counts{1, 2}));
 }
 
 // Containers of the node alone, as it names them whenever something has changed.

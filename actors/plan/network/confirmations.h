@@ -1,6 +1,7 @@
 // Confirmations: up to which index of the log all nodes that listen are known to be true. Costs O(log nodes) a call.
 #pragma once
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -29,6 +30,7 @@ class Confirmations {
   }
   // `now`: the newest index there is. A node that confirmed all it was told is true to that.
   std::uint64_t all_true_to(std::uint64_t now) const { return behind_.empty() ? now : behind_.begin()->first; }
+  std::size_t nodes_behind() const { return behind_.size(); }
 
  private:
   struct Node {

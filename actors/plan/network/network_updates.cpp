@@ -8,7 +8,6 @@
 #include "events/domain/network.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/route_labels.h"
-#include "events/domain/stamp.h"
 #include "events/domain/task_state.h"
 
 namespace skein::plan {
@@ -64,8 +63,9 @@ MeshTask mesh_task(const std::string& node_id, const AttachedContainer& containe
   return shown;
 }
 
-MeshService mesh_service(const Service& service) {
-  MeshService shown;
+std::string encoded_service(const Service& service) {
+  NetworkChanges one;
+  MeshService& shown = *one.add_services();
   shown.set_id(service.id());
   shown.set_name(service.spec().name());
   shown.set_mode(service.endpoint().spec().mode());
@@ -73,7 +73,7 @@ MeshService mesh_service(const Service& service) {
   for (const PortConfig& port : service.endpoint().ports())
     if (port.publish_mode() == PortConfig::INGRESS) *shown.add_ports() = port;
   shown.set_routed(route::has_routes(service.spec()));
-  return shown;
+  return one.SerializeAsString();
 }
 
 }  // namespace
@@ -87,9 +87,18 @@ NetworkUpdates::Names* NetworkUpdates::news_on(const std::string& network_id) {
   return &network->second.news;
 }
 
-void NetworkUpdates::note_task(const MeshTask& task) {
-  for (const TaskNetwork& network : task.networks())
-    if (Names* news = news_on(network.network_id())) news->tasks.insert(task.id());
+NetworkUpdates::KnownTask NetworkUpdates::known_task(MeshTask task) {
+  KnownTask known{{}, task.node_id(), {}, task.service_id()};
+  for (const TaskNetwork& network : task.networks()) known.networks.push_back(network.network_id());
+  NetworkChanges one;
+  *one.add_tasks() = std::move(task);
+  known.encoded = one.SerializeAsString();
+  return known;
+}
+
+void NetworkUpdates::note_task(const std::string& id, const KnownTask& task) {
+  for (const std::string& network_id : task.networks)
+    if (Names* news = news_on(network_id)) news->tasks.insert(id);
 }
 
 void NetworkUpdates::turn(const std::string& node_id, const std::string& network_id, bool joins) {
@@ -151,28 +160,30 @@ void NetworkUpdates::keys_are(std::vector<NetworkKey> keys) {
 
 void NetworkUpdates::node_is(const Node& node) {
   KnownNode& known = nodes_[node.id()];
-  MeshNode shown;
+  NetworkChanges one;
+  MeshNode& shown = *one.add_nodes();
   shown.set_id(node.id());
   shown.set_addr(without_port(node.status().addr()));
   shown.set_ingress_address(node.ingress_address());
   const bool down = node.status().state() == NodeStatus::DOWN;
   const bool silent = node.status().state() == NodeStatus::DISCONNECTED;
   if (down != known.down || silent != known.silent)
-    for (const std::string& id : known.tasks) note_task(tasks_.at(id));
+    for (const std::string& id : known.tasks) note_task(id, tasks_.at(id));
   const bool back = known.down && !down;
   known.down = down;
   known.silent = silent;
   if (down) hearing_.erase(node.id());
   if (back && known.listens) listen(node.id());  // it missed what was told meanwhile
   attached_are(node);
-  if (same(shown, known.shown)) return;
-  known.shown = std::move(shown);
+  std::string encoded = one.SerializeAsString();
+  if (encoded == known.encoded) return;
+  known.encoded = std::move(encoded);
   new_nodes_.insert(node.id());
 }
 
 bool NetworkUpdates::is_held_elsewhere(const std::string& node_id, const std::string& id) const {
   const auto known = tasks_.find(id);
-  return known != tasks_.end() && (known->second.node_id() != node_id || !known->second.service_id().empty());
+  return known != tasks_.end() && (known->second.node_id != node_id || !known->second.service_id.empty());
 }
 
 // Others reach such a container as they reach a task, by its name; no service leads to it.
@@ -182,12 +193,12 @@ void NetworkUpdates::attached_are(const Node& node) {
     if (is_held_elsewhere(node.id(), container.id())) continue;
     gone.erase(container.id());
     nodes_.at(node.id()).attached.insert(container.id());
-    MeshTask shown = mesh_task(node.id(), container);
+    KnownTask shown = known_task(mesh_task(node.id(), container));
     const auto known = tasks_.find(container.id());
-    if (known != tasks_.end() && same(known->second, shown)) continue;
+    if (known != tasks_.end() && known->second.encoded == shown.encoded) continue;
     forget_task(container.id());  // it may be on other networks now
-    join(shown);
-    note_task(tasks_[container.id()] = std::move(shown));
+    join(container.id(), shown);
+    note_task(container.id(), tasks_[container.id()] = std::move(shown));
   }
   for (const std::string& id : gone) forget_task(id);
 }
@@ -207,7 +218,7 @@ void NetworkUpdates::network_is(const NetworkPtr& network) {
   networks_[network->id()].network = network;
   if (!network->spec().ingress()) return;
   ingress_id_ = network->id();
-  news_on(network->id())->networks.insert(network->id());
+  news_on(network->id())->network = true;
 }
 
 // Who was on it is to hear of that yet.
@@ -215,7 +226,7 @@ void NetworkUpdates::network_gone(const std::string& id) {
   node_networks_.erase(id);
   Names* news = news_on(id);
   if (news == nullptr) return;
-  news->networks.insert(id);
+  news->network = true;
   networks_.at(id).network.reset();
   if (id != ingress_id_) return;
   ingress_id_.clear();
@@ -228,31 +239,31 @@ void NetworkUpdates::canary_is(const Service& service, KnownService& known) {
   const bool withholds = canary.active() && (canary.percent() == 0 || route::has_routes(service.spec()));
   if (std::exchange(known.withholds_canary, withholds) != withholds)
     for (const std::string& id : known.canary_tasks)
-      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(task->second);
+      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(id, task->second);
   known.canary_above = canary.active() ? canary.baseline_version() : 0;
   if (!canary.active()) known.canary_tasks.clear();
 }
 
 void NetworkUpdates::service_is(const Service& service) {
-  KnownService known;
-  known.shown = mesh_service(service);
-  for (const VirtualIp& vip : service.endpoint().virtual_ips()) known.networks.insert(vip.network_id());
+  std::set<std::string> on;
+  for (const VirtualIp& vip : service.endpoint().virtual_ips()) on.insert(vip.network_id());
   for (const ServiceSpec* spec : {&service.spec(), &service.previous_spec()})  // tasks of either may run
-    for (const TaskNetwork& network : attachments_of(*spec, ingress_id_)) known.networks.insert(network.network_id());
+    for (const TaskNetwork& network : attachments_of(*spec, ingress_id_)) on.insert(network.network_id());
+  std::string encoded = encoded_service(service);
   KnownService& before = services_[service.id()];
   canary_is(service, before);
-  if (same(known.shown, before.shown) && known.networks == before.networks) return;
-  std::set<std::string> touched = before.networks;
-  touched.insert(known.networks.begin(), known.networks.end());
+  if (encoded == before.encoded && std::ranges::equal(on, before.networks)) return;
+  std::set<std::string> touched = on;
+  touched.insert(before.networks.begin(), before.networks.end());
   for (const std::string& id : touched) {
     Names* news = news_on(id);
     if (news == nullptr) continue;
     news->services.insert(service.id());
     std::set<std::string>& there = networks_.at(id).services;
-    known.networks.contains(id) ? void(there.insert(service.id())) : void(there.erase(service.id()));
+    on.contains(id) ? void(there.insert(service.id())) : void(there.erase(service.id()));
   }
-  before.shown = std::move(known.shown);
-  before.networks = std::move(known.networks);
+  before.encoded = std::move(encoded);
+  before.networks.assign(on.begin(), on.end());
 }
 
 void NetworkUpdates::service_gone(const std::string& id) {
@@ -269,56 +280,55 @@ void NetworkUpdates::service_gone(const std::string& id) {
 
 void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   if (!may_hold_resources(task) || !nodes_.contains(task.node_id())) return forget_task(task.id());
-  MeshTask shown = mesh_task(task, spec);
-  if (shown.networks().empty()) return;
+  KnownTask shown = known_task(mesh_task(task, spec));
+  if (shown.networks.empty()) return;
   if (const auto service = services_.find(task.service_id()); service != services_.end())
     if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above)
       of.canary_tasks.insert(task.id());
   auto known = tasks_.find(task.id());
-  if (known != tasks_.end() && known->second.service_id().empty()) {  // a container was logged by a task's id
-    nodes_.at(known->second.node_id()).attached.erase(task.id());
+  if (known != tasks_.end() && known->second.service_id.empty()) {  // a container was logged by a task's id
+    nodes_.at(known->second.node_id).attached.erase(task.id());
     forget_task(task.id());
     known = tasks_.end();
   }
-  if (known != tasks_.end() && same(known->second, shown)) return;
-  if (known == tasks_.end()) join(shown);
-  note_task(tasks_[task.id()] = std::move(shown));
+  if (known != tasks_.end() && known->second.encoded == shown.encoded) return;
+  if (known == tasks_.end()) join(task.id(), shown);
+  note_task(task.id(), tasks_[task.id()] = std::move(shown));
 }
 
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
 // A task never moves to another node or network: it joins once, and leaves once.
-void NetworkUpdates::join(const MeshTask& task) {
-  KnownNode& node = nodes_.at(task.node_id());
-  node.tasks.insert(task.id());
-  for (const TaskNetwork& attached : task.networks()) {
-    KnownNetwork& network = networks_[attached.network_id()];
-    network.tasks.insert(task.id());
-    if (++node.count[attached.network_id()] > 1 || attached.network_id() == ingress_id_) continue;
-    network.nodes.insert(task.node_id());
-    turn(task.node_id(), attached.network_id(), true);
+void NetworkUpdates::join(const std::string& id, const KnownTask& task) {
+  KnownNode& node = nodes_.at(task.node_id);
+  node.tasks.insert(id);
+  for (const std::string& network_id : task.networks) {
+    KnownNetwork& network = networks_[network_id];
+    network.tasks.insert(id);
+    if (++node.count[network_id] > 1 || network_id == ingress_id_) continue;
+    network.nodes.insert(task.node_id);
+    turn(task.node_id, network_id, true);
   }
 }
 
-void NetworkUpdates::leave(const MeshTask& task) {
-  KnownNode& node = nodes_.at(task.node_id());
-  node.tasks.erase(task.id());
-  for (const TaskNetwork& attached : task.networks()) {
-    const std::string& id = attached.network_id();
-    const auto network = networks_.find(id);
-    if (network != networks_.end()) network->second.tasks.erase(task.id());
-    if (--node.count[id] > 0) continue;
-    node.count.erase(id);
-    if (network != networks_.end()) network->second.nodes.erase(task.node_id());
-    if (id != ingress_id_) turn(task.node_id(), id, false);
+void NetworkUpdates::leave(const std::string& id, const KnownTask& task) {
+  KnownNode& node = nodes_.at(task.node_id);
+  node.tasks.erase(id);
+  for (const std::string& network_id : task.networks) {
+    const auto network = networks_.find(network_id);
+    if (network != networks_.end()) network->second.tasks.erase(id);
+    if (--node.count[network_id] > 0) continue;
+    node.count.erase(network_id);
+    if (network != networks_.end()) network->second.nodes.erase(task.node_id);
+    if (network_id != ingress_id_) turn(task.node_id, network_id, false);
   }
 }
 
 void NetworkUpdates::forget_task(const std::string& id) {
   const auto known = tasks_.find(id);
   if (known == tasks_.end()) return;
-  note_task(known->second);
-  leave(known->second);
+  note_task(id, known->second);
+  leave(id, known->second);
   tasks_.erase(known);
 }
 
@@ -332,113 +342,6 @@ void NetworkUpdates::listen(const std::string& node_id) {
   if (node->second.down) return;
   hearing_.insert(node_id);
   restless_nodes_.insert(node_id);
-}
-
-std::set<std::string> NetworkUpdates::with_news() const {
-  if (!new_nodes_.empty() || restless_networks_.contains(ingress_id_)) return hearing_;
-  std::set<std::string> ids = restless_nodes_;
-  for (const std::string& id : restless_networks_) {
-    const std::set<std::string>& on = networks_.at(id).nodes;
-    ids.insert(on.begin(), on.end());
-  }
-  std::erase_if(ids, [this](const std::string& id) { return !hearing_.contains(id); });
-  return ids;
-}
-
-// All of a network that is new to a node or that it has left; of that, what it knows of other networks stays.
-void NetworkUpdates::add_news(const std::string& network_id, const Interest& interest, Names& names) const {
-  const auto network = networks_.find(network_id);
-  if (network == networks_.end()) return;
-  const KnownNetwork& known = network->second;
-  const auto add = [&](bool keys, const auto& networks, const auto& services, const auto& tasks) {
-    names.keys |= keys;
-    names.networks.insert(networks.begin(), networks.end());
-    names.services.insert(services.begin(), services.end());
-    names.tasks.insert(tasks.begin(), tasks.end());
-  };
-  if (!interest.knows_nothing) add(known.news.keys, known.news.networks, known.news.services, known.news.tasks);
-  if (interest.knows_nothing || interest.turned.contains(network_id))
-    add(is_encrypted(network_id), std::set{network_id}, known.services, known.tasks);
-}
-
-NetworkUpdates::Names NetworkUpdates::names_for(const Interest& interest) const {
-  Names names;
-  if (interest.knows_nothing) {
-    for (const auto& [id, node] : nodes_) names.nodes.insert(names.nodes.end(), id);
-  } else {
-    names.nodes = new_nodes_;
-  }
-  std::set<std::string> networks = interest.on;
-  networks.insert(interest.turned.begin(), interest.turned.end());
-  networks.insert(ingress_id_);
-  for (const std::string& id : networks) add_news(id, interest, names);
-  return names;
-}
-
-MeshTask NetworkUpdates::as_told(const MeshTask& task) const {
-  MeshTask told = task;
-  const auto service = services_.find(task.service_id());
-  const bool is_withheld = service != services_.end() && service->second.withholds_canary &&
-                           service->second.canary_tasks.contains(task.id());
-  told.set_serving(task.serving() && !is_withheld && !nodes_.at(task.node_id()).silent);
-  return told;
-}
-
-NetworkChanges NetworkUpdates::changes_for(const Interest& interest) const {
-  const auto concerns = [&](const std::string& id) { return id == ingress_id_ || interest.on.contains(id); };
-  const Names names = names_for(interest);
-  NetworkChanges changes;
-  changes.set_complete(interest.knows_nothing);
-  if (interest.knows_nothing) changes.set_data_path_port(data_path_port_);
-  if (names.keys) *changes.mutable_keys() = {keys_.begin(), keys_.end()};
-  for (const std::string& id : names.nodes) {
-    const auto node = nodes_.find(id);
-    node == nodes_.end() ? changes.add_nodes_gone(id) : void(*changes.add_nodes() = node->second.shown);
-  }
-  for (const std::string& id : names.networks) {
-    const NetworkPtr& network = networks_.at(id).network;
-    const bool there = network != nullptr && concerns(id);
-    there ? void(*changes.add_networks() = *network) : changes.add_networks_gone(id);
-  }
-  for (const std::string& id : names.services) {
-    const auto service = services_.find(id);
-    const bool there = service != services_.end() &&
-                       std::any_of(service->second.networks.begin(), service->second.networks.end(), concerns);
-    there ? void(*changes.add_services() = service->second.shown) : changes.add_services_gone(id);
-  }
-  for (const std::string& id : names.tasks) {
-    const auto task = tasks_.find(id);
-    const bool there = task != tasks_.end() && !nodes_.at(task->second.node_id()).down &&
-                       std::any_of(task->second.networks().begin(), task->second.networks().end(),
-                                   [&](const TaskNetwork& network) { return concerns(network.network_id()); });
-    there ? void(*changes.add_tasks() = as_told(task->second)) : changes.add_tasks_gone(id);
-  }
-  return changes;
-}
-
-void NetworkUpdates::forget_news() {
-  new_nodes_.clear();
-  for (const std::string& id : std::exchange(restless_networks_, {})) {
-    KnownNetwork& network = networks_.at(id);
-    const bool removed = !network.network && network.news.networks.contains(id);
-    network.news = {};
-    if (removed) networks_.erase(id);
-  }
-}
-
-std::vector<NetworkTelling> NetworkUpdates::take() {
-  std::map<Interest, std::vector<std::string>> audiences;
-  for (const std::string& id : with_news()) {
-    Interest& interest = nodes_.at(id).interest;
-    audiences[interest].push_back(id);
-    interest.knows_nothing = false;
-    interest.turned.clear();
-  }
-  restless_nodes_.clear();
-  std::vector<NetworkTelling> out;
-  for (auto& [interest, node_ids] : audiences) out.push_back({std::move(node_ids), changes_for(interest)});
-  forget_news();
-  return out;
 }
 
 }  // namespace skein::plan

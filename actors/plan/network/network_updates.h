@@ -2,13 +2,15 @@
 // network_fold.h: it is told what the log says, and says what that means for whom.
 //
 // A node takes part in the ingress network always, in an overlay while it has a task there. It knows every node, and
-// the services and tasks of its networks. Changes gather by network until they are taken, and what they say is made
-// once for all nodes that are on the same networks: in a swarm of thousands most nodes hear the same.
+// the services and tasks of its networks. Changes gather by network until they are taken. Nodes, services and tasks are
+// kept encoded (encoded_changes.h), and nodes that get the same bytes share them.
 // A node that is down is told nothing, and the whole when it is back. Its tasks are gone for all others, so that nobody
 // goes on sending to them, whatever had begun.
 // One owner, no threads.
 #pragma once
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -17,14 +19,18 @@
 
 #include "events/base/result.h"
 #include "events/proto/mesh.pb.h"
+#include "events/views/string_hash.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
 
-// Changes, and who is to hear them. The index is the caller's to set.
+inline constexpr std::size_t kNetworkPartBytes = 1 << 20;
+
+// Changes, and the nodes that get them.
 struct NetworkTelling {
   std::vector<std::string> node_ids;
-  NetworkChanges changes;
+  bool complete = false;
+  std::vector<std::string> parts;  // for network_messages(); at least one
 };
 
 class NetworkUpdates {
@@ -43,7 +49,8 @@ class NetworkUpdates {
   // From now on it is told what is new; the whole first.
   void listen(const std::string& node_id);
   // What is new since the last call. Nobody is named twice, and those with nothing new are not named.
-  std::vector<NetworkTelling> take();
+  // A part has at most `part_bytes`, unless one entry alone is larger.
+  std::vector<NetworkTelling> take(std::size_t part_bytes = kNetworkPartBytes);
 
   // A task, or a container of another node, has this id: no container of `node_id` may be attached by it.
   bool is_held_elsewhere(const std::string& node_id, const std::string& id) const;
@@ -56,19 +63,20 @@ class NetworkUpdates {
   const Network* find_network(const std::string& typed) const;  // by id, else by name
 
  private:
+  class Round;
   struct Names {  // ids of what is new or gone
-    std::set<std::string> nodes, networks, services, tasks;
+    std::set<std::string> services, tasks;
+    bool network = false;  // the network itself
     bool keys = false;
   };
-  // What decides what a node is told. Nodes with equal ones are told the same.
+  // What decides what a node is told.
   struct Interest {
     bool knows_nothing = false;
     std::set<std::string> on;      // overlays with a task on it; the ingress network goes without saying
     std::set<std::string> turned;  // overlays that it came to or left since it was told last
-    auto operator<=>(const Interest&) const = default;
   };
   struct KnownNode {
-    MeshNode shown;
+    std::string encoded;  // NetworkChanges with only this node; likewise below
     bool down = false;
     bool silent = false;  // its machine does not answer: its tasks get no new connections
     bool listens = false;
@@ -83,42 +91,42 @@ class NetworkUpdates {
     Names news;
   };
   struct KnownService {
-    MeshService shown;
-    std::set<std::string> networks;
-    std::uint64_t canary_above = 0;  // Canary.baseline_version while it is active
-    bool withholds_canary = false;   // its tasks get no connections by virtual IP, name or published port
+    std::string encoded;
+    std::vector<std::string> networks;  // sorted
+    std::uint64_t canary_above = 0;     // Canary.baseline_version while it is active
+    bool withholds_canary = false;      // its tasks get no connections by virtual IP, name or published port
     std::set<std::string> canary_tasks;
+  };
+  struct KnownTask {
+    std::string encoded;  // serving: as far as the task itself goes
+    std::string node_id;
+    std::vector<std::string> networks;
+    std::string service_id;  // empty: a container of one node alone
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
-  void note_task(const MeshTask& task);
+  static KnownTask known_task(MeshTask task);
+  void note_task(const std::string& id, const KnownTask& task);
   void turn(const std::string& node_id, const std::string& network_id, bool joins);
   void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);
-  void join(const MeshTask& task);
-  void leave(const MeshTask& task);
+  void join(const std::string& id, const KnownTask& task);
+  void leave(const std::string& id, const KnownTask& task);
   void forget_task(const std::string& id);
   bool is_encrypted(const std::string& network_id) const;
-
-  std::set<std::string> with_news() const;  // nodes that hear
-  void add_news(const std::string& network_id, const Interest& interest, Names& names) const;
-  Names names_for(const Interest& interest) const;
-  MeshTask as_told(const MeshTask& task) const;
-  NetworkChanges changes_for(const Interest& interest) const;
-  void forget_news();
 
   std::uint32_t data_path_port_ = 0;
   std::string ingress_id_;
   std::vector<NetworkKey> keys_;
-  std::map<std::string, KnownNode> nodes_;
+  std::map<std::string, KnownNode, std::less<>> nodes_;
   std::map<std::string, KnownNetwork> networks_;
   std::map<std::string, NetworkPtr> node_networks_;  // those that are not overlays: no node is told of them here
-  std::map<std::string, KnownService> services_;
-  std::map<std::string, MeshTask> tasks_;    // serving: as far as the task itself goes
-  std::set<std::string> hearing_;            // nodes that listen and are not down
-  std::set<std::string> new_nodes_;          // new, changed or gone: news for all
-  std::set<std::string> restless_nodes_;     // whose interest changed
-  std::set<std::string> restless_networks_;  // with news
+  StringMap<KnownService> services_;
+  StringMap<KnownTask> tasks_;
+  std::set<std::string, std::less<>> hearing_;  // nodes that listen and are not down
+  std::set<std::string> new_nodes_;             // new, changed or gone: news for all
+  std::set<std::string> restless_nodes_;        // whose interest changed
+  std::set<std::string> restless_networks_;     // with news
 };
 
 }  // namespace skein::plan

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/plan/network/attached_addresses.h"
+#include "actors/plan/network/encoded_changes.h"
 #include "actors/plan/network/network_fold.h"
 #include "events/base/clock.h"
 
@@ -73,7 +74,8 @@ class AttachedClaimsTest : public testing::Test {
     NetworkState state;
     for (const NetworkTelling& telling : news.take())
       if (std::count(telling.node_ids.begin(), telling.node_ids.end(), node_id) == 1)
-        take_changes(state, telling.changes);
+        for (const auto& message : network_messages(telling.parts, telling.complete, 0))
+          take_changes(state, *network_changes_in(message));
     return state;
   }
   std::string attach_at(const std::string& node_id, const AttachedContainer& wanted) {

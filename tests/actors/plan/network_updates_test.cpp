@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/plan/network/encoded_changes.h"
 #include "actors/plan/network/network_fold.h"
 #include "actors/plan/network/network_updates.h"
 #include "events/base/rng.h"
@@ -83,10 +84,28 @@ std::string ids(const auto& list) {
   return text;
 }
 
+// As another node parses them. The leader's own agent must get the same.
+std::vector<NetworkChanges> parts_of(const NetworkTelling& telling) {
+  std::vector<NetworkChanges> parts;
+  for (const auto& message : network_messages(telling.parts, telling.complete, 0)) {
+    const auto parsed = std::make_shared<wire::ToAgent>();
+    EXPECT_TRUE(parsed->ParseFromString(message->SerializeAsString()));
+    EXPECT_TRUE(same(parsed->networks(), *network_changes_in(message)));
+    EXPECT_EQ(network_changes_in(parsed).get(), &parsed->networks());
+    parts.push_back(parsed->networks());
+  }
+  return parts;
+}
+
+NetworkChanges changes_of(const NetworkTelling& telling) {
+  EXPECT_EQ(telling.parts.size(), 1U);
+  return parts_of(telling).at(0);
+}
+
 // What one node is told next.
 NetworkChanges told_to(NetworkUpdates& news, const std::string& node) {
   for (const NetworkTelling& telling : news.take())
-    if (std::count(telling.node_ids.begin(), telling.node_ids.end(), node) == 1) return telling.changes;
+    if (std::count(telling.node_ids.begin(), telling.node_ids.end(), node) == 1) return changes_of(telling);
   return {};
 }
 
@@ -137,11 +156,11 @@ TEST_F(NetworkUpdatesTest, AChangeTouchesOnlyTheNodesItConcerns) {
   const auto told = news.take();
   ASSERT_EQ(told.size(), 2U);
   EXPECT_EQ(told[0].node_ids, std::vector<std::string>{"1"});
-  EXPECT_EQ(ids(told[0].changes.tasks()), "d2");
-  EXPECT_TRUE(told[0].changes.networks().empty());
+  EXPECT_EQ(ids(changes_of(told[0]).tasks()), "d2");
+  EXPECT_TRUE(changes_of(told[0]).networks().empty());
   EXPECT_EQ(told[1].node_ids, std::vector<std::string>{"2"});
-  EXPECT_EQ(ids(told[1].changes.networks()), "back") << "its first task there: it hears the whole network";
-  EXPECT_EQ(ids(told[1].changes.tasks()), "d1 d2");
+  EXPECT_EQ(ids(changes_of(told[1]).networks()), "back") << "its first task there: it hears the whole network";
+  EXPECT_EQ(ids(changes_of(told[1]).tasks()), "d2 d1");
   EXPECT_TRUE(news.take().empty());
 }
 
@@ -152,14 +171,14 @@ TEST_F(NetworkUpdatesTest, NodesThatAreOnTheSameNetworksAreToldTheSameOnce) {
   for (const char* id : {"1", "2", "3"}) news.listen(id);
   const auto whole = news.take();
   ASSERT_EQ(whole.size(), 2U);
-  EXPECT_EQ(whole[0].node_ids, std::vector<std::string>{"3"});
-  EXPECT_EQ(whole[1].node_ids, (std::vector<std::string>{"1", "2"}));
+  EXPECT_EQ(whole[0].node_ids, (std::vector<std::string>{"1", "2"}));
+  EXPECT_EQ(whole[1].node_ids, std::vector<std::string>{"3"});
   world.node("4");
   news.node_is(world.nodes["4"]);
   const auto more = news.take();
-  ASSERT_EQ(more.size(), 2U) << "told apart by their networks, though this concerns all";
-  EXPECT_EQ(ids(more[0].changes.nodes()), "4");
-  EXPECT_FALSE(more[0].changes.complete());
+  ASSERT_EQ(more.size(), 1U) << "this concerns all, whatever their networks";
+  EXPECT_EQ(ids(changes_of(more[0]).nodes()), "4");
+  EXPECT_FALSE(changes_of(more[0]).complete());
 }
 
 TEST_F(NetworkUpdatesTest, ANodeThatIsDownIsToldTheWholeWhenItIsBack) {
@@ -192,9 +211,9 @@ TEST_F(NetworkUpdatesTest, WhoWasOnARemovedNetworkHearsOfIt) {
   const auto back = news.take();
   ASSERT_EQ(back.size(), 1U);
   EXPECT_EQ(back[0].node_ids, std::vector<std::string>{"1"});
-  EXPECT_EQ(back[0].changes.networks_gone(0), "back");
-  EXPECT_EQ(back[0].changes.services_gone(0), "db");
-  EXPECT_EQ(back[0].changes.tasks_gone(0), "d1");
+  EXPECT_EQ(changes_of(back[0]).networks_gone(0), "back");
+  EXPECT_EQ(changes_of(back[0]).services_gone(0), "db");
+  EXPECT_EQ(changes_of(back[0]).tasks_gone(0), "d1");
   news.network_gone("ingress");
   world.network("ingress");
   news.network_is(world.networks["ingress"]);
@@ -202,7 +221,7 @@ TEST_F(NetworkUpdatesTest, WhoWasOnARemovedNetworkHearsOfIt) {
   const auto ingress = news.take();
   ASSERT_EQ(ingress.size(), 1U);
   EXPECT_EQ(ingress[0].node_ids, (std::vector<std::string>{"1", "2"})) << "all nodes are on that one";
-  EXPECT_EQ(ingress[0].changes.networks_gone(0), "ingress");
+  EXPECT_EQ(changes_of(ingress[0]).networks_gone(0), "ingress");
 }
 
 TEST_F(NetworkUpdatesTest, OnlyWhatRunsAndIsMeantToStayServes) {
@@ -213,11 +232,32 @@ TEST_F(NetworkUpdatesTest, OnlyWhatRunsAndIsMeantToStayServes) {
   world.tasks["w1"].set_desired(TASK_SHUTDOWN);
   EXPECT_FALSE(whole(world, "3").tasks(0).serving()) << "it drains";
   world.tasks["w1"].set_desired(TASK_RUNNING);
+  world.nodes["1"].mutable_status()->set_state(NodeStatus::DISCONNECTED);
+  EXPECT_FALSE(whole(world, "3").tasks(0).serving()) << "its machine does not answer";
   world.node("1", true);
   EXPECT_TRUE(whole(world, "3").tasks().empty()) << "its node is down";
   world.node("1");
   world.task("w1", "web", "1", TASK_FAILED);
   EXPECT_TRUE(whole(world, "3").tasks().empty()) << "it has no address any more";
+}
+
+TEST_F(NetworkUpdatesTest, ACanaryWithoutAShareServesNobody) {
+  Canary& canary = *world.services["web"].mutable_canary();
+  canary.set_active(true);
+  canary.set_baseline_version(1);
+  for (const char* id : {"w1", "w2"}) world.task(id, "web", "1", TASK_RUNNING);
+  world.tasks["w2"].set_spec_version(2);
+  NetworkUpdates news;
+  world.tell(news);
+  news.listen("3");
+  const NetworkChanges first = told_to(news, "3");
+  EXPECT_TRUE(first.tasks(0).serving());
+  EXPECT_FALSE(first.tasks(1).serving());
+  canary.set_percent(10);
+  news.service_is(world.services["web"]);
+  const NetworkChanges second = told_to(news, "3");
+  ASSERT_EQ(ids(second.tasks()), "w2");
+  EXPECT_TRUE(second.tasks(0).serving());
 }
 
 TEST_F(NetworkUpdatesTest, KeysAreToldToThoseWhoNeedThem) {
@@ -240,7 +280,7 @@ TEST_F(NetworkUpdatesTest, KeysAreToldToThoseWhoNeedThem) {
   const auto told = news.take();
   ASSERT_EQ(told.size(), 1U);
   EXPECT_EQ(told[0].node_ids, std::vector<std::string>{"1"});
-  EXPECT_EQ(told[0].changes.keys(0).number(), 2U);
+  EXPECT_EQ(changes_of(told[0]).keys(0).number(), 2U);
 }
 
 TEST_F(NetworkUpdatesTest, ALargeStateComesInPartsThatMakeTheWhole) {
@@ -249,10 +289,11 @@ TEST_F(NetworkUpdatesTest, ALargeStateComesInPartsThatMakeTheWhole) {
   world.tell(news);
   news.listen("1");
   NetworkState state;
-  const std::vector<NetworkChanges> parts = in_parts(told_to(news, "1"), 1000);
+  const std::vector<NetworkChanges> parts = parts_of(news.take(1000).at(0));
   ASSERT_GT(parts.size(), 3U);
   for (const NetworkChanges& part : parts) {
-    EXPECT_LT(part.ByteSizeLong(), 1300U);  // ids and lengths come on top of the things themselves
+    EXPECT_LE(part.ByteSizeLong(), 1004U);  // with `complete` and `more`
+    EXPECT_EQ(part.complete(), &part == &parts.front());
     EXPECT_EQ(part.more(), &part != &parts.back());
     take_changes(state, part);
   }
@@ -313,7 +354,7 @@ class NewsHistory {
 
   void check(const std::string& what) {
     for (const NetworkTelling& telling : news_.take())
-      for (const std::string& node : telling.node_ids) take_changes(known_[node], telling.changes);
+      for (const std::string& node : telling.node_ids) take_changes(known_[node], changes_of(telling));
     for (const auto& [node, state] : known_) {
       if (world_.nodes.at(node).status().state() == NodeStatus::DOWN) continue;  // told when it is back
       ASSERT_EQ(state.ShortDebugString(), whole(world_, node).ShortDebugString()) << what << ", node " << node;

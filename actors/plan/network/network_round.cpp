@@ -1,0 +1,261 @@
+// NetworkUpdates::take(): one round of messages to the nodes.
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "actors/plan/network/network_updates.h"
+#include "events/base/check.h"
+
+namespace skein::plan {
+
+// A piece is an encoded NetworkChanges with one entry. Each is made at most once in a round, and so is the list of each
+// network. A node then costs a comparison and a copy of bytes for each piece that it gets.
+class NetworkUpdates::Round {
+ public:
+  Round(const NetworkUpdates& updates, std::size_t part_bytes) : updates_{updates}, part_bytes_{part_bytes} {}
+
+  std::vector<NetworkTelling> run() {
+    std::vector<NetworkTelling> out;
+    std::map<Pieces, std::size_t> places;  // in `out`
+    for (const std::string_view id : find_listeners()) {
+      const Interest& interest = updates_.nodes_.find(id)->second.interest;
+      Pieces pieces = pieces_for(id, interest);
+      if (pieces.empty()) continue;
+      const auto [place, is_new] = places.try_emplace(std::move(pieces), out.size());
+      if (is_new) out.push_back({{}, interest.knows_nothing, in_parts(place->first)});
+      out[place->second].node_ids.emplace_back(id);
+    }
+    return out;
+  }
+
+ private:
+  using Piece = const std::string*;
+  using Pieces = std::vector<Piece>;
+  using AddGone = void (NetworkChanges::*)(const std::string&);
+
+  // A network, a service or a task.
+  struct Item {
+    const std::string* id = nullptr;
+    AddGone add_gone = nullptr;
+    std::span<const std::string> networks = {};  // a node on one of them gets `there`; empty: it is gone for all
+    Piece there = nullptr;
+    Piece gone = nullptr;    // made on first use
+    std::size_t reader = 0;  // the last value of reader_ that got it
+  };
+  struct Entry {
+    Item* item = nullptr;
+    bool is_on_network = false;  // the one of this list
+  };
+  struct List {
+    bool keys = false;
+    std::vector<Entry> entries;
+  };
+  using Items = std::unordered_map<std::string_view, Item>;  // for look-up only
+  using Lists = std::unordered_map<std::string_view, List>;  // by network; for look-up only
+
+  // The nodes that may have news, in the order of their ids. Fills news_of_.
+  std::vector<std::string_view> find_listeners() {
+    for (const std::string& id : updates_.restless_nodes_) news_of_.try_emplace(id);
+    for (const std::string& id : updates_.restless_networks_) {
+      const List& list = news(id);
+      for (const std::string& node : updates_.networks_.at(id).nodes) news_of_[node].push_back(&list);
+    }
+    if (!updates_.new_nodes_.empty() || updates_.restless_networks_.contains(updates_.ingress_id_))
+      return {updates_.hearing_.begin(), updates_.hearing_.end()};
+    std::vector<std::string_view> ids;
+    for (const auto& [id, lists] : news_of_)
+      if (updates_.hearing_.contains(id)) ids.push_back(id);
+    std::sort(ids.begin(), ids.end());
+    return ids;
+  }
+
+  // A node gets all of a network that it has joined or left. Of the latter, what is also on its other networks stays.
+  Pieces pieces_for(std::string_view node_id, const Interest& interest) {
+    ++reader_;
+    Pieces pieces = interest.knows_nothing ? beginning() : changed_nodes();
+    bool keys = false;
+    const auto add = [&](const List& list, bool is_on) {
+      keys = keys || (list.keys && is_on);
+      for (const Entry& entry : list.entries)
+        if (std::exchange(entry.item->reader, reader_) != reader_)
+          pieces.push_back(is_on && entry.is_on_network ? entry.item->there : piece_of(*entry.item, interest));
+    };
+    if (interest.knows_nothing) {
+      add(whole(updates_.ingress_id_), true);
+      for (const std::string& id : interest.on) add(whole(id), true);
+    } else {
+      add(news(updates_.ingress_id_), true);
+      for (const List* list : news_of_[node_id]) add(*list, true);
+      for (const std::string& id : interest.turned) {
+        add(news(id), concerns(interest, id));
+        add(whole(id), concerns(interest, id));
+      }
+    }
+    if (keys) pieces.push_back(all_keys());
+    return pieces;
+  }
+
+  bool concerns(const Interest& interest, const std::string& network_id) const {
+    return network_id == updates_.ingress_id_ || interest.on.contains(network_id);
+  }
+
+  Piece piece_of(Item& item, const Interest& interest) {
+    if (std::ranges::any_of(item.networks, [&](const std::string& id) { return concerns(interest, id); }))
+      return item.there;
+    if (item.gone == nullptr) item.gone = encode([&](NetworkChanges& one) { (one.*item.add_gone)(*item.id); });
+    return item.gone;
+  }
+
+  std::vector<std::string> in_parts(const Pieces& pieces) const {
+    std::size_t left = 0;
+    for (const Piece piece : pieces) left += piece->size();
+    std::vector<std::string> parts;
+    for (const Piece piece : pieces) {
+      if (parts.empty() || (!parts.back().empty() && parts.back().size() + piece->size() > part_bytes_))
+        parts.emplace_back().reserve(std::min(left, part_bytes_));
+      parts.back() += *piece;
+      left -= piece->size();
+    }
+    return parts;
+  }
+
+  // ---- made once in a round ----------------------------------------------------------------------------------------
+
+  template <class Fill>
+  Piece encode(const Fill& fill) {
+    NetworkChanges one;
+    fill(one);
+    return &encoded_.emplace_back(one.SerializeAsString());
+  }
+
+  // One piece, because a message with keys has all of them.
+  Piece all_keys() {
+    if (keys_ == nullptr)
+      keys_ = encode([&](NetworkChanges& one) {
+        *one.mutable_keys() = {updates_.keys_.begin(), updates_.keys_.end()};
+      });
+    return keys_;
+  }
+
+  // Never empty, and unlike any other list of pieces.
+  const Pieces& beginning() {
+    if (!beginning_.empty()) return beginning_;
+    beginning_.push_back(encode([&](NetworkChanges& one) { one.set_data_path_port(updates_.data_path_port_); }));
+    for (const auto& [id, node] : updates_.nodes_) beginning_.push_back(&node.encoded);
+    return beginning_;
+  }
+
+  const Pieces& changed_nodes() {
+    if (!changed_nodes_.empty()) return changed_nodes_;
+    for (const std::string& id : updates_.new_nodes_) {
+      const auto node = updates_.nodes_.find(id);
+      changed_nodes_.push_back(node != updates_.nodes_.end() ? &node->second.encoded : encode([&](NetworkChanges& one) {
+        one.add_nodes_gone(id);
+      }));
+    }
+    return changed_nodes_;
+  }
+
+  const List& news(const std::string& network_id) {
+    const auto [list, is_new] = news_.try_emplace(network_id);
+    const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
+    if (known == updates_.networks_.end()) return list->second;
+    const Names& names = known->second.news;
+    return list->second = {names.keys, entries(known->first, names.network, names.services, names.tasks)};
+  }
+
+  const List& whole(const std::string& network_id) {
+    const auto [list, is_new] = wholes_.try_emplace(network_id);
+    const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
+    if (known == updates_.networks_.end()) return list->second;
+    return list->second = {updates_.is_encrypted(network_id),
+                           entries(known->first, true, known->second.services, known->second.tasks)};
+  }
+
+  std::vector<Entry> entries(const std::string& network_id, bool with_network, const std::set<std::string>& services,
+                             const std::set<std::string>& tasks) {
+    std::vector<Entry> out;
+    const auto add = [&](Item& item) {
+      out.push_back({&item, std::ranges::find(item.networks, network_id) != item.networks.end()});
+    };
+    if (with_network) add(network_item(network_id));
+    for (const std::string& id : services) add(service_item(id));
+    for (const std::string& id : tasks) add(task_item(id));
+    return out;
+  }
+
+  Item& network_item(const std::string& id) {
+    const auto [at, is_new] = networks_.try_emplace(id, Item{&id, &NetworkChanges::add_networks_gone});
+    const NetworkPtr& network = updates_.networks_.at(id).network;
+    if (!is_new || !network) return at->second;
+    at->second.networks = {&id, 1};
+    at->second.there = encode([&](NetworkChanges& one) { *one.add_networks() = *network; });
+    return at->second;
+  }
+
+  Item& service_item(const std::string& id) {
+    const auto [at, is_new] = services_.try_emplace(id, Item{&id, &NetworkChanges::add_services_gone});
+    const auto service = is_new ? updates_.services_.find(id) : updates_.services_.end();
+    if (service == updates_.services_.end()) return at->second;
+    at->second.networks = service->second.networks;
+    at->second.there = &service->second.encoded;
+    return at->second;
+  }
+
+  Item& task_item(const std::string& id) {
+    const auto [at, is_new] = tasks_.try_emplace(id, Item{&id, &NetworkChanges::add_tasks_gone});
+    const auto task = is_new ? updates_.tasks_.find(id) : updates_.tasks_.end();
+    if (task == updates_.tasks_.end()) return at->second;
+    const KnownNode& node = updates_.nodes_.at(task->second.node_id);
+    if (node.down) return at->second;
+    at->second.networks = task->second.networks;
+    at->second.there = &task->second.encoded;
+    const auto service = updates_.services_.find(task->second.service_id);
+    const bool is_withheld = service != updates_.services_.end() && service->second.withholds_canary &&
+                             service->second.canary_tasks.contains(id);
+    if (node.silent || is_withheld)
+      at->second.there = encode([&](NetworkChanges& one) {
+        CHECK(one.ParseFromString(task->second.encoded), "cannot parse an encoded task");
+        one.mutable_tasks(0)->set_serving(false);
+      });
+    return at->second;
+  }
+
+  const NetworkUpdates& updates_;  // keys and spans below point into it
+  const std::size_t part_bytes_;
+  std::deque<std::string> encoded_;
+  Items networks_, services_, tasks_;
+  Lists news_, wholes_;
+  // By node: the news of its overlays. find_listeners() sorts the keys.
+  std::unordered_map<std::string_view, std::vector<const List*>> news_of_;  // for look-up only
+  Pieces beginning_, changed_nodes_;
+  Piece keys_ = nullptr;
+  std::size_t reader_ = 0;  // counts the nodes
+};
+
+std::vector<NetworkTelling> NetworkUpdates::take(std::size_t part_bytes) {
+  std::vector<NetworkTelling> out = Round{*this, part_bytes}.run();
+  for (const std::string& id : std::exchange(restless_nodes_, {})) {
+    if (!hearing_.contains(id)) continue;
+    Interest& interest = nodes_.at(id).interest;
+    interest.knows_nothing = false;
+    interest.turned.clear();
+  }
+  new_nodes_.clear();
+  for (const std::string& id : std::exchange(restless_networks_, {})) {
+    KnownNetwork& network = networks_.at(id);
+    const bool removed = !network.network && network.news.network;
+    network.news = {};
+    if (removed) networks_.erase(id);
+  }
+  return out;
+}
+
+}  // namespace skein::plan
