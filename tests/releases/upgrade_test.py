@@ -16,6 +16,7 @@ from typing import Any
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
 from lmdb_file import integer_keys  # noqa: E402  pylint: disable=wrong-import-position
+from mixed_cluster_test import go_back_after_a_kill  # noqa: E402  pylint: disable=wrong-import-position
 
 PORTS = (8080, 8081)
 
@@ -147,6 +148,17 @@ class GoingBackTest(unittest.TestCase):
         for node in (self.first, self.second):
             wait_until(lambda n=node: self.has_blocks(n), node.log)
             self.assertIn("equals the live state", node.skein("log", "replay"))
+        self.check_a_payload_in_the_journal_of_a_packed_log()
+
+    def check_a_payload_in_the_journal_of_a_packed_log(self) -> None:
+        def read() -> object:
+            status, answer = self.second.http("GET", "/v1.44/configs/last")
+            return status == 200 and answer["Spec"]["Data"] == "bGFzdA=="
+
+        self.first.docker("config", "create", "last", "-", typed="last")
+        wait_until(read, self.second.log)
+        go_back_after_a_kill(self, self.second, 6, 3)
+        wait_until(read, self.second.log)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,151 @@
+"""Nodes of release 0.2 beside this one: payloads in the journal, images from other nodes, and changes of networks."""
+import base64
+import os
+import re
+import sys
+import tempfile
+import unittest
+import uuid
+from typing import Any
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
+import registry  # noqa: E402  pylint: disable=wrong-import-position
+import shell_image  # noqa: E402  pylint: disable=wrong-import-position
+from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
+from lmdb_file import value_of  # noqa: E402  pylint: disable=wrong-import-position
+from log_level_test import unpacked  # noqa: E402  pylint: disable=wrong-import-position
+
+REGISTRY = "10.77.0.1:5055"
+
+
+def log_format(node: Any) -> int:
+    return int(value_of(node.data_root + "/swarm/log/data.mdb", b"meta", b"format").split()[-1])
+
+
+def go_back_after_a_kill(test: unittest.TestCase, node: Any, killed_format: int, closed_format: int) -> None:
+    """As the manual says: 0.2 refuses the log and leaves it intact, and opens it after a start and a stop of 0.3."""
+    old = unpacked("skeind", tempfile.mkdtemp(dir=node.home))
+    node.kill()
+    test.assertEqual(log_format(node), killed_format)
+    node.program = old
+    test.assertNotEqual(node.start(wait=False).process.wait(timeout=30), 0)
+    test.assertIn("has a format that this version of skein does not support", node.log())
+    test.assertEqual(log_format(node), killed_format)
+    node.program = None
+    node.start().stop()
+    test.assertEqual(log_format(node), closed_format)
+    node.program = old
+    node.start()
+
+
+def configs(node: Any) -> dict[str, str]:
+    """Empty while the node cannot answer."""
+    status, answer = node.http("GET", "/v1.44/configs")
+    return {each["Spec"]["Name"]: each["Spec"]["Data"] for each in answer} if status == 200 else {}
+
+
+class MixedCluster(unittest.TestCase):
+    def form(self, *nodes: str) -> list[Any]:
+        """`nodes`: "old manager", "new worker" and so on. The first founds the cluster."""
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        hosts = [lab.host(flags=["--insecure-registry", REGISTRY]) for _ in nodes]
+        old = unpacked("skeind", hosts[0].home)
+        for host, words in zip(hosts, nodes):
+            host.program = old if words.startswith("old") else None
+            host.start()
+            if host is hosts[0]:
+                host.docker("swarm", "init", "--advertise-addr", host.address)
+            else:
+                host.join(hosts[0], words.split()[1])
+        wait_until(lambda: [row[0] for row in hosts[0].nodes().values()] == ["Ready"] * len(nodes), hosts[0].nodes)
+        return hosts
+
+
+class JournalTest(MixedCluster):
+    def setUp(self) -> None:
+        self.written: dict[str, str] = {}
+
+    def write(self, node: Any) -> None:
+        name = uuid.uuid4().hex
+        data = base64.b64encode(name.encode() * 10).decode()
+        status, answer = node.http("POST", "/v1.44/configs/create", {"Name": name, "Data": data})
+        self.assertEqual(status, 201, answer)
+        self.written[name] = data
+
+    def wait_for_all_configs(self, *nodes: Any) -> None:
+        for node in nodes:
+            wait_until(lambda n=node: configs(n) == self.written, node.log)
+
+    def test_managers_of_both_releases_get_payloads_from_each_other(self) -> None:
+        new, second, third = self.form("new manager", "old manager", "old manager")
+        wait_until(lambda: all(row[2] in ("Leader", "Reachable") for row in new.nodes().values()), new.nodes)
+        third.stop()
+        for node in (new, second):
+            self.write(node)
+        self.assertEqual(log_format(new), 5)
+        self.wait_for_all_configs(new, second, third.start())  # the third catches up from the leader's journal
+        new.kill()
+        wait_until(lambda: "leader: term started" in second.log() + third.log(), second.log)
+        self.write(second)
+        self.wait_for_all_configs(new.start(), third)
+        self.write(new)
+        self.wait_for_all_configs(new, second, third)
+        go_back_after_a_kill(self, new, 5, 1)
+        self.wait_for_all_configs(new)
+        self.assertIn("equals the live state", new.skein("log", "replay"))
+
+
+class ImagesTest(MixedCluster):
+    def roll_out(self, manager: Any, workers: list[Any]) -> int:
+        """Runs an image of a registry on each worker, one after the other. -> the number of pulls"""
+        requests = manager.home + "/requests"
+        with open(requests, "wb") as log:
+            registry.start(self, manager, REGISTRY, log)
+        name = REGISTRY + "/shop"
+        shell_image.load(manager, 'CMD ["sleep", "999"]', name=name)
+        manager.docker("push", name)
+        image, image_id = manager.docker("image", "inspect", "-f", "{{index .RepoDigests 0}} {{.Id}}", name).split()
+        manager.docker("image", "prune", "-af")
+        manager.create("shop", "--mode", "global", "--constraint", "node.labels.shop==yes", image=image)
+        for count, worker in enumerate(workers, 1):
+            manager.docker("node", "update", "--label-add", "shop=yes", worker.name)
+            manager.wait_running("shop", count)
+            self.assertEqual(len(manager.tasks("shop", running=False)), count, "no task has failed")
+            self.assertEqual(worker.docker("image", "inspect", "-f", "{{.Id}}", image), image_id)
+        with open(requests, encoding="utf-8") as lines:
+            return len(re.findall('"GET /v2/shop/blobs/' + image_id, lines.read()))
+
+    def test_old_workers_pull_and_new_ones_share(self) -> None:
+        manager, *workers = self.form("new manager", "old worker", "new worker", "new worker", "old worker")
+        self.assertEqual(self.roll_out(manager, workers), 3)
+        self.assertIn("images: fetched from another node", workers[2].log())
+
+    def test_new_workers_of_an_old_manager_pull(self) -> None:
+        manager, *workers = self.form("old manager", "new worker", "new worker")
+        self.assertEqual(self.roll_out(manager, workers), 2)
+
+    def test_an_image_without_a_registry_comes_from_a_manager_of_the_other_release(self) -> None:
+        for nodes in (("new manager", "old worker"), ("old manager", "new worker")):
+            with self.subTest(nodes):
+                manager, worker = self.form(*nodes)
+                shell_image.load(manager, 'CMD ["sleep", "999"]')
+                manager.create("web", "--constraint", "node.role==worker", image=shell_image.NAME)
+                manager.wait_running("web", 1)
+                ask = ("inspect", "-f", "{{.Id}} {{json .RootFS}}", shell_image.NAME)
+                self.assertEqual(worker.docker(*ask), manager.docker(*ask))
+
+
+class NetworksTest(MixedCluster):
+    def test_an_old_worker_follows_the_changes_of_a_new_leader(self) -> None:
+        manager, worker = self.form("new manager", "old worker")
+        manager.docker("load", "-i", binary("whoami.tar"))
+        manager.create("web", "--publish", "8080:80", "--constraint", "node.role==manager")
+        url = "http://127.0.0.1:8080/health"
+        wait_until(lambda: worker.curl(url) == (0, "ok\n"), worker.log)
+        manager.docker("service", "rm", "web")
+        wait_until(lambda: worker.curl(url)[0] == 7, "the port is closed")
+
+
+if __name__ == "__main__":
+    unittest.main()
