@@ -4,7 +4,7 @@
 // usage: skein_simulated_workers MANAGER:PORT JOIN_TOKEN COUNT
 // Prints "ready" when all have joined. Then answers each line of its standard input with one line, until that ends:
 //   replace N   N more workers join, and the N oldest leave
-//   count       running tasks with an even ForceUpdate; with an odd one; sessions that were opened
+//   count       running tasks with an even ForceUpdate; with an odd one; sessions that have got all their networks
 #include <absl/synchronization/mutex.h>
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -21,6 +21,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/agent/session_actor.h"
@@ -44,6 +45,7 @@ struct SimulatedAgentState {
   SimulatedAgentState() = default;  // else CAF would initialize `session` with the actor itself
   static inline const char* name = "simulated agent";
   SessionActor session;
+  bool gets_whole = false;  // the last part of complete network changes is still to come
   std::map<std::string, std::pair<TaskReport, std::size_t>> tasks;  // with their place in Counts::running
 };
 
@@ -74,16 +76,18 @@ void carry_out(AgentSelf self, const Assignments& assignments, Counts& counts) {
 
 SimulatedAgent::behavior_type simulated_agent(AgentSelf self, Counts* counts) {
   return {
-      [self, counts](const SessionOpened& opened) {
+      [self](const SessionOpened& opened) {
         self->state.session = caf::actor_cast<SessionActor>(opened.session);
         auto reports = std::make_shared<std::vector<TaskReport>>();
         for (const auto& [id, task] : self->state.tasks) reports->push_back(task.first);
         if (!reports->empty()) self->send(opened.session, Reports{std::move(reports)});
-        ++counts->sessions;
       },
       [self, counts](const AssignmentsFor& message) { carry_out(self, *message.assignments, *counts); },
-      [self](const NetworkChangesFor& message) {
-        if (!message.changes->more()) self->send(self->state.session, MeshIsTrue{message.changes->index()});
+      [self, counts](const NetworkChangesFor& message) {
+        self->state.gets_whole = self->state.gets_whole || message.changes->complete();
+        if (message.changes->more()) return;
+        if (std::exchange(self->state.gets_whole, false)) ++counts->sessions;
+        self->send(self->state.session, MeshIsTrue{message.changes->index()});
       },
   };
 }
