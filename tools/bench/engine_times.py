@@ -22,11 +22,11 @@ SIZE = 200_000_000
 DOCKERFILE = "FROM %s\nCOPY big /big\n" % shell_image.NAME + "".join("RUN echo %d > /%d\n" % (n, n) for n in range(5))
 
 
-def start_registry(engine: lab.Daemon) -> subprocess.Popen[bytes]:
+def start_registry(engine: lab.Daemon, address: str = REGISTRY) -> subprocess.Popen[bytes]:
     config = os.path.join(engine.home, "registry.yml")
     with open(config, "w", encoding="utf-8") as file:
         file.write("version: 0.1\nstorage: {filesystem: {rootdirectory: %s/registry}}\nhttp: {addr: '%s'}\n" %
-                   (engine.home, REGISTRY))
+                   (engine.home, address))
     return subprocess.Popen(["nsenter", "--net=/run/netns/" + engine.netns, "docker-registry", "serve", config],
                             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
