@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "actors/base/messages.h"
 #include "events/domain/cluster.h"
 #include "events/store/memory_log.h"
 #include "runtime/system/system_ports.h"
@@ -103,7 +104,7 @@ void LeadSettledTasks(benchmark::State& state) {
     node.system->read([&](const View& view) { counted = view.task_count(); });
     state.PauseTiming();
     if (counted != static_cast<std::size_t>(tasks)) state.SkipWithError("the View has lost tasks");
-    std::this_thread::sleep_for(std::chrono::seconds{5});  // let the actors come to rest before counting
+    std::this_thread::sleep_for(10 * kPassivateAfter);  // until all actors have dropped their tasks
     state.counters["bytes_per_task"] = static_cast<double>(memory_in_use() - before) / tasks;
     state.ResumeTiming();
   }
