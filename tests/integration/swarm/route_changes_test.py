@@ -59,6 +59,8 @@ class RouteChangesTest(unittest.TestCase):
             wait_until(lambda: sum(len(node.docker("ps", "-q").split()) for node in self.nodes) == 1,
                        "one task is left")
             self.update(load, "3", "--env-rm", "DELAY")  # no task runs for a moment
+            self.manager.docker("service", "scale", "--detach", "shop=3")
+            self.manager.wait_running("shop", 3)
             self.manager.docker("service", "update", "--detach", "--force", "shop")
             self.manager.kill()
             self.manager.start()

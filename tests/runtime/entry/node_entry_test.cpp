@@ -113,14 +113,14 @@ void add_random_targets(EntryRoute& route, std::mt19937& random, Lines& lines) {
     RouteTarget& target = *route.add_targets();
     target.set_task_id("t" + std::to_string(task));
     target.set_addr("127.0.0.2");
-    target.set_port(80 + random() % 2);
-    target.set_weight(random() % 3 * 128);
+    target.set_port(random() % 2 == 0 ? 80 : 81);
+    target.set_weight(static_cast<std::uint32_t>(random() % 3 * 128));
     lines.insert(route.spec().hosts(0) + "/ " + target.task_id() + " " + std::to_string(target.weight()));
   }
 }
 
 TEST_F(RealProxy, ServesRandomChangesAndSeldomReloads) {
-  std::mt19937 random{38};  // NOLINT(cert-msc32-c,cert-msc51-cpp): the same history in each run
+  std::mt19937 random{38};
   std::map<std::string, Lines> wanted{{"kept", {"kept.test/"}}};  // by key
   add_route("kept", "kept.test");
   for (int step = 0; step < 400; ++step) {
