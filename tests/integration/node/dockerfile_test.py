@@ -452,7 +452,7 @@ class SkeinBuildTest(Builds):
         for version in ("old", "new"):
             services = {"app": service("FROM own-base"), "base": service("FROM scratch\nLABEL v=" + version,
                                                                          image="own-base")}
-            folder = self.folder({"stack.yml": json.dumps({"services": services})})
+            folder = self.folder({"stack.yml": file_of(json.dumps({"services": services}))})
             self.node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "layers")
             self.assertEqual(self.node.docker("inspect", "-f", "{{.Config.Labels.v}}", "layers_app:latest"), version)
 
