@@ -194,9 +194,10 @@ std::string server_name(const RouteTarget& target) {
 
 std::string task_of_server(const std::string& name) { return name.substr(0, name.rfind('_')); }
 
+// A server that is added by a command keeps no idle connections unless it is told to.
 std::string server_settings(const RouteTarget& target) {
-  return fmt::format("{}:{} weight {}{}", target.addr(), target.port(), target.weight(),
-                     target.h2c() ? " proto h2" : "");
+  return fmt::format("{}:{} weight {} pool-max-conn -1 pool-purge-delay 2s{}", target.addr(), target.port(),
+                     target.weight(), target.h2c() ? " proto h2" : "");
 }
 
 std::map<std::string, std::string> map_entries(const Backend& backend) {

@@ -27,7 +27,7 @@ class Site(http.server.BaseHTTPRequestHandler):
             time.sleep(float(self.path[len("/slow/"):]))
         answer = json.dumps({"name": os.environ["NAME"], "task": socket.gethostname(),
                              "path": self.requestline.split()[1],
-                             "version": os.environ.get("VERSION"), "body": len(body),
+                             "version": os.environ.get("VERSION"), "body": len(body), "port": self.client_address[1],
                              "headers": [[key.lower(), value] for key, value in self.headers.items()]}).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(answer)))

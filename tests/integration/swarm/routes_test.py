@@ -101,6 +101,15 @@ class RoutesTest(unittest.TestCase):
         seen = json.loads(self.worker.curl("-H", "Host: shop.test", "http://[::1]/")[1])
         self.assertIn(["x-forwarded-for", "::1"], seen["headers"])
 
+    def test_connections_to_a_task_are_used_again(self):
+        self.create("kept", host="kept.test", port=80, https="off")
+        self.addCleanup(self.manager.docker, "service", "rm", "kept")
+        self.client.wait_for(self.worker, "kept.test")
+        connection = self.client.connect(self.worker.address)
+        self.addCleanup(connection.close)
+        ports = {json.loads(self.client.ask_on(connection, "kept.test").text)["port"] for _ in range(20)}
+        self.assertLess(len(ports), 10)
+
     def test_trusted_proxies_name_the_client(self):
         self.relabel(https="redirect")
         self.setting("http.trusted-proxies", self.client.address + ",192.0.2.0/24")
