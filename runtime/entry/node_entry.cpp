@@ -80,7 +80,7 @@ void NodeEntry::sync() {
 Result<void> NodeEntry::carry_out(const ProxySteps& steps) {
   const bool runs = haproxy_.master().alive();
   if (runs && is_loaded_ && !steps.reloads) {
-    const Result<void> done = run_commands(steps);
+    Result<void> done = run_commands(steps);
     if (done) return done;
     spdlog::warn("routes: reloading the proxy error={:?}", done.refusal().text);
   }

@@ -200,6 +200,7 @@ Result<void> take_label(const Label& label, std::map<std::string, RouteSpec>& ro
   const auto* known = std::ranges::find(kRouteKeys, key, &RouteKey::key);
   if (known == kRouteKeys.end()) {
     std::vector<std::string> keys;
+    keys.reserve(kRouteKeys.size());
     for (const RouteKey& each : kRouteKeys) keys.emplace_back(each.key);
     return Refusal{Errc::invalid, "routes have no such label" + did_you_mean(bounded_text(key, kWordBytesMax), keys)};
   }
