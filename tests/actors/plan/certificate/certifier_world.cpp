@@ -71,8 +71,7 @@ AcmeAnswer SimulatedAuthority::answer(const AcmeCall& call) {
 AcmeAnswer SimulatedAuthority::answer_about(Order& order, const AcmeCall& call) {
   const std::string& url = call.url;
   if (call.kind == AcmeCall::Kind::read_order) {
-    const AcmeAnswer answer{
-        .status = order.status, .authorization_url = url, .finalize_url = url, .certificate_url = url};
+    AcmeAnswer answer{.status = order.status, .authorization_url = url, .finalize_url = url, .certificate_url = url};
     const auto record = records.find("_acme-challenge." + without_wildcard(order.host) + ".");
     const bool is_proved = call.dns.program().empty() || (record != records.end() && record->second == "proof" + url);
     if (order.status == Status::processing) order.status = Status::valid;
