@@ -69,7 +69,8 @@ STEPS = [
          "Create:ANON Mount:ANON#11 Unmount:ANON#11 Mount:ANON#12 Unmount:ANON#12 Remove:ANON"),
     Step(RUN + "--rm -v one:/x sh:1 /nope 2>/dev/null; echo $?", "127", "Mount:one#13 Unmount:one#13"),
     # Skein tries when the client attaches, and again when it starts the container.
-    Step(RUN + "--rm -v one:/x -v broken:/y sh:1 true 2>&1 | head -1",
+    # Docker's client keeps the order of --mount, but sends -v in a random order.
+    Step(RUN + "--rm --mount src=one,dst=/x --mount src=broken,dst=/y sh:1 true 2>&1 | head -1",
          "docker: " + ERROR + "error while mounting volume '': no disk", "Mount:one#14 Mount:broken#15 Unmount:one#14",
          skein_output="docker: " + ERROR + "error while mounting volume 'broken': VolumeDriver.Mount: no disk",
          skein_calls="Mount:one#14 Mount:broken#15 Unmount:one#14 Mount:one#16 Mount:broken#17 Unmount:one#16"),
