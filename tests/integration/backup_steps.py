@@ -20,7 +20,7 @@ def use_repository(manager: Daemon, name: str, lines: str, password: str = PASSW
 
 
 def in_service(node: Daemon, script: str) -> str:
-    container = wait_until(lambda: node.docker("ps", "-q", "--filter", "name=db."), "the task of db runs", 90)
+    container = wait_until(lambda: node.docker("ps", "-q", "--filter", r"name=^db\."), "the task of db runs", 90)
     return str(node.docker("exec", container, "sh", "-c", script))
 
 

@@ -114,7 +114,7 @@ class AccessTest(unittest.TestCase):
                        "echo the last words; exec sleep 1000")
         task = manager.wait_running("frail", 1)[0]["ID"]
         wait_until(lambda: "the last words" in manager.docker("service", "logs", "--raw", "frail"), "it speaks")
-        manager.docker("kill", manager.docker("ps", "-q", "--filter", "name=frail"))
+        manager.docker("kill", manager.docker("ps", "-q", "--filter", r"name=^frail\."))
         why = wait_until(lambda: [text for text in [manager.skein("why", "--records", task)]
                                   if "TaskFailureDescribed" in text],
                          lambda: "the end is explained: " + manager.skein("why", task))[0]

@@ -104,7 +104,7 @@ class ClusterCase(unittest.TestCase):
 
     def inside(self, service, volume, script, status=0):
         def container():
-            return self.owner(volume).docker("ps", "-q", "--filter", "name=%s." % service, "--filter", "status=running")
+            return self.owner(volume).docker("ps", "-q", "-f", r"name=^%s\." % service, "-f", "status=running")
         wait_until(lambda: volume in self.manager.docker("volume", "ls", "-q").split(), self.shown)
         name = wait_until(container, self.shown)
         return self.owner(volume).docker("exec", name, "sh", "-c", script, status=status)
@@ -127,7 +127,7 @@ class RowsTest(ClusterCase):
         self.assertEqual(self.client.missing(self.shown), lost or {})
 
     def is_owned_by(self, host):
-        wait_until(lambda: self.owner() is host and host.docker("ps", "-q", "--filter", "name=db."), self.shown, 60)
+        wait_until(lambda: self.owner() is host and host.docker("ps", "-q", "--filter", r"name=^db\."), self.shown, 60)
 
     def last_opening(self):
         lines = self.manager.skein("log", "tail", "--filter", "type=VolumeOpened", "--format", "json").splitlines()

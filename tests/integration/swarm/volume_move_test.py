@@ -73,7 +73,7 @@ class VolumeMoveTest(unittest.TestCase):
         return pathlib.Path(host.docker("volume", "inspect", "--format", "{{.Mountpoint}}", volume))
 
     def task_on(self, host):
-        return wait_until(lambda: host.docker("ps", "--quiet", "--filter", "name=db."), self.shown, 60)
+        return wait_until(lambda: host.docker("ps", "--quiet", "--filter", r"name=^db\."), self.shown, 60)
 
     def has_every_row(self, host):
         """The task runs on `host`, which owns both volumes."""

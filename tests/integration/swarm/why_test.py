@@ -70,7 +70,7 @@ class WhyTest(unittest.TestCase):
                     "--restart-max-attempts", "1", shell_image.NAME, "sleep", "1000")
         node.docker(*flags, "killed", shell_image.NAME, "sleep", "1000")
         node.wait_running("killed", 1)
-        node.docker("kill", node.docker("ps", "-q", "--filter", "name=killed").strip())
+        node.docker("kill", node.docker("ps", "-q", "--filter", r"name=^killed\.").strip())
         self.says('(exit code 137), after root ran "container kill" on it', "killed.1")
         self.says("because the task before it failed its health check on node1", "sick.1")
         node.docker("service", "rm", "sick", "killed")

@@ -145,9 +145,9 @@ class MigrateSwarmTest(unittest.TestCase):
         new = self.new
         for name in ("db", "keeper", "shop_rows", "agent", "ana"):
             new.wait_running(name, 1, 60)
-        task = new.docker("ps", "-q", "--filter", "name=keeper.1")
+        task = new.docker("ps", "-q", "--filter", r"name=^keeper\.1")
         self.assertEqual(new.docker("exec", task, "cat", "/run/key", "/site"), "s3cretport 80")
-        task = new.docker("ps", "-q", "--filter", "name=shop_rows.1")
+        task = new.docker("ps", "-q", "--filter", r"name=^shop_rows\.1")
         self.assertEqual(new.docker("exec", task, "cat", "/run/secrets/password"), "pa$$word")
         for port in (8080, 8081):
             wait_until(lambda port=port: new.curl("http://127.0.0.1:%d/seed" % port)[1] == "from the image\n",

@@ -97,7 +97,7 @@ class MigrateTest(unittest.TestCase):
 
     def check_service(self):
         self.new.wait_running("api", 2, 60)
-        task = self.new.docker("ps", "-q", "--filter", "name=api.1")
+        task = self.new.docker("ps", "-q", "--filter", r"name=^api\.1")
         self.assertEqual(self.new.docker("exec", task, "cat", "/site"), "port 80")
         self.assertEqual(self.new.docker("exec", task, "sh", "-c", "cat /run/secrets/key; echo ."), SECRET + ".")
         specs = [json.loads(engine.docker("service", "inspect", "api"))[0]["Spec"] for engine in (self.new, self.old)]

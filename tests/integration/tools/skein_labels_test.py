@@ -31,7 +31,7 @@ class OwnLabelsTest(unittest.TestCase):
         self.create("db", "--health-cmd", "test -e /well", "--health-interval", "100ms", "--health-start-period", "1m",
                     "--constraint", "node.hostname==node1", command="exec sleep 1000")
         wait_until(lambda: self.shown("app").endswith('"waits for service db"'), lambda: self.shown("app"))
-        container = wait_until(lambda: self.one.docker("ps", "-q", "--filter", "name=db.1"), "db starts")
+        container = wait_until(lambda: self.one.docker("ps", "-q", "--filter", r"name=^db\.1"), "db starts")
         self.one.docker("exec", container, "touch", "/well")
         self.one.wait_running("app", 1)
 
