@@ -26,7 +26,7 @@ void AgentLogRelay::ask(const ReadLogs& read, const FromAgentSink& to_leader) {
 void AgentLogRelay::give_credit(const wire::LogCredit& credit, const FromAgentSink& to_leader) {
   const auto asked = asked_.find(credit.order_id());
   if (asked == asked_.end()) return;
-  if (credit.messages() == 0) asked_.erase(asked);
+  if (has_left(credit)) asked_.erase(asked);
   if (!to_leader) return;
   auto message = std::make_shared<wire::FromAgent>();
   *message->mutable_log_credit() = credit;

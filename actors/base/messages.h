@@ -47,6 +47,7 @@ struct LeaderSeed {
   std::vector<RememberedCommand> commands;
   std::vector<std::string> removed_nodes;
   std::vector<AccessToken> access_tokens;
+  std::vector<Problem> problems;
   std::vector<ServiceImages> service_images;
   std::uint32_t log_level = 0;
   std::shared_ptr<const std::vector<plan::FreedAddress>> freed_addresses;

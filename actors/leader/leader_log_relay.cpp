@@ -1,4 +1,5 @@
 #include "actors/leader/leader_log_relay.h"
+#include "actors/ports/remote_logs.h"
 
 #include <caf/send.hpp>
 #include <utility>
@@ -29,7 +30,7 @@ void LeaderLogRelay::give_credit(const wire::LogCredit& credit) {
   const auto asked = asked_.find(credit.order_id());
   if (asked == asked_.end()) return;
   caf::anon_send(router_, LogCreditFor{asked->second, credit});
-  if (credit.messages() == 0) asked_.erase(asked);
+  if (has_left(credit)) asked_.erase(asked);
 }
 
 void LeaderLogRelay::lines_from_agent(const std::shared_ptr<const wire::FromAgent>& message) {
@@ -49,7 +50,7 @@ void LeaderLogRelay::read(const ReadLogsOf& read, const std::string& node_id, co
 }
 
 void LeaderLogRelay::credit_agent(const wire::LogCredit& credit, const ToAgentSink& to_agent) {
-  if (credit.messages() == 0) readers_.erase(credit.order_id());
+  if (has_left(credit)) readers_.erase(credit.order_id());
   if (!to_agent) return;
   auto message = std::make_shared<wire::ToAgent>();
   *message->mutable_log_credit() = credit;

@@ -28,6 +28,15 @@ class Inflow final : public LogInflow {
     return lines;
   }
   void on_arrival(std::function<void()> arrived) override { inbox_->on_arrival(std::move(arrived)); }
+  void send(std::string input) override {
+    GiveLogCredit given;
+    given.credit.set_order_id(order_id_);
+    if (input.empty())
+      given.credit.set_input_ended(true);
+    else
+      given.credit.set_input(std::move(input));
+    caf::anon_send(session_, std::move(given));
+  }
 
  private:
   void give(std::uint32_t messages) {

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include "events/proto/wire.pb.h"
 
@@ -13,6 +14,10 @@ namespace skein {
 
 inline constexpr int kLogWindow = 8;  // messages that may be under way
 inline constexpr int kLogMessageBytes = 64 * 1024;
+inline constexpr std::size_t kInputWindow = std::size_t{kLogWindow} * kLogMessageBytes;
+
+inline bool is_input(const wire::LogCredit& credit) { return credit.sent_case() != wire::LogCredit::SENT_NOT_SET; }
+inline bool has_left(const wire::LogCredit& credit) { return credit.messages() == 0 && !is_input(credit); }
 
 // For who reads; one thread. Destroying it tells the node to stop.
 class LogInflow {
@@ -23,6 +28,8 @@ class LogInflow {
   // For a thread that reads several inflows. `arrived` is called on any thread whenever lines arrive after this call,
   // also for a moment after the inflow is destroyed. It must not block.
   virtual void on_arrival(std::function<void()> arrived) = 0;
+  // For an order with `connect`: bytes for the node, at most kInputWindow more than it has taken. Empty: the end.
+  virtual void send(std::string /*input*/) {}
 };
 
 // On the node that has them. No call blocks; `put` is called from any thread. Unknown orders are ignored.
@@ -31,7 +38,7 @@ class NodeLogs {
   using Put = std::function<void(std::shared_ptr<wire::LogLines>)>;
   virtual ~NodeLogs() = default;
   virtual void read(const wire::LogOrder& order, Put put) = 0;  // starts with kLogWindow messages of credit
-  virtual void credit(const wire::LogCredit& credit) = 0;       // 0: the reader has left
+  virtual void credit(const wire::LogCredit& credit) = 0;       // or input, or the reader has left
   virtual void end_all() = 0;                                   // the session is over
 };
 

@@ -155,6 +155,7 @@ const Erasures& View::erasures() const { return state_->erasures; }
 bool View::lacks_values() const { return state_->specs.last_erasure() > state_->index; }
 std::vector<SpecPtr> View::specs() const { return state_->specs.all(); }
 const std::vector<AccessToken>& View::access_tokens() const { return state_->access_tokens; }
+const std::vector<Problem>& View::problems() const { return state_->problems; }
 const ServiceImages* View::images_of(std::string_view service_id) const { return state_->images.find(service_id); }
 
 std::vector<RememberedCommand> View::remembered_commands() const {

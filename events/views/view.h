@@ -92,6 +92,7 @@ class View {
   bool lacks_values() const;
   const std::vector<TimeSetBack>& set_back() const;       // where the log's time went back
   const std::vector<AccessToken>& access_tokens() const;  // by name; those that have expired, too
+  const std::vector<Problem>& problems() const;           // that the log says began and have not ended
   // The images that its tasks have run (ran_images.h); nullptr: none were logged. Not covered by the digest.
   const ServiceImages* images_of(std::string_view service_id) const;
   // Digest of the state, 32 bytes, the same on every manager at the same index and after restoring a snapshot.

@@ -57,6 +57,7 @@ struct ViewTables {
   Erasures erasures;
   std::vector<TimeSetBack> set_back;
   std::vector<AccessToken> access_tokens;  // by name; likewise not covered
+  std::vector<Problem> problems;           // likewise
   ImageTable images;                       // likewise
 
   KindTable& of(Aggregate kind) { return kinds.at(static_cast<std::size_t>(kind)); }
