@@ -248,6 +248,18 @@ std::vector<TaskTable::Number> TaskTable::with_prefix(std::string_view prefix) c
   return sorted(out);
 }
 
+std::vector<TaskTable::Number> TaskTable::with_container(std::string_view id_prefix) const {
+  std::vector<Number> out;
+  for (Number n = 0; n < used_; ++n) {
+    const Cell& c = cell(n);
+    if (!c.live &&
+        (!c.packed || ::memmem(c.packed.get(), c.packed_size, id_prefix.data(), id_prefix.size()) == nullptr))
+      continue;
+    if (get(n)->status().container_id().starts_with(id_prefix)) out.push_back(n);
+  }
+  return sorted(out);
+}
+
 void TaskTable::settle() {
   for (const Number n : dirty_) {
     if (!cell(n).dirty) continue;

@@ -9,7 +9,7 @@
 // without a node) and one slot list; sum() after settle() is the digest sum of all tasks.
 // A task is meant by its number, which is valid until remove() and then used again.
 //
-// Cost: look-up, add, change and remove O(1); a prefix search and all() are linear.
+// Cost: look-up, add, change and remove O(1); searches by a prefix and all() are linear.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -61,6 +61,7 @@ class TaskTable {
   std::vector<TaskProgress> progress_in_service(std::string_view service_id) const;
   std::vector<Number> in_slot(std::string_view service_id, std::uint64_t slot) const;
   std::vector<Number> with_prefix(std::string_view prefix) const;
+  std::vector<Number> with_container(std::string_view id_prefix) const;
 
   // A note the fold may leave on a task for the length of one record.
   std::uint32_t& mark(Number task) { return cell(task).mark; }

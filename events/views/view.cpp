@@ -136,6 +136,9 @@ std::vector<TaskPtr> View::tasks_on_node(std::string_view node_id) const {
 std::vector<TaskPtr> View::tasks_in_slot(std::string_view service_id, std::uint64_t slot) const {
   return read(state_->tasks, state_->tasks.in_slot(service_id, slot));
 }
+std::vector<TaskPtr> View::tasks_of_container(std::string_view id_prefix) const {
+  return read(state_->tasks, state_->tasks.with_container(id_prefix));
+}
 
 SpecPtr View::spec(std::string_view service_id, std::uint64_t version) const {
   return state_->specs.find(service_id, version);

@@ -51,6 +51,8 @@ class AccessLog final : public AccessFeed {
   void note_stranger(const std::string& address, NodeAccess access);
   // A reader of the console or the catalog (`action`). Once an hour for each reader and action.
   void note_reader(const Caller& caller, const std::string& action);
+  // What a client repeats by itself. Once a minute for each caller, action and object.
+  void note_repeated(const Caller& caller, NodeAccess access);
   void stop();  // what is left is written to the daemon's log
 
   // The reader that has this token. Refused (unauthenticated): nobody has it, or it has expired.
@@ -97,6 +99,7 @@ class AccessLog final : public AccessFeed {
   plan::TokenBucket refusals_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kRefusalsPerSecond};
   plan::TokenBucket strangers_ GUARDED_BY(mutex_){kStrangersBurst, 1'000'000'000 * kStrangerEverySeconds};
   SeenAt readers_noted_ GUARDED_BY(mutex_);                 // by action and principal
+  SeenAt repeated_noted_ GUARDED_BY(mutex_);                // by action, object and principal
   SeenAt strangers_noted_ GUARDED_BY(mutex_);               // by action and address
   std::uint64_t strangers_dropped_ GUARDED_BY(mutex_) = 0;  // since the last one that was noted
 

@@ -38,6 +38,7 @@ struct Peer {
   bool auditor = false;        // that certificate allows it to read the log and the past, and nothing else
   bool reads_only = false;     // it may not run containers, so values that may be passwords are hidden from it
   std::string address = {};    // of a TCP client: "10.0.0.7"
+  bool forwarded = false;      // a manager has passed the request on, and names `principal`
 };
 
 class Permit;

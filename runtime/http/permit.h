@@ -30,6 +30,8 @@ class Permit {
   // Rules must allow the prune and `removal`, such as "volume rm", for this object. A refusal is an access of its own.
   virtual Result<void> ask_to_prune(std::string_view /*removal*/, const AccessObject& /*object*/) { return {}; }
   virtual void note_pruned(const AccessObject& /*object*/) {}
+  // Another node has answered the request, and logs the access.
+  virtual void note_forwarded() {}
 };
 
 inline Permit& permit_of(const Request& request) {

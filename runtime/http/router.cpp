@@ -104,7 +104,7 @@ Response Router::run(const Entry* entry, const Request& request) const {
   if (check_)
     if (auto allowed = check_(request); !allowed) return error_response(allowed.refusal());
   if (auto fits = check_body_size(entry->operation, request); !fits) return error_response(fits.refusal());
-  auto response = entry->action(request);
+  auto response = detour_ ? detour_(entry->operation, request, entry->action) : entry->action(request);
   return response ? std::move(*response) : error_response(response.refusal());
 }
 

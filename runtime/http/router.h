@@ -24,6 +24,9 @@ class Router {
   // Gets every request, also one for an unknown path. It answers itself, or calls `inner`.
   using Guard = std::function<Response(const Operation& operation, Request& request, const Answer& inner)>;
 
+  // Runs in place of an action. It answers itself, or calls `action`.
+  using Detour = std::function<Result<Response>(const Operation&, const Request&, const Action& action)>;
+
   void add(const Operation& operation, Action action);
   // A read without an action word, for a router without a guard. Both texts outlive the router.
   void add(std::string_view method, std::string_view pattern, Action action);
@@ -37,6 +40,7 @@ class Router {
   void guard_with(Guard guard) { guard_ = std::move(guard); }
   // Runs after the guard, before any action that was found; its refusal is the answer.
   void check_with(std::function<Result<void>(const Request&)> check) { check_ = std::move(check); }
+  void detour_with(Detour detour) { detour_ = std::move(detour); }
 
   Response answer(Request& request) const;
   // Sets the version and the captures of the request, as answer() does.
@@ -54,6 +58,7 @@ class Router {
 
   std::vector<Entry> entries_;
   Guard guard_;
+  Detour detour_;
   std::function<Result<void>(const Request&)> check_;
 };
 

@@ -73,9 +73,10 @@ struct Listener {
 struct Accepted {
   Listener* listener;
   Places::Id id;
-  int fd;               // its thread closes it
-  std::string address;  // empty on a unix socket
-  std::string refusal;  // why it is not served; empty: it is
+  int fd;                         // its thread closes it
+  std::string address;            // empty on a unix socket
+  std::string refusal;            // why it is not served; empty: it is
+  std::optional<Peer> peer = {};  // unset: the socket tells
 };
 
 }  // namespace
@@ -88,7 +89,7 @@ struct HttpServer::State {
   }
 
   Listener& add_listener(Tls tls, bool is_tcp);
-  void admit(Listener& listener, int fd, std::string refusal = {});
+  void admit(Listener& listener, int fd, std::string refusal = {}, std::optional<Peer> peer = {});
   bool start(Accepted client) REQUIRES(mutex);
   void serve_client(const Accepted& client);
   void leave(const Accepted& client);
@@ -105,6 +106,7 @@ struct HttpServer::State {
   std::list<Listener> listeners GUARDED_BY(mutex);
   std::size_t running GUARDED_BY(mutex) = 0;             // connections
   Listener& handed_over = add_listener(nullptr, false);  // that of serve()
+  Listener& forwarded = add_listener(nullptr, false);    // that of serve_as()
   Watcher watcher;
   WorkPool threads;  // Places bounds their number
 };
@@ -157,7 +159,7 @@ void HttpServer::State::serve_client(const Accepted& client) {
     if (!opened) return note_failed_handshake(client, opened.refusal());
     tunnel = std::move(*opened);
   }
-  Peer peer = tunnel ? tunnel->peer() : peer_of(client.fd);
+  Peer peer = client.peer ? *client.peer : tunnel ? tunnel->peer() : peer_of(client.fd);
   peer.address = client.address;
   Seat seat{*this, client};
   std::string refusal = client.refusal;
@@ -202,7 +204,7 @@ void HttpServer::State::leave(const Accepted& client) {
   if (--running == 0) idle.notify_all();
 }
 
-void HttpServer::State::admit(Listener& listener, int fd, std::string refusal) {
+void HttpServer::State::admit(Listener& listener, int fd, std::string refusal, std::optional<Peer> peer) {
   const std::string address = listener.is_tcp ? address_of_peer(fd) : std::string{};
   if (listener.is_tcp) probe_when_silent(fd);
   {
@@ -210,7 +212,7 @@ void HttpServer::State::admit(Listener& listener, int fd, std::string refusal) {
     if (const Result<void> room = listener.places.has_room_for_user(); !room && !listener.is_tcp && refusal.empty())
       refusal = room.refusal().text;
     const bool has_room = refusal.empty() || listener.places.count(Places::Kind::refused) < kRefusalsMax;
-    if (!stopping && has_room && start({&listener, 0, fd, address, refusal})) return;
+    if (!stopping && has_room && start({&listener, 0, fd, address, refusal, std::move(peer)})) return;
   }
   if (refusal.empty()) refusal = stopping ? "the daemon is stopping" : "no thread or file is left for a new connection";
   FdStream stream{fd};
@@ -251,6 +253,9 @@ void HttpServer::accept_on(int listening_fd, Tls tls) {
 }
 
 void HttpServer::serve(int connected_fd) { state_->admit(state_->handed_over, connected_fd); }
+void HttpServer::serve_as(int connected_fd, Peer peer) {
+  state_->admit(state_->forwarded, connected_fd, {}, std::move(peer));
+}
 void HttpServer::refuse(int connected_fd, const std::string& why) {
   state_->admit(state_->handed_over, connected_fd, why);
 }

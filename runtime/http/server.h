@@ -43,6 +43,7 @@ class HttpServer {
   using Tls = std::shared_ptr<const TlsContext>;
   void accept_on(int listening_fd, Tls tls = nullptr);    // on the event loop, until stop()
   void serve(int connected_fd);                           // does not block
+  void serve_as(int connected_fd, Peer peer);             // likewise; a listener of its own
   void refuse(int connected_fd, const std::string& why);  // with 503; likewise
   void stop();
   std::size_t connections() const;

@@ -43,6 +43,7 @@ struct DaemonConfig {
   std::string head_file;                               // to which they are appended; empty: none
   std::vector<std::string> head_urls;                  // http(s)://..., to which they are sent
   std::vector<std::string> witness_keys;               // C2SP vkeys of the witnesses among them
+  std::string remote_calls = "on";                     // whether managers reach its containers: on or off
   std::string log_access = "changes";                  // accesses that are logged: off, changes or all
   std::vector<std::string> authorization_plugins;      // names, in the order in which they are asked
   std::string plugin_dir;                              // with sockets and addresses of plugins; empty: Docker's folders

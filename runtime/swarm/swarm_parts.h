@@ -8,6 +8,7 @@
 
 #include "actors/node_system.h"
 #include "actors/ports/entry_proxy.h"
+#include "events/base/unique_fd.h"
 #include "runtime/api/node_control.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/images/image_store.h"
@@ -41,6 +42,8 @@ struct SwarmParts {
   AccessFeed* access = nullptr;
   OnCertificateRefused on_refused = {};  // may be empty
   EntryProxy* entry = nullptr;
+  // A socket to the engine API, for a manager's user. Called on the event loop; empty: such calls are refused.
+  std::function<Result<UniqueFd>(const wire::Connect&)> connect = {};
 
   std::string dir() const { return settings.data_root + "/swarm"; }
 };

@@ -80,6 +80,7 @@ void add_image_commands(CLI::App& app, Session& session);
 void add_container_commands(CLI::App& app, Session& session);
 void add_run_commands(CLI::App& parent, Session& session);
 void add_exec_commands(CLI::App& parent, Session& session);
+void add_port_forward_command(CLI::App& parent, Session& session);
 void add_copy_command(CLI::App& parent, Session& session);
 void add_stats_command(CLI::App& parent, Session& session);
 void add_volume_commands(CLI::App& app, Session& session);

@@ -35,6 +35,7 @@ ApiRoutes standalone_routes();  // docker create, start, rm, container prune
 ApiRoutes live_routes();        // kill, stop, wait, top, stats
 ApiRoutes exec_routes();        // exec, and terminals' sizes
 ApiRoutes attach_routes();
+ApiRoutes port_routes();    // skein port-forward
 ApiRoutes copy_routes();    // files into and out of containers
 ApiRoutes build_routes();   // docker build
 ApiRoutes change_routes();  // docker diff, export, commit
