@@ -172,7 +172,7 @@ Result<void> AccessGuard::check_call(const Caller& caller, const Operation& oper
 }
 
 Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
-  if (command.has_read_volume_status() || command.has_read_route_status()) return {};
+  if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems()) return {};
   Result<void> may = check(caller, action_of(command), [&] {
     return read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
   });
@@ -200,7 +200,9 @@ AccessChecks AccessGuard::checks() {
 }
 
 void AccessGuard::answered(const Caller& caller, const Command& command, const Outcome& outcome) {
-  if (outcome.code() == 0 || command.has_read_volume_status() || command.has_read_route_status()) return;
+  if (outcome.code() == 0 || command.has_read_volume_status() || command.has_read_route_status() ||
+      command.has_read_problems())
+    return;
   const Refusal why{static_cast<Errc>(outcome.code()), outcome.text()};
   log_.note(caller, access_of(action_of(command), {{}, {}, subject_name(command), {}}, why));
 }

@@ -64,12 +64,12 @@ class ReaderGateway final : public Gateway {
   }
 
   void submit_then(Command command, const Caller& caller, std::function<void(const Outcome&)> reply) override {
-    if (command.has_read_volume_status() || command.has_read_route_status())
+    if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems())
       return inner_->submit_then(std::move(command), caller, std::move(reply));
     reply(submit(std::move(command), caller));
   }
   Outcome submit(Command command, const Caller& caller) override {
-    if (command.has_read_volume_status() || command.has_read_route_status())
+    if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems())
       return inner_->submit(std::move(command), caller);
     Outcome outcome;
     outcome.set_command_id(command.id());

@@ -1,0 +1,57 @@
+#include "events/domain/problems.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace skein::problems {
+namespace {
+
+Event ignorable_event_about(const Problem& problem) {
+  Event event;
+  event.set_id(problem.object_id());
+  event.set_ignorable(true);
+  return event;
+}
+
+}  // namespace
+
+std::string key_of(const Problem& problem) {
+  return problem.object_id() + ' ' + problem.code() + ' ' + problem.detail();
+}
+
+Event began(Problem problem) {
+  Event event = ignorable_event_about(problem);
+  *event.mutable_problem_began()->mutable_problem() = std::move(problem);
+  return event;
+}
+
+Event ended(Problem problem) {
+  Event event = ignorable_event_about(problem);
+  *event.mutable_problem_ended()->mutable_problem() = std::move(problem);
+  return event;
+}
+
+const Problem* of_event(const Event& event) {
+  if (event.has_problem_began()) return &event.problem_began().problem();
+  return event.has_problem_ended() ? &event.problem_ended().problem() : nullptr;
+}
+
+void evolve(std::vector<Problem>& open, const Event& event) {
+  const Problem* problem = of_event(event);
+  if (problem == nullptr) return;
+  const std::string key = key_of(*problem);
+  auto place = std::ranges::lower_bound(open, key, {}, key_of);
+  if (place != open.end() && key_of(*place) == key) place = open.erase(place);
+  if (event.has_problem_began()) open.insert(place, *problem);
+}
+
+void sort_for_people(std::vector<Problem>& problems) {
+  std::ranges::sort(problems, [](const Problem& a, const Problem& b) {
+    if (a.severity() != b.severity()) return a.severity() > b.severity();
+    return std::tie(a.kind(), a.name(), a.code(), a.detail(), a.object_id()) <
+           std::tie(b.kind(), b.name(), b.code(), b.detail(), b.object_id());
+  });
+}
+
+}  // namespace skein::problems

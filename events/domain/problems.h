@@ -1,0 +1,22 @@
+// Problems: what the log says is wrong. Beside the state: both events are ignorable, and no digest covers them.
+//
+//   (leader)   ProblemBegan   a problem has lasted for its delay, or has become critical
+//   (leader)   ProblemEnded   it has been absent for its delay
+//
+// Pure; any thread. Design: docs/dev/design/problems.md.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "events/proto/events.pb.h"
+
+namespace skein::problems {
+
+std::string key_of(const Problem& problem);  // equal for the same problem; begins with the object's id
+Event began(Problem problem);
+Event ended(Problem problem);
+void evolve(std::vector<Problem>& open, const Event& event);  // keeps them in the order of their keys
+const Problem* of_event(const Event& event);                  // nullptr: the event is of another kind
+void sort_for_people(std::vector<Problem>& problems);         // critical ones first, then by kind, name and code
+
+}  // namespace skein::problems

@@ -1,0 +1,117 @@
+#include "runtime/query/cluster_status.h"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "events/domain/problems.h"
+#include "runtime/query/image_places.h"
+#include "runtime/system/queue.h"
+
+namespace skein {
+namespace {
+
+constexpr std::chrono::seconds kProblemsWait{3};
+
+std::optional<Outcome> ask_leader_about_problems(Gateway& gateway) {
+  if (gateway.leader_id().empty()) return std::nullopt;
+  Command command;
+  command.mutable_read_problems();
+  const auto answers = std::make_shared<Queue<Outcome>>(1);
+  gateway.submit_then(std::move(command), Caller{"skein", ""},
+                      [answers](const Outcome& outcome) { answers->try_push(outcome); });
+  return answers->pop(std::chrono::steady_clock::now() + kProblemsWait);
+}
+
+std::string hostname_or_id(const View& view, const std::string& node_id) {
+  const NodePtr node = view.node(node_id);
+  return node ? node->description().hostname() : node_id;
+}
+
+// No leader can log this one. It is dated by the last record, after which nothing could be written.
+Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& managers, const std::string& own_id) {
+  std::string missing;
+  std::size_t reachable = 0;
+  for (const ManagerSeen& manager : managers) {
+    if (manager.node_id == own_id || (manager.reachable && manager.trouble.empty())) {
+      ++reachable;
+      continue;
+    }
+    missing += (missing.empty() ? "" : ", ") + hostname_or_id(view, manager.node_id);
+    if (!manager.trouble.empty()) missing += " (" + manager.trouble + ")";
+  }
+  Problem problem;
+  problem.set_code("no-leader");
+  problem.set_kind("cluster");
+  problem.set_name("cluster");
+  if (view.cluster()) problem.set_object_id(view.cluster()->id());
+  problem.set_severity(Problem::CRITICAL);
+  problem.set_what("no leader answers; tasks keep running, but none is started or replaced");
+  problem.set_why("this manager reaches " + std::to_string(reachable) + " of " + std::to_string(managers.size()) +
+                  " managers, and " + std::to_string(managers.size() / 2 + 1) + " are needed" +
+                  (missing.empty() ? "" : "; missing: " + missing));
+  problem.set_since_ns(view.time().ns);
+  return problem;
+}
+
+Problem leader_without_problems(const View& view, const std::string& leader_id, const std::string& why) {
+  Problem problem;
+  problem.set_code("status-unknown");
+  problem.set_kind("node");
+  problem.set_object_id(leader_id);
+  problem.set_name(hostname_or_id(view, leader_id));
+  problem.set_what("the leader does not report problems");
+  const NodePtr node = view.node(leader_id);
+  const bool is_older = node && !knows_exact_images(*node);
+  problem.set_why(is_older ? "it runs release " + node->description().engine_version() : why);
+  problem.set_since_ns(view.time().ns);
+  return problem;
+}
+
+}  // namespace
+
+ClusterStatus logged_status(const View& view) {
+  ClusterStatus status{view.problems(), {}, view.index(), view.time()};
+  problems::sort_for_people(status.problems);
+  for (const RaftPeer& manager : view.managers())
+    if (const NodePtr node = view.node(manager.id()); node && !knows_exact_images(*node))
+      status.note = "the manager " + node->description().hostname() + " ran release " +
+                    node->description().engine_version() + ", which logs no problems while it leads";
+  return status;
+}
+
+ClusterStatus read_status(Gateway& gateway) {
+  const std::optional<Outcome> outcome = ask_leader_about_problems(gateway);
+  const std::vector<ManagerSeen> managers = gateway.managers();
+  const std::string leader_id = gateway.leader_id();
+  const std::string own_id = gateway.node_id();
+  ClusterStatus status;
+  gateway.read([&](const View& view) {
+    status.index = view.index();
+    status.at = view.time();
+    if (outcome && outcome->code() == 0) {
+      status.problems = {outcome->problems().problems().begin(), outcome->problems().problems().end()};
+      return;
+    }
+    status.problems = view.problems();
+    status.note = "the other problems are those that the log had at record " + std::to_string(view.index().value());
+    const bool has_leader = outcome && !leader_id.empty() && static_cast<Errc>(outcome->code()) == Errc::invalid;
+    status.problems.push_back(has_leader ? leader_without_problems(view, leader_id, outcome->text())
+                                         : lack_of_leader(view, managers, own_id));
+  });
+  status.at = gateway.cluster_time().value_or(status.at);
+  problems::sort_for_people(status.problems);
+  return status;
+}
+
+Result<ClusterStatus> read_status_at(Gateway& gateway, Moment moment) {
+  ClusterStatus status;
+  const Result<void> read = gateway.read_at(moment, [&](const View& view) { status = logged_status(view); });
+  if (!read) return read.refusal();
+  if (const auto* time = std::get_if<WallTime>(&moment)) status.at = *time;
+  return status;
+}
+
+}  // namespace skein
