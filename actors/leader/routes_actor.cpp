@@ -169,7 +169,7 @@ void on_route_report(RoutesSelf self, const RoutesReported& reported) {
   std::map<std::string, std::vector<TaskTraffic>> by_service;
   for (const TaskTraffic& traffic : reported.report->traffic())
     if (const std::string* service = state.updates->service_of(traffic.task_id()))
-      by_service[*service].push_back(traffic);
+      by_service[*service].emplace_back(traffic).set_unanswered(state.entries.unanswered_by(traffic.task_id()));
   for (auto& [id, tasks] : by_service) self->send(state.args.traffic, TrafficCounted{id, std::move(tasks)});
 }
 
@@ -178,7 +178,8 @@ void answer_route_status(const RoutesState& state, const Submit& submit) {
   RouteStatus& status = *outcome.mutable_route_status();
   if (state.updates->has_routes())
     for (EntryStatus& entry : state.entries.status()) *status.add_entries() = std::move(entry);
-  for (RouteProblem& problem : state.updates->problems()) *status.add_problems() = std::move(problem);
+  for (RouteProblem& problem : state.updates->problems(state.entries.closed_ports()))
+    *status.add_problems() = std::move(problem);
   submit.reply(outcome);
 }
 

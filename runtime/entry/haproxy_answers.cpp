@@ -59,8 +59,10 @@ std::vector<ServerFigures> parse_servers(std::string_view answer) {
       return total;
     };
     const std::uint64_t failed = sum({"hrsp_5xx", "eresp", "econ", "wretr", "wredis"});
-    servers.push_back({std::string{fields[0]}, std::string{fields[1]}, sum({"scur"}),
-                       failed + sum({"hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx"}), failed});
+    const std::uint64_t ended = failed + sum({"hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx"});
+    const std::uint64_t active = sum({"scur"}), begun = sum({"stot"});
+    servers.push_back({std::string{fields[0]}, std::string{fields[1]}, active, ended, failed,
+                       std::min(active, begun - std::min(begun, ended))});
   }
   return servers;
 }
@@ -73,11 +75,12 @@ std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, co
     last_[backend][server.server] = server;
     ServerFigures old = before[server.server];
     if (old.requests > server.requests || old.failed > server.failed) old = {};  // it was deleted and added again
-    if (is_first || server.requests == old.requests) continue;
+    if (is_first || (server.requests == old.requests && server.unanswered == 0 && old.unanswered == 0)) continue;
     TaskTraffic& one = traffic.emplace_back();
     one.set_task_id(task_of_server(server.server));
     one.set_requests(server.requests - old.requests);
     one.set_failed(server.failed - old.failed);
+    one.set_unanswered(server.unanswered);
   }
   return traffic;
 }

@@ -23,7 +23,8 @@ struct ServerFigures {
   std::string server;
   std::uint64_t active = 0;  // requests in progress
   std::uint64_t requests = 0;
-  std::uint64_t failed = 0;  // answers 5xx, and attempts without an answer
+  std::uint64_t failed = 0;      // answers 5xx, and attempts without an answer
+  std::uint64_t unanswered = 0;  // of `active`; the others are streams and WebSockets
 };
 std::vector<ServerFigures> parse_servers(std::string_view answer);  // without those that hold requests
 

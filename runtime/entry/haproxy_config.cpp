@@ -13,6 +13,7 @@ namespace {
 
 constexpr int kProxyHopsMax = 3;
 constexpr std::size_t kCookieSuffixBytes = 6;
+constexpr std::uint64_t kFirstHoldPort = 1025, kHoldPorts = 8;  // on the loopback of the ingress network
 
 // Old workers stay for their WebSockets. Without a task, a request is tried on `hold`, which refuses, once a second.
 constexpr const char* kGlobalPart = R"(global
@@ -27,6 +28,7 @@ defaults
   option idle-close-on-response
   option redispatch 1
   retries 30
+  unique-id-format %[var(txn.route),field(2,:)]
   timeout connect 2s
   timeout http-request 30s
   timeout http-keep-alive 75s
@@ -46,6 +48,15 @@ constexpr const char* kSuccessorPart = R"(backend to-{0}
   timeout server 7d
   timeout tunnel 7d
   server next unix@{1}run/{0} send-proxy-v2
+)";
+
+// Each worker listens on the ports of its predecessors' `hold`, so it gets the requests that wait in them. These have
+// passed the frontend already; the PROXY protocol names their route.
+constexpr const char* kHeldPart = R"(  http-request set-var(txn.scheme) req.hdr(x-forwarded-proto)
+  http-request set-var(txn.key) fc_pp_unique_id
+  http-request set-var(txn.route) str({}),concat(,txn.key,/),map_beg({})
+  use_backend %[var(txn.route),field(1,:)] if {{ var(txn.route) -m found }}
+  default_backend unavailable
 )";
 
 constexpr const char* kLookUpPart = R"(  http-request set-var(txn.{0}) var(txn.host),concat(,txn.{1}),map_beg({2}) {3}
@@ -77,6 +88,13 @@ std::string bind_lines(bool has_ipv6) {
   for (const char* name : {"http", "https"})
     text += fmt::format("  bind unix@{0}run/{1} name {1} accept-proxy\n", kFolderPath, name);
   return text;
+}
+
+std::string held_frontend(std::uint64_t own_port) {
+  std::string text = "frontend held\n";
+  for (std::uint64_t port = kFirstHoldPort; port < kFirstHoldPort + kHoldPorts; ++port)
+    if (port != own_port) text += fmt::format("  bind 127.0.0.1:{} accept-proxy\n", port);
+  return text + fmt::format(kHeldPart, kRouteKeyMark, path_of(kMapFile));
 }
 
 // Afterwards `src` is the client, and txn.scheme what it has used.
@@ -139,7 +157,8 @@ std::string strip_rules(const RouteSpec& spec) {
     text += fmt::format("  http-request set-header x-forwarded-prefix {0} if {{ var(txn.path) -m beg {0}/ }}\n", path);
   for (const std::string& path : paths)
     text += fmt::format(
-        "  http-request replace-path '^.{{{}}}/?(.*)' '/\\1' if {{ req.fhdr(x-forwarded-prefix) -m str {} }}\n",
+        "  http-request replace-path '^.{{{}}}/?(.*)' '/\\1' if {{ req.fhdr(x-forwarded-prefix) -m str {} }} "
+        "!{{ var(txn.key) -m found }}\n",
         path.size(), path);
   return text;
 }
@@ -151,9 +170,11 @@ std::string maintenance_rule(const Backend& backend) {
               : fmt::format("content-type \"text/html; charset=utf-8\" file {}\n", path_of(page_file(backend.number))));
 }
 
-std::string backend_section(std::size_t number, const std::string& rules, const EntryRoute& route) {
-  std::string text =
-      fmt::format("backend {}\n{}  server {} 127.0.0.1:1 backup\n", backend_name(number), rules, kHoldServer);
+std::string backend_section(std::size_t number, const std::string& rules, const EntryRoute& route,
+                            std::uint64_t hold_port) {
+  std::string text = fmt::format(
+      "backend {}\n{}  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
+      backend_name(number), rules, kHoldServer, hold_port);
   for (const RouteTarget& target : route.targets())
     text += fmt::format("  server {} {}\n", server_name(target), server_settings(target));
   if (!route.users().empty()) text += fmt::format("userlist {}\n", backend_name(number));
@@ -184,8 +205,8 @@ std::string backend_rules(const Backend& backend) {
              "  http-request set-var-fmt(txn.secure) \"; Secure\" if {{ var(txn.scheme) -m str https }}\n"
              "  use-server %[var(txn.task)] if {{ var(txn.task) -m sub _ }}\n"
              "  http-response add-header set-cookie \"{0}=%s; Path=/; HttpOnly; SameSite=Lax%[var(txn.secure)]\" "
-             "unless {{ srv_name,strcmp(txn.task) eq 0 }}\n",
-             cookie_of(backend.route));
+             "unless {{ srv_name,strcmp(txn.task) eq 0 }} || {{ srv_name -m str {1} }}\n",
+             cookie_of(backend.route), kHoldServer);
 }
 
 std::string server_name(const RouteTarget& target) {
@@ -203,10 +224,11 @@ std::string server_settings(const RouteTarget& target) {
 std::map<std::string, std::string> map_entries(const Backend& backend) {
   const RouteSpec& spec = backend.route.spec();
   const bool refuses = backend.route.refuses() && !spec.maintenance();
-  const std::string value = (refuses ? "unavailable" : backend_name(backend.number)) +
+  const std::string value = (refuses ? "unavailable" : backend_name(backend.number)) + ":" + backend.route.key() +
                             (spec.https() == RouteSpec::REDIRECT ? ":redirect" : ":");
   std::map<std::string, std::string> entries;
   for (const std::string& place : route::places_of(spec)) entries[place + "/"] = value;
+  if (!entries.empty()) entries[kRouteKeyMark + backend.route.key() + "/"] = value;
   return entries;
 }
 
@@ -214,7 +236,8 @@ std::string certificate_file(const std::string& host) {
   return "load/" + (host.starts_with('*') ? "_" + host.substr(1) : host);
 }
 
-std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6) {
+std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6, std::uint64_t reloads) {
+  const std::uint64_t hold_port = kFirstHoldPort + reloads % kHoldPorts;
   std::map<std::string, std::string> files;
   std::string& config = files[kConfigFile];
   std::string& map = files[kMapFile];
@@ -223,14 +246,14 @@ std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool
   config.insert(config.find("  balance"), fmt::format("  source {}\n", content.own_address));
   for (const char* name : {"http", "https"}) config += fmt::format(kSuccessorPart, name, kFolderPath);
   config += "frontend entry\n" + bind_lines(has_ipv6) + client_rules(content.settings) +
-            fixed_answers(content.settings) + routing_rules();
+            fixed_answers(content.settings) + routing_rules() + held_frontend(hold_port);
   for (const auto& [key, backend] : content.backends) {
-    config += backend_section(backend.number, backend_rules(backend), backend.route);
+    config += backend_section(backend.number, backend_rules(backend), backend.route, hold_port);
     for (const auto& [place, value] : map_entries(backend)) map += fmt::format("{} {}\n", place, value);
     if (!backend.route.page().empty()) files[page_file(backend.number)] = backend.route.page();
   }
   for (std::size_t number = content.next_backend; number < content.backend_end; ++number)
-    config += backend_section(number, {}, {});
+    config += backend_section(number, {}, {}, hold_port);
   for (const auto& [host, pem] : content.certificates) {
     files[certificate_file(host)] = pem;
     list += fmt::format("{} {}\n", path_of(certificate_file(host)), host);

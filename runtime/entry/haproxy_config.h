@@ -4,6 +4,7 @@
 // backend, and spare backends wait for new routes. REQUIRES: values are checked (route_labels.h, route_files.h).
 #pragma once
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -19,6 +20,8 @@ inline constexpr const char* kConfigFile = "haproxy.cfg";
 inline constexpr const char* kMapFile = "routes.map";
 inline constexpr const char* kCertificateList = "load/certificates.list";
 inline constexpr const char* kHoldServer = "hold";
+// Begins the entry of the map by which a route is found by its key. Hosts and paths are looked up in lower case.
+inline constexpr const char* kRouteKeyMark = "KEY-";
 
 struct Backend {
   std::size_t number = 0;
@@ -35,7 +38,8 @@ struct ProxyContent {
 };
 
 // The files by their names in the folder. Those below load/ are needed only until HAProxy has read them.
-std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6);
+// `reloads`: of the master, with the one that these files are for.
+std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6, std::uint64_t reloads);
 
 std::string backend_name(std::size_t number);
 // The lines of a backend that only a reload can change; empty for a route that fits a spare backend.
@@ -43,7 +47,7 @@ std::string backend_rules(const Backend& backend);
 std::string server_name(const RouteTarget& target);
 std::string task_of_server(const std::string& name);
 std::string server_settings(const RouteTarget& target);                  // what follows the name
-std::map<std::string, std::string> map_entries(const Backend& backend);  // "host/path/" -> backend and flag
+std::map<std::string, std::string> map_entries(const Backend& backend);  // "host/path/" -> "backend:key:flag"
 std::string certificate_file(const std::string& host);
 
 }  // namespace skein::entry

@@ -153,9 +153,9 @@ void HaproxyProcess::limit_log() const {
 
 // ---- starting and reloading ----------------------------------------------------------------------------------------
 
-Result<void> HaproxyProcess::write_files(const ProxyContent& content, gid_t group) const {
+Result<void> HaproxyProcess::write_files(const ProxyContent& content, gid_t group, std::uint64_t reloads) const {
   if (!make_folder(folder_ + "/load", 0, group)) return failure("cannot make " + folder_ + "/load");
-  for (const auto& [name, text] : proxy_files(content, has_ipv6_)) {
+  for (const auto& [name, text] : proxy_files(content, has_ipv6_, reloads)) {
     const std::string path = folder_ + "/" + name;
     const UniqueFd fd{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
     if (!fd || ::fchown(fd.get(), 0, group) != 0 || ::fchmod(fd.get(), 0640) != 0 || !write_all(fd.get(), text))
@@ -203,7 +203,7 @@ Result<void> HaproxyProcess::start(const ProxyContent& content, int network_name
   const Result<std::vector<UniqueFd>> sockets = web_sockets();
   if (!sockets) return sockets.refusal();
   has_ipv6_ = sockets->size() > 2;
-  if (Result<void> written = write_files(content, group); !written) return written;
+  if (Result<void> written = write_files(content, group, 0); !written) return written;
   const UniqueFd folder{::open(folder_.c_str(), O_PATH | O_CLOEXEC)};
   ProcessSpec spec;
   // HAProxy must be able to enter its working directory.
@@ -240,14 +240,18 @@ Result<void> HaproxyProcess::start(const ProxyContent& content, int network_name
 Result<void> HaproxyProcess::reload(const ProxyContent& content) {
   const std::optional<Workers> before = workers();
   if (!before) return alerts();
-  if (Result<void> written = write_files(content, proxy_account().second); !written) return written;
+  if (Result<void> written = write_files(content, proxy_account().second, before->reloads + 1); !written)
+    return written;
   std::ignore = ask_master("reload");  // version 2.6 closes the connection without an answer
   return await_worker(before);
 }
 
+std::string HaproxyProcess::namespace_path(const ProxyContent& content) const {
+  return exec_root_ + "/netns/" + mesh::overlay_space(content.settings.network_id());
+}
+
 Result<void> HaproxyProcess::load(const ProxyContent& content) {
-  const std::string path = exec_root_ + "/netns/" + mesh::overlay_space(content.settings.network_id());
-  const UniqueFd space{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  const UniqueFd space{::open(namespace_path(content).c_str(), O_RDONLY | O_CLOEXEC)};
   struct statfs kind = {};
   if (content.own_address.empty() || !space || ::fstatfs(space.get(), &kind) != 0 || kind.f_type != NSFS_MAGIC)
     return Refusal{Errc::unavailable, "this node is not on the ingress network yet"};

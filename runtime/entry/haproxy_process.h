@@ -26,13 +26,14 @@ class HaproxyProcess {
   // Ends it with all its connections, and removes its folder.
   void end();
 
+  std::string namespace_path(const ProxyContent& content) const;  // of the ingress network
   std::optional<Workers> workers() const;
   Result<std::string> ask(std::uint64_t worker, const std::string& command) const;
   void limit_log() const;
 
  private:
   Result<std::string> ask_master(const std::string& command) const;
-  Result<void> write_files(const ProxyContent& content, gid_t group) const;
+  Result<void> write_files(const ProxyContent& content, gid_t group, std::uint64_t reloads) const;
   Result<void> start(const ProxyContent& content, int network_namespace);
   Result<void> reload(const ProxyContent& content);
   Result<void> await_worker(const std::optional<Workers>& before) const;

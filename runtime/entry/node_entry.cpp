@@ -39,6 +39,7 @@ void NodeEntry::report_to(Report report) {
 void NodeEntry::apply(std::shared_ptr<const RouteChanges> changes) {
   owner_.post([this, changes = std::move(changes)] {
     plan_.add(*changes);
+    probes_.follow(*changes);
     if (changes->complete()) refused_certificates_.clear();
     for (const EntryCertificate& one : changes->certificates()) refused_certificates_.erase(one.host());
     for (const std::string& host : changes->certificates_gone()) refused_certificates_.erase(host);
@@ -50,6 +51,7 @@ void NodeEntry::apply(std::shared_ptr<const RouteChanges> changes) {
 void NodeEntry::clear() {
   owner_.post([this] {
     plan_ = {};
+    probes_ = {};
     is_loaded_ = false;
     ++timer_;
     haproxy_.end();
@@ -195,6 +197,7 @@ void NodeEntry::look() {
     report.clear_busy();
   }
   if (!haproxy_.master().alive()) shrunk_.clear();
+  if (is_loaded_) probes_.probe(haproxy_.namespace_path(plan_.content()), report);
   report.set_number(served_);
   report.set_problem(problem());
   const bool is_busy = !report.busy().empty();
@@ -202,7 +205,8 @@ void NodeEntry::look() {
   if (report_ && served_ != 0 && (is_news || !report.traffic().empty())) report_(std::move(report));
   ++timer_;
   if (retry_.count() > 0) return look_after(retry_);
-  if (is_busy || !shrunk_.empty() || !plan_.counted().empty()) return look_after(is_busy ? kBusyPoll : kCountPoll);
+  if (is_busy || !shrunk_.empty() || !plan_.counted().empty() || (is_loaded_ && probes_.has_work()))
+    return look_after(is_busy ? kBusyPoll : kCountPoll);
   if (is_loaded_) look_after(kAlivePoll);
 }
 

@@ -12,6 +12,7 @@
 
 #include "actors/ports/entry_proxy.h"
 #include "runtime/entry/haproxy_process.h"
+#include "runtime/entry/port_probes.h"
 #include "runtime/entry/proxy_plan.h"
 #include "runtime/system/watcher.h"
 #include "runtime/system/work_pool.h"
@@ -48,6 +49,7 @@ class NodeEntry final : public EntryProxy {
   HaproxyProcess haproxy_;
   ProxyPlan plan_;
   TrafficMeter meter_;
+  PortProbes probes_;
   Report report_;
   std::uint64_t told_ = 0;    // number of the last changes in this session
   std::uint64_t served_ = 0;  // of those that were carried out or have failed

@@ -23,6 +23,7 @@ class Site(http.server.BaseHTTPRequestHandler):
             self.echo_frames()
             return
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        time.sleep(float(os.environ.get("ANSWER_AFTER", 0)))
         if self.path.startswith("/slow/"):
             time.sleep(float(self.path[len("/slow/"):]))
         answer = json.dumps({"name": os.environ["NAME"], "task": socket.gethostname(),

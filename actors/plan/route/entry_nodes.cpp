@@ -36,6 +36,8 @@ void EntryNodes::set_session(const std::string& node_id, bool is_open) {
   Entry& entry = nodes_[node_id];
   entry.has_session = is_open;
   entry.lacks_proxy = false;
+  entry.unanswered.clear();
+  entry.closed.clear();
   if (is_open) entry.holds = Holds::unknown;
   changed_.insert(node_id);
 }
@@ -74,6 +76,26 @@ void EntryNodes::confirm(const std::string& node_id, const RouteReport& report) 
   entry->second.confirmed = report.number();
   entry->second.busy = {report.busy().begin(), report.busy().end()};
   entry->second.problem = bounded_text(report.problem(), kEntryProblemBytesMax);
+  entry->second.unanswered.clear();
+  entry->second.closed.clear();
+  if (entry->second.holds != Holds::routes) return;
+  for (const TaskTraffic& traffic : report.traffic())
+    if (traffic.unanswered() != 0) entry->second.unanswered[traffic.task_id()] += traffic.unanswered();
+  entry->second.closed.assign(report.closed().begin(), report.closed().end());
+}
+
+std::uint64_t EntryNodes::unanswered_by(const std::string& task_id) const {
+  std::uint64_t sum = 0;
+  for (const auto& [id, entry] : nodes_)
+    if (const auto found = entry.unanswered.find(task_id); found != entry.unanswered.end()) sum += found->second;
+  return sum;
+}
+
+std::map<std::string, std::set<std::string>> EntryNodes::closed_ports() const {
+  std::map<std::string, std::set<std::string>> tasks;
+  for (const auto& [id, entry] : nodes_)
+    for (const ClosedPort& port : entry.closed) tasks[port.route_key()].insert(port.task_id());
+  return tasks;
 }
 
 bool EntryNodes::is_drained(const std::string& task_id, std::uint64_t number) const {

@@ -36,6 +36,8 @@ class EntryNodes {
   bool has_routes(const std::string& node_id) const;  // it was told them in its present session
   std::string own_address(const std::string& node_id) const;
   std::vector<EntryStatus> status() const;
+  std::uint64_t unanswered_by(const std::string& task_id) const;      // requests of all entry nodes
+  std::map<std::string, std::set<std::string>> closed_ports() const;  // tasks that refuse connections, by route
 
  private:
   enum class Holds : unsigned char { unknown, routes, nothing };
@@ -48,6 +50,8 @@ class EntryNodes {
     std::uint64_t confirmed = 0;
     std::set<std::string> busy;
     std::string problem;
+    std::map<std::string, std::uint64_t> unanswered;  // by task
+    std::vector<ClosedPort> closed;
   };
   bool is_entry(const Entry& entry) const;
   void sort_in(const std::string& id, Entry& entry, bool has_news, Audience& audience) const;

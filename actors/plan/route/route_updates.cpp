@@ -258,9 +258,21 @@ RouteChanges RouteUpdates::whole() const {
   return changes;
 }
 
-std::vector<RouteProblem> RouteUpdates::problems() const {
+std::vector<RouteProblem> RouteUpdates::problems(const std::map<std::string, std::set<std::string>>& closed) const {
+  std::map<std::string, std::string> texts = problems_;
+  for (const auto& [key, tasks] : closed) {
+    const auto route = told_.find(key);
+    if (route == told_.end()) continue;
+    const auto& targets = route->second.targets();
+    const auto is_closed = [&ids = tasks](const RouteTarget& target) { return ids.contains(target.task_id()); };
+    if (const auto first = std::ranges::find_if(targets, is_closed); first != targets.end())
+      texts.try_emplace(key, fmt::format("port {}: {} of {} tasks refuse connections; check the label {}, and that the "
+                                         "program listens on all addresses",
+                                         first->port(), std::ranges::count_if(targets, is_closed), targets.size(),
+                                         route::label_of(route->second.spec(), "port")));
+  }
   std::vector<RouteProblem> all;
-  for (const auto& [key, text] : problems_) {
+  for (const auto& [key, text] : texts) {
     all.emplace_back().set_key(key);
     all.back().set_problem(text);
   }

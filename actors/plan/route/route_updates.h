@@ -32,7 +32,8 @@ class RouteUpdates {
   RouteChanges take();         // what has changed since the last call
   RouteChanges whole() const;  // as of the last take()
   bool has_routes() const { return !told_.empty(); }
-  std::vector<RouteProblem> problems() const;
+  // `closed`: tasks that refuse connections, by the key of the route.
+  std::vector<RouteProblem> problems(const std::map<std::string, std::set<std::string>>& closed = {}) const;
 
   // For how long requests in progress may delay the stop of this task. 0: it has had none from an entry node.
   std::int64_t drain_limit_ns(const std::string& task_id) const;

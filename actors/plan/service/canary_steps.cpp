@@ -12,10 +12,22 @@
 namespace skein::plan {
 namespace {
 
+constexpr std::int64_t kRouteTimeoutDefault_ns = 60'000'000'000;  // the proxy's
+constexpr std::int64_t kTrafficReport_ns = 1'000'000'000;
+
+// By then, a request that was open at the end of a step has been answered or counted as failed.
+std::int64_t longest_answer_ns(const ServiceSpec& spec) {
+  std::int64_t longest_ns = 0;
+  for (const RouteSpec& route : route::routes_of(spec))
+    longest_ns = std::max(longest_ns, route.timeout_ns() != 0 ? route.timeout_ns() : kRouteTimeoutDefault_ns);
+  return longest_ns + 2 * kTrafficReport_ns;
+}
+
 class CanaryStepper {
  public:
   CanaryStepper(const Service& service, const canary::Policy& policy, const CanaryWatch& watch)
-      : canary_{service.canary()},
+      : spec_{service.spec()},
+        canary_{service.canary()},
         policy_{policy},
         watch_{watch},
         step_{step_of(canary_, policy)},
@@ -30,8 +42,11 @@ class CanaryStepper {
     if (canary_.order() != Canary::NONE) return {obey(), by_record};
     if (canary_.phase() == Canary::STARTING) return tasks_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
     if (step_.time_ns == 0) return {};
-    if (const std::int64_t end_ns = watch_.since_ns() + step_.time_ns; now_ns < end_ns) return {{}, {}, end_ns};
+    const std::int64_t end_ns = watch_.since_ns() + step_.time_ns;
+    if (now_ns < end_ns) return {{}, {}, end_ns};
     if (!tasks_run) return {};
+    if (depends_on_open_requests() && now_ns < end_ns + longest_answer_ns(spec_))
+      return {{}, {}, now_ns + kTrafficReport_ns};
     const bool waits =
         verdict_ == CanaryVerdict::doubtful || (verdict_ == CanaryVerdict::too_few && policy_.waits_for_traffic);
     if (!waits) return {pass(findings(), false), observed};
@@ -39,6 +54,12 @@ class CanaryStepper {
   }
 
  private:
+  bool depends_on_open_requests() const {
+    const CanaryFigures at_worst = watch_.with_unanswered_failed();
+    if (!is_counted_ || at_worst.failed() == watch_.figures().failed()) return false;
+    const CanaryVerdict verdict = judge_requests(at_worst, policy_.max_errors);
+    return verdict == CanaryVerdict::worse || verdict == CanaryVerdict::doubtful || watch_.figures().requests() == 0;
+  }
   std::string figures() const { return figures_words(watch_.figures()); }
   std::string step_name() const {
     return fmt::format("step {} of {}", std::min<std::size_t>(canary_.step() + 1, policy_.steps.size()),
@@ -99,6 +120,7 @@ class CanaryStepper {
     return pass("promoted by a user" + counted, canary_.order() == Canary::ALL_STEPS);
   }
 
+  const ServiceSpec& spec_;
   const Canary& canary_;
   const canary::Policy& policy_;
   const CanaryWatch& watch_;

@@ -21,19 +21,37 @@ void CanaryWatch::follow(const Service& service, std::int64_t now_ns) {
   if (std::exchange(step_, step) == step) return;
   since_ns_ = now_ns;
   figures_.Clear();
+  new_unanswered_.clear();
+  old_unanswered_.clear();
 }
 
 void CanaryWatch::count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic) {
   if (!step_) return;
   const std::uint64_t requests = std::min(traffic.requests(), kReportedRequestsMax);
   const std::uint64_t failed = std::min(traffic.failed(), requests);
+  const std::uint64_t unanswered = std::min(traffic.unanswered(), kReportedRequestsMax);
   if (!canary::has_task(service, *task.task)) {
+    old_unanswered_[traffic.task_id()] = unanswered;
     figures_.set_old_requests(figures_.old_requests() + requests);
     figures_.set_old_failed(figures_.old_failed() + failed);
   } else if (!tasks_dirty(*task.spec, service)) {
     figures_.set_requests(figures_.requests() + requests);
     figures_.set_failed(figures_.failed() + failed);
+    new_unanswered_[traffic.task_id()] = unanswered;
   }
+}
+
+CanaryFigures CanaryWatch::with_unanswered_failed() const {
+  CanaryFigures figures = figures_;
+  for (const auto& [task, count] : new_unanswered_) {
+    figures.set_requests(figures.requests() + count);
+    figures.set_failed(figures.failed() + count);
+  }
+  for (const auto& [task, count] : old_unanswered_) {
+    figures.set_old_requests(figures.old_requests() + count);
+    figures.set_old_failed(figures.old_failed() + count);
+  }
+  return figures;
 }
 
 }  // namespace skein::plan

@@ -4,7 +4,9 @@
 // share would count against the new tasks. A new leader begins with none. One owner, no threads.
 #pragma once
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "actors/plan/service/slots.h"
@@ -17,15 +19,18 @@ class CanaryWatch {
  public:
   // Before each plan, and before requests are counted.
   void follow(const Service& service, std::int64_t now_ns);
+  // `traffic.unanswered()` is the sum of all entry nodes.
   void count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic);
 
   const CanaryFigures& figures() const { return figures_; }
+  CanaryFigures with_unanswered_failed() const;  // as they would be if all open requests failed
   std::int64_t since_ns() const { return since_ns_; }
 
  private:
   std::optional<std::pair<std::int64_t, std::uint32_t>> step_;  // the start of the update, and the step that is watched
   std::int64_t since_ns_ = 0;
   CanaryFigures figures_;
+  std::map<std::string, std::uint64_t> new_unanswered_, old_unanswered_;  // by task
 };
 
 }  // namespace skein::plan

@@ -107,6 +107,30 @@ class RouteChangesTest(unittest.TestCase):
         self.assertIn(["x-forwarded-proto", "https"], seen["headers"])
         self.assertIn(["x-forwarded-for", self.client.address], seen["headers"])
 
+    def test_requests_that_wait_for_a_task_survive_reloads(self):
+        self.start(1, 1, 1)
+        worker = self.nodes[1]
+        options = route_labels("--label-add", path="/shop", strip_path="true", sticky="true", allow=self.client.address)
+        self.manager.docker("service", "update", "--detach", "--constraint-add", "node.labels.on==1", *options, "shop")
+        wait_until(lambda: not any(node.docker("ps", "-q") for node in self.nodes), "no task runs")
+        self.client.wait_for(worker, "shop.test", status=404)
+        waiting = self.client.connect(worker.address, "shop.test")
+        self.addCleanup(waiting.close)
+        waiting.request("POST", "/shop/shop/cart", b"order", {"Host": "shop.test"})
+        for change in (lambda: self.manager.docker("service", "update", "-d", "--label-add", "skein.http.timeout=70s",
+                                                   "shop"), lambda: (worker.kill(), worker.start())):
+            workers = proxy_workers(worker)
+            change()
+            wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
+        self.manager.docker("node", "update", "--label-add", "on=1", self.manager.name)
+        response = waiting.getresponse()
+        seen = json.loads(response.read())
+        self.assertEqual((seen["path"], seen["body"]), ("/shop/cart", 5))
+        self.assertEqual([value for key, value in seen["headers"] if key.startswith("x-forwarded-")],
+                         [self.client.address, "https", "shop.test", "/shop"])
+        (cookie,) = response.headers.get_all("Set-Cookie")
+        self.assertRegex(cookie, "=%s_80;.*; Secure" % self.manager.tasks("shop")[0]["ID"])
+
     def test_the_proxy_is_restarted_and_ends_with_the_last_route(self):
         self.start(1, 1, 1)
         worker = self.nodes[1]

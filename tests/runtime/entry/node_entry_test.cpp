@@ -75,6 +75,8 @@ class RealProxy : public testing::Test {
     Lines lines;
     std::istringstream map{ask("show map " + std::string{kFolderPath} + kMapFile)};
     for (std::string id, place, backend; map >> id >> place >> backend;) {
+      if (place.starts_with(kRouteKeyMark)) continue;
+      backend.erase(backend.find(':') + 1);
       lines.insert(place);
       for (auto [at, end] = servers.equal_range(backend); at != end; ++at) lines.insert(place + " " + at->second);
     }

@@ -89,6 +89,11 @@ ProgressLine Progress::look(const Seen& seen, WallTime now) {
     const std::string why = "service " + spec.name() + " was rolled back by a user";
     return {why, true, why};
   }
+  const std::int64_t started_ns = seen.service.update_status().started_at_ns();
+  if (std::exchange(canary_started_ns_, started_ns) != started_ns && saw_canary_) {
+    const std::string why = "a newer update of service " + spec.name() + " has replaced this one during its canary";
+    return {why, true, why};
+  }
   saw_canary_ = canary.active();
   if (canary.active() || (seen.service.has_canary() && canary.index() != told_canary_)) {
     told_canary_ = canary.index();

@@ -35,9 +35,10 @@ class Progress {
   ProgressLine look_at_job(const Seen& seen);
   const std::string service_;  // as typed
   const std::int64_t monitor_ns_;
-  std::optional<WallTime> since_;  // all well since then
-  bool saw_canary_ = false;        // active, at the last look
-  std::uint64_t told_canary_ = 0;  // Canary.index
+  std::optional<WallTime> since_;       // all well since then
+  bool saw_canary_ = false;             // active, at the last look
+  std::int64_t canary_started_ns_ = 0;  // the start of its update
+  std::uint64_t told_canary_ = 0;       // Canary.index
 };
 
 // Tasks that run and are up to date, of how many.

@@ -1,0 +1,57 @@
+"""New versions whose faults cause no failed answer in time do not pass their canary."""
+import os
+import subprocess
+import unittest
+
+from lab import Lab, binary, wait_until
+from route_lab import Client, create_site
+
+
+class CanaryFaultsTest(unittest.TestCase):
+    def setUp(self):
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        (self.node,) = lab.swarm(1, 0)
+        self.client = Client(lab.outside())
+
+    def create(self, steps):
+        create_site(self.node, "web", "--label", "skein.canary=" + steps, host="web.test", port=80, https="off",
+                    timeout="12s")
+        self.client.wait_for(self.node, "web.test")
+
+    def phase(self):
+        return self.node.get("/v1.44/services/web").get("Canary", {}).get("Phase")
+
+    def test_a_version_that_hangs_for_longer_than_the_step(self):
+        self.create("50%:6s")
+        self.node.docker("service", "update", "--detach", "--env-add", "ANSWER_AFTER=1000", "web")
+
+        def asks_and_has_verdict():
+            connection = self.client.connect(self.node.address)
+            self.addCleanup(connection.close)
+            connection.request("GET", "/", headers={"Host": "web.test"})
+            return self.phase() in ("failed", "passed")
+        wait_until(asks_and_has_verdict, self.phase, 90)
+        self.assertEqual(self.phase(), "failed")
+
+    def test_a_version_that_never_listens_and_a_newer_update(self):
+        self.create("50%:6s")
+        waiting = subprocess.Popen([binary("skein"), "service", "update", "--env-add", "PORT=81", "web"],
+                                   env=dict(os.environ, SKEIN_HOST="unix://%s/control.sock" % self.node.exec_root),
+                                   stdout=subprocess.PIPE, text=True)
+        self.addCleanup(waiting.__exit__, None, None, None)
+        self.addCleanup(waiting.kill)
+        wait_until(lambda: self.phase() in ("waiting", "failed", "passed"), self.phase, 90)
+        self.assertEqual(self.phase(), "waiting")
+        for words in (["route", "ls"], ["why", "web.test"]):
+            self.assertIn("port 80: 1 of 2 tasks refuse connections; check the label skein.http.port",
+                          self.node.skein(*words))
+        self.node.docker("service", "update", "--detach", "--env-rm", "PORT", "--env-add", "VERSION=2", "web")
+        self.assertIn("a newer update of service web has replaced this one", waiting.communicate(timeout=30)[0])
+        self.assertEqual(waiting.returncode, 1)
+        wait_until(lambda: self.phase() == "passed", self.phase, 60)
+        self.assertNotIn("refuse", self.node.skein("route", "ls"))
+
+
+if __name__ == "__main__":
+    unittest.main()
