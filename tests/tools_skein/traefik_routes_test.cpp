@@ -143,6 +143,22 @@ TEST_F(TraefikRoutesTest, NoPageLosesItsProtection) {
   EXPECT_THAT(result(), HasSubstr("router g: it leads here"));
 }
 
+TEST_F(TraefikRoutesTest, NoServiceGetsTheGuardedPathsOfARefusedOne) {
+  const auto beside = [&](const std::string& rule, const std::string& more) {
+    of_secure("Host(`a`) && PathPrefix(`/shop/`)");
+    add("admin", {"routers.g.rule=" + rule, "routers.g.tls=true", more});
+    EXPECT_THAT(result("admin"), StartsWith("not possible"));
+    return result();
+  };
+  const std::string login = "routers.g.middlewares=sso@file", kept = "host=a path=/shop port=8080 ";
+  EXPECT_THAT(beside("Host(`a`) && PathPrefix(`/shop/admin/`)", login),
+              HasSubstr("router g of admin, which is refused"));
+  EXPECT_THAT(beside("Host(`A`) && PathRegexp(`admin`)", login), HasSubstr("router g of admin, which is refused"));
+  EXPECT_EQ(beside("Host(`a`) && PathPrefix(`/shopping/`)", login), kept);
+  EXPECT_EQ(beside("Host(`b`)", login), kept);
+  EXPECT_EQ(beside("Host(`a`) && PathRegexp(`open`)", "routers.g.priority=1"), kept);
+}
+
 TEST_F(TraefikRoutesTest, TheEntryPointsAreThoseOfTraefiksFlags) {
   EXPECT_THAT(of_secure("Host(`a`)", {"routers.s.entrypoints=vpn"}), HasSubstr("nor HTTPS on 443"));
   proxy()["Args"].push_back("--entrypoints.secure.http.middlewares=sso@file");

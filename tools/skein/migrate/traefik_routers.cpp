@@ -32,14 +32,39 @@ Result<bool> strips_path(const std::vector<std::string>& prefixes, const std::st
   return false;
 }
 
+// Of a rule that cannot be read as a whole, every quoted text may be a host.
+std::vector<GuardedPlace> guarded_places(const std::string& router, const std::string& rule) {
+  std::vector<GuardedPlace> guarded;
+  if (const Result<std::vector<RulePlace>> places = parse_traefik_rule(rule)) {
+    for (const RulePlace& place : *places) guarded.push_back({router, place.host, without_last_slash(place.prefix)});
+    return guarded;
+  }
+  for (std::size_t open = rule.find_first_of("`\""); open != std::string::npos && guarded.size() < kRulePlacesMax;) {
+    const std::size_t close = std::min(rule.find(rule[open], open + 1), rule.size());
+    guarded.push_back({router, lower(rule.substr(open + 1, close - open - 1)), std::nullopt});
+    open = rule.find_first_of("`\"", close + 1);
+  }
+  return guarded;
+}
+
+bool may_guard(const RouterClaim& claim) {
+  return !claim.fault.empty() || claim.labels.contains("passwords") || claim.labels.contains("allow");
+}
+
 class RouterReader {
  public:
   RouterReader(const TraefikOptions& labels, const TraefikEntries& entries, const TraefikMiddlewares& middlewares)
       : balancers_{options_by_name(labels, "traefik.http.services.")}, entries_{entries}, middlewares_{middlewares} {}
 
   void read(const std::string& name, const TraefikOptions& router) {
-    if (const Result<void> read = read_router(name, router); !read)
-      out_.faults.insert("router " + name + ": " + read.refusal().text);
+    const auto before = std::ssize(out_.claims);
+    const Result<void> read = read_router(name, router);
+    if (!read) out_.faults.insert("router " + name + ": " + read.refusal().text);
+    const bool guards = read ? std::any_of(out_.claims.begin() + before, out_.claims.end(), may_guard)
+                             : router.contains("middlewares") || router.contains("tls.options");
+    if (guards && out_.guarded.size() < kClaimsMax)
+      for (GuardedPlace& place : guarded_places(name, option_text(router, "rule")))
+        out_.guarded.push_back(std::move(place));
   }
   ServiceRouters take() { return std::move(out_); }
 

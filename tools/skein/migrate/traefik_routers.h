@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,11 +24,18 @@ struct RouterClaim {
   std::string fault;                          // of a claim on port 80, which a redirect may replace
 };
 
+// What a router may keep from some clients, also one that cannot be converted.
+struct GuardedPlace {
+  std::string router, host;
+  std::optional<std::string> path;  // unset: its rule cannot be read, so any path
+};
+
 struct ServiceRouters {
   std::vector<RouterClaim> claims;
   std::set<std::string> faults;                  // "router web: its rule uses Header()"
   std::set<std::string> dropped;                 // as TraefikHandling's
   std::map<std::string, std::string> passwords;  // lines by the name of their secret
+  std::vector<GuardedPlace> guarded;
 };
 
 ServiceRouters read_routers(const TraefikOptions& labels, const TraefikEntries& entries,

@@ -156,6 +156,32 @@ std::map<std::string, std::string> foreign_routers(const std::vector<Json>& serv
   return by_balancer;
 }
 
+// The paths of a refused service would get the route of a shorter path, without their middlewares. So that one is
+// refused too, which may expose further paths.
+void refuse_exposing(const std::map<std::string, ServiceRouters>& routers,
+                     std::map<std::string, ConvertedRoutes>& converted) {
+  std::multimap<std::string, std::pair<const std::string*, const RouterClaim*>> by_host;
+  std::vector<const std::string*> refused;
+  for (const auto& [service, own] : routers) {
+    if (!converted.at(service).faults.empty()) refused.push_back(&service);
+    for (const RouterClaim& claim : own.claims)
+      if (!claim.redirects) by_host.emplace(claim.host, std::pair{&service, &claim});
+  }
+  for (std::size_t next = 0; next < refused.size(); ++next)
+    for (const GuardedPlace& place : routers.at(*refused[next]).guarded)
+      for (auto [at, end] = by_host.equal_range(place.host); at != end; ++at) {
+        const auto [service, claim] = at->second;
+        ConvertedRoutes& out = converted.at(*service);
+        if (!out.faults.empty() || (place.path && !(*place.path + "/").starts_with(claim->path + "/"))) continue;
+        out = {};
+        out.faults.insert(
+            fmt::format("router {}: it would get the requests for router {} of {}, which is refused, "
+                        "without its middlewares",
+                        claim->router, place.router, *refused[next]));
+        refused.push_back(service);
+      }
+}
+
 }  // namespace
 
 std::map<std::string, ConvertedRoutes> convert_traefik_labels(const std::vector<Json>& services,
@@ -185,6 +211,7 @@ std::map<std::string, ConvertedRoutes> convert_traefik_labels(const std::vector<
   const ClaimTable table{routers};
   std::map<std::string, ConvertedRoutes> converted;
   for (const auto& [service, own] : routers) converted[service] = convert(service, own, table);
+  refuse_exposing(routers, converted);
   return converted;
 }
 
