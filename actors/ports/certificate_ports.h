@@ -16,8 +16,9 @@
 namespace skein {
 
 struct SitePem {
-  std::string pem;         // the chain from the leaf upwards, then the private key
-  CertificateFacts facts;  // without source, origin and content
+  std::string pem;            // the chain from the leaf upwards, then the private key
+  CertificateFacts facts;     // without source, origin and content
+  bool lacks_issuer = false;  // the text had no certificate that has signed the leaf
 };
 struct SiteRoot {
   std::string cert_pem;

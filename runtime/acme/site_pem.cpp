@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -107,6 +108,7 @@ Result<SitePem> site_pem_of(const PemBlocks& blocks, const std::string& host, Wa
   if (certificates.empty()) return invalid("a certificate is damaged");
   if (keys.empty()) return invalid("the private key is damaged");
   Refusal why = invalid("the private key belongs to none of the certificates");
+  std::optional<SitePem> best;  // an old and a renewed certificate may have one key
   for (const auto& leaf : certificates)
     for (const auto& key : keys) {
       if (X509_check_private_key(leaf.get(), key.get()) != 1) continue;
@@ -116,11 +118,16 @@ Result<SitePem> site_pem_of(const PemBlocks& blocks, const std::string& host, Wa
       if (fits && !server_can_load(chain, key.get()))
         fits = invalid("a key or signature is too weak; use ECDSA or RSA with 2048 bits, and SHA-256");
       if (!fits) why = fits.refusal();
-      if (!fits) continue;
+      if (!fits || (best && best->facts.not_after_ns() >= out.facts.not_after_ns())) continue;
+      out.lacks_issuer =
+          X509_self_signed(leaf.get(), 0) != 1 && std::ranges::none_of(certificates, [&](const auto& each) {
+            return X509_check_issued(each.get(), leaf.get()) == X509_V_OK;
+          });
       for (X509* cert : chain) out.pem += openssl::to_pem(cert);
       out.pem += openssl::to_pem(key.get());
-      return out;
+      best = std::move(out);
     }
+  if (best) return *std::move(best);
   return why;
 }
 

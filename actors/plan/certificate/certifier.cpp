@@ -146,6 +146,10 @@ void Certifier::look_at(const std::string& host) {
     end_order(*state);
     noted.set_clears_problem(state->has_problem());
   }
+  if (from_secret && lacks_issuer(host, wish))
+    noted.set_warning("the secret " + wish.secret_name +
+                      " lacks the certificate of its issuer; clients that do not "
+                      "trust that issuer directly refuse the host. Use the full chain");
   if (!wish.other_secret.empty())
     noted.set_warning("its routes name two secrets; " + wish.secret_name + " is used, " + wish.other_secret +
                       " is not");
@@ -193,6 +197,13 @@ Result<bool> Certifier::install_secret(const SiteCertificate& state, const HostW
   pem->facts.set_content(content);
   install(state, std::move(*pem));
   return true;
+}
+
+bool Certifier::lacks_issuer(const std::string& host, const HostWish& wish) const {
+  if (!wish.secret) return false;
+  const Result<Payload> payload = parts_.read(wish.secret->spec().payload());
+  const Result<SitePem> pem = payload ? parts_.crypto.read(payload->data(), host, now_) : payload.refusal();
+  return pem && pem->lacks_issuer;
 }
 
 // A certificate that browsers trust is not given up while it is valid and a successor is expected.

@@ -63,6 +63,7 @@ class Certifier {
   void look_at_unused(const SiteCertificate& state);
   void note_use(const SiteCertificate& state, const HostWish& wish);
   Result<bool> install_secret(const SiteCertificate& state, const HostWish& wish);
+  bool lacks_issuer(const std::string& host, const HostWish& wish) const;
   bool needs_own(const SiteCertificate& state, const HostWish& wish) const;
   Result<void> install_own(const SiteCertificate& state);
   Result<void> load_root();

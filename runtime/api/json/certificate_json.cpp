@@ -65,6 +65,10 @@ CertificateHealth health_of_certificate(const SiteCertificate& state, const Clus
   if (health.error.empty()) health.error = state.problem().text();
   if (health.error.empty() && awaits && cluster.http_authority().account().url().empty())
     health.error = authority_error(cluster);
+  // No order can be placed, and browsers refuse the certificate in force.
+  if (health.error.empty() && awaits && state.spec().name().starts_with("*.") && !state.has_order() &&
+      state.facts().source() == CertificateFacts::CLUSTER)
+    health.error = std::exchange(health.warning, {});
   if (health.error.empty()) health.error = expiry_error(state, cluster, now);
   if (state.has_order() || (awaits && state.warning().empty())) health.state = "ordering";
   if (!health.error.empty()) health.state = "error";

@@ -41,6 +41,23 @@ class CertificatesTest(unittest.TestCase):
             file.write(text)
         self.node.skein("secret", verb, name, path)
 
+    def test_the_newest_certificate_of_a_key_and_a_missing_issuer(self):
+        def openssl(words):
+            return subprocess.run(["openssl"] + words.split(), cwd=self.node.home, capture_output=True, text=True,
+                                  check=True).stdout
+        key = openssl("genpkey -algorithm ec -pkeyopt group:P-256")
+        self.put("create", "unused", key)
+        openssl("req -x509 -newkey ec -pkeyopt group:P-256 -nodes -keyout ca.key -out ca.pem -subj /CN=ca -days 400")
+        old, new = (openssl("req -x509 -key content -CA ca.pem -CAkey ca.key -subj /CN=x -days %d -set_serial %d "
+                            "-addext subjectAltName=DNS:%s" % (days, serial, SHOP))
+                    for days, serial in ((30, 0x11), (90, 0x22)))
+        self.put("create", "tls", key + old + new)
+        self.node.docker("service", "update", "-d", "--label-add", "skein.http.certificate=tls", "web")
+        self.assertEqual(wait_for_source(self.node, SHOP, "secret")["Certificate"]["Serial"], "22")
+        wait_until(lambda: "lacks the certificate of its issuer" in self.node.skein("why", SHOP), "a warning")
+        self.put("update", "tls", key + new + openssl("x509 -in ca.pem"))
+        wait_until(lambda: "Warning" not in certificate_of(self.node, SHOP)["Status"], "no warning")
+
     def test_the_clusters_own_and_a_secrets(self):
         node = self.node
         own = wait_for_source(node, SHOP, "cluster")
@@ -94,9 +111,11 @@ class CertificatesTest(unittest.TestCase):
         self.assertEqual(authority.orders_of(SHOP), 2)
 
         node.skein("setting", "set", "acme.dns", "/bin/true", status=1)
-        node.skein("setting", "set", "acme.dns", "hook")
         node.skein("setting", "set", "acme.email", "ops@example.com")
         node.docker("service", "update", "-d", "--label-add", "skein.http.host=*.example.test", "web")
+        self.wait_error("a wildcard needs the challenge dns-01", "*.example.test")
+        self.assertIn("Its certificate: a wildcard needs", node.skein("why", "any.example.test"))
+        node.skein("setting", "set", "acme.dns", "hook")
         self.wait_error("install it on every manager", "*.example.test")
         os.mkdir(self.programs, 0o755)
         with open(os.open(self.programs + "/hook", os.O_CREAT | os.O_WRONLY, 0o755), "w", encoding="ascii") as file:

@@ -12,6 +12,7 @@
 #include "events/base/ascii.h"
 #include "events/base/duration.h"
 #include "events/domain/spec/route_labels.h"
+#include "runtime/api/json/certificate_json.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/record_text.h"
 #include "tools/skein/format/text_format.h"
@@ -151,6 +152,18 @@ std::string last_route_change(Session& session, const ListedRoute& listed, std::
                      time_text(author->at_ns()), last, origin.reason().empty() ? "" : ", reason: " + origin.reason());
 }
 
+// Empty if nothing is wrong with it.
+std::string certificate_trouble(Session& session, control::Question question, const std::string& place) {
+  question.set_kind(control::CERTIFICATES);
+  question.add_typed(place.substr(0, place.find('/')));
+  const auto answer = session.ask(question);
+  if (!answer || answer->certificates().empty()) return {};
+  const CertificateHealth health =
+      health_of_certificate(answer->certificates(0), answer->cluster(), moment_shown(session, question, *answer));
+  const std::string& text = health.error.empty() ? health.warning : health.error;
+  return text.empty() ? text : "Its certificate: " + text + ".";
+}
+
 }  // namespace
 
 Result<ExplainedRoute> explain_route(Session& session, const control::WhyRequest& request) {
@@ -173,6 +186,7 @@ Result<ExplainedRoute> explain_route(Session& session, const control::WhyRequest
     explained.sentences.push_back(problem_of(*status, listed));
     for (std::string& line : entry_problems(*status)) explained.sentences.push_back(std::move(line));
   }
+  explained.sentences.push_back(certificate_trouble(session, question, *place));
   std::erase(explained.sentences, "");
   return explained;
 }
@@ -184,7 +198,7 @@ std::vector<Finding> route_findings(Session& session) {
   for (const std::string& line : entry_problems(*status))
     findings.push_back({false, line, "Clients of that node may not reach the routes.", "skein route nodes"});
   for (const RouteProblem& problem : status->problems())
-    findings.push_back({false, "A route cannot use its " + problem.problem(), "It answers 503.", "skein route ls"});
+    findings.push_back({false, "A route cannot use its " + problem.problem(), "It may answer 503.", "skein route ls"});
   return findings;
 }
 
