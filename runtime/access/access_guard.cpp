@@ -32,6 +32,12 @@ bool is_refused(const Response& response) { return response.status >= 400; }
 bool is_read(Effect effect) { return effect == Effect::quiet || effect == Effect::read || effect == Effect::disclose; }
 bool creates_container(const Operation& operation) { return operation.action == "container create"; }
 
+// A user of a manager looks into a container of this node.
+bool is_remote_look(const Operation& operation, const Request& request) {
+  return request.peer.forwarded && is_read(operation.effect) &&
+         operation.subject.kind == RequestSubject::Kind::container;
+}
+
 // Of an operation that nobody has denied.
 bool is_logged(const Operation& operation, const Response& response, AccessLevel level) {
   if (operation.effect == Effect::quiet || response.status == 304) return false;
@@ -97,6 +103,9 @@ class AccessGuard::RequestPermit final : public Permit {
     guard_.log_.note(caller_, access_of(operation_.action, object, {}));
   }
 
+  void note_forwarded() override { was_forwarded_ = true; }
+
+  bool was_forwarded() const { return was_forwarded_; }
   bool has_denied() const { return has_denied_; }
   bool is_about_task() const { return subject_.is_task; }
   NodeAccess& access() { return subject_.access; }
@@ -116,7 +125,7 @@ class AccessGuard::RequestPermit final : public Permit {
   const Operation& operation_;
   const Caller caller_;
   AccessSubject subject_;
-  bool has_denied_ = false;
+  bool has_denied_ = false, was_forwarded_ = false;
 };
 
 void AccessGuard::set_rules(AccessRules rules) { rules_.set(std::move(rules)); }
@@ -132,11 +141,12 @@ Response AccessGuard::answer(const ApiContext& context, const Operation& operati
                              const Answer& inner) {
   if (request.permit) return inner(request);  // the console passes it on to the Engine API
   // The labels of a command's objects are checked when it is submitted.
-  const bool looks =
-      has_rules(operation.effect) ? operation.effect != Effect::command : log_.level() == AccessLevel::all;
+  const bool looks = has_rules(operation.effect)
+                         ? operation.effect != Effect::command
+                         : log_.level() == AccessLevel::all || is_remote_look(operation, request);
   const auto permit = std::make_shared<RequestPermit>(
       *this, operation, caller_of(request),
-      looks ? find_subject(context, operation.subject, request) : typed_subject(operation.subject, request));
+      looks ? find_subject(context, operation, request) : typed_subject(operation.subject, request));
   Result<void> allowed = check_auditor(operation, request.peer);
   if (allowed && has_rules(operation.effect)) allowed = permit->ask_also(operation.action);
   // Before it ends: the log is to have the reason first.
@@ -146,6 +156,11 @@ Response AccessGuard::answer(const ApiContext& context, const Operation& operati
   Response response = allowed ? inner(request) : error_response(allowed.refusal());
   request.permit.reset();
   const bool is_denied = !allowed || permit->has_denied();
+  if (permit->was_forwarded()) return response;
+  if (is_remote_look(operation, request) && !is_refused(response) && log_.level() != AccessLevel::all) {
+    permit->access().mutable_access()->set_action(std::string{operation.action});
+    log_.note_repeated(caller_of(request), permit->access());
+  }
   if ((!is_denied && !is_logged(operation, response, log_.level())) || (early && !is_refused(response)))
     return response;
   if (is_refused(response))
@@ -210,7 +225,7 @@ void AccessGuard::answered(const Caller& caller, const Command& command, const O
 void AccessGuard::denied(const ApiContext& context, const Operation& operation, const Request& request,
                          const Refusal& why) {
   if (operation.effect == Effect::quiet) return;
-  RequestPermit permit{*this, operation, caller_of(request), find_subject(context, operation.subject, request)};
+  RequestPermit permit{*this, operation, caller_of(request), find_subject(context, operation, request)};
   permit.access().mutable_access()->set_refusal(why.text);
   permit.note();
 }

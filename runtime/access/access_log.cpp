@@ -122,6 +122,20 @@ void AccessLog::note_reader(const Caller& caller, const std::string& action) {
   note(caller, std::move(access), AccessKind::read);
 }
 
+void AccessLog::note_repeated(const Caller& caller, NodeAccess access) {
+  constexpr std::int64_t kAgainAfter_ns = 60'000'000'000;
+  {
+    const std::int64_t now_ns = steady_now_ns();
+    const MutexLock lock{mutex_};
+    if (repeated_noted_.size() > kReadersMax) repeated_noted_.clear();
+    const std::string key = bounded_text(access.id(), access::kTextMax) + " " + access.access().action();
+    const auto [at, is_new] = repeated_noted_.try_emplace(key + " " + caller.principal, now_ns);
+    if (!is_new && now_ns - at->second < kAgainAfter_ns) return;
+    at->second = now_ns;
+  }
+  note(caller, std::move(access), AccessKind::read);
+}
+
 // Those beyond the budget are counted in the next access of a stranger: a count of its own would be a record, too.
 void AccessLog::note_stranger(const std::string& address, NodeAccess access) {
   if (level_ == AccessLevel::off) return;

@@ -7,6 +7,7 @@
 #include "events/domain/kept_contents.h"
 #include "events/domain/spec/volume_options.h"
 #include "runtime/api/json/json_out.h"
+#include "runtime/api/remote/remote_calls.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
@@ -71,6 +72,14 @@ void describe_exec(const ApiContext& context, const std::string& id, AccessSubje
   if (!exec->request.argv.empty()) access.set_program(exec->request.argv.front());
 }
 
+void describe_task_container(const ApiContext& context, const TaskContainer& container, AccessSubject& subject) {
+  subject.access.set_id(container.task->id());
+  subject.access.mutable_access()->set_name(container.name);
+  subject.access.mutable_access()->set_image(container.spec->spec().task().container().image());
+  subject.labels = object_of(container).labels;
+  describe_container(context, container.id(), subject);
+}
+
 }  // namespace
 
 NodeAccess access_to(const ContainerRecord& container) {
@@ -99,13 +108,17 @@ AccessSubject typed_subject(const RequestSubject& declared, const Request& reque
   return subject;
 }
 
-AccessSubject find_subject(const ApiContext& context, const RequestSubject& declared, const Request& request) {
+AccessSubject find_subject(const ApiContext& context, const Operation& operation, const Request& request) {
   using Kind = RequestSubject::Kind;
+  const RequestSubject& declared = operation.subject;
   AccessSubject subject = typed_subject(declared, request);
   const std::string typed = subject.access.id();
   if (typed.empty()) return subject;
   if (declared.kind == Kind::container) describe_container(context, typed, subject);
   if (declared.kind == Kind::exec) describe_exec(context, typed, subject);
+  if (reaches_other_nodes(operation) && !request.peer.forwarded)
+    if (const auto found = find_in_cluster(context, declared.kind, typed); found && *found)
+      describe_task_container(context, **found, subject);
   if (declared.kind == Kind::image)
     if (const auto image = context.images.find(typed)) subject.labels = object_of(*image).labels;
   if (declared.kind == Kind::volume)

@@ -24,7 +24,7 @@ struct AccessSubject {
 // Only by the name in the request, which the router has read.
 AccessSubject typed_subject(const RequestSubject& declared, const Request& request);
 // With what is known of it; as typed if there is no such object.
-AccessSubject find_subject(const ApiContext& context, const RequestSubject& declared, const Request& request);
+AccessSubject find_subject(const ApiContext& context, const Operation& operation, const Request& request);
 
 NodeAccess access_to(const ContainerRecord& container);
 // The name or id that a command has of its object; empty: it has none.

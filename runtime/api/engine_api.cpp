@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "runtime/api/api_version.h"
+#include "runtime/api/remote/remote_calls.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/container_notices.h"
 #include "runtime/api/web_guard.h"
@@ -75,6 +76,7 @@ struct EngineApi::State {
   }
   ApiContext context;
   std::shared_ptr<void> subscription;  // to the changes of containers
+  RemoteCalls remote_calls{context};
   Router router;
 };
 
@@ -83,6 +85,9 @@ EngineApi::EngineApi(Options options) : state_{std::make_unique<State>(std::move
   router.check_with([](const Request& request) {
     auto from_page = refuse_web_pages(request);
     return from_page ? check_version(request) : from_page;
+  });
+  router.detour_with([state = state_.get()](const Operation& operation, const Request& request, const Action& action) {
+    return state->remote_calls.answer(operation, request, action);
   });
   router.add(api_routes(), state_->context);
 }

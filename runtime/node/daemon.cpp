@@ -20,7 +20,6 @@
 #include "runtime/console/local_console.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/drivers/volume_drivers.h"
-#include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/networks/node_plane.h"
 #include "runtime/containers/networks/own_networks.h"
 #include "runtime/containers/standalone/standalone_host.h"
@@ -36,12 +35,12 @@
 #include "runtime/images/image_store.h"
 #include "runtime/node/api_sockets.h"
 #include "runtime/node/config/container_settings.h"
-#include "runtime/node/config/network_settings.h"
 #include "runtime/node/config/reloadable.h"
 #include "runtime/node/daemon_files.h"
 #include "runtime/node/daemon_log.h"
 #include "runtime/node/daemon_signals.h"
 #include "runtime/node/host_facts.h"
+#include "runtime/node/manager_calls.h"
 #include "runtime/node/metrics.h"
 #include "runtime/node/node_catalog.h"
 #include "runtime/node/operations.h"
@@ -53,17 +52,12 @@
 #include "runtime/system/service_manager.h"
 #include "runtime/system/system_ports.h"
 #include "runtime/volumes/node_volume_store.h"
+#include "runtime/node/daemon_networks.h"
 
 namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kPluginStart{30};  // as long as dockerd waits for a plugin that starts at the same time
-
-bool has_processes_on_bridge(const ContainerDirectory& containers) {
-  const std::vector<ContainerRecord> all = containers.list();
-  return std::any_of(all.begin(), all.end(),
-                     [](const ContainerRecord& one) { return one.prepared && is_on(*one.task, kBridgeNetwork); });
-}
 
 // Components, in the order in which they start. They are destroyed in reverse.
 class Daemon {
@@ -114,6 +108,7 @@ class Daemon {
   std::unique_ptr<AccessGuard> guard_;
   std::unique_ptr<AuthorizationPlugins> plugins_;
   std::unique_ptr<CurrentFacts> facts_;
+  ManagerCalls manager_calls_;
   std::unique_ptr<SwarmNode> node_;
   std::unique_ptr<StandaloneHost> standalone_;
   std::unique_ptr<EngineApi> api_;
@@ -166,28 +161,10 @@ Result<void> Daemon::open_executor(const HostFacts& facts) {
 
 // REQUIRES recovered containers.
 Result<void> Daemon::open_networks(const std::string& id) {
-  const Result<std::string> resolvers = resolvers_file(config_);
-  if (!resolvers) return resolvers.refusal();
-  Result<std::vector<std::string>> pool = subnet_pool(config_);
-  if (!pool) return pool.refusal();
-  // The first subnet of a pool is for the default bridge, as Docker has it.
-  const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
-  Result<std::unique_ptr<KernelPlane>> plane =
-      KernelPlane::open({config_.exec_root, config_.data_root, others, config_.balancer, *resolvers,
-                         config_.allows_routing, run_host_program, start_network_proxy, std::chrono::seconds{10}});
-  if (!plane) return plane.refusal();
-  plane_ = std::move(*plane);
-  Result<NetworkSpec> bridge = default_bridge(config_);
-  if (!bridge) return bridge.refusal();
-  NodeNetworks::Parts parts{config_.data_root + "/node-networks.pb", id, [this] { return plane_->used_subnets(); },
-                            clock_};
-  parts.bridge = std::move(*bridge);
-  parts.subnet_pool = std::move(*pool);
-  parts.routed_subnets = KernelPlane::routed_subnets;
-  parts.bridge_is_used = has_processes_on_bridge(executor_->directory());
-  Result<std::unique_ptr<NodeNetworks>> networks = NodeNetworks::open(std::move(parts));
-  if (!networks) return networks.refusal();
-  networks_ = std::move(*networks);
+  Result<DaemonNetworks> opened = open_daemon_networks(config_, id, executor_->directory(), clock_);
+  if (!opened) return opened.refusal();
+  plane_ = std::move(opened->plane);
+  networks_ = std::move(opened->networks);
   return {};
 }
 
@@ -239,7 +216,8 @@ SwarmParts Daemon::swarm_parts() {
           catalog_.get(),
           access_log_.get(),
           [this](const std::string& from, NodeAccess access) { access_log_->note_stranger(from, std::move(access)); },
-          entry_.get()};
+          entry_.get(),
+          [this](const wire::Connect& who) { return manager_calls_.connect(who); }};
 }
 
 // What is refused leaves rules and plugins as they are.
@@ -251,6 +229,7 @@ Result<void> Daemon::take_access_settings(const DaemonConfig& config) {
     if (Result<void> loaded = plugins_->load(config.authorization_plugins, {}); !loaded) return loaded;
   guard_->set_rules(*std::move(rules));
   access_log_->set_level(access_level(config.log_access));
+  manager_calls_.allow(config.remote_calls == "on");
   return {};
 }
 
@@ -338,6 +317,7 @@ Result<void> Daemon::open_sockets() {
   options.rules.lasts = asks_to_follow;
   options.rules.headers = api_->headers();
   server_ = std::make_unique<HttpServer>(std::move(options));
+  manager_calls_.serve_by(server_.get());
   Result<std::shared_ptr<TlsContext>> tls = open_tls(config_);
   if (!tls) return tls.refusal();
   tls_ = std::move(*tls);
@@ -467,6 +447,7 @@ void Daemon::stop() {
   if (served_catalog_ != nullptr) served_catalog_->end_answers();
   if (catalog_server_) catalog_server_->stop();
   if (plugins_) plugins_->stop();
+  manager_calls_.serve_by(nullptr);
   if (server_) server_->stop();
   if (actors_) actors_->engine().close();  // its commands refer to the API
   if (access_log_) access_log_->stop();

@@ -66,7 +66,7 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
   node.addr = file.data_path_addr;  // managers are found by file.manager_addr
   node.executor = &parts_.executor;
   node.actors = &parts_.actors;
-  node.logs = &logs_;
+  node.logs = &orders_;
   node.catalog = parts_.catalog;
   node.entry = parts_.entry;
   node.access = parts_.access;

@@ -14,6 +14,7 @@
 #include "runtime/containers/logs/node_log_orders.h"
 #include "runtime/identity/key_lock.h"
 #include "runtime/identity/renewal.h"
+#include "runtime/swarm/api_orders.h"
 #include "runtime/swarm/certificate_source.h"
 #include "runtime/swarm/disk_watch.h"
 #include "runtime/swarm/image_exchange.h"
@@ -70,6 +71,7 @@ class AgentHalf {
   ImageExchange image_exchange_{{parts_.images, *shared_images_, parts_.clock, [this] { return credentials(); },
                                  [this] { return role_.status().get()->file; }}};
   NodeLogOrders logs_{parts_.executor.directory(), parts_.images};
+  ApiOrders orders_{logs_, parts_.connect};
   EnrollClient enroll_;
   CertificateSource certificates_{{*identity_, enroll_, role_, parts_.clock, [this] { return gateway(); }}};
   Renewal renewal_;

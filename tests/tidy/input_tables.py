@@ -34,6 +34,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/identity/renewal.cpp": {"look look_later": "it calls itself only from a later job"},
     "runtime/proof/log_heads.cpp": {"run": "it calls itself only from a later job"},
     "runtime/swarm/agent_half.cpp": {"look_at_host_later": "it calls itself only from a later job"},
+    "runtime/swarm/api_orders.cpp": {"copy": "it calls itself only from a later callback"},
     "runtime/swarm/restore_watch.cpp": {"ask_former_managers ask_original": "it calls itself only from a later job"},
     "runtime/swarm/role_driver.cpp": {"input": "it calls itself only from a later job"},
     "runtime/proof/log_check.cpp": {"check_log": "calls itself once, with one record at a time"},

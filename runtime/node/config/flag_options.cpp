@@ -75,6 +75,10 @@ void describe_cluster(CLI::App& app, DaemonConfig& config) {
                  "Accesses on this node that are written to the event log: off, changes or all")
       ->check(CLI::IsMember({"off", "changes", "all"}))
       ->capture_default_str();
+  app.add_option("--remote-calls", config.remote_calls,
+                 "Whether users of managers may exec, cp, inspect ... in containers of this node: on or off")
+      ->check(CLI::IsMember({"on", "off"}))
+      ->capture_default_str();
   app.add_option("--log-failure-lines", config.failure_lines,
                  "Number of last output lines of a failed task that are written to the event log; 0: none")
       ->check(CLI::Range(0, 50))

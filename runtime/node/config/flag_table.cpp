@@ -28,6 +28,7 @@ constexpr FlagRow kRows[] = {
     {"log-head-url", "log-head-urls"},
     {"log-witness-key", "log-witness-keys"},
     {"log-access", "log-access"},
+    {"remote-calls", "remote-calls"},
     {"log-failure-lines", "log-failure-lines"},
     {"access-rules", "access-rules"},
     {"plugin-dir", "plugin-dir"},

@@ -12,6 +12,7 @@
 #include <csignal>
 #include <iostream>
 #include <iterator>
+#include <utility>
 
 #include "tools/skein/format/frame_reader.h"
 
@@ -75,24 +76,28 @@ class Copying {
 
   void run(const std::string& early) {
     show(early);
-    if (wanted_.in && &session_.console.in != &std::cin)
-      send_all({std::istreambuf_iterator<char>{session_.console.in}, {}});
     bool reads = wanted_.in && &session_.console.in == &std::cin;
+    if (wanted_.in && !reads) unsent_.assign(std::istreambuf_iterator<char>{session_.console.in}, {});
+    bool sends = wanted_.in;
     std::array<char, 32768> block;
     while (true) {
       keep_size();
       pass_signal();
-      std::array<pollfd, 2> fds{{{connection_.get(), POLLIN, 0}, {reads ? STDIN_FILENO : -1, POLLIN, 0}}};
+      reads = send_some() && reads;
+      if (!reads && unsent_.empty() && std::exchange(sends, false)) ::shutdown(connection_.get(), SHUT_WR);
+      std::array<pollfd, 2> fds{
+          {{connection_.get(), static_cast<short>(unsent_.empty() ? POLLIN : POLLIN | POLLOUT), 0},
+           {reads && unsent_.empty() ? STDIN_FILENO : -1, POLLIN, 0}}};
       if (::poll(fds.data(), fds.size(), kLookMs) < 0 && errno != EINTR) return;
-      if (fds[0].revents != 0) {
+      if ((fds[0].revents & ~POLLOUT) != 0) {
         const auto count = ::recv(connection_.get(), block.data(), block.size(), 0);
         if (count <= 0) return;
         show({block.data(), static_cast<std::size_t>(count)});
       }
       if (fds[1].revents != 0) {
         const auto count = ::read(STDIN_FILENO, block.data(), block.size());
-        reads = count > 0 && send({block.data(), static_cast<std::size_t>(count)});
-        if (!reads) ::shutdown(connection_.get(), SHUT_WR);
+        reads = count > 0;
+        if (reads) unsent_.assign(block.data(), static_cast<std::size_t>(count));
       }
     }
   }
@@ -102,17 +107,13 @@ class Copying {
     if (!wanted_.tty) return frames_.take(bytes);
     session_.console.out.as_it_is(bytes).flush();
   }
-  bool send(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const auto count = ::send(connection_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (count <= 0) return false;
-      bytes.remove_prefix(static_cast<std::size_t>(count));
-    }
-    return true;
-  }
-  void send_all(const std::string& bytes) {
-    send(bytes);
-    ::shutdown(connection_.get(), SHUT_WR);
+  // It must not block: the far end may take input only after its output was read. False: it takes no more.
+  bool send_some() {
+    if (unsent_.empty()) return true;
+    const auto count = ::send(connection_.get(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (count < 0 && (errno == EAGAIN || errno == EINTR)) return true;
+    unsent_.erase(0, count < 0 ? unsent_.size() : static_cast<std::size_t>(count));
+    return count >= 0;
   }
   void pass_signal() {
     if (const int number = KeptSignals::take(); number != 0)
@@ -131,6 +132,7 @@ class Copying {
   const StreamsWanted& wanted_;
   FrameReader frames_;
   winsize size_{};
+  std::string unsent_;
 };
 
 }  // namespace

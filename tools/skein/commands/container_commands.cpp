@@ -10,6 +10,7 @@
 #include "events/base/text_encoding.h"
 #include "events/views/aggregates.h"
 #include "tools/skein/client/log_position.h"
+#include "tools/skein/client/task_containers.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/frame_reader.h"
@@ -200,7 +201,7 @@ struct ContainerLogFlags {
 
 int container_logs(Session& session, const ContainerLogFlags& flags) {
   auto engine = session.engine();
-  const auto container = engine.get("/containers/" + flags.container + "/json");
+  const auto container = inspect_container(session, flags.container);
   if (!container) return session.fail(container.refusal());
   std::string path = fmt::format("/containers/{}/logs?stdout=1&stderr=1&follow={}&timestamps={}&details={}&tail={}",
                                  container->at("Id").get<std::string>(), flags.follow, flags.timestamps, flags.details,
@@ -235,7 +236,9 @@ void add_logs(CLI::App& parent, Session& session) {
 int top(Session& session, const Names& words) {
   std::string arguments;
   for (std::size_t i = 1; i < words.size(); ++i) arguments += (i > 1 ? " " : "") + words[i];
-  const auto list = session.engine().get("/containers/" + words.front() + "/top?ps_args=" + percent_encode(arguments));
+  const Result<std::string> id = container_id_of(session, words.front());
+  if (!id) return session.fail(id.refusal());
+  const auto list = session.engine().get("/containers/" + *id + "/top?ps_args=" + percent_encode(arguments));
   if (!list) return session.fail(list.refusal());
   auto lines = list->at("Processes").get<std::vector<std::vector<std::string>>>();
   lines.insert(lines.begin(), list->at("Titles").get<std::vector<std::string>>());
@@ -271,6 +274,7 @@ void add_all(CLI::App& parent, Session& session) {
   add_run_commands(parent, session);
   add_exec_commands(parent, session);
   add_copy_command(parent, session);
+  add_port_forward_command(parent, session);
   add_stats_command(parent, session);
 }
 

@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "tools/skein/client/container_copy.h"
+#include "tools/skein/client/task_containers.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 #include "tools/skein/usage.h"
@@ -27,10 +28,14 @@ std::optional<ContainerPath> in_container(const std::string& typed) {
 }
 
 int copy(Session& session, const CopyFlags& flags, const CLI::App& command) {
-  const auto from = in_container(flags.source), to = in_container(flags.target);
+  auto from = in_container(flags.source), to = in_container(flags.target);
   if (from.has_value() == to.has_value())
     return session.misuse(
         with_usage(command, "either source or target must be in a container, for example web:/etc/hosts"));
+  std::string& container = (from ? from : to)->container;
+  const Result<Json> found = inspect_container(session, container);
+  if (!found) return session.fail(found.refusal());
+  if (found->value("Name", std::string{}) != "/" + container) container = found->value("Id", container);
   const auto bytes =
       from ? copy_out(session, *from, flags.target, flags.options) : copy_in(session, flags.source, *to, flags.options);
   if (!bytes) return session.complain(bytes.refusal().text);

@@ -6,6 +6,7 @@
 #include <ostream>
 
 #include "tools/skein/client/exec_session.h"
+#include "tools/skein/client/task_containers.h"
 #include "tools/skein/flags/environment.h"
 #include "tools/skein/flags/flag_values.h"
 #include "tools/skein/session.h"
@@ -36,18 +37,19 @@ int exec(Session& session, const ExecFlags& flags) {
   if (flags.tty && flags.in && ::isatty(STDIN_FILENO) == 0) return session.complain("the input device is not a TTY");
   const auto env = variables_of(session, flags);
   if (!env) return session.complain(env.refusal().text);
+  const Result<std::string> id = container_id_of(session, flags.container);
+  if (!id) return session.fail(id.refusal());
   auto engine = session.engine();
-  const auto made =
-      engine.post("/containers/" + flags.container + "/exec", Json{{"User", flags.user},
-                                                                   {"Privileged", flags.privileged},
-                                                                   {"Tty", flags.tty},
-                                                                   {"AttachStdin", flags.in && !flags.detach},
-                                                                   {"AttachStdout", !flags.detach},
-                                                                   {"AttachStderr", !flags.detach},
-                                                                   {"DetachKeys", flags.detach_keys},
-                                                                   {"Env", *env},
-                                                                   {"WorkingDir", flags.working_dir},
-                                                                   {"Cmd", flags.command}});
+  const auto made = engine.post("/containers/" + *id + "/exec", Json{{"User", flags.user},
+                                                                     {"Privileged", flags.privileged},
+                                                                     {"Tty", flags.tty},
+                                                                     {"AttachStdin", flags.in && !flags.detach},
+                                                                     {"AttachStdout", !flags.detach},
+                                                                     {"AttachStderr", !flags.detach},
+                                                                     {"DetachKeys", flags.detach_keys},
+                                                                     {"Env", *env},
+                                                                     {"WorkingDir", flags.working_dir},
+                                                                     {"Cmd", flags.command}});
   if (!made) return session.fail(made.refusal());
   const std::string path = "/exec/" + made->at("Id").get<std::string>();
   const Json start{{"Detach", flags.detach}, {"Tty", flags.tty}};

@@ -1,4 +1,4 @@
-// stats: what containers of this node use, once or again and again.
+// stats: what containers use, once or again and again.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -8,6 +8,7 @@
 #include <optional>
 #include <ostream>
 
+#include "tools/skein/client/task_containers.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
@@ -66,8 +67,22 @@ void add_row(Listing& out, const Json& stats, bool no_trunc) {
            std::to_string(static_cast<std::int64_t>(number_at(stats, "/pids_stats/current")))});
 }
 
+Result<std::vector<std::string>> ids_of_named(const Session& session, const std::vector<std::string>& names) {
+  std::vector<std::string> ids;
+  Refusal missing;
+  for (const std::string& name : names) {
+    const Result<Json> container = inspect_container(session, name);
+    if (container)
+      ids.push_back(container->value("Id", name));
+    else
+      missing = container.refusal();
+  }
+  if (ids.empty()) return missing;
+  return ids;
+}
+
 Result<std::vector<std::string>> containers_of(const Session& session, const StatsFlags& flags) {
-  if (!flags.names.empty()) return flags.names;
+  if (!flags.names.empty()) return ids_of_named(session, flags.names);
   const auto containers = session.engine().get(fmt::format("/containers/json?all={}", flags.all));
   if (!containers) return containers.refusal();
   std::vector<std::string> ids;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/views/aggregates.h"
+#include "tools/skein/client/task_containers.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -81,6 +82,8 @@ int inspect_by_engine(Session& session, const InspectFlags& flags, const std::ve
   std::vector<Refusal> refusals;
   for (const std::string& name : flags.names) {
     auto found = find_object(engine, name, paths);
+    if (!found && paths.front().kind() == "containers")
+      if (Result<Json> of_task = inspect_container(session, name)) found = std::move(of_task);
     if (found)
       objects.push_back(std::move(*found));
     else

@@ -1,0 +1,48 @@
+#include "runtime/node/daemon_networks.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "runtime/containers/networks/host_programs.h"
+#include "runtime/containers/standalone_containers.h"
+#include "runtime/node/config/network_settings.h"
+#include "runtime/node/daemon_files.h"
+
+namespace skein {
+namespace {
+
+bool has_processes_on_bridge(const ContainerDirectory& containers) {
+  const std::vector<ContainerRecord> all = containers.list();
+  return std::any_of(all.begin(), all.end(),
+                     [](const ContainerRecord& one) { return one.prepared && is_on(*one.task, kBridgeNetwork); });
+}
+
+}  // namespace
+
+Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const std::string& id,
+                                            const ContainerDirectory& containers, const Clock& clock) {
+  const Result<std::string> resolvers = resolvers_file(config);
+  if (!resolvers) return resolvers.refusal();
+  Result<std::vector<std::string>> pool = subnet_pool(config);
+  if (!pool) return pool.refusal();
+  // The first subnet of a pool is for the default bridge, as Docker has it.
+  const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
+  Result<std::unique_ptr<KernelPlane>> plane =
+      KernelPlane::open({config.exec_root, config.data_root, others, config.balancer, *resolvers, config.allows_routing,
+                         run_host_program, start_network_proxy, std::chrono::seconds{10}});
+  if (!plane) return plane.refusal();
+  Result<NetworkSpec> bridge = default_bridge(config);
+  if (!bridge) return bridge.refusal();
+  NodeNetworks::Parts parts{config.data_root + "/node-networks.pb", id,
+                            [kernel = plane->get()] { return kernel->used_subnets(); }, clock};
+  parts.bridge = std::move(*bridge);
+  parts.subnet_pool = std::move(*pool);
+  parts.routed_subnets = KernelPlane::routed_subnets;
+  parts.bridge_is_used = has_processes_on_bridge(containers);
+  Result<std::unique_ptr<NodeNetworks>> networks = NodeNetworks::open(std::move(parts));
+  if (!networks) return networks.refusal();
+  return DaemonNetworks{std::move(*plane), std::move(*networks)};
+}
+
+}  // namespace skein

@@ -1,0 +1,26 @@
+#include "tools/skein/client/task_containers.h"
+
+#include <ostream>
+
+#include "events/base/text_encoding.h"
+
+namespace skein::cli {
+
+Result<Json> inspect_container(const Session& session, const std::string& typed) {
+  EngineClient engine = session.engine();
+  Result<Json> named = engine.get("/containers/" + percent_encode(typed) + "/json");
+  if (named || named.refusal().code != Errc::not_found) return named;
+  Result<Json> of_task = engine.get("/containers/task:" + percent_encode(typed) + "/json");
+  return !of_task && of_task.refusal().text.starts_with("No such container: task:") ? named : of_task;
+}
+
+Result<std::string> container_id_of(Session& session, const std::string& typed) {
+  const Result<Json> container = inspect_container(session, typed);
+  if (!container) return container.refusal();
+  const std::string name = container->value("Name", std::string{});
+  if (session.console.terminal && typed.find('.') == std::string::npos && name.starts_with("/" + typed + "."))
+    session.console.err << "Using task " << name.substr(1) << '\n';
+  return container->value("Id", typed);
+}
+
+}  // namespace skein::cli
