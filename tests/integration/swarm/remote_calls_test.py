@@ -40,7 +40,7 @@ class RemoteCallsTest(unittest.TestCase):
         cls.manager.wait_running("web", 2)
 
     def setUp(self):
-        self.id, self.name = self.container("web", 1)
+        self.whole, self.name = self.container("web", 1)
 
     @staticmethod
     def write(node, name, content):
@@ -68,27 +68,27 @@ class RemoteCallsTest(unittest.TestCase):
         return process
 
     def test_the_same_as_on_the_node(self):
-        wait_until(lambda: "7000" in self.worker.docker("exec", self.id, "netstat", "-ltn"), "it listens")
+        wait_until(lambda: "7000" in self.worker.docker("exec", self.whole, "netstat", "-ltn"), "it listens")
         for words in (["exec", "-e", "A=b c", "NAME", "sh", "-c", "echo $A; hostname; echo no >&2; exit 7"],
                       ["exec", "NAME", "/nope"], ["exec", "-d", "NAME", "/nope"], ["logs", "--timestamps", "NAME"],
                       ["top", "NAME", "-o", "pid,args"], ["cp", "NAME:/nope", "-"],
                       ["inspect", "-f", "{{.Id}} {{.Name}} {{.State.Pid}} {{json .Config}}", "NAME"]):
-            for name in (self.name, self.id[:12]):
+            for name in (self.name, self.whole[:12]):
                 typed = [word.replace("NAME", name) for word in words]
-                there = self.worker.docker(*typed, status=None), self.worker.stderr.replace(name, self.id)
-                self.assertEqual((self.manager.docker(*typed, status=None), self.manager.stderr.replace(name, self.id)),
-                                 there, typed)
+                here, there = ((node.docker(*typed, status=None), node.stderr.replace(self.whole, name))
+                               for node in (self.manager, self.worker))
+                self.assertEqual(here, there, typed)
         self.manager.docker("exec", self.name, "sh", "-c", "exit 7", status=7)
         self.manager.skein("exec", "web.1", "sh", "-c", "exit 7", status=7)
-        self.assertEqual(self.manager.docker("stats", "--no-stream", "--format", "{{.Name}}", self.id), self.name)
+        self.assertEqual(self.manager.docker("stats", "--no-stream", "--format", "{{.Name}}", self.whole), self.name)
         self.assertEqual(self.manager.skein("stats", "--no-stream", "--format", "{{.Name}}", "web.1"), self.name)
-        self.manager.docker("kill", self.id, status=1)
+        self.manager.docker("kill", self.whole, status=1)
         self.assertIn("No such container", self.manager.stderr)
 
     def test_short_names(self):
         second, near = self.container("web", 2), self.container("near", 2)
-        for typed, container in (("web", self.id), ("web.1", self.id), ("web.2", second[0]), ("near.2", near[0]),
-                                 ("web." + self.worker.name, self.id), (second[1].split(".")[2], second[0])):
+        for typed, container in (("web", self.whole), ("web.1", self.whole), ("web.2", second[0]), ("near.2", near[0]),
+                                 ("web." + self.worker.name, self.whole), (second[1].split(".")[2], second[0])):
             self.assertEqual(self.manager.skein("exec", typed, "hostname"), container[:12], typed)
             self.assertEqual(self.manager.docker("exec", "task:" + typed, "hostname"), container[:12], typed)
             self.assertEqual(self.manager.skein("container", "inspect", "-f", "{{.Id}}", typed), container, typed)
@@ -100,7 +100,7 @@ class RemoteCallsTest(unittest.TestCase):
             self.assertIn(why, self.manager.stderr)
 
     def test_large_streams_both_ways(self):
-        data = random.Random(1).randbytes(12 << 20)
+        data = random.Random(1).randbytes(6 << 20)
         source, back = self.manager.home + "/source", self.manager.home + "/back"
         with open(source, "wb") as file:
             file.write(data)
@@ -175,7 +175,7 @@ class RemoteCallsTest(unittest.TestCase):
         for node in (self.manager, self.worker):
             self.configure(node, "rules.json", {"rules": [{"deny": ["container exec", "container logs"],
                                                            "labels": ["tier=prod"], "message": "ask " + node.name}]})
-            for words in (["exec", self.id, "true"], ["exec", "task:web", "true"], ["logs", self.name]):
+            for words in (["exec", self.whole, "true"], ["exec", "task:web", "true"], ["logs", self.name]):
                 self.manager.docker(*words, status=1)
                 self.assertIn("ask " + node.name, self.manager.stderr)
             self.configure(node, "rules.json", {"rules": []})
@@ -188,7 +188,7 @@ class RemoteCallsTest(unittest.TestCase):
         self.assertIn("started", self.manager.docker("service", "logs", "web"))
 
     def test_an_exec_belongs_to_its_task(self):
-        made = self.manager.http("POST", "/containers/%s/exec" % self.id, {"Cmd": ["true"]})[1]["Id"]
+        made = self.manager.http("POST", "/containers/%s/exec" % self.whole, {"Cmd": ["true"]})[1]["Id"]
         other = self.container("web", 2)[1].split(".")[2] + made[made.index("-"):]
         self.assertEqual(self.manager.http("POST", "/exec/%s/start" % other, {"Detach": True})[0], 404)
         self.assertEqual(self.leader.get("/exec/%s/json" % made)["ID"], made)

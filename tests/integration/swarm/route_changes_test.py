@@ -111,7 +111,9 @@ class RouteChangesTest(unittest.TestCase):
         self.start(1, 1, 1)
         worker = self.nodes[1]
         options = route_labels("--label-add", path="/shop", strip_path="true", sticky="true", allow=self.client.address)
-        self.manager.docker("service", "update", "--detach", "--constraint-add", "node.labels.on==1", *options, "shop")
+        self.manager.docker("service", "update", "--detach", *options, "shop")
+        for node in self.nodes:
+            self.manager.docker("node", "update", "--availability", "drain", node.name)
         wait_until(lambda: not any(node.docker("ps", "-q") for node in self.nodes), "no task runs")
         self.client.wait_for(worker, "shop.test", status=404)
         waiting = self.client.connect(worker.address, "shop.test")
@@ -122,7 +124,7 @@ class RouteChangesTest(unittest.TestCase):
             workers = proxy_workers(worker)
             change()
             wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
-        self.manager.docker("node", "update", "--label-add", "on=1", self.manager.name)
+        self.manager.docker("node", "update", "--availability", "active", self.manager.name)
         response = waiting.getresponse()
         seen = json.loads(response.read())
         self.assertEqual((seen["path"], seen["body"]), ("/shop/cart", 5))
