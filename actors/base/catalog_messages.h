@@ -30,6 +30,7 @@ struct CatalogRead {
   std::vector<NodePtr> nodes;
   std::vector<ServicePtr> services;
   std::vector<std::pair<TaskPtr, SpecPtr>> tasks;  // of services with published ports
+  ClusterPtr cluster = {};
 };
 struct TellFollowers {};
 

@@ -42,7 +42,7 @@ void queue_telling(CatalogSelf self) {
 
 // Runs on the view's thread.
 CatalogRead read_catalog(const View& view) {
-  CatalogRead read{view.index(), view.nodes(), view.services(), {}};
+  CatalogRead read{view.index(), view.nodes(), view.services(), {}, view.cluster()};
   for (const ServicePtr& service : read.services) {
     if (service->endpoint().ports().empty()) continue;
     for (const TaskPtr& task : view.tasks_of_service(service->id())) read.tasks.emplace_back(task, view.spec_of(*task));
@@ -52,6 +52,7 @@ CatalogRead read_catalog(const View& view) {
 
 void follow(plan::CatalogUpdates& updates, const FoldedChange& folded) {
   const Change& change = folded.change;
+  if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) updates.cluster_is(**cluster);
   if (const auto* node = std::get_if<NodePtr>(&change.state))
     change.removed ? updates.node_gone(change.id) : updates.node_is(**node);
   if (const auto* service = std::get_if<ServicePtr>(&change.state))
@@ -86,6 +87,7 @@ void on_read(CatalogSelf self, const CatalogRead& read) {
   CatalogState& state = self->state;
   if (state.followers.empty()) return forget_log(state);  // all have unsubscribed in the meantime
   state.index = read.index.value();
+  if (read.cluster) state.updates.cluster_is(*read.cluster);
   for (const NodePtr& node : read.nodes) state.updates.node_is(*node);
   for (const ServicePtr& service : read.services) state.updates.service_is(*service);
   for (const auto& [task, spec] : read.tasks) state.updates.task_is(*task, spec);

@@ -28,6 +28,7 @@ constexpr std::array kSettings{
     Setting{kBackupEvery, Kind::duration, "", "the cluster and its volumes are backed up this often", ""},
     Setting{kBackupKeep, Kind::duration, "", "older backups are removed from the repository", ""},
     Setting{kBackupSecret, Kind::name, "", "this secret names the repository for backups, and its password", ""},
+    Setting{"catalog.service-names", Kind::toggle, "", "the catalog names tasks after their service", ""},
     Setting{kHttpProxyProtocol, Kind::toggle, "", "trusted proxies begin each connection with the PROXY protocol", ""},
     Setting{kHttpTrustedProxies, Kind::addresses, "", "these proxies name the clients of routes", ""},
     Setting{kImagesKeep, Kind::duration, "7d", "prune keeps an image for this long after a service has run it",

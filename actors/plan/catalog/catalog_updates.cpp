@@ -6,6 +6,7 @@
 
 #include "actors/plan/catalog/registration.h"
 #include "events/domain/service.h"
+#include "events/domain/settings.h"
 #include "events/domain/stamp.h"
 #include "events/domain/task_state.h"
 
@@ -117,6 +118,12 @@ void CatalogUpdates::node_gone(const std::string& id) {
 }
 
 // ---- services and their tasks --------------------------------------------------------------------------------------
+
+void CatalogUpdates::cluster_is(const Cluster& cluster) {
+  const bool is_on = settings::is_on(cluster.spec(), "catalog.service-names");
+  if (std::exchange(has_service_names_, is_on) == is_on) return;
+  for (const auto& [id, task] : tasks_) new_tasks_.insert(id);
+}
 
 void CatalogUpdates::service_is(const Service& service) {
   KnownService now;
@@ -263,6 +270,7 @@ CatalogContainer CatalogUpdates::as_told(const KnownTask& task) const {
   if (image != nullptr)
     for (const std::string& variable : image->variables()) add_variable(variable, facts);
   facts.image = container.image();
+  if (has_service_names_) facts.name = task.spec->spec().name();
   for (const std::string& variable : container.env()) add_variable(variable, facts);
   facts.settings.insert(facts.settings.end(), service.labels.begin(), service.labels.end());
   add_labels(container.labels(), facts.settings);

@@ -27,6 +27,7 @@ class CatalogUpdates {
   static constexpr std::size_t kReportedMax = 10'000;
   static constexpr std::size_t kContainerBytesMax = 64 * 1024;
 
+  void cluster_is(const Cluster& cluster);
   void node_is(const Node& node);
   void node_gone(const std::string& id);
   void service_is(const Service& service);
@@ -69,6 +70,7 @@ class CatalogUpdates {
   void first_report(const std::string& node_id);
   void images_are(const std::string& node_id, const CatalogReport& report);
 
+  bool has_service_names_ = false;  // the setting catalog.service-names
   std::map<std::string, KnownNode> nodes_;
   std::map<std::string, std::set<std::pair<std::int64_t, std::string>>> hostnames_;  // by host name: creation, id
   std::map<std::string, KnownService> services_;

@@ -111,13 +111,14 @@ std::string name_of_image(std::string_view image) {
 std::vector<CatalogService> services_of(const RegistrationFacts& facts) {
   std::vector<CatalogService> services;
   const std::vector<PortConfig> ports = published(facts);
+  const std::string default_name = facts.name.empty() ? name_of_image(facts.image) : facts.name;
   for (const PortConfig& port : ports) {
     const std::string inner = std::to_string(port.target_port());
     Settings settings = settings_for(facts, inner);
     if (!take(settings, "ignore").value.empty()) continue;
     const Setting name = take(settings, "name");
     CatalogService& service = services.emplace_back();
-    service.set_name(name.value.empty() ? name_of_image(facts.image) : name.value);
+    service.set_name(name.value.empty() ? default_name : name.value);
     if (ports.size() > 1 && !(name.of_port && !name.value.empty())) service.set_name(service.name() + "-" + inner);
     service.set_id(take(settings, "id").value);
     put_tags(take(settings, "tags").value, port.protocol(), service);

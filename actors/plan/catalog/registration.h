@@ -19,6 +19,7 @@ struct RegistrationFacts {
   std::string image;                                          // as the user wrote it
   std::vector<std::pair<std::string, std::string>> settings;  // variables, then labels: the last one wins
   std::vector<PortConfig> ports;                              // published_port set
+  std::string name = {};                                      // unless a setting gives one; empty: that of the image
 };
 
 // Parses "KEY=value"; ignores text without '='.
