@@ -11,6 +11,7 @@
 #include "actors/plan/network/attachments.h"
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/place_with_volumes.h"
+#include "actors/plan/service/restart_order.h"
 #include "actors/plan/service/start_order.h"
 #include "actors/plan/service/wait_causes.h"
 #include "events/domain/spec/skein_labels.h"
@@ -39,6 +40,7 @@ struct SchedulerState {
   std::map<std::string, plan::WaitingTask, std::less<>> early;        // wait for other services to be up
   std::map<std::string, plan::WaitingTask, std::less<>> on_networks;  // being assigned by the networks actor
   std::function<void(std::function<void(const View&)>)> read;
+  plan::SessionTimes sessions;
   bool place_queued = false;
   bool again_queued = false;
   bool order_queued = false;
@@ -96,10 +98,8 @@ void on_cluster(SchedulerSelf self, const ClusterPtr& cluster) {
   queue_again(self);
 }
 
-// Its service names others that are to be up before its first tasks start.
-bool waits_for_others(const Task& task, const SpecPtr& spec) {
-  return task.replaces().empty() && !service::depends_on(spec->spec()).empty();
-}
+// Its service names others that are to be up before its tasks start.
+bool waits_for_others(const SpecPtr& spec) { return !service::depends_on(spec->spec()).empty(); }
 
 bool waits(const Task& task) { return task.status().state() == TASK_PENDING && task.desired() <= TASK_COMPLETE; }
 
@@ -124,7 +124,8 @@ void on_task(SchedulerSelf self, const TaskChanged& changed) {
     const auto held = state.held.find(task.id());
     if (held != state.held.end()) {
       held->second = {changed.task, changed.spec};
-    } else if (!state.fresh.contains(task.id()) && waits_for_others(task, changed.spec)) {
+      queue_order(self);  // an optional dependency that finds no node is not waited for
+    } else if (!state.fresh.contains(task.id()) && waits_for_others(changed.spec)) {
       const bool fresh = state.early.insert_or_assign(task.id(), plan::WaitingTask{changed.task, changed.spec}).second;
       if (fresh) queue_order(self);
     } else {
@@ -151,6 +152,7 @@ void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
     state.placer.upsert_node(node);
   } else {
     state.placer.remove_node(changed.changed);
+    state.sessions.erase(changed.changed);
   }
   state.volumes.node_is(changed.changed, state.placer.node(changed.changed));
   state.copied_volumes->director().node_is(changed.changed);
@@ -240,16 +242,27 @@ void place(SchedulerSelf self, const PlaceNow& now) {
 
 // ---- start order ---------------------------------------------------------------------------------------------------
 
+// First tasks of one spec share an answer; a task that replaces another has its own.
+std::pair<std::string, std::uint64_t> order_key(const plan::WaitingTask& waiting) {
+  return {waiting.task->replaces().empty() ? waiting.spec->service_id() : waiting.task->id(), waiting.spec->version()};
+}
+
 void look_at_start_order(SchedulerSelf self) {
-  self->state.order_queued = false;
-  std::map<std::pair<std::string, std::uint64_t>, SpecPtr> specs;
-  for (const auto& [id, waiting] : self->state.early)
-    specs[{waiting.spec->service_id(), waiting.spec->version()}] = waiting.spec;
-  self->state.read([specs = std::move(specs), me = SchedulerActor{self}](const View& view) {
+  SchedulerState& state = self->state;
+  state.order_queued = false;
+  std::map<std::pair<std::string, std::uint64_t>, plan::WaitingTask> asked;
+  for (const auto& [id, waiting] : state.early) asked[order_key(waiting)] = waiting;
+  state.read([asked = std::move(asked), sessions = state.sessions, now = state.args.world->clock->now(),
+              me = SchedulerActor{self}](const View& view) {
     StartOrderSeen seen;
-    for (const auto& [key, spec] : specs) {
-      const std::string& reason = seen.waits_for[key] = plan::waits_for(view, spec->spec());
-      if (reason.empty()) seen.came_up[key] = plan::last_to_come_up(view, spec->spec());
+    plan::RestartOrder restarts{view, sessions, now.ns};
+    for (const auto& [key, waiting] : asked) {
+      const ServiceSpec& spec = waiting.spec->spec();
+      const std::optional<std::string> reason =
+          waiting.task->replaces().empty() ? plan::waits_for(view, spec) : restarts.waits_for(*waiting.task, spec);
+      if (!reason) continue;
+      seen.waits_for[key] = *reason;
+      if (reason->empty()) seen.came_up[key] = plan::last_to_come_up(view, spec);
     }
     caf::anon_send(me, std::move(seen));
   });
@@ -259,7 +272,7 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
   SchedulerState& state = self->state;
   for (auto at = state.early.begin(); at != state.early.end();) {
     const plan::WaitingTask waiting = at->second;
-    const auto answer = seen.waits_for.find({waiting.spec->service_id(), waiting.spec->version()});
+    const auto answer = seen.waits_for.find(order_key(waiting));
     const bool free = answer != seen.waits_for.end() && answer->second.empty();
     if (free) {
       if (plan::waited_for_service(*waiting.task)) state.causes.released(at->first, seen.came_up.at(answer->first));
@@ -267,6 +280,8 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
       queue_place(self);
     } else if (answer != seen.waits_for.end()) {
       hold_back(self, waiting, answer->second);
+    } else {
+      queue_order(self);  // there is no answer yet
     }
     at = free ? state.early.erase(at) : std::next(at);
   }
@@ -322,6 +337,12 @@ void on_volume(SchedulerSelf self, const StateChanged<ClusterVolume>& changed) {
   log_homes(self);
 }
 
+void on_session_begun(SchedulerSelf self, const NodeKeepsVolumes& node) {
+  self->state.sessions[node.node_id] = self->state.args.world->clock->now().ns;
+  queue_order(self);
+  tell_director(self, [&](plan::VolumeDirector&) { self->state.copied_volumes->hear(node); });
+}
+
 SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs& args) {
   crash_loudly(self);
   start(self, args);
@@ -332,7 +353,7 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
         self->state.copied_volumes->go_on();
         log_homes(self);
         if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
-        if (changed.task->status().state() == TASK_RUNNING) queue_order(self);  // others may wait for it
+        if (changed.task->status().state() >= TASK_STARTING) queue_order(self);  // others may wait for it
       },
       [self](const NodesChanged& changed) {
         tell_nodes(self, changed);
@@ -348,15 +369,14 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
       },
       [self](const StateChanged<Service>& changed) {
         tell_director(self, [&](plan::VolumeDirector& it) { it.service_is(changed.state, changed.removed); });
+        queue_order(self);  // others may wait for its update, or for its removal
         if (!self->state.volumes.service_is(changed.state, changed.removed)) return;
         log_homes(self);
         queue_again(self);
       },
       [self](HomesLogged logged) { on_homes_logged(self, logged); },
       [self](const StateChanged<ClusterVolume>& changed) { on_volume(self, changed); },
-      [self](const NodeKeepsVolumes& node) {
-        tell_director(self, [&](plan::VolumeDirector&) { self->state.copied_volumes->hear(node); });
-      },
+      [self](const NodeKeepsVolumes& node) { on_session_begun(self, node); },
       [self](const VolumesReported& said) {
         tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports); });
       },

@@ -9,22 +9,13 @@
 namespace skein::plan {
 namespace {
 
-constexpr const char* kWaitsForService = "waits for service ";
-
-ServicePtr find(const View& view, const ServiceSpec& of, const std::string& name) {
-  ServicePtr in_its_stack = view.service_named(service::stack_prefix(of) + name);
-  return in_its_stack ? in_its_stack : view.service_named(name);
-}
-
 std::uint64_t wanted(const ServiceSpec& spec, std::uint64_t there) {
   if (spec.has_replicated()) return spec.replicated().replicas();
   if (spec.has_replicated_job()) return spec.replicated_job().total_completions();
   return std::max<std::uint64_t>(there, 1);  // one a node: what is there, and something must be
 }
 
-}  // namespace
-
-bool is_up(const Service& service, const std::vector<TaskPtr>& tasks) {
+bool has_tasks_from(TaskState least, const Service& service, const std::vector<TaskPtr>& tasks) {
   const bool job = service::is_job(service.spec());
   if (service.job_status().skipped())
     return std::ranges::none_of(tasks, [](const TaskPtr& task) { return is_live(*task); });
@@ -34,16 +25,40 @@ bool is_up(const Service& service, const std::vector<TaskPtr>& tasks) {
     if (!is_runnable_desired(task->desired())) continue;
     if (job && task->job_iteration() != service.job_status().iteration()) continue;
     ++there;
-    if (task->status().state() == (job ? TASK_COMPLETE : TASK_RUNNING)) ++good;
+    const TaskState state = task->status().state();
+    if (state >= least && state <= (job ? TASK_COMPLETE : TASK_RUNNING)) ++good;
   }
   return good >= wanted(service.spec(), there);
 }
 
+// It has failed, or there is no node for it.
+bool shows_failure(const TaskPtr& task) {
+  const TaskState state = task->status().state();
+  if (state == TASK_PENDING && !task->status().error().empty() && !waited_for_service(*task)) return true;
+  return state == TASK_FAILED || state == TASK_REJECTED;
+}
+
+}  // namespace
+
+ServicePtr find_dependency(const View& view, const ServiceSpec& of, const std::string& name) {
+  ServicePtr in_its_stack = view.service_named(service::stack_prefix(of) + name);
+  return in_its_stack ? in_its_stack : view.service_named(name);
+}
+
+bool is_up(const Service& service, const std::vector<TaskPtr>& tasks) {
+  return has_tasks_from(service::is_job(service.spec()) ? TASK_COMPLETE : TASK_RUNNING, service, tasks);
+}
+
+bool is_met(const service::Dependency& dependency, const Service& service, const std::vector<TaskPtr>& tasks) {
+  if (dependency.optional && std::ranges::any_of(tasks, shows_failure)) return true;
+  return dependency.started ? has_tasks_from(TASK_STARTING, service, tasks) : is_up(service, tasks);
+}
+
 std::string waits_for(const View& view, const ServiceSpec& spec) {
-  for (const std::string& name : service::depends_on(spec)) {
-    const ServicePtr other = find(view, spec, name);
-    if (!other) return kWaitsForService + name + ", which does not exist";
-    if (!is_up(*other, view.tasks_of_service(other->id()))) return kWaitsForService + name;
+  for (const service::Dependency& each : service::dependencies(spec)) {
+    const ServicePtr other = find_dependency(view, spec, each.name);
+    if (!other && !each.optional) return kWaitsForService + each.name + ", which does not exist";
+    if (other && !is_met(each, *other, view.tasks_of_service(other->id()))) return kWaitsForService + each.name;
   }
   return {};
 }
@@ -52,8 +67,9 @@ bool waited_for_service(const Task& task) { return task.status().error().starts_
 
 Grounds last_to_come_up(const View& view, const ServiceSpec& spec) {
   Grounds last{Cause::DEPENDENCY_UP};
-  for (const std::string& name : service::depends_on(spec)) {
-    const ServicePtr other = find(view, spec, name);
+  for (const service::Dependency& each : service::dependencies(spec)) {
+    const ServicePtr other = find_dependency(view, spec, each.name);
+    if (!other) continue;
     const TaskState up = service::is_job(other->spec()) ? TASK_COMPLETE : TASK_RUNNING;
     std::uint64_t newest = 0;
     for (const TaskPtr& task : view.tasks_of_service(other->id()))

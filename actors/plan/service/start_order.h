@@ -1,15 +1,23 @@
 // Start order: what the first tasks of a service wait for (label skein.depends-on; skein_labels.h).
 //
 // A replicated or global service is up while all its tasks run, and so are healthy if they have a check; a job once it
-// is complete. Only first tasks wait: one that replaces another starts at once, or a dependency's short illness would
-// hold up every restart. Compose's depends_on is ignored by `docker stack deploy`, hence the label. Pure.
+// is complete. For tasks that replace others, see restart_order.h. Compose's depends_on is ignored by `docker stack
+// deploy`, hence the label. Pure.
 #pragma once
 #include <string>
 
 #include "actors/plan/service/grounds.h"
+#include "events/domain/spec/dependency.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
+
+inline constexpr const char* kWaitsForService = "waits for service ";
+
+// In the stack of `of`, else by its full name. Null: it does not exist.
+ServicePtr find_dependency(const View& view, const ServiceSpec& of, const std::string& name);
+// As is_up(), with the options of the dependency.
+bool is_met(const service::Dependency& dependency, const Service& service, const std::vector<TaskPtr>& tasks);
 
 // Is the service up as others depend on it?
 bool is_up(const Service& service, const std::vector<TaskPtr>& tasks);

@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "actors/plan/service/restart_order.h"
+
 namespace skein::plan {
 namespace {
 
@@ -34,6 +36,25 @@ class StartOrderTest : public testing::Test {
   void observe(const std::string& task, TaskState state) {
     event(task).mutable_task_observed()->mutable_status()->set_state(state);
     commit();
+  }
+  void kill(const std::string& task) {
+    TaskStatus& status = *event(task).mutable_task_observed()->mutable_status();
+    status.set_state(TASK_FAILED);
+    status.set_exit_code(137);
+    commit();
+  }
+  // Of a task that replaces "a1" of the service "app". The tasks of this View have no node.
+  std::optional<std::string> replacement_waits(const SessionTimes& sessions) const {
+    Task task;
+    task.set_service_id("app");
+    task.set_spec_version(view.service("app")->spec_version());
+    task.set_replaces("a1");
+    return RestartOrder{view, sessions, 60 * kSecondNs}.waits_for(task, view.service("app")->spec());
+  }
+  static ServiceSpec depending_on(const std::string& others) {
+    ServiceSpec spec = replicas(1);
+    set_label(spec, "skein.depends-on", others);
+    return spec;
   }
   std::string waits(const std::string& for_what, const std::string& stack = {}) const {
     ServiceSpec spec;
@@ -107,6 +128,48 @@ TEST_F(StartOrderTest, OneThatIsNotUpIsEnoughToWaitFor) {
   create("cache", replicas(0));
   create("db", replicas(1));
   EXPECT_EQ(waits("cache,db"), "waits for service db");
+}
+
+TEST_F(StartOrderTest, AKilledTaskIsReplacedWhenANodeHasConfirmedItsDependency) {
+  create("db", replicas(1));
+  create("app", depending_on("db"));
+  bear("d1", "db", 1);
+  bear("a1", "app", 1);
+  observe("d1", TASK_RUNNING);
+  kill("a1");
+  EXPECT_EQ(replacement_waits({}), "waits for service db");
+  EXPECT_EQ(replacement_waits({{"", 59 * kSecondNs}}), std::nullopt) << "the node may still report";
+  EXPECT_EQ(replacement_waits({{"", 0}}), "");
+}
+
+TEST_F(StartOrderTest, ATaskThatFailedByItselfIsReplacedAtOnce) {
+  create("db", replicas(1));
+  create("app", depending_on("db"));
+  bear("d1", "db", 1);
+  bear("a1", "app", 1);
+  observe("a1", TASK_FAILED);
+  EXPECT_EQ(replacement_waits({}), "");
+}
+
+TEST_F(StartOrderTest, ServicesThatDependOnEachOtherStartAfterAPowerCut) {
+  create("db", depending_on("app"));
+  create("app", depending_on("db"));
+  bear("d1", "db", 1);
+  bear("a1", "app", 1);
+  kill("a1");
+  EXPECT_EQ(replacement_waits({}), "");
+}
+
+TEST_F(StartOrderTest, AfterAPowerCutTheDependenciesOfAJobTakeItsPlace) {
+  ServiceSpec job = depending_on("db");
+  job.mutable_replicated_job()->set_total_completions(1);
+  create("migrate", job);
+  create("db", replicas(1));
+  create("app", depending_on("migrate"));
+  bear("d1", "db", 1);
+  bear("a1", "app", 1);
+  kill("a1");
+  EXPECT_EQ(replacement_waits({}), "waits for service db");
 }
 
 }  // namespace

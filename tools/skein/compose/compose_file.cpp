@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "events/base/text_file.h"
+#include "tools/skein/compose/compose_dependencies.h"
 #include "tools/skein/compose/compose_merge.h"
 #include "tools/skein/compose/compose_normal.h"
 #include "tools/skein/compose/compose_schema.h"
@@ -64,6 +65,7 @@ class Loader {
       else
         merge_compose(*one, out_.document);
     }
+    if (auto put = dependencies_.put_into(out_.document["services"], out_.warnings); !put) return put.refusal();
     out_.warnings.insert(out_.warnings.begin(), normal_.warnings().begin(), normal_.warnings().end());
     out_.unsupported.assign(unsupported_.begin(), unsupported_.end());
     return std::move(out_);
@@ -80,6 +82,7 @@ class Loader {
       return invalid("version mismatched between two composefiles : " + version_ + " and " + version);
     if (source_.interpolate)
       if (auto done = interpolate(*document, source_.environment); !done) return done.refusal();
+    if (auto taken = dependencies_.take_from(*document); !taken) return taken.refusal();
     if (auto fine = check_compose(*document, version); !fine) return fine.refusal();
     return write_out(*document);
   }
@@ -220,6 +223,7 @@ class Loader {
   const std::filesystem::path folder_;
   std::string version_;
   Normaliser normal_;
+  ComposeDependencies dependencies_;
   std::set<std::string> unsupported_;
   ComposeFile out_;
 };

@@ -11,7 +11,7 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/network.h"
 #include "events/domain/service.h"
-#include "events/domain/spec/skein_labels.h"
+#include "events/domain/spec/dependency.h"
 #include "events/domain/volume_snapshots.h"
 #include "tools/skein/compose/compose_service.h"
 #include "tools/skein/compose/stack_deployment.h"
@@ -109,11 +109,12 @@ class StackCloner {
 
 std::string StackCloner::dependencies_of(const ServiceSpec& original, const ServiceSpec& spec) {
   std::string names;
-  for (const std::string& typed : service::depends_on(original)) {
+  for (const service::Dependency& dependency : service::dependencies(original)) {
+    const std::string& typed = dependency.name;
     const Service* other = state_named(services_then_, stack_ + "_" + typed);
     if (other == nullptr) other = state_named(services_then_, typed);
     if (other != nullptr && is_cloned(*other))
-      names += (names.empty() ? "" : ",") + renamed(other->spec().name());
+      names += (names.empty() ? "" : ",") + renamed(other->spec().name()) + dependency.options();
     else
       note(spec, "it does not wait for " + typed + ", which is not part of the clone");
   }

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "events/domain/settings.h"
+#include "events/domain/spec/dependency.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/compose/compose_service.h"
 
@@ -89,6 +91,30 @@ std::string change_between(ObjectVersions& then, ObjectVersions& now, const std:
   if (was == is) return "";
   if (is.first.empty()) return "removed";
   return was.first == is.first ? "changed" : "created";
+}
+
+// A task does not wait for an optional service that does not exist yet, nor for an update that has not begun. So each
+// service comes after such dependencies; otherwise, and in a cycle, the order stays.
+std::vector<const StackService*> in_deployment_order(const StackParts& parts) {
+  std::vector<const StackService*> left, order;
+  std::set<std::string> names_left;
+  for (const StackService& each : parts.services) {
+    left.push_back(&each);
+    names_left.insert(each.spec.name());
+  }
+  const auto is_free = [&](const StackService* each) {
+    return std::ranges::none_of(service::dependencies(each->spec), [&](const service::Dependency& other) {
+      return (other.optional || other.restart) && names_left.contains(parts.name + "_" + other.name);
+    });
+  };
+  while (!left.empty()) {
+    auto next = std::ranges::find_if(left, is_free);
+    if (next == left.end()) next = left.begin();
+    order.push_back(*next);
+    names_left.erase((*next)->spec.name());
+    left.erase(next);
+  }
+  return order;
 }
 
 }  // namespace
@@ -185,8 +211,8 @@ Result<void> StackDeployment::run() {
   std::map<std::string, Service> there;
   for (const Service& service : services->services())
     if (stack_of(service.spec().labels()) == parts_.name) there[service.spec().name()] = service;
-  for (const StackService& service : parts_.services)
-    if (auto done = put_service(service, there); !done) return done;
+  for (const StackService* service : in_deployment_order(parts_))
+    if (auto done = put_service(*service, there); !done) return done;
   return {};
 }
 
