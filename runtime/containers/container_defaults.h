@@ -12,7 +12,8 @@ struct ContainerDefaults {
   std::vector<Ulimit> ulimits;
   LogDriver log;            // for containers without a driver; its options also for those that name the same driver
   bool limit_logs = false;  // json-file logs without max-size get one
-  DnsConfig dns;            // empty parts: the node's settings
+  std::int64_t kept_output_bytes = 0, kept_output_ns = 0;  // the budget of logs/kept_output.h
+  DnsConfig dns;                                           // empty parts: the node's settings
   std::int64_t shm_bytes = std::int64_t{64} << 20;
   bool init = false;
   bool no_new_privileges = false;

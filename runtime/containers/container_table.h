@@ -13,13 +13,17 @@
 #include <vector>
 
 #include "runtime/containers/container.h"
+#include "runtime/containers/logs/kept_output.h"
 #include "runtime/system/gate.h"
 #include "runtime/system/mutex.h"
 
 namespace skein {
 
-class ContainerTable final : public ContainerDirectory {
+class ContainerTable final : public ContainerDirectory, public OutputHistory {
  public:
+  ContainerTable() = default;
+  explicit ContainerTable(const KeptOutput& kept) : kept_{&kept} {}  // it outlives the table
+
   std::optional<Container> get(const std::string& task_id) const;
   std::vector<Container> all() const;
   // Those that run and whose log is due for rotation.
@@ -39,6 +43,11 @@ class ContainerTable final : public ContainerDirectory {
   Result<std::unique_ptr<LogCursor>> open_log(const std::string& id, const LogQuery& query) const override;
   Result<ContainerRecord> of_task(const std::string& task_id) const override;
   std::shared_ptr<void> subscribe(OnChange listener) const override;
+  const KeptOutput* kept_output() const override { return kept_; }
+  OutputGap gap_of(const std::string& task_id) const override {
+    const std::optional<Container> container = get(task_id);
+    return container ? rotated_away(*container) : OutputGap{};
+  }
   // Whether its log can still grow.
   bool running(const std::string& task_id) const;
 
@@ -53,6 +62,7 @@ class ContainerTable final : public ContainerDirectory {
   Result<Container> find_container(const std::string& typed) const;
   ContainerRecord shown(const Container& container) const REQUIRES(mutex_);
 
+  const KeptOutput* const kept_ = nullptr;
   mutable Mutex mutex_;  // not held during I/O or while a listener runs
   mutable std::vector<std::weak_ptr<ChangeListener>> listeners_ GUARDED_BY(mutex_);
   std::map<std::string, Container> by_task_ GUARDED_BY(mutex_);

@@ -3,7 +3,7 @@
 // Is: one container a task; each step idempotent by task id. Is not: a policy (runners decide), networking (the network
 // namespace comes ready made), images (ImageStore).
 // Layout: <data_root>/containers/<id>/ (record, bundle, writable layer, log), <data_root>/volumes/<name>/_data,
-// <exec_root>/crun (crun's state; emptied by a reboot).
+// <data_root>/output (logs/kept_output.h), <exec_root>/crun (crun's state; emptied by a reboot).
 // Invariants: operations on one task take turns, different tasks run at once; containers live on when this object or
 // the whole daemon goes; a half-made container of an earlier life is swept up by open(). One that is damaged,
 // or has ended the daemon twice, is set aside (stored_containers.h); so are, for a time, a service's spec and a pull.
@@ -82,7 +82,7 @@ class CrunExecutor final : public Executor {
   // The agent that asked for containers has ended: those not made yet never will be, and those being made are in the
   // directory when this returns. Standalone ones are not affected. Waits for no pull.
   void cancel_prepares();
-  // Calls cancel_prepares(), and removes the containers of all tasks. Blocks.
+  // Calls cancel_prepares(), and removes the containers of all tasks and their kept output. Blocks.
   void remove_tasks();
 
   // For standalone containers. lay_out() creates everything but processes, and so needs no network.

@@ -137,7 +137,9 @@ class CrunExecutor::Core {
   Volumes volumes_;
   Crun crun_;
   BundleBuilder builder_;
-  ContainerTable table_;
+  KeptOutput kept_{options_.data_root + "/output",
+                   {options_.defaults.kept_output_bytes, options_.defaults.kept_output_ns}};
+  ContainerTable table_{kept_};
   LogCopier copier_;
   CallbackSlot<ContainerExit> on_exit_;
   CallbackSlot<const std::string&, ContainerEnd> on_standalone_end_;

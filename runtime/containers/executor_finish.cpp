@@ -148,6 +148,7 @@ void CrunExecutor::Core::remove_tasks() {
           left->count_down();
         });
   left->wait();
+  kept_.clear();
 }
 
 Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, AnonymousVolumes volumes) {
@@ -163,6 +164,7 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   forwarders_.end(task);
   if (!is_standalone(container->record) && container->record.task && container->record.started.ns != 0)
     options_.images->note_task_use(container->record.image_id, container->record.task->service_name(), system_time());
+  if (!is_standalone(container->record)) kept_.keep(table_.get(task).value_or(*container));  // with its end
   take_down(*container);
   table_.erase(task);
   live_.forget_execs(container->record.id);

@@ -403,16 +403,21 @@ grpc::Status ControlService::Prove(grpc::ServerContext* context, const control::
 grpc::Status ControlService::TaskLogs(grpc::ServerContext* context, const control::LogsRequest* request,
                                       grpc::ServerWriter<control::LogBatch>* out) {
   const std::shared_ptr<Gateway> gateway = ports_.gateway();
+  const auto in_stack = gateway ? services_of_stack(*gateway, request->stack()) : std::vector<std::string>{};
+  for (const std::string& id : in_stack)
+    if (const auto caller = admit(*context, __func__, service_object(*gateway, id)); !caller)
+      return to_status(caller.refusal());
   AccessObject object;
-  if (gateway && ports_.checks.call)
+  if (gateway && ports_.checks.call && in_stack.empty())
     object =
         request->task().empty() ? service_object(*gateway, request->service()) : task_object(*gateway, request->task());
-  if (const auto caller = admit(*context, __func__, object); !caller) return to_status(caller.refusal());
+  if (in_stack.empty())
+    if (const auto caller = admit(*context, __func__, object); !caller) return to_status(caller.refusal());
   if (!gateway) return to_status(no_manager(ports_.node.state()));
   const FollowerCount counted{followers_, request->follow()};
   if (const auto admitted = counted.admitted(); !admitted) return to_status(admitted.refusal());
   const LogSink sink{[&](const control::LogBatch& batch) { return out->Write(batch); }, gone(*context, gateway)};
-  return end_of_stream(stream_task_logs(*gateway, ports_.containers, *request, sink), gateway);
+  return end_of_stream(stream_task_logs(*gateway, ports_.containers, *request, in_stack, sink), gateway);
 }
 
 }  // namespace skein

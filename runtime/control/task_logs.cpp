@@ -1,5 +1,6 @@
 #include "runtime/control/task_logs.h"
 
+#include "events/views/event_targets.h"
 #include "runtime/api/streams/swarm_logs.h"
 
 namespace skein {
@@ -8,7 +9,10 @@ namespace {
 constexpr int kLinesMax = 256;  // a batch
 constexpr std::size_t kLineBatchBytes = 64 * 1024;
 
-Result<LogScope> scope_in(const View& view, const control::LogsRequest& request) {
+Result<LogScope> scope_in(const View& view, const control::LogsRequest& request,
+                          const std::vector<std::string>& stack_services) {
+  if (!stack_services.empty()) return LogScope{stack_services.front(), "", {}, stack_services};
+  if (!request.stack().empty()) return Refusal{Errc::not_found, "nothing found in stack: " + request.stack()};
   if (!request.task().empty()) {
     const auto task = view.find_task(request.task());
     if (!task) return task.refusal();
@@ -31,7 +35,7 @@ LogQuery query_of(const control::LogsRequest& request) {
 // Gathers lines; a batch is sent when it is full, or by flush().
 class LineBatcher final : public LogClient {
  public:
-  explicit LineBatcher(const LogSink& sink) : sink_{sink} {}
+  LineBatcher(Gateway& gateway, const LogSink& sink) : gateway_{gateway}, sink_{sink} {}
 
   bool take(const std::string& task_id, const LogLine& line) override {
     control::LogLine& out = *batch_.add_lines();
@@ -39,11 +43,22 @@ class LineBatcher final : public LogClient {
     out.set_error_stream(line.error_stream);
     out.set_at_ns(line.at.ns);
     out.set_text(line.text);
+    if (auto first = std::exchange(source_, std::nullopt)) *out.mutable_source() = *std::move(first);
     bytes_ += line.text.size();
     if (batch_.lines_size() >= kLinesMax || bytes_ >= kLineBatchBytes) send();
     return !left_;
   }
   void trouble(const std::string& why) override { *batch_.add_warnings() = why; }
+  void source(const std::string& /*task_id*/, const TaskSource& of) override {
+    control::LogSource& named = source_.emplace();
+    named.set_service_id(of.service_id);
+    named.set_slot(of.slot);
+    named.set_node_id(of.node_id);
+    gateway_.read([&](const View& view) {
+      if (const ServicePtr service = view.service(of.service_id)) named.set_service_name(service->spec().name());
+    });
+  }
+  void missing(const MissingOutput& part) override { *batch_.add_warnings() = std::string{kLogNotice} + part.text; }
   bool gone() override { return left_ = left_ || sink_.gone(); }
   void flush() override {
     if (!batch_.lines().empty() || !batch_.warnings().empty()) send();
@@ -56,7 +71,9 @@ class LineBatcher final : public LogClient {
     bytes_ = 0;
   }
 
+  Gateway& gateway_;
   const LogSink& sink_;
+  std::optional<control::LogSource> source_;  // of the next line
   control::LogBatch batch_;
   std::size_t bytes_ = 0;
   bool left_ = false;
@@ -64,12 +81,25 @@ class LineBatcher final : public LogClient {
 
 }  // namespace
 
+std::vector<std::string> services_of_stack(Gateway& gateway, const std::string& stack) {
+  std::vector<std::string> ids;
+  if (stack.empty() || !gateway.barrier()) return ids;
+  gateway.read([&](const View& view) {
+    for (const ServicePtr& service : view.services())
+      if (stack_in(service->spec().labels()) == stack) ids.push_back(service->id());
+  });
+  return ids;
+}
+
 Result<void> stream_task_logs(Gateway& gateway, const ContainerDirectory& containers,
-                              const control::LogsRequest& request, const LogSink& sink) {
+                              const control::LogsRequest& request, const std::vector<std::string>& stack_services,
+                              const LogSink& sink) {
+  if (const auto filter = LineFilter::compile(request.grep()); !filter) return filter.refusal();
   Result<LogScope> scope = Refusal{Errc::fault, "cannot read the state"};
-  gateway.read([&](const View& view) { scope = scope_in(view, request); });
+  gateway.read([&](const View& view) { scope = scope_in(view, request, stack_services); });
   if (!scope) return scope.refusal();
-  LineBatcher batcher{sink};
+  scope->grep = request.grep();
+  LineBatcher batcher{gateway, sink};
   read_swarm_logs(gateway, containers, *scope, query_of(request), batcher);
   batcher.flush();
   return {};

@@ -1,10 +1,12 @@
-// TaskLogs: what the containers of a service or of one task have written, on all nodes, in batches of control.proto.
+// TaskLogs: what the containers of a service, a stack or one task have written, on all nodes, in batches of
+// control.proto.
 //
-// Order and following: runtime/api/streams/swarm_logs.h. Errors: not_found,
-// Docker's text. Threads: blocks the caller's.
+// Order and following: runtime/api/streams/swarm_logs.h. Errors: not_found, with Docker's text; invalid, the
+// expression of `grep`. Threads: blocks the caller's.
 #pragma once
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/ports/gateway.h"
@@ -18,7 +20,14 @@ struct LogSink {
   std::function<bool()> gone;
 };
 
+// A warning that begins with this names output that is gone. It does not make the reading a failure.
+inline constexpr std::string_view kLogNotice = "note: ";
+
+std::vector<std::string> services_of_stack(Gateway& gateway, const std::string& stack);  // their ids
+
+// `stack_services`: those of request.stack().
 Result<void> stream_task_logs(Gateway& gateway, const ContainerDirectory& containers,
-                              const control::LogsRequest& request, const LogSink& sink);
+                              const control::LogsRequest& request, const std::vector<std::string>& stack_services,
+                              const LogSink& sink);
 
 }  // namespace skein

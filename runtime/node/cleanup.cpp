@@ -63,7 +63,7 @@ Result<void> end_containers(const DaemonConfig& config) {
   Result<std::unique_ptr<ImageStore>> images = ImageStore::open(std::move(own_images));
   if (!images) return images.refusal();
   NodeActors actors;
-  CrunExecutor::Options options;
+  CrunExecutor::Options options;  // with no budget for the output of removed containers, so that it is dropped
   options.claims = &actors.engine();
   options.data_root = config.data_root;
   options.exec_root = config.exec_root;

@@ -21,6 +21,8 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
     "runtime/volumes/pools/pool_set.cpp": {"check_space": "each round is a new job of the pool"},
     "runtime/containers/drivers/driver_mounts.cpp": {"retry_later retry_now": "each round is a new job of the pool"},
+    "runtime/containers/logs/kept_output.cpp": {"drop_expired": "each round is a new job of the pool"},
+    "runtime/api/streams/named_tasks.cpp": {"forget_old": "each round is a new job of the pool"},
     "runtime/containers/executor_prepare.cpp": {"answer_when_listening": "it calls itself only from a later job"},
     "events/domain/payload_refs.cpp": {"learn collect": SCHEMA},
     "events/domain/spec/spec_changes.cpp": {"look_at entries lists field messages": SCHEMA},

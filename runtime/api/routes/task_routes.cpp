@@ -1,5 +1,6 @@
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/api/streams/named_tasks.h"
 #include "runtime/query/task_filter.h"
 
 namespace skein {
@@ -25,6 +26,9 @@ Result<Response> inspect_task(const ApiContext& context, const Request& request)
     if (!found) return found.refusal();
     return join_task(view, std::move(*found));
   });
+  if (!task && task.refusal().code == Errc::not_found)
+    if (TaskPtr forgotten = named_tasks().recall(request.capture("id")))
+      task = JoinedTask{std::move(forgotten), {}, {}};
   if (!task) return task.refusal();
   return json_response(task_to_json(*task));
 }

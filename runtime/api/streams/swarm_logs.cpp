@@ -2,91 +2,88 @@
 
 #include <poll.h>
 
+#include <algorithm>
 #include <chrono>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
+#include <vector>
+
+#include "runtime/api/streams/log_merger.h"
 
 namespace skein {
 namespace {
 
-using LinePositions = std::map<std::string, LinePosition>;  // by task
-
 constexpr std::chrono::milliseconds kGoneCheckEvery{FolderWatch::kPollMs};
 constexpr std::chrono::milliseconds kNodesEvery{1000};  // for tasks on further nodes, and for nodes that have returned
+constexpr std::size_t kOrdersAhead = 16;                // orders without follow that are open at once
+constexpr int kSilentAfterOrders = 3;                   // that fail in a row; a change of leader ends one or two
 
-// Nodes other than this one that run, or ran, tasks of the scope, and are still part of the swarm. Returns nothing if
-// the view is still at `checked`.
-std::optional<std::set<std::string>> other_nodes(Gateway& gateway, const LogScope& scope,
-                                                 std::optional<LogIndex>& checked) {
-  std::optional<std::set<std::string>> nodes;
-  const std::string here = gateway.node_id();
-  gateway.read([&](const View& view) {
-    if (std::exchange(checked, view.index()) == view.index()) return;
-    std::vector<TaskPtr> tasks;
-    if (scope.task_id.empty())
-      tasks = view.tasks_of_service(scope.service_id);
-    else if (TaskPtr task = view.task(scope.task_id))
-      tasks.push_back(std::move(task));
-    nodes.emplace();
-    for (const TaskPtr& task : tasks)
-      if (task->node_id() != here && view.node(task->node_id())) nodes->insert(task->node_id());
-  });
-  return nodes;
-}
-
-wire::LogOrder order_of(const std::string& node_id, const LogScope& scope, const LogQuery& query) {
+wire::LogOrder order_of(const LogPlace& place, const LogScope& scope, const LogQuery& query) {
   wire::LogOrder order;
-  order.set_node_id(node_id);
-  order.set_service_id(scope.service_id);
+  order.set_node_id(place.node_id);
+  order.set_service_id(place.only_service.empty() ? scope.service_id : place.only_service);
+  if (place.only_service.empty())
+    for (const std::string& id : scope.services()) order.add_service_ids(id);
   order.set_task_id(scope.task_id);
+  order.set_grep(scope.grep);
   order.set_out(query.out);
   order.set_err(query.err);
-  order.set_follow(query.follow);
+  order.set_follow(query.follow && place.has_tasks);
   if (query.tail) order.set_tail(*query.tail);
   order.set_since_ns(query.since.ns);
   order.set_until_ns(query.until.ns);
   return order;
 }
 
-// Passes one message on. `seen`: how far each task was read.
-void pass_lines(const wire::LogLines& lines, LogClient& client, LinePositions& seen) {
-  for (const wire::TaskLogLine& each : lines.lines()) {
-    const LogLine line{each.error_stream(), WallTime{each.at_ns()}, each.text()};
-    if (!client.take(each.task_id(), line)) return;
-    seen[each.task_id()].pass(line);
-  }
-}
-
-void read_node(Gateway& gateway, const wire::LogOrder& order, LogClient& client) {
-  const auto inflow = gateway.read_logs(order);
+void read_node(const LogPlace& place, LogInflow& inflow, LogMerger& merger, LogClient& client) {
   LinePositions seen;
   std::string why;
   while (!client.gone()) {
-    const auto lines = inflow->next(kGoneCheckEvery);
+    const auto lines = inflow.next(kGoneCheckEvery);
     if (!lines) continue;
-    pass_lines(*lines, client, seen);
+    merger.take_message(place, *lines, seen);
     why += lines->error();
     if (lines->end()) break;
   }
-  if (!why.empty()) client.trouble(why);
+  if (why.empty()) return;
+  if (place.has_tasks)
+    merger.trouble(why);
+  else
+    merger.node_is_silent(place.node_id, why);
 }
 
+void read_other_nodes(Gateway& gateway, const LogScope& scope, const LogQuery& query, LogMerger& merger,
+                      LogClient& client) {
+  std::optional<LogIndex> checked;
+  const std::vector<LogPlace> places = log_places(gateway, scope, checked).value_or(std::vector<LogPlace>{});
+  std::deque<std::unique_ptr<LogInflow>> ahead;
+  for (std::size_t n = 0; n < places.size() && !client.gone(); ++n, ahead.pop_front()) {
+    while (ahead.size() < kOrdersAhead && n + ahead.size() < places.size())
+      ahead.push_back(gateway.read_logs(order_of(places[n + ahead.size()], scope, query)));
+    read_node(places[n], *ahead.front(), merger, client);
+  }
+}
+
+// A node without tasks is read once, and followed when it gets one.
 class SwarmFollower {
  public:
-  SwarmFollower(Gateway& gateway, const ContainerDirectory& containers, const LogScope& scope, const LogQuery& query)
-      : gateway_{gateway}, scope_{scope}, query_{query}, here_{containers, scope, query} {}
+  SwarmFollower(Gateway& gateway, const ContainerDirectory& containers, const LogScope& scope, const LogQuery& query,
+                LogMerger& merger)
+      : gateway_{gateway}, scope_{scope}, query_{query}, merger_{merger}, here_{containers, scope, query} {}
 
   void run(LogClient& client) {
+    merger_.report_lost_places();
     for (auto next_check = std::chrono::steady_clock::now(); !client.gone();) {
       if (const auto now = std::chrono::steady_clock::now(); now >= next_check) {
         order_logs();
         next_check = now + kNodesEvery;
       }
-      bool more = here_.read(client) == LogCursor::Progress::more;  // first, because it clears the wakeup
-      for (auto& [id, node] : nodes_) more = take_message(node, client) || more;
+      bool more = here_.read(merger_) == LogCursor::Progress::more;  // first, because it clears the wakeup
+      for (auto& [key, node] : nodes_) more = take_message(node) || more;
+      order_unread();
       client.flush();
       pollfd waiting{here_.fd(), POLLIN, 0};
       if (!more) ::poll(&waiting, 1, static_cast<int>(kGoneCheckEvery.count()));
@@ -95,55 +92,92 @@ class SwarmFollower {
 
  private:
   struct RemoteNode {
-    std::unique_ptr<LogInflow> inflow;  // null: the order has ended, because the node or the leader has gone
+    LogPlace place;
+    std::unique_ptr<LogInflow> inflow;  // null: it has no order
     LinePositions seen;
+    int failures = 0;       // orders in a row that have ended because the node or the leader has gone
+    bool is_first = false;  // its order counts against kOrdersAhead
   };
 
-  // Orders the logs of each node that has no order, from where each task was left.
+  // Orders the logs of each node that has tasks and no order, or whose last order has failed.
   void order_logs() {
-    if (auto nodes = other_nodes(gateway_, scope_, checked_)) wanted_ = *std::move(nodes);
-    for (const std::string& id : wanted_) {
-      RemoteNode& node = nodes_[id];
-      if (node.inflow) continue;
-      wire::LogOrder order = order_of(id, scope_, query_);
-      for (const auto& [task, position] : node.seen) {
-        wire::LogSeen& seen = *order.add_seen();
-        seen.set_task_id(task);
-        seen.set_at_ns(position.at);
-        seen.set_lines(position.lines);
-      }
-      node.inflow = gateway_.read_logs(std::move(order));
-      node.inflow->on_arrival([wakeup = here_.wakeup()] { wakeup->signal(); });
+    if (auto places = log_places(gateway_, scope_, checked_)) wanted_ = *std::move(places);
+    for (const LogPlace& place : wanted_) {
+      const auto [entry, is_new] = nodes_.try_emplace({place.node_id, place.only_service});
+      RemoteNode& node = entry->second;
+      node.place = place;
+      if (node.inflow)
+        node.failures = 0;
+      else if (place.has_tasks || node.failures > 0)
+        place_order(node);
+      else if (is_new)
+        unread_.push_back(&node);
     }
   }
 
-  static bool take_message(RemoteNode& node, LogClient& client) {
+  void order_unread() {
+    for (; !unread_.empty() && first_orders_ < kOrdersAhead; unread_.pop_front()) {
+      RemoteNode& node = *unread_.front();
+      if (node.inflow) continue;
+      node.is_first = true;
+      ++first_orders_;
+      place_order(node);
+    }
+  }
+
+  // From where each task was left.
+  void place_order(RemoteNode& node) {
+    wire::LogOrder order = order_of(node.place, scope_, query_);
+    for (const auto& [task, position] : node.seen) {
+      wire::LogSeen& seen = *order.add_seen();
+      seen.set_task_id(task);
+      seen.set_at_ns(position.at);
+      seen.set_lines(position.lines);
+    }
+    node.inflow = gateway_.read_logs(std::move(order));
+    node.inflow->on_arrival([wakeup = here_.wakeup()] { wakeup->signal(); });
+    here_.wakeup()->signal();  // its answer may have come already
+  }
+
+  bool take_message(RemoteNode& node) {
     const auto lines = node.inflow ? node.inflow->next(std::chrono::milliseconds{0}) : nullptr;
     if (!lines) return false;
-    pass_lines(*lines, client, node.seen);
-    if (lines->end()) node.inflow.reset();
+    merger_.take_message(node.place, *lines, node.seen);
+    if (!lines->end()) {
+      if (!lines->error().empty()) merger_.trouble(lines->error());
+      return true;
+    }
+    node.inflow.reset();
+    if (std::exchange(node.is_first, false)) --first_orders_;
+    node.failures = lines->error().empty() ? 0 : node.failures + 1;
+    if (node.failures == kSilentAfterOrders) merger_.node_is_silent(node.place.node_id, lines->error());
     return true;
   }
 
   Gateway& gateway_;
   const LogScope& scope_;
   const LogQuery& query_;
+  LogMerger& merger_;
   ScopeLogs here_;
   std::optional<LogIndex> checked_;
-  std::set<std::string> wanted_;  // other_nodes() at checked_
-  std::map<std::string, RemoteNode> nodes_;
+  std::vector<LogPlace> wanted_;                                     // log_places() at checked_
+  std::map<std::pair<std::string, std::string>, RemoteNode> nodes_;  // by node and LogPlace::only_service
+  std::deque<RemoteNode*> unread_;                                   // nodes without tasks
+  std::size_t first_orders_ = 0;
 };
 
 }  // namespace
 
 void read_swarm_logs(Gateway& gateway, const ContainerDirectory& containers, const LogScope& scope,
                      const LogQuery& query, LogClient& client) {
-  if (query.follow) return SwarmFollower{gateway, containers, scope, query}.run(client);
+  const Result<LineFilter> filter = LineFilter::compile(scope.grep);
+  if (!filter) return client.trouble(filter.refusal().text);
+  LogMerger merger{gateway, scope, query, *filter, client};
+  if (query.follow) return SwarmFollower{gateway, containers, scope, query, merger}.run(client);
   ScopeLogs here{containers, scope, query};
-  while (!client.gone() && here.read(client) != LogCursor::Progress::ended) continue;
-  std::optional<LogIndex> checked;
-  for (const std::string& node : other_nodes(gateway, scope, checked).value_or(std::set<std::string>{}))
-    read_node(gateway, order_of(node, scope, query), client);
+  while (!client.gone() && here.read(merger) != LogCursor::Progress::ended) continue;
+  read_other_nodes(gateway, scope, query, merger, client);
+  if (!client.gone()) merger.finish();
 }
 
 }  // namespace skein

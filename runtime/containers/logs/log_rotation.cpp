@@ -38,6 +38,9 @@ void keep_time(const UniqueFd& from, const UniqueFd& to) {
   ::futimens(to.get(), times.data());
 }
 
+// An empty file beside the log, with the time of the last file that was dropped.
+std::string dropped_mark_of(const std::string& path) { return path.substr(0, path.rfind('/')) + "/output.dropped"; }
+
 void pack(const std::string& path) {
   const UniqueFd from{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   const auto half_made = path + ".tmp";
@@ -84,6 +87,8 @@ void rotate_log(const LogSettings& settings, const std::string& path, const std:
 }
 
 void shift_log_files(const LogSettings& settings, const std::string& path) {
+  if (const UniqueFd oldest = open_log(path, settings.max_file - 1))
+    keep_time(oldest, UniqueFd{::open(dropped_mark_of(path).c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)});
   shift(path, settings.max_file, "");
   if (settings.compress) shift(path, settings.max_file, kPacked);  // otherwise such files are logrotate's
 }
@@ -91,6 +96,12 @@ void shift_log_files(const LogSettings& settings, const std::string& path) {
 void pack_log_files(const LogSettings& settings, const std::string& path) {
   if (settings.compress && settings.max_file > 2 && ::access(name_of(path, 2).c_str(), F_OK) == 0)
     pack(name_of(path, 2));
+}
+
+WallTime dropped_until(const std::string& path) {
+  struct stat info = {};
+  if (::stat(dropped_mark_of(path).c_str(), &info) != 0) return {};
+  return {info.st_mtim.tv_sec * kSecondNs + info.st_mtim.tv_nsec};
 }
 
 UniqueFd open_log(const std::string& path, int age) {

@@ -9,6 +9,7 @@
 #pragma once
 #include <string>
 
+#include "events/base/clock.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/logs/log_settings.h"
 
@@ -21,6 +22,8 @@ void rotate_log(const LogSettings& settings, const std::string& path, const std:
 // Moves the files on and drops the oldest; there is no file at `path` afterwards.
 void shift_log_files(const LogSettings& settings, const std::string& path);
 void pack_log_files(const LogSettings& settings, const std::string& path);  // after a shift, if the settings ask for it
+// When the last file that a shift has dropped was written; ns 0: none was dropped.
+WallTime dropped_until(const std::string& path);
 
 // The log's file of that age (0: the one that is written), packed or not; empty: there is none.
 UniqueFd open_log(const std::string& path, int age);

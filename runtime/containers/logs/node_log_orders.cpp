@@ -30,6 +30,10 @@ LogQuery query_of(const wire::LogOrder& order) {
 LogScope scope_of(const wire::LogOrder& order) {
   LogScope scope{order.service_id(), order.task_id()};
   for (const wire::LogSeen& seen : order.seen()) scope.seen[seen.task_id()] = {seen.at_ns(), seen.lines()};
+  scope.service_ids = {order.service_ids().begin(), order.service_ids().end()};
+  scope.grep = order.grep();
+  // A manager of release 0.2 sets no service_ids, and its clients fail on lines of tasks that it has forgotten.
+  scope.has_removed = !order.service_ids().empty() || !order.task_id().empty();
   return scope;
 }
 
@@ -44,6 +48,10 @@ class OrderMessages final : public LogTaker {
     added.set_error_stream(line.error_stream);
     added.set_at_ns(line.at.ns);
     added.set_text(line.text);
+    if (const std::optional<TaskSource> first = std::exchange(source_, std::nullopt)) {
+      added.set_service_id(first->service_id);
+      added.set_slot(first->slot);
+    }
     bytes_ += line.text.size() + task_id.size();
     if (bytes_ >= kLogMessageBytes) flush();
     return true;
@@ -52,9 +60,16 @@ class OrderMessages final : public LogTaker {
     if (!gathered_.error().empty()) gathered_.mutable_error()->append(", ");
     gathered_.mutable_error()->append(why);
   }
+  void source(const std::string& /*task_id*/, const TaskSource& source) override { source_ = source; }
+  void gap(const std::string& id, WallTime until, const std::string& why) override {
+    wire::LogGap& added = *gathered_.add_gaps();
+    added.set_task_id(id);
+    added.set_until_ns(until.ns);
+    added.set_why(why);
+  }
   // Makes a message of the lines so far, if there are any.
   void flush() {
-    if (gathered_.lines().empty() && !gathered_.end()) return;
+    if (gathered_.lines().empty() && gathered_.gaps().empty() && !gathered_.end()) return;
     gathered_.set_order_id(order_id_);
     ready_.push_back(std::make_shared<wire::LogLines>(std::exchange(gathered_, {})));
     bytes_ = 0;
@@ -74,6 +89,7 @@ class OrderMessages final : public LogTaker {
  private:
   const std::string order_id_;
   wire::LogLines gathered_;
+  std::optional<TaskSource> source_;  // of the next line
   std::size_t bytes_ = 0;
   std::deque<std::shared_ptr<wire::LogLines>> ready_;
 };

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <string_view>
 
+#include "events/base/duration.h"
 #include "events/base/sizes.h"
 #include "events/domain/ip_prefix.h"
 #include "runtime/containers/logs/log_settings.h"
@@ -16,6 +17,8 @@ namespace {
 constexpr std::array<std::string_view, 16> kUlimits{"as",      "core",     "cpu",        "data",   "fsize", "locks",
                                                     "memlock", "msgqueue", "nice",       "nofile", "nproc", "rss",
                                                     "rtprio",  "rttime",   "sigpending", "stack"};
+
+constexpr std::int64_t kKeptOutputBytesMin = std::int64_t{64} << 10;
 
 Refusal bad_ulimit(const std::string& typed, const std::string& why) {
   return {Errc::invalid, "invalid ulimit argument: " + typed + ": " + why};
@@ -76,6 +79,14 @@ Result<ContainerDefaults> container_defaults(const DaemonConfig& config) {
   const auto shm = parse_size(config.shm_size);
   if (!shm) return Refusal{shm.refusal().code, "--default-shm-size: " + shm.refusal().text};
   if (*shm > 0) defaults.shm_bytes = *shm;
+  const auto kept_bytes = parse_size(config.output_keep_size);
+  if (!kept_bytes) return invalid("--output-keep-size: " + kept_bytes.refusal().text);
+  if (*kept_bytes != 0 && *kept_bytes < kKeptOutputBytesMin)
+    return invalid("--output-keep-size: give 0, or 64KiB or more");
+  const auto kept_ns = parse_duration(config.output_keep_age);
+  if (!kept_ns) return invalid("--output-keep-age: " + kept_ns.refusal().text);
+  defaults.kept_output_bytes = *kept_bytes;
+  defaults.kept_output_ns = *kept_ns;
   defaults.init = config.init;
   defaults.no_new_privileges = config.no_new_privileges;
   const std::string &namespaces = config.cgroup_namespaces, &gateway = config.host_gateway;

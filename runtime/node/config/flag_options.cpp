@@ -83,6 +83,12 @@ void describe_cluster(CLI::App& app, DaemonConfig& config) {
                  "Number of last output lines of a failed task that are written to the event log; 0: none")
       ->check(CLI::Range(0, 50))
       ->capture_default_str();
+  app.add_option("--output-keep-size", config.output_keep_size,
+                 "Disk space for the output of tasks whose containers have been removed; 0: none is kept")
+      ->capture_default_str();
+  app.add_option("--output-keep-age", config.output_keep_age,
+                 "Time after the end of such a task for which its output is kept; 0: none is kept")
+      ->capture_default_str();
   app.add_option("--access-rules", config.access_rules, "File with rules that deny access");
   app.add_option("--balancer", config.balancer,
                  "Load balancer: ipvs or nftables (default: ipvs if the kernel supports it)")

@@ -30,6 +30,8 @@ constexpr FlagRow kRows[] = {
     {"log-access", "log-access"},
     {"remote-calls", "remote-calls"},
     {"log-failure-lines", "log-failure-lines"},
+    {"output-keep-size", "output-keep-size"},
+    {"output-keep-age", "output-keep-age"},
     {"access-rules", "access-rules"},
     {"plugin-dir", "plugin-dir"},
     {"acme-dns-dir", "acme-dns-dir"},

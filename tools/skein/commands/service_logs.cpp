@@ -1,4 +1,4 @@
-// service logs: what the tasks wrote, each line with where it comes from.
+// service logs and stack logs: what the tasks wrote, each line with where it comes from.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -8,8 +8,10 @@
 #include <ostream>
 #include <utility>
 
+#include "runtime/input/pattern.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
+#include "tools/skein/commands/stack_logs.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
@@ -17,8 +19,11 @@
 namespace skein::cli {
 namespace {
 
+constexpr std::string_view kNoticeOfLogs = "note: ";  // as in runtime/control/task_logs.h
+
 struct LogFlags {
-  std::string typed, tail;
+  bool is_stack = false;
+  std::string typed, tail, grep;
   TimeRange time;
   bool follow = false, timestamps = false, raw = false, no_task_ids = false, no_trunc = false;
 };
@@ -34,6 +39,7 @@ Result<void> read_tail(const std::string& text, control::LogsRequest& request) {
 Result<control::LogsRequest> request_of(Session& session, const LogFlags& flags) {
   control::LogsRequest request;
   request.set_follow(flags.follow);
+  request.set_grep(flags.grep);
   if (auto tail = read_tail(flags.tail, request); !tail) return tail.refusal();
   if (flags.time.since) {
     const auto since = time_typed(session, *flags.time.since);
@@ -53,6 +59,14 @@ class Prefixes {
  public:
   Prefixes(Session& session, const LogFlags& flags) : session_{session}, flags_{flags} {}
 
+  void note_source(const control::LogLine& line) {
+    if (flags_.raw || !line.has_source()) return;
+    const control::LogSource& source = line.source();
+    const std::string service = source.service_name().empty() ? source.service_id() : source.service_name();
+    const std::string slot = source.slot() != 0 ? std::to_string(source.slot()) : source.node_id();
+    names_[line.task_id()] = with_id(service + "." + slot, line.task_id()) + "@" + host_of(source.node_id());
+  }
+
   std::string of(const std::string& task_id) {
     if (flags_.raw) return "";
     auto known = names_.find(task_id);
@@ -62,6 +76,19 @@ class Prefixes {
   }
 
  private:
+  std::string with_id(const std::string& label, const std::string& task_id) const {
+    return flags_.no_task_ids ? label : label + "." + (flags_.no_trunc ? task_id : short_id(task_id));
+  }
+  const std::string& host_of(const std::string& node_id) {
+    const auto [known, is_new] = hosts_.try_emplace(node_id, node_id);
+    if (!is_new) return known->second;
+    control::Question question;
+    question.set_kind(control::NODES);
+    question.add_typed(node_id);
+    if (const auto answer = session_.ask(question)) known->second = hostname_of(*answer, node_id);
+    return known->second;
+  }
+  // For a daemon of release 0.2, whose lines have no source.
   std::string look_up(const std::string& task_id) const {
     control::Question question;
     question.set_kind(control::TASKS);
@@ -69,14 +96,12 @@ class Prefixes {
     const auto answer = session_.ask(question);
     if (!answer || answer->tasks().empty()) return flags_.no_trunc ? task_id : short_id(task_id);
     const Task& task = answer->tasks(0);
-    std::string name = task_label(*answer, task);
-    if (!flags_.no_task_ids) name += "." + (flags_.no_trunc ? task_id : short_id(task_id));
-    return name + "@" + hostname_of(*answer, task.node_id());
+    return with_id(task_label(*answer, task), task_id) + "@" + hostname_of(*answer, task.node_id());
   }
 
   Session& session_;
   const LogFlags& flags_;
-  std::map<std::string, std::string> names_;
+  std::map<std::string, std::string> names_, hosts_;
   std::size_t width_ = 0;
 };
 
@@ -88,47 +113,81 @@ void print_line(Session& session, const LogFlags& flags, Prefixes& prefixes, con
   if (!line.text().ends_with('\n')) out << '\n';
 }
 
-int logs(Session& session, const LogFlags& flags) {
-  auto request = request_of(session, flags);
-  if (!request) return session.refuse(request.refusal());
+// Returns false if a warning makes the command fail.
+bool print_warnings(Session& session, const control::LogBatch& batch) {
+  bool is_complete = true;
+  for (const std::string& warning : batch.warnings()) {
+    const bool is_notice = warning.starts_with(kNoticeOfLogs);
+    session.console.err << (is_notice ? "" : "warning: incomplete log stream: ") << warning << '\n';
+    is_complete = is_complete && is_notice;
+  }
+  return is_complete;
+}
+
+Result<void> put_subject(Session& session, const LogFlags& flags, control::LogsRequest& request) {
+  if (flags.is_stack || !flags.grep.empty()) {
+    const auto node = session.client->node_state();
+    if (!node) return node.refusal();
+    if (node->engine_version().starts_with("0.1.") || node->engine_version().starts_with("0.2."))
+      return Refusal{Errc::unimplemented, "--grep and the logs of a stack need a manager with Skein 0.3 or later"};
+  }
+  if (flags.is_stack) {
+    request.set_stack(flags.typed);
+    return {};
+  }
   const auto service = find_service(session, flags.typed);
   if (service)
-    request->set_service(service->id());
+    request.set_service(service->id());
   else if (service.refusal().code == Errc::not_found)
-    request->set_task(flags.typed);
+    request.set_task(flags.typed);
   else
-    return session.fail(service.refusal());
+    return service.refusal();
+  return {};
+}
+
+int logs(Session& session, const LogFlags& flags) {
+  if (const auto pattern = Pattern::compile(flags.grep); !pattern)
+    return session.misuse("invalid argument for \"--grep\" flag: " + pattern.refusal().text);
+  auto request = request_of(session, flags);
+  if (!request) return session.refuse(request.refusal());
+  if (const auto put = put_subject(session, flags, *request); !put) return session.fail(put.refusal());
   Prefixes prefixes{session, flags};
-  bool incomplete = false;
+  bool is_complete = true;
   const auto done = session.client->task_logs(*request, [&](const control::LogBatch& batch) {
-    for (const control::LogLine& line : batch.lines()) print_line(session, flags, prefixes, line);
-    for (const std::string& warning : batch.warnings()) {
-      session.console.err << "warning: incomplete log stream: " << warning << '\n';
-      incomplete = true;
+    for (const control::LogLine& line : batch.lines()) {
+      prefixes.note_source(line);
+      print_line(session, flags, prefixes, line);
     }
     session.console.out.flush();
+    is_complete = print_warnings(session, batch) && is_complete;
     return true;
   });
   if (!done && !request->task().empty() && done.refusal().code == Errc::not_found)
     return session.complain("no such task or service: " + flags.typed);
   if (!done) return session.fail(done.refusal());
-  return incomplete ? kFailed : kDone;
+  return is_complete ? kDone : kFailed;
 }
 
-}  // namespace
-
-void add_service_log_command(CLI::App& service, Session& session) {
-  CLI::App* command = service.add_subcommand("logs", "Fetch the logs of a service or task");
+void add_logs_below(CLI::App& parent, Session& session, bool is_stack) {
+  CLI::App* command = parent.add_subcommand(
+      "logs", is_stack ? "Fetch the logs of all services of a stack" : "Fetch the logs of a service or task");
   const auto flags = std::make_shared<LogFlags>();
+  flags->is_stack = is_stack;
   command->add_flag("-f,--follow", flags->follow, "Follow log output");
   command->add_option("-n,--tail", flags->tail, "Number of lines to show from the end of the logs");
   flags->time.add(*command, "logs");
+  command->add_option("--grep", flags->grep, "Show only lines that match this regular expression (RE2)");
   command->add_flag("-t,--timestamps", flags->timestamps, "Show timestamps");
   command->add_flag("--raw", flags->raw, "Do not neatly format logs");
   command->add_flag("--no-task-ids", flags->no_task_ids, "Do not include task IDs in output");
   command->add_flag("--no-trunc", flags->no_trunc, "Do not truncate output");
-  command->add_option("service", flags->typed, "SERVICE|TASK")->required();
+  command->add_option(is_stack ? "stack" : "service", flags->typed, is_stack ? "STACK" : "SERVICE|TASK")->required();
   command->callback([=, &session] { session.action = [=, &session] { return logs(session, *flags); }; });
 }
+
+}  // namespace
+
+void add_service_log_command(CLI::App& service, Session& session) { add_logs_below(service, session, false); }
+void add_stack_logs(CLI::App& stack, Session& session) { add_logs_below(stack, session, true); }
 
 }  // namespace skein::cli

@@ -16,6 +16,7 @@
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/stack_clone_command.h"
 #include "tools/skein/commands/stack_lists.h"
+#include "tools/skein/commands/stack_logs.h"
 #include "tools/skein/commands/stack_plan.h"
 #include "tools/skein/compose/compose_file.h"
 #include "tools/skein/compose/compose_service.h"
@@ -274,6 +275,7 @@ void add_stack_commands(CLI::App& app, Session& session) {
   CLI::App* stack = app.add_subcommand("stack", "Manage Swarm stacks")->require_subcommand(1);
   add_deploy(*stack, session);
   add_stack_lists(*stack, session);
+  add_stack_logs(*stack, session);
   add_remove_stack(*stack, session);
   add_config(*stack, session);
   add_stack_clone(*stack, session);

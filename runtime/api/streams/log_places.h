@@ -1,0 +1,30 @@
+// Where the output of a scope can be, and where it can no longer be read. Threads: any; they read the View.
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/ports/gateway.h"
+#include "runtime/containers/logs/scope_logs.h"
+
+namespace skein {
+
+// One order for another node.
+struct LogPlace {
+  std::string node_id;
+  std::string only_service;  // for a node of release 0.2, which reads one service for each order; empty: the scope
+  bool has_tasks = false;    // false: it can have only the output of tasks that the cluster has forgotten
+};
+
+// Returns nothing if the View is still at `checked`, which it sets.
+std::optional<std::vector<LogPlace>> log_places(Gateway& gateway, const LogScope& scope,
+                                                std::optional<LogIndex>& checked);
+
+// Sentences about nodes that may have had output of forgotten tasks since `since`.
+struct LostPlaces {
+  std::string removed;      // they have been removed from the swarm; empty: there are none
+  std::string not_keeping;  // they run release 0.2; likewise
+};
+LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since);
+
+}  // namespace skein
