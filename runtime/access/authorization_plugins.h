@@ -35,6 +35,7 @@ class AuthorizationPlugins {
   // Waits so long for plugins that are being started.
   Result<void> load(const std::vector<std::string>& names, std::chrono::milliseconds wait);
   Answer around(Answer inner);  // valid as long as this object
+  bool has_any() const { return !plugins_.get()->empty(); }
   void stop();
 
  private:

@@ -15,7 +15,6 @@
 #include "events/base/unique_fd.h"
 #include "runtime/control/submit_call.h"
 #include "runtime/control/submit_stream.h"
-#include "runtime/http/peer.h"
 
 namespace skein {
 namespace {
@@ -50,13 +49,11 @@ bool ControlCalls::start() {
   return true;
 }
 
-void ControlCalls::admit(int fd) {
+void ControlCalls::admit(int fd, const Principal& principal) {
   UniqueFd client{fd};
   const bool can_serve = server_ || has_descriptors_for_grpc(fd);
   if (can_serve && !server_ && !start()) return spdlog::error("control: cannot start gRPC, connection not accepted");
-  const Peer peer = peer_of(fd);
-  const std::optional<int> kept =
-      can_serve ? principals_.admit(client.release(), {peer.principal, peer.acting_as}) : std::nullopt;
+  const std::optional<int> kept = can_serve ? principals_.admit(client.release(), principal) : std::nullopt;
   if (!kept)
     return spdlog::error("control: out of file descriptors, connection not accepted; raise the limit of open files");
   ::fcntl(*kept, F_SETFL, ::fcntl(*kept, F_GETFL) | O_NONBLOCK);  // what gRPC expects

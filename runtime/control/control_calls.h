@@ -21,7 +21,7 @@ class ControlCalls {
   ControlCalls(const ControlCalls&) = delete;
   ControlCalls& operator=(const ControlCalls&) = delete;
 
-  void admit(int fd);  // takes the connection over
+  void admit(int fd, const Principal& principal);  // takes the connection over
   // Waits two seconds for calls, then cancels them. May be called repeatedly; admit() must not follow.
   void stop();
 

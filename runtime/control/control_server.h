@@ -1,9 +1,10 @@
 // ControlServer: the daemon's control socket, for the skein CLI and for programs that follow the log.
 //
-// One unix socket, mode 0600, speaks two protocols: gRPC (events/proto/control.proto) and plain HTTP, so that
+// One unix socket speaks two protocols: gRPC (events/proto/control.proto) and plain HTTP, so that
 // `curl --unix-socket control.sock http://x/skein/v1/log?from=1` works too. HTTP clients are given to `http`; give it
 // an HttpServer whose routes are the engine API's (they hold /skein/v1/log). Who asks is told by the kernel
-// (SO_PEERCRED) for both. Is not: reachable over a network, a place for CAF.
+// (SO_PEERCRED) for both. Its mode is 0600, or 0660 with a group. Clients of the Engine API reach the gRPC calls by
+// control_tunnel.h.
 //
 // Wiring:
 //   HttpServer http{{.rules = {.answer = api.answer(), .headers = api.headers()}}};
@@ -19,6 +20,7 @@
 #pragma once
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "events/base/result.h"
@@ -50,10 +52,12 @@ class ControlServer {
     std::function<void(const Caller&, const Command&, const Outcome&)> on_answer = {};
     // See ControlService::Ports.
     std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
+    std::optional<std::string> group = {};  // whose members may use the socket, as for listen_unix()
   };
   static Result<std::unique_ptr<ControlServer>> start(Options options);
   ~ControlServer();
 
+  void serve_calls(int fd, const Peer& peer);  // takes over a connection that speaks gRPC
   void stop();
 
  private:

@@ -26,6 +26,7 @@
 #include "runtime/containers/standalone/standalone_sandboxes.h"
 #include "runtime/containers/task_sandboxes.h"
 #include "runtime/control/control_server.h"
+#include "runtime/control/control_tunnel.h"
 #include "runtime/entry/node_entry.h"
 #include "runtime/event_stream/stream_api.h"
 #include "runtime/http/listener.h"
@@ -115,6 +116,7 @@ class Daemon {
   std::unique_ptr<StreamApi> stream_api_;
   std::shared_ptr<TlsContext> tls_;          // null: TCP sockets have none
   std::shared_ptr<TlsContext> console_tls_;  // null: the console is not open to other machines
+  ControlTunnel control_tunnel_;
   std::unique_ptr<HttpServer> server_;
   std::unique_ptr<ControlServer> control_;
   std::unique_ptr<HttpServer> metrics_;
@@ -311,6 +313,7 @@ Result<void> Daemon::open_sockets() {
   local_console_ = std::make_unique<LocalConsole>(*console_, rng_);
   stream_api_->add_to(api_->router());
   local_console_->add_to(api_->router());
+  control_tunnel_.add_to(api_->router());
   api_->router().guard_with(guard_->for_routes(api_->context()));
   console_->guard_with(guard_->for_routes(api_->context()));
   HttpServer::Options options = server_options(plugins_->around(api_->answer()));
@@ -335,7 +338,8 @@ Result<void> Daemon::open_control() {
   if (!path) return path.refusal();
   Result<std::unique_ptr<ControlServer>> control =
       ControlServer::start({*path, [this] { return node_->gateway(); }, *node_, *own_networks_, executor_->directory(),
-                            *server_, rng_, [this] { return node_->audit(); }, guard_->checks(),
+                            *server_, rng_, [this] { return node_->audit(); },
+                            without_way_around_plugins(guard_->checks(), [this] { return plugins_->has_any(); }),
                             [this](const Caller& caller, const Command& command, const Outcome& outcome) {
                               guard_->answered(caller, command, outcome);
                             },
@@ -344,9 +348,11 @@ Result<void> Daemon::open_control() {
                               if (!credentials) return credentials.refusal();
                               const Result<Distribution> found = images_->distribution({reference, "", *credentials});
                               return found ? Result<void>{} : found.refusal();
-                            }});
+                            },
+                            config_.group});
   if (!control) return control.refusal();
   control_ = std::move(*control);
+  control_tunnel_.open([this](int fd, const Peer& peer) { control_->serve_calls(fd, peer); });
   spdlog::info("control: listening socket={:?}", config_.control);
   return {};
 }

@@ -8,6 +8,7 @@
 #include "runtime/api/json/json_out.h"
 #include "runtime/console/local_console.h"
 #include "runtime/control/control_operations.h"
+#include "runtime/control/control_tunnel.h"
 #include "runtime/event_stream/stream_api.h"
 #include "runtime/node/metrics.h"
 
@@ -23,7 +24,7 @@ std::vector<ListenedOperation> all_operations() {
   };
   add("api", EngineApi::operations());
   add("api", StreamApi::operations());
-  add("api", std::array{LocalConsole::kOperation});
+  add("api", std::array{LocalConsole::kOperation, ControlTunnel::kOperation});
   add("control", control_operations());
   add("console", Console::operations());
   add("metrics", std::array{kMetricsOperation});

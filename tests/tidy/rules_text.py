@@ -26,7 +26,8 @@ PRINTS_AS_IT_IS = tuple("tools/skein/%s" % path for path in (
     "commands/service_logs.cpp", "commands/stack_commands.cpp", "commands/system_commands.cpp", "format/terminal.cpp",
     "format/terminal.h", "format/frame_reader.cpp", "format/inspect.cpp", "format/listing.cpp",
     "format/printable.cpp", "format/printable.h"))
-OPENS_STREAMS = "tools/skein/format/terminal.cpp"
+# The second passes a connection on, for ssh://: its output is no text.
+OPENS_STREAMS = {"tools/skein/format/terminal.cpp", "tools/skein/client/daemon_relay.cpp"}
 STREAM = re.compile(r"\bstd::(cout|cerr|clog|printf|puts|putchar)\b|\bf(printf|puts|putc|write)\("
                     r"|\bSTD(OUT|ERR)_FILENO\b")
 LOG_LINE = re.compile(r'spdlog::(?:debug|info|warn|error|critical)\(\s*"([^"]*)')
@@ -130,7 +131,7 @@ def foreign_text(tree):
         if not path.startswith("tools/skein/"):
             continue
         for number, line in enumerate(blank(tree.text(path)).split("\n"), 1):
-            if path != OPENS_STREAMS and STREAM.search(line):
+            if path not in OPENS_STREAMS and STREAM.search(line):
                 yield Violation(path, number, "foreign-text", "print by Terminal, which escapes what others wrote")
             if path not in PRINTS_AS_IT_IS and re.search(r"\bas_it_is\(", line):
                 yield Violation(path, number, "foreign-text", "let it be escaped, or add the file to the rule's list")

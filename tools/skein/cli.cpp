@@ -2,9 +2,11 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <array>
 #include <ostream>
 
 #include "tools/skein/archive/archive_option.h"
+#include "tools/skein/client/daemon_relay.h"
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/cluster_state.h"
@@ -40,15 +42,43 @@ void allow_repeated_flags(CLI::App& app) {
   }
 }
 
-void describe(CLI::App& app, Session& session) {
+void add_address_flags(CLI::App& app, AddressFlags& flags) {
+  app.add_option("-H,--host", flags.host,
+                 std::string{"Daemon: unix://, tcp:// or ssh:// (default "} + kDefaultHost + ")");
+  app.add_option("-c,--context", flags.context, "Context of Docker's client that names the daemon");
+  app.add_flag("--tls", flags.tls, "Use TLS; implied by --tlsverify");
+  app.add_flag_function(
+      "--tlsverify", [&flags](std::int64_t count) { flags.tls_verify = count > 0; }, "Use TLS and verify the daemon");
+  app.add_option("--tlscacert", flags.ca, "Trust only certificates of this authority (default ~/.docker/ca.pem)");
+  app.add_option("--tlscert", flags.cert, "Certificate of the client (default ~/.docker/cert.pem)");
+  app.add_option("--tlskey", flags.key, "Key of the client (default ~/.docker/key.pem)");
+}
+
+bool has_remote_flags(const AddressFlags& flags) {
+  return flags.tls || flags.tls_verify || !(flags.context + flags.ca + flags.cert + flags.key).empty();
+}
+
+void add_dial_command(CLI::App& app, Session& session) {
+  CLI::App* command = app.get_subcommand("system")->add_subcommand(
+      "dial-stdio", "Connect standard input and output to the daemon, for ssh://");
+  command->callback([&session] {
+    session.action = [&session] {
+      const Result<void> done = dial_stdio(session.host);
+      return done ? kDone : session.complain(done.refusal().text);
+    };
+  });
+}
+
+void describe(CLI::App& app, Session& session, AddressFlags& address) {
   app.name("skein");
   set_help_style(app);
   app.require_subcommand(1);
   app.set_version_flag("-v,--version", "skein version " SKEIN_VERSION);
-  app.add_option("-H,--host", session.host, "Control socket of the daemon (default " + session.host + ")");
+  add_address_flags(app, address);
   app.add_option("--reason", session.reason, "Why, or a ticket: the event log keeps it with the command")
       ->check(check_reason);
   add_system_commands(app, session);
+  add_dial_command(app, session);
   add_container_commands(app, session);
   add_image_commands(app, session);
   add_volume_commands(app, session);
@@ -78,14 +108,44 @@ void describe(CLI::App& app, Session& session) {
 Result<void> check_host(const Terminal& console, const std::string& host) {
   const std::string copy = console.environment(kRehearsalVariable);
   constexpr std::string_view kUnix = "unix://";
-  if (copy.empty() || !host.starts_with(kUnix) || identity_of_socket(host.substr(kUnix.size())) == copy) return {};
+  if (copy.empty() || (host.starts_with(kUnix) && identity_of_socket(host.substr(kUnix.size())) == copy)) return {};
   return Refusal{Errc::forbidden, host + " is not part of this rehearsal; end the rehearsal first (exit)"};
 }
 
-int run_action(CLI::App& app, Session& session, ArchiveOption& archive) {
+// These are about this machine, or about no daemon, while Docker's client may be set to a dockerd or another machine.
+bool follows_docker(const CLI::App& app) {
+  constexpr std::array<std::string_view, 5> kOwn{"completion", "doctor", "help", "machine", "migrate"};
+  const CLI::App& command = *app.get_subcommands().front();
+  const bool dials = command.get_name() == "system" && command.got_subcommand("dial-stdio");
+  return !dials && std::ranges::find(kOwn, command.get_name()) == kOwn.end();
+}
+
+// Empty: the command works through a relay.
+std::string why_only_local(const CLI::App& app) {
+  const CLI::App& command = *app.get_subcommands().front();
+  if (command.get_name() == "doctor") return "skein doctor examines the machine on which it runs";
+  if (command.get_name() == "console") return "skein console opens a port on the daemon's loopback";
+  if (command.get_name() == "rehearse" && command.count("--fail") == 0)
+    return "a rehearsal of commands takes the place of the daemon's socket";
+  return {};
+}
+
+int run_action(CLI::App& app, Session& session, const ArchiveOption& archive, const AddressFlags& flags) {
   if (archive.is_given()) return archive.run(app, session);
+  const auto address = choose_daemon(flags, session.console, kDefaultHost, follows_docker(app));
+  if (!address) return session.complain(address.refusal().text);
+  session.host = address->host;
   if (auto allowed = check_host(session.console, session.host); !allowed)
     return session.complain(allowed.refusal().text);
+  std::unique_ptr<DaemonRelay> relay;
+  if (needs_relay(*address)) {
+    auto opened = DaemonRelay::open(*address);
+    if (!opened) return session.fail(opened.refusal());
+    if (const std::string why = why_only_local(app); !why.empty())
+      return session.complain(why + ": run it on that node, not for " + session.host);
+    relay = *std::move(opened);
+    session.host = relay->host();
+  }
   auto client = ControlClient::to(session.host);
   if (!client) return session.fail(client.refusal());
   session.client = std::move(*client);
@@ -101,7 +161,8 @@ int run(const std::vector<std::string>& arguments, Terminal& console, ProgramNam
   const std::string from_environment = console.environment("SKEIN_HOST");
   Session session{console, from_environment.empty() ? kDefaultHost : from_environment, nullptr, nullptr};
   CLI::App app{"Skein: manage containers, the cluster and its event log"};
-  describe(app, session);
+  AddressFlags address;
+  describe(app, session, address);
   ArchiveOption archive;
   archive.add_to(app);
   if (!arguments.empty() && arguments.front() == kCompleteWord)
@@ -112,7 +173,8 @@ int run(const std::vector<std::string>& arguments, Terminal& console, ProgramNam
   const auto try_docker_client = [&] {
     if (name != ProgramName::docker) return;
     if (from_environment.empty() && app.count("--host") == 0) context = docker_context(console);
-    const bool is_remote = session.host.starts_with("tcp://") || session.host.starts_with("ssh://");
+    const std::string& host = address.host.empty() ? session.host : address.host;
+    const bool is_remote = host.starts_with("tcp://") || host.starts_with("ssh://") || has_remote_flags(address);
     needs_docker = !context.empty() || is_remote || needs_docker_client(app);
     if (needs_docker) become_docker_client(arguments, console);
   };
@@ -130,7 +192,7 @@ int run(const std::vector<std::string>& arguments, Terminal& console, ProgramNam
   if (!context.empty()) return with_advice(session.complain(printable("cannot use the context {}", context)));
   if (const std::string why = needs_docker ? other_meaning(app) : ""; !why.empty())
     return with_advice(session.misuse(why));
-  return with_advice(run_action(app, session, archive));
+  return with_advice(run_action(app, session, archive, address));
 }
 
 }  // namespace skein::cli

@@ -1,6 +1,6 @@
 // The skein program: parses its arguments, runs the command they name, returns the exit code.
 //
-// --host, else SKEIN_HOST, else unix:///run/skein/control.sock. Throws nothing.
+// client/daemon_address.h chooses the daemon. Throws nothing.
 #pragma once
 #include <string>
 #include <vector>

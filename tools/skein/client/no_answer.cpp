@@ -5,6 +5,8 @@
 #include <cerrno>
 #include <string_view>
 
+#include "tools/skein/client/daemon_relay.h"
+
 namespace skein::cli {
 namespace {
 
@@ -15,14 +17,17 @@ std::string unreachable(const std::string& host, std::string_view daemon) {
 }  // namespace
 
 Refusal no_answer_at(const std::string& host, const char* daemon) {
+  if (const auto failure = DaemonRelay::failure_at(host)) return *failure;
   constexpr std::string_view kUnix = "unix://";
   const std::string path = host.starts_with(kUnix) ? host.substr(kUnix.size()) : host;
   if (::access(path.c_str(), R_OK | W_OK) != 0 && errno == EACCES)
-    return {Errc::forbidden, unreachable(host, daemon) + ": permission denied. Try it with sudo."};
+    return {Errc::forbidden,
+            unreachable(host, daemon) + ": permission denied. Try it with sudo, or join the group docker."};
   return {Errc::unavailable, unreachable(host, daemon) + ". Is " + daemon + " running?"};
 }
 
 Refusal cut_off_at(const std::string& host, const char* daemon) {
+  if (const auto failure = DaemonRelay::failure_at(host)) return *failure;
   return {Errc::unavailable, unreachable(host, daemon) + ": it has stopped."};
 }
 
