@@ -117,7 +117,8 @@ class KeptOutputTest(unittest.TestCase):
         one, two = self.one, self.two
         self.create("probe", "true", "--replicas", "0")
         self.create("rare", "echo once", *ON_TWO)
-        self.create("rotated", "seq 1 200; echo end", "--log-opt", "max-size=1k", "--log-opt", "max-file=2", *ON_TWO)
+        self.create("rotated", "seq 1 200; echo end", "--log-driver", "json-file", "--log-opt", "max-size=1k",
+                    "--log-opt", "max-file=2", *ON_TWO)
         self.create("large", "seq 1 2000; echo end", *ON_TWO)
         self.create("many", "seq 1 120; echo end", "--replicas", "4", *ON_TWO)
         for name, text, count in (("rare", "once", 1), ("rotated", "| end", 1), ("large", "| end", 1),

@@ -37,7 +37,7 @@ class RemoteClientTest(unittest.TestCase):
         for name in ("ana", "eve"):
             shutil.copy(cls.home + "/ca.pem", cls.home + "/" + name)
         write(cls.home + "/rules.json", json.dumps({"rules": [
-            {"deny": ["service rm", "service logs"], "labels": {"tier": "prod"}, "message": "not in production"}]}))
+            {"deny": ["service rm", "service logs"], "labels": ["tier=prod"], "message": "not in production"}]}))
         write(cls.home + "/daemon.json", "{}")
         node.flags += ["-H", "unix://" + node.socket, "-H", "tcp://0.0.0.0:2376", "--group", GROUP, "--access-rules",
                        cls.home + "/rules.json", "--config-file", cls.home + "/daemon.json",
