@@ -13,6 +13,7 @@
 #include "actors/agent/session_actor.h"
 #include "actors/agent/volumes_actor.h"
 #include "actors/base/caf_system.h"
+#include "actors/base/problem_messages.h"
 #include "actors/manager/local_endpoint.h"
 #include "actors/manager/manager_actors.h"
 #include "actors/manager/manager_gateway.h"
@@ -42,6 +43,10 @@ class NodeSystem::Impl final : public SwarmAttachments, public std::enable_share
   void stop_manager();
   void leave() { caf::anon_send(session_, LeaveSwarm{}); }
   void show(NodeDescription now);
+  void show_problems(ProblemList all) {
+    caf::anon_send(caf::actor_cast<OwnProblemsTaker>(session_),
+                   OwnProblems{std::make_shared<const ProblemList>(std::move(all))});
+  }
   void follow_containers();
   void follow_accesses();
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container) override;
@@ -234,6 +239,7 @@ std::shared_ptr<Gateway> NodeSystem::gateway() const { return impl_->gateway(); 
 std::shared_ptr<ManagerEndpoint> NodeSystem::endpoint() const { return impl_->endpoint(); }
 void NodeSystem::leave() { impl_->leave(); }
 void NodeSystem::show(NodeDescription now) { impl_->show(std::move(now)); }
+void NodeSystem::show_problems(ProblemList all) { impl_->show_problems(std::move(all)); }
 void NodeSystem::stop() { impl_->stop(); }
 
 }  // namespace skein

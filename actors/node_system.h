@@ -82,9 +82,10 @@ class NodeSystem {
   std::shared_ptr<Gateway> gateway() const;           // null unless a manager
   std::shared_ptr<ManagerEndpoint> endpoint() const;  // likewise
 
-  void show(NodeDescription now);  // what this machine and its certificate are now; the leader hears of changes
-  void leave();                    // tells the leader that this node leaves for good; stop() is to follow
-  void stop();                     // ends all actors and waits for them; containers run on
+  void show(NodeDescription now);       // what this machine and its certificate are now; the leader hears of changes
+  void show_problems(ProblemList all);  // that this node finds in itself; any thread
+  void leave();                         // tells the leader that this node leaves for good; stop() is to follow
+  void stop();                          // ends all actors and waits for them; containers run on
 
  private:
   class Impl;

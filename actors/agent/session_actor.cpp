@@ -10,8 +10,10 @@
 #include <optional>
 
 #include "actors/agent/agent_log_relay.h"
+#include "actors/agent/manager_message_sink.h"
 #include "actors/agent/node_watch.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/problem_messages.h"
 #include "actors/base/watch_messages.h"
 #include "actors/plan/network/encoded_changes.h"
 #include "actors/plan/node/leader_search.h"
@@ -54,26 +56,13 @@ struct SessionState {
   std::string leader_id;
   bool other_managers = false;  // than the one that leads
   std::int64_t searching_since_ns = 0;
-  std::string last_refusal;  // in this search
-  bool unconfirmed = false;  // Welcome.unconfirmed of the last session
+  std::string last_refusal;                     // in this search
+  bool unconfirmed = false;                     // Welcome.unconfirmed of the last session
+  std::shared_ptr<const ProblemList> problems;  // null: this node does not look for any
 };
 
-using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain)>>;
+using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems)>>;
 using SessionSelf = WatchingSession::stateful_pointer<SessionState>;
-
-// What a manager says in one attempt, as messages to this actor.
-class MessageSink final : public Sink<wire::ToAgent> {
- public:
-  MessageSink(SessionActor session, std::uint64_t attempt) : session_{std::move(session)}, attempt_{attempt} {}
-  void put(std::shared_ptr<const wire::ToAgent> message) override {
-    caf::anon_send(session_, FromManager{attempt_, std::move(message)});
-  }
-  void end(const Refusal& why) override { caf::anon_send(session_, SessionEnded{attempt_, why}); }
-
- private:
-  const SessionActor session_;
-  const std::uint64_t attempt_;
-};
 
 std::int64_t steady_ns(SessionSelf self) {
   return std::chrono::nanoseconds{self->clock().now().time_since_epoch()}.count();
@@ -132,7 +121,7 @@ std::optional<std::string> next_manager(SessionState& state) {
 
 void ask_next(SessionSelf self) {
   SessionState& state = self->state;
-  const auto sink = std::make_shared<MessageSink>(SessionActor{self}, ++state.attempt);
+  const auto sink = std::make_shared<ManagerMessageSink>(SessionActor{self}, ++state.attempt);
   state.phase = Phase::asking;
   if (state.endpoint && !std::exchange(state.endpoint_asked, true)) {
     state.addr.clear();
@@ -264,6 +253,11 @@ void say_containers(SessionSelf self, CatalogReport report) {
   put(self, [&](wire::FromAgent& message) { *message.mutable_catalog_report() = std::move(report); });
 }
 
+void say_own_problems(SessionSelf self) {
+  if (self->state.phase != Phase::attending || !self->state.problems) return;
+  put(self, [&](wire::FromAgent& message) { *message.mutable_problems() = *self->state.problems; });
+}
+
 void report_routes_to(EntryProxy& entry, const FromAgentSink& leader, const WorldPtr& world) {
   entry.report_to([leader, world](RouteReport report) {
     auto message = std::make_shared<wire::FromAgent>();
@@ -305,6 +299,7 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   self->send(state.args.agent, SessionOpened{NodeSession{self}});
   if (state.args.catalog != nullptr) say_containers(self, state.args.catalog->own_containers());
   if (state.args.access != nullptr) state.args.access->session_opened();
+  say_own_problems(self);
   if (state.args.volumes) self->send(state.args.volumes, VolumeSessionOpened{state.to_manager});
   if (state.args.entry != nullptr) report_routes_to(*state.args.entry, state.to_manager, state.args.world);
 }
@@ -482,6 +477,10 @@ WatchingSession::behavior_type session(SessionSelf self, const SessionArgs& args
       [self](const GiveLogCredit& given) { self->state.logs->give_credit(given.credit, self->state.to_manager); },
       [self](const OwnContainersChanged& changed) { say_containers(self, changed.report); },
       [self](const ReportAccesses& accesses) { report_accesses(self, accesses); },
+      [self](const OwnProblems& own) {
+        self->state.problems = own.all;
+        say_own_problems(self);
+      },
       [self](SessionTick tick) { on_tick(self, tick); },
       [self](WatchAgain again) {
         if (again.timer != self->state.watch_timer) return;

@@ -4,6 +4,7 @@
 // receives     FromManager, SessionEnded   from the wire: what the manager asked says; those of an earlier attempt are
 //                                          ignored
 //              Reports          from the agent; lost without a session, told again by the agent when one opens
+//              OwnProblems      from the node: what it finds wrong with itself
 //              HelloChanged     from the node: description, address, manager_addr
 //              EndpointChanged      from the node: the manager half on this node has begun or ended
 //              LookForLeader    from leadership on this node, which leads now: no need to wait or to ask others

@@ -69,6 +69,7 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   start_routes();
   start_services();
   start_nodes();
+  if (args_.world->certificates) start_problems();
   args_.seed.reset();
   finish_root_change(0);
 }
@@ -81,6 +82,7 @@ LeaderActors::~LeaderActors() {
   end_actor(watch_);
   end_actor(revert_);
   if (certificates_) end_actor(certificates_);
+  if (problems_) end_actor(problems_);
   end_actor(catalog_);
   end_actor(routes_);
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
@@ -120,6 +122,12 @@ void LeaderActors::start_routes() {
   for (const auto& [task, spec] : args_.seed->tasks)
     states->push_back({{Aggregate::task, task->id(), false, task}, spec});
   caf::anon_send(routes_, RouteStates{index_, std::move(states)});
+}
+
+void LeaderActors::start_problems() {
+  problems_ = spawn_problems(parent_, {args_.node_id, args_.world, args_.log, args_.seed, args_.table,
+                                       [to = scheduler_](const Submit& submit) { caf::anon_send(to, submit); },
+                                       [to = routes_](const Submit& submit) { caf::anon_send(to, submit); }});
 }
 
 void LeaderActors::start_services() {
@@ -225,6 +233,7 @@ void LeaderActors::attend(const Attends& attends) {
 }
 
 void LeaderActors::hear(const NodeSaid& said) {
+  if (problems_ && said.message->has_problems()) caf::anon_send(problems_, said);
   if (const auto node = node_actors_.find(said.node_id); node != node_actors_.end()) caf::anon_send(node->second, said);
 }
 
@@ -254,7 +263,15 @@ void LeaderActors::route(const LogCreditFor& credit) {
 
 // ---- commands ------------------------------------------------------------------------------------------------------
 
+void LeaderActors::read_problems(const Submit& submit) {
+  if (problems_) return caf::anon_send(problems_, submit);
+  read_([submit, now = args_.world->clock->now()](const View& view) {
+    submit.reply(problems_of_view(view, *submit.command, now));
+  });
+}
+
 void LeaderActors::submit(const Submit& submit) {
+  if (submit.command->has_read_problems()) return read_problems(submit);
   if (submit.command->has_read_route_status()) return caf::anon_send(routes_, submit);
   if (aggregate_of(*submit.command) != Aggregate::certificate) return commands_->submit(submit);
   if (certificates_) return caf::anon_send(certificates_, submit);
@@ -336,6 +353,7 @@ void LeaderActors::follow(const FoldedRecord& record) {
 
 void LeaderActors::tell(const FoldedRecords& records) {
   if (has_had_routes_) caf::anon_send(routes_, records);
+  if (problems_) caf::anon_send(problems_, records);
   for (const FoldedRecordPtr& record : *records)
     if (certificates_ && concerns_certificates(*record)) caf::anon_send(certificates_, CertificateInputs{record});
   const auto concerns_networks = [](const FoldedChange& folded) { return !row_of(folded.change.kind).generic; };

@@ -25,6 +25,7 @@
 #include "actors/leader/command_router.h"
 #include "actors/leader/image_recorder.h"
 #include "actors/leader/membership_actor.h"
+#include "actors/leader/problems_actor.h"
 #include "actors/leader/reaper_actor.h"
 #include "actors/leader/revert_actor.h"
 #include "actors/plan/node/root_change.h"
@@ -83,6 +84,8 @@ class LeaderActors {
   CommandParts command_parts();
   void start_nodes();
   void start_routes();
+  void start_problems();
+  void read_problems(const Submit& submit);
   void start_services();
   void start_service(const std::string& id, ServicePtr service, std::vector<std::pair<TaskPtr, SpecPtr>> tasks);
   void start_node(const NodePtr& node, std::vector<TaskForNode> tasks);
@@ -115,6 +118,7 @@ class LeaderActors {
   bool has_had_routes_ = false;  // in this term; until then the routes actor gets no records
   RevertActor revert_;
   CertificatesActor certificates_;  // null: the World has no ports for them
+  ProblemsActor problems_;          // null likewise: rehearsals and simulations log no problems
   std::map<std::string, NodeActor, std::less<>> node_actors_;
   std::map<std::string, ServiceActor, std::less<>> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)

@@ -6,11 +6,14 @@
 // Pure; any thread. Design: docs/dev/design/problems.md.
 #pragma once
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "events/proto/events.pb.h"
 
 namespace skein::problems {
+
+inline constexpr std::string_view kDiskLow = "node-disk-low";  // the code that a node may report of itself
 
 std::string key_of(const Problem& problem);  // equal for the same problem; begins with the object's id
 Event began(Problem problem);

@@ -34,6 +34,10 @@ std::string_view name_in(const Event& event) {
   switch (event.body_case()) {
     case Event::kAccessLogged:
       return event.access_logged().name();
+    case Event::kProblemBegan:
+      return event.problem_began().problem().name();
+    case Event::kProblemEnded:
+      return event.problem_ended().problem().name();
     case Event::kTagCreated:
       return event.tag_created().tag().name();
     case Event::kTagRemoved:

@@ -8,6 +8,7 @@
 #include "events/domain/cluster.h"
 #include "events/domain/erased_values.h"
 #include "events/domain/erasure.h"
+#include "events/domain/problems.h"
 #include "events/domain/task.h"
 
 namespace skein {
@@ -84,6 +85,7 @@ void Fold::fold_log(const Event& event) {
   if (event.has_membership_changed())
     tables_.managers = {event.membership_changed().peers().begin(), event.membership_changed().peers().end()};
   access::evolve(tables_.access_tokens, event);
+  problems::evolve(tables_.problems, event);
   if (const ServicePtr service = event.has_image_ran() ? tables_.services().get(event.id()) : nullptr) {
     tables_.images.note(event, head_.index, tables_.specs);
     change_of(Aggregate::service, event.id()).state = service;  // unchanged, but stored states have its images with it

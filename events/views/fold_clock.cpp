@@ -161,6 +161,7 @@ void Fold::fold_clock_step(const ClockStepped& stepped) {
   }
   each_table(tables_, move_all);
   for (AccessToken& token : tables_.access_tokens) step.move_token(token);
+  for (Problem& problem : tables_.problems) problem.set_since_ns(std::min(problem.since_ns(), head_.at_ns));
   for (const TaskTable::Number task : tables_.tasks.all()) {
     const TaskPtr before = tables_.tasks.get(task);
     Task after = step.moved(*before);

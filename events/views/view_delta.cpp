@@ -26,6 +26,7 @@ void write_head(const ViewTables& tables, StateDelta& out) {
   if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
   for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
+  for (const Problem& problem : tables.problems) *out.add_problems() = problem;
 }
 
 template <class State>
@@ -96,6 +97,7 @@ class Assembly {
     tables_.erasures = newest.erasures();
     tables_.set_back = {newest.set_back().begin(), newest.set_back().end()};
     tables_.access_tokens = {newest.access_tokens().begin(), newest.access_tokens().end()};
+    tables_.problems = {newest.problems().begin(), newest.problems().end()};
     tables_.removals.restore(newest.removed_nodes());
   }
 

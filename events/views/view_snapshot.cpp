@@ -27,6 +27,7 @@ void read_head(const Snapshot& snapshot, ViewTables& tables) {
   tables.erasures = snapshot.erasures();
   tables.set_back = {snapshot.set_back().begin(), snapshot.set_back().end()};
   tables.access_tokens = {snapshot.access_tokens().begin(), snapshot.access_tokens().end()};
+  tables.problems = {snapshot.problems().begin(), snapshot.problems().end()};
   for (const ServiceImages& images : snapshot.service_images()) tables.images.restore(images);
   if (snapshot.has_cluster()) tables.cluster = std::make_shared<Cluster>(snapshot.cluster());
 }
@@ -83,6 +84,7 @@ FrozenView View::frozen() const {
   if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
   for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
   for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
+  for (const Problem& problem : tables.problems) *out.add_problems() = problem;
   for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
   out.set_state_digest(state_digest());
   return {std::move(out), tables.tasks.bytes()};

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <nlohmann/json.hpp>
 
 #include "actors/node_actors.h"
@@ -39,7 +40,9 @@
 #include "runtime/node/config/reloadable.h"
 #include "runtime/node/daemon_files.h"
 #include "runtime/node/daemon_log.h"
+#include "runtime/node/daemon_networks.h"
 #include "runtime/node/daemon_signals.h"
+#include "runtime/node/figures/usage_sampler.h"
 #include "runtime/node/host_facts.h"
 #include "runtime/node/manager_calls.h"
 #include "runtime/node/metrics.h"
@@ -53,7 +56,6 @@
 #include "runtime/system/service_manager.h"
 #include "runtime/system/system_ports.h"
 #include "runtime/volumes/node_volume_store.h"
-#include "runtime/node/daemon_networks.h"
 
 namespace skein {
 namespace {
@@ -110,6 +112,7 @@ class Daemon {
   std::unique_ptr<AuthorizationPlugins> plugins_;
   std::unique_ptr<CurrentFacts> facts_;
   ManagerCalls manager_calls_;
+  std::unique_ptr<UsageSampler> sampler_;
   std::unique_ptr<SwarmNode> node_;
   std::unique_ptr<StandaloneHost> standalone_;
   std::unique_ptr<EngineApi> api_;
@@ -269,7 +272,10 @@ Result<void> Daemon::open_components() {
   guard_ = std::make_unique<AccessGuard>(*access_log_);
   if (Result<void> taken = take_access_settings(config_); !taken) return taken;
   facts_ = std::make_unique<CurrentFacts>(config_, std::move(facts));
-  Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(swarm_parts(), std::move(*found));
+  sampler_ = std::make_unique<UsageSampler>(executor_->directory(), executor_->live(), clock_, config_.data_root);
+  SwarmParts parts = swarm_parts();
+  parts.usage = std::bind_front(&UsageSampler::ask, sampler_.get());
+  Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(std::move(parts), std::move(*found));
   if (!node) return node.refusal();
   node_ = std::move(*node);
   standalone_ = std::make_unique<StandaloneHost>(*executor_, *actors_, *networks_);
@@ -364,7 +370,9 @@ Result<void> Daemon::open_metrics() {
   Result<int> listening = listen_loopback(address->host, address->port);
   if (!listening) return listening.refusal();
   HttpServer::Options options;
-  options.rules.answer = [this](Request& request) { return answer_metrics(request, node_->gateway().get()); };
+  options.rules.answer = [this](Request& request) {
+    return answer_metrics(request, node_->gateway().get(), *sampler_);
+  };
   metrics_ = std::make_unique<HttpServer>(std::move(options));
   metrics_->accept_on(*listening);
   spdlog::info("metrics: listening url=http://{}/metrics", config_.metrics_addr);
@@ -449,6 +457,7 @@ void Daemon::stop() {
   if (node_) node_->stop();                              // first: calls that wait for the cluster are answered
   if (control_) control_->stop();
   if (metrics_) metrics_->stop();
+  if (sampler_) sampler_->stop();
   if (console_server_) console_server_->stop();
   if (served_catalog_ != nullptr) served_catalog_->end_answers();
   if (catalog_server_) catalog_server_->stop();

@@ -1,4 +1,4 @@
-// Gauges with labels, in the text format of Prometheus. Pure.
+// Metrics with labels, in the text format of Prometheus: gauges, and counters if the name ends with "_total". Pure.
 #pragma once
 #include <fmt/format.h>
 
@@ -13,9 +13,14 @@ class GaugeFamilies {
  public:
   template <class Number>
   void add(std::string_view name, std::string_view help, const std::string& labels, Number value) {
-    std::string& lines = lines_[name];
-    if (lines.empty()) lines = fmt::format("# HELP {0} {1}\n# TYPE {0} gauge\n", name, help);
-    lines += fmt::format("{}{} {}\n", name, labels.empty() ? labels : "{" + labels + "}", value);
+    auto family = lines_.find(name);
+    if (family == lines_.end()) {
+      const char* type = name.ends_with("_total") ? "counter" : "gauge";
+      family = lines_.emplace(name, fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, type)).first;
+    }
+    std::string& lines = family->second.append(name);
+    if (!labels.empty()) lines.append("{").append(labels).append("}");
+    lines += fmt::format(" {}\n", value);
   }
   std::string text() const {
     std::string all;
@@ -24,7 +29,7 @@ class GaugeFamilies {
   }
 
  private:
-  std::map<std::string_view, std::string> lines_;
+  std::map<std::string, std::string, std::less<>> lines_;
 };
 
 inline std::string metric_label(std::string_view key, std::string_view value) {

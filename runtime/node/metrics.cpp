@@ -8,6 +8,8 @@
 
 #include "events/domain/task_state.h"
 #include "runtime/node/certificate_metrics.h"
+#include "runtime/node/figures/cluster_metrics.h"
+#include "runtime/node/figures/usage_metrics.h"
 #include "runtime/node/volume_metrics.h"
 #include "runtime/system/system_ports.h"
 
@@ -75,15 +77,17 @@ std::string metrics_text(Gateway* gateway) {
     gauge(out, fmt::format("swarm_manager_{}_total", row_of(kind).plural), row_of(kind).title, objects);
   gauge(out, "skein_log_index", "Index of the last record applied to the state", numbers.index);
   log_gauges(out, gateway->log_status());
+  out += cluster_metrics_text(*gateway);
   const SystemClock clock;
   if (numbers.cluster) out += certificate_metrics_text(numbers.certificates, *numbers.cluster, clock.now());
   return out + volume_metrics_text(survey_volumes(*gateway, clock.now()));
 }
 
-Response answer_metrics(Request& request, Gateway* gateway) {
+Response answer_metrics(Request& request, Gateway* gateway, UsageSampler& sampler) {
   Router router;
-  router.add(kMetricsOperation, [gateway](const Request&) {
-    return plain_response(200, metrics_text(gateway), "text/plain; version=0.0.4");
+  router.add(kMetricsOperation, [gateway, &sampler](const Request&) {
+    return plain_response(200, metrics_text(gateway) + usage_metrics_text(*sampler.sample(), sampler.data_root()),
+                          "text/plain; version=0.0.4");
   });
   return router.answer(request);
 }

@@ -1,6 +1,6 @@
 // Metrics: this node's numbers in Prometheus' text format, under swarmkit's names (prefix swarm_).
 //
-// Read from the live View when asked for; nothing is counted beside it. Any thread.
+// Read from the live View and the kernel when asked for. Any thread.
 #pragma once
 #include <memory>
 #include <string>
@@ -10,10 +10,12 @@
 
 namespace skein {
 
+class UsageSampler;
+
 inline constexpr Operation kMetricsOperation{"GET", "/metrics", "metrics", Effect::quiet};
 
 std::string metrics_text(Gateway* gateway);  // nullptr: not in a swarm
 // GET /metrics; 404 for anything else.
-Response answer_metrics(Request& request, Gateway* gateway);
+Response answer_metrics(Request& request, Gateway* gateway, UsageSampler& sampler);
 
 }  // namespace skein

@@ -81,6 +81,7 @@ ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, c
     const Node& node = *nodes[at];
     Result<NodeUsage> usage = answers[at] ? read_node_usage(*answers[at], deadline)
                                           : Result<NodeUsage>{invalid(why_no_usage(node, has_leader))};
+    if (usage && request.node() && !usage->has_figures()) usage = invalid("it measures nothing");
     if (!usage) {
       SilentNode& silent = *all.add_silent();
       silent.set_node_id(node.id());

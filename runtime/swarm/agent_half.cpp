@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "events/domain/problems.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/task_sandboxes.h"
 
@@ -19,6 +20,15 @@ std::vector<std::string> ignored_managers(const NodeFile& own) {
   for (const wire::ManagerAddress& manager : own.restore->former)
     if (manager.node_id() != own.node_id) ids.push_back(manager.node_id());
   return ids;
+}
+
+ProblemList own_problems(bool is_disk_low) {
+  ProblemList all;
+  if (!is_disk_low) return all;
+  Problem& problem = *all.add_problems();
+  problem.set_code(std::string{problems::kDiskLow});
+  problem.set_why("the disk of the data root has less than 10 % of its space or 5 % of its inodes left");
+  return all;
 }
 
 PruneRules prune_rules(const ImageRetention& retention) {
@@ -96,12 +106,14 @@ void AgentHalf::start_watches(const NodeFile& file) {
   parts_.executor.volumes().drivers().on_change([this] { describer_.post([this] { show_description(); }); });
   describer_.post([this] { show_description(); });  // a plugin may have answered since the first description
   renewal_.start();
-  disk_watch_ = std::make_unique<DiskWatch>(parts_.settings.data_root, [this](const std::string& trouble) {
+  const auto on_trouble = [this](const std::string& trouble) {
     describer_.call([&] {
       disk_trouble_ = trouble;
       show_description();
     });
-  });
+  };
+  disk_watch_ = std::make_unique<DiskWatch>(parts_.settings.data_root, on_trouble,
+                                            [this](bool is_low) { system_->show_problems(own_problems(is_low)); });
   restore_watch_ = std::make_unique<RestoreWatch>(file, *identity_, enroll_, role_);
   look_at_host_later();
 }

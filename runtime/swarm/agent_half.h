@@ -21,6 +21,7 @@
 #include "runtime/swarm/restore_watch.h"
 #include "runtime/swarm/shared_images.h"
 #include "runtime/swarm/swarm_parts.h"
+#include "runtime/swarm/usage_orders.h"
 #include "runtime/volumes/node_volume_store.h"
 #include "runtime/wire/grpc_session_wire.h"
 
@@ -71,7 +72,8 @@ class AgentHalf {
   ImageExchange image_exchange_{{parts_.images, *shared_images_, parts_.clock, [this] { return credentials(); },
                                  [this] { return role_.status().get()->file; }}};
   NodeLogOrders logs_{parts_.executor.directory(), parts_.images};
-  ApiOrders orders_{logs_, parts_.connect};
+  UsageOrders usage_orders_{logs_, parts_.usage};
+  ApiOrders orders_{usage_orders_, parts_.connect};
   EnrollClient enroll_;
   CertificateSource certificates_{{*identity_, enroll_, role_, parts_.clock, [this] { return gateway(); }}};
   Renewal renewal_;

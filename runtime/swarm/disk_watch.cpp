@@ -23,6 +23,7 @@ constexpr int kHangsAfter = 5;                     // periods of kProbeEveryMs
 constexpr std::uint64_t kFreeBytesMin = std::uint64_t{64} << 20;
 constexpr std::uint64_t kFreePartMin = 50;  // of a small disk: a fiftieth
 constexpr std::uint64_t kFreeInodesMin = 100;
+constexpr std::uint64_t kLowDiskBytes = std::uint64_t{5} << 30;
 
 constexpr const char* kDiskIsFull = "no space left on the disk of the data root";
 constexpr const char* kDiskHangs = "the disk of the data root does not respond";
@@ -50,8 +51,14 @@ bool is_disk_full(const struct statvfs& disk, bool was_full) {
          (counts_inodes && disk.f_favail < factor * kFreeInodesMin);
 }
 
-DiskWatch::DiskWatch(std::string data_root, Changed changed)
-    : root_{std::move(data_root)}, changed_{std::move(changed)} {
+bool is_disk_low(const struct statvfs& disk, bool was_low) {
+  const std::uint64_t fifths = was_low ? 6 : 5;
+  const std::uint64_t bytes_min = std::min<std::uint64_t>(kLowDiskBytes, disk.f_blocks * disk.f_frsize / 10);
+  return disk.f_bavail * disk.f_frsize < bytes_min / 5 * fifths || disk.f_favail < disk.f_files / 100 * fifths;
+}
+
+DiskWatch::DiskWatch(std::string data_root, Changed changed, LowChanged low_changed)
+    : root_{std::move(data_root)}, changed_{std::move(changed)}, low_changed_{std::move(low_changed)} {
   loop_->post([this] {
     probe();
     count_period();
@@ -73,8 +80,12 @@ void DiskWatch::probe() {
   const bool flush = probes_ == 0 || !trouble_.empty(), was_full = found_ == kDiskIsFull;
   const auto ended = std::make_shared<std::promise<void>>();
   probing_ = ended->get_future();
-  prober_->post([this, loop = loop_, root = root_, flush, was_full, ended] {
-    loop->post([this, found = probe_disk(root, flush, was_full)] {
+  prober_->post([this, loop = loop_, root = root_, flush, was_full, was_low = is_low_.value_or(false), ended] {
+    struct statvfs disk = {};
+    const bool is_low = ::statvfs(root.c_str(), &disk) == 0 && is_disk_low(disk, was_low);
+    loop->post([this, is_low, found = probe_disk(root, flush, was_full)] {
+      if (std::exchange(is_low_, is_low) != is_low && low_changed_)
+        reports_.post([this, is_low] { low_changed_(is_low); });
       found_ = found;
       periods_ = 0;
       report();

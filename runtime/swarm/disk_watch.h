@@ -8,6 +8,7 @@
 #include <functional>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "runtime/system/watcher.h"
@@ -17,12 +18,15 @@ namespace skein {
 
 // `was_full`: then twice as much must be free, so that the answer does not change with every small file.
 bool is_disk_full(const struct statvfs& disk, bool was_full);
+// Early enough to act: under 10 % and under 5 GiB are free, or under 5 % of the inodes. `was_low`: a fifth more.
+bool is_disk_low(const struct statvfs& disk, bool was_low);
 
 class DiskWatch {
  public:
   using Changed = std::function<void(const std::string& trouble)>;  // empty: the disk is usable again
-  // `changed` is not called after the destructor has returned.
-  DiskWatch(std::string data_root, Changed changed);
+  using LowChanged = std::function<void(bool is_low)>;              // after the first probe, and with each change
+  // Neither is called after the destructor has returned.
+  DiskWatch(std::string data_root, Changed changed, LowChanged low_changed = {});
   ~DiskWatch();
   DiskWatch(const DiskWatch&) = delete;
   DiskWatch& operator=(const DiskWatch&) = delete;
@@ -35,6 +39,7 @@ class DiskWatch {
 
   const std::string root_;
   const Changed changed_;
+  const LowChanged low_changed_;
   const std::shared_ptr<Watcher> loop_ = std::make_shared<Watcher>();
   std::unique_ptr<WorkPool> prober_ = std::make_unique<WorkPool>(1);
   WorkPool reports_{1};
@@ -42,6 +47,7 @@ class DiskWatch {
   int periods_ = 0;    // since the last probe ended; counted, so that a stopped process does not blame the disk
   std::string found_;  // by the last probe
   std::string trouble_;
+  std::optional<bool> is_low_;
   std::future<void> probing_;  // ready when the last probe has ended
 };
 

@@ -44,6 +44,8 @@ struct SwarmParts {
   EntryProxy* entry = nullptr;
   // A socket to the engine API, for a manager's user. Called on the event loop; empty: such calls are refused.
   std::function<Result<UniqueFd>(const wire::Connect&)> connect = {};
+  // Answers a serialised UsageRequest with a serialised NodeUsage, on another thread. Does not block.
+  std::function<void(const std::string& request, std::function<void(std::string)> answer)> usage = {};
 
   std::string dir() const { return settings.data_root + "/swarm"; }
 };

@@ -15,7 +15,7 @@ DOMAIN = WIRE + ["events/domain", "events/domain/spec"]
 STORE = ["events/store", "events/store/archive", "events/store/lmdb"]
 EVENTS = DOMAIN + STORE + ["events/proof", "events/raft", "events/views"]
 PLAN = ["actors/plan/" + part for part in ("catalog", "certificate", "container", "network", "node", "placement",
-                                           "revert", "route", "service", "volume")]
+                                           "problem", "revert", "route", "service", "volume")]
 ACTORS = EVENTS + PLAN + ["actors/ports", "actors/base"]
 IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/store")]
 CONTAINERS = ["runtime/containers" + part for part in ("", "/drivers", "/files", "/logs", "/oci", "/processes")]

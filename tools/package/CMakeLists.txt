@@ -18,6 +18,7 @@ install(PROGRAMS ${PROJECT_SOURCE_DIR}/tools/quickstart DESTINATION ${CMAKE_INST
         COMPONENT skein)
 install(FILES skein/skeind.service skein/skeind.socket DESTINATION lib/systemd/system COMPONENT skein)
 install(FILES ${PROJECT_BINARY_DIR}/bin/whoami.tar DESTINATION ${CMAKE_INSTALL_DATADIR}/skein COMPONENT skein)
+install(FILES skein/prometheus-rules.yml DESTINATION ${CMAKE_INSTALL_DATADIR}/skein COMPONENT skein)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/events/proto DESTINATION ${CMAKE_INSTALL_DATADIR}/skein/proto/events
         COMPONENT skein FILES_MATCHING PATTERN "*.proto")
 install(DIRECTORY ${made}/share/ DESTINATION ${CMAKE_INSTALL_DATADIR} COMPONENT skein)

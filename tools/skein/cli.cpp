@@ -11,6 +11,7 @@
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/route_commands.h"
+#include "tools/skein/commands/status_command.h"
 #include "tools/skein/completion.h"
 #include "tools/skein/docker_client.h"
 #include "tools/skein/flags/credentials.h"
@@ -90,6 +91,7 @@ void describe(CLI::App& app, Session& session, AddressFlags& address) {
   add_route_commands(app, session);
   add_log_commands(app, session);
   add_backup_commands(app, session);
+  add_status_command(app, session);
   add_why_command(app, session);
   add_diff_command(app, session);
   add_revert_command(app, session);

@@ -60,6 +60,7 @@ std::string usage_of(const CLI::App& command) {
   }
   const auto passed =
       std::ranges::find(kPassedOn, command.get_name(), &std::pair<std::string_view, std::string_view>::first);
+  if (path_of(command) == "skein top") return out + " [CONTAINER [PS OPTIONS]]";
   return command.get_prefix_command() && passed != kPassedOn.end() ? out + " " + std::string{passed->second} : out;
 }
 

@@ -1,41 +1,16 @@
 #include "runtime/api/json/certificate_json.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <utility>
 
-#include "events/domain/settings.h"
+#include "events/domain/certificate_errors.h"
 
 namespace skein {
 namespace {
 
-constexpr std::int64_t kExpiryNotice_ns = kSecondNs * 14 * 86'400;
-
 const char* name_of_source(const CertificateFacts& facts) {
   if (facts.source() == CertificateFacts::SECRET) return "secret";
   return facts.source() == CertificateFacts::AUTHORITY ? "authority" : "cluster";
-}
-
-bool awaits_authority(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
-  if (!settings::is_on(cluster.spec(), settings::kAcmeDirectory) || !state.secret_problem().empty()) return false;
-  const CertificateFacts& facts = state.facts();
-  if (facts.source() != CertificateFacts::AUTHORITY) return facts.source() == CertificateFacts::CLUSTER;
-  return state.renewal_requested() || state.renew_ns() <= now.ns ||
-         facts.origin() != settings::value_of(cluster.spec(), settings::kAcmeDirectory);
-}
-
-// Within two weeks, or a sixth of a shorter lifetime, although nothing has failed.
-std::string expiry_error(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
-  const CertificateFacts& facts = state.facts();
-  const std::int64_t left_ns = facts.not_after_ns() - now.ns;
-  if (left_ns > std::min(kExpiryNotice_ns, (facts.not_after_ns() - facts.not_before_ns()) / 6)) return {};
-  const std::string when =
-      left_ns > 0 ? "it expires at " + rfc3339({facts.not_after_ns()}).substr(0, 19) + "Z" : "it has expired";
-  if (facts.source() == CertificateFacts::SECRET)
-    return when + "; put a new certificate into the secret " + facts.origin();
-  if (facts.source() == CertificateFacts::AUTHORITY && !settings::is_on(cluster.spec(), settings::kAcmeDirectory))
-    return when + ", and is not renewed; name an authority in the setting acme.directory";
-  return state.warning().empty() ? when : when + "; " + state.warning();
 }
 
 Json facts_json(const CertificateFacts& facts) {
@@ -60,16 +35,9 @@ const char* certificate_source_name(const SiteCertificate& state) {
 
 CertificateHealth health_of_certificate(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
   if (state.services().empty()) return {"unused", {}, {}};
-  const bool awaits = awaits_authority(state, cluster, now);
-  CertificateHealth health{"valid", state.secret_problem(), state.warning()};
-  if (health.error.empty()) health.error = state.problem().text();
-  if (health.error.empty() && awaits && cluster.http_authority().account().url().empty())
-    health.error = authority_error(cluster);
-  // No order can be placed, and browsers refuse the certificate in force.
-  if (health.error.empty() && awaits && state.spec().name().starts_with("*.") && !state.has_order() &&
-      state.facts().source() == CertificateFacts::CLUSTER)
-    health.error = std::exchange(health.warning, {});
-  if (health.error.empty()) health.error = expiry_error(state, cluster, now);
+  const bool awaits = certificate::awaits_authority(state, cluster, now);
+  CertificateHealth health{"valid", certificate::error_of(state, cluster, now), state.warning()};
+  if (health.error == health.warning) health.warning.clear();
   if (state.has_order() || (awaits && state.warning().empty())) health.state = "ordering";
   if (!health.error.empty()) health.state = "error";
   if (state.has_facts() && state.facts().not_after_ns() <= now.ns) health.state = "expired";

@@ -206,6 +206,15 @@ std::string other_text(const Event& event) {
       return access_words(event.access_logged());
     case Event::kAccessesDropped:
       return fmt::format("{} accesses were too many to be logged", event.accesses_dropped().count());
+    case Event::kProblemBegan: {
+      const Problem& problem = event.problem_began().problem();
+      return fmt::format("{} {}: {}{}{}", problem.kind(), problem.name(), problem.what(),
+                         problem.why().empty() ? "" : ": ", problem.why());
+    }
+    case Event::kProblemEnded: {
+      const Problem& problem = event.problem_ended().problem();
+      return fmt::format("{} {}: {} is over", problem.kind(), problem.name(), problem.code());
+    }
     case Event::kImageRan:
       return fmt::format("{} is {:.19}", event.image_ran().reference(), event.image_ran().image().id());
     case Event::kTaskFailureDescribed:

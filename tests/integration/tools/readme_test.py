@@ -167,6 +167,6 @@ class DocumentTest(unittest.TestCase):
     def test_the_page_of_metrics_lists_those_of_a_manager(self):
         node = self.lab.daemon("metrics", ["--metrics-addr", "127.0.0.1:9323"]).start()
         node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
-        served = re.findall(r"^# TYPE (\w+) gauge$", node.curl("http://127.0.0.1:9323/metrics")[1], re.MULTILINE)
-        always = text_of("docs/user/metrics.md").split("\n## Certificates\n")[0]
+        served = re.findall(r"^# TYPE (s\w+) gauge$", node.curl("http://127.0.0.1:9323/metrics")[1], re.MULTILINE)
+        always = text_of("docs/user/metrics.md").split("\n## Nodes\n")[0]
         self.assertCountEqual(re.findall(r"^\| `(\w+)", always, re.MULTILINE), served)

@@ -30,7 +30,7 @@ TEST_F(Typing, WhatIsMissingIsNamedAndEndsWith125) {
       {{"run"}, "missing argument: IMAGE\n\nUsage:  skein run [OPTIONS] IMAGE [COMMAND] [ARG...]\n"},
       {{"exec", "web"}, "missing argument: COMMAND\n"},
       {{"access", "create", "bob"}, "missing flag: --read-only\n"},
-      {{"top"}, "missing argument: CONTAINER\n"},
+      {{"container", "top"}, "missing argument: CONTAINER\n"},
       {{"image", "tag", "a"}, "missing argument: TARGET\n"},
       {{"why"}, "specify what to explain\n"},
       {{"cp", "a", "b"}, "either source or target must be in a container, for example web:/etc/hosts\n"},

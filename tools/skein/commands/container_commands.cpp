@@ -12,6 +12,7 @@
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/client/task_containers.h"
 #include "tools/skein/commands/prune_command.h"
+#include "tools/skein/commands/status_command.h"
 #include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/frame_reader.h"
 #include "tools/skein/format/inspect.h"
@@ -258,8 +259,10 @@ int top(Session& session, const Names& words) {
 
 void add_top(CLI::App& parent, Session& session) {
   CLI::App* command = parent.add_subcommand("top", "Display the running processes of a container")->prefix_command();
+  const auto of_cluster = parent.get_parent() == nullptr ? add_cluster_top(*command, session) : nullptr;
   command->callback([=, &session] {
     session.action = [=, &session] {
+      if (const std::optional<int> code = of_cluster ? of_cluster() : std::nullopt) return *code;
       if (const auto fault = fault_in_words(*command, {"CONTAINER"})) return session.misuse(*fault);
       return top(session, command->remaining());
     };

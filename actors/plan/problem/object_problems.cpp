@@ -1,0 +1,150 @@
+#include "actors/plan/problem/object_problems.h"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "actors/plan/node/node_warnings.h"
+#include "events/base/text_encoding.h"
+#include "events/domain/backup.h"
+#include "events/domain/certificate_errors.h"
+#include "events/domain/logged_text.h"
+#include "events/domain/problems.h"
+#include "events/domain/settings.h"
+
+namespace skein::plan {
+namespace {
+
+constexpr std::size_t kProblemTextMax = 500;
+
+using FoundProblems = std::vector<Problem>;
+
+Problem as_critical(Problem problem, bool is_critical = true) {
+  if (is_critical) problem.set_severity(Problem::CRITICAL);
+  return problem;
+}
+
+ProblemObject node_as_object(const Node& node) { return {"node", node.id(), node.description().hostname()}; }
+
+// The clock's warning comes first.
+void add_node_warnings(const Node& node, FoundProblems& found) {
+  const std::string& text = node.status().message();
+  if (text.starts_with(kClockWarning))
+    found.push_back(new_problem("node-clock", node_as_object(node), "its clock is wrong",
+                                text.substr(0, text.find(kWarningSeparator))));
+  if (const std::size_t at = text.find(kIdentityWarning); at != std::string::npos)
+    found.push_back(
+        as_critical(new_problem("node-identity", node_as_object(node), "it exists twice", text.substr(at))));
+}
+
+void add_manager_problems(const View& view, const std::vector<ManagerSeen>& managers, FoundProblems& found) {
+  const auto takes_part = [](const ManagerSeen& one) { return (one.reachable || one.leader) && one.trouble.empty(); };
+  const auto working = static_cast<std::size_t>(std::ranges::count_if(managers, takes_part));
+  const bool has_spare = working > managers.size() / 2 + 1;
+  for (const ManagerSeen& manager : managers) {
+    const NodePtr node = takes_part(manager) ? nullptr : view.node(manager.node_id);
+    if (!node) continue;
+    const std::string what = std::to_string(working) + " of " + std::to_string(managers.size()) + " managers work" +
+                             (has_spare ? "" : "; one more failure ends the quorum");
+    const std::string why = manager.trouble.empty() ? "the leader cannot reach " + manager.addr : manager.trouble;
+    found.push_back(as_critical(new_problem("manager-unreachable", node_as_object(*node), what, why), !has_spare));
+    found.back().set_since_ns(node->down_since_ns());
+  }
+}
+
+void add_volume_problems(const View& view, const VolumeStatusList& statuses, WallTime now, FoundProblems& found) {
+  const Cluster& cluster = *view.cluster();
+  for (const VolumeStatus& status : statuses.volumes())
+    if (!status.problem().empty() && !status.volume_id().empty())
+      found.push_back(new_problem("volume-problem", {"volume", status.volume_id(), status.name()},
+                                  "it cannot be used, or lacks copies", status.problem()));
+  std::string of_cluster;
+  for (const std::string& text : backup::problems(cluster, now)) of_cluster += (of_cluster.empty() ? "" : "; ") + text;
+  if (!of_cluster.empty())
+    found.push_back(new_problem("backup", {"cluster", cluster.id(), "cluster"}, "its backup is missing", of_cluster));
+  // A failure of the whole run is one problem, not one for each volume.
+  if (!of_cluster.empty() && !cluster.backup().failure().starts_with(backup::kVolumesFailed)) return;
+  for (const Object& object : view.objects(Aggregate::volume))
+    if (const std::string why = backup::problem(cluster, *object.as<ClusterVolume>(), now); !why.empty())
+      found.push_back(
+          new_problem("volume-backup", {"volume", object.id(), object.name()}, "its backup is missing", why));
+}
+
+void add_route_problems(const View& view, const RouteStatus& status, FoundProblems& found) {
+  for (const EntryStatus& entry : status.entries())
+    if (entry.state() == EntryStatus::FAILED)
+      found.push_back(as_critical(new_problem("entry-node", {"node", entry.node_id(), entry.hostname()},
+                                              "it does not serve the routes", entry.problem())));
+  for (const RouteProblem& problem : status.problems()) {
+    const std::size_t dot = std::min(problem.key().find('.'), problem.key().size());
+    const ServicePtr service = view.service(problem.key().substr(0, dot));
+    if (!service) continue;
+    found.push_back(as_critical(new_problem("route", {"route", service->id(), service->spec().name()},
+                                            "a route of this service does not work", problem.problem())));
+    found.back().set_detail(problem.key().substr(std::min(dot + 1, problem.key().size())));
+  }
+}
+
+void add_certificate_problems(const View& view, WallTime now, FoundProblems& found) {
+  const Cluster& cluster = *view.cluster();
+  for (const Object& object : view.objects(Aggregate::certificate)) {
+    const SiteCertificate& state = *object.as<SiteCertificate>();
+    const std::string why = state.services().empty() ? "" : certificate::error_of(state, cluster, now);
+    if (why.empty()) continue;
+    const bool has_expired = state.has_facts() && state.facts().not_after_ns() <= now.ns;
+    found.push_back(as_critical(new_problem("certificate", {"certificate", object.id(), object.name()},
+                                            has_expired ? "it has expired" : "it is not renewed", why),
+                                has_expired));
+  }
+  const std::string& of_account = cluster.http_authority().account().problem().text();
+  if (!of_account.empty() && settings::is_on(cluster.spec(), settings::kAcmeDirectory))
+    found.push_back(new_problem("acme-account", {"cluster", cluster.id(), "cluster"},
+                                "its account at the certificate authority does not work", of_account));
+}
+
+}  // namespace
+
+Problem new_problem(const char* code, const ProblemObject& object, std::string what, const std::string& why) {
+  Problem problem;
+  problem.set_code(code);
+  problem.set_kind(object.kind);
+  problem.set_object_id(object.id);
+  problem.set_name(object.name);
+  problem.set_what(std::move(what));
+  problem.set_why(bounded_text(without_passwords(why), kProblemTextMax));
+  return problem;
+}
+
+std::vector<Problem> find_node_problems(const Node& node, const ProblemList& reported) {
+  FoundProblems found;
+  if (node.status().state() == NodeStatus::DOWN) {
+    // A node that was drained first is expected to be down, and no task depends on it.
+    const bool is_drained = node.spec().availability() == NodeSpec::DRAIN;
+    found.push_back(
+        as_critical(new_problem("node-down", node_as_object(node),
+                                is_drained ? "it is down, and drained" : "it is down", node.status().message()),
+                    !is_drained));
+    found.back().set_since_ns(node.down_since_ns());
+    return found;
+  }
+  if (node.status().state() == NodeStatus::READY) add_node_warnings(node, found);
+  const auto low = std::ranges::find(reported.problems(), problems::kDiskLow, &Problem::code);
+  if (const std::string& trouble = node.description().disk_trouble(); !trouble.empty())
+    found.push_back(as_critical(new_problem("node-disk", node_as_object(node), "it takes no new tasks", trouble)));
+  else if (low != reported.problems().end())
+    found.push_back(new_problem("node-disk-low", node_as_object(node), "its disk is nearly full", low->why()));
+  return found;
+}
+
+std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurvey& survey, WallTime now) {
+  FoundProblems found;
+  if (!view.cluster()) return found;
+  add_manager_problems(view, survey.managers, found);
+  add_volume_problems(view, survey.volumes, now, found);
+  add_route_problems(view, survey.routes, found);
+  add_certificate_problems(view, now, found);
+  return found;
+}
+
+}  // namespace skein::plan

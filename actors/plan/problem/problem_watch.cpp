@@ -1,0 +1,103 @@
+#include "actors/plan/problem/problem_watch.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "events/domain/problems.h"
+
+namespace skein::plan {
+
+void read_services(const View& view, std::vector<MarkedService>& marked) {
+  for (MarkedService& each : marked) {
+    each.service = view.service(each.id);
+    if (each.service && (each.needs_tasks || !has_settled_tasks(view, *each.service)))
+      each.tasks = view.tasks_of_service(each.id);
+  }
+}
+
+void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
+  if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
+    const auto service = services_.find((*task)->service_id());
+    if (service == services_.end()) return;
+    if (!change.removed) service->second.failures.note(*service->second.state, *task);
+    marked_.insert(service->first);
+  } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
+    if (change.removed) {
+      nodes_.erase(change.id);
+      return book_.set(change.id, {}, now_ns);
+    }
+    NodeAndReport& known = nodes_[change.id];
+    known.state = *node;
+    book_.set(change.id, find_node_problems(**node, known.reported), now_ns);
+  } else if (change.kind == Aggregate::service) {
+    follow_service(change, now_ns);
+  }
+}
+
+void ProblemWatch::follow_service(const Change& change, std::int64_t now_ns) {
+  WatchedService& service = services_[change.id];
+  service.state = std::get<ServicePtr>(change.state);
+  if (!change.removed) return (void)marked_.insert(change.id);
+  look_again_at(change.id, service, 0);
+  services_.erase(change.id);
+  marked_.erase(change.id);
+  book_.set(change.id, {}, now_ns);
+}
+
+// The times of failures were those of the other clock, so the streaks begin anew.
+void ProblemWatch::follow(const Event& event, std::int64_t now_ns) {
+  book_.follow(event);
+  if (!event.has_clock_stepped()) return;
+  book_.restart_delays(now_ns);
+  for (auto& [id, service] : services_) {
+    service.failures.by_slot.clear();
+    marked_.insert(id);
+  }
+}
+
+void ProblemWatch::hear(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns) {
+  const auto node = nodes_.find(node_id);
+  if (node == nodes_.end()) return;
+  ProblemList& kept = node->second.reported;
+  kept.Clear();
+  const auto low = std::ranges::find(reported.problems(), problems::kDiskLow, &Problem::code);
+  if (low != reported.problems().end())
+    *kept.add_problems() = new_problem("node-disk-low", {"node", {}, {}}, {}, low->why());
+  book_.set(node_id, find_node_problems(*node->second.state, kept), now_ns);
+}
+
+std::int64_t ProblemWatch::next_look_ns(std::int64_t now_ns) const {
+  if (!marked_.empty()) return now_ns;
+  return timed_.empty() ? 0 : timed_.begin()->first;
+}
+
+std::vector<MarkedService> ProblemWatch::take_marked(std::int64_t now_ns) {
+  while (!timed_.empty() && timed_.begin()->first <= now_ns)
+    marked_.insert(std::move(timed_.extract(timed_.begin()).value().second));
+  std::vector<MarkedService> taken;
+  for (const std::string& id : std::exchange(marked_, {}))
+    taken.push_back({id, !services_.at(id).failures.empty(), nullptr, std::nullopt});
+  return taken;
+}
+
+void ProblemWatch::look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns) {
+  timed_.erase({std::exchange(service.look_again_ns, at_ns), id});
+  if (at_ns != 0) timed_.emplace(at_ns, id);
+}
+
+void ProblemWatch::judge(const std::vector<MarkedService>& read, std::int64_t now_ns) {
+  const HostnameOf hostname_of = [this](const std::string& id) {
+    const auto node = nodes_.find(id);
+    return node == nodes_.end() ? id : node->second.state->description().hostname();
+  };
+  for (const MarkedService& each : read) {
+    const auto service = services_.find(each.id);
+    if (!each.service || service == services_.end()) continue;
+    ServiceFindings found = find_service_problems(*each.service, each.tasks ? &*each.tasks : nullptr,
+                                                  service->second.failures, hostname_of, now_ns);
+    look_again_at(each.id, service->second, found.look_again_ns);
+    book_.set(each.id, std::move(found.problems), now_ns);
+  }
+}
+
+}  // namespace skein::plan

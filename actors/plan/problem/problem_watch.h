@@ -1,0 +1,64 @@
+// ProblemWatch: finds the problems of a cluster, and looks only at what has changed.
+//
+// Nodes are judged as their records arrive. A service is marked, and judged when its owner brings its tasks from the
+// View: take_marked(), read_services() on the View's thread, judge(). Pure: times are handed in.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/plan/problem/object_problems.h"
+#include "actors/plan/problem/problem_book.h"
+#include "actors/plan/problem/service_problems.h"
+
+namespace skein::plan {
+
+struct MarkedService {
+  std::string id;
+  bool needs_tasks = false;                   // even if they are settled
+  ServicePtr service;                         // set by read_services(); null: it is gone
+  std::optional<std::vector<TaskPtr>> tasks;  // likewise; nullopt: they are settled
+};
+void read_services(const View& view, std::vector<MarkedService>& marked);
+
+class ProblemWatch {
+ public:
+  ProblemWatch(const std::vector<Problem>& logged, std::int64_t now_ns) : book_{logged, now_ns} {}
+
+  void follow(const Change& change, std::int64_t now_ns);
+  void follow(const Event& event, std::int64_t now_ns);
+  void hear(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns);
+
+  // When take_marked() has something; 0: only after a change.
+  std::int64_t next_look_ns(std::int64_t now_ns) const;
+  std::vector<MarkedService> take_marked(std::int64_t now_ns);
+  void judge(const std::vector<MarkedService>& read, std::int64_t now_ns);
+  void set_surveyed(std::vector<Problem> found, std::int64_t now_ns) { book_.set({}, std::move(found), now_ns); }
+
+  const ProblemBook& book() const { return book_; }
+
+ private:
+  struct WatchedService {
+    ServicePtr state;
+    ServiceFailures failures;
+    std::int64_t look_again_ns = 0;
+  };
+  struct NodeAndReport {
+    NodePtr state;
+    ProblemList reported;
+  };
+  void follow_service(const Change& change, std::int64_t now_ns);
+  void look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
+
+  ProblemBook book_;
+  std::map<std::string, NodeAndReport> nodes_;
+  std::map<std::string, WatchedService> services_;
+  std::set<std::string> marked_;
+  std::set<std::pair<std::int64_t, std::string>> timed_;  // look_again_ns, service
+};
+
+}  // namespace skein::plan

@@ -1,0 +1,213 @@
+// Which problems are found and logged, told by example over a small View in virtual time.
+#include "actors/plan/problem/problem_watch.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace skein::plan {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+class ProblemWatchTest : public testing::Test {
+ protected:
+  void create(ServiceSpec spec = {}) {
+    spec.set_name("web");
+    if (spec.mode_case() == ServiceSpec::MODE_NOT_SET) spec.mutable_replicated()->set_replicas(1);
+    *event("web").mutable_service_created()->mutable_spec() = std::move(spec);
+    commit();
+  }
+  // Replaces the last task.
+  void add_task() {
+    const std::string before = task_;
+    task_ = "task" + std::to_string(view.index().value());
+    TaskCreated& created = *event(task_).mutable_task_created();
+    const ServicePtr service = view.service("web");
+    created.set_service_id("web");
+    created.set_spec_version(service->spec_version());
+    created.set_slot(1);
+    created.set_desired(service->spec().has_replicated_job() ? TASK_COMPLETE : TASK_RUNNING);
+    created.set_state(TASK_PENDING);
+    created.set_job_iteration(service->job_status().iteration());
+    created.set_replaces(before);
+    if (!before.empty()) event(before).mutable_task_reaped();  // as with a history limit of 0
+    commit();
+  }
+  void observe(TaskState state, const std::string& error = {}) {
+    TaskStatus& status = *event(task_).mutable_task_observed()->mutable_status();
+    status.set_state(state);
+    status.set_error(error);
+    status.set_at_ns(now_ns);
+    commit();
+  }
+  void crash_after(int seconds) {
+    observe(TASK_RUNNING);
+    pass(seconds);
+    observe(TASK_FAILED, "task: non-zero exit (3)");
+    add_task();
+    pass(5);
+  }
+  // As the actor does.
+  void pass(int seconds) {
+    for (; seconds > 0; --seconds) {
+      now_ns += kSecondNs;
+      std::vector<MarkedService> marked = watch.take_marked(now_ns);
+      looks += marked.size();
+      read_services(view, marked);
+      watch.judge(marked, now_ns);
+      for (Event& due : watch.book().due(now_ns)) {
+        logged.push_back(due.has_problem_began() ? "+" + due.problem_began().problem().code()
+                                                 : "-" + due.problem_ended().problem().code());
+        *record_.add_events() = std::move(due);
+      }
+      if (!record_.events().empty()) commit();
+    }
+  }
+  std::vector<std::string> present() const {
+    std::vector<std::string> codes;
+    for (const Problem& problem : watch.book().present()) codes.push_back(problem.code());
+    return codes;
+  }
+  void change_leader() {
+    view = View::from_snapshot(view.to_snapshot());
+    watch = ProblemWatch{view.problems(), now_ns};
+    watch.follow(Change{Aggregate::service, "web", false, view.service("web")}, now_ns);
+  }
+  Event& event(const std::string& id) {
+    Event& added = *record_.add_events();
+    added.set_id(id);
+    return added;
+  }
+  void commit() {
+    record_.set_index(view.index().value() + 1);
+    record_.set_term(1);
+    record_.set_at_ns(++now_ns);
+    for (const Change& change : view.apply(record_)) watch.follow(change, now_ns);
+    for (const Event& each : record_.events()) watch.follow(each, now_ns);
+    record_.Clear();
+  }
+
+  std::int64_t now_ns = 1000 * kSecondNs;
+  View view;
+  ProblemWatch watch{{}, now_ns};
+  std::vector<std::string> logged;
+  std::size_t looks = 0;
+
+ private:
+  Record record_;
+  std::string task_;
+};
+
+TEST_F(ProblemWatchTest, ASlowStartIsAProblemOnlyAfterFiveMinutes) {
+  create();
+  add_task();
+  observe(TASK_PREPARING);
+  pass(290);
+  EXPECT_THAT(present(), IsEmpty());
+  pass(60);
+  observe(TASK_RUNNING);
+  pass(20);
+  EXPECT_THAT(logged, ElementsAre("+service-replicas", "-service-replicas"));
+}
+
+TEST_F(ProblemWatchTest, AServiceThatRunsIsNotLookedAtAgain) {
+  create();
+  add_task();
+  observe(TASK_RUNNING);
+  pass(1000);
+  EXPECT_EQ(looks, 1U);
+  EXPECT_EQ(watch.next_look_ns(now_ns), 0);
+  EXPECT_EQ(watch.book().next_due_ns(), 0);
+}
+
+TEST_F(ProblemWatchTest, OneFailureIsShownButNotLogged) {
+  create();
+  add_task();
+  crash_after(100);
+  EXPECT_THAT(present(), ElementsAre("service-replicas"));
+  observe(TASK_RUNNING);
+  pass(100);
+  EXPECT_THAT(present(), IsEmpty());
+  EXPECT_THAT(logged, IsEmpty());
+}
+
+TEST_F(ProblemWatchTest, ASlowCrashLoopWithoutHistoryIsOneProblem) {
+  create();
+  add_task();
+  for (int n = 0; n < 20; ++n) crash_after(120);
+  EXPECT_THAT(logged, ElementsAre("+service-crash-loop"));
+  observe(TASK_RUNNING);
+  pass(300);
+  EXPECT_THAT(logged, ElementsAre("+service-crash-loop", "-service-crash-loop"));
+  EXPECT_THAT(view.problems(), IsEmpty());
+}
+
+TEST_F(ProblemWatchTest, ANewLeaderRepeatsNothingAndEndsWhatIsOver) {
+  create();
+  add_task();
+  observe(TASK_PENDING, "no suitable node (insufficient resources on 1 node)");
+  pass(60);
+  change_leader();
+  pass(60);
+  EXPECT_THAT(logged, ElementsAre("+service-unplaceable"));
+  const StateDelta whole = view.whole_state();
+  EXPECT_EQ(View::from_deltas({&whole, 1}).problems().size(), 1U);
+  observe(TASK_RUNNING);
+  change_leader();
+  pass(20);
+  EXPECT_THAT(logged, ElementsAre("+service-unplaceable", "-service-unplaceable"));
+}
+
+TEST_F(ProblemWatchTest, AFailedRunIsAProblemUntilALaterOneIsComplete) {
+  ServiceSpec job;
+  job.mutable_replicated_job()->set_total_completions(1);
+  job.mutable_task()->mutable_restart()->set_condition(RestartPolicy::NONE);
+  create(job);
+  add_task();
+  observe(TASK_FAILED, "task: non-zero exit (1)");
+  pass(60);
+  event("web").mutable_service_job_due();
+  commit();
+  add_task();
+  observe(TASK_RUNNING);
+  pass(600);
+  EXPECT_THAT(logged, ElementsAre("+job-failed"));
+  observe(TASK_COMPLETE);
+  pass(20);
+  EXPECT_THAT(logged, ElementsAre("+job-failed", "-job-failed"));
+}
+
+TEST_F(ProblemWatchTest, TheLogHasABoundedNumberOfOpenProblems) {
+  std::vector<Problem> many;
+  many.reserve(kLoggedProblemsMax + 5);
+  for (std::size_t n = 0; n < kLoggedProblemsMax + 5; ++n)
+    many.push_back(new_problem("volume-problem", {"volume", std::to_string(n), "v"}, "", ""));
+  watch.set_surveyed(many, now_ns);
+  pass(60);
+  EXPECT_EQ(view.problems().size(), kLoggedProblemsMax);
+  EXPECT_EQ(present().size(), many.size());
+  EXPECT_EQ(watch.book().next_due_ns(), 0);
+}
+
+TEST(NodeProblemsTest, WarningsOfTheLeaderAreProblemsAndUnknownReportsAreNot) {
+  Node node;
+  node.mutable_status()->set_state(NodeStatus::READY);
+  node.mutable_status()->set_message(
+      "the clock of this node is 2m0s ahead; two machines use the identity of this node");
+  ProblemList reported;
+  reported.add_problems()->set_code("node-down");
+  const std::vector<Problem> found = find_node_problems(node, reported);
+  ASSERT_EQ(found.size(), 2U);
+  EXPECT_EQ(found[0].code(), "node-clock");
+  EXPECT_EQ(found[0].why(), "the clock of this node is 2m0s ahead");
+  EXPECT_EQ(found[1].code(), "node-identity");
+}
+
+}  // namespace
+}  // namespace skein::plan
