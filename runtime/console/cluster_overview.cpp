@@ -5,17 +5,15 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "runtime/api/json/certificate_json.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/event_words.h"
-#include "runtime/api/json/volume_words.h"
+#include "runtime/console/page_request.h"
 #include "runtime/query/live_nodes.h"
 
 namespace skein {
 namespace {
 
 constexpr std::size_t kServicesAtOnce = 50;
-constexpr const char* kStackLabel = "com.docker.stack.namespace";
 
 bool is_over(const Task& task) { return task.desired() > TASK_RUNNING && task.status().state() > TASK_RUNNING; }
 
@@ -36,11 +34,6 @@ void add_tasks(const View& view, ClusterOverview& overview, std::size_t first, s
     for (TaskPtr& task : view.tasks_of_service(service.id()))
       if (!is_over(*task)) overview.tasks.push_back({std::move(task), i});
   }
-}
-
-std::string label_of(const Labels& labels, std::string_view key) {
-  const auto found = std::ranges::find_if(labels, [&](const Label& label) { return label.key() == key; });
-  return found == labels.end() ? std::string{} : found->value();
 }
 
 Json node_json(const Node& node) {
@@ -80,7 +73,7 @@ Json service_json(const Service& service, const ServiceCounts& counts) {
            {"completed", counts.completed},
            {"ports", ports_json(service)},
            {"version", service.spec_version()}};
-  put(out, "stack", label_of(spec.labels(), kStackLabel));
+  put(out, "stack", stack_in_labels(spec.labels()));
   put(out, "update", std::string{name_of(service.update_status().state())});
   put(out, "updateMessage", service.update_status().message());
   return out;
@@ -89,35 +82,18 @@ Json service_json(const Service& service, const ServiceCounts& counts) {
 Json network_json(const Network& network) {
   Json out{{"id", network.id()}, {"name", network.spec().name()}, {"driver", network.spec().driver()}};
   for (const IpamConfig& each : network.ipam()) out["subnets"].push_back(each.subnet());
+  put(out, "stack", stack_in_labels(network.spec().labels()));
+  put(out, "ingress", network.spec().ingress());
   put(out, "internal", network.spec().internal());
   put(out, "attachable", network.spec().attachable());
   return out;
-}
-
-void add_volume_columns(const ClusterVolume& state, Json& row) {
-  row["owner"] = state.owner_hostname();
-  row["availability"] = state.removing() ? "removing" : volume_availability_name(state.spec().availability());
-  row["snapshots"] = state.snapshots_size();
-  row["copies"] = Json::array();
-  for (const VolumeCopy& copy : state.copies()) row["copies"].push_back(copy.hostname());
-  put(row, "movesTo", state.move().has_restores() ? std::string{} : state.move().to_hostname());
-  if (!state.backup().id().empty()) row["backup"] = time_json(state.backup().data_at_ns());
-  put(row, "backupFailure", state.backup().failure());
-}
-
-void add_certificate_columns(const SiteCertificate& state, Json& row) {
-  row["source"] = certificate_source_name(state);
-  row["services"] = texts_json(state.services());
-  row["expires"] = time_json(state.facts().not_after_ns());
-  put(row, "error", state.secret_problem().empty() ? state.problem().text() : state.secret_problem());
 }
 
 Json objects_json(const std::vector<Object>& objects) {
   Json out = Json::array();
   for (const Object& each : objects) {
     out.push_back(Json{{"id", each.id()}, {"name", each.name()}, {"created", time_json(each.created_at_ns())}});
-    if (const auto state = each.as<ClusterVolume>()) add_volume_columns(*state, out.back());
-    if (const auto state = each.as<SiteCertificate>()) add_certificate_columns(*state, out.back());
+    put(out.back(), "stack", stack_in_labels(each.labels()));
   }
   return out;
 }

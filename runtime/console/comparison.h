@@ -1,16 +1,16 @@
-// The data of the console's page Compare: the specs that differ between two moments, with their authors.
-// Threads: blocks the caller's. Errors: those of diff_specs().
+// The data of the console's pages that compare specs: two moments, the versions of a service, and the plan for going
+// back to a moment. None of them changes anything. Values are hidden from readers.
+// Threads: blocks the caller's. Errors: those of diff_specs(), service_versions() and prepare_revert().
 #pragma once
-#include <optional>
-#include <string>
-
-#include "actors/ports/gateway.h"
-#include "runtime/api/json/json_out.h"
+#include "runtime/console/page_request.h"
 
 namespace skein {
 
-// Without `to`: until now. `value_key`: as value_key() gives it for this reader.
-Result<Json> comparison(Gateway& gateway, const std::optional<Moment>& from, const std::optional<Moment>& to,
-                        const std::optional<std::string>& value_key);
+Result<Json> comparison(const PageRequest& page);     // from the moment `from` to `at`
+Result<Json> versions_page(const PageRequest& page);  // of `service`, oldest first
+
+// What `skein revert --to AT` would do, for `stack`, `service` or the whole cluster. Access rules are not checked,
+// because somebody else may give the command, and no registry is asked.
+Result<Json> plan_page(const PageRequest& page);
 
 }  // namespace skein

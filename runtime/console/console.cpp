@@ -8,7 +8,6 @@
 
 #include "events/store/hidden_values.h"
 #include "runtime/api/api_context.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/json/node_json.h"
 #include "runtime/api/json/record_json.h"
@@ -19,10 +18,14 @@
 #include "runtime/console/cluster_overview.h"
 #include "runtime/console/comparison.h"
 #include "runtime/console/event_page.h"
+#include "runtime/console/figure_pages.h"
+#include "runtime/console/inventory_pages.h"
+#include "runtime/console/node_containers.h"
 #include "runtime/console/page_files.h"
 #include "runtime/console/record_proof.h"
+#include "runtime/console/service_output.h"
 #include "runtime/console/timeline.h"
-#include "runtime/control/why.h"
+#include "runtime/console/why_page.h"
 
 namespace skein {
 namespace {
@@ -34,89 +37,39 @@ constexpr std::chrono::milliseconds kLookEvery{250};
 constexpr std::size_t kEventsMax = 500;
 constexpr std::size_t kSpansDefault = 120;
 
-// ---- which moment --------------------------------------------------------------------------------------------------
-
-// `at`: the index of a record, or a time; without it, now.
-Result<std::optional<Moment>> moment_of(const Query& query, const char* key = "at") {
-  const std::string typed = query.get(key);
-  if (typed.empty()) return std::optional<Moment>{};
-  if (typed.find_first_not_of("0123456789") == std::string::npos) {
-    const auto index = query.natural(key);
-    if (!index) return index.refusal();
-    return std::optional<Moment>{LogIndex{**index}};
-  }
-  const auto time = query_time(typed);
-  if (!time) return time.refusal();
-  return std::optional<Moment>{**time};
-}
-
-// Calls `look` with the View at the moment that the request names.
-template <class Look>
-Result<Json> look_at(Gateway& gateway, const Request& request, const Look& look) {
-  const auto at = moment_of(request.target.query);
-  if (!at) return at.refusal();
-  Result<Json> out = Refusal{Errc::fault, "cannot read the state"};
-  const auto reader = [&](const View& view) { out = look(view); };
-  if (!*at) {
-    gateway.read(reader);
-  } else if (auto read = gateway.read_at(**at, reader); !read) {
-    return read.refusal();
-  }
-  return out;
-}
-
 // ---- data ----------------------------------------------------------------------------------------------------------
 
-Result<Json> overview(Gateway& gateway, const Request& request) {
-  const auto at = moment_of(request.target.query);
-  if (!at) return at.refusal();
-  Json out;
-  if (*at) {
-    ClusterOverview then;
-    if (auto read = gateway.read_at(**at, [&](const View& view) { then = overview_of(view); }); !read)
-      return read.refusal();
-    out = overview_to_json(then);
-  } else {
-    out = overview_to_json(overview_now(gateway));
-    out["leader"] = gateway.leader_id();
-  }
+Result<Json> overview(const PageRequest& page) {
+  ClusterOverview found;
+  if (!page.at)
+    found = overview_now(page.gateway);
+  else if (auto read = page.read([&](const View& view) { found = overview_of(view); }); !read)
+    return read.refusal();
+  const LogIndex oldest = page.gateway.first_index();
+  const Result<RecordPtr> first = page.gateway.record(oldest);
+  Json out = overview_to_json(found);
+  if (!page.at) out["leader"] = page.gateway.leader_id();
+  out["now"] = rfc3339(page.now());
+  out["first"] = rfc3339(first ? WallTime{(*first)->at_ns()} : found.time);
+  out["firstIndex"] = oldest.value();
   return out;
 }
 
-Json task_json(const JoinedTask& named) {
-  const Task& task = *named.task;
-  const TaskStatus& status = task.status();
-  Json out{{"id", task.id()},
-           {"service", task.service_id()},
-           {"serviceName", named.service ? named.service->spec().name() : ""},
-           {"slot", task.slot()},
-           {"node", task.node_id()},
-           {"nodeName", named.node ? named.node->description().hostname() : ""},
-           {"state", state_name(status.state())},
-           {"desired", state_name(task.desired())},
-           {"image", named.spec ? named.spec->spec().task().container().image() : ""},
-           {"since", time_json(status.at_ns())},
-           {"created", time_json(task.created_at_ns())}};
-  put(out, "text", status.error().empty() ? status.message() : status.error());
-  put(out, "exitCode", std::int64_t{status.exit_code()});
-  put(out, "outOfMemory", status.oom_killed());
-  return out;
-}
-
-// The tasks of one service or one node, newest first.
-Result<Json> tasks(Gateway& gateway, const Request& request) {
-  const Query& query = request.target.query;
+// The tasks of one service or one node: those that are to run, then the others, each newest first.
+Result<Json> tasks(const PageRequest& page) {
+  const Query& query = page.query();
   std::vector<JoinedTask> found;
-  auto looked = look_at(gateway, request, [&](const View& view) -> Result<Json> {
+  const Result<void> read = page.read([&](const View& view) {
     const std::vector<TaskPtr> all =
         query.has("service") ? view.tasks_of_service(query.get("service")) : view.tasks_on_node(query.get("node"));
     for (const TaskPtr& task : all) found.push_back(join_task(view, task));
-    return Json{};
   });
-  if (!looked) return looked;
-  std::ranges::sort(found, std::greater{}, [](const JoinedTask& each) { return each.task->created_at_ns(); });
+  if (!read) return read.refusal();
+  std::ranges::sort(found, std::greater{}, [](const JoinedTask& each) {
+    return std::pair{each.task->status().state() <= TASK_RUNNING, each.task->created_at_ns()};
+  });
   Json out = Json::array();
-  for (const JoinedTask& each : found) out.push_back(task_json(each));
+  for (const JoinedTask& each : found) out.push_back(shown_task_json(each));
   return out;
 }
 
@@ -140,78 +93,49 @@ Json task_json_for(const View& view, const TaskPtr& task, const ValueKey& key) {
 }
 
 // The object in the format of `docker inspect`.
-Result<Json> object(Gateway& gateway, const Request& request, const ValueKey& key) {
-  const std::string kind = request.capture("kind"), id = request.capture("id");
-  const std::string leader = gateway.leader_id();
-  return look_at(gateway, request, [&](const View& view) -> Result<Json> {
-    if (const auto found = kind == "service" ? view.service(id) : nullptr) return service_json_for(*found, key);
-    if (const auto found = kind == "node" ? view.node(id) : nullptr) return node_to_json(*found, leader);
-    if (const auto found = kind == "network" ? view.network(id) : nullptr) return network_to_json(*found);
-    if (const auto found = kind == "task" ? view.task(id) : nullptr) return task_json_for(view, found, key);
-    return Refusal{Errc::not_found, kind + " " + id + " did not exist at that moment"};
+Result<Json> object(const PageRequest& page) {
+  const std::string kind = page.request.capture("kind"), id = page.request.capture("id");
+  const std::string leader = page.gateway.leader_id();
+  const ValueKey key = page.value_key();
+  Result<Json> out = Refusal{Errc::not_found, kind + " " + id + " did not exist at that moment"};
+  const Result<void> read = page.read([&](const View& view) {
+    if (const auto found = kind == "service" ? view.service(id) : nullptr) out = service_json_for(*found, key);
+    if (const auto found = kind == "node" ? view.node(id) : nullptr) out = node_to_json(*found, leader);
+    if (const auto found = kind == "network" ? view.network(id) : nullptr) out = network_to_json(*found);
+    if (const auto found = kind == "task" ? view.task(id) : nullptr) out = task_json_for(view, found, key);
   });
-}
-
-Result<control::Kind> kind_of(const std::string& word) {
-  const AggregateRow* row = aggregate_named(word);
-  if (row != nullptr && row->removed_by >= 0) return static_cast<control::Kind>(row->listed_as);
-  return Refusal{Errc::invalid, "why needs a task, a service, a node, a secret, a config or a network"};
-}
-
-Result<Reasons> find_reasons(Gateway& gateway, const Request& request) {
-  const auto kind = kind_of(request.capture("kind"));
-  if (!kind) return kind.refusal();
-  const auto at = moment_of(request.target.query);
-  if (!at) return at.refusal();
-  return why(gateway, *kind, request.capture("id"), *at, [] { return false; });
-}
-
-Result<Json> reasons(Gateway& gateway, const Request& request) {
-  const auto found = find_reasons(gateway, request);
-  if (!found) return found.refusal();
-  Json out{{"id", found->id}, {"name", found->name}, {"cutShort", found->cut_short}, {"steps", Json::array()}};
-  const control::Explanation& explanation = found->explanation;
-  out["sentence"] = explanation.sentence();
-  out["notes"] = std::vector<std::string>{explanation.notes().begin(), explanation.notes().end()};
-  EventNames names;
-  gateway.read([&](const View& view) {
-    for (const control::WhyStep& step : found->steps) add_names(step.record(), view, names);
-  });
-  for (const control::WhyStep& step : found->steps) {
-    Json& told = out["steps"].emplace_back(record_to_json(step.record(), names));
-    put(told, "leftOut", std::uint64_t{step.events_left_out()});
-  }
+  if (!read) return read.refusal();
   return out;
 }
 
-Result<Json> events(Gateway& gateway, const Request& request) {
-  const Query& query = request.target.query;
+Result<Json> events(const PageRequest& page) {
+  const Query& query = page.query();
   const auto before = query.natural("before"), count = query.natural("count");
   if (!before) return before.refusal();
   if (!count) return count.refusal();
-  return event_page(gateway, {query.all("filter"), LogIndex{before->value_or(0)},
-                              std::clamp<std::size_t>(count->value_or(100), 1, kEventsMax)});
+  return event_page(page.gateway, {query.all("filter"), LogIndex{before->value_or(0)},
+                                   std::clamp<std::size_t>(count->value_or(100), 1, kEventsMax)});
 }
 
-Result<Json> record(Gateway& gateway, const Request& request) {
-  const auto wanted = request.target.query.natural("index");
+Result<Json> record(const PageRequest& page) {
+  const auto wanted = page.query().natural("index");
   if (!wanted) return wanted.refusal();
-  const auto found = gateway.record(LogIndex{wanted->value_or(0)});
+  const auto found = page.gateway.record(LogIndex{wanted->value_or(0)});
   if (!found) return found.refusal();
   Json out = Json::array();
   for (Json& line : record_lines(**found)) out.push_back(std::move(line));
   return out;
 }
 
-Result<Json> spans(Gateway& gateway, const Request& request) {
-  const Query& query = request.target.query;
+Result<Json> spans(const PageRequest& page) {
+  const Query& query = page.query();
   const auto begin = query_time(query.get("from")), end = query_time(query.get("to"));
   if (!begin) return begin.refusal();
   if (!end) return end.refusal();
   const auto count = query.natural("spans");
   if (!count) return count.refusal();
   const auto line =
-      timeline(gateway, begin->value_or(WallTime{}), end->value_or(WallTime{}), count->value_or(kSpansDefault));
+      timeline(page.gateway, begin->value_or(WallTime{}), end->value_or(WallTime{}), count->value_or(kSpansDefault));
   if (!line) return line.refusal();
   return Json{{"begin", rfc3339(line->begin)}, {"end", rfc3339(line->end)}, {"starts", line->starts}};
 }
@@ -252,7 +176,9 @@ Result<std::vector<LogIndex>> records_to_prove(Gateway& gateway, const Request& 
     if (error != std::errc{} || end != typed.data() + typed.size()) return invalid("not the index of a record");
     return std::vector{LogIndex{index}};
   }
-  const auto found = find_reasons(gateway, request);
+  const auto at = moment_in_query(request.target.query, "at");
+  if (!at) return at.refusal();
+  const auto found = find_reasons(gateway, request, *at);
   if (!found) return found.refusal();
   std::vector<LogIndex> records;
   for (const control::WhyStep& step : found->steps) records.emplace_back(step.record().index());
@@ -308,11 +234,14 @@ Result<GatewayPtr> console_gateway(const ConsolePorts& ports) {
   return Refusal{Errc::unavailable, "This node is not a swarm manager. Open the console of a manager."};
 }
 
-template <Result<Json> (*find)(Gateway&, const Request&)>
+template <Result<Json> (*find)(const PageRequest&)>
 Result<Response> data_route(const ConsolePorts& ports, const Request& request) {
   const Result<GatewayPtr> here = console_gateway(ports);
   if (!here) return here.refusal();
-  const Result<Json> found = find(*gateway_for_reader(request, *here), request);
+  const auto at = moment_in_query(request.target.query, "at");
+  if (!at) return at.refusal();
+  const GatewayPtr filtered = gateway_for_reader(request, *here);
+  const Result<Json> found = find({request, ports.api, *filtered, **here, *at});
   if (!found) return found.refusal();
   return json_response(*found);
 }
@@ -331,23 +260,17 @@ Result<Response> changes_route(const ConsolePorts& ports, const Request& request
   return here ? changes(*here, request) : here.refusal();
 }
 
-Result<Response> object_route(const ConsolePorts& ports, const Request& request) {
+Result<Response> containers_route(const ConsolePorts& ports, const Request& request) {
   const Result<GatewayPtr> here = console_gateway(ports);
   if (!here) return here.refusal();
-  const Result<Json> found = object(**here, request, is_reader(request) ? value_key(**here) : std::nullopt);
+  const Result<Json> found = standalone_containers_of_node(**here, ports.engine, request);
   if (!found) return found.refusal();
   return json_response(*found);
 }
 
-Result<Response> compare_route(const ConsolePorts& ports, const Request& request) {
+Result<Response> output_route(const ConsolePorts& ports, const Request& request) {
   const Result<GatewayPtr> here = console_gateway(ports);
-  if (!here) return here.refusal();
-  const auto from = moment_of(request.target.query, "from"), to = moment_of(request.target.query);
-  if (!from) return from.refusal();
-  if (!to) return to.refusal();
-  const Result<Json> found = comparison(**here, *from, *to, is_reader(request) ? value_key(**here) : std::nullopt);
-  if (!found) return found.refusal();
-  return json_response(*found);
+  return here ? service_output(*here, ports.api.containers, request) : here.refusal();
 }
 
 Result<Response> logs_route(const ConsolePorts& ports, const Request& request) {
@@ -371,12 +294,22 @@ std::vector<Route<ConsolePorts>> console_routes() {
       {page_read("/data/events"), data_route<events>},
       {page_read("/data/timeline"), data_route<spans>},
       {page_read("/data/record"), data_route<record>},
-      {page_read("/data/why/{kind}/{id}"), data_route<reasons>},
-      {page_read("/data/object/{kind}/{id}"), object_route},
-      {page_read("/data/compare"), compare_route},
+      {page_read("/data/why/{kind}/{id}"), data_route<why_page>},
+      {page_read("/data/object/{kind}/{id}"), data_route<object>},
+      {page_read("/data/compare"), data_route<comparison>},
+      {page_read("/data/versions"), data_route<versions_page>},
+      {page_read("/data/plan"), data_route<plan_page>},
+      {page_read("/data/status"), data_route<status_page>},
+      {page_read("/data/usage"), data_route<usage_page>},
+      {page_read("/data/samples"), data_route<samples_page>},
+      {page_read("/data/uses"), data_route<uses_page>},
+      {page_read("/data/routes"), data_route<routes_page>},
+      {page_read("/data/volumes"), data_route<volumes_page>},
+      {{"GET", "/data/containers", "container ls", Effect::read}, containers_route},
       {page_read("/data/head"), proof_route<head>},
       {page_read("/data/claim/{kind}/{id}"), proof_route<claim>},
       {page_read("/data/changes"), changes_route},
+      {{"GET", "/output/service/{id}", "service logs", Effect::disclose, kServiceId}, output_route},
       {{"GET", "/services/{id}/logs", "service logs", Effect::disclose, kServiceId}, logs_route},
       {{"GET", "/tasks/{id}/logs", "service logs", Effect::disclose, kTaskId}, logs_route},
       {page_read("/"), page_route},
@@ -405,7 +338,7 @@ std::vector<Operation> Console::operations() { return operations_of(console_rout
 
 Answer Console::answer_for_everybody() const {
   return [this](Request& request) {
-    if (!request.peer.certified) request.peer.reads_only = true;
+    request.peer.reads_only = true;
     return router_.answer(request);
   };
 }

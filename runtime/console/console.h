@@ -16,12 +16,15 @@
 
 namespace skein {
 
+struct ApiContext;
+
 class Console {
  public:
   struct Options {
     std::function<std::shared_ptr<Gateway>()> gateway;  // nullptr while this node is not a manager
     std::function<std::shared_ptr<LogAudit>()> audit;   // likewise
-    Answer engine;                                      // EngineApi::answer(), which serves the logs of services
+    Answer engine;                                      // EngineApi::answer(), for logs and this node's containers
+    const ApiContext& api;                              // outlives the console
   };
   explicit Console(Options options);
   Console(const Console&) = delete;
@@ -33,7 +36,7 @@ class Console {
   Answer answer() const {  // valid as long as this object
     return [this](Request& request) { return router_.answer(request); };
   }
-  // For a port that every user of the machine can reach: clients without a certificate are readers.
+  // For a port that every user of the machine can reach: all clients are readers, also those with a certificate.
   Answer answer_for_everybody() const;
   static HeaderList headers();
 

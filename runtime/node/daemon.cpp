@@ -314,8 +314,8 @@ Result<void> Daemon::open_sockets() {
       [this](const ContainerRecord* before, const ContainerRecord* after) { catalog_->changed(before, after); });
   catalog_->read_containers();
   stream_api_ = std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_});
-  console_ = std::make_unique<Console>(
-      Console::Options{[this] { return node_->gateway(); }, [this] { return node_->audit(); }, api_->answer()});
+  console_ = std::make_unique<Console>(Console::Options{
+      [this] { return node_->gateway(); }, [this] { return node_->audit(); }, api_->answer(), api_->context()});
   local_console_ = std::make_unique<LocalConsole>(*console_, rng_);
   stream_api_->add_to(api_->router());
   local_console_->add_to(api_->router());

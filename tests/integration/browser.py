@@ -12,7 +12,8 @@ class Browser:
                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         options = {"args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--window-size=1280,900",
                             "--user-data-dir=" + node.home + "/browser"]}
-        wanted = {"browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}
+        wanted = {"browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"},
+                  "acceptInsecureCerts": True}  # those of the test's own authority
         self._session = ""
         self._session = "/session/" + self._call("POST", "/session", {"capabilities": {"alwaysMatch": wanted}})[
             "sessionId"]
@@ -59,9 +60,15 @@ class Browser:
         found = self._call("POST", "/element", {"using": how, "value": what})
         return "/element/" + next(iter(found.values()))
 
-    def click(self, text):
-        """A link or button with this text."""
-        self._call("POST", self._find("xpath", f"//*[self::a or self::button][normalize-space()='{text}']") + "/click")
+    def click(self, text, within=""):
+        """A link or button with this text. `within`: the XPath of an element around it."""
+        path = f"{within}//*[self::a or self::button or self::summary][normalize-space()='{text}']"
+        self._call("POST", self._find("xpath", path) + "/click")
+
+    def press(self, keys):
+        """Wherever the focus is."""
+        actions = [{"type": kind, "value": key} for key in keys for kind in ("keyDown", "keyUp")]
+        self._call("POST", "/actions", {"actions": [{"type": "key", "id": "keyboard", "actions": actions}]})
 
     def type(self, selector, keys):
         self._call("POST", self._find("css selector", selector) + "/value", {"text": keys})

@@ -55,7 +55,8 @@ MAY_INCLUDE = {
     "runtime/entry": DOMAIN + ["actors/ports", "netmesh/plan"],
     "runtime/catalog": WIRE + ["netmesh/base", "runtime/http"],
     "runtime/control": EVENTS + ["actors/ports", "runtime/http", "runtime/grpc"] + IMAGES + CONTAINERS + API,
-    "runtime/console": EVENTS + ["actors/ports", "runtime/http", "runtime/control"] + IMAGES + CONTAINERS + API,
+    "runtime/console": (EVENTS + ["actors/ports", "runtime/http", "runtime/control", "runtime/control/revert"] +
+                        IMAGES + CONTAINERS + API),
 }
 MAY_INCLUDE["runtime/control"] = MAY_INCLUDE["runtime/control"] + ["actors/plan/placement", "actors/plan/service"]
 MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/node"]

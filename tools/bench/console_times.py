@@ -21,16 +21,22 @@ import browser  # noqa: E402
 import lab  # noqa: E402
 
 ADDRESS = "127.0.0.1:8000"
-# Runs before the page's own scripts: notes when the page first shows the cluster, and each time the page is busy.
+# Runs before the page's own scripts: notes when it first shows the cluster and its problems, and each time it is busy.
 WATCH = """
 window.busy = [];
 new PerformanceObserver((list) => busy.push(...list.getEntries().map((each) => each.duration)))
   .observe({type: "longtask"});
 new MutationObserver((changes, self) => {
-  if (!document.querySelector("main h1")) return;
+  if (!document.querySelector("main h1:not([aria-busy=true])")) return;
   self.disconnect();
   requestAnimationFrame(() => setTimeout(() => { window.firstView = performance.now(); }));
 }).observe(document, {childList: true, subtree: true});
+"""
+# Waits within the page, because a client that asks again and again takes the processor from it.
+AWAIT_VIEW = """
+const done = arguments[0], until = performance.now() + 10000;
+const look = () => window.firstView || performance.now() > until ? done(window.firstView) : setTimeout(look, 100);
+look();
 """
 SCROLL = """
 const done = arguments[0], frames = [];
@@ -75,11 +81,9 @@ def open_page(window: browser.Browser, page: str) -> float:
     while time.monotonic() < deadline:
         window.open("about:blank")
         window.open("http://%s/#/%s" % (ADDRESS, page))
-        asked = time.monotonic()
-        while time.monotonic() < asked + 4:
-            took = window.run("return window.firstView")
-            if took:
-                return float(took)
+        took = window.run_async(AWAIT_VIEW)
+        if took:
+            return float(took)
     raise AssertionError("no view of #/%s: %s" % (page, window.complaints()))
 
 
@@ -100,7 +104,7 @@ def look_around(node: lab.Daemon, window: browser.Browser, folder: str) -> None:
         spread("a frame while #/%s scrolls" % page, window.run_async(SCROLL))
     open_page(window, "")
     spread("slider moved, until that moment is shown",
-           [window.run_async(SLIDE, place) for place in (1000, 500, 1500, 100, 1900, 700, 1200, 300, 1700)])
+           [window.run_async(SLIDE, place) for place in (200, 100, 300, 20, 380, 140, 240, 60, 340)])
     picture(window, folder, "past")
     open_page(window, "services")
     window.run("busy.length = 0")
@@ -116,7 +120,8 @@ def main() -> None:
     folder = sys.argv[5] if len(sys.argv) > 5 else ""
     with lab.Lab() as place:
         node = place.daemon(flags=["--console", ADDRESS, "--node-comeback", "86400"]).start()
-        node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        # The nodes in the log do not exist; with this period they count as ready while the benchmark runs.
+        node.docker("swarm", "init", "--advertise-addr", "127.0.0.1", "--dispatcher-heartbeat", "1h")
         node.stop()
         subprocess.run([lab.binary("long_log"), node.data_root + "/swarm", str(records), str(services), str(tasks),
                         str(nodes)], check=True)
@@ -124,6 +129,7 @@ def main() -> None:
         lab.wait_until(lambda: node.curl("http://%s/data/cluster" % ADDRESS)[0] == 0, "the state", 60)
         answer_times(node, "data/cluster")
         answer_times(node, "data/cluster?at=%d" % (records // 2))
+        answer_times(node, "data/status")
         answer_times(node, "data/timeline?spans=160")
         answer_times(node, "data/events?count=100")
         window = browser.Browser(node)

@@ -1,26 +1,48 @@
-// The console's frame: the menu, the moment shown, and the state of the cluster, which all pages use.
-import { Fragment, Link, Trouble, address, atQuery, h, load, readAddress, useEffect, useState, withKnown } from "./base.js";
-import { Events } from "./events.js";
-import { Compare } from "./compare.js";
-import { LIST_PAGES } from "./lists.js";
-import { Node, Nodes } from "./nodes.js";
-import { Overview } from "./overview.js";
-import { Service, Services } from "./services.js";
+// The console's frame: the menu, the moment shown, and the state and problems of the cluster, which all pages use.
+import { Fragment, Link, Quiet, Trouble, address, h, load, readAddress, setQuery, shellWord, useData, useEffect, useRef, useState, useTick, withQuery } from "./base.js";
+import { setManagerTime, setZone, zone } from "./moments.js";
+import * as overview from "./overview.js";
 import { TimeBar } from "./time.js";
-import { Why } from "./why.js";
 
-const PAGES = [
-  ["", "Overview", Overview], ["services", "Services", Services], ["nodes", "Nodes", Nodes],
-  ...LIST_PAGES,
-  ["events", "Events", Events], ["compare", "Compare", Compare],
+// The address, the title in the menu, the file and its component, and the command that prints the same. A file is loaded
+// when its page is first opened.
+const MENU = [
+  ["", "Overview", "overview", "Overview", "status"],
+  ["services", "Services", "services", "Services", "service ls"],
+  ["nodes", "Nodes", "nodes", "Nodes", "node ls"],
+  ["stacks", "Stacks", "stacks", "Stacks", "stack ls"],
+  ["routes", "Routes", "routes", "Routes", "route ls"],
+  ["volumes", "Volumes", "volumes", "Volumes", "volume ls"],
+  ["containers", "Containers", "containers", "Containers"],
+  ["events", "Events", "events", "Events", "log tail"],
+  ["compare", "Compare", "compare", "Compare"],
+  ["networks", "Networks", "lists", "Networks", "network ls"],
+  ["images", "Images", "lists", "Images", "service ls"],
+  ["files", "Secrets and configs", "lists", "Files", "secret ls"],
 ];
-const DETAILS = { service: Service, node: Node, why: Why };
-// The command that prints what a page shows.
-const COMMANDS = {
-  "": "node ls", services: "service ls", nodes: "node ls", events: "log tail",
-  service: "service ps", node: "node ps",
-  ...Object.fromEntries(LIST_PAGES.map(([page, , , command]) => [page, command])),
-};
+const DETAILS = [
+  ["service", "", "service", "Service", "service ps"], ["node", "", "nodes", "Node", "node ps"],
+  ["stack", "", "stacks", "Stack", "stack services"], ["volume", "", "volumes", "Volume", "volume inspect"],
+  ["certificates", "", "routes", "Routes", "certificate ls"], ["why", "", "why", "Why"], ["plan", "", "plan", "Plan"],
+];
+const PARENTS = new Map([["service", "services"], ["node", "nodes"], ["stack", "stacks"], ["volume", "volumes"], ["certificates", "routes"]]);
+const STATUS_EVERY_S = 5;  // young problems are not in the log, so no record announces them
+
+const files = new Map([["overview", overview]]);
+
+function usePage(name) {
+  const [, , file, component, command] = [...MENU, ...DETAILS].find(([each]) => each === name) || MENU[0];
+  const [failed, setFailed] = useState(null);
+  useEffect(() => {
+    if (files.has(file)) return;
+    import(`./${file}.js`).then((loaded) => { files.set(file, loaded); setFailed({}); }, (error) => {
+      setFailed({ file });
+      // A browser does not fetch a module again that has failed once.
+      if (error instanceof TypeError) setTimeout(() => fetch(`${file}.js`).then((answer) => answer.ok && location.reload(), () => {}), 1000);
+    });
+  }, [file]);
+  return { Page: files.get(file)?.[component], command, error: failed?.file === file && "This page could not be loaded. Reload it." };
+}
 
 function useAddress() {
   const [now, set] = useState(readAddress);
@@ -50,19 +72,19 @@ function useCluster(at) {
       while (!signal.aborted) {
         try {
           const began = performance.now();
-          const cluster = await load("data/cluster" + atQuery(at), signal);
+          const cluster = await load(withQuery("data/cluster", { at }), signal);
           const took = performance.now() - began;
           if (signal.aborted) return;
-          set((old) => ({ at, cluster: { ...cluster, tasks: rowsOf(cluster.tasks),
-            services: withKnown(old.cluster?.services, cluster.services),
-            nodes: withKnown(old.cluster?.nodes, cluster.nodes) } }));
+          setManagerTime(cluster.now);
+          const first = Date.parse(cluster.first) + 1;  // cut to milliseconds, it would be before that record
+          set({ at, first, cluster: { ...cluster, tasks: rowsOf(cluster.tasks) } });
           if (at) return;
           await pause(4 * took);  // so that a large cluster that changes all the time does not keep the manager busy
           while (!(await load("data/changes?after=" + cluster.index, signal)).changed);
           await pause(200);  // changes come in groups
         } catch (error) {
           if (signal.aborted) return;
-          set((old) => ({ ...old, error: error.message }));
+          set((old) => ({ at, first: old.first, cluster: old.at === at ? old.cluster : undefined, error: error.message }));
           if (at) return;
           await pause(1000);
         }
@@ -74,50 +96,81 @@ function useCluster(at) {
   return state;
 }
 
+// -> {problems, note, error}; `problems` is undefined until those of that moment are known.
+function useStatus(at, index) {
+  const path = withQuery("data/status", { at });
+  const asked = useRef(0);
+  asked.current ||= index;  // the first answer is as new as the first state
+  const found = useData(path, `${useTick(at ? 0 : STATUS_EVERY_S)} ${at || index === asked.current ? undefined : index}`);
+  return found.path === path ? (found.error ? { error: found.error } : found.data) : NOT_YET;
+}
+const NOT_YET = {};
+
 function useKeys() {
   useEffect(() => {
     const typed = (event) => {
-      if (event.target.matches("input, select") || event.ctrlKey || event.metaKey || event.altKey) return;
-      if (event.key === "/") {
-        const search = document.getElementById("search");
-        if (search) { event.preventDefault(); search.focus(); }
-      }
-      const page = PAGES[Number(event.key) - 1];
-      if (page) location.hash = address(page[0], "", new URLSearchParams({ at: readAddress().query.get("at") || "" }));
+      if (event.key === "Escape") event.target.blur();
+      if (event.target.matches("input:not([type=range]), select") || event.ctrlKey || event.metaKey || event.altKey) return;
+      const field = document.getElementById({ "/": "search", t: "moment" }[event.key]);
+      if (field) { event.preventDefault(); field.focus(); }
+      if (event.key === "n") setQuery({ at: "" });
+      const page = MENU[Number(event.key) - 1];
+      if (page) location.hash = address(page[0], "", { at: readAddress().query.get("at") });
     };
     addEventListener("keydown", typed);
     return () => removeEventListener("keydown", typed);
   }, []);
 }
 
-function Menu({ page }) {
-  const current = { service: "services", node: "nodes" }[page] || page;
-  return h("nav", { "aria-label": "Pages" }, h("b", null, "Skein"), PAGES.map(([name, title]) =>
-    h(Link, { key: name, to: name, "aria-current": name === current ? "page" : undefined }, title)));
+function Menu({ page, problems }) {
+  const [open, setOpen] = useState(false);
+  const current = PARENTS.get(page) || page;
+  return h("nav", { "aria-label": "Pages", className: open ? "open" : undefined },
+    h("div", null, h(Link, { to: "", className: "name" }, "Skein"),
+      h("button", { "aria-expanded": open, onClick: () => setOpen(!open) }, "Menu")),
+    MENU.map(([name, title]) => h(Link, {
+      key: name, to: name, "aria-current": name === current ? "page" : undefined, onClick: () => setOpen(false),
+      "data-count": name === "" && problems ? problems : undefined,
+    }, title)));
 }
 
-function Footer({ cluster, at, now }) {
-  const command = COMMANDS[now.page];
+function Footer({ command, cluster, at, now }) {
+  const name = now.id && ([...cluster.services, ...cluster.nodes, ...cluster.volumes].find((each) => each.id === now.id)?.name ?? now.id);
   return h("footer", null,
     command && h(Fragment, null, "The same in a terminal: ", h("code", null,
-      ["skein", command, at && now.page !== "events" && "--at " + cluster.index, now.id].filter((part) => part).join(" ")), ". "),
-    "Keys: 1 to 8 open a page, / moves to the search field.");
+      ["skein", command, at && now.page !== "events" && "--at " + cluster.index, name && shellWord(name)].filter((part) => part).join(" ")), ". "),
+    h("span", { className: "keys" }, "Keys: 1 to 9 open a page, / searches, t takes a time, n returns to now."));
 }
 
 function App() {
   const now = useAddress();
-  const at = now.query.get("at");
-  const { cluster, error } = useCluster(at);
+  const wanted = now.query.get("at");
+  const { cluster, at, first, error } = useCluster(wanted);
+  const status = useStatus(cluster ? at : wanted, cluster?.index);
+  const { Page, command, error: pageError } = usePage(now.page);
+  const [shownZone, showZone] = useState(zone);
+  const main = useRef(null), place = now.page + "/" + now.id, lastPlace = useRef(place);
+  const problems = status.problems?.length;
   useKeys();
-  useEffect(() => { document.body.classList.toggle("past", Boolean(at)); }, [at]);
-  const Page = DETAILS[now.page] || (PAGES.find(([name]) => name === now.page) || PAGES[0])[2];
+  useEffect(() => { document.title = problems ? `(${problems}) Skein` : "Skein"; }, [problems]);
+  useEffect(() => {
+    if (lastPlace.current === place) return;
+    lastPlace.current = place;
+    scrollTo(0, 0);
+    main.current.focus({ preventScroll: true });
+  }, [place]);
   return h(Fragment, null,
-    h("header", null, h(Menu, { page: now.page }), cluster && h(TimeBar, { at, cluster })),
-    h("main", null,
-      h(Trouble, { error }),
-      cluster ? h(Page, { key: now.page + "/" + now.id, cluster, at, id: now.id, query: now.query }) :
-        !error && h("p", { className: "quiet" }, "Loading the cluster …")),
-    cluster && h(Footer, { cluster, at, now }));
+    h("button", { className: "skip", onClick: () => main.current.focus() }, "Skip to the content"),
+    h(Menu, { page: now.page, problems }),
+    h("header", { className: wanted ? "past" : undefined }, first > 0 ?
+      h(TimeBar, { at: wanted, cluster: /^\d+$/.test(wanted) || at === wanted ? cluster : undefined, first, page: now,
+        onZone: (name) => { setZone(name); showZone(name); } }) :
+      wanted && error && h("p", { className: "then" }, h("button", { onClick: () => setQuery({ at: "" }) }, "Back to now"))),
+    h("main", { ref: main, tabIndex: -1, "aria-busy": Boolean(cluster) && at !== wanted },
+      h(Trouble, { error: error || pageError }),
+      cluster && Page ? h(Page, { key: place + shownZone, cluster, status, error, at, id: now.id, query: now.query }) :
+        !error && !pageError && h(Quiet, null, "Loading …")),
+    cluster && h(Footer, { command, cluster, at, now }));
 }
 
 ReactDOM.createRoot(document.getElementById("app")).render(h(App));

@@ -1,10 +1,13 @@
 // Common code of all pages: elements, data and the address bar.
-export const { createElement: h, Fragment, memo, useEffect, useMemo, useRef, useState } = React;
+export const { createElement: h, Fragment, memo, useEffect, useLayoutEffect, useMemo, useRef, useState } = React;
 
 // ---- data ----
 
+// Browsers break off requests when their machine gets a new address, as it does with each container; so it asks twice.
 export async function load(path, signal) {
-  const response = await fetch(path, { signal });
+  const response = await fetch(path, { signal }).catch(() => fetch(path, { signal })).catch((error) => {
+    throw signal?.aborted ? error : new Error("The manager does not answer. This page may be out of date.");
+  });
   const answer = await response.json().catch((error) => {
     if (response.ok) throw error;  // aborted, or broken off
     return { message: response.statusText };
@@ -13,133 +16,173 @@ export async function load(path, signal) {
   return answer;
 }
 
-// `now`, but with the objects of `old` that have not changed, so that React can skip the rows that show them.
-export function withKnown(old, now) {
-  const known = new Map((old || []).map((each) => [each.id, each]));
-  return now.map((each) => {
-    const was = known.get(each.id);
-    return was && JSON.stringify(was) === JSON.stringify(each) ? was : each;
-  });
+// "data/tasks", {service: "web", at: null} -> "data/tasks?service=web"
+export function withQuery(path, values) {
+  const text = new URLSearchParams(Object.entries(values).filter(([, value]) => value)).toString();
+  return text ? `${path}?${text}` : path;
 }
 
-// -> {data, error}. The data of the last path stays until that of the new one is there.
+// -> {data, error, path}. The data of the last path stays until that of the new one is there. A change of `again` asks
+// again, but only after the answer that is under way, so that a cluster that changes all the time gets answers, too.
 export function useData(path, again) {
   const [state, set] = useState({});
+  const asker = useRef(null);
   useEffect(() => {
     if (!path) return undefined;
     const abort = new AbortController();
-    load(path, abort.signal).then(
-      (data) => set({ data, path }),
-      (error) => abort.signal.aborted || set((old) => ({ data: old.data, error: error.message, path })));
-    return () => abort.abort();
-  }, [path, again]);
+    let wanted = false, busy = false;
+    asker.current = async () => {
+      wanted = true;
+      if (busy) return;
+      for (busy = true; wanted && !abort.signal.aborted;) {
+        wanted = false;
+        await load(path, abort.signal).then(
+          (data) => abort.signal.aborted || set({ data, path }),
+          (error) => abort.signal.aborted ||
+            set((old) => ({ data: old.path === path ? old.data : undefined, error: error.message, path })));
+      }
+      busy = false;
+    };
+    return () => { abort.abort(); asker.current = null; };
+  }, [path]);
+  useEffect(() => { asker.current?.(); }, [path, again]);
   return state;
+}
+
+// A number that rises every `seconds` while the page is visible; 0 seconds: never.
+export function useTick(seconds) {
+  const [tick, set] = useState(0);
+  useEffect(() => {
+    if (!seconds) return undefined;
+    const rise = () => document.hidden || set((old) => old + 1);
+    const timer = setInterval(rise, seconds * 1000);
+    document.addEventListener("visibilitychange", rise);
+    return () => { clearInterval(timer); document.removeEventListener("visibilitychange", rise); };
+  }, [seconds]);
+  return tick;
+}
+
+// False until the first view is on the screen: for requests that would compete with it for the processor.
+export function useIsPainted() {
+  const [isPainted, set] = useState(false);
+  useEffect(() => {
+    const frame = requestAnimationFrame(() => setTimeout(() => set(true), 50));
+    return () => cancelAnimationFrame(frame);
+  }, []);
+  return isPainted;
+}
+
+// What nodes, or with `services` the services, consume at present. -> {used: Map by id of {cpu, memory}, note}
+export function useUsage(at, services) {
+  const { data } = useData(useIsPainted() && !at && withQuery("data/usage", { services }), useTick(15));
+  return useMemo(() => ({ used: new Map((!at && data ? data.used : []).map((each) => [each.id, each])), note: !at && data?.note }), [at, data]);
+}
+
+export function groupBy(list, keyOf) {
+  const groups = new Map();
+  for (const each of list) {
+    const key = keyOf(each);
+    if (groups.has(key)) groups.get(key).push(each); else groups.set(key, [each]);
+  }
+  return groups;
+}
+
+// Texts in the order of their keys have "node2" before "node10".
+export function sortKey(text) { return String(text).toLowerCase().replace(/\d+/g, (digits) => digits.padStart(16, "0")); }
+
+export function sortedBy(list, valueOf, down) {
+  const keyed = list.map((each) => {
+    const value = valueOf(each);
+    return [typeof value === "number" ? value : sortKey(value), each];
+  });
+  keyed.sort(([a], [b]) => (a < b ? -1 : Number(a > b)) * (down ? -1 : 1));
+  return keyed.map(([, each]) => each);
 }
 
 // ---- the address: #/page/id?at=123&filter=web ----
 
+function decoded(part) {
+  try { return decodeURIComponent(part); } catch { return part; }
+}
+
 export function readAddress() {
   const [path, query = ""] = location.hash.replace(/^#\/?/, "").split("?");
-  const [page = "", ...id] = path.split("/").map(decodeURIComponent);
+  const [page = "", ...id] = path.split("/").map(decoded);
   return { page, id: id.join("/"), query: new URLSearchParams(query) };
 }
 
 export function address(page, id, query) {
-  const path = [page, id].filter((part) => part).map(encodeURIComponent).join("/");
-  const text = new URLSearchParams([...query].filter(([, value]) => value)).toString();
-  return "#/" + path + (text ? "?" + text : "");
+  return withQuery("#/" + [page, id].filter((part) => part).map(encodeURIComponent).join("/"), query);
 }
 
-// A link to another page as of the same moment.
+// A link to another page, as of the same moment unless `more` has `at`.
 export function Link({ to, id, more, children, ...rest }) {
-  const query = new URLSearchParams(more);
-  const at = readAddress().query.get("at");
-  if (at) query.set("at", at);
-  return h("a", { href: address(to, id, query), ...rest }, children);
+  return h("a", { href: address(to, id, { at: readAddress().query.get("at"), ...more }), ...rest }, children);
 }
 
 export function setQuery(changes) {
   const { page, id, query } = readAddress();
-  for (const [key, value] of Object.entries(changes)) if (value) query.set(key, value); else query.delete(key);
-  history.replaceState(null, "", address(page, id, query));
+  history.replaceState(null, "", address(page, id, { ...Object.fromEntries(query), ...changes }));
   dispatchEvent(new HashChangeEvent("hashchange"));
-}
-
-export function atQuery(at, separator = "?") {
-  return at ? separator + "at=" + encodeURIComponent(at) : "";
 }
 
 // ---- words ----
 
 export function shortId(id) { return id.slice(0, 12); }
-export function timeText(time) { return new Date(time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" }); }
 export function imageName(image) { return image.split("@")[0]; }
-export function memoryText(bytes) { return (bytes / 2 ** 30).toFixed(1) + " GiB"; }
+export function counted(count, noun) { return `${count} ${noun}${count === 1 ? "" : "s"}`; }
+export function coresText(cores) { return `${(100 * cores).toFixed(cores < 0.1 ? 1 : 0)} %`; }
 
-const GOOD = new Set(["running", "complete", "ready", "active", "completed"]);
-const BAD = new Set(["failed", "rejected", "orphaned", "down", "disconnected", "paused", "rollback_paused"]);
-const OVER = new Set(["shutdown", "remove"]);
+export function bytesText(bytes) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  const number = bytes / 1024 ** power;
+  return `${Number(number.toFixed(number < 100 ? 1 : 0))} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}
+
+// Names are users' text, and a command is pasted into a shell.
+export function shellWord(word) { return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`; }
+
+const GOOD = new Set(["running", "complete", "ready", "active", "completed", "valid", "serving", "current"]);
+const BAD = new Set(["failed", "rejected", "orphaned", "down", "disconnected", "given up", "failing", "crashing", "update paused",
+  "rollback paused", "error", "expired", "silent", "dead", "unhealthy", "no tasks"]);
+const OVER = new Set(["shutdown", "remove", "stopped", "idle", "exited", "created", "unused"]);
 export function severityOf(state) {
   if (GOOD.has(state)) return "good";
   if (BAD.has(state)) return "bad";
   return OVER.has(state) ? "" : "waits";
 }
-export function State({ value }) { return h("span", { className: "state " + severityOf(value) }, value); }
 
+// ---- small elements ----
+
+export function State({ value, severity }) { return h("span", { className: "state " + (severity ?? severityOf(value)) }, value); }
 export function Trouble({ error }) { return error ? h("p", { className: "error", role: "alert" }, error) : null; }
+export function Quiet({ children }) { return h("p", { className: "quiet" }, children); }
 
-// ---- tables ----
-
-const ROWS_AT_ONCE = 100;  // more follow when the end of the table comes into view
-
-// `at` is in the links of a row.
-const Row = memo(({ row, columns }) => h("tr", null, columns.map((column) =>
-  h("td", { key: column.name, "data-name": column.name, className: column.number ? "number" : column.narrow ? "narrow" : undefined },
-    column.show ? column.show(row) : column.of(row)))));
-
-// columns: [{name, of: row => text or number, show: row => element, number}]; all cells that are text are searched.
-export function Table({ columns, rows, empty, filter }) {
-  const [sort, setSort] = useState({ column: 0, down: false });
-  const [limit, setLimit] = useState(ROWS_AT_ONCE);
-  const end = useRef(null);
-  const shown = useMemo(() => {
-    const words = (filter || "").toLowerCase().split(/\s+/).filter((word) => word);
-    const text = (row) => columns.map((column) => column.of(row)).join(" ").toLowerCase();
-    const kept = words.length ? rows.filter((row) => words.every((word) => text(row).includes(word))) : [...rows];
-    const { of } = columns[sort.column] || columns[0];
-    const order = new Intl.Collator(undefined, { numeric: true });
-    kept.sort((a, b) => order.compare(of(a), of(b)) * (sort.down ? -1 : 1));
-    return kept;
-  }, [columns, rows, filter, sort]);
-  useEffect(() => {
-    if (!end.current) return undefined;
-    const more = new IntersectionObserver((seen) => {
-      if (seen.some((each) => each.isIntersecting)) setLimit(limit + ROWS_AT_ONCE);
-    }, { rootMargin: "1000px" });
-    more.observe(end.current);
-    return () => more.disconnect();
-  }, [limit, shown.length > limit]);
-  if (!shown.length) return h("p", { className: "quiet" }, rows.length ? "Nothing matches the filter." : empty);
-  const head = columns.map((column, i) => h("th", {
-    key: column.name, scope: "col", className: column.number ? "number" : undefined,
-    "aria-sort": sort.column === i ? (sort.down ? "descending" : "ascending") : undefined,
-  }, h("button", { onClick: () => setSort({ column: i, down: sort.column === i && !sort.down }) }, column.name)));
-  const at = readAddress().query.get("at");
-  const body = shown.slice(0, limit).map((row, i) => h(Row, { key: row.id || i, row, columns, at }));
-  return h(Fragment, null,
-    h("div", { className: "wide" }, h("table", null, h("thead", null, h("tr", null, head)), h("tbody", null, body))),
-    shown.length > limit && h("p", { ref: end, className: "quiet" }, `${shown.length - limit} more …`));
+export function Joined({ of, by = ", " }) {
+  return of.filter((each) => each).map((each, i) => h(Fragment, { key: i }, i > 0 && by, each));
 }
 
-export function Search({ value, label }) {
-  return h("input", {
-    type: "search", id: "search", defaultValue: value, placeholder: label, "aria-label": label,
-    onChange: (event) => setQuery({ filter: event.target.value }),
-  });
+// The message of an update names a task by its id.
+export function UpdateMessage({ text }) {
+  const [, before, task] = /^(.*)task ([0-9a-z]{25})$/.exec(text) || [];
+  return task ? h(Fragment, null, before, h(Link, { to: "why", id: "task/" + task }, "this task")) : text;
 }
 
+export function Title({ kind, children }) {
+  return h("div", { className: "title" }, kind && h("span", { className: "quiet" }, kind), h("h1", null, children));
+}
+
+// `of`: an object, or a list of [name, value].
 export function Facts({ of }) {
-  const given = Object.entries(of).filter(([, value]) => value !== undefined && value !== "" && value !== null);
-  return h("dl", { className: "facts" }, given.map(([name, value]) =>
-    h(Fragment, { key: name }, h("dt", null, name), h("dd", null, value))));
+  const given = (Array.isArray(of) ? of : Object.entries(of)).filter(([, value]) => value || value === 0);
+  return h("dl", { className: "facts" }, given.map(([name, value], i) =>
+    h(Fragment, { key: i }, h("dt", null, name), h("dd", null, value))));
+}
+
+export function Command({ words }) {
+  const [copied, setCopied] = useState("");
+  const text = words.filter((word) => word).map((word) => shellWord(String(word))).join(" ");
+  const copy = () => navigator.clipboard.writeText(text).then(() => setCopied(text), () => setCopied(""));
+  return h("div", { className: "command" }, h("code", null, text),
+    navigator.clipboard && h("button", { onClick: copy }, copied === text ? "Copied" : "Copy"));
 }

@@ -1,14 +1,14 @@
 // The log, newest first, with the filters of `skein log tail`; and one record in full.
 import { Fragment, Link, Trouble, h, load, setQuery, useData, useEffect, useState } from "./base.js";
 import { Proof } from "./proof.js";
-import { EventLine, RecordHead } from "./records.js";
+import { EventLine, RecordHead, useNames } from "./records.js";
 
 const FILTERS = ["service", "node", "type", "principal", "via", "kind", "id"];
 
 function Whole({ index }) {
   const { data, error } = useData("data/record?index=" + encodeURIComponent(index));
   return h(Fragment, null, h("h1", null, "Record " + index), h(Trouble, { error }),
-    h("p", null, h(Link, { to: "events" }, "All events")), data && h("pre", null, JSON.stringify(data, null, 2)),
+    h("p", null, h(Link, { to: "events" }, "All events")), data && h("pre", { tabIndex: 0 }, JSON.stringify(data, null, 2)),
     h("p", { className: "quiet" }, "In a terminal: ", h("code", null, "skein log show " + index)),
     data && h(Proof, { of: "record/" + index, indexes: [Number(index)], name: index }));
 }
@@ -35,6 +35,7 @@ export function Events({ cluster, at, query }) {
   const first = useData(`data/events?count=100${at ? "&before=" + (cluster.index + 1) : ""}${asked}`, cluster.index);
   const [older, setOlder] = useState({ records: [], next: 0 });
   const [error, setError] = useState("");
+  const named = useNames(cluster);
   useEffect(() => setOlder({ records: [], next: 0 }), [asked, at]);
   if (query.get("record")) return h(Whole, { index: query.get("record") });
   const page = first.data || { records: [], next: 0 };
@@ -44,7 +45,7 @@ export function Events({ cluster, at, query }) {
     (found) => setOlder({ records: [...older.records, ...found.records], next: found.next }), (why) => setError(why.message));
   return h(Fragment, null, h("h1", null, "Events"), h(FilterBar, { filters }), h(Trouble, { error: first.error || error }),
     records.length ? h("ol", { className: "chain" }, records.map((record) => h("li", { key: record.index, className: record.kind ? "person" : "" },
-      h(RecordHead, { record }), record.events.map((event, i) => h(EventLine, { key: i, event }))))) :
+      h(RecordHead, { record }), record.events.map((event, i) => h(EventLine, { key: i, event, named }))))) :
       first.data && h("p", { className: "quiet" }, "No events match the filters."),
     next > 0 && h("p", null, h("button", { onClick: more }, "Older events")));
 }

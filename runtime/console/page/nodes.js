@@ -1,41 +1,50 @@
-// The list of nodes; and one node with its tasks.
-import { Facts, Fragment, Link, Search, State, Table, Trouble, atQuery, h, memoryText, useData, useMemo } from "./base.js";
-import { TaskTable } from "./tasks.js";
+// The list of nodes; and one node with its problems, charts, tasks and standalone containers.
+import { Facts, Fragment, Joined, Link, Quiet, State, Title, bytesText, h, useMemo, useUsage } from "./base.js";
+import { Charts } from "./charts.js";
+import { NodeContainers } from "./containers.js";
+import { Problems } from "./problems.js";
+import { USAGE_COLUMNS } from "./services.js";
+import { List } from "./table.js";
+import { Tasks } from "./tasks.js";
 
 function labelText(node) { return Object.entries(node.labels || {}).map(([key, value]) => `${key}=${value}`).join(", "); }
 
-export function Nodes({ cluster, query }) {
-  const filter = query.get("filter") || "";
-  const columns = useMemo(() => {
-    const counts = new Map();
-    for (const [, node] of cluster.tasks) counts.set(node, (counts.get(node) || 0) + 1);
-    const tasks = new Map(cluster.nodes.map((node, i) => [node.id, counts.get(i) || 0]));
-    return [
-      { name: "Name", of: (row) => row.name, show: (row) => h(Link, { to: "node", id: row.id }, row.name) },
-      { name: "State", of: (row) => row.state, show: (row) => h(State, { value: row.state }), narrow: true },
-      { name: "Role", of: (row) => (row.id === cluster.leader ? "leader" : row.role), narrow: true },
-      { name: "Availability", of: (row) => row.availability },
-      { name: "Tasks", of: (row) => tasks.get(row.id), number: true },
-      { name: "Address", of: (row) => row.address },
-      { name: "Labels", of: labelText },
-      { name: "Message", of: (row) => row.message || "" },
-    ];
-  }, [cluster]);
-  return h(Fragment, null, h("h1", null, "Nodes"),
-    h("div", { className: "bar" }, h(Search, { value: filter, label: "Name, state, address or label" })),
-    h(Table, { columns, rows: cluster.nodes, filter, empty: "There are no nodes." }));
+const COLUMNS = [
+  { name: "Name", of: (row) => row.name, show: (row) => h(Link, { to: "node", id: row.id }, row.name) },
+  { name: "State", of: (row) => row.state, show: (row) => h(State, { value: row.state }), narrow: true },
+  { name: "Role", of: (row) => row.role, narrow: true },
+  { name: "Availability", of: (row) => row.availability },
+  { name: "Tasks", of: (row) => row.tasks, number: true },
+  ...USAGE_COLUMNS,
+  { name: "Address", of: (row) => row.address },
+  { name: "Version", of: (row) => row.version },
+  { name: "Labels", of: labelText, optional: true },
+  { name: "Message", of: (row) => row.message || "", optional: true },
+];
+
+export function Nodes({ cluster, at, query }) {
+  const { used } = useUsage(at);
+  const rows = useMemo(() => {
+    const nodes = cluster.nodes.map((node) => ({ ...node, tasks: 0, role: node.id === cluster.leader ? "leader" : node.role,
+      cpu: used.get(node.id)?.cpu ?? -1, memory: used.get(node.id)?.memory ?? -1 }));
+    for (const [, node] of cluster.tasks) if (node >= 0) nodes[node].tasks += 1;
+    return nodes;
+  }, [cluster, used]);
+  return h(List, { title: "Nodes", label: "Name, state, address or label", query, columns: COLUMNS, rows, empty: "There are no nodes." });
 }
 
-export function Node({ cluster, at, id }) {
-  const tasks = useData(`data/tasks?node=${encodeURIComponent(id)}${atQuery(at, "&")}`, cluster.index);
-  const node = cluster.nodes.find((each) => each.id === id);
-  if (!node) return h("p", { className: "quiet" }, "There is no such node at this moment.");
-  return h(Fragment, null, h("h1", null, node.name),
-    h(Facts, { of: {
-      State: h(State, { value: node.state }), Message: node.message, Role: node.role, Availability: node.availability,
-      Address: node.address, Machine: `${node.cpus} CPUs, ${memoryText(node.memory)}`, Version: node.version, Labels: labelText(node),
-      Why: h(Link, { to: "why", id: "node/" + node.id }, "Events that led to this state"),
-    } }),
-    h(Trouble, { error: tasks.error }),
-    h(TaskTable, { tasks: tasks.data || [], of: "node" }));
+export function Node({ cluster, status, at, id }) {
+  const node = cluster.nodes.find((each) => each.id === id || each.name === id);
+  if (!node) return h(Quiet, null, "There is no such node at this moment.");
+  return h(Fragment, null, h(Title, { kind: "Node" }, node.name),
+    h(Problems, { problems: status.problems?.filter((problem) => problem.id === node.id), cluster, at }),
+    h("div", { className: "summary" },
+      h(Facts, { of: {
+        State: h(Joined, { by: " · ", of: [h(State, { value: node.state }), h(Link, { to: "why", id: "node/" + node.id }, "Events that led to this state")] }),
+        Message: node.message, Role: node.id === cluster.leader ? "manager, leader" : node.role, Availability: node.availability,
+        Address: node.address, Machine: `${node.cpus} CPUs, ${bytesText(node.memory)}`, Version: node.version, Labels: labelText(node),
+      } }),
+      h(Charts, { node: node.id, cluster, at })),
+    h("h2", null, "Tasks"), h(Tasks, { node: node.id, cluster, at }),
+    !at && h(Fragment, null, h("h2", null, "Standalone containers"), h(NodeContainers, { node })));
 }

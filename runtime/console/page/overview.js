@@ -1,91 +1,113 @@
-// The cluster on one page: counts, waiting tasks with the reasons, and a map of the nodes with a square for each task.
-import { Fragment, Link, State, Table, h, severityOf, useEffect, useMemo, useRef } from "./base.js";
+// The cluster on one page: its problems, counts, updates under way, and a map of the nodes with a square for each task.
+import { Fragment, Link, Quiet, Trouble, bytesText, counted, h, memo, severityOf, sortedBy, useIsPainted, useMemo, useUsage } from "./base.js";
+import { Problems } from "./problems.js";
 
-const RUNNING = 512;
-const byName = new Intl.Collator(undefined, { numeric: true });
+const RUNNING = 512, COMPLETE = 576;
 const SIDE = 9;  // of a square with its gap, in CSS pixels
+const ACROSS = 15, SQUARES_MAX = 10 * ACROSS;
+const SEVERITIES = ["bad", "waits", "good", "idle"];
+const NODES_AT_FIRST = 36;  // about a screen; the others follow after the first view
+const UPDATES_SHOWN = 10;
 
-const tasksText = (tasks) => (tasks.length === 1 ? "1 task" : `${tasks.length} tasks`);
-
-function severityOfTask([, , state]) {
-  if (state === RUNNING || state === 576) return "good";
+function severityOfTask(state, node) {
+  if (node.state === "down") return "idle";
+  if (state === RUNNING || state === COMPLETE) return "good";
   return state > RUNNING ? "bad" : "waits";
 }
 
-function draw(canvas, tasks, across, colours) {
-  const scale = devicePixelRatio || 1;
-  const down = Math.max(1, Math.ceil(tasks.length / across));
-  canvas.width = across * SIDE * scale;
-  canvas.height = down * SIDE * scale;
-  canvas.style.height = down * SIDE + "px";
-  canvas.style.width = across * SIDE + "px";
-  const context = canvas.getContext("2d");
-  context.scale(scale, scale);
-  tasks.forEach((task, i) => {
-    context.fillStyle = colours[severityOfTask(task)];
-    context.fillRect(i % across * SIDE, Math.floor(i / across) * SIDE, SIDE - 2, SIDE - 2);
+// `counts`: of tasks, by severity. A row of squares is one dashed line. With very many tasks, a square stands for several.
+function Squares({ counts, total }) {
+  const share = Math.ceil(total / SQUARES_MAX);
+  let place = 0;
+  const paths = SEVERITIES.filter((severity) => counts[severity]).map((severity) => {
+    let d = "";
+    for (const end = place + Math.ceil(counts[severity] / share); place < end;) {
+      const length = Math.min(end - place, ACROSS - place % ACROSS);
+      d += `M${place % ACROSS * SIDE} ${(Math.floor(place / ACROSS) + 0.5) * SIDE}h${length * SIDE - 1}`;
+      place += length;
+    }
+    return h("path", { key: severity, className: severity, d });
   });
+  return h("svg", { width: ACROSS * SIDE, height: Math.ceil(place / ACROSS) * SIDE, "aria-hidden": true }, paths);
 }
 
-// All nodes have the same width, so it is read once: each reading after a change makes the browser compute the layout.
-function drawAll(map, tasksOf) {
-  const canvases = [...map.querySelectorAll("canvas")];
-  if (!canvases.length) return;
-  const across = Math.max(1, Math.floor(canvases[0].parentNode.querySelector("span").clientWidth / SIDE));
-  const style = getComputedStyle(map);
-  const colours = Object.fromEntries(["good", "waits", "bad"].map((name) => [name, style.getPropertyValue("--" + name)]));
-  for (const canvas of canvases) draw(canvas, tasksOf(canvas.dataset.node), across, colours);
+function Meter({ name, used, of, text }) {
+  const percent = Math.min(100, Math.round(100 * used / of));
+  return of > 0 && h("span", { className: "meter", title: text }, name,
+    h("i", null, h("i", { className: percent >= 90 ? "full" : undefined, style: { width: percent + "%" } })), percent + " %");
 }
 
-function Map({ cluster }) {
-  const map = useRef(null);
+const NodeMap = memo(({ cluster, at }) => {
+  const isPainted = useIsPainted();
+  const { used } = useUsage(at);
   const nodes = useMemo(() => {
-    const all = cluster.nodes.map((node) => ({ node, tasks: [] }));
-    for (const task of cluster.tasks) if (task[1] >= 0) all[task[1]].tasks.push(task);
-    return all.sort((a, b) => byName.compare(a.node.name, b.node.name));
+    const all = cluster.nodes.map((node) => ({ node, total: 0, counts: { bad: 0, waits: 0, good: 0, idle: 0 } }));
+    for (const task of cluster.tasks) {
+      const place = all[task[1]];
+      if (!place) continue;
+      place.total += 1;
+      place.counts[severityOfTask(task[2], place.node)] += 1;
+    }
+    return sortedBy(all, (each) => (each.node.state === "ready" ? "b" : "a") + each.node.name);
   }, [cluster]);
-  useEffect(() => {
-    const show = () => drawAll(map.current, (place) => nodes[place].tasks);
-    const dark = matchMedia("(prefers-color-scheme: dark)");
-    show();
-    addEventListener("resize", show);
-    dark.addEventListener("change", show);
-    return () => { removeEventListener("resize", show); dark.removeEventListener("change", show); };
-  }, [nodes]);
-  return h("div", { className: "map", ref: map }, nodes.map(({ node, tasks }, i) =>
-    h(Link, { key: node.id, to: "node", id: node.id, title: node.name },
+  return h("div", { className: "map" }, nodes.slice(0, isPainted ? Infinity : NODES_AT_FIRST).map(({ node, total, counts }) => {
+    const use = used.get(node.id);
+    const words = [counted(total, "task"), node.state !== "ready" && node.state, node.availability !== "active" && node.availability];
+    return h(Link, { key: node.id, to: "node", id: node.id, title: node.name, className: severityOf(node.state) },
       h("span", { className: "state " + severityOf(node.state) }, node.name.split(".")[0]),
-      h("span", { className: "quiet" }, tasksText(tasks), node.availability !== "active" && ", " + node.availability),
-      h("canvas", { "data-node": i, role: "img", "aria-label": tasksText(tasks) }))));
-}
+      h("span", { className: "quiet" }, words.filter((word) => word).join(", ")),
+      use && h(Meter, { name: "CPU", used: use.cpu, of: node.cpus, text: `${use.cpu.toFixed(1)} of ${node.cpus} CPUs` }),
+      use && h(Meter, { name: "Mem", used: use.memory, of: node.memory, text: `${bytesText(use.memory)} of ${bytesText(node.memory)}` }),
+      h(Squares, { counts, total }));
+  }));
+});
 
 function Figure({ to, count, of, name }) {
-  return h(Link, { to }, h("strong", null, count, of !== undefined && h("span", { className: "quiet" }, " / " + of)), name);
+  return h(Link, { to }, h("strong", null, count, h("span", { className: "quiet" }, " / " + of)), name);
 }
 
-export function Overview({ cluster }) {
-  const names = useMemo(() => new globalThis.Map(cluster.services.map((service) => [service.id, service.name])), [cluster]);
-  const ready = cluster.nodes.filter((node) => node.state === "ready").length;
-  const whole = cluster.services.filter((service) => service.running >= service.desired).length;
-  const running = cluster.tasks.filter((task) => task[2] === RUNNING).length;
-  const columns = useMemo(() => [
-    { name: "Service", of: (row) => names.get(row.service) || row.service,
-      show: (row) => h(Link, { to: "service", id: row.service }, names.get(row.service) || row.service) },
-    { name: "Tasks", of: (row) => row.tasks, number: true },
-    { name: "State", of: (row) => row.state, show: (row) => h(State, { value: row.state }) },
-    { name: "Reason", of: (row) => row.reason || "" },
-  ], [names]);
+function Figures({ cluster }) {
+  const lasting = cluster.services.filter((service) => !service.mode.endsWith("job"));
+  const sum = (valueOf) => lasting.reduce((total, service) => total + valueOf(service), 0);
+  return h("div", { className: "figures" },
+    h(Figure, { to: "nodes", count: cluster.nodes.filter((node) => node.state === "ready").length, of: cluster.nodes.length, name: "nodes ready" }),
+    h(Figure, { to: "services", count: sum((service) => Number(service.running >= service.desired)), of: lasting.length, name: "services at full size" }),
+    h(Figure, { to: "services", count: sum((service) => service.running), of: sum((service) => service.desired), name: "tasks running" }));
+}
+
+// What is not a problem, or not yet: updates, and tasks that are about to start.
+function UnderWay({ cluster, problems }) {
+  const broken = new Set((problems || []).map((problem) => problem.id));
+  const waiting = new Map(cluster.waiting.map((each) => [each.service, each]));
+  const busy = cluster.services.filter((service) => service.update || waiting.has(service.id));
+  const lines = sortedBy(busy, (service) => service.name).flatMap((service) => {
+    const wait = !broken.has(service.id) && !service.mode.endsWith("job") && waiting.get(service.id);
+    const update = { updating: "is being updated", rollback_started: "is being rolled back" }[service.update];
+    const text = update || (wait && `has ${counted(wait.tasks, "task")} in the state ${wait.state}` + (wait.reason && wait.reason !== wait.state ? `: ${wait.reason}` : ""));
+    return text ? [h("li", { key: service.id }, h(Link, { to: "service", id: service.id }, service.name), " ", text)] : [];
+  });
+  return lines.length > 0 && h(Fragment, null, h("h2", null, "Under way"), h("ul", { className: "plain" }, lines.slice(0, UPDATES_SHOWN),
+    lines.length > UPDATES_SHOWN && h("li", { className: "quiet" }, `and ${lines.length - UPDATES_SHOWN} more`)));
+}
+
+function Verdict({ status: { problems, note, error } }) {
+  if (!problems) return h("h1", { "aria-busy": !error }, error ? "The problems are not known" : "Looking for problems …");
+  if (!problems.length) return h("h1", { className: "state " + (note ? "waits" : "good") }, note ? "No known problems" : "No problems");
+  return h("h1", { className: "state " + (problems.some((each) => each.severity === "critical") ? "bad" : "waits") }, counted(problems.length, "problem"));
+}
+
+export function Overview({ cluster, status, at, error }) {
   return h(Fragment, null,
-    h("h1", null, "Cluster"),
-    h("div", { className: "figures" },
-      h(Figure, { to: "nodes", count: ready, of: cluster.nodes.length, name: "nodes ready" }),
-      h(Figure, { to: "services", count: whole, of: cluster.services.length, name: "services at full size" }),
-      h(Figure, { to: "services", count: running, of: cluster.tasks.length, name: "tasks running" }),
-      h(Figure, { to: "networks", count: cluster.networks.length, name: cluster.networks.length === 1 ? "network" : "networks" })),
-    cluster.waiting.length > 0 && h(Fragment, null, h("h2", null, "Waiting"), h(Table, { columns, rows: cluster.waiting })),
+    h(Verdict, { status }), status.error !== error && h(Trouble, { error: status.error }),
+    status.note && h(Quiet, null, "This list may be incomplete: " + status.note + "."),
+    h(Problems, { problems: status.problems, cluster, at }),
+    h(Figures, { cluster }),
+    cluster.services.length === 0 && h(Quiet, null, "There are no services. ", h("code", null, "docker service create"), " or ",
+      h("code", null, "docker stack deploy"), " starts the first."),
+    h(UnderWay, { cluster, problems: status.problems }),
     h("h2", null, "Tasks on nodes"),
-    cluster.nodes.length > 0 ? h("p", { className: "legend quiet" }, h("span", { className: "state good" }, "running"),
-      h("span", { className: "state waits" }, "starting"), h("span", { className: "state bad" }, "failed")) :
-      h("p", { className: "quiet" }, "There are no nodes."),
-    h(Map, { cluster }));
+    cluster.nodes.length > 0 ? h("p", { className: "legend quiet" },
+      [["good", "running"], ["waits", "starting"], ["bad", "failed"], ["", "node is down"]].map(([severity, text]) =>
+        h("span", { key: text, className: "state " + severity }, text))) : h(Quiet, null, "There are no nodes."),
+    h(NodeMap, { cluster, at }));
 }

@@ -1,5 +1,5 @@
 // Whether records are covered by a signed head of the log, by whose keys, and the claim that proves it to others.
-import { Fragment, Trouble, atQuery, h, useData } from "./base.js";
+import { Fragment, Trouble, h, useData, withQuery } from "./base.js";
 
 function Signers({ head }) {
   return h("ul", null, head.signers.map((signer) => h("li", { key: signer.key + signer.name }, signer.name, " ",
@@ -18,7 +18,7 @@ export function Proof({ of, indexes, name, at }) {
       h("p", null, `Covered by a signed head of the log with ${head.records} records. ` +
         `${head.signers.length} of ${head.voters} managers have signed it:`),
       h(Signers, { head }),
-      h("p", null, h("a", { href: "data/claim/" + of + atQuery(at), download: file }, "Download the claim"),
+      h("p", null, h("a", { href: withQuery("data/claim/" + of, { at }), download: file }, "Download the claim"),
         " and check it on any machine: ", h("code", null, "skein log check " + file))),
     head && !covered && h("p", null, "Not covered by a signed head of the log yet. ",
       head.records > 0 && `The last one has ${head.records} records. `, h("code", null, "skein log prove"), " has the managers sign a new one."),

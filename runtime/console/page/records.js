@@ -1,5 +1,14 @@
 // Records of the log, as lists of events and as a chain of causes.
-import { Link, h, shortId, timeText } from "./base.js";
+import { Link, h, shortId, useMemo } from "./base.js";
+import { timeText } from "./moments.js";
+
+// -> a function that replaces the ids of nodes, services and networks in a text, whole or shortened, by their names.
+export function useNames(cluster) {
+  return useMemo(() => {
+    const names = new Map([...cluster.nodes, ...cluster.services, ...cluster.networks].flatMap(({ id, name }) => [[id, name], [shortId(id), name]]));
+    return (text) => text.replace(/\b[0-9a-z]{12,25}\b/g, (word) => names.get(word) || word);
+  }, [cluster]);
+}
 
 export function who(record) {
   return record.principal + (record.as ? ` as ${record.as}` : "") + (record.via ? ` via ${record.via}` : "");
@@ -12,9 +21,9 @@ function Subject({ event }) {
   return name;
 }
 
-export function EventLine({ event }) {
+export function EventLine({ event, named }) {
   const text = (event.text || "").startsWith(event.name + ": ") ? event.text.slice(event.name.length + 2) : event.text;
-  return h("p", null, event.type, " ", h(Subject, { event }), text && text !== event.name && ": " + text);
+  return h("p", null, event.type, " ", h(Subject, { event }), text && text !== event.name && ": " + named(text));
 }
 
 export function RecordHead({ record }) {

@@ -1,60 +1,66 @@
-// The list of services; and one service with its tasks, definition and output.
-import { Facts, Fragment, Link, Search, State, Table, Trouble, atQuery, h, imageName, timeText, useData, useMemo, useState } from "./base.js";
-import { Logs } from "./logs.js";
-import { TaskTable } from "./tasks.js";
+// The list of services, and the words for their condition.
+import { Link, Quiet, State, bytesText, coresText, groupBy, h, imageName, sortedBy, useMemo, useUsage } from "./base.js";
+import { AS_GIVEN, List, STACK } from "./table.js";
+
+const RUNNING = 512;
+const UPDATES = { updating: "updating", paused: "update paused", rollback_started: "rolling back", rollback_paused: "rollback paused" };
 
 export function portText(port) { return `${port.published}→${port.target}/${port.protocol}`; }
 
-function replicasText(service) {
-  const counts = `${service.running}/${service.desired}`;
-  return service.mode.endsWith("job") ? `${counts}, ${service.completed} completed` : counts;
+export function replicasText(service) {
+  return service.mode.endsWith("job") ? `${service.running} running, ${service.completed} completed` : `${service.running}/${service.desired}`;
 }
 
-function conditionOf(service) {
-  if (service.update && service.update !== "completed") return service.update;
-  return service.running >= service.desired ? "running" : "starting";
+// `coming`: it has a task that has not started yet.
+function conditionOf(service, problems, coming) {
+  if (service.mode.endsWith("job")) {
+    if (problems.length) return "failed";
+    return service.running ? "running" : coming ? "starting" : service.completed ? "completed" : "idle";
+  }
+  const lacks = service.running < service.desired;
+  if (problems.some((problem) => problem.code === "service-given-up") && !service.running) return "given up";
+  if (UPDATES[service.update]) return UPDATES[service.update];
+  if (problems.some((problem) => problem.code === "service-crash-loop")) return "crashing";
+  if (problems.length && lacks) return service.running === 0 ? "down" : "degraded";
+  if (problems.length) return service.update === "rollback_completed" ? "rolled back" : "degraded";
+  if (lacks) return coming ? "starting" : service.running ? "degraded" : "stopped";
+  return service.desired ? "running" : "stopped";
 }
 
-const COLUMNS = [
-  { name: "Name", of: (row) => row.name, show: (row) => h(Link, { to: "service", id: row.id }, row.name) },
-  { name: "Condition", of: conditionOf, show: (row) => h(State, { value: conditionOf(row) }), narrow: true },
-  { name: "Replicas", of: replicasText, number: true },
-  { name: "Mode", of: (row) => row.mode, narrow: true },
-  { name: "Image", of: (row) => imageName(row.image) },
-  { name: "Ports", of: (row) => row.ports.map(portText).join(", ") },
-  { name: "Stack", of: (row) => row.stack || "" },
+// -> {services, note}: the services with `condition`, `problems`, and the present `cpu` and `memory` (-1: not known);
+// those with problems first.
+export function useServices({ cluster, status, at }) {
+  const { used, note } = useUsage(at, true);
+  const services = useMemo(() => {
+    const coming = new Set(cluster.tasks.filter((task) => task[2] < RUNNING).map((task) => task[0]));
+    const problemsOf = groupBy(status.problems || [], (problem) => problem.id);
+    return sortedBy(cluster.services.map((service, i) => {
+      const problems = problemsOf.get(service.id) || [];
+      const { cpu = -1, memory = -1 } = used.get(service.id) || {};
+      return { ...service, problems, cpu, memory, condition: conditionOf(service, problems, coming.has(i)) };
+    }), (service) => (service.problems.length ? "a" : "b") + service.name);
+  }, [cluster, status, used]);
+  return { services, note };
+}
+
+export const USAGE_COLUMNS = [
+  { name: "CPU", of: (row) => row.cpu, show: (row) => row.cpu >= 0 && coresText(row.cpu), number: true, optional: true },
+  { name: "Memory", of: (row) => row.memory, show: (row) => row.memory >= 0 && bytesText(row.memory), number: true, optional: true },
 ];
 
-export function Services({ cluster, query }) {
-  const filter = query.get("filter") || "";
-  return h(Fragment, null, h("h1", null, "Services"),
-    h("div", { className: "bar" }, h(Search, { value: filter, label: "Name, image, port or stack" })),
-    h(Table, { columns: COLUMNS, rows: cluster.services, filter, empty: "There are no services." }));
-}
+export const SERVICE_COLUMNS = [
+  { name: "Name", of: (row) => row.name, show: (row) => h(Link, { to: "service", id: row.id }, row.name) },
+  { name: "Condition", of: (row) => row.condition, show: (row) => h(State, { value: row.condition }), narrow: true },
+  { name: "Replicas", of: replicasText, number: true },
+  ...USAGE_COLUMNS,
+  { name: "Mode", of: (row) => row.mode, narrow: true },
+  { name: "Image", of: (row) => imageName(row.image) },
+  { name: "Ports", of: (row) => row.ports.map(portText).join(", "), optional: true },
+];
+const COLUMNS = [...SERVICE_COLUMNS, STACK];
 
-function Definition({ id, at }) {
-  const { data, error } = useData(`data/object/service/${id}${atQuery(at)}`);
-  const text = useMemo(() => data && JSON.stringify(data.Spec, null, 2), [data]);
-  return error ? h(Trouble, { error }) : h("pre", null, text || "…");
-}
-
-export function Service({ cluster, at, id }) {
-  const [part, show] = useState("tasks");
-  const service = cluster.services.find((each) => each.id === id || each.name === id);
-  const tasks = useData(`data/tasks?service=${encodeURIComponent(service?.id ?? id)}${atQuery(at, "&")}`, cluster.index);
-  if (!service) return h("p", { className: "quiet" }, "There is no such service at this moment.");
-  const parts = { tasks: "Tasks", definition: "Definition", output: "Output" };
-  return h(Fragment, null,
-    h("h1", null, service.name),
-    h(Facts, { of: {
-      Condition: h(State, { value: conditionOf(service) }), Replicas: replicasText(service), Mode: service.mode,
-      Image: service.image, Ports: service.ports.map(portText).join(", "), Stack: service.stack,
-      Update: service.updateMessage, Why: h(Link, { to: "why", id: "service/" + service.id }, "Events that led to this state"),
-    } }),
-    h("div", { className: "bar", role: "tablist" }, Object.entries(parts).map(([name, title]) => h("button", {
-      key: name, role: "tab", "aria-selected": part === name, onClick: () => show(name) }, part === name ? h("b", null, title) : title))),
-    part === "tasks" && h(Fragment, null, h(Trouble, { error: tasks.error }), h(TaskTable, { tasks: tasks.data || [], of: "service" })),
-    part === "definition" && h(Definition, { id: service.id, at }),
-    part === "output" && h(Logs, { service: service.id, until: at && cluster.time }),
-    at && h("p", { className: "quiet" }, "As of " + timeText(cluster.time)));
+export function Services(page) {
+  const { services, note } = useServices(page);
+  return h(List, { title: "Services", label: "Name, condition, image, port or stack", query: page.query, columns: COLUMNS,
+    rows: services, order: AS_GIVEN, empty: "There are no services." }, note && h(Quiet, null, note));
 }

@@ -16,6 +16,7 @@ MARKED = ["--env", "PASSWORD=s3cret-env", "--health-cmd", "true s3cret-health", 
           "type=volume,src=data,dst=/v,volume-opt=type=tmpfs,volume-opt=device=s3cret-mount"]
 PLACES = {"s3cret-" + place for place in ("env", "health", "log", "mount", "arg", "output")}
 FAILING = "echo s3cret-out$(echo put); exit 3 # s3cret-arg"
+OF_SERVICE = ("/data/tasks", "/data/versions", "/data/samples")
 
 
 def marks_in(text):
@@ -66,10 +67,14 @@ class HiddenValuesTest(unittest.TestCase):
                 targets += [path.format(kind="service", id=service), path.format(kind="task", id=task)]
             elif path == "/data/compare":
                 targets += ["%s?from=%d" % (path, index) for index in range(1, last)]
+            elif path == "/data/plan":
+                targets += ["%s?at=%d" % (path, index) for index in range(1, last)]
+            elif path == "/data/containers":
+                targets.append(path + "?node=" + json.loads(get("/data/cluster"))["nodes"][0]["id"])
             elif path == "/data/record":
                 targets += ["%s?index=%d" % (path, index) for index in range(1, last + 1)]
             else:
-                targets.append(path + "?service=" + service if path == "/data/tasks" else path)
+                targets.append(path + "?service=" + service if path in OF_SERVICE else path)
         return "\n".join(get(target) for target in targets + ["%s&at=%d" % (each + "?" * ("?" not in each), last - 1)
                                                               for each in targets if "/record" not in each])
 

@@ -4,13 +4,13 @@ import subprocess
 import unittest
 
 from browser import Browser
+from console_case import HOME, ConsoleCase
 from lab import Lab, binary, wait_until
 
 ADDRESS = "127.0.0.1:8000"  # in a network namespace of the test's own
-HOME = "\ue011"  # the key that moves a slider to its beginning
 
 
-class ConsoleTest(unittest.TestCase):
+class ConsoleTest(ConsoleCase):
     @classmethod
     def setUpClass(cls):
         cls.lab = Lab()
@@ -23,28 +23,26 @@ class ConsoleTest(unittest.TestCase):
         cls.browser = Browser(cls.node)
         cls.addClassCleanup(cls.browser.close)
 
-    def shows(self, *texts):
-        wait_until(lambda: all(text in self.browser.text() for text in texts),
-                   lambda: f"{texts} in: {self.browser.text()}\n{self.browser.complaints()}")
-
     def test_a_service_is_followed_back_to_who_scaled_it(self):
         self.browser.open(f"http://{ADDRESS}/")
         self.shows("nodes ready", "1 / 1")
-        self.browser.click("Services")
+        self.click("Services")
         self.shows("web", "1/1")
         self.node.docker("service", "scale", "-d", "web=2")
         self.shows("2/2")  # without a reload
-        self.browser.click("web")
+        self.click("web")
         self.shows("web.1", "web.2", "running")
-        self.browser.click("Definition")
+        self.click("Definition")
         self.shows("<b>bold</b>")
-        self.browser.click("Tasks")
+        self.click("Tasks")
         self.shows("web.2")
-        self.browser.click("web.2")
-        self.shows("Why task web.2", "because root scaled web to 2", "UpdateService", "root (uid 0)")
+        self.click("web.2")
+        self.shows("Why task web.2", "because root scaled web to 2")
+        self.click("The records of the log, newest first")
+        self.shows("UpdateService", "root (uid 0)")
         self.browser.open(f"http://{ADDRESS}/#/events")
         self.shows("root (uid 0)", "UpdateService", "replicas 2")
-        self.assertEqual(self.browser.complaints(), [])
+        self.assert_no_complaints()
 
     def test_a_record_comes_with_a_proof_for_others(self):
         self.node.skein("log", "head")
@@ -58,10 +56,10 @@ class ConsoleTest(unittest.TestCase):
         self.node.create("unsigned", "--replicas", "0")
         self.browser.open(f"http://{ADDRESS}/#/service/unsigned")
         self.shows("Events that led to this state")
-        self.browser.click("Events that led to this state")
+        self.click("Events that led to this state")
         self.shows("Why service unsigned", "Not covered by a signed head of the log yet.")
         self.node.docker("service", "rm", "unsigned")
-        self.assertEqual(self.browser.complaints(), [])
+        self.assert_no_complaints()
 
     def test_waiting_tasks_name_their_volume_and_node(self):
         self.node.create("db", "--mount", "type=volume,src=pgdata,dst=/data")
@@ -74,21 +72,21 @@ class ConsoleTest(unittest.TestCase):
         self.node.docker("node", "update", "--availability", "drain", name)
         self.browser.open(f"http://{ADDRESS}/#/service/db")
         self.shows("db.1", f"volume pgdata is on {name}, which is drained")
-        self.assertEqual(self.browser.complaints(), [])
+        self.assert_no_complaints()
 
     def test_the_slider_shows_the_past(self):
         self.browser.open(f"http://{ADDRESS}/#/services")
-        self.shows("Now", "web")
+        self.shows("web")
         self.browser.type("input[type=range]", HOME)
         self.shows("Back to now", "There are no services.")
-        self.browser.click("Back to now")
-        self.shows("Now", "web")
-        self.assertEqual(self.browser.complaints(), [])
+        self.click("Back to now")
+        self.shows("web")
+        self.assert_no_complaints()
 
     def test_output_is_followed(self):
         self.browser.open(f"http://{ADDRESS}/#/service/web")
         self.shows("Output")
-        self.browser.click("Output")
+        self.click("Output")
         self.shows("listens on port 80")
         wait_until(lambda: self.node.curl("http://127.0.0.1:8080/next-line")[0] == 0, "an answer of web")
         self.shows("GET /next-line")
@@ -96,12 +94,12 @@ class ConsoleTest(unittest.TestCase):
     def test_two_moments_are_compared(self):
         self.browser.open(f"http://{ADDRESS}/#/compare")
         self.shows("Choose the earlier moment")
-        self.browser.click("Use the moment shown")
+        self.click("Use the moment shown")
         self.shows("There are no differences.")
         self.node.docker("config", "create", "new-config", "/etc/hostname")
         self.node.docker("service", "update", "--detach", "--replicas", "3", "web")
         self.shows("added", "new-config", "replicas", "→ 3/3")
-        self.assertEqual(self.browser.complaints(), [])
+        self.assert_no_complaints()
 
     def test_every_field_is_compared_and_a_reader_sees_no_values(self):
         self.node.create("idle", "--replicas", "0", "--env", "PASSWORD=s3cret-1")
@@ -113,7 +111,7 @@ class ConsoleTest(unittest.TestCase):
                          "--label-add", "note=<i>text</i>", "idle")
         self.shows("cap_add[CAP_SYS_ADMIN]", "restarts tasks", "root (uid 0)", "env[PASSWORD]", "<i>text</i>")
         self.assertNotIn("s3cret", self.browser.text())
-        self.assertEqual(self.browser.complaints(), [])
+        self.assert_no_complaints()
 
     def test_keys_open_pages(self):
         self.browser.open(f"http://{ADDRESS}/#/networks")
@@ -133,7 +131,7 @@ class ConsoleTest(unittest.TestCase):
             self.browser.open(url)
             self.shows("nodes ready")
             self.browser.open("about:blank")
-            self.assertEqual(self.browser.complaints(), [])
+            self.assert_no_complaints()
             shown.terminate()
         wait_until(lambda: self.node.curl(url)[0] == 7, "the port is closed")
 

@@ -87,7 +87,8 @@ class ConsoleTest : public testing::Test {
 
   ApiWorld world_;
   const std::shared_ptr<SignedLog> log_ = std::make_shared<SignedLog>();
-  Console console_{{[this] { return world_.gateway; }, [this] { return log_; }, world_.api.answer()}};
+  Console console_{
+      {[this] { return world_.gateway; }, [this] { return log_; }, world_.api.answer(), world_.api.context()}};
 };
 
 json named(const json& list, const std::string& name) {

@@ -1,0 +1,67 @@
+#include "runtime/console/page_request.h"
+
+#include <utility>
+
+#include "events/domain/file_versions.h"
+#include "runtime/api/json/event_words.h"
+#include "runtime/api/query_time.h"
+#include "runtime/api/reader_gateway.h"
+
+namespace skein {
+
+std::optional<std::string> PageRequest::value_key() const {
+  return is_reader(request) ? skein::value_key(unfiltered) : std::nullopt;
+}
+
+WallTime PageRequest::now() const { return gateway.cluster_time().value_or(api.clock.now()); }
+
+Result<void> PageRequest::read(const std::function<void(const View&)>& reader) const {
+  if (at) return gateway.read_at(*at, reader);
+  gateway.read(reader);
+  return {};
+}
+
+Result<Outcome> PageRequest::ask_leader(Command command) const {
+  if (gateway.leader_id().empty()) return Refusal{Errc::unavailable, "the swarm does not have a leader"};
+  command.set_id(api.random_id());
+  Outcome outcome = gateway.submit(std::move(command), caller_of(request));
+  if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+  return outcome;
+}
+
+Result<std::optional<Moment>> moment_in_query(const Query& query, const char* key) {
+  const std::string typed = query.get(key);
+  if (typed.empty()) return std::optional<Moment>{};
+  if (typed.find_first_not_of("0123456789") == std::string::npos) {
+    const auto index = query.natural(key);
+    if (!index) return index.refusal();
+    return std::optional<Moment>{LogIndex{index->value_or(0)}};
+  }
+  const auto time = query_time(typed);
+  if (!time) return time.refusal();
+  return std::optional<Moment>{time->value_or(WallTime{})};
+}
+
+Json shown_task_json(const JoinedTask& named) {
+  const Task& task = *named.task;
+  const TaskStatus& status = task.status();
+  Json out{{"id", task.id()},
+           {"service", task.service_id()},
+           {"serviceName", named.service ? named.service->spec().name() : ""},
+           {"slot", task.slot()},
+           {"node", task.node_id()},
+           {"nodeName", named.node ? named.node->description().hostname() : ""},
+           {"state", state_name(status.state())},
+           {"desired", state_name(task.desired())},
+           {"image", named.spec ? named.spec->spec().task().container().image() : ""},
+           {"since", time_json(status.at_ns())},
+           {"created", time_json(task.created_at_ns())}};
+  put(out, "text", status.error().empty() ? status.message() : status.error());
+  put(out, "exitCode", std::int64_t{status.exit_code()});
+  put(out, "outOfMemory", status.oom_killed());
+  return out;
+}
+
+std::string stack_in_labels(const Labels& labels) { return std::string{file_versions::stack_of(labels)}; }
+
+}  // namespace skein

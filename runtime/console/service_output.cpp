@@ -1,0 +1,126 @@
+#include "runtime/console/service_output.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "runtime/api/api_context.h"
+#include "runtime/api/json/json_out.h"
+#include "runtime/api/query_time.h"
+#include "runtime/api/streams/swarm_logs.h"
+#include "runtime/query/joins.h"
+
+namespace skein {
+namespace {
+
+constexpr std::size_t kOutputBatchBytes = std::size_t{32} * 1024;
+
+struct WantedOutput {
+  std::string service_name;
+  std::string task_id;  // empty: all
+  std::string search;   // for RE2
+  LogScope scope;
+  LogQuery query;
+};
+
+class OutputObjects final : public LogClient {
+ public:
+  OutputObjects(Gateway& gateway, const WantedOutput& wanted, OutStream& out)
+      : gateway_{gateway}, wanted_{wanted}, search_{wanted.search}, out_{out} {}
+
+  bool take(const std::string& task_id, const LogLine& line) override {
+    if (!is_wanted(task_id) || !RE2::PartialMatch(line.text, search_)) return !gone_;
+    const Names& names = names_of(task_id);
+    Json object{{"task", task_id}, {"name", names.task}, {"node", names.node}, {"us", line.at.ns / 1000}};
+    put(object, "stderr", line.error_stream);
+    object["text"] = line.text;
+    add(object);
+    return !gone_;
+  }
+  void trouble(const std::string& why) override { add(Json{{"warning", why}}); }
+  bool gone() override { return gone_ = gone_ || out_.gone(); }
+  void flush() override {
+    if (!batch_.empty()) gone_ = gone_ || !out_.write(batch_);
+    batch_.clear();
+  }
+
+ private:
+  struct Names {
+    std::string task, node;
+  };
+  bool is_wanted(const std::string& task_id) const { return wanted_.task_id.empty() || task_id == wanted_.task_id; }
+  const Names& names_of(const std::string& task_id) {
+    const auto [known, is_new] = names_.try_emplace(task_id);
+    Names& names = known->second;
+    if (!is_new) return names;
+    gateway_.read([&](const View& view) {
+      if (const TaskPtr task = view.task(task_id))
+        names = {name_for_people(view, Aggregate::task, task_id),
+                 name_for_people(view, Aggregate::node, task->node_id())};
+    });
+    if (names.task.empty()) names.task = wanted_.service_name;
+    return names;
+  }
+  void add(const Json& object) {
+    batch_ += dump(object) + "\n";
+    if (batch_.size() >= kOutputBatchBytes) flush();
+  }
+
+  Gateway& gateway_;
+  const WantedOutput& wanted_;
+  const RE2 search_;
+  OutStream& out_;
+  std::map<std::string, Names> names_;  // by task id
+  std::string batch_;
+  bool gone_ = false;
+};
+
+// Rules were checked for the service. So a task is read directly only if it is known to be of that service; otherwise
+// its lines are picked from those of the service.
+Result<WantedOutput> wanted_output_in(const View& view, const Request& request) {
+  const Result<ServicePtr> service = view.find_service(request.capture("id"));
+  if (!service) return service.refusal();
+  WantedOutput wanted{(*service)->spec().name(), request.target.query.get("task"), {}, {}, {}};
+  if (const TaskPtr task = view.task(wanted.task_id); task && task->service_id() == (*service)->id())
+    wanted.scope.task_id = task->id();
+  else
+    wanted.scope.service_id = (*service)->id();
+  return wanted;
+}
+
+}  // namespace
+
+Result<Response> service_output(const std::shared_ptr<Gateway>& gateway, const ContainerDirectory& containers,
+                                const Request& request) {
+  const Query& query = request.target.query;
+  const auto tail = query.natural("tail");
+  if (!tail) return tail.refusal();
+  const auto until = query_time(query.get("until"));
+  if (!until) return until.refusal();
+  const std::string search = query.get("search");
+  if (search.size() > kConsoleSearchBytesMax)
+    return invalid(fmt::format("a search has at most {} bytes", kConsoleSearchBytesMax));
+  Result<WantedOutput> found = read(*gateway, [&](const View& view) { return wanted_output_in(view, request); });
+  if (!found) return found.refusal();
+  if (!search.empty()) found->search = "(?i)" + RE2::QuoteMeta(search);
+  found->query.out = !query.flag("stderr");
+  found->query.follow = query.flag("follow");
+  if (search.empty()) found->query.tail = std::min(tail->value_or(kConsoleTailMax), kConsoleTailMax);
+  found->query.until = until->value_or(WallTime{});
+  Response response;
+  response.content_type = "application/x-ndjson";
+  response.stream = [gateway, &containers, wanted = *std::move(found)](OutStream& out) -> Result<void> {
+    if (!out.open()) return {};
+    OutputObjects objects{*gateway, wanted, out};
+    read_swarm_logs(*gateway, containers, wanted.scope, wanted.query, objects);
+    objects.flush();
+    return {};
+  };
+  return response;
+}
+
+}  // namespace skein
