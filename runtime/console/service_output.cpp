@@ -22,7 +22,6 @@ constexpr std::size_t kOutputBatchBytes = std::size_t{32} * 1024;
 struct WantedOutput {
   std::string service_name;
   std::string task_id;  // empty: all
-  std::string search;   // for RE2
   LogScope scope;
   LogQuery query;
 };
@@ -30,11 +29,16 @@ struct WantedOutput {
 class OutputObjects final : public LogClient {
  public:
   OutputObjects(Gateway& gateway, const WantedOutput& wanted, OutStream& out)
-      : gateway_{gateway}, wanted_{wanted}, search_{wanted.search}, out_{out} {}
+      : gateway_{gateway}, wanted_{wanted}, out_{out} {}
 
+  void source(const std::string& task_id, const TaskSource& source) override {
+    const std::string node =
+        read(gateway_, [&](const View& view) { return name_for_people(view, Aggregate::node, source.node_id); });
+    names_[task_id] = {wanted_.service_name + "." + (source.slot != 0 ? std::to_string(source.slot) : node), node};
+  }
   bool take(const std::string& task_id, const LogLine& line) override {
-    if (!is_wanted(task_id) || !RE2::PartialMatch(line.text, search_)) return !gone_;
-    const Names& names = names_of(task_id);
+    if (!is_wanted(task_id)) return !gone_;
+    const Names& names = names_[task_id];
     Json object{{"task", task_id}, {"name", names.task}, {"node", names.node}, {"us", line.at.ns / 1000}};
     put(object, "stderr", line.error_stream);
     object["text"] = line.text;
@@ -42,6 +46,9 @@ class OutputObjects final : public LogClient {
     return !gone_;
   }
   void trouble(const std::string& why) override { add(Json{{"warning", why}}); }
+  void missing(const MissingOutput& part) override {
+    if (part.task_id.empty() || is_wanted(part.task_id)) trouble(part.text);
+  }
   bool gone() override { return gone_ = gone_ || out_.gone(); }
   void flush() override {
     if (!batch_.empty()) gone_ = gone_ || !out_.write(batch_);
@@ -53,18 +60,6 @@ class OutputObjects final : public LogClient {
     std::string task, node;
   };
   bool is_wanted(const std::string& task_id) const { return wanted_.task_id.empty() || task_id == wanted_.task_id; }
-  const Names& names_of(const std::string& task_id) {
-    const auto [known, is_new] = names_.try_emplace(task_id);
-    Names& names = known->second;
-    if (!is_new) return names;
-    gateway_.read([&](const View& view) {
-      if (const TaskPtr task = view.task(task_id))
-        names = {name_for_people(view, Aggregate::task, task_id),
-                 name_for_people(view, Aggregate::node, task->node_id())};
-    });
-    if (names.task.empty()) names.task = wanted_.service_name;
-    return names;
-  }
   void add(const Json& object) {
     batch_ += dump(object) + "\n";
     if (batch_.size() >= kOutputBatchBytes) flush();
@@ -72,7 +67,6 @@ class OutputObjects final : public LogClient {
 
   Gateway& gateway_;
   const WantedOutput& wanted_;
-  const RE2 search_;
   OutStream& out_;
   std::map<std::string, Names> names_;  // by task id
   std::string batch_;
@@ -84,7 +78,7 @@ class OutputObjects final : public LogClient {
 Result<WantedOutput> wanted_output_in(const View& view, const Request& request) {
   const Result<ServicePtr> service = view.find_service(request.capture("id"));
   if (!service) return service.refusal();
-  WantedOutput wanted{(*service)->spec().name(), request.target.query.get("task"), {}, {}, {}};
+  WantedOutput wanted{(*service)->spec().name(), request.target.query.get("task"), {}, {}};
   if (const TaskPtr task = view.task(wanted.task_id); task && task->service_id() == (*service)->id())
     wanted.scope.task_id = task->id();
   else
@@ -106,7 +100,7 @@ Result<Response> service_output(const std::shared_ptr<Gateway>& gateway, const C
     return invalid(fmt::format("a search has at most {} bytes", kConsoleSearchBytesMax));
   Result<WantedOutput> found = read(*gateway, [&](const View& view) { return wanted_output_in(view, request); });
   if (!found) return found.refusal();
-  if (!search.empty()) found->search = "(?i)" + RE2::QuoteMeta(search);
+  if (!search.empty()) found->scope.grep = "(?i)" + RE2::QuoteMeta(search);
   found->query.out = !query.flag("stderr");
   found->query.follow = query.flag("follow");
   if (search.empty()) found->query.tail = std::min(tail->value_or(kConsoleTailMax), kConsoleTailMax);

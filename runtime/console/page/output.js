@@ -100,6 +100,6 @@ export function Output({ service, cluster, at, query }) {
         at ? " until that moment" : hasEnded ? "; the stream has ended" : ", following")),
     h(Trouble, { error }), h(Warnings, { of: warnings }),
     h(Lines, { lines, sought, empty: sought ? "No line has this text." : hasEnded ? "No output." : "No output so far." }),
-    h(Quiet, null, `At most the last ${task ? tail : firstTail} ${sought ? "matching " : ""}lines of each task. All of them: `,
+    h(Quiet, null, sought ? `At most the last ${LINES_MAX} matching lines. All of them: ` : `At most the last ${task ? tail : firstTail} lines of each task. All of them: `,
       h("code", null, `skein service logs ${task || service.name}`)));
 }
