@@ -1,5 +1,6 @@
 // Tokens by which others may read console and catalog from their machines (skein access). The token itself is in the
 // answer to its creation, and nowhere else.
+#include "events/base/clock.h"
 #include "events/domain/access.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/routes/routes.h"
@@ -7,7 +8,6 @@
 namespace skein {
 namespace {
 
-constexpr std::int64_t kSecondNs = 1'000'000'000;
 constexpr std::int64_t kLifetimeMax = std::int64_t{100} * 366 * 86'400;
 
 Json token_json(const AccessToken& token) {

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "events/proto/history.pb.h"
+
 namespace skein::plan {
 namespace {
 
