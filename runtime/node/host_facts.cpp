@@ -29,7 +29,7 @@ std::string os_release(const std::string& key) {
   return {};
 }
 
-std::string cgroup_version() { return access("/sys/fs/cgroup/cgroup.controllers", F_OK) == 0 ? "2" : "1"; }
+std::string cgroup_version() { return ::access("/sys/fs/cgroup/cgroup.controllers", F_OK) == 0 ? "2" : "1"; }
 
 bool is_on(const char* setting) { return read_text(setting).starts_with('1'); }
 
