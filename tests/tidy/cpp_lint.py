@@ -5,8 +5,8 @@ Without FILE it looks at all that older_sources.txt does not name: those are old
 list whose file is gone is a failure, so the list only gets shorter. Clang's thread-safety analysis also covers the
 older files, if they include runtime/system/mutex.h directly or through other headers.
 
-Many files are read at once, because most of the time goes into the headers that they share. Findings are kept
-(kept_findings.py).
+Many files are read at once, because most of the time goes into the headers that they share. The checks leave out system
+headers (own_declarations.cpp). Findings are kept (kept_findings.py).
 """
 import json
 import os
@@ -16,9 +16,10 @@ import subprocess
 import sys
 import tempfile
 import zlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
 
 sys.dont_write_bytecode = True
 
@@ -30,6 +31,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.abspath(os.path.join(HERE, "..", ".."))
 TOGETHER = 16
 IN_ONE_RUN = 48
+PLUGIN = "tests/tidy/own_declarations"
 MUTEX = "runtime/system/mutex.h"
 LOCK_FINDING = "clang-diagnostic-thread-safety"
 # clang-tidy refuses to run with compiler warnings alone; this check costs nothing.
@@ -73,14 +75,20 @@ def sources(build: str) -> Iterator[tuple[str, str, list[str]]]:
             yield path, target[1] if target else "", flags_of(each["command"])
 
 
-def findings(paths: list[str], flags: list[str]) -> set[str]:
+def plugin_options(build: str) -> list[str]:
+    """For clang-tidy; none if the plugin has not been built."""
+    path = os.path.join(build, PLUGIN + ".so")
+    return ["--load=" + path] if os.path.exists(path) else []
+
+
+def findings(paths: list[str], flags: list[str], options: Sequence[str] = ()) -> set[str]:
     """-> what clang-tidy says of them and of what they include, as lines. Files that cannot be read together are read
     in two parts: the second begins with the file that failed, or in the middle if a header failed."""
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as together:
         together.write("".join('#include "%s"\n' % path for path in paths))
         together.flush()
         command = ["clang-tidy", "--quiet", "--config-file=" + os.path.join(ROOT, ".clang-tidy"), "--header-filter=.*",
-                   *(flag for flag in flags if flag == LOCKS_ONLY), together.name, "--", *WARNINGS,
+                   *options, *(flag for flag in flags if flag == LOCKS_ONLY), together.name, "--", *WARNINGS,
                    *(flag for flag in flags if flag != LOCKS_ONLY)]
         done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     said = done.stdout
@@ -93,7 +101,7 @@ def findings(paths: list[str], flags: list[str]) -> set[str]:
         return found
     failed = {line.split(":")[0] for line in found if "clang-diagnostic-error" in line}
     cut = next((at for at, path in enumerate(paths) if at > 0 and path in failed), len(paths) // 2)
-    return findings(paths[:cut], flags) | findings(paths[cut:], flags)
+    return findings(paths[:cut], flags, options) | findings(paths[cut:], flags, options)
 
 
 def groups_of(paths: list[str]) -> Iterator[list[str]]:
@@ -117,7 +125,8 @@ def runs_of(tree: Tree, compiled: list[tuple[str, str, list[str]]]) -> list[Run]
     """Joins groups of the same top folder, also of different targets, if they define no name twice."""
     by_target: dict[tuple[str, str], tuple[list[str], list[str]]] = {}
     for path, target, flags in compiled:
-        by_target.setdefault((path.split("/")[0], target), ([], flags))[0].append(path)
+        top = path if path.startswith(PLUGIN) else path.split("/")[0]  # it alone is C++17, and reads LLVM's headers
+        by_target.setdefault((top, target), ([], flags))[0].append(path)
     runs: dict[str, list[Run]] = {}
     for (top, _), (paths, flags) in by_target.items():
         joined = runs.setdefault(top, [])
@@ -133,14 +142,15 @@ def runs_of(tree: Tree, compiled: list[tuple[str, str, list[str]]]) -> list[Run]
     return [run for joined in runs.values() for run in joined]
 
 
-def lint(tree: Tree, compiled: list[tuple[str, str, list[str]]], wanted: set[str], others: set[str]) -> set[str]:
+def lint(tree: Tree, compiled: list[tuple[str, str, list[str]]], wanted: set[str], others: set[str],
+         options: Sequence[str] = ()) -> set[str]:
     """-> all findings in the files `wanted`, and those about locks wherever these or `others` show them."""
     once = list({path: (path, target, flags) for path, target, flags in sorted(compiled, reverse=True)}.values())[::-1]
     inclusions = Inclusions(tree)
     runs = runs_of(tree, [each for each in once if each[0] in wanted])
     for run in runs_of(tree, [each for each in once if each[0] in others and MUTEX in inclusions.of([each[0]])]):
         runs.append(Run(run.paths, run.flags + [LOCKS_ONLY], run.names))
-    kept = KeptFindings(tree, tree.text(".clang-tidy") + " ".join(WARNINGS), findings)
+    kept = KeptFindings(tree, tree.text(".clang-tidy") + " ".join(WARNINGS), partial(findings, options=options))
     with ThreadPoolExecutor(os.cpu_count()) as workers:
         lines = set().union(*workers.map(lambda run: kept.of(run.paths, run.flags), runs))
     return {line for line in lines
@@ -157,7 +167,7 @@ def main() -> int:
     tree = Tree(ROOT)
     wanted = set(chosen) or {path for path in tree.files if path.endswith((".h", ".cpp")) and path not in older}
     compiled = list(sources(build))
-    found |= lint(tree, compiled, wanted, set() if chosen else older)
+    found |= lint(tree, compiled, wanted, set() if chosen else older, plugin_options(build))
     print("\n".join(sorted(found)))
     print("cpp_lint: %d files, %d findings" % (len(wanted & {each[0] for each in compiled}), len(found)))
     return 1 if found else 0

@@ -30,6 +30,13 @@ void write_with_lock(Counter& counter) {
   counter.value = 1;
 }
 """,
+    "outside/library.h": "namespace shared {\nint* theirs = 0;\n}\n#define TEST(name) void name()\n",
+    "runtime/own.h": "#pragma once\nint* in_header = 0;\n",
+    "runtime/user.cpp": """#include <library.h>
+#include "runtime/own.h"
+namespace shared { int* in_their_namespace = 0; }
+TEST(by_their_macro) { int* pointer = 0; }
+""",
     "runtime/a.cpp": "namespace {\nstruct Twice {};\n}  // namespace\n",
     "runtime/b.cpp": "namespace {\nstruct Twice {};\n}  // namespace\nint* pointer = 0;\n",
 }
@@ -40,6 +47,7 @@ class CppLintTest(unittest.TestCase):
         self.root = tempfile.mkdtemp(prefix="skein-tidy-")
         self.addCleanup(shutil.rmtree, self.root)
         os.makedirs(os.path.join(self.root, os.path.dirname(cpp_lint.MUTEX)))
+        os.mkdir(os.path.join(self.root, "outside"))
         for path in (cpp_lint.MUTEX, ".clang-tidy"):
             shutil.copy(os.path.join(cpp_lint.ROOT, path), os.path.join(self.root, path))
         for path, text in FILES.items():
@@ -56,6 +64,18 @@ class CppLintTest(unittest.TestCase):
             ("runtime/newer.cpp:3", "clang-diagnostic-reserved-identifier"),
             ("runtime/newer.cpp:4", "clang-diagnostic-thread-safety-analysis"),
             ("runtime/older.cpp:3", "clang-diagnostic-thread-safety-analysis")])
+
+    def test_the_plugin_leaves_out_system_headers_and_nothing_else(self):
+        options = cpp_lint.plugin_options(os.environ["SKEIN_BUILD_DIR"])
+        self.assertTrue(options, "the plugin needs the packages libclang-dev and llvm-dev")
+        flags = ["-std=c++20", "-I" + self.root, "-isystem" + self.root + "/outside"]
+        without = cpp_lint.findings(["runtime/user.cpp"], flags)
+        self.assertEqual(sorted(line.split(": ")[0] for line in without),
+                         ["runtime/own.h:2", "runtime/user.cpp:3", "runtime/user.cpp:4"])
+        self.assertEqual(cpp_lint.findings(["runtime/user.cpp"], flags, options), without)
+        shown = ["--system-headers"]
+        self.assertGreater(cpp_lint.findings(["runtime/user.cpp"], flags, shown), without)
+        self.assertEqual(cpp_lint.findings(["runtime/user.cpp"], flags, shown + options), without)
 
     def test_files_that_do_not_compile_together_are_read_apart(self):
         found = cpp_lint.findings(["runtime/a.cpp", "runtime/b.cpp"], ["-I" + self.root])
