@@ -44,6 +44,7 @@ bool is_logged(const Operation& operation, const Response& response, AccessLevel
   if (level == AccessLevel::all) return true;
   if (is_read(operation.effect)) return false;
   if (creates_container(operation) && response.status == 404) return false;  // the client pulls, and asks again
+  if (operation.method == "HEAD" && response.status == 404) return false;    // `cp` asks whether its target exists
   return operation.effect == Effect::act || is_refused(response);
 }
 

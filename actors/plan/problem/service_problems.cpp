@@ -10,6 +10,7 @@
 #include "actors/plan/service/restart.h"
 #include "actors/plan/service/start_order.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
 
 namespace skein::plan {
@@ -29,6 +30,9 @@ bool counts_as_failure(const ServiceSpec& spec, const Task& task) {
   return !service::is_job(spec) && spec.task().restart().condition() == RestartPolicy::ANY &&
          restart_delay_ns(spec) < kWaitingGrace_ns && wanted(task);
 }
+
+// Others may be meant to run once, such as a migration.
+bool is_meant_to_serve(const ServiceSpec& spec) { return route::has_routes(spec) || !spec.endpoint().ports().empty(); }
 
 bool ended_unhealthy(const Task& task) { return task.status().error().ends_with("unhealthy container"); }
 
@@ -148,8 +152,10 @@ class ServiceCheck {
   // The restart policy allows no other task.
   void check_last_task(const Task& task) {
     ++slots_;
-    const bool is_done = task.status().state() == TASK_COMPLETE &&
-                         (is_job_ || service_.spec().task().restart().condition() != RestartPolicy::ANY);
+    const ServiceSpec& spec = service_.spec();
+    const bool may_end =
+        is_job_ || (spec.task().restart().condition() != RestartPolicy::ANY && !is_meant_to_serve(spec));
+    const bool is_done = task.status().state() == TASK_COMPLETE && may_end;
     if (is_done) {
       ++done_;
     } else if (is_job_) {

@@ -38,15 +38,18 @@ class CanaryStepper {
   CanaryProgress run(bool tasks_run, std::int64_t now_ns) const {
     const Grounds by_record{Cause::CANARY, {}, canary_.index()};
     const Grounds observed{Cause::CANARY_OBSERVED};
-    if (verdict_ == CanaryVerdict::worse) return {concluded(with_figures(), Canary::FAILED, figures()), observed};
+    if (verdict_ == CanaryVerdict::worse)
+      return {concluded(with_figures(), Canary::FAILED, figures_of_failure()), observed};
     if (canary_.order() != Canary::NONE) return {obey(), by_record};
     if (canary_.phase() == Canary::STARTING) return tasks_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
     if (step_.time_ns == 0) return {};
     const std::int64_t end_ns = watch_.since_ns() + step_.time_ns;
     if (now_ns < end_ns) return {{}, {}, end_ns};
     if (!tasks_run) return {};
-    if (depends_on_open_requests() && now_ns < end_ns + longest_answer_ns(spec_))
+    if (depends_on_open_requests() && now_ns < end_ns + longest_answer_ns(spec_)) {
+      if (canary_.phase() == Canary::OBSERVING && !canary_.has_figures()) return {prolong(), observed};
       return {{}, {}, now_ns + kTrafficReport_ns};
+    }
     const bool waits =
         verdict_ == CanaryVerdict::doubtful || (verdict_ == CanaryVerdict::too_few && policy_.waits_for_traffic);
     if (!waits) return {pass(findings(), false), observed};
@@ -55,12 +58,17 @@ class CanaryStepper {
 
  private:
   bool depends_on_open_requests() const {
-    const CanaryFigures at_worst = watch_.with_unanswered_failed();
-    if (!is_counted_ || at_worst.failed() == watch_.figures().failed()) return false;
-    const CanaryVerdict verdict = judge_requests(at_worst, policy_.max_errors);
+    if (!is_counted_ || open_requests() == 0) return false;
+    const CanaryVerdict verdict = judge_requests(watch_.with_unanswered_failed(), policy_.max_errors);
     return verdict == CanaryVerdict::worse || verdict == CanaryVerdict::doubtful || watch_.figures().requests() == 0;
   }
   std::string figures() const { return figures_words(watch_.figures()); }
+  std::uint64_t open_requests() const { return watch_.with_unanswered_failed().failed() - watch_.figures().failed(); }
+  // A request that is open is no sign of a fault, unless the verdict has waited for it.
+  std::string figures_of_failure() const {
+    if (!canary_.has_figures() || open_requests() == 0) return figures();
+    return fmt::format("{}; {} more had no answer yet", figures(), open_requests());
+  }
   std::string step_name() const {
     return fmt::format("step {} of {}", std::min<std::size_t>(canary_.step() + 1, policy_.steps.size()),
                        policy_.steps.size());
@@ -93,6 +101,13 @@ class CanaryStepper {
     const std::string time =
         step_.time_ns == 0 ? "until \"skein service promote\"" : "for " + go_duration(step_.time_ns);
     next.set_message(fmt::format("{}: {} {}", step_name(), share, time));
+    return next;
+  }
+
+  Canary prolong() const {
+    Canary next = with_figures();
+    next.set_message(
+        fmt::format("{} lasts longer: {} requests to the new tasks have no answer yet", step_name(), open_requests()));
     return next;
   }
 

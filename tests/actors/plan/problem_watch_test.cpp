@@ -118,6 +118,27 @@ TEST_F(ProblemWatchTest, ASlowStartIsAProblemOnlyAfterFiveMinutes) {
   EXPECT_THAT(logged, ElementsAre("+service-replicas", "-service-replicas"));
 }
 
+TEST_F(ProblemWatchTest, AnExitWithZeroIsAProblemOfAServiceWithPorts) {
+  ServiceSpec spec;
+  spec.mutable_task()->mutable_restart()->set_condition(RestartPolicy::ON_FAILURE);
+  spec.mutable_endpoint()->add_ports();
+  create(spec);
+  add_task();
+  observe(TASK_COMPLETE);
+  pass(1);
+  EXPECT_THAT(present(), ElementsAre("service-given-up"));
+}
+
+TEST_F(ProblemWatchTest, AnExitWithZeroIsNoProblemOfAServiceThatMayRunOnce) {
+  ServiceSpec spec;
+  spec.mutable_task()->mutable_restart()->set_condition(RestartPolicy::ON_FAILURE);
+  create(spec);
+  add_task();
+  observe(TASK_COMPLETE);
+  pass(60);
+  EXPECT_THAT(present(), IsEmpty());
+}
+
 TEST_F(ProblemWatchTest, AServiceThatRunsIsNotLookedAtAgain) {
   create();
   add_task();

@@ -33,6 +33,8 @@ class CanaryFaultsTest(unittest.TestCase):
             return self.phase() in ("failed", "passed")
         wait_until(asks_and_has_verdict, self.phase, 90)
         self.assertEqual(self.phase(), "failed")
+        self.assertRegex(self.node.skein("log", "tail", "--from", "1", "--format", "json"),
+                         r"step 1 of 1 lasts longer: \d+ requests to the new tasks have no answer yet")
 
     def test_a_version_that_never_listens_and_a_newer_update(self):
         self.create("50%:6s")

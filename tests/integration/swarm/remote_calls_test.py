@@ -115,6 +115,8 @@ class RemoteCallsTest(unittest.TestCase):
                 self.assertTrue(file.read() == data, program)
             os.unlink(back)
             run("cp", source, name + ":/no/such/folder/", status=1)
+        # The clients first ask whether the target exists, which is no refusal.
+        self.assertNotIn("Could not find the file /docker", self.leader.skein("log", "tail", "--from", "1"))
 
     def test_a_terminal_and_its_size(self):
         for program in ("docker", "skein"):

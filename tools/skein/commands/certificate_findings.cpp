@@ -20,7 +20,7 @@ Finding finding_about(const SiteCertificate& state, const CertificateHealth& hea
   return {is_fault, fmt::format("Certificate of {}: {}", state.spec().name(), is_fault ? health.error : health.warning),
           state.facts().source() == CertificateFacts::CLUSTER
               ? "The cluster's own certificate is in force, which browsers do not trust."
-              : "Clients accept the certificate in force until " + until + ".",
+              : "The certificate in force expires at " + until + ".",
           "skein certificate inspect '" + state.spec().name() + "'"};
 }
 
