@@ -325,7 +325,7 @@ HeaderList Console::headers() {
            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
            "base-uri 'none'; form-action 'self'; frame-ancestors 'none'"},
           {"X-Content-Type-Options", "nosniff"},
-          {"Referrer-Policy", "no-referrer"},
+          {"Referrer-Policy", "same-origin"},  // with no-referrer, browsers send the login form with "Origin: null"
           {"Cache-Control", "no-store"}};
 }
 
