@@ -115,7 +115,7 @@ Result<void> LayerTree::clear(int folder, const std::string& name) {
     return errno == ENOENT ? Result<void>{} : disk_fault("stat " + name, errno);
   }
   if (!S_ISDIR(st.st_mode)) {
-    if (::unlinkat(folder, name.c_str(), 0) != 0) return disk_fault("remove " + name, errno);
+    if (::unlinkat(folder, name.c_str(), 0) != 0 && errno != ENOENT) return disk_fault("remove " + name, errno);
     if (S_ISLNK(st.st_mode) && folder != last_.get()) last_path_.clear();
     return {};
   }

@@ -18,6 +18,8 @@
 namespace skein::images {
 namespace {
 
+constexpr int kCreateAttemptsMax = 16;
+
 constexpr std::string_view kWhiteout = ".wh.";
 constexpr std::string_view kOpaque = ".wh..wh..opq";
 constexpr std::string_view kAufsOwn = ".wh..wh.";
@@ -213,7 +215,8 @@ Result<void> LayerWriter::add_folder(int folder, const LayerPath& path, struct a
   const bool hides = !is_there && is_whiteout(folder, path.name);
   if (!is_there) {
     if (auto r = tree_.clear(folder, path.name); !r) return r;
-    if (::mkdirat(folder, path.name.c_str(), 0700) != 0) return disk_fault("mkdir " + path.text(), errno);
+    if (::mkdirat(folder, path.name.c_str(), 0700) != 0 && errno != EEXIST)
+      return disk_fault("mkdir " + path.text(), errno);
   }
   const UniqueFd made{::openat(folder, path.name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
   if (!made) return disk_fault("open " + path.text(), errno);
@@ -231,7 +234,12 @@ Result<void> LayerWriter::add_file(int folder, const LayerPath& path, struct arc
     return {};
   }
   constexpr int kFlags = O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
-  const UniqueFd file{::openat(folder, path.name.c_str(), kFlags, 0600)};
+  UniqueFd file{::openat(folder, path.name.c_str(), kFlags, 0600)};
+  // Another `docker cp` may write the same file of a volume at this moment. The later one wins.
+  for (int attempt = 0; !file && errno == EEXIST && attempt < kCreateAttemptsMax; ++attempt) {
+    if (auto r = tree_.clear(folder, path.name); !r) return r;
+    file.reset(::openat(folder, path.name.c_str(), kFlags, 0600));
+  }
   if (!file) return disk_fault("create " + path.text(), errno);
   std::int64_t written_end = 0;
   const auto to_file = [&](const char* bytes, std::size_t size, std::int64_t offset) {
@@ -245,7 +253,8 @@ Result<void> LayerWriter::add_file(int folder, const LayerPath& path, struct arc
   if (written_end != size && ::ftruncate(file.get(), size) != 0) return disk_fault("truncate " + path.text(), errno);
   size_bytes_ += static_cast<std::uint64_t>(size);
   if (auto r = set_metadata(file.get(), path.text(), entry, owner_of(entry)); !r) return r;
-  return set_times(folder, path.name, mtime_of(entry));
+  const timespec times[] = {mtime_of(entry), mtime_of(entry)};
+  return ::futimens(file.get(), times) == 0 ? Result<void>{} : disk_fault("set the time of " + path.text(), errno);
 }
 
 // Not a file that overlayfs has copied from a lower layer: its marks belong to that overlay.
