@@ -46,6 +46,9 @@ class CanaryStepper {
     const std::int64_t end_ns = watch_.since_ns() + step_.time_ns;
     if (now_ns < end_ns) return {{}, {}, end_ns};
     if (!tasks_run) return {};
+    if (is_still_closed(now_ns))
+      return {concluded(with_figures(), Canary::FAILED, "the new tasks refuse connections on the port of the route"),
+              observed};
     if (depends_on_open_requests() && now_ns < end_ns + longest_answer_ns(spec_)) {
       if (canary_.phase() == Canary::OBSERVING && !canary_.has_figures()) return {prolong(), observed};
       return {{}, {}, now_ns + kTrafficReport_ns};
@@ -57,6 +60,11 @@ class CanaryStepper {
   }
 
  private:
+  // At 0%, only the probes of the entry nodes can fail.
+  bool is_still_closed(std::int64_t now_ns) const {
+    return has_routes_ && !is_counted_ && watch_.failed_at_ns() != 0 &&
+           now_ns - watch_.failed_at_ns() <= 3 * kTrafficReport_ns;
+  }
   bool depends_on_open_requests() const {
     if (!is_counted_ || open_requests() == 0) return false;
     const CanaryVerdict verdict = judge_requests(watch_.with_unanswered_failed(), policy_.max_errors);

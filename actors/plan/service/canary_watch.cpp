@@ -18,8 +18,10 @@ void CanaryWatch::follow(const Service& service, std::int64_t now_ns) {
   decltype(step_) step;
   if (canary.active() && (!is_starting || canary.step() > 0))
     step.emplace(service.update_status().started_at_ns(), canary.step() - (is_starting ? 1 : 0));
+  now_ns_ = now_ns;
   if (std::exchange(step_, step) == step) return;
   since_ns_ = now_ns;
+  failed_at_ns_ = 0;
   figures_.Clear();
   new_unanswered_.clear();
   old_unanswered_.clear();
@@ -37,6 +39,7 @@ void CanaryWatch::count(const Service& service, const TaskWithSpec& task, const 
   } else if (!tasks_dirty(*task.spec, service)) {
     figures_.set_requests(figures_.requests() + requests);
     figures_.set_failed(figures_.failed() + failed);
+    if (failed > 0) failed_at_ns_ = now_ns_;
     new_unanswered_[traffic.task_id()] = unanswered;
   }
 }

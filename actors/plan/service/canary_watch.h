@@ -25,10 +25,11 @@ class CanaryWatch {
   const CanaryFigures& figures() const { return figures_; }
   CanaryFigures with_unanswered_failed() const;  // as they would be if all open requests failed
   std::int64_t since_ns() const { return since_ns_; }
+  std::int64_t failed_at_ns() const { return failed_at_ns_; }  // when a new task last failed a request; 0: never
 
  private:
   std::optional<std::pair<std::int64_t, std::uint32_t>> step_;  // the start of the update, and the step that is watched
-  std::int64_t since_ns_ = 0;
+  std::int64_t since_ns_ = 0, now_ns_ = 0, failed_at_ns_ = 0;
   CanaryFigures figures_;
   std::map<std::string, std::uint64_t> new_unanswered_, old_unanswered_;  // by task
 };

@@ -36,6 +36,12 @@ class CanaryFaultsTest(unittest.TestCase):
         self.assertRegex(self.node.skein("log", "tail", "--from", "1", "--format", "json"),
                          r"step 1 of 1 lasts longer: \d+ requests to the new tasks have no answer yet")
 
+    def test_a_version_that_never_listens_in_a_step_without_requests(self):
+        self.create("0%:10s")
+        self.node.skein("service", "update", "--env-add", "PORT=81", "web", status=1)
+        self.assertIn("the new tasks refuse connections", self.node.skein("why", "web"))
+        self.client.wait_for(self.node, "web.test")
+
     def test_a_version_that_never_listens_and_a_newer_update(self):
         self.create("50%:6s")
         waiting = subprocess.Popen([binary("skein"), "service", "update", "--env-add", "PORT=81", "web"],
