@@ -1,4 +1,5 @@
 """`skein log erase` on real managers, and `skein log verify` on stopped ones, copies and backups."""
+import glob
 import hashlib
 import json
 import os
@@ -134,6 +135,9 @@ class EraseTest(unittest.TestCase):
         late.join(first, "manager")
         again = ("log", "erase", "--stack", "shop", "--yes")
         wait_until(lambda: "Erased on 4 managers" in first.skein(*again, status=None), late.log, 60)
+        # The manual's step for the output that a node keeps.
+        for kept in wait_until(lambda: glob.glob(first.data_root + "/output/*/"), first.log):
+            shutil.rmtree(kept)
         for node in (first, away, late):
             self.assert_gone(node, before.get(node))
         self.assertEqual(first.wait_running("shop_db", 1)[0]["ID"], task)

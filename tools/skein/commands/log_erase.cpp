@@ -122,7 +122,9 @@ int end_erasure(Session& session, const EraseReport& report, bool json) {
     if (any && shortfalls.empty())
       session.console.out << printable("Erased on {}\n",
                                        erase_count(static_cast<std::uint64_t>(report.managers_size()), "manager"));
-    if (any) session.console.out << "Backups, archives and events that were shipped or saved keep what they have\n";
+    if (any)
+      session.console.out << "Backups, archives and events that were shipped or saved keep what they have\n"
+                          << "So does the output that nodes keep of ended tasks, in output/ of their data root\n";
   }
   for (const std::string& text : shortfalls) session.complain("Incomplete: " + text);
   return shortfalls.empty() ? kDone : kFailed;
