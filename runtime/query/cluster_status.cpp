@@ -1,5 +1,7 @@
 #include "runtime/query/cluster_status.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -49,9 +51,14 @@ Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& manager
   if (view.cluster()) problem.set_object_id(view.cluster()->id());
   problem.set_severity(Problem::CRITICAL);
   problem.set_what("no leader answers; tasks keep running, but none is started or replaced");
-  problem.set_why("this manager reaches " + std::to_string(reachable) + " of " + std::to_string(managers.size()) +
-                  " managers, and " + std::to_string(managers.size() / 2 + 1) + " are needed" +
-                  (missing.empty() ? "" : "; missing: " + missing));
+  const std::size_t needed = managers.size() / 2 + 1;
+  // A follower knows only what the last leader has told it.
+  if (reachable >= needed)
+    problem.set_why(fmt::format("an election needs {} of {} managers{}", needed, managers.size(),
+                                missing.empty() ? "" : "; the last leader could not reach " + missing));
+  else
+    problem.set_why(fmt::format("this manager reaches {} of {} managers, and {} are needed; missing: {}", reachable,
+                                managers.size(), needed, missing));
   problem.set_since_ns(view.time().ns);
   return problem;
 }

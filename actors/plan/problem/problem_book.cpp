@@ -42,6 +42,16 @@ void ProblemBook::set(const std::string& source, std::vector<Problem> found, std
       settle(entry);
     }
   }
+  // An alarm must not end while its object has another problem that is not logged yet.
+  for (const std::string& key : keys) {
+    Entry& state = entries_.at(key);
+    if (state.is_logged) continue;
+    const std::string& object = state.problem.object_id();
+    for (auto other = entries_.lower_bound(object); other != entries_.end() && other->first.starts_with(object);
+         ++other)
+      if (other->second.is_logged && !other->second.is_present && other->second.problem.object_id() == object)
+        state.changed_ns = std::min(state.changed_ns, now_ns - kProblemBeginsAfter_ns);
+  }
   if (!keys.empty()) sources_.emplace(source, std::move(keys));
 }
 

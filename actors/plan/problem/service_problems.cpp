@@ -38,7 +38,7 @@ bool ended_unhealthy(const Task& task) { return task.status().error().ends_with(
 
 std::string words_of_failure(const Task& task, const HostnameOf& hostname_of) {
   std::string text = task.status().error().empty() ? "it exited with 0" : task.status().error();
-  if (task.status().oom_killed()) text += ", out of memory";
+  if (task.status().oom_killed() && !text.ends_with("out of memory")) text += ", out of memory";
   return task.node_id().empty() ? text : text + " (on " + hostname_of(task.node_id()) + ")";
 }
 

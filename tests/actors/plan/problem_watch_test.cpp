@@ -139,6 +139,19 @@ TEST_F(ProblemWatchTest, AnExitWithZeroIsNoProblemOfAServiceThatMayRunOnce) {
   EXPECT_THAT(present(), IsEmpty());
 }
 
+TEST_F(ProblemWatchTest, AProblemThatTakesThePlaceOfAnotherBeginsBeforeThatEnds) {
+  create();
+  add_task();
+  observe(TASK_FAILED, "task: non-zero exit (3)");
+  add_task();
+  pass(40);
+  ASSERT_THAT(logged, ElementsAre("+service-replicas"));
+  crash_after(1);
+  crash_after(1);
+  pass(20);
+  EXPECT_THAT(logged, ElementsAre("+service-replicas", "+service-crash-loop", "-service-replicas"));
+}
+
 TEST_F(ProblemWatchTest, AServiceThatRunsIsNotLookedAtAgain) {
   create();
   add_task();

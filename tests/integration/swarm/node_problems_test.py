@@ -51,9 +51,8 @@ class NodeProblemsTest(unittest.TestCase):
         self.assertIn("No figures of node node3: it is down", second.stderr)
 
         self.lab.cut(first)
-        wait_until(lambda: "reaches 1 of 3" in problems(second).get(("cluster", "no-leader"), {}).get("Why", ""),
-                   lambda: problems(second), 90)
-        self.assertRegex(second.skein("status", status=1), r"missing: (node1, node3|node3, node1)")
+        wait_until(lambda: ("cluster", "no-leader") in problems(second), lambda: problems(second), 90)
+        self.assertRegex(second.skein("status", status=1), r"(could not reach|missing:) (node1, )?node3")
         self.assertIn("those that the log had", second.stderr)
         self.lab.mend(first)
         self.lab.mend(third)
