@@ -25,7 +25,7 @@ def scrape(node):
     return text if code == 0 else ""
 
 
-def values(text, name, **labels):
+def values(text, name, /, **labels):
     lines = re.findall(r"^%s(\{.*\})? (\S+)$" % name, text, re.MULTILINE)
     return [float(value) for has, value in lines if all('%s="%s"' % each in has for each in labels.items())]
 

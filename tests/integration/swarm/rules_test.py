@@ -95,7 +95,8 @@ class RulesTest(unittest.TestCase):
     def test_every_call_that_is_no_get_has_a_rule(self):
         without = {operation["action"] for operation in operations.all_operations()
                    if operation["method"] not in ("GET", "HEAD", "gRPC") and operation["effect"] in ("read", "quiet")}
-        self.assertEqual(without, {"container wait", "image locate"})
+        # "ping" opens a connection for gRPC calls, each of which has its own word.
+        self.assertEqual(without, {"container wait", "image locate", "ping"})
 
     def test_the_commands_of_both_clients_are_stopped_by_their_words(self):
         for typed, word in BOTH_CLIENTS.items():

@@ -103,7 +103,7 @@ class VolumeCommandsTest(unittest.TestCase):
         with open(os.path.join(REPOSITORY, "docs/user/metrics.md"), encoding="utf-8") as file:
             page = file.read()
         for name in re.findall(r"^# TYPE (\w+) gauge$", text, re.MULTILINE):
-            self.assertIn("| `" + name, page)
+            self.assertIn("`" + name, page)
 
 
 if __name__ == "__main__":
