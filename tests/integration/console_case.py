@@ -22,7 +22,8 @@ class ConsoleCase(unittest.TestCase):
         wait_until(lambda: text not in self.browser.text(), lambda: f"no {text} in: {self.browser.text()}")
 
     def texts(self, selector: str) -> list[str]:
-        found = self.browser.run(f"return [...document.querySelectorAll({selector!r})].map((each) => each.innerText)")
+        found = self.browser.run(f"return [...document.querySelectorAll({selector!r})]"
+                                 ".map((each) => each.innerText ?? each.textContent)")  # SVG has no innerText
         return [" ".join(text.split()) for text in found]
 
     def has(self, selector: str, *words: str) -> None:

@@ -52,7 +52,7 @@ class NodeProblemsTest(unittest.TestCase):
 
         self.lab.cut(first)
         wait_until(lambda: ("cluster", "no-leader") in problems(second), lambda: problems(second), 90)
-        self.assertRegex(second.skein("status", status=1), r"(could not reach|missing:) (node1, )?node3")
+        self.assertRegex(second.skein("status", status=1), r"(needs 2|reaches 1) of 3 managers")
         self.assertIn("those that the log had", second.stderr)
         self.lab.mend(first)
         self.lab.mend(third)
