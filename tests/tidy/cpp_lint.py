@@ -88,8 +88,8 @@ def findings(paths: list[str], flags: list[str], options: Sequence[str] = ()) ->
         together.write("".join('#include "%s"\n' % path for path in paths))
         together.flush()
         command = ["clang-tidy", "--quiet", "--config-file=" + os.path.join(ROOT, ".clang-tidy"), "--header-filter=.*",
-                   *options, *(flag for flag in flags if flag == LOCKS_ONLY), together.name, "--", "-I" + ROOT, *WARNINGS,
-                   *(flag for flag in flags if flag != LOCKS_ONLY)]
+                   *options, *(flag for flag in flags if flag == LOCKS_ONLY), together.name, "--", "-I" + ROOT,
+                   *WARNINGS, *(flag for flag in flags if flag != LOCKS_ONLY)]
         done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     said = done.stdout
     if done.returncode != 0 and not FINDING.search(said):
