@@ -50,14 +50,15 @@ const step = () => {
 };
 requestAnimationFrame(step);
 """
-# From moving the slider until the page shows that moment.
+# From moving the slider until the frame after the state of that moment has arrived. Two moments may have one state.
 SLIDE = """
 const done = arguments[1], slider = document.querySelector("input[type=range]");
-const shown = () => document.querySelector("footer code").textContent;
-const before = shown(), began = performance.now();
+const isLoaded = () => performance.getEntriesByType("resource").some((each) => each.name.includes("data/cluster?at="));
+const began = performance.now();
+performance.clearResourceTimings();
 Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set.call(slider, arguments[0]);
 slider.dispatchEvent(new Event("input", {bubbles: true}));
-const look = () => shown() === before ? requestAnimationFrame(look) : done(performance.now() - began);
+const look = () => requestAnimationFrame(isLoaded() ? () => done(performance.now() - began) : look);
 look();
 """
 
