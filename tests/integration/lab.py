@@ -207,7 +207,7 @@ class Daemon:
                 (t["Status"]["State"] == "running" and t["DesiredState"] == "running")]
 
     def wait_running(self, service, count, seconds=30):
-        return wait_until(lambda: len(self.tasks(service)) == count and self.tasks(service),
+        return wait_until(lambda: len(found := self.tasks(service)) == count and found,
                           lambda: "%d running tasks of %s; there are %s" % (count, service, [
                               (t["Status"], t["DesiredState"]) for t in self.tasks(service, running=False)]), seconds)
 
