@@ -1,8 +1,10 @@
 // A plugin for clang-tidy: its checks visit only declarations outside of system headers.
 //
-// clang-tidy reports nothing in those headers, but it would spend more than half of its time on matching there.
+// clang-tidy reports nothing in those headers, but it would spend most of its time on instantiating and matching what
+// they contain. The bodies of their functions are skipped, unless constant expressions or return types need them.
 #include <clang/AST/ASTConsumer.h>
 #include <clang/AST/ASTContext.h>
+#include <clang/Frontend/CompilerInstance.h>
 #include <clang/Frontend/FrontendPluginRegistry.h>
 
 #include <memory>
@@ -13,6 +15,9 @@ namespace {
 
 class OwnDeclarations final : public clang::ASTConsumer {
  public:
+  bool shouldSkipFunctionBody(clang::Decl* function) override {
+    return function->getASTContext().getSourceManager().isInSystemHeader(function->getLocation());
+  }
   void HandleTranslationUnit(clang::ASTContext& context) override {
     std::vector<clang::Decl*> own;
     for (clang::Decl* each : context.getTranslationUnitDecl()->decls()) {
@@ -24,8 +29,9 @@ class OwnDeclarations final : public clang::ASTConsumer {
 };
 
 class OwnDeclarationsAction final : public clang::PluginASTAction {
-  std::unique_ptr<clang::ASTConsumer> CreateASTConsumer(clang::CompilerInstance& /*compiler*/,
+  std::unique_ptr<clang::ASTConsumer> CreateASTConsumer(clang::CompilerInstance& compiler,
                                                         llvm::StringRef /*file*/) override {
+    compiler.getFrontendOpts().SkipFunctionBodies = true;
     return std::make_unique<OwnDeclarations>();
   }
   bool ParseArgs(const clang::CompilerInstance& /*compiler*/, const std::vector<std::string>& /*words*/) override {
