@@ -16,6 +16,8 @@
 namespace skein {
 namespace {
 
+constexpr std::size_t kSandboxGroupMin = 8;
+
 // Somebody who waits for the kernel to be true to a generation.
 struct WaitingSandbox {
   std::uint64_t generation = 0;
@@ -39,7 +41,8 @@ struct MeshState {
   std::vector<WaitingSandbox> waiting;
   std::vector<std::string> problems;  // said already
   bool apply_queued = false;
-  std::uint64_t timer = 0;  // generation of the one live timer
+  std::size_t unapplied = 0;  // sandboxes of tasks that are new since the last apply
+  std::uint64_t timer = 0;    // generation of the one live timer
 };
 
 using MeshSelf = MeshActor::stateful_pointer<MeshState>;
@@ -54,7 +57,9 @@ void want(MeshSelf self) {
 void attach(MeshSelf self, const MeshAttach& message) {
   MeshState& state = self->state;
   const auto [wanted, fresh] = state.wanted.try_emplace(message.sandbox.task, message.sandbox);
-  if (!fresh) {
+  if (fresh) {
+    ++state.unapplied;
+  } else {
     const bool serving = wanted->second.serving;
     wanted->second = message.sandbox;
     wanted->second.serving = serving;
@@ -179,7 +184,7 @@ void take_changes(MeshState& state) {
 
 void apply(MeshSelf self) {
   MeshState& state = self->state;
-  state.apply_queued = false;
+  state.unapplied = 0;
   take_changes(state);
   WantedNetwork wanted;
   wanted.generation = state.generation;
@@ -206,7 +211,16 @@ void hear_of_networks(MeshSelf self, const NetworkChangesFor& message) {
 void on_apply(MeshSelf self, const MeshApply& message) {
   MeshState& state = self->state;
   if (message.timer != 0 && (message.timer != state.timer || state.apply_queued)) return;
+  state.apply_queued = false;
   apply(self);
+}
+
+// Sandboxes are made by one thread. The other cores can start the containers of the first ones meanwhile. Each group is
+// as large as all before it, because an apply also costs time for each sandbox that exists.
+void on_attach(MeshSelf self, const MeshAttach& message) {
+  attach(self, message);
+  const MeshState& state = self->state;
+  if (state.unapplied >= kSandboxGroupMin && state.unapplied * 2 >= state.wanted.size()) apply(self);
 }
 
 MeshActor::behavior_type mesh(MeshSelf self, const MeshArgs& args) {
@@ -221,7 +235,7 @@ MeshActor::behavior_type mesh(MeshSelf self, const MeshArgs& args) {
   self->state.apply_queued = args.is_in_swarm;
   if (args.is_in_swarm) self->send(self, MeshApply{});
   return {
-      [self](const MeshAttach& message) { attach(self, message); },
+      [self](const MeshAttach& message) { on_attach(self, message); },
       [self](const MeshServe& message) { serve(self, message); },
       [self](const MeshDetach& message) { detach(self, message); },
       [self](const NetworkChangesFor& message) { hear_of_networks(self, message); },

@@ -25,6 +25,7 @@ namespace {
 
 constexpr int kSettleAttempts = 1500;
 constexpr std::chrono::milliseconds kSettlePause{1};
+constexpr std::size_t kOpenTablesMax = 20;  // each has one of the descriptors of low_descriptors.h
 
 bool has_ipv6(const Link& link) {
   return std::any_of(link.addresses.begin(), link.addresses.end(), [](const std::string& cidr) { return is_v6(cidr); });
@@ -60,8 +61,7 @@ class Applying {
 
   Result<void> carry_out(const MakeSpace& step) {
     if (auto cleared = handles_.sandboxes.remove(step.space); !cleared) return cleared;
-    if (auto made = handles_.sandboxes.make(step.space, handles_.thread); !made || is_overlay_space(step.space))
-      return made;
+    if (auto made = handles_.sandboxes.make(step.space); !made || is_overlay_space(step.space)) return made;
     return handles_.in(step.space, [](Links&) { return start_without_ipv6(); });
   }
   Result<void> carry_out(const RemoveSpace& step) { return handles_.sandboxes.remove(step.space); }
@@ -158,10 +158,15 @@ class Applying {
       if (step.family == kIp6Family) return handles_.nft_ip6.write(step.edits);
       return (step.family == kBridgeFamily ? handles_.nft_bridge : handles_.nft_ip).write(step.edits);
     }
+    if (edited_.size() == kOpenTablesMax) edited_.clear();
     return handles_.in(step.space, [&](Links&) -> Result<void> {
       auto nft = Nft::open(step.family);
+      if (!nft && !edited_.empty()) {  // they may hold the last low descriptors
+        edited_.clear();
+        nft = Nft::open(step.family);
+      }
       if (!nft) return nft.refusal();
-      return nft->write(step.edits);
+      return edited_.emplace_back(*std::move(nft)).write(step.edits);
     });
   }
 
@@ -241,6 +246,8 @@ class Applying {
   FlowChoice flows_;
   std::map<std::string, std::vector<std::string>> doomed_;  // space -> links
   std::map<std::string, std::set<std::string>> attached_;   // space -> links
+  // Closing one waits until all processors have left the replaced rules, 10 to 20 ms. Closed together, they wait once.
+  std::vector<Nft> edited_;
   Applied applied_;
 };
 

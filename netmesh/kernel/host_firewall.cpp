@@ -1,8 +1,5 @@
 #include "netmesh/kernel/host_firewall.h"
 
-#include <arpa/inet.h>
-#include <linux/netfilter/nf_tables.h>
-#include <linux/netfilter/nfnetlink.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
@@ -10,6 +7,7 @@
 
 #include "events/base/files.h"
 #include "netmesh/kernel/netlink.h"
+#include "netmesh/kernel/nft.h"
 #include "netmesh/kernel/sysctl.h"
 #include "netmesh/plan/rules/iptables_edits.h"
 
@@ -30,21 +28,11 @@ bool has_legacy_table() {
   return read_text("/proc/thread-self/net/ip_tables_names").find("filter") != std::string::npos;
 }
 
-// The kernel counts the transactions of nftables in each namespace. 0: it does not answer.
-std::uint32_t nftables_generation() {
-  std::uint32_t generation = 0;
-  auto netlink = Netlink::open(NETLINK_NETFILTER);
-  if (!netlink) return 0;
-  Message question{NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETGEN, 0};
-  question.header(nfgenmsg{});
-  const auto asked = netlink->dump(question, [&generation](nlmsghdr* answer) {
-    if (nlattr* id = nlmsg_find_attr(answer, sizeof(nfgenmsg), NFTA_GEN_ID)) generation = ntohl(nla_get_u32(id));
-  });
-  return asked ? generation : 0;
-}
-
 // Grows by 2 with each transaction.
-std::uint64_t rules_version() { return std::uint64_t{nftables_generation()} * 2 + (has_legacy_table() ? 1 : 0); }
+std::uint64_t rules_version() {
+  auto netfilter = Netlink::open(NETLINK_NETFILTER);
+  return std::uint64_t{netfilter ? nftables_generation(*netfilter) : 0} * 2 + (has_legacy_table() ? 1 : 0);
+}
 
 // `iptables` is one of these two. The kernel applies the rules of both.
 std::vector<std::string> other_programs() {

@@ -11,7 +11,6 @@
 #include "netmesh/kernel/flows.h"
 #include "netmesh/kernel/links.h"
 #include "netmesh/kernel/listeners.h"
-#include "netmesh/kernel/namespace_thread.h"
 #include "netmesh/kernel/nft.h"
 #include "netmesh/kernel/sandboxes.h"
 #include "netmesh/plan/balancer.h"
@@ -23,11 +22,11 @@ struct KernelHandles {
   Nft nft_ip;
   Nft nft_ip6;
   Nft nft_bridge;
+  Netlink netfilter;  // for the generation of those tables
   Flows flows;
   Listeners listeners;
   Sandboxes sandboxes;
   std::string memory_path;
-  NamespaceThread thread;
   Balancer balancer = Balancer::nftables;
   bool can_seal = false;  // this kernel has IPsec
 

@@ -104,7 +104,9 @@ Result<Links> Links::open() {
 
 Result<std::map<std::string, SeenLink>> Links::links() {
   std::map<std::string, SeenLink> links;
-  const auto dumped = netlink_.dump(link_message(RTM_GETLINK, NLM_F_DUMP), [&](nlmsghdr* h) { read_link(h, links); });
+  Message all = link_message(RTM_GETLINK, NLM_F_DUMP);
+  all.put_u32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+  const auto dumped = netlink_.dump(all, [&](nlmsghdr* h) { read_link(h, links); });
   if (!dumped) return dumped.refusal();
   std::map<int, std::set<std::string>> addresses;
   ifaddrmsg info{};

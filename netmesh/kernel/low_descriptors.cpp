@@ -15,7 +15,7 @@
 namespace skein::mesh {
 namespace {
 
-// Contexts in use at the same time: two stay open while the process runs, the others for some milliseconds.
+// Contexts in use at the same time: three stay open while the process runs, and a sweep has up to 20 more.
 constexpr std::size_t kKept = 32;
 
 // Gets the lowest free number.

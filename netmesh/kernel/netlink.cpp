@@ -106,4 +106,10 @@ Result<void> Netlink::dump(const Message& message, const std::function<void(nlms
   return {};
 }
 
+Result<void> Netlink::ask(const Message& message, const std::function<void(nlmsghdr*)>& take) {
+  if (auto answered = dump(message, take); !answered) return answered;
+  if (const int error = nl_wait_for_ack(socket_.get()); error < 0) return refusal_of(error);
+  return {};
+}
+
 }  // namespace skein::mesh

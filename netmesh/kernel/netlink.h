@@ -51,6 +51,8 @@ class Netlink {
   // Calls `each` for every object of a dump; starts over when the kernel says the dump was cut by a change, so `each`
   // may see an object twice and must take the later one.
   Result<void> dump(const Message& message, const std::function<void(nlmsghdr*)>& each);
+  // For a request that is answered with one object.
+  Result<void> ask(const Message& message, const std::function<void(nlmsghdr*)>& take);
 
  private:
   struct Free {

@@ -1,11 +1,15 @@
 #include "netmesh/kernel/nft.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
 #include <nftables/libnftables.h>
 
 #include <nlohmann/json.hpp>
 
 #include "netmesh/kernel/low_descriptors.h"
+#include "netmesh/kernel/netlink.h"
 #include "netmesh/plan/names.h"
 
 namespace skein::mesh {
@@ -121,6 +125,16 @@ void read_object(const std::string& kind, const json& fields, RuleSet& rules) {
 
 }  // namespace
 
+std::uint32_t nftables_generation(Netlink& netfilter) {
+  std::uint32_t generation = 0;
+  Message question{NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETGEN, 0};
+  question.header(nfgenmsg{});
+  const auto asked = netfilter.ask(question, [&generation](nlmsghdr* answer) {
+    if (nlattr* id = nlmsg_find_attr(answer, sizeof(nfgenmsg), NFTA_GEN_ID)) generation = ntohl(nla_get_u32(id));
+  });
+  return asked ? generation : 0;
+}
+
 void Nft::Free::operator()(nft_ctx* context) const { free_nft_context(context); }
 
 Result<Nft> Nft::open(std::string family) {
@@ -159,6 +173,15 @@ Result<RuleSet> Nft::read() {
   } catch (const json::exception& e) {
     return Refusal{Errc::fault, fmt::format("nftables: unexpected listing: {}", e.what())};
   }
+  return rules;
+}
+
+Result<RuleSet> Nft::read_at(std::uint32_t generation) {
+  if (generation != 0 && generation == read_generation_) return last_read_;
+  auto rules = read();
+  if (!rules) return rules;
+  read_generation_ = generation;
+  last_read_ = *rules;
   return rules;
 }
 

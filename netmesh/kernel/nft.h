@@ -4,6 +4,7 @@
 // Over libnftables' JSON commands (libnftables-json(5)); only that table is ever named. Bound to the network
 // namespace of the thread that opened it; one thread at a time.
 #pragma once
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -15,11 +16,18 @@ struct nft_ctx;
 
 namespace skein::mesh {
 
+class Netlink;
+
+// The kernel's count of the transactions in the socket's namespace. 0: it does not answer.
+std::uint32_t nftables_generation(Netlink& netfilter);
+
 class Nft {
  public:
   static Result<Nft> open(std::string family);
 
   Result<RuleSet> read();  // no table: an empty RuleSet
+  // Lists the table only if `generation`, which was asked for just before, differs from that of the last call.
+  Result<RuleSet> read_at(std::uint32_t generation);
   Result<void> write(const std::vector<RuleEdit>& edits);
   Result<void> drop();  // the whole table; absent is fine
 
@@ -31,6 +39,8 @@ class Nft {
   Result<std::string> run(const std::string& command);
   std::unique_ptr<nft_ctx, Free> context_;
   std::string family_;
+  std::uint32_t read_generation_ = 0;
+  RuleSet last_read_;
 };
 
 }  // namespace skein::mesh

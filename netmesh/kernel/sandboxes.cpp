@@ -12,8 +12,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "netmesh/kernel/in_namespace.h"
 #include "netmesh/kernel/links.h"
-#include "netmesh/kernel/namespace_thread.h"
 
 namespace skein::mesh {
 namespace {
@@ -61,13 +61,13 @@ Result<std::map<std::string, bool>> Sandboxes::list() const {
   return found;
 }
 
-Result<void> Sandboxes::make(const std::string& name, NamespaceThread& thread) const {
+Result<void> Sandboxes::make(const std::string& name) const {
   if (auto made = make_folder(); !made) return made;
   const std::string path = path_of(name);
   const int fd = ::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0444);
   if (fd < 0) return netns_fault("create", path, errno);
   ::close(fd);
-  return thread.run_in_new([&] { return furnish(path); });
+  return in_new_namespace([&] { return furnish(path); });
 }
 
 Result<void> Sandboxes::remove(const std::string& name) const {

@@ -3,7 +3,7 @@
 //
 // A namespace outlives the daemon that made it, and a task's processes. The mounts belong to the daemon's mount
 // namespace: a daemon restarted in another one (as `ip netns exec` does) finds files without namespaces ("not bound").
-// Everything in this folder is this daemon's. The work inside namespaces is done on the NamespaceThread it is given.
+// Everything in this folder is this daemon's.
 #pragma once
 #include <map>
 #include <string>
@@ -12,8 +12,6 @@
 
 namespace skein::mesh {
 
-class NamespaceThread;
-
 class Sandboxes {
  public:
   explicit Sandboxes(std::string folder) : folder_{std::move(folder)} {}
@@ -21,7 +19,7 @@ class Sandboxes {
   Result<void> make_folder() const;
   std::string path_of(const std::string& name) const;
   Result<std::map<std::string, bool>> list() const;  // -> bound
-  Result<void> make(const std::string& name, NamespaceThread& thread) const;
+  Result<void> make(const std::string& name) const;
   Result<void> remove(const std::string& name) const;  // absent is fine; processes inside keep their namespace
 
  private:

@@ -196,13 +196,14 @@ class Reading {
     for (const char* family : {"ipv4", "ipv6"})
       for (const int n : {1, 2, 3}) keys.push_back(fmt::format("net.{}.neigh.default.gc_thresh{}", family, n));
     read_sysctls(keys, space);
-    auto rules = handles_.nft_ip.read();
+    const std::uint32_t generation = nftables_generation(handles_.netfilter);
+    auto rules = handles_.nft_ip.read_at(generation);
     if (!rules) return rules.refusal();
     space.rules = *std::move(rules);
-    auto rules6 = handles_.nft_ip6.read();
+    auto rules6 = handles_.nft_ip6.read_at(generation);
     if (!rules6) return rules6.refusal();
     space.rules6 = *std::move(rules6);
-    auto isolation = handles_.nft_bridge.read();
+    auto isolation = handles_.nft_bridge.read_at(generation);
     if (!isolation) return isolation.refusal();
     space.bridge_rules = *std::move(isolation);
     if (handles_.can_seal) {

@@ -273,11 +273,12 @@ TEST_F(MeshTest, ConfirmsInEachSessionEvenIfItsLogIsShorter) {
   EXPECT_EQ(confirmed, (std::vector<std::uint64_t>{500, 500, 100, 101}));
 }
 
-TEST_F(MeshTest, ManyWantsAreOneApply) {
+TEST_F(MeshTest, ManySandboxesAreMadeInGroupsThatDouble) {
   for (int i = 0; i < 50; ++i) attach("t" + std::to_string(10 + i));
   actors.run();
-  EXPECT_EQ(plane.applied.size(), 1U);
-  EXPECT_EQ(plane.applied.back().sandboxes.size(), 50U);
+  std::vector<std::size_t> sizes;
+  for (const WantedNetwork& wanted : plane.applied) sizes.push_back(wanted.sandboxes.size());
+  EXPECT_EQ(sizes, (std::vector<std::size_t>{8, 16, 32, 50}));
   EXPECT_EQ(heard.size(), 50U);
   EXPECT_EQ(heard.front(), "ready /netns/t10");
 }

@@ -216,7 +216,7 @@ TEST_F(KernelPlaneTest, WhatIsBrokenBehindItsBackIsMended) {
         {"chain emptied", [&] { CHECK(bool{nft->write({empty_chain})}); }},
         {"stray chain", [&] { CHECK(bool{nft->write({stray_chain})}); }},
         {"stray link", [&] { CHECK(bool{links->make_bridge("sktstray")}); }},
-        {"stray file", [&] { CHECK(bool{Sandboxes{lab.root() + "/exec/netns"}.make("stray", lab.thread())}); }},
+        {"stray file", [&] { CHECK(bool{Sandboxes{lab.root() + "/exec/netns"}.make("stray")}); }},
     };
     for (const auto& [what, breakage] : breakages) {
       breakage();

@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "netmesh/kernel/in_namespace.h"
 #include "netmesh/kernel/links.h"
 #include "netmesh/kernel/nft.h"
 #include "netmesh/kernel/sandboxes.h"
@@ -23,7 +24,7 @@ namespace {
 void check(const Result<void>& result) { CHECK(static_cast<bool>(result), result ? "" : result.refusal().text); }
 
 // One wire between the node and the outside host.
-void join_outside(const std::string& netns_path, NamespaceThread& thread) {
+void join_outside(const std::string& netns_path) {
   auto links = Links::open();
   check(links->set_up("lo"));
   const int netns = ::open(netns_path.c_str(), O_RDONLY | O_CLOEXEC);
@@ -31,7 +32,7 @@ void join_outside(const std::string& netns_path, NamespaceThread& thread) {
   ::close(netns);
   check(links->add_address(*links->index_of("uplink"), std::string{kNodeAddress} + "/24"));
   check(links->set_up("uplink"));
-  check(thread.run_in(netns_path, [&]() -> Result<void> {
+  check(in_namespace(netns_path, [&]() -> Result<void> {
     auto there = Links::open();
     check(there->add_address(*there->index_of("eth0"), std::string{kOutsideAddress} + "/24"));
     return there->set_up("eth0");
@@ -49,9 +50,9 @@ Lab::Lab() {
   CHECK(::mkdtemp(pattern.data()) != nullptr);
   root_ = pattern;
   const Sandboxes hosts{root_ + "/hosts"};
-  check(hosts.make("outside", thread_));
+  check(hosts.make("outside"));
   outside_ = hosts.path_of("outside");
-  join_outside(outside_, thread_);
+  join_outside(outside_);
 }
 
 Lab::~Lab() {
@@ -71,7 +72,7 @@ std::unique_ptr<KernelPlane> Lab::open_plane() {
 
 void Lab::in(const std::string& netns_path, const std::function<void()>& work) {
   if (netns_path.empty()) return work();
-  check(thread_.run_in(netns_path, [&]() -> Result<void> {
+  check(in_namespace(netns_path, [&]() -> Result<void> {
     work();
     return {};
   }));

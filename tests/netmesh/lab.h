@@ -10,7 +10,6 @@
 #include <string>
 
 #include "netmesh/kernel/kernel_plane.h"
-#include "netmesh/kernel/namespace_thread.h"
 
 namespace skein::mesh {
 
@@ -25,7 +24,6 @@ class Lab {
   std::unique_ptr<KernelPlane> open_plane();
   const std::string& root() const { return root_; }
   const std::string& outside() const { return outside_; }  // its namespace's path
-  NamespaceThread& thread() { return thread_; }
 
   // Runs work in a namespace; "" is the node's own.
   void in(const std::string& netns_path, const std::function<void()>& work);
@@ -33,7 +31,6 @@ class Lab {
  private:
   std::string root_;
   std::string outside_;
-  NamespaceThread thread_;
 };
 
 // Runs the test body on a thread with its own namespaces. Says why if this machine cannot.

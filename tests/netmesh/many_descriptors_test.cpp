@@ -13,6 +13,7 @@
 #include "netmesh/kernel/nft.h"
 #include "tests/netmesh/echo.h"
 #include "tests/netmesh/lab.h"
+#include "tests/netmesh/swarm_lab.h"
 
 namespace skein::mesh {
 namespace {
@@ -49,6 +50,25 @@ TEST(ManyDescriptors, RulesOfNodeAndTasksStillChange) {
     for (; next; next = Nft::open("ip")) held.push_back(*std::move(next));
     EXPECT_GT(held.size(), 10U);
     EXPECT_EQ(next.refusal().text, "libnftables: no file descriptor below 1024 is free") << "instead of the end";
+  });
+}
+
+TEST(ManyDescriptors, OneSweepChangesMoreTablesThanLowNumbersAreLeft) {
+  if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
+  in_lab([](Lab& lab) {
+    SwarmLab swarm{lab, 1, "nftables"};
+    swarm.add_network(1, "blue");
+    swarm.add_service("web", {1});
+    for (int task = 11; task < 36; ++task) swarm.add_task(1, task, "web");
+    swarm.apply();
+    const std::vector<UniqueFd> files = open_many();
+    std::vector<Nft> held;
+    for (Result<Nft> next = Nft::open("ip"); next; next = Nft::open("ip")) held.push_back(*std::move(next));
+    ASSERT_GT(held.size(), 5U);
+    held.erase(held.end() - 5, held.end());
+    swarm.serve(11, false);
+    EXPECT_THAT(swarm.problems(1), testing::IsEmpty());
+    EXPECT_GE(swarm.last_steps(1).size(), 25U);
   });
 }
 

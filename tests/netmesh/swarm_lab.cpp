@@ -63,7 +63,7 @@ SwarmLab::SwarmLab(Lab& lab, int nodes, std::string balancer, std::chrono::secon
     auto node = std::make_unique<Node>();
     node->number = number;
     const std::string name = fmt::format("node{}", number);
-    must(hosts.make(name, lab.thread()));
+    must(hosts.make(name));
     node->netns = hosts.path_of(name);
     node->root = lab.root() + "/" + name;
     const int netns = ::open(node->netns.c_str(), O_RDONLY | O_CLOEXEC);

@@ -112,7 +112,7 @@ std::array<std::string, 2> wire_by_hand(Lab& lab, const SwarmLab& swarm) {
   for (int node = 1; node <= 2; ++node) {
     const std::string name = fmt::format("hand{}", node);
     std::string& room = made[static_cast<std::size_t>(node - 1)];
-    CHECK(static_cast<bool>(rooms.make(name, lab.thread())));
+    CHECK(static_cast<bool>(rooms.make(name)));
     room = rooms.path_of(name);
     shell(lab, swarm.node_netns(node),
           fmt::format("ip link add hbr type bridge; ip addr add 10.7.0.10{0}/24 dev hbr; ip link set hbr up;"

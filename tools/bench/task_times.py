@@ -12,6 +12,7 @@ from daemons import call, chosen, report, start_managers, wait_for
 import lab
 
 MANY = 100
+SETTLE_SECONDS = 4
 
 
 def spec(name, replicas, force=0):
@@ -58,6 +59,17 @@ class Bench:
             wait_for(lambda: len(self.ask("GET", "/containers/json")) == replicas, "the service is scaled")
         return time.monotonic() - began
 
+    def stop_one(self, name: str) -> float:
+        """A task stops when no other one sends it new connections."""
+        time.sleep(SETTLE_SECONDS)
+        service = self.ask("GET", "/services/" + name)
+        mode = service["Spec"]["Mode"]["Replicated"]
+        mode["Replicas"] -= 1
+        began = time.monotonic()
+        self.ask("POST", "/services/%s/update?version=%d" % (name, service["Version"]["Index"]), service["Spec"])
+        wait_for(lambda: self.ask("GET", "/info")["ContainersRunning"] == mode["Replicas"], "a task has stopped")
+        return time.monotonic() - began
+
     def remove(self, name: str) -> None:
         self.ask("DELETE", "/services/" + name)
         wait_for(lambda: not self.ask("GET", "/containers/json?all=1"), "no container is left")
@@ -81,6 +93,7 @@ def one_round(bench, note):
     note("create 1 task on an overlay, with a port", bench.create("one", 1, "overlay"))
     bench.remove("one")
     note("create %d such tasks" % MANY, bench.create("many", MANY, "overlay"))
+    note("stop one of them", bench.stop_one("many"))
     bench.remove("many")
 
 
