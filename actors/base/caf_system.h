@@ -1,22 +1,17 @@
-// caf_system: how this process's actor systems are set up and torn down. For those that make one: node_system.cpp and
-// rehearsal.cpp.
+// caf_system: how this process's actor systems are set up and torn down.
 #pragma once
-#include <algorithm>
 #include <caf/actor_system_config.hpp>
-#include <caf/atom.hpp>
-#include <cstddef>
 #include <thread>
 #include <utility>
 
 namespace skein {
 
 struct SystemConfig : caf::actor_system_config {
-  SystemConfig() {
-    set("scheduler.policy", caf::atom("sharing"));  // no idle wake-ups (caf-0.17 notes, section 8)
-    set("scheduler.max-threads", std::clamp<std::size_t>(std::thread::hardware_concurrency(), 2, 8));
-    set("scheduler.max-throughput", std::size_t{64});
-  }
+  SystemConfig();  // schedules the actors by a RunQueue
 };
+
+// One actor can have a worker in reserve, so that busy actors do not delay it. A test's scheduler ignores this.
+void set_urgent_actor(caf::actor_system& system, caf::actor_id actor);
 
 // CAF leaves a reference to the system's logger in every thread that spawns, and the system's destructor waits until
 // the last such thread has ended or is the one that destroys it. So whoever spawns does it on a thread of its own.

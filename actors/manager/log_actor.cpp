@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/base/caf_system.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_state.h"
@@ -478,7 +479,9 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
 }  // namespace
 
 LogActor spawn_log(caf::actor_system& system, LogArgs args) {
-  return args.detached ? system.spawn<caf::detached>(log, std::move(args)) : system.spawn(log, std::move(args));
+  LogActor actor = system.spawn(log, std::move(args));
+  set_urgent_actor(system, actor.id());  // heartbeats must not wait for other actors
+  return actor;
 }
 
 }  // namespace skein

@@ -65,7 +65,6 @@ struct LogArgs {
   ClusterClock* clock = nullptr;                // that of `world`, which owns it; this actor sets it
   std::uint32_t log_level_in_force = 0;         // by the View it starts from (events/store/log_level.h)
   std::uint32_t log_level = kLogLevel;          // what this manager can read
-  bool detached = true;                         // a thread of its own: heartbeats wait for nobody's work
   std::function<void(const Refusal&)> give_up;  // the log can no longer be trusted or written: ends the process
 };
 

@@ -68,8 +68,7 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   group->last_ = log->last();
   // What the only voter has stored is committed. So it is folded also if a full disk allows no new term.
   if (group->alone_ && !args.parts.force_new_cluster) recovered->hard_state.commit = recovered->last.index;
-  const bool threads = args.disk == nullptr;
-  group->disk_ = threads ? make_threaded_disk(*log) : std::move(args.disk);
+  group->disk_ = args.disk == nullptr ? make_threaded_disk(*log) : std::move(args.disk);
 
   ManagerHandles& handles = group->handles_;
   handles.node_id = args.node_id;
@@ -92,7 +91,7 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   handles.log_actor =
       spawn_log(system, {raft_config(args), std::move(*recovered), log.get(), group->disk_.get(), args.parts.peers,
                          args.managers ? std::make_shared<PeerTable>() : handles.table, handles.view, handles.world,
-                         &owner->clock, log_level, args.parts.log_level, threads, args.give_up});
+                         &owner->clock, log_level, args.parts.log_level, args.give_up});
   handles.forwarder =
       spawn_forwarder(system, {args.node_id, handles.leadership, handles.view, args.parts.peers, handles.table});
   caf::anon_send(handles.retention, LogActorKnown{handles.log_actor});

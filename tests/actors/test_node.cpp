@@ -84,9 +84,9 @@ void TestNode::start_log(LogIndex applied) {
   Result<raft::Recovered> recovered = raft::recover(log, reader_, applied);
   CHECK(recovered);
   recovered->reader = &reader_;
-  log_actor = actors.root(spawn_log(
-      actors.system(), {config, *recovered, &log, disk_.get(), nullptr, table_, view, world_, &cluster_clock_, 0,
-                        kLogLevel, false, [this](const Refusal& refusal) { given_up.push_back(refusal); }}));
+  log_actor = actors.root(
+      spawn_log(actors.system(), {config, *recovered, &log, disk_.get(), nullptr, table_, view, world_, &cluster_clock_,
+                                  0, kLogLevel, [this](const Refusal& refusal) { given_up.push_back(refusal); }}));
   actors.run();
 }
 

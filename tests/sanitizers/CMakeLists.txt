@@ -12,7 +12,7 @@ endfunction()
 skein_hand_overs(caf_hand_overs skein_caf)
 skein_hand_overs(grpc_hand_overs skein_grpc_library)
 
-add_executable(planted_faults EXCLUDE_FROM_ALL planted_faults.cpp)
+add_executable(planted_faults EXCLUDE_FROM_ALL planted_faults.cpp ${PROJECT_SOURCE_DIR}/actors/base/caf_system.cpp)
 target_include_directories(planted_faults PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(planted_faults PRIVATE ${skein_warnings})
 target_link_libraries(planted_faults PRIVATE skein::caf)
