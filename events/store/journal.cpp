@@ -38,7 +38,8 @@ Result<std::unique_ptr<Journal>> Journal::create(const std::string& path, const 
 Result<void> Journal::clear() {
   CHECK(used() == 0);
   std::string{}.swap(buffer_);
-  const std::string zeros(std::size_t{1} << 20, '\0');
+  // After larger writes the kernel caches the file in larger units, and each append would visit a whole one.
+  const std::string zeros(kBlock, '\0');
   for (std::size_t at = 0; at < kBytes; at += zeros.size())
     if (auto written = file_.write_at(at, zeros); !written) return written;
   if (auto synced = file_.sync(); !synced) return synced;
