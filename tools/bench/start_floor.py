@@ -1,0 +1,129 @@
+#!/usr/bin/env python3
+"""The start of 100 tasks, beside the same number of containers without a daemon.
+
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/start_floor.py [ROUNDS]     (default: 3)
+
+Without a daemon, eight threads start crun: with its example configuration; with that of a task, whose seccomp filter is
+compiled already; and the same under conmon. These containers share one root file system, and their network namespaces
+have no links. Nothing else may run meanwhile, because CPU time is that of the whole machine. Prints median (min - max).
+"""
+import collections
+import ctypes
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from daemons import machine_cpu_seconds, report
+import lab
+from task_times import MANY, Bench
+
+CLONE_NEWNS = 0x20000
+UNIFIED = "/sys/fs/cgroup/unified"
+SETTLE_SECONDS = 2  # the kernel frees namespaces and cgroups in the background
+Start = Callable[[Path], None]
+run = partial(subprocess.run, check=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+
+
+def crun_options(bundle: Path) -> list[str]:
+    return ["--root", str(bundle.parent / "state"), "--cgroup-manager", "cgroupfs"]
+
+
+def by_crun(bundle: Path) -> None:
+    run(["crun", *crun_options(bundle), "run", "-d", "--bundle", bundle, bundle.name], stderr=subprocess.DEVNULL)
+
+
+def by_conmon(bundle: Path) -> None:
+    ours, theirs = os.pipe()
+    run(["conmon", "--api-version", "1", "-c", bundle.name, "-u", bundle.name, "-r", "/usr/bin/crun", "-b", bundle,
+         "-p", bundle / "pid", "--full-attach", "--no-sync-log", "-l", "k8s-file:%s/log" % bundle,
+         *("--runtime-arg=" + word for word in crun_options(bundle))],
+        env={"_OCI_SYNCPIPE": str(theirs)}, pass_fds=[theirs])
+    os.close(theirs)
+    with open(ours, encoding="utf-8") as pipe:
+        answer = json.loads(pipe.readline())
+    if answer["data"] <= 0:
+        raise RuntimeError(answer)
+    (bundle.parent / "state" / bundle.name / "exec.fifo").write_bytes(b"\0")
+
+
+def hide_unified_tree() -> None:
+    """crun refuses hybrid cgroups."""
+    if not os.path.ismount(UNIFIED):
+        return
+    if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
+        raise OSError("cannot create a mount namespace")
+    run(["mount", "--make-rslave", "/"])
+    run(["mount", "-t", "tmpfs", "tmpfs", UNIFIED])
+
+
+def measured(work: Callable[[], object]) -> tuple[float, float]:
+    time.sleep(SETTLE_SECONDS)
+    cpu, began = machine_cpu_seconds(), time.monotonic()
+    work()
+    return time.monotonic() - began, machine_cpu_seconds() - cpu
+
+
+def without_daemon(config: Any, start: Start, home: str, cgroup: str) -> tuple[float, float]:
+    folder = Path(tempfile.mkdtemp(dir=home))
+    bundles = [folder / ("floor%d" % number) for number in range(MANY)]
+    for bundle in bundles:
+        bundle.mkdir()
+        config["linux"]["cgroupsPath"] = cgroup + "/" + bundle.name
+        (bundle / "config.json").write_text(json.dumps(config))
+    with ThreadPoolExecutor(8) as pool:
+        seconds = measured(lambda: list(pool.map(start, bundles)))
+        list(pool.map(lambda each: run(["crun", *crun_options(each), "delete", "-f", each.name]), bundles))
+    return seconds
+
+
+def configurations(daemon: lab.Daemon) -> tuple[Any, Any]:
+    """crun's example, and that of the daemon's only task. Both run that task's program."""
+    task = json.loads(next(Path(daemon.data_root).glob("containers/*/config.json")).read_text())
+    for namespace in task["linux"]["namespaces"]:
+        namespace.pop("path", None)
+    run(["crun", "spec"], cwd=daemon.home)
+    example = json.loads(Path(daemon.home, "config.json").read_text())
+    example["process"].update(terminal=False, args=task["process"]["args"])
+    example["root"]["path"] = task["root"]["path"]
+    return example, task
+
+
+def one_round() -> dict[str, tuple[float, float]]:
+    with lab.Lab() as place:
+        daemon = place.daemon().start().swarm()
+        bench = Bench(daemon)
+        bench.create("first", 1)  # compiles the filter
+        bench.remove("first")
+        bench.create("model", 1)
+        example, task = configurations(daemon)
+        ways = {"crun, its example": (example, by_crun), "crun, confined as a task": (task, by_crun),
+                "the same under conmon": (task, by_conmon)}
+        with ProcessPoolExecutor(1, initializer=hide_unified_tree) as apart:
+            rows = {what: apart.submit(without_daemon, config, start, daemon.home, daemon.cgroup).result()
+                    for what, (config, start) in ways.items()}
+        bench.remove("model")
+        return rows | {"tasks of Skein": measured(lambda: bench.create("many", MANY))}
+
+
+def main(rounds: int) -> None:
+    rows = collections.defaultdict(list)
+    for _ in range(rounds):
+        for what, seconds in one_round().items():
+            rows[what].append(seconds)
+    for what, values in rows.items():
+        report("time", what, [each[0] for each in values])
+        report("CPU", what, [each[1] for each in values])
+
+
+if __name__ == "__main__":
+    if not all(word.isdigit() for word in sys.argv[1:]):
+        sys.exit(__doc__)
+    main(int(sys.argv[1]) if sys.argv[1:] else 3)
