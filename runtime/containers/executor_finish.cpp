@@ -1,8 +1,10 @@
 // The executor's steps for ends of containers, stopping, removing and health checks.
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -12,6 +14,7 @@
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
+#include "runtime/containers/logs/kept_files.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
@@ -37,6 +40,15 @@ Container ended_aside(Container container, const Crun& crun) {
   record.finished = written_at(exit_file);
   container.set_phase(Phase::ended);
   return container;
+}
+
+// For a task that has ended by itself. Nothing in the cluster would show that a power cut has taken its output.
+void flush_output_and_record(const Container& container) {
+  const std::string& dir = container.dir;
+  if (!has_output(container.record.log_path)) return;
+  for (const std::string& path : {container.record.log_path, dir + "/task.pb", dir + "/record.json", dir, dir + "/.."})
+    if (const UniqueFd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)}; file && ::fsync(file.get()) != 0)
+      spdlog::warn("containers: cannot flush the output of an ended task file={:?}", path);
 }
 
 }  // namespace
@@ -65,6 +77,8 @@ void CrunExecutor::Core::settle(const std::string& task, const ProcessName& moni
     spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
   if (started && !is_standalone(record))
     on_exit_({TaskId{task}, record.exit_code, record.oom_killed, record.finished, failure_of(task)});
+  if (started && !is_standalone(record) && record.set_aside.empty() && after.stops->empty())
+    flush_output_and_record(after);
   answer_stops(after, after.info());
 }
 

@@ -164,8 +164,11 @@ std::function<bool()> ControlService::gone(const grpc::ServerContext& context,
 // A follower is told why there will be no more.
 grpc::Status ControlService::end_of_stream(const Result<void>& done, const std::shared_ptr<Gateway>& gateway) const {
   if (ending_) return to_status({Errc::unavailable, "the daemon is stopping"});
-  if (ports_.gateway() != gateway) return to_status(no_manager(ports_.node.state()));
-  return status_of(done);
+  if (ports_.gateway() == gateway) return status_of(done);
+  const LocalState state = ports_.node.state();
+  if (state.kind != LocalState::Kind::active || !state.error.empty()) return to_status(no_manager(state));
+  return to_status(
+      {Errc::unavailable, "This node is not a swarm manager any more: its daemon is stopping, or it was demoted."});
 }
 
 // What a command lacks and its sender may leave to the edge.

@@ -124,7 +124,7 @@ bool ResponseWriter::send_stream(const Response& response) {
   const auto done = response.stream(chunks);
   if (!done && !chunks.opened()) return send_whole(error_response(done.refusal()));
   if (!done) {  // without the last chunk: the client must see that something is missing
-    spdlog::warn("http: stream ended early error={:?}", done.refusal().text);
+    if (!chunks.gone()) spdlog::warn("http: stream ended early error={:?}", done.refusal().text);
     return false;
   }
   return chunks.finish();

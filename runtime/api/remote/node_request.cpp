@@ -59,12 +59,12 @@ class NodeExchange {
 
   Result<void> relay_stream(OutStream& out) {
     for (bool is_open = out.open(); is_open && out.write(std::exchange(body_, {})); is_open = !out.gone()) {
-      if (reader_.is_done()) break;
+      if (reader_.is_done()) return {};
       const Result<bool> came = receive(NodeWait{0});
       if (!came) return came.refusal();
       if (!*came) out.wait(node_->fd(), NodeWait{-1});
     }
-    return {};
+    return Refusal{Errc::unavailable, "the daemon is stopping, or the client has left"};
   }
   Result<void> relay_both_ways(Duplex& client) {
     bool client_sends = true;

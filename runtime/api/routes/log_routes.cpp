@@ -19,8 +19,15 @@ Result<Response> container_logs(const ApiContext& context, const Request& reques
   response.stream = [&context, id = container->id, dress, query = question->query](OutStream& out) -> Result<void> {
     // A driver that cannot be read back is refused before the first line and keeps its status.
     if (query.follow) out.open();
+    bool is_cut = false;
     auto done = context.containers.logs(
-        id, query, [&](const LogLine& line) { return out.write(log_frame(line, dress)); }, [&] { return out.gone(); });
+        id, query, [&](const LogLine& line) { return out.write(log_frame(line, dress)); },
+        [&] { return is_cut = out.gone(); });
+    if (is_cut) {  // either the client has left, or it must not take this for the end of the log
+      const Refusal why{Errc::unavailable, "the daemon is stopping"};
+      if (dress.raw) return why;
+      out.write(error_frame(why.text));
+    }
     if (done) out.open();
     return done;
   };

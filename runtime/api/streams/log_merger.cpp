@@ -88,6 +88,10 @@ void LogMerger::node_is_silent(const std::string& node_id, const std::string& wh
 
 void LogMerger::report_lost_places() {
   if (query_.tail && (query_.follow || lines_ >= *query_.tail)) return;
+  for (const TaskPtr& task : tasks_with_lost_container(gateway_, scope_, query_.since))
+    if (!named_.contains(task->id()))
+      gap_on(task->node_id(), task->id(), WallTime{task->status().at_ns()},
+             "its container was lost, as in a power cut");
   LostPlaces lost = lost_places(gateway_, scope_, query_.since);
   if (!lost.removed.empty()) report({{std::move(lost.removed), here_, scope_.service_id}, true});
   if (!lost.not_keeping.empty() && lines_ == 0 && !query_.follow)

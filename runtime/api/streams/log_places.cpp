@@ -109,4 +109,17 @@ LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since) 
   return lost;
 }
 
+std::vector<TaskPtr> tasks_with_lost_container(Gateway& gateway, const LogScope& scope, WallTime since) {
+  std::vector<TaskPtr> lost;
+  const auto check = [&](const TaskPtr& task) {
+    if (task && task->status().error().starts_with("the container is gone") && task->status().at_ns() >= since.ns)
+      lost.push_back(task);
+  };
+  gateway.read([&](const View& view) {
+    check(view.task(scope.task_id));
+    for (const std::string& id : scope.services()) std::ranges::for_each(view.tasks_of_service(id), check);
+  });
+  return lost;
+}
+
 }  // namespace skein

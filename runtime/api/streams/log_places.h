@@ -27,4 +27,7 @@ struct LostPlaces {
 };
 LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since);
 
+// Tasks of the scope that ran until `since` or later, and whose container their node did not find again.
+std::vector<TaskPtr> tasks_with_lost_container(Gateway& gateway, const LogScope& scope, WallTime since);
+
 }  // namespace skein

@@ -1,6 +1,7 @@
 #include "runtime/api/streams/service_logs.h"
 
 #include <map>
+#include <utility>
 
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/streams/named_tasks.h"
@@ -41,6 +42,7 @@ class FrameWriter final : public LogClient {
   bool gone() override { return gone_ = gone_ || out_.gone(); }
 
   void report_troubles() {
+    if (std::exchange(gone_, false)) trouble("the daemon is stopping");  // or else nobody reads this
     if (troubles_.empty()) return;
     if (tty_) return (void)write("skein: incomplete log stream: " + troubles_ + "\r\n");  // it has no frames
     write(error_frame(

@@ -90,6 +90,34 @@ void add_piece(LogPiece piece, std::string_view attrs, SpoolPosition& at, std::s
     begun = std::move(piece);
 }
 
+// A full disk ends a write of conmon at a block of the file, and the next write that succeeds continues there. Returns
+// where that one begins in a line at `offset`; 0: the line is whole. A log that a container prints has earlier times.
+std::size_t after_torn_write(std::string_view line, std::int64_t offset) {
+  constexpr std::size_t kSmallestBlock = 1024, kHeadBytes = 64;
+  for (std::size_t at = kSmallestBlock - static_cast<std::size_t>(offset) % kSmallestBlock; at < line.size();
+       at += kSmallestBlock) {
+    const auto later = line[at] == '{' ? std::nullopt : parse_log_line(line.substr(at, kHeadBytes));
+    if (!later) continue;
+    const auto torn = parse_log_line(line.substr(0, std::min(at, kHeadBytes)));
+    if (!torn || torn->at < later->at) return at;
+  }
+  return 0;
+}
+
+void add_spooled_line(std::string_view line, std::int64_t offset, std::string_view attrs, SpoolPosition& at,
+                      std::string& out) {
+  while (const std::size_t cut = after_torn_write(line, offset)) {
+    if (auto torn = parse_log_line(line.substr(0, cut))) add_piece(*std::move(torn), attrs, at, out);
+    for (const LogPiece& begun : at.begun)
+      if (!begun.text.empty()) add_piece({begun.error_stream, true, {}, {}}, attrs, at, out);
+    line.remove_prefix(cut);
+    offset += static_cast<std::int64_t>(cut);
+    append_json_line({true, true, parse_log_line(line)->at, "skein: output is missing here: the disk was full"}, attrs,
+                     out);
+  }
+  if (auto piece = parse_log_line(line)) add_piece(*std::move(piece), attrs, at, out);
+}
+
 // Holds the lock of one container's spool while it lives.
 class SpoolCopy {
  public:
@@ -191,8 +219,8 @@ class SpoolCopy {
     std::size_t begin = is_damaged ? block.size() : 0;
     for (std::size_t end = 0; (end = block.find('\n', begin)) != std::string::npos; begin = end + 1) {
       if (is_full(at_.log_size + std::ssize(out))) break;
-      if (auto piece = parse_log_line(std::string_view{block}.substr(begin, end - begin)))
-        add_piece(*std::move(piece), log_.attrs, next, out);
+      add_spooled_line(std::string_view{block}.substr(begin, end - begin),
+                       at_.offset + static_cast<std::int64_t>(begin), log_.attrs, next, out);
     }
     next.offset += static_cast<std::int64_t>(begin);
     const std::int64_t freed = at_.offset / kHoleBytes * kHoleBytes, unused = next.offset / kHoleBytes * kHoleBytes;

@@ -166,3 +166,29 @@ class KeptOutputTest(unittest.TestCase):
         for name in ("first", "second"):
             self.assertEqual(self.logs(name, status=1), "")
             self.assertIn("the node kept no output of removed containers, or was cleaned up", one.stderr)
+
+    def test_a_lost_container_and_a_stopping_daemon_are_named(self):
+        self.start()
+        one, two = self.one, self.two
+        self.create("once", "echo said", "--restart-condition", "none", "--label", "skein.failover-after=1h", *ON_TWO)
+        self.create("near", "echo near", "--constraint", "node.hostname==node1")
+        one.wait_running("once", 1)
+        two.power_off()
+        for path in glob.glob(two.data_root + "/containers/*/*.json") + glob.glob(two.data_root + "/containers/*/*.pb"):
+            os.truncate(path, 0)  # they were not flushed
+        two.start()
+        wait_until(lambda: not one.tasks("once"), "the task has failed")
+        self.assertEqual(self.logs("once", status=1), "")
+        self.assertIn("is gone: its container was lost", one.stderr)
+
+        container = one.wait_running("near", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
+        followers = [subprocess.Popen(["docker", "-H", "unix://" + one.socket, *words], stdout=subprocess.PIPE,
+                                      stderr=subprocess.PIPE, text=True)
+                     for words in (("service", "logs", "-f", "near"), ("logs", "-f", container))]
+        for follower in followers:
+            self.addCleanup(follower.kill)
+            self.assertIn("near", follower.stdout.readline())
+        one.stop()
+        for follower in followers:
+            self.assertIn("the daemon is stopping", follower.communicate(timeout=30)[1])
+            self.assertEqual(follower.returncode, 1)

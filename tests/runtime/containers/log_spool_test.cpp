@@ -65,6 +65,34 @@ TEST_F(LogSpoolTest, AnEntryIsAWholeLineOfOneStream) {
   EXPECT_FALSE(fs::exists(spool()));
 }
 
+TEST_F(LogSpoolTest, AWriteThatAFullDiskHasCutIsSeparatedFromTheNext) {
+  const std::string notice = "skein: output is missing here: the disk was full\n";
+  const auto cut_and_continue = [this](std::uintmax_t size) {
+    fs::resize_file(spool(), size);
+    std::ofstream{spool(), std::ios::app} << "2026-01-02T03:05:00.000000000+00:00 stdout F later\n";
+  };
+  constexpr std::size_t kHead = 45;
+  write("stdout F " + std::string(5000, 'a'));
+  cut_and_continue(4096);
+  const std::string filler(8192 - fs::file_size(spool()) - kHead - 20, 'b');
+  write("stdout F " + filler);
+  write("stdout F cut within its time");
+  cut_and_continue(8192);
+  ASSERT_TRUE(copy_spool(log_));
+  EXPECT_EQ(shown(), std::string(4096 - kHead, 'a') + "\n" + notice + "later\n" + filler + "\n" + notice + "later\n");
+}
+
+TEST_F(LogSpoolTest, AContainerMayPrintLinesInConmonsFormat) {
+  const std::string printed = "2026-01-02T03:04:04.000000000+00:00 stderr F of a pod";
+  std::string expected;
+  for (int n = 0; n < 1024; ++n) {  // the lines have 99 bytes, so they begin at every offset
+    write("stdout F " + printed);
+    expected += printed + "\n";
+  }
+  ASSERT_TRUE(copy_spool(log_));
+  EXPECT_EQ(shown(), expected);
+}
+
 TEST_F(LogSpoolTest, ALongLineIsCutBetweenCharacters) {
   std::string piece;
   while (piece.size() < 6000) piece += "\u20ac";
