@@ -158,6 +158,7 @@ struct RollBackEnded {
 struct TrafficCounted {
   std::string service_id;
   std::vector<TaskTraffic> tasks;
+  std::string node_name;
 };
 struct ReconcileNow {
   std::uint64_t generation = 0;

@@ -170,7 +170,8 @@ void on_route_report(RoutesSelf self, const RoutesReported& reported) {
   for (const TaskTraffic& traffic : reported.report->traffic())
     if (const std::string* service = state.updates->service_of(traffic.task_id()))
       by_service[*service].emplace_back(traffic).set_unanswered(state.entries.unanswered_by(traffic.task_id()));
-  for (auto& [id, tasks] : by_service) self->send(state.args.traffic, TrafficCounted{id, std::move(tasks)});
+  for (auto& [id, tasks] : by_service)
+    self->send(state.args.traffic, TrafficCounted{id, std::move(tasks), state.entries.hostname(reported.node_id)});
 }
 
 void answer_route_status(const RoutesState& state, const Submit& submit) {

@@ -296,6 +296,7 @@ void on_traffic(ServiceSelf self, const TrafficCounted& counted) {
   ServiceState& state = self->state;
   plan::CanaryWatch* watch = watch_canary(state);
   if (watch == nullptr) return;
+  watch->hear(counted.node_name);
   for (const TaskTraffic& traffic : counted.tasks)
     if (const auto member = state.tasks.find(traffic.task_id()); member != state.tasks.end())
       watch->count(*state.writer->state(), {member->second.task.get(), member->second.spec.get()}, traffic);

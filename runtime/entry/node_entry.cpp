@@ -173,7 +173,13 @@ void NodeEntry::count_traffic(const Workers& workers, RouteReport& report) {
   for (const std::string& backend : plan_.counted()) {
     const Result<std::string> answer = haproxy_.ask(workers.current, "show stat " + backend + " 4 -1");
     if (!answer || !answer->starts_with("# ")) continue;
-    for (TaskTraffic& one : meter_.increments(backend, parse_servers(*answer))) *report.add_traffic() = std::move(one);
+    const std::vector<ServerFigures> servers = parse_servers(*answer);
+    std::vector<TaskTraffic> traffic = meter_.increments(backend, servers);
+    // The leader must be able to tell a node without requests from one that is silent.
+    for (const ServerFigures& one : servers)
+      if (traffic.empty() && plan_.is_target(backend, one.server))
+        traffic.emplace_back().set_task_id(task_of_server(one.server));
+    for (TaskTraffic& one : traffic) *report.add_traffic() = std::move(one);
   }
 }
 

@@ -119,6 +119,10 @@ std::string EntryNodes::own_address(const std::string& node_id) const {
   return cidr.substr(0, cidr.find('/'));
 }
 
+std::string EntryNodes::hostname(const std::string& node_id) const {
+  return nodes_.at(node_id).node->description().hostname();
+}
+
 std::vector<EntryStatus> EntryNodes::status() const {
   std::vector<EntryStatus> all;
   for (const auto& [id, entry] : nodes_) {

@@ -35,6 +35,7 @@ class EntryNodes {
   bool is_drained(const std::string& task_id, std::uint64_t number) const;
   bool has_routes(const std::string& node_id) const;  // it was told them in its present session
   std::string own_address(const std::string& node_id) const;
+  std::string hostname(const std::string& node_id) const;  // REQUIRES has_routes()
   std::vector<EntryStatus> status() const;
   std::uint64_t unanswered_by(const std::string& task_id) const;      // requests of all entry nodes
   std::map<std::string, std::set<std::string>> closed_ports() const;  // tasks that refuse connections, by route

@@ -43,7 +43,9 @@ class CanaryStepper {
     if (canary_.order() != Canary::NONE) return {obey(), by_record};
     if (canary_.phase() == Canary::STARTING) return tasks_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
     if (step_.time_ns == 0) return {};
-    const std::int64_t end_ns = watch_.since_ns() + step_.time_ns;
+    // The proxy of a silent entry node may be serving the requests that are missing.
+    const bool has_too_few = verdict_ == CanaryVerdict::too_few;
+    const std::int64_t end_ns = watch_.since_ns() + step_.time_ns + (has_too_few ? watch_.missed_ns() : 0);
     if (now_ns < end_ns) return {{}, {}, end_ns};
     if (!tasks_run) return {};
     if (is_still_closed(now_ns))
@@ -53,8 +55,8 @@ class CanaryStepper {
       if (canary_.phase() == Canary::OBSERVING && !canary_.has_figures()) return {prolong(), observed};
       return {{}, {}, now_ns + kTrafficReport_ns};
     }
-    const bool waits =
-        verdict_ == CanaryVerdict::doubtful || (verdict_ == CanaryVerdict::too_few && policy_.waits_for_traffic);
+    const bool waits = verdict_ == CanaryVerdict::doubtful ||
+                       (has_too_few && (policy_.waits_for_traffic || !watch_.silent_node().empty()));
     if (!waits) return {pass(findings(), false), observed};
     return canary_.phase() == Canary::WAITING ? CanaryProgress{} : CanaryProgress{wait(), observed};
   }
@@ -92,6 +94,8 @@ class CanaryStepper {
 
   std::string findings() const {
     if (!is_counted_) return "the new tasks kept running; no requests were counted";
+    if (const std::string silent = watch_.silent_node(); !silent.empty())
+      return fmt::format("entry node {} does not report its requests; so far {}", silent, figures());
     if (verdict_ == CanaryVerdict::good) return figures();
     if (verdict_ == CanaryVerdict::doubtful) return "too little traffic to judge: " + figures();
     return fmt::format("too little traffic to judge ({} requests are needed): {}", requests_needed(policy_.max_errors),

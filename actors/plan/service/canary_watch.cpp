@@ -9,6 +9,7 @@ namespace skein::plan {
 namespace {
 
 constexpr std::uint64_t kReportedRequestsMax = 100'000'000;  // of one task in one report; keeps the sums exact
+constexpr std::int64_t kReporterSilence_ns = 3'000'000'000;
 
 }  // namespace
 
@@ -25,6 +26,27 @@ void CanaryWatch::follow(const Service& service, std::int64_t now_ns) {
   figures_.Clear();
   new_unanswered_.clear();
   old_unanswered_.clear();
+  if (!step) reporters_.clear();
+  for (auto& [name, reporter] : reporters_) reporter.missed_ns = 0;
+}
+
+void CanaryWatch::hear(const std::string& node_name) {
+  Reporter& reporter = reporters_.try_emplace(node_name, Reporter{now_ns_, 0}).first->second;
+  if (now_ns_ - reporter.heard_ns > kReporterSilence_ns)
+    reporter.missed_ns += now_ns_ - std::max(reporter.heard_ns, since_ns_);
+  reporter.heard_ns = now_ns_;
+}
+
+std::string CanaryWatch::silent_node() const {
+  for (const auto& [name, reporter] : reporters_)
+    if (now_ns_ - reporter.heard_ns > kReporterSilence_ns) return name;
+  return {};
+}
+
+std::int64_t CanaryWatch::missed_ns() const {
+  std::int64_t most_ns = 0;
+  for (const auto& [name, reporter] : reporters_) most_ns = std::max(most_ns, reporter.missed_ns);
+  return most_ns;
 }
 
 void CanaryWatch::count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic) {

@@ -21,17 +21,25 @@ class CanaryWatch {
   void follow(const Service& service, std::int64_t now_ns);
   // `traffic.unanswered()` is the sum of all entry nodes.
   void count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic);
+  // Each entry node that knows of the canary reports once a second, also without requests.
+  void hear(const std::string& node_name);
 
   const CanaryFigures& figures() const { return figures_; }
   CanaryFigures with_unanswered_failed() const;  // as they would be if all open requests failed
   std::int64_t since_ns() const { return since_ns_; }
   std::int64_t failed_at_ns() const { return failed_at_ns_; }  // when a new task last failed a request; 0: never
+  std::string silent_node() const;                             // an entry node that has stopped reporting; empty: none
+  std::int64_t missed_ns() const;  // the most that one of those that have returned has missed of this step
 
  private:
+  struct Reporter {
+    std::int64_t heard_ns = 0, missed_ns = 0;
+  };
   std::optional<std::pair<std::int64_t, std::uint32_t>> step_;  // the start of the update, and the step that is watched
   std::int64_t since_ns_ = 0, now_ns_ = 0, failed_at_ns_ = 0;
   CanaryFigures figures_;
   std::map<std::string, std::uint64_t> new_unanswered_, old_unanswered_;  // by task
+  std::map<std::string, Reporter> reporters_;                             // by the name of the node
 };
 
 }  // namespace skein::plan

@@ -1,15 +1,16 @@
 """New versions whose faults cause no failed answer in time do not pass their canary."""
 import os
 import subprocess
+import time
 import unittest
 
 from lab import Lab, binary, wait_until
-from route_lab import Client, create_site
+from route_lab import Client, create_site, route_labels
 
 
 class CanaryFaultsTest(unittest.TestCase):
     def setUp(self):
-        lab = Lab()
+        self.lab = lab = Lab()
         self.addCleanup(lab.clean)
         (self.node,) = lab.swarm(1, 0)
         self.client = Client(lab.outside())
@@ -35,6 +36,24 @@ class CanaryFaultsTest(unittest.TestCase):
         self.assertEqual(self.phase(), "failed")
         self.assertRegex(self.node.skein("log", "tail", "--from", "1", "--format", "json"),
                          r"step 1 of 1 lasts longer: \d+ requests to the new tasks have no answer yet")
+
+    def test_a_version_whose_requests_enter_by_a_node_without_a_daemon(self):
+        entry = self.lab.host().start()
+        entry.join(self.node, "worker", "--availability", "drain")
+        self.node.create("web", "--label=skein.canary=50%:manual", *route_labels(host="web.test", port=80, https="off"))
+        self.client.wait_for(entry, "web.test")
+        self.node.docker("service", "update", "--detach", "--env-add", "FAIL_EVERY=1", "web")
+        wait_until(lambda: self.phase() == "observing" and self.node.skein(
+            "route", "nodes", "--format", "{{.State}}").split() == ["serving"] * 2, self.phase)
+        entry.kill()
+        time.sleep(3)  # the least silence that counts
+        self.node.docker("service", "update", "--detach", "--label-add", "skein.canary=50%:8s", "web")
+        wait_until(lambda: self.phase() != "observing", self.phase)
+        self.assertEqual(self.phase(), "waiting")
+        self.assertIn("entry node node2 does not report", self.node.docker("service", "inspect", "--pretty", "web"))
+        entry.start()
+        wait_until(lambda: self.client.ask(entry, "web.test") and self.phase() != "waiting", self.phase, 60)
+        self.assertEqual(self.phase(), "failed")
 
     def test_a_version_that_never_listens_in_a_step_without_requests(self):
         self.create("0%:10s")
