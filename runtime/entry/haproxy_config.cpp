@@ -2,17 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdint>
-#include <vector>
 
-#include "events/domain/spec/route_labels.h"
+#include "runtime/entry/route_options.h"
 
 namespace skein::entry {
 namespace {
 
 constexpr int kProxyHopsMax = 3;
-constexpr std::size_t kCookieSuffixBytes = 6;
 constexpr std::uint64_t kFirstHoldPort = 1025, kHoldPorts = 8;  // on the loopback of the ingress network
 
 // Old workers stay for their WebSockets. Without a task, a request is tried on `hold`, which refuses, once a second.
@@ -55,7 +52,7 @@ constexpr const char* kSuccessorPart = R"(backend to-{0}
 constexpr const char* kHeldPart = R"(  http-request set-var(txn.scheme) req.hdr(x-forwarded-proto)
   http-request set-var(txn.key) fc_pp_unique_id
   http-request set-var(txn.route) str({}),concat(,txn.key,/),map_beg({})
-  use_backend %[var(txn.route),field(1,:)] if {{ var(txn.route) -m found }}
+{}  use_backend %[var(txn.route),field(1,:)] if {{ var(txn.route) -m found }}
   default_backend unavailable
 )";
 
@@ -71,14 +68,6 @@ constexpr const char* kOddPathPart = R"(  acl odd var(txn.path) -m reg '[%;\\]|/
 
 std::string path_of(std::string_view name) { return std::string{kFolderPath} + std::string{name}; }
 std::string page_file(std::size_t number) { return fmt::format("load/{}.html", backend_name(number)); }
-std::int64_t milliseconds_of(std::int64_t ns) { return ns / 1'000'000; }
-
-// Services of one host must not overwrite each other's cookie.
-std::string cookie_of(const EntryRoute& route) {
-  const RouteSpec& spec = route.spec();
-  if (spec.sticky_cookie() != route::kCookieDefault) return spec.sticky_cookie();
-  return spec.sticky_cookie() + "-" + route.key().substr(0, kCookieSuffixBytes) + spec.name();
-}
 
 std::string bind_lines(bool has_ipv6) {
   const std::string tls = fmt::format("ssl crt-list {} strict-sni alpn h2,http/1.1", path_of(kCertificateList));
@@ -94,7 +83,7 @@ std::string held_frontend(std::uint64_t own_port) {
   std::string text = "frontend held\n";
   for (std::uint64_t port = kFirstHoldPort; port < kFirstHoldPort + kHoldPorts; ++port)
     if (port != own_port) text += fmt::format("  bind 127.0.0.1:{} accept-proxy\n", port);
-  return text + fmt::format(kHeldPart, kRouteKeyMark, path_of(kMapFile));
+  return text + fmt::format(kHeldPart, kRouteKeyMark, path_of(kMapFile), frontend_option_rules(path_of(kMapFile)));
 }
 
 // Afterwards `src` is the client, and txn.scheme what it has used.
@@ -134,47 +123,28 @@ std::string routing_rules() {
          R"(  http-request deny deny_status 400 if { var(txn.plain) -m sub /../ }
   http-request deny deny_status 400 if { var(txn.route) -m found } odd !{ var(txn.route),strcmp(txn.other) eq 0 }
   acl is_http var(txn.scheme) -m str http
-  acl redirects var(txn.route) -m end :redirect
-  http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if redirects is_http
+  acl redirects var(txn.route),field(3,:) -m str redirect
+  http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if is_http redirects
   http-request del-header x-forwarded- -m beg
   http-request del-header forwarded
   http-request add-header x-forwarded-for %[src]
   http-request add-header x-forwarded-proto %[var(txn.scheme)]
   http-request add-header x-forwarded-host %[req.fhdr(host)]
   http-request set-header x-real-ip %[src]
-  use_backend to-%[so_name] if !{ var(txn.scheme) -m found }
+)" + frontend_option_rules(map) +
+         R"(  use_backend to-%[so_name] if !{ var(txn.scheme) -m found }
   use_backend %[var(txn.route),field(1,:)] if { var(txn.route) -m found }
   default_backend unknown
 )";
 }
 
-std::string strip_rules(const RouteSpec& spec) {
-  std::vector<std::string> paths{spec.paths().begin(), spec.paths().end()};
-  std::erase(paths, "");
-  std::ranges::sort(paths, {}, &std::string::size);
-  std::string text;
-  for (const std::string& path : paths)
-    text += fmt::format("  http-request set-header x-forwarded-prefix {0} if {{ var(txn.path) -m beg {0}/ }}\n", path);
-  for (const std::string& path : paths)
-    text += fmt::format(
-        "  http-request replace-path '^.{{{}}}/?(.*)' '/\\1' if {{ req.fhdr(x-forwarded-prefix) -m str {} }} "
-        "!{{ var(txn.key) -m found }}\n",
-        path.size(), path);
-  return text;
-}
-
-std::string maintenance_rule(const Backend& backend) {
-  return "  http-request return status 503 hdr retry-after 60 hdr cache-control no-store " +
-         (backend.route.page().empty()
-              ? std::string{"content-type text/plain string \"This service is down for maintenance.\\n\"\n"}
-              : fmt::format("content-type \"text/html; charset=utf-8\" file {}\n", path_of(page_file(backend.number))));
-}
-
-std::string backend_section(std::size_t number, const std::string& rules, const EntryRoute& route,
-                            std::uint64_t hold_port) {
-  std::string text = fmt::format(
-      "backend {}\n{}  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
-      backend_name(number), rules, kHoldServer, hold_port);
+std::string backend_section(std::size_t number, const EntryRoute& route, std::uint64_t hold_port) {
+  std::string text = fmt::format("backend {}\n", backend_name(number));
+  text += backend_option_rules(route.page().empty() ? "" : path_of(page_file(number)));
+  if (!route.users().empty())
+    text += fmt::format("  http-request auth realm Restricted unless {{ http_auth({}) }}\n", backend_name(number));
+  text += fmt::format("  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
+                      kHoldServer, hold_port);
   for (const RouteTarget& target : route.targets())
     text += fmt::format("  server {} {}\n", server_name(target), server_settings(target));
   if (!route.users().empty()) text += fmt::format("userlist {}\n", backend_name(number));
@@ -186,29 +156,6 @@ std::string backend_section(std::size_t number, const std::string& rules, const 
 
 std::string backend_name(std::size_t number) { return fmt::format("b{}", number); }
 
-std::string backend_rules(const Backend& backend) {
-  const RouteSpec& spec = backend.route.spec();
-  std::string text;
-  for (const std::string& cidr : spec.allowed()) text += fmt::format("  acl allowed src {}\n", cidr);
-  if (!spec.allowed().empty()) text += "  http-request deny unless allowed\n";
-  if (spec.maintenance()) text += maintenance_rule(backend);
-  if (!backend.route.users().empty())
-    text +=
-        fmt::format("  http-request auth realm Restricted unless {{ http_auth({}) }}\n", backend_name(backend.number));
-  if (spec.strips_path()) text += strip_rules(spec);
-  if (spec.timeout_ns() != 0) text += fmt::format("  timeout server {}ms\n", milliseconds_of(spec.timeout_ns()));
-  if (spec.idle_ns() != 0) text += fmt::format("  timeout tunnel {}ms\n", milliseconds_of(spec.idle_ns()));
-  if (spec.sticky_cookie().empty()) return text;
-  return text +
-         fmt::format(
-             "  http-request set-var(txn.task) req.cook({0})\n"
-             "  http-request set-var-fmt(txn.secure) \"; Secure\" if {{ var(txn.scheme) -m str https }}\n"
-             "  use-server %[var(txn.task)] if {{ var(txn.task) -m sub _ }}\n"
-             "  http-response add-header set-cookie \"{0}=%s; Path=/; HttpOnly; SameSite=Lax%[var(txn.secure)]\" "
-             "unless {{ srv_name,strcmp(txn.task) eq 0 }} || {{ srv_name -m str {1} }}\n",
-             cookie_of(backend.route), kHoldServer);
-}
-
 std::string server_name(const RouteTarget& target) {
   return fmt::format("{}_{}{}", target.task_id(), target.port(), target.h2c() ? "h2" : "");
 }
@@ -219,17 +166,6 @@ std::string task_of_server(const std::string& name) { return name.substr(0, name
 std::string server_settings(const RouteTarget& target) {
   return fmt::format("{}:{} weight {} pool-max-conn -1 pool-purge-delay 2s{}", target.addr(), target.port(),
                      target.weight(), target.h2c() ? " proto h2" : "");
-}
-
-std::map<std::string, std::string> map_entries(const Backend& backend) {
-  const RouteSpec& spec = backend.route.spec();
-  const bool refuses = backend.route.refuses() && !spec.maintenance();
-  const std::string value = (refuses ? "unavailable" : backend_name(backend.number)) + ":" + backend.route.key() +
-                            (spec.https() == RouteSpec::REDIRECT ? ":redirect" : ":");
-  std::map<std::string, std::string> entries;
-  for (const std::string& place : route::places_of(spec)) entries[place + "/"] = value;
-  if (!entries.empty()) entries[kRouteKeyMark + backend.route.key() + "/"] = value;
-  return entries;
 }
 
 std::string certificate_file(const std::string& host) {
@@ -248,12 +184,13 @@ std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool
   config += "frontend entry\n" + bind_lines(has_ipv6) + client_rules(content.settings) +
             fixed_answers(content.settings) + routing_rules() + held_frontend(hold_port);
   for (const auto& [key, backend] : content.backends) {
-    config += backend_section(backend.number, backend_rules(backend), backend.route, hold_port);
-    for (const auto& [place, value] : map_entries(backend)) map += fmt::format("{} {}\n", place, value);
+    config += backend_section(backend.number, backend.route, hold_port);
+    for (const auto& [place, value] : map_entries(backend_name(backend.number), backend.route))
+      map += fmt::format("{} {}\n", place, value);
     if (!backend.route.page().empty()) files[page_file(backend.number)] = backend.route.page();
   }
   for (std::size_t number = content.next_backend; number < content.backend_end; ++number)
-    config += backend_section(number, {}, {}, hold_port);
+    config += backend_section(number, {}, hold_port);
   for (const auto& [host, pem] : content.certificates) {
     files[certificate_file(host)] = pem;
     list += fmt::format("{} {}\n", path_of(certificate_file(host)), host);

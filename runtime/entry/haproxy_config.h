@@ -1,7 +1,7 @@
 // HAProxy's configuration for a set of routes (docs/dev/design/routes.md). Pure.
 //
-// Hosts and paths are entries of a map, and certificates of a list, so they change without a reload. Each route has a
-// backend, and spare backends wait for new routes. REQUIRES: values are checked (route_labels.h, route_files.h).
+// Hosts, paths and options are in a map, and certificates in a list, so they change without a reload. Each route
+// has a backend, and spare backends wait for new routes. REQUIRES: values are checked (route_labels.h, route_files.h).
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -20,8 +20,6 @@ inline constexpr const char* kConfigFile = "haproxy.cfg";
 inline constexpr const char* kMapFile = "routes.map";
 inline constexpr const char* kCertificateList = "load/certificates.list";
 inline constexpr const char* kHoldServer = "hold";
-// Begins the entry of the map by which a route is found by its key. Hosts and paths are looked up in lower case.
-inline constexpr const char* kRouteKeyMark = "KEY-";
 
 struct Backend {
   std::size_t number = 0;
@@ -42,12 +40,9 @@ struct ProxyContent {
 std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6, std::uint64_t reloads);
 
 std::string backend_name(std::size_t number);
-// The lines of a backend that only a reload can change; empty for a route that fits a spare backend.
-std::string backend_rules(const Backend& backend);
 std::string server_name(const RouteTarget& target);
 std::string task_of_server(const std::string& name);
-std::string server_settings(const RouteTarget& target);                  // what follows the name
-std::map<std::string, std::string> map_entries(const Backend& backend);  // "host/path/" -> "backend:key:flag"
+std::string server_settings(const RouteTarget& target);  // what follows the name
 std::string certificate_file(const std::string& host);
 
 }  // namespace skein::entry

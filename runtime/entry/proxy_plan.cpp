@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/domain/stamp.h"
+#include "runtime/entry/route_options.h"
 
 namespace skein::entry {
 namespace {
@@ -95,8 +96,8 @@ void ProxyPlan::change_route(const std::string& key, const EntryRoute* route, Pr
   const std::string name = backend_name(backend.number);
   const Backend old = backend;
   backend.route = route != nullptr ? *route : EntryRoute{};
-  before.merge(map_entries(old));
-  after.merge(map_entries(backend));
+  before.merge(map_entries(name, old.route));
+  after.merge(map_entries(name, backend.route));
   change_servers(name, old.route, backend.route, steps);
   backend.route.counted() ? void(counted_.insert(name)) : void(counted_.erase(name));
   if (route == nullptr) {
@@ -104,8 +105,7 @@ void ProxyPlan::change_route(const std::string& key, const EntryRoute* route, Pr
     return void(content_.backends.erase(known));
   }
   key_of_backend_[name] = key;
-  steps.reloads |= backend.number >= content_.backend_end || backend_rules(old) != backend_rules(backend) ||
-                   !has_same_files(old.route, backend.route);
+  steps.reloads |= backend.number >= content_.backend_end || !has_same_files(old.route, backend.route);
 }
 
 void ProxyPlan::change_certificate(const std::string& host, const std::string& pem, ProxySteps& steps) {

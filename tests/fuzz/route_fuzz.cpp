@@ -8,7 +8,7 @@
 #include "events/base/check.h"
 #include "events/domain/spec/route_labels.h"
 #include "runtime/entry/haproxy_answers.h"
-#include "runtime/entry/haproxy_config.h"
+#include "runtime/entry/route_options.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {
@@ -30,10 +30,13 @@ SKEIN_FUZZ(route_labels, "host=a.test,*.b.test|port=80|path=/api,/v1.0|strip-pat
     for (const auto* list : {&route.hosts(), &route.paths(), &route.allowed()})
       std::ranges::for_each(*list, check_route_text);
     check_route_text(route.name() + route.sticky_cookie());
-    skein::entry::Backend backend;
-    *backend.route.mutable_spec() = route;
-    std::istringstream rules{skein::entry::backend_rules(backend)};
-    for (std::string line; std::getline(rules, line);) CHECK(line.starts_with("  ") && line.find('$') == line.npos);
+    skein::EntryRoute entry;
+    *entry.mutable_spec() = route;
+    for (const auto& [key, value] : skein::entry::map_entries("b1", entry)) {
+      check_route_text(key + value);
+      const auto colons = std::ranges::count(value, ':');
+      CHECK(value.ends_with(":+") ? colons == 9 : colons <= 2);
+    }
   }
 }
 

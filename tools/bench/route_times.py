@@ -5,6 +5,7 @@ usage: SKEIN_BUILD_DIR=build route_times.py requests [TRAEFIK]   wrk through a r
        SKEIN_BUILD_DIR=build route_times.py change ROUTES...     from a command until three nodes answer by HTTPS
 """
 import contextlib
+import functools
 import json
 import os
 import re
@@ -84,18 +85,18 @@ def requests(lab: Lab, traefik: str) -> None:
         print("%-16s %6.0f requests a second (%.0f to %.0f)" % (name, statistics.median(rates), min(rates), max(rates)))
 
 
-def labelled(host: str) -> dict[str, str]:
-    return {"skein.http.host": host, "skein.http.port": "80"}
+def labelled(host: str, route: str = "", **options: str) -> dict[str, str]:
+    return {"skein.http." + route + key: value for key, value in {"host": host, "port": "80", **options}.items()}
 
 
-def time_label(nodes: list[Daemon], client: Client, labels: dict[str, str], status: int) -> float:
-    """-> milliseconds until all nodes answer with `status` by HTTPS"""
+def time_label(nodes: list[Daemon], client: Client, name: str, status: int, **options: str) -> float:
+    """Gives the site a route with that name. -> milliseconds until all nodes answer with `status` by HTTPS"""
     service = nodes[0].get("/v1.44/services/site")
-    service["Spec"]["Labels"] = labels
+    service["Spec"]["Labels"] = labelled(name + ".test", name + ".", **options)
     begun = time.monotonic()
     nodes[0].http("POST", "/v1.44/services/site/update?version=%d" % service["Version"]["Index"], service["Spec"])
     for node in nodes:
-        while client.ask(node, labels["skein.http.host"], tls=True).status != status:
+        while client.ask(node, name + ".test", tls=True).status != status:
             assert time.monotonic() < begun + 60, node.log()
             time.sleep(0.002)
     return 1000 * (time.monotonic() - begun)
@@ -105,6 +106,9 @@ def change(lab: Lab, sizes: list[int]) -> None:
     nodes = lab.swarm(1, 2)
     client = Client(lab.outside())
     create_site(nodes[0], "site", host="site.test", port=80)
+    nodes[0].docker("secret", "create", "users", "-", typed="ann:$6$salt$hash")
+    for node in nodes:
+        client.wait_for(node, "site.test", tls=True)  # or the first change would include the start of the task
     count = 1
     for size in sizes:
         for number in range(count, size):
@@ -115,12 +119,16 @@ def change(lab: Lab, sizes: list[int]) -> None:
         count = size
         for node in nodes:
             client.wait_for(node, "s%d.test" % (size - 1), status=503, tls=True)
-        hosts = ["new%d-%d.test" % (size, each) for each in range(20)]
-        plain = [time_label(nodes, client, labelled(host), 200) for host in hosts]
-        reloads = [time_label(nodes, client, {**labelled(hosts[-1]), "skein.http.maintenance": value}, status)
-                   for value, status in (("true", 503), ("false", 200)) * 3]
-        print("%d routes: a new host with its certificate %.0f ms (worst %.0f); an option, by a reload, %.0f ms"
-              % (size, statistics.median(plain), max(plain), statistics.median(reloads)))
+        names = ["new%d-%d" % (size, each) for each in range(20)]
+        change_last = functools.partial(time_label, nodes, client, names[-1])
+        times = {"a new route with its certificate": [time_label(nodes, client, name, 200) for name in names],
+                 "an option": [each for _ in range(5) for each in (
+                     change_last(503, maintenance="true"), change_last(403, allow="192.0.2.0/25"), change_last(200))],
+                 "passwords, by a reload": [each for _ in range(2) for each in (
+                     change_last(401, passwords="users"), change_last(200))]}
+        for what, each in times.items():
+            print("%d routes, %s: %.0f ms (worst of %d: %.0f)" % (size, what, statistics.median(each), len(each),
+                                                                  max(each)), flush=True)
 
 
 def main(words: list[str]) -> None:

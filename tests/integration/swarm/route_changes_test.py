@@ -35,6 +35,9 @@ class RouteChangesTest(unittest.TestCase):
         wait_until(is_complete, "only tasks of version " + version + " run", 90)
         wait_until(lambda: load.answers[-1]["version"] == version, lambda: load.failures[:5])
 
+    def cause_reload(self, number: int = 0) -> None:
+        self.manager.skein("setting", "set", "http.trusted-proxies", "192.0.2.%d" % number)
+
     def open_socket(self, node):
         connection = self.client.connect(node.address)
         self.addCleanup(connection.close)
@@ -78,10 +81,9 @@ class RouteChangesTest(unittest.TestCase):
         self.addCleanup(idle.close)
         self.client.ask_on(idle, "shop.test")
         with Load(self.client, self.nodes, "shop.test") as load:
-            for seconds in range(61, 64):
+            for number in range(3):
                 workers = proxy_workers(worker)
-                self.manager.docker("service", "update", "--detach",
-                                    *route_labels("--label-add", timeout="%ds" % seconds), "shop")
+                self.cause_reload(number)
                 wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")
                 load.wait_for_more()
             for end in (worker.stop, worker.kill):
@@ -119,8 +121,7 @@ class RouteChangesTest(unittest.TestCase):
         waiting = self.client.connect(worker.address, "shop.test")
         self.addCleanup(waiting.close)
         waiting.request("POST", "/shop/shop/cart", b"order", {"Host": "shop.test"})
-        for change in (lambda: self.manager.docker("service", "update", "-d", "--label-add", "skein.http.timeout=70s",
-                                                   "shop"), lambda: (worker.kill(), worker.start())):
+        for change in (self.cause_reload, lambda: (worker.kill(), worker.start())):
             workers = proxy_workers(worker)
             change()
             wait_until(lambda before=workers: proxy_workers(worker) - before, "a reload")

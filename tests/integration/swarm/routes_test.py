@@ -47,8 +47,11 @@ class RoutesTest(unittest.TestCase):
         """Gives shop a route `extra`, until the end of the test."""
         labels = {"extra__" + key: value for key, value in {"host": "extra.test", "port": 80, "https": "off",
                                                             **labels}.items()}
-        self.manager.docker("service", "update", "--detach", *route_labels("--label-add", **labels), "shop")
         self.addCleanup(self.remove_labels, [word.split("=")[0] for word in route_labels("--label-rm", **labels)])
+        self.change_labels(**labels)
+
+    def change_labels(self, **labels: object) -> None:
+        self.manager.docker("service", "update", "--detach", *route_labels("--label-add", **labels), "shop")
         self.wait_for_nodes()
 
     def remove_labels(self, words):
@@ -173,6 +176,36 @@ class RoutesTest(unittest.TestCase):
             seen = self.client.site(self.worker, "extra.test", path)
             self.assertEqual((seen["path"], dict(seen["headers"])["x-forwarded-prefix"]), (rest, prefix))
 
+    def test_options_change_without_a_reload(self):
+        workers = proxy_workers(self.worker)
+        self.relabel(allow="127.0.0.2/31, ::/127", path="/a", strip_path="true", sticky="id", timeout="70s",
+                     idle_timeout="2h", maintenance="true")
+        for source, target, status in (("127.0.0.1", "127.0.0.1", "403"), ("127.0.0.3", "127.0.0.1", "503"),
+                                       ("127.0.0.4", "127.0.0.1", "403"), ("::1", "[::1]", "503")):
+            self.assertEqual(self.worker.curl("--interface", source, "-o", "/dev/null", "-w", "%{http_code}", "-H",
+                                              "Host: extra.test", "http://%s/a" % target)[1], status, source)
+        self.change_labels(extra__maintenance="false")
+        self.assertEqual(self.status("extra.test", "/a"), 403)
+        self.change_labels(extra__allow=self.client.address)
+        self.assertIn("403", self.worker.curl("-H", "Host: extra.test", "http://[::1]/a")[1])
+        answer = self.client.ask(self.worker, "extra.test", "/A/a/B%20?c=/a")
+        self.assertEqual(json.loads(answer.text)["path"], "/a/B%20?c=/a")
+        cookie = answer.headers["Set-Cookie"].split(";")[0]
+        for sent, is_found in ((cookie, True), ("a=1,2; %s; id2=b_1" % cookie, True), ("x" + cookie, False),
+                               ("a=" + cookie, False), ("id=hold", False), ("id=", False)):
+            answer = self.client.ask(self.worker, "extra.test", "/a", {"Cookie": sent})
+            self.assertEqual((answer.status, "Set-Cookie" not in answer.headers), (200, is_found), sent)
+        self.assertLessEqual(proxy_workers(self.worker), workers)
+
+    def test_an_idle_websocket_is_closed(self):
+        self.relabel(idle_timeout="200ms")
+        connection = self.client.connect(self.worker.address)
+        self.addCleanup(connection.close)
+        connection.sock.sendall(b"GET /socket HTTP/1.1\r\nHost: extra.test\r\nConnection: Upgrade\r\n"
+                                b"Upgrade: websocket\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
+        self.assertIn(b" 101 ", connection.sock.recv(4096))
+        self.assertEqual(connection.sock.recv(4096), b"")
+
     def test_a_slow_answer_times_out(self):
         self.relabel(timeout="500ms")
         self.assertEqual(self.status("extra.test", "/slow/20"), 504)
@@ -183,6 +216,10 @@ class RoutesTest(unittest.TestCase):
         self.relabel(maintenance="true", maintenance_page="page")
         answer = self.client.ask(self.worker, "extra.test")
         self.assertEqual((answer.status, answer.text), (503, page))
+        workers = proxy_workers(self.worker)
+        self.change_labels(extra__maintenance="false")
+        self.assertEqual(self.status("extra.test"), 200)
+        self.assertLessEqual(proxy_workers(self.worker), workers, "only a new page needs a reload")
 
     def test_a_cookie_keeps_a_client_with_its_task_while_that_runs(self):
         self.create("cart", "--replicas", "2", host="cart.test", port=80, https="off", sticky="true")

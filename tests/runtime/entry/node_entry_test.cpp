@@ -16,6 +16,7 @@
 
 #include "events/base/files.h"
 #include "netmesh/plan/names.h"
+#include "runtime/entry/route_options.h"
 
 namespace skein::entry {
 namespace {
@@ -158,6 +159,22 @@ TEST_F(RealProxy, CertificatesChangeWithoutAReloadAndABadOneHarmsNoOtherHost) {
   EXPECT_THAT(serve(), HasSubstr("the certificate of bad.test is not served"));
   EXPECT_EQ(served(), (Lines{"a.test/", "c.test/"}));
   EXPECT_THAT(ask("show ssl crt-list " + std::string{kFolderPath} + kCertificateList), HasSubstr(" *.b.test"));
+}
+
+TEST(RouteOptions, AnAllowedNetworkIsTheLeadingDigitsOfItsAddresses) {
+  const auto digits_of = [](const char* cidr) {
+    EntryRoute route;
+    route.mutable_spec()->add_allowed(cidr);
+    Lines digits;
+    for (const auto& [key, value] : map_entries("b1", route)) digits.insert(key.substr(key.find('/') + 1));
+    return digits;
+  };
+  const std::string ipv4 = "00000000000000000000ffff";
+  EXPECT_EQ(digits_of("0.0.0.0/0"), Lines{ipv4});
+  EXPECT_EQ(digits_of("192.0.2.7/32"), Lines{ipv4 + "c0000207"});
+  EXPECT_EQ(digits_of("100.64.0.0/10"), (Lines{ipv4 + "644", ipv4 + "645", ipv4 + "646", ipv4 + "647"}));
+  EXPECT_EQ(digits_of("fc00::/7"), (Lines{"fc", "fd"}));
+  EXPECT_EQ(digits_of("::1/128"), Lines{std::string(31, '0') + "1"});
 }
 
 TEST(TrafficMeter, CountsEachRequestOnceAcrossReloadsAndNewServers) {
