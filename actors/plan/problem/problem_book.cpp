@@ -5,6 +5,11 @@
 #include "events/domain/problems.h"
 
 namespace skein::plan {
+namespace {
+
+constexpr std::int64_t kProblemSeenFor_ns = 10 * kSecondNs;  // however old it is: nodes must report to a new leader
+
+}  // namespace
 
 ProblemBook::ProblemBook(const std::vector<Problem>& logged, std::int64_t now_ns) : logged_{logged.size()} {
   for (const Problem& problem : logged)
@@ -29,6 +34,8 @@ void ProblemBook::set(const std::string& source, std::vector<Problem> found, std
     if (problem.since_ns() == 0 || problem.since_ns() > now_ns) problem.set_since_ns(now_ns);
     if (!state.is_present || (state.is_logged && state.problem.severity() != problem.severity()))
       state.changed_ns = now_ns;
+    // It may have begun under an earlier leader.
+    if (is_new) state.changed_ns = std::max(problem.since_ns(), now_ns + kProblemSeenFor_ns - kProblemBeginsAfter_ns);
     state.problem = std::move(problem);
     state.is_present = true;
     settle(entry);

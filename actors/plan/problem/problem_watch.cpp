@@ -27,6 +27,9 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
       return book_.set(change.id, {}, now_ns);
     }
     NodeAndReport& known = nodes_[change.id];
+    const bool was_down = known.state && known.state->status().state() == NodeStatus::DOWN;
+    if (was_down != ((*node)->status().state() == NodeStatus::DOWN) && marked_.size() < services_.size())
+      for (const auto& [id, service] : services_) marked_.insert(id);  // their tasks may stay as they are
     known.state = *node;
     book_.set(change.id, find_node_problems(**node, known.reported), now_ns);
   } else if (change.kind == Aggregate::service) {
@@ -86,15 +89,15 @@ void ProblemWatch::look_again_at(const std::string& id, WatchedService& service,
 }
 
 void ProblemWatch::judge(const std::vector<MarkedService>& read, std::int64_t now_ns) {
-  const HostnameOf hostname_of = [this](const std::string& id) {
+  const ProblemNodeOf node_of = [this](const std::string& id) {
     const auto node = nodes_.find(id);
-    return node == nodes_.end() ? id : node->second.state->description().hostname();
+    return node == nodes_.end() ? nullptr : node->second.state;
   };
   for (const MarkedService& each : read) {
     const auto service = services_.find(each.id);
     if (!each.service || service == services_.end()) continue;
     ServiceFindings found = find_service_problems(*each.service, each.tasks ? &*each.tasks : nullptr,
-                                                  service->second.failures, hostname_of, now_ns);
+                                                  service->second.failures, node_of, now_ns);
     look_again_at(each.id, service->second, found.look_again_ns);
     book_.set(each.id, std::move(found.problems), now_ns);
   }

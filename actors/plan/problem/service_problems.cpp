@@ -16,6 +16,7 @@
 namespace skein::plan {
 namespace {
 
+constexpr int kExitByKill = 137;
 constexpr std::uint64_t kFailuresOfLoop = 3;
 constexpr std::int64_t kStreakGap_ns = 600 * kSecondNs;      // a failure after a longer run begins a new streak
 constexpr std::int64_t kStableRun_ns = 60 * kSecondNs;       // or twice the longest run of the streak
@@ -36,18 +37,32 @@ bool is_meant_to_serve(const ServiceSpec& spec) { return route::has_routes(spec)
 
 bool ended_unhealthy(const Task& task) { return task.status().error().ends_with("unhealthy container"); }
 
-std::string words_of_failure(const Task& task, const HostnameOf& hostname_of) {
+// As by a power cut, or by somebody on the node.
+bool was_killed_from_outside(const Task& task) {
+  const TaskStatus& status = task.status();
+  return (status.exit_code() == kExitByKill && !status.oom_killed() && !ended_unhealthy(task)) ||
+         status.error().starts_with("the container is gone");
+}
+
+bool is_known_as_down(const NodePtr& node) { return node && node->status().state() == NodeStatus::DOWN; }
+
+std::string problem_node_name(const ProblemNodeOf& node_of, const std::string& id) {
+  const NodePtr node = node_of(id);
+  return node ? node->description().hostname() : id;
+}
+
+std::string words_of_failure(const Task& task, const ProblemNodeOf& node_of) {
   std::string text = task.status().error().empty() ? "it exited with 0" : task.status().error();
   if (task.status().oom_killed() && !text.ends_with("out of memory")) text += ", out of memory";
-  return task.node_id().empty() ? text : text + " (on " + hostname_of(task.node_id()) + ")";
+  return task.node_id().empty() ? text : text + " (on " + problem_node_name(node_of, task.node_id()) + ")";
 }
 
 class ServiceCheck {
  public:
-  ServiceCheck(const Service& service, ServiceFailures& failures, const HostnameOf& hostname_of, std::int64_t now_ns)
+  ServiceCheck(const Service& service, ServiceFailures& failures, const ProblemNodeOf& node_of, std::int64_t now_ns)
       : service_{service},
         failures_{failures},
-        hostname_of_{hostname_of},
+        node_of_{node_of},
         now_ns_{now_ns},
         is_job_{service::is_job(service.spec())} {}
 
@@ -71,7 +86,7 @@ class ServiceCheck {
     }
     if (is_job_ && slots_ > 0 && done_ == slots_) failures_.of_failed_run = nullptr;
     if (const TaskPtr& failed = failures_.of_failed_run)
-      add("job-failed", "its last run has failed", words_of_failure(*failed, hostname_of_), failed->status().at_ns(),
+      add("job-failed", "its last run has failed", words_of_failure(*failed, node_of_), failed->status().at_ns(),
           failed.get());
     finish_tasks();
   }
@@ -79,7 +94,7 @@ class ServiceCheck {
   void check_update() {
     const UpdateStatus& update = service_.update_status();
     const TaskPtr& failed = failures_.last;
-    const std::string cause = failed ? words_of_failure(*failed, hostname_of_) : update.message();
+    const std::string cause = failed ? words_of_failure(*failed, node_of_) : update.message();
     if (update.state() == UpdateStatus::PAUSED || update.state() == UpdateStatus::ROLLBACK_PAUSED) {
       const char* what = update.state() == UpdateStatus::PAUSED ? "its update is paused" : "its rollback is paused";
       const bool names_task = failed && update.message().ends_with(failed->id());
@@ -138,6 +153,7 @@ class ServiceCheck {
       }
     }
     ++slots_;
+    if (runs != nullptr && !check_node(*runs)) runs = nullptr;
     if (runs != nullptr) ++running_;
     const bool is_mended =
         streak != nullptr && (is_job_ ? streak->last->job_iteration() != newest.job_iteration()
@@ -147,6 +163,14 @@ class ServiceCheck {
     if (runs != nullptr && !is_failing) ++sound_;
     if (coming != nullptr) check_start(*coming, runs != nullptr);
     return is_failing || (has_streak && now_ns_ < streak->last_ns + kStreakGap_ns);
+  }
+
+  // A task that waits for its node to return stays in the state running. False: that node is down.
+  bool check_node(const Task& task) {
+    const NodePtr node = node_of_(task.node_id());
+    if (is_job_ || !is_known_as_down(node)) return true;
+    add("service-replicas", "", "node " + node->description().hostname() + " is down", node->down_since_ns(), &task);
+    return false;
   }
 
   // The restart policy allows no other task.
@@ -161,7 +185,7 @@ class ServiceCheck {
     } else if (is_job_) {
       failures_.of_failed_run = std::make_shared<const Task>(task);
     } else {
-      add("service-given-up", "its restart policy allows no more attempts", words_of_failure(task, hostname_of_),
+      add("service-given-up", "its restart policy allows no more attempts", words_of_failure(task, node_of_),
           task.status().at_ns(), &task);
     }
   }
@@ -173,7 +197,7 @@ class ServiceCheck {
     const bool loops = streak.count >= kFailuresOfLoop;
     const std::int64_t stable_ns = std::max(kStableRun_ns, 2 * streak.longest_run_ns);
     if (!is_vacant && (!loops || is_over(streak.last_ns + restart_delay_ns(service_.spec()) + stable_ns))) return false;
-    const std::string why = words_of_failure(*streak.last, hostname_of_);
+    const std::string why = words_of_failure(*streak.last, node_of_);
     const Task* task = streak.last.get();
     if (is_job_) {
       if (loops) add("job-failed", "its tasks fail again and again", why, streak.first_ns, task);
@@ -198,8 +222,9 @@ class ServiceCheck {
     const HealthConfig& health = service_.spec().task().container().healthcheck();
     const std::int64_t grace_ns = kStartingGrace_ns + health.start_period_ns() + health.interval_ns();
     if (slot_runs || !is_over(std::max(since_ns, task.start_not_before_ns()) + grace_ns)) return;
-    const std::string state = fmt::format("a task is still {} on {}", task_state_name(task.status().state()),
-                                          task.node_id().empty() ? "no node" : hostname_of_(task.node_id()));
+    const std::string state =
+        fmt::format("a task is still {} on {}", task_state_name(task.status().state()),
+                    task.node_id().empty() ? "no node" : problem_node_name(node_of_, task.node_id()));
     add("service-replicas", "", error.empty() ? state : error, since_ns, &task);
   }
 
@@ -217,7 +242,7 @@ class ServiceCheck {
 
   const Service& service_;
   ServiceFailures& failures_;
-  const HostnameOf& hostname_of_;
+  const ProblemNodeOf& node_of_;
   const std::int64_t now_ns_;
   const bool is_job_;
   std::uint64_t slots_ = 0, running_ = 0, done_ = 0;
@@ -235,7 +260,8 @@ void ServiceFailures::note(const Service& service, const TaskPtr& task) {
   if (streak.last && task->created_at_ns() <= streak.last->created_at_ns()) return;
   const std::int64_t at_ns = task->status().at_ns();
   const std::int64_t run_ns = task->running_since_ns() == 0 ? 0 : at_ns - task->running_since_ns();
-  if (!streak.last || run_ns > kStreakGap_ns || streak.last->job_iteration() != task->job_iteration())
+  if (!streak.last || run_ns > (was_killed_from_outside(*task) ? kStableRun_ns : kStreakGap_ns) ||
+      streak.last->job_iteration() != task->job_iteration())
     streak = {0, at_ns, at_ns, 0, nullptr};
   else
     streak.longest_run_ns = std::max(streak.longest_run_ns, run_ns);
@@ -250,15 +276,15 @@ bool has_settled_tasks(const View& view, const Service& service) {
   std::uint64_t runs = 0;
   for (const TaskProgress& task : view.progress_in_service(service.id())) {
     if (!is_runnable_desired(task.desired)) continue;
-    if (task.state != TASK_RUNNING) return false;
+    if (task.state != TASK_RUNNING || is_known_as_down(view.node(task.node_id))) return false;
     ++runs;
   }
   return runs == service.spec().replicated().replicas();
 }
 
 ServiceFindings find_service_problems(const Service& service, const std::vector<TaskPtr>* tasks,
-                                      ServiceFailures& failures, const HostnameOf& hostname_of, std::int64_t now_ns) {
-  ServiceCheck check{service, failures, hostname_of, now_ns};
+                                      ServiceFailures& failures, const ProblemNodeOf& node_of, std::int64_t now_ns) {
+  ServiceCheck check{service, failures, node_of, now_ns};
   if (tasks != nullptr) check.check_tasks(*tasks);
   check.check_update();
   return check.take();

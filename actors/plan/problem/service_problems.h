@@ -40,12 +40,12 @@ struct ServiceFindings {
   std::int64_t look_again_ns = 0;  // when time alone changes them; 0: never
 };
 
-using HostnameOf = std::function<std::string(const std::string& node_id)>;
+using ProblemNodeOf = std::function<NodePtr(const std::string& node_id)>;  // null: unknown
 
 // Whether its tasks need no closer look: as many run as are wanted, and none is on its way. Unpacks no task.
 bool has_settled_tasks(const View& view, const Service& service);
 // `tasks`: all of the service; nullptr: they are settled, and `failures` is empty. Forgets streaks that are over.
 ServiceFindings find_service_problems(const Service& service, const std::vector<TaskPtr>* tasks,
-                                      ServiceFailures& failures, const HostnameOf& hostname_of, std::int64_t now_ns);
+                                      ServiceFailures& failures, const ProblemNodeOf& node_of, std::int64_t now_ns);
 
 }  // namespace skein::plan

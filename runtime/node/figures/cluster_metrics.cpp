@@ -31,6 +31,7 @@ void add_consensus_metrics(Gateway& gateway, Term term, GaugeFamilies& out) {
   out.add("skein_raft_has_leader", "Whether this manager knows a leader", "", gateway.leader_id().empty() ? 0 : 1);
   out.add("skein_raft_term", "Term of the last record; it rises with each election", "", term.value());
   out.add("skein_raft_voters", "Managers that vote", "", managers.size());
+  if (gateway.leader_id().empty()) return;  // a follower knows only what the last leader has told it
   out.add("skein_raft_reachable_voters", "Those that are in reach and can write", "",
           std::ranges::count_if(managers, [](const ManagerSeen& one) { return one.reachable && one.trouble.empty(); }));
 }

@@ -41,11 +41,16 @@ class ProblemWatchTest : public testing::Test {
     if (!before.empty()) event(before).mutable_task_reaped();  // as with a history limit of 0
     commit();
   }
-  void observe(TaskState state, const std::string& error = {}) {
+  void observe(TaskState state, const std::string& error = {}, int exit_code = 0) {
     TaskStatus& status = *event(task_).mutable_task_observed()->mutable_status();
     status.set_state(state);
     status.set_error(error);
+    status.set_exit_code(exit_code);
     status.set_at_ns(now_ns);
+    commit();
+  }
+  void assign(const std::string& node_id) {
+    event(task_).mutable_task_assigned()->set_node_id(node_id);
     commit();
   }
   void crash_after(int seconds) {
@@ -198,6 +203,51 @@ TEST_F(ProblemWatchTest, ANewLeaderRepeatsNothingAndEndsWhatIsOver) {
   change_leader();
   pass(20);
   EXPECT_THAT(logged, ElementsAre("+service-unplaceable", "-service-unplaceable"));
+}
+
+TEST_F(ProblemWatchTest, LeadersThatChangeOftenStillLogAProblem) {
+  create();
+  add_task();
+  observe(TASK_PENDING, "no suitable node (insufficient resources on 1 node)");
+  for (int leader = 0; leader < 3; ++leader) {
+    EXPECT_THAT(logged, IsEmpty());
+    change_leader();
+    pass(12);
+  }
+  EXPECT_THAT(logged, ElementsAre("+service-unplaceable"));
+}
+
+TEST_F(ProblemWatchTest, ATaskOnANodeThatIsDownDoesNotRun) {
+  const auto set_node = [this](NodeStatus::State state) {
+    event("node").mutable_node_status_changed()->mutable_status()->set_state(state);
+    commit();
+    pass(1);
+  };
+  event("node").mutable_node_joined()->mutable_description()->set_hostname("node4");
+  create();
+  add_task();
+  assign("node");
+  observe(TASK_RUNNING);
+  set_node(NodeStatus::READY);
+  set_node(NodeStatus::DOWN);
+  ASSERT_THAT(present(), ElementsAre("node-down", "service-replicas"));
+  const Problem problem = watch.book().present().back();
+  EXPECT_EQ(problem.what() + ": " + problem.why(), "0 of 1 tasks run: node node4 is down");
+  EXPECT_EQ(problem.severity(), Problem::CRITICAL);
+  set_node(NodeStatus::READY);
+  EXPECT_THAT(present(), IsEmpty());
+}
+
+TEST_F(ProblemWatchTest, PowerCutsAreNoCrashLoop) {
+  create();
+  add_task();
+  for (int cut = 0; cut < 6; ++cut) {
+    observe(TASK_RUNNING);
+    pass(120);
+    observe(TASK_FAILED, "task: non-zero exit (137)", 137);
+    add_task();
+  }
+  EXPECT_THAT(logged, IsEmpty());
 }
 
 TEST_F(ProblemWatchTest, AFailedRunIsAProblemUntilALaterOneIsComplete) {

@@ -40,7 +40,10 @@ class NodeProblemsTest(unittest.TestCase):
         wait_for_problems(manager)
 
     def test_managers_fail_until_there_is_no_quorum(self):
-        first, second, third = self.lab.swarm(managers=3)
+        first, second, third = (self.lab.host(flags=["--metrics-addr", "127.0.0.1:9323"]).start() for _ in range(3))
+        first.docker("swarm", "init", "--advertise-addr", first.address)
+        for manager in (second, third):
+            manager.join(first, "manager")
         wait_until(lambda: sorted(row[2] for row in first.nodes().values()) == ["Leader", "Reachable", "Reachable"],
                    first.nodes)
         wait_for_problems(second)
@@ -49,11 +52,14 @@ class NodeProblemsTest(unittest.TestCase):
         self.assertIn("2 of 3 managers work", found["node3", "manager-unreachable"]["What"])
         wait_until(lambda: len(second.skein("top", "--only", "nodes").splitlines()) == 3, "figures of two nodes")
         self.assertIn("No figures of node node3: it is down", second.stderr)
+        second.skein("top", "--node", "node3", status=1)
 
         self.lab.cut(first)
         wait_until(lambda: ("cluster", "no-leader") in problems(second), lambda: problems(second), 90)
         self.assertRegex(second.skein("status", status=1), r"(needs 2|reaches 1) of 3 managers")
         self.assertIn("those that the log had", second.stderr)
+        wait_until(lambda: "skein_raft_has_leader 0" in second.curl("127.0.0.1:9323/metrics")[1], "no leader")
+        self.assertNotIn("skein_raft_reachable_voters", second.curl("127.0.0.1:9323/metrics")[1])
         self.lab.mend(first)
         self.lab.mend(third)
         wait_until(lambda: second.skein("status", status=None) == "No problems.", lambda: problems(second), 90)

@@ -146,6 +146,7 @@ int cluster_top(Session& session, const ClusterTopFlags& flags) {
     for (const Json& node : usage->at("SilentNodes"))
       session.console.err << printable("No figures of node {}: {}\n", top_text(node, "Hostname"),
                                        top_text(node, "Why"));
+    if (!flags.watch && usage->at("Nodes").empty() && !usage->at("SilentNodes").empty()) return kFailed;
     if (!flags.watch || code != kDone || !session.console.out) return code;
   }
 }
