@@ -1,9 +1,11 @@
-// skein port-forward: an upgraded connection to a TCP port inside a container.
+// skein port-forward: an upgraded connection to a TCP port inside a container. The client's bytes are raw. Those of the
+// container come in frames, and an empty frame ends them, so that the client can tell their end from a failure.
 #include <fcntl.h>
 
 #include <charconv>
 
 #include "runtime/api/routes/routes.h"
+#include "runtime/api/streams/log_frames.h"
 #include "runtime/api/streams/stream_pump.h"
 #include "runtime/containers/processes/port_connection.h"
 
@@ -25,8 +27,8 @@ Result<Response> connect_to_port(const ApiContext& context, const Request& reque
   streams->input.reset(::fcntl(socket->get(), F_DUPFD_CLOEXEC, 0));
   streams->output = std::move(*socket);
   if (!streams->input) return Refusal{Errc::exhausted, "the daemon cannot open another file"};
-  return upgraded(request, true, [streams](Duplex& client) {
-    StreamPump{client, std::move(*streams), {true, true, false, {}}}.run();
+  return upgraded(request, false, [streams](Duplex& client) {
+    if (StreamPump{client, std::move(*streams), {false, true, false, {}}}.run()) client.write(stream_frame(false, {}));
   });
 }
 

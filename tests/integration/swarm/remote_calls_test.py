@@ -14,6 +14,7 @@ import unittest
 
 import shell_image
 from lab import Lab, binary, wait_until
+from route_lab import in_namespace
 
 ECHO = "echo started; echo warned >&2; exec nc -ll -p 7000 -e cat"
 
@@ -160,6 +161,8 @@ class RemoteCallsTest(unittest.TestCase):
         self.assertFalse(self.echoes(7001, b"nobody"))
         forwarder.terminate()
         self.assertIn("port 7001 of the container's loopback: Connection refused", forwarder.stderr.read())
+        wait_until(lambda: any("port-forward" in line and "root (uid 0)" in line for line in self.leader.skein(
+            "log", "tail", "--from", "1", "--format", "json").splitlines()), "it is logged with the person")
         self.manager.skein("port-forward", "web", "53/udp", status=125)
 
     def test_rules_the_flag_and_the_log(self):
@@ -200,7 +203,18 @@ class RemoteCallsTest(unittest.TestCase):
                                stderr=subprocess.PIPE, text=True) for program in ("docker", "skein")]
         for client in clients:
             self.assertEqual(client.stdout.readline(), "on\n")
-        self.worker.kill()
+        follower, forwarder = (self.client("skein", *words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+                               for words in (["logs", "-f", "web.1"], ["port-forward", "web.1", "7000"]))
+        self.assertTrue(follower.stdout.readline() and forwarder.stdout.readline())
+        wait_until(lambda: self.echoes(7000, b"hello"), "the task listens")
+        with in_namespace(self.manager.netns, lambda: socket.create_connection(("127.0.0.1", 7000), 60)) as forwarded:
+            forwarded.sendall(b"x")
+            self.assertEqual(forwarded.recv(1), b"x")
+            self.worker.kill()
+            self.assertRaises(ConnectionResetError, forwarded.recv, 1)
+        forwarder.terminate()
+        self.assertEqual(forwarder.stderr.read().count("a connection to web.1 broke off"), 1)
+        self.assertIn("the answer broke off", follower.communicate(timeout=60)[1])
         for client in clients:
             self.assertIn("may still run", client.communicate(timeout=60)[1])
             self.assertEqual(client.returncode, 1)

@@ -160,6 +160,10 @@ Result<void> EngineClient::perform(const Call& call, const Take& take, const std
   const CURLcode code = ::curl_easy_perform(curl.get());
   if (exchange.stopped) return {};
   if (code == CURLE_COULDNT_CONNECT) return nobody();
+  if (code == CURLE_PARTIAL_FILE && daemon_ == kSkeind &&
+      call.path.starts_with("/containers/"))  // maybe of another node
+    return Refusal{Errc::unavailable,
+                   "the answer broke off: a daemon on its way has stopped, or the leader has changed"};
   if (code == CURLE_GOT_NOTHING || code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR || code == CURLE_PARTIAL_FILE)
     return cut_off_at(host_, daemon_);
   if (code != CURLE_OK) return Refusal{Errc::unavailable, ::curl_easy_strerror(code)};

@@ -5,12 +5,32 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <string_view>
 
 namespace skein::cli {
 namespace {
 
 constexpr std::size_t kForwardedMax = 256;  // at once; further clients wait
 constexpr std::size_t kForwardBlockBytes = std::size_t{64} * 1024;
+constexpr std::size_t kForwardHeadBytes = 8;  // of a frame; the last four are its length
+
+// False: nothing more will come.
+bool receive_forwarded(const UniqueFd& socket, std::string& into) {
+  const std::size_t before = into.size();
+  into.resize(before + kForwardBlockBytes);
+  const ssize_t count = ::recv(socket.get(), &into[before], kForwardBlockBytes, MSG_DONTWAIT);
+  into.resize(before + (count > 0 ? static_cast<std::size_t>(count) : 0));
+  return count > 0 || (count < 0 && errno == EAGAIN);
+}
+
+// False: it takes nothing any more.
+bool send_forwarded(const UniqueFd& socket, std::string& unsent) {
+  if (unsent.empty()) return true;
+  const ssize_t count = ::send(socket.get(), unsent.data(), unsent.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (count < 0) return errno == EAGAIN;
+  unsent.erase(0, static_cast<std::size_t>(count));
+  return true;
+}
 
 }  // namespace
 
@@ -19,20 +39,42 @@ pollfd PortForwarder::wanted(const End& end, const End& other) {
   return {events == 0 ? -1 : end.socket.get(), static_cast<short>(events), 0};
 }
 
-// False: `to` takes nothing any more.
-bool PortForwarder::copy(End& from, End& to) {
-  if (from.sends && to.unsent.empty()) {
-    to.unsent.resize(kForwardBlockBytes);
-    const ssize_t count = ::recv(from.socket.get(), to.unsent.data(), to.unsent.size(), MSG_DONTWAIT);
-    from.sends = count > 0 || (count < 0 && errno == EAGAIN);
-    to.unsent.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
-    if (!from.sends) ::shutdown(to.socket.get(), SHUT_WR);
+void PortForwarder::take_frames(Pair& pair) {
+  std::string_view rest = pair.frames;
+  while (rest.size() >= kForwardHeadBytes) {
+    std::size_t length = 0;
+    for (const char byte : rest.substr(4, 4)) length = length << 8U | static_cast<unsigned char>(byte);
+    if (rest.size() < kForwardHeadBytes + length) break;
+    if (length == 0) pair.container.sends = false;
+    pair.client.unsent += rest.substr(kForwardHeadBytes, length);
+    rest.remove_prefix(kForwardHeadBytes + length);
   }
-  if (to.unsent.empty()) return true;
-  const ssize_t count = ::send(to.socket.get(), to.unsent.data(), to.unsent.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (count < 0) return errno == EAGAIN;
-  to.unsent.erase(0, static_cast<std::size_t>(count));
-  return true;
+  pair.frames.erase(0, pair.frames.size() - rest.size());
+}
+
+void PortForwarder::copy_to_container(Pair& pair) {
+  if (pair.client.sends && pair.container.unsent.empty()) {
+    pair.client.sends = receive_forwarded(pair.client.socket, pair.container.unsent);
+    if (!pair.client.sends) ::shutdown(pair.container.socket.get(), SHUT_WR);
+  }
+  if (send_forwarded(pair.container.socket, pair.container.unsent)) return;
+  pair.client.sends = false;  // what the container has sent is still to be delivered
+  pair.container.unsent.clear();
+}
+
+// False: the pair is to be closed.
+bool PortForwarder::copy_to_client(Pair& pair) const {
+  if (pair.container.sends && pair.client.unsent.empty() && !receive_forwarded(pair.container.socket, pair.frames)) {
+    const linger reset{1, 0};
+    ::setsockopt(pair.client.socket.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+    on_broken_();
+    return false;
+  }
+  take_frames(pair);
+  if (!send_forwarded(pair.client.socket, pair.client.unsent)) return false;
+  if (pair.container.sends || !pair.client.unsent.empty()) return true;
+  ::shutdown(pair.client.socket.get(), SHUT_WR);
+  return pair.client.sends;
 }
 
 void PortForwarder::accept(const Listener& listener) {
@@ -40,8 +82,9 @@ void PortForwarder::accept(const Listener& listener) {
   if (!pair.client.socket) return;
   const int on = 1;
   ::setsockopt(pair.client.socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  pair.container.socket = listener.open(pair.client.unsent);
-  if (pair.container.socket) pairs_.push_back(std::move(pair));
+  pair.container.socket = listener.open(pair.frames);
+  take_frames(pair);
+  if (pair.container.socket && copy_to_client(pair)) pairs_.push_back(std::move(pair));
 }
 
 bool PortForwarder::turn() {
@@ -57,11 +100,8 @@ bool PortForwarder::turn() {
   for (auto pair = pairs_.begin(); pair != pairs_.end(); at += 2) {
     bool goes_on = true;
     if (fds[at].revents != 0 || fds[at + 1].revents != 0) {
-      if (!copy(pair->client, pair->container)) {  // what the container has sent is still to be delivered
-        pair->client.sends = false;
-        pair->container.unsent.clear();
-      }
-      goes_on = copy(pair->container, pair->client) && (pair->container.sends || pair->client.sends);
+      copy_to_container(*pair);
+      goes_on = copy_to_client(*pair);
     }
     pair = goes_on ? std::next(pair) : pairs_.erase(pair);
   }

@@ -1,6 +1,7 @@
 // PortForwarder: accepts TCP connections, and copies each to and from a connection of its own that `open` makes.
 //
 // One thread and one poll loop serve all of them. A side that does not read stops only its own connection.
+// The container's bytes come in frames (runtime/api/routes/port_routes.cpp).
 #pragma once
 #include <poll.h>
 
@@ -18,6 +19,9 @@ class PortForwarder {
   // Empty: the client is turned away. `early`: bytes that were read from the connection already.
   using Open = std::function<UniqueFd(std::string& early)>;
 
+  // `on_broken`: a connection has ended without its last frame. Its client gets a reset.
+  explicit PortForwarder(std::function<void()> on_broken) : on_broken_{std::move(on_broken)} {}
+
   void add(UniqueFd listener, Open open) { listeners_.push_back({std::move(listener), std::move(open)}); }
   // Waits until a socket is ready or a signal comes, and does what is possible without blocking. False: poll() failed.
   bool turn();
@@ -34,11 +38,15 @@ class PortForwarder {
   };
   struct Pair {
     End client, container;
+    std::string frames = {};  // from the container; the beginning of one
   };
   static pollfd wanted(const End& end, const End& other);
-  static bool copy(End& from, End& to);
+  static void take_frames(Pair& pair);
+  static void copy_to_container(Pair& pair);
+  bool copy_to_client(Pair& pair) const;
   void accept(const Listener& listener);
 
+  std::function<void()> on_broken_;
   std::vector<Listener> listeners_;
   std::list<Pair> pairs_;
 };

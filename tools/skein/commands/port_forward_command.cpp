@@ -93,7 +93,10 @@ int forward_ports(Session& session, const PortForwardFlags& flags) {
   }
   Result<std::string> id = container_id_of(session, flags.container);
   if (!id) return session.fail(id.refusal());
-  PortForwarder forwarder;
+  PortForwarder forwarder{[&] {
+    session.complain("a connection to " + flags.container +
+                     " broke off: a daemon on its way has stopped, or the leader has changed");
+  }};
   for (ForwardedPort& port : ports) {
     Result<UniqueFd> listener = listen_for_forwarding(flags.address, port.here);
     if (!listener) return session.complain(listener.refusal().text);
