@@ -35,7 +35,7 @@ class CanaryTest(unittest.TestCase):
     def setUp(self) -> None:
         lab = Lab()
         self.addCleanup(lab.clean)
-        self.node = lab.daemon().start()
+        self.node = lab.daemon(flags=["--metrics-addr", "127.0.0.1:9323"]).start()
         self.node.swarm()
 
     def create(self, steps: str, *flags: str) -> None:
@@ -46,6 +46,12 @@ class CanaryTest(unittest.TestCase):
 
     def wait_for_route(self, host: str) -> None:
         wait_until(lambda: "Hostname: " in self.node.curl("-H", "Host: " + host, "http://127.0.0.1/")[1], "the route")
+
+    def wait_for_metrics(self, *lines: str) -> None:
+        def missing() -> list[str]:
+            text = self.node.curl("http://127.0.0.1:9323/metrics")[1]
+            return [line for line in lines if not re.search("^%s$" % line, text, re.MULTILINE)]
+        wait_until(lambda: not missing(), missing)
 
     def send_requests(self, host: str) -> None:
         command = ["nsenter", "--net=/run/netns/" + self.node.netns, "python3", "-c", CLIENT, host]
@@ -111,6 +117,10 @@ class CanaryTest(unittest.TestCase):
         wait_until(lambda: 15 <= self.versions(80)["new"] <= 25, "half of the requests")
         self.assertEqual(self.versions(8080), {"old": 40})
         self.assertIsNone(waiting.poll())
+        self.wait_for_metrics('skein_service_canary_percent{service="web"} 50',
+                              'skein_service_update_state{service="web",state="updating"} 1',
+                              'skein_route_problem{route="web.example",service="web"} 0',
+                              "skein_entry_node_serving{.*} 1")
         node.skein("service", "promote", "web")
         self.assertEqual(waiting.wait(timeout=30), 0)
         self.assertEqual((self.versions(80), self.versions(8080)), ({"new": 40}, {"new": 40}))

@@ -80,7 +80,10 @@ class CertificatesTest(unittest.TestCase):
         self.wait_served(mine, first)
         self.assertIn("not for " + SHOP, node.skein("certificate", "ls"))
         self.assertIn("not for " + SHOP, node.skein("doctor", status=1))
-        self.assertIn('skein_certificate_problem{host="%s"} 1' % SHOP, node.curl("http://127.0.0.1:9323/metrics")[1])
+        metrics = node.curl("http://127.0.0.1:9323/metrics")[1]
+        self.assertIn('skein_certificate_problem{host="%s"} 1' % SHOP, metrics)
+        self.assertRegex(metrics, "skein_certificate_error_info{.*not for " + SHOP)
+        self.assertRegex(metrics, r'skein_certificate_expiry_timestamp_seconds{.*source="secret"} \d{10}\n')
         self.assertEqual(node.get("/certificates"), json.loads(node.skein("inspect", SHOP)))
 
         key = mine.splitlines()[2]

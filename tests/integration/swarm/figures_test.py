@@ -101,6 +101,8 @@ class FiguresTest(unittest.TestCase):
         self.assertEqual(values(text, "skein_problems", severity="critical"), [1])
         for name in ("skein_raft_has_leader", "skein_raft_voters", "skein_raft_reachable_voters"):
             self.assertEqual(values(text, name), [1], name)
+        for name in ("skein_raft_term", "skein_log_index", "skein_log_used_bytes"):
+            self.assertGreater(values(text, name)[0], 0, name)
 
     def test_the_rules_pass_promtool_and_name_only_metrics_that_are_served(self):
         for words in (["check", "rules", RULES],
