@@ -13,9 +13,18 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kServicesAtOnce = 50;
+constexpr std::size_t kServicesAtOnce = 100;
 
-bool is_over(const Task& task) { return task.desired() > TASK_RUNNING && task.status().state() > TASK_RUNNING; }
+bool is_over(const TaskProgress& task) { return task.desired > TASK_RUNNING && task.state > TASK_RUNNING; }
+bool waits_to_run(const TaskProgress& task) { return task.desired <= TASK_RUNNING && task.state < TASK_RUNNING; }
+
+using Places = std::unordered_map<std::string_view, std::int64_t>;
+
+Places places_of(const std::vector<NodePtr>& nodes) {
+  Places places;
+  for (std::size_t i = 0; i < nodes.size(); ++i) places.emplace(nodes[i]->id(), i);
+  return places;
+}
 
 void add_rest(const View& view, ClusterOverview& overview) {
   overview.index = view.index();
@@ -27,12 +36,22 @@ void add_rest(const View& view, ClusterOverview& overview) {
     if (row.generic) overview.objects[row.kind] = view.objects(row.kind);
 }
 
-void add_tasks(const View& view, ClusterOverview& overview, std::size_t first, std::size_t end) {
-  for (std::size_t i = first; i < std::min(end, overview.services.size()); ++i) {
-    const Service& service = *overview.services[i];
-    overview.counts.push_back(count_tasks(view, service));
-    for (TaskPtr& task : view.tasks_of_service(service.id()))
-      if (!is_over(*task)) overview.tasks.push_back({std::move(task), i});
+void add_tasks_of(const View& view, const Places& nodes, std::size_t index, ClusterOverview& overview) {
+  const Service& service = *overview.services[index];
+  overview.counts.push_back(count_tasks(view, service));
+  const auto add = [&](const TaskProgress& task, std::uint64_t slot) {
+    if (is_over(task)) return;
+    const auto node = nodes.find(task.node_id);
+    overview.tasks.push_back({index, node == nodes.end() ? -1 : node->second, task.state, slot});
+  };
+  const std::vector<TaskProgress> progress = view.progress_in_service(service.id());
+  if (overview.slots == TaskSlots::omitted && std::ranges::none_of(progress, waits_to_run)) {
+    for (const TaskProgress& task : progress) add(task, 0);
+    return;
+  }
+  for (TaskPtr& task : view.tasks_of_service(service.id())) {
+    add(progress_of(*task), task->slot());
+    if (waits_to_run(progress_of(*task))) overview.waiting.push_back(std::move(task));
   }
 }
 
@@ -64,15 +83,16 @@ Json ports_json(const Service& service) {
 
 Json service_json(const Service& service, const ServiceCounts& counts) {
   const ServiceSpec& spec = service.spec();
-  Json out{{"id", service.id()},
-           {"name", spec.name()},
-           {"mode", mode_name(spec)},
-           {"image", spec.task().container().image()},
-           {"running", counts.running},
-           {"desired", counts.desired},
-           {"completed", counts.completed},
-           {"ports", ports_json(service)},
-           {"version", service.spec_version()}};
+  Json out = object_with_room(12);
+  out["id"] = service.id();
+  out["name"] = spec.name();
+  out["mode"] = mode_name(spec);
+  out["image"] = spec.task().container().image();
+  out["running"] = counts.running;
+  out["desired"] = counts.desired;
+  out["completed"] = counts.completed;
+  out["ports"] = ports_json(service);
+  out["version"] = service.spec_version();
   put(out, "stack", stack_in_labels(spec.labels()));
   put(out, "update", std::string{name_of(service.update_status().state())});
   put(out, "updateMessage", service.update_status().message());
@@ -98,20 +118,11 @@ Json objects_json(const std::vector<Object>& objects) {
   return out;
 }
 
-using Places = std::unordered_map<std::string_view, std::int64_t>;
-
-Places places_of(const std::vector<NodePtr>& nodes) {
-  Places places;
-  for (std::size_t i = 0; i < nodes.size(); ++i) places.emplace(nodes[i]->id(), i);
-  return places;
-}
-
 // Why tasks wait, with the number of a service's tasks for each reason.
 class Waiting {
  public:
   void add(const Task& task) {
     const TaskStatus& status = task.status();
-    if (status.state() >= TASK_RUNNING || task.desired() > TASK_RUNNING) return;
     const std::string& why = status.error().empty() ? status.message() : status.error();
     ++reasons_[{task.service_id(), state_name(status.state()), why}];
   }
@@ -129,37 +140,50 @@ class Waiting {
   std::map<Reason, int> reasons_;
 };
 
-// Four numbers: index of the service, index of the node or -1, state, slot. There are many tasks, so these numbers are
-// not grouped by objects or lists of their own.
-void add_row(const ShownTask& shown, const Places& nodes, Json::array_t& rows) {
-  const Task& task = *shown.task;
-  const auto node = nodes.find(task.node_id());
-  rows.emplace_back(shown.service);
-  rows.emplace_back(node == nodes.end() ? -1 : node->second);
-  rows.emplace_back(static_cast<int>(task.status().state()));
-  rows.emplace_back(task.slot());
+// For each task: index of the service, index of the node or -1, state, and the slot unless it is omitted. There are
+// many tasks, so these numbers are not grouped by objects or lists of their own.
+Json::array_t task_numbers(const ClusterOverview& overview) {
+  Json::array_t numbers;
+  numbers.reserve(4 * overview.tasks.size());
+  for (const ShownTask& task : overview.tasks) {
+    numbers.emplace_back(task.service);
+    numbers.emplace_back(task.node);
+    numbers.emplace_back(static_cast<int>(task.state));
+    if (overview.slots == TaskSlots::included) numbers.emplace_back(task.slot);
+  }
+  return numbers;
 }
 
 }  // namespace
 
-ClusterOverview overview_of(const View& view) {
+ClusterOverview overview_of(const View& view, TaskSlots slots) {
   ClusterOverview overview;
+  overview.slots = slots;
   add_rest(view, overview);
-  add_tasks(view, overview, 0, overview.services.size());
+  const Places nodes = places_of(overview.nodes);
+  for (std::size_t i = 0; i < overview.services.size(); ++i) add_tasks_of(view, nodes, i, overview);
   return overview;
 }
 
-ClusterOverview overview_now(Gateway& gateway) {
+ClusterOverview overview_now(Gateway& gateway, TaskSlots slots) {
   ClusterOverview overview;
+  overview.slots = slots;
   gateway.read([&](const View& view) { add_rest(view, overview); });
   overview.nodes = with_reachability(std::move(overview.nodes), gateway);
-  for (std::size_t first = 0; first < overview.services.size(); first += kServicesAtOnce)
-    gateway.read([&](const View& view) { add_tasks(view, overview, first, first + kServicesAtOnce); });
+  const Places nodes = places_of(overview.nodes);
+  for (std::size_t first = 0; first < overview.services.size(); first += kServicesAtOnce) {
+    const std::size_t end = std::min(first + kServicesAtOnce, overview.services.size());
+    gateway.read([&](const View& view) {
+      for (std::size_t i = first; i < end; ++i) add_tasks_of(view, nodes, i, overview);
+    });
+  }
   return overview;
 }
 
 Json overview_to_json(const ClusterOverview& overview) {
-  Json out{{"index", overview.index.value()}, {"time", rfc3339(overview.time)}};
+  Json out = object_with_room(32);
+  out["index"] = overview.index.value();
+  out["time"] = rfc3339(overview.time);
   Json& nodes = out["nodes"] = Json::array();
   for (const NodePtr& node : overview.nodes) nodes.push_back(node_json(*node));
   Json& services = out["services"] = Json::array();
@@ -171,15 +195,9 @@ Json overview_to_json(const ClusterOverview& overview) {
     out[row_of(kind).plural] = objects_json(objects);
     out["lists"].push_back(row_of(kind).plural);
   }
-  const Places nodes_by_id = places_of(overview.nodes);
-  Json::array_t tasks;
-  tasks.reserve(4 * overview.tasks.size());
+  out["tasks"] = task_numbers(overview);
   Waiting waiting;
-  for (const ShownTask& shown : overview.tasks) {
-    add_row(shown, nodes_by_id, tasks);
-    waiting.add(*shown.task);
-  }
-  out["tasks"] = std::move(tasks);
+  for (const TaskPtr& task : overview.waiting) waiting.add(*task);
   out["waiting"] = waiting.json();
   return out;
 }

@@ -40,10 +40,11 @@ constexpr std::size_t kSpansDefault = 120;
 // ---- data ----------------------------------------------------------------------------------------------------------
 
 Result<Json> overview(const PageRequest& page) {
+  const TaskSlots slots = page.query().flag("brief") ? TaskSlots::omitted : TaskSlots::included;
   ClusterOverview found;
   if (!page.at)
-    found = overview_now(page.gateway);
-  else if (auto read = page.read([&](const View& view) { found = overview_of(view); }); !read)
+    found = overview_now(page.gateway, slots);
+  else if (auto read = page.read([&](const View& view) { found = overview_of(view, slots); }); !read)
     return read.refusal();
   const LogIndex oldest = page.gateway.first_index();
   const Result<RecordPtr> first = page.gateway.record(oldest);

@@ -18,12 +18,13 @@ constexpr std::int64_t kFineChart_ns = 3600 * kChartSecond_ns;  // up to this sp
 constexpr std::uint64_t kChartSecondsMax = 86'400;
 
 Json shown_problem_json(const Problem& problem) {
-  Json out{{"code", problem.code()},
-           {"kind", problem.kind()},
-           {"id", problem.object_id()},
-           {"name", problem.name()},
-           {"severity", problem.severity() == Problem::CRITICAL ? "critical" : "warning"},
-           {"what", problem.what()}};
+  Json out = object_with_room(8);
+  out["code"] = problem.code();
+  out["kind"] = problem.kind();
+  out["id"] = problem.object_id();
+  out["name"] = problem.name();
+  out["severity"] = problem.severity() == Problem::CRITICAL ? "critical" : "warning";
+  out["what"] = problem.what();
   put(out, "why", problem.why());
   if (problem.since_ns() != 0) out["since"] = time_json(problem.since_ns());
   return out;

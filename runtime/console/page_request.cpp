@@ -42,6 +42,12 @@ Result<std::optional<Moment>> moment_in_query(const Query& query, const char* ke
   return std::optional<Moment>{time->value_or(WallTime{})};
 }
 
+Json object_with_room(std::size_t members) {
+  Json out = Json::object();
+  out.get_ref<Json::object_t&>().reserve(members);
+  return out;
+}
+
 Json shown_task_json(const JoinedTask& named) {
   const Task& task = *named.task;
   const TaskStatus& status = task.status();

@@ -1,6 +1,7 @@
 // PageRequest: what a route of the console's data works with: who asks, the moment, and the cluster as that reader may
 // see it. Threads: the connection's own. Errors: invalid (a moment that is none), and those of Gateway::read_at().
 #pragma once
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string>
@@ -31,6 +32,8 @@ struct PageRequest {
 // The index of a record, or a time; nullopt if the query lacks `key`.
 Result<std::optional<Moment>> moment_in_query(const Query& query, const char* key);
 
+// An object copies all its values, with everything in them, whenever it has to grow.
+Json object_with_room(std::size_t members);
 Json shown_task_json(const JoinedTask& named);
 std::string stack_in_labels(const Labels& labels);  // empty: none
 

@@ -11,6 +11,7 @@ picture of each page is stored there.
 from __future__ import annotations
 
 import base64
+import json
 import os
 import subprocess
 import sys
@@ -76,11 +77,18 @@ def answer_times(node: lab.Daemon, path: str) -> None:
     spread("GET %s, %d kB" % (path, int(figures[0][1]) // 1000), [1000 * float(time) for time, _ in figures])
 
 
+def is_quiet(node: lab.Daemon) -> bool:
+    """No record is written for a second."""
+    index = json.loads(node.curl("http://%s/data/cluster?brief=1" % ADDRESS)[1])["index"]
+    return "true" not in node.curl("--max-time", "1", "http://%s/data/changes?after=%d" % (ADDRESS, index))[1]
+
+
 def open_page(window: browser.Browser, page: str) -> float:
     """-> ms until it shows the cluster. Chromium breaks off when the daemon adds a network device: then once more."""
     deadline = time.monotonic() + 120
     while time.monotonic() < deadline:
         window.open("about:blank")
+        time.sleep(1)  # Chromium ends the process of the last page, and starts a spare one
         window.open("http://%s/#/%s" % (ADDRESS, page))
         took = window.run_async(AWAIT_VIEW)
         if took:
@@ -128,8 +136,9 @@ def main() -> None:
                         str(nodes)], check=True)
         node.start()
         lab.wait_until(lambda: node.curl("http://%s/data/cluster" % ADDRESS)[0] == 0, "the state", 60)
-        answer_times(node, "data/cluster")
-        answer_times(node, "data/cluster?at=%d" % (records // 2))
+        lab.wait_until(lambda: is_quiet(node), "the leader has removed the old tasks", 120)
+        answer_times(node, "data/cluster?brief=1")
+        answer_times(node, "data/cluster?at=%d&brief=1" % (records // 2))
         answer_times(node, "data/status")
         answer_times(node, "data/timeline?spans=160")
         answer_times(node, "data/events?count=100")

@@ -1,5 +1,5 @@
 // The console's frame: the menu, the moment shown, and the state and problems of the cluster, which all pages use.
-import { Fragment, Link, Quiet, Trouble, address, h, load, readAddress, setQuery, shellWord, useData, useEffect, useRef, useState, useTick, withQuery } from "./base.js";
+import { Fragment, Link, Quiet, Trouble, address, h, load, readAddress, setNodes, setQuery, shellWord, useData, useEffect, useRef, useState, useTick, withQuery } from "./base.js";
 import { setManagerTime, setZone, zone } from "./moments.js";
 import * as overview from "./overview.js";
 import { TimeBar } from "./time.js";
@@ -54,10 +54,10 @@ function useAddress() {
   return now;
 }
 
-// [service, node, state, slot] of each task: the data has these numbers one after the other.
+// [service, node, state] of each task: the data has these numbers one after the other.
 function rowsOf(numbers) {
   const rows = [];
-  for (let i = 0; i < numbers.length; i += 4) rows.push(numbers.slice(i, i + 4));
+  for (let i = 0; i < numbers.length; i += 3) rows.push(numbers.slice(i, i + 3));
   return rows;
 }
 
@@ -72,10 +72,11 @@ function useCluster(at) {
       while (!signal.aborted) {
         try {
           const began = performance.now();
-          const cluster = await load(withQuery("data/cluster", { at }), signal);
+          const cluster = await load(withQuery("data/cluster", { at, brief: 1 }), signal);
           const took = performance.now() - began;
           if (signal.aborted) return;
           setManagerTime(cluster.now);
+          setNodes(cluster.nodes);
           const first = Date.parse(cluster.first) + 1;  // cut to milliseconds, it would be before that record
           set({ at, first, cluster: { ...cluster, tasks: rowsOf(cluster.tasks) } });
           if (at) return;
@@ -137,7 +138,7 @@ function Menu({ page, problems }) {
 function Footer({ command, cluster, at, now }) {
   const name = now.id && ([...cluster.services, ...cluster.nodes, ...cluster.volumes].find((each) => each.id === now.id)?.name ?? now.id);
   return h("footer", null,
-    command && h(Fragment, null, "The same in a terminal: ", h("code", null,
+    command && ["tasks", null].includes(now.query.get("tab")) && h(Fragment, null, "The same in a terminal: ", h("code", null,
       ["skein", command, at && now.page !== "events" && "--at " + cluster.index, name && shellWord(name)].filter((part) => part).join(" ")), ". "),
     h("span", { className: "keys" }, "Keys: 1 to 9 open a page, / searches, t takes a time, n returns to now."));
 }

@@ -75,7 +75,7 @@ export function useIsPainted() {
 // What nodes, or with `services` the services, consume at present. -> {used: Map by id of {cpu, memory}, note}
 export function useUsage(at, services) {
   const { data } = useData(useIsPainted() && !at && withQuery("data/usage", { services }), useTick(15));
-  return useMemo(() => ({ used: new Map((!at && data ? data.used : []).map((each) => [each.id, each])), note: !at && data?.note }), [at, data]);
+  return useMemo(() => ({ used: new Map((!at && data ? data.used : []).map((each) => [each.id, each])), note: !at && withNodeNames(data?.note || "") }), [at, data]);
 }
 
 export function groupBy(list, keyOf) {
@@ -127,6 +127,11 @@ export function setQuery(changes) {
 }
 
 // ---- words ----
+
+// The daemon's messages name a node by its id.
+let nodeNames = new Map();
+export function setNodes(nodes) { nodeNames = new Map(nodes.map((node) => [node.id, node.name])); }
+export function withNodeNames(text) { return text.replace(/\b[0-9a-z]{25}\b/g, (id) => nodeNames.get(id) || id); }
 
 export function shortId(id) { return id.slice(0, 12); }
 export function imageName(image) { return image.split("@")[0]; }

@@ -1,5 +1,5 @@
 // CPU and memory of a service or a node, from the samples that nodes keep for a day, with deployments marked.
-import { Fragment, Quiet, bytesText, coresText, h, useData, useState, useTick, withQuery } from "./base.js";
+import { Fragment, Quiet, bytesText, coresText, h, useData, useState, useTick, withNodeNames, withQuery } from "./base.js";
 import { DAY, HOUR, MINUTE, now, shownTime, timeText } from "./moments.js";
 import { Axis } from "./time.js";
 
@@ -66,5 +66,5 @@ export function Charts({ service, node, cluster, at }) {
       h("select", { value: span, "aria-label": "Time span of the charts", onChange: (event) => setSpan(Number(event.target.value)) },
         [[HOUR, "up to 1 h"], [6 * HOUR, "up to 6 h"], [DAY, "up to 24 h"]].map(([value, name]) => h("option", { key: value, value }, name))),
       h("span", { className: "mark" }, "deployment"), "100 % is one CPU"),
-    data.note && h(Quiet, null, data.note));
+    data.note && h(Quiet, null, withNodeNames(data.note)));
 }

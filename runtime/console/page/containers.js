@@ -20,6 +20,8 @@ const COLUMNS = [
 ];
 const OF_NODE = COLUMNS.filter((column) => column.name !== "Node");
 
+function reasonOf(error, node) { return error.message.replace(`node ${node.name}: `, "").replace(`node ${node.id}`, "it"); }
+
 // -> {rows, silent: [{node, error}], waiting: the number of nodes that have not answered yet}
 function useContainers(nodes, round) {
   const [answers, set] = useState([]);
@@ -30,7 +32,7 @@ function useContainers(nodes, round) {
       while (queue.length && !abort.signal.aborted) {
         const node = queue.shift();
         const answer = node.state === "down" ? { error: "it is down" } :
-          await load("data/containers?node=" + node.id, abort.signal).then((rows) => ({ rows }), (why) => ({ error: why.message }));
+          await load("data/containers?node=" + node.id, abort.signal).then((rows) => ({ rows }), (why) => ({ error: reasonOf(why, node) }));
         if (!abort.signal.aborted) set((old) => [...old, { node, ...answer }]);
       }
     };

@@ -1,7 +1,7 @@
 // The log, newest first, with the filters of `skein log tail`; and one record in full.
 import { Fragment, Link, Trouble, h, load, setQuery, useData, useEffect, useState } from "./base.js";
 import { Proof } from "./proof.js";
-import { EventLine, RecordHead, useNames } from "./records.js";
+import { EventLines, RecordHead, useNames } from "./records.js";
 
 const FILTERS = ["service", "node", "type", "principal", "via", "kind", "id"];
 
@@ -45,7 +45,7 @@ export function Events({ cluster, at, query }) {
     (found) => setOlder({ records: [...older.records, ...found.records], next: found.next }), (why) => setError(why.message));
   return h(Fragment, null, h("h1", null, "Events"), h(FilterBar, { filters }), h(Trouble, { error: first.error || error }),
     records.length ? h("ol", { className: "chain" }, records.map((record) => h("li", { key: record.index, className: record.kind ? "person" : "" },
-      h(RecordHead, { record }), record.events.map((event, i) => h(EventLine, { key: i, event, named }))))) :
+      h(RecordHead, { record }), h(EventLines, { events: record.events, named })))) :
       first.data && h("p", { className: "quiet" }, "No events match the filters."),
     next > 0 && h("p", null, h("button", { onClick: more }, "Older events")));
 }

@@ -1,7 +1,7 @@
 // The output of a service or a task, in the order of its times, followed and searched. Each line of the stream is a JSON
 // object: a line of output, or a warning.
 import { ansiText } from "./ansi.js";
-import { Fragment, Link, Quiet, Trouble, counted, h, memo, setQuery, useEffect, useLayoutEffect, useRef, useState, withQuery } from "./base.js";
+import { Fragment, Link, Quiet, Trouble, counted, h, memo, setQuery, useEffect, useLayoutEffect, useRef, useState, withNodeNames, withQuery } from "./base.js";
 import { exactText, inZone, shownTime } from "./moments.js";
 
 const LINES_MAX = 2000;
@@ -75,7 +75,7 @@ export function Lines({ lines, sought, empty }) {
 }
 
 export function Warnings({ of }) {
-  return of.length > 0 && h("div", { className: "warning" }, of.map((text) => h("p", { key: text }, inZone(text))));
+  return of.length > 0 && h("div", { className: "warning" }, of.map((text) => h("p", { key: text }, withNodeNames(inZone(text)))));
 }
 
 export function Output({ service, cluster, at, query }) {

@@ -1,6 +1,8 @@
 // Records of the log, as lists of events and as a chain of causes.
-import { Link, h, shortId, useMemo } from "./base.js";
+import { Fragment, Link, h, shortId, useMemo, useState, withNodeNames } from "./base.js";
 import { timeText } from "./moments.js";
+
+const EVENTS_AT_FIRST = 10;  // of one record
 
 // -> a function that replaces the ids of nodes, services and networks in a text, whole or shortened, by their names.
 export function useNames(cluster) {
@@ -11,7 +13,7 @@ export function useNames(cluster) {
 }
 
 export function who(record) {
-  return record.principal + (record.as ? ` as ${record.as}` : "") + (record.via ? ` via ${record.via}` : "");
+  return withNodeNames(record.principal || "") + (record.as ? ` as ${record.as}` : "") + (record.via ? ` via ${record.via}` : "");
 }
 
 function Subject({ event }) {
@@ -21,9 +23,17 @@ function Subject({ event }) {
   return name;
 }
 
-export function EventLine({ event, named }) {
+function EventLine({ event, named }) {
   const text = (event.text || "").startsWith(event.name + ": ") ? event.text.slice(event.name.length + 2) : event.text;
-  return h("p", null, event.type, " ", h(Subject, { event }), text && text !== event.name && ": " + named(text));
+  const hasSubject = Boolean(event.name || event.about || !text);  // a bare id adds nothing to a text
+  return h("p", null, event.type, hasSubject && " ", hasSubject && h(Subject, { event }), text && text !== event.name && ": " + named(text));
+}
+
+export function EventLines({ events, named }) {
+  const [all, showAll] = useState(false);
+  const shown = all ? events : events.slice(0, EVENTS_AT_FIRST);
+  return h(Fragment, null, shown.map((event, i) => h(EventLine, { key: i, event, named })), shown.length < events.length &&
+    h("button", { className: "link", onClick: () => showAll(true) }, `and ${events.length - shown.length} more`));
 }
 
 export function RecordHead({ record }) {

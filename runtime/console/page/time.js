@@ -106,7 +106,7 @@ export function TimeBar({ at, cluster, first, page, onZone }) {
         h(Density, { line, commands: (commands?.records || []).filter((record) => record.kind), begin, end }),
         h("input", { type: "range", min: 0, max: STEPS, value: place ?? Math.round((time - begin) / (end - begin) * STEPS), onChange: go,
           "aria-label": "Moment shown", "aria-valuetext": at ? `${timeText(pointed)} ${zoneText(pointed)}` : "Now" }),
-        h(Axis, { begin, end, most: innerWidth < 1000 ? 4 : 8 })),
+        h(Axis, { begin, end, most: innerWidth < 1250 ? 4 : 8 })),
       h("div", { className: "zoom", role: "group", "aria-label": "Zoom" },
         h("button", { onClick: zoomOut || undefined, "aria-disabled": !zoomOut, "aria-label": "Zoom out", title: "Zoom out" }, "−"),
         h("span", { className: "quiet" }, isWhole ? "all" : spanText(end - begin)),

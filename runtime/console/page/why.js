@@ -3,7 +3,7 @@ import { Fragment, Joined, Link, Quiet, Trouble, h, shellWord, shortId, useData,
 import { inZone, timeText } from "./moments.js";
 import { Lines, Warnings, useOutput } from "./output.js";
 import { Proof } from "./proof.js";
-import { EventLine, RecordHead, useNames } from "./records.js";
+import { EventLines, RecordHead, useNames } from "./records.js";
 import { taskName } from "./tasks.js";
 
 const LAST_LINES = 15;
@@ -33,7 +33,7 @@ function Records({ data, named }) {
     data.cutShort && h(Quiet, null, "Older records are left out."),
     h("ol", { className: "chain" }, [...data.steps].reverse().map((record) => h("li", { key: record.index, className: record.kind ? "person" : "" },
       h(RecordHead, { record }),
-      record.events.map((event, i) => h(EventLine, { key: i, event, named })),
+      h(EventLines, { events: record.events, named }),
       record.leftOut && h(Quiet, null, `and ${record.leftOut} more events`),
       record.cause && h(Quiet, null, relation(record), h(Link, { to: "events", more: { record: record.cause } }, record.cause))))));
 }

@@ -120,6 +120,10 @@ class ConsoleNightTest(ConsoleCase):
         self.has("figure", "Memory", "iB")
         self.has("figure .deployment")
 
+    def test_events_name_the_node_that_has_reported_them(self):
+        self.open("events")
+        self.has(".chain li", "node node2 via agent", "TaskObserved api.1")
+
     def test_it_fits_a_phone(self):
         self.browser.devtools("Emulation.setDeviceMetricsOverride", width=360, height=740, deviceScaleFactor=1,
                               mobile=True)

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "events/proof/checkpoint.h"
 #include "events/proof/claim.h"
@@ -120,6 +121,23 @@ TEST_F(ConsoleTest, SaysWhyTasksWait) {
   ASSERT_EQ(waiting.size(), 1U) << waiting;
   EXPECT_EQ(waiting[0]["service"], kWeb);
   EXPECT_EQ(waiting[0]["reason"], "no suitable node");
+  EXPECT_EQ(data("/data/cluster?brief=1")["waiting"], waiting);
+}
+
+TEST_F(ConsoleTest, TheBriefStateLacksOnlyTheSlots) {
+  const auto take_rows = [](json& state, std::size_t width) {
+    std::multiset<json> rows;
+    const json& numbers = state["tasks"];
+    for (std::size_t i = 0; i < numbers.size(); i += width)
+      rows.insert(json::array({numbers.at(i), numbers.at(i + 1), numbers.at(i + 2)}));
+    state.erase("tasks");
+    state.erase("now");
+    return rows;
+  };
+  json whole = data("/data/cluster"), brief = data("/data/cluster?brief=1");
+  ASSERT_FALSE(whole["tasks"].empty());
+  EXPECT_EQ(take_rows(brief, 3), take_rows(whole, 4));
+  EXPECT_EQ(brief, whole);
 }
 
 TEST_F(ConsoleTest, TellsEventsBackwardsWithoutGapOrRepeat) {
