@@ -4,6 +4,7 @@
 // their lines on. For a node that has logs, it passes orders to the agent and remembers who reads. Invariants: only a
 // manager may ask; whoever waits for lines is told of an end, also when a session breaks.
 #pragma once
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -15,6 +16,10 @@ namespace skein {
 class LeaderLogRelay {
  public:
   explicit LeaderLogRelay(NodeRouter router) : router_{std::move(router)} {}
+
+  // True: a manager's credit for its own order, or lines for which their reader has given credit. Ask before the
+  // message is handled.
+  bool is_paced_by_reader(const wire::FromAgent& message) const;
 
   // From this node's agent.
   void ask(const wire::LogOrder& order, const Node& who, const LogLinesTaker& self, const ToAgentSink& to_agent);
@@ -29,9 +34,13 @@ class LeaderLogRelay {
   void session_ended(const std::string& node_id);
 
  private:
+  struct Reader {
+    LogLinesTaker actor;
+    std::uint64_t credit = 0;  // messages
+  };
   NodeRouter router_;
-  std::map<std::string, std::string, std::less<>> asked_;      // orders of this node's users: whose logs
-  std::map<std::string, LogLinesTaker, std::less<>> readers_;  // orders that this node's agent carries out
+  std::map<std::string, std::string, std::less<>> asked_;  // orders of this node's users: whose logs
+  std::map<std::string, Reader, std::less<>> readers_;     // orders that this node's agent carries out
 };
 
 }  // namespace skein

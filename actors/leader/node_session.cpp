@@ -280,8 +280,8 @@ void on_said(Self self, const NodeSaid& said) {
   if (said.session != state.session || !state.to_agent) return;
   state.liveness->heard(steady_ns(self));
   update_warnings(self, *said.message);
+  if (!state.logs->is_paced_by_reader(*said.message)) state.budget.heard(said.message, steady_ns(self));
   hear(self, said);
-  state.budget.heard(said.message, steady_ns(self));
   arm_budget(self);
 }
 

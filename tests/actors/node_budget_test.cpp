@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/leader/leader_log_relay.h"
+#include "actors/ports/remote_logs.h"
 #include "events/base/clock.h"
 #include "events/domain/task_state.h"
 #include "tests/actors/test_agent.h"
@@ -75,6 +77,41 @@ TEST(NodeBudgetTest, MessagesBeyondTheRateAreLetGoLater) {
   EXPECT_EQ(message.use_count(), 55);
   budget.let_go(2 * kSecondNs);
   EXPECT_EQ(message.use_count(), 1);
+}
+
+TEST(NodeBudgetTest, OnlyOutputThatAReaderHasAskedForIsFree) {
+  struct Nowhere final : Sink<wire::ToAgent> {
+    void put(std::shared_ptr<const wire::ToAgent> /*message*/) override {}
+    void end(const Refusal& /*why*/) override {}
+  };
+  const auto agent = std::make_shared<Nowhere>();
+  LeaderLogRelay relay{NodeRouter{}};
+  const auto lines = std::make_shared<wire::FromAgent>();
+  lines->mutable_log_lines()->set_order_id("order");
+  const auto count_free = [&] {
+    int count = 0;
+    for (int i = 0; i < 100; ++i) {
+      count += relay.is_paced_by_reader(*lines) ? 1 : 0;
+      relay.lines_from_agent(lines);
+    }
+    return count;
+  };
+  EXPECT_EQ(count_free(), 0);
+  ReadLogsOf read;
+  read.order.set_id("order");
+  relay.read(read, "worker", agent);
+  EXPECT_EQ(count_free(), kLogWindow);
+  wire::FromAgent credit;
+  credit.mutable_log_credit()->set_order_id("order");
+  credit.mutable_log_credit()->set_messages(3);
+  relay.credit_agent(credit.log_credit(), agent);
+  EXPECT_EQ(count_free(), 3);
+  Node node;
+  for (const auto role : {WORKER, MANAGER}) {
+    node.set_role(role);
+    relay.ask(read.order, node, {}, agent);
+    EXPECT_EQ(relay.is_paced_by_reader(credit), role == MANAGER);
+  }
 }
 
 TEST(NodeBudgetTest, LongTextsAreCutBetweenCharacters) {
