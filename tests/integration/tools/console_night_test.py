@@ -120,6 +120,11 @@ class ConsoleNightTest(ConsoleCase):
         self.has("figure", "Memory", "iB")
         self.has("figure .deployment")
 
+    def test_yesterday_is_compared_although_the_cluster_is_younger(self):
+        self.open("compare")
+        self.click("A day before")
+        self.has(".card", "added service api")
+
     def test_events_name_the_node_that_has_reported_them(self):
         self.open("events")
         self.has(".chain li", "node node2 via agent", "TaskObserved api.1")
