@@ -145,6 +145,13 @@ std::optional<Workers> HaproxyProcess::workers() const {
   return answer ? parse_workers(*answer) : std::nullopt;
 }
 
+// HAProxy has named the process, and must not be able to have another one killed.
+void HaproxyProcess::kill_if_silent(std::uint64_t replaced_worker) const {
+  const ProcessName worker = name_process(static_cast<pid_t>(replaced_worker));
+  if (worker.alive() && ::getpgid(worker.pid) == master_.pid && !ask(replaced_worker, "show version"))
+    signal_process(worker, SIGKILL);
+}
+
 void HaproxyProcess::limit_log() const {
   struct stat log = {};
   if (::stat((folder_ + kLogFile).c_str(), &log) == 0 && log.st_size > kLogBytesMax)

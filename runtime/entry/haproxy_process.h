@@ -29,6 +29,7 @@ class HaproxyProcess {
   std::string namespace_path(const ProxyContent& content) const;  // of the ingress network
   std::optional<Workers> workers() const;
   Result<std::string> ask(std::uint64_t worker, const std::string& command) const;
+  void kill_if_silent(std::uint64_t replaced_worker) const;
   void limit_log() const;
 
  private:

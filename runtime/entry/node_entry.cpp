@@ -93,8 +93,10 @@ Result<void> NodeEntry::carry_out(const ProxySteps& steps) {
 Result<void> NodeEntry::run_commands(const ProxySteps& steps) {
   haproxy_.limit_log();
   const std::optional<Workers> workers = haproxy_.workers();
-  if (!workers || !haproxy_.ask(workers->current, "show version"))
+  if (!workers || !haproxy_.ask(workers->current, "show version")) {
+    if (workers) silent_worker_ = workers->current;
     return Refusal{Errc::fault, "haproxy does not answer"};
+  }
   for (const ProxyCommand& command : steps.commands) {
     const Result<std::string> answer = haproxy_.ask(workers->current, command.text);
     if (!answer) return answer.refusal();
@@ -126,6 +128,7 @@ Result<void> NodeEntry::load() {
   watch_master();
   is_loaded_ = static_cast<bool>(loaded);
   if (loaded) meter_.restart();
+  if (loaded && silent_worker_ != 0) haproxy_.kill_if_silent(std::exchange(silent_worker_, 0));
   return loaded;
 }
 

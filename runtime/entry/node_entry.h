@@ -51,9 +51,10 @@ class NodeEntry final : public EntryProxy {
   TrafficMeter meter_;
   PortProbes probes_;
   Report report_;
-  std::uint64_t told_ = 0;    // number of the last changes in this session
-  std::uint64_t served_ = 0;  // of those that were carried out or have failed
-  bool is_loaded_ = false;    // HAProxy has plan_.content()
+  std::uint64_t told_ = 0;           // number of the last changes in this session
+  std::uint64_t served_ = 0;         // of those that were carried out or have failed
+  std::uint64_t silent_worker_ = 0;  // after its replacement, each question to it would wait in vain
+  bool is_loaded_ = false;           // HAProxy has plan_.content()
   bool sync_queued_ = false;
   std::uint64_t timer_ = 0;  // number of the one that counts
   std::chrono::milliseconds retry_{0};

@@ -142,6 +142,11 @@ class RouteChangesTest(unittest.TestCase):
             os.kill(pid if is_master else int(proxy_workers(worker).pop()), sent)
             wait_until(lambda before=pid: proxy_pid(worker) not in (None, before), "another proxy", 60)
             self.client.wait_for(worker, "shop.test", tls=True)
+        master, hung = proxy_pid(worker), proxy_workers(worker).pop()
+        os.kill(int(hung), signal.SIGSTOP)
+        wait_until(lambda: hung not in proxy_workers(worker), "a worker that hangs is replaced and killed", 60)
+        self.client.wait_for(worker, "shop.test", tls=True)
+        self.assertEqual(proxy_pid(worker), master)
         socket = self.open_socket(worker)
         self.manager.docker("service", "update", "--detach", "--label-add", "skein.http.drain-timeout=1s", "--replicas",
                             "0", "shop")
