@@ -132,7 +132,11 @@ void LeaderActors::start_problems() {
 
 void LeaderActors::start_services() {
   std::map<std::string, std::vector<std::pair<TaskPtr, SpecPtr>>> tasks;
-  for (const auto& item : args_.seed->tasks) tasks[item.first->service_id()].push_back(item);
+  for (const ServicePtr& service : args_.seed->services) node_audience_.service_is(*service, false);
+  for (const auto& item : args_.seed->tasks) {
+    tasks[item.first->service_id()].push_back(item);
+    node_audience_.task_is(*item.first, false);
+  }
   for (const ServicePtr& service : args_.seed->services) {
     start_service(service->id(), service, std::move(tasks[service->id()]));
     tasks.erase(service->id());
@@ -414,11 +418,17 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
   } else if (!change.removed) {
     start_node(node, {});
   }
-  if (!before || before->role() != node->role() || !same(before->manager(), node->manager())) tell_nodes();
+  if (before ? before->role() != node->role() || !same(before->manager(), node->manager()) : node->role() == MANAGER)
+    tell_nodes();
   const NodesChanged told{admission_.nodes(), change.id, index_};
   caf::anon_send(scheduler_, told);
   caf::anon_send(membership_, told);
-  for (const auto& [id, service] : service_actors_) caf::anon_send(service, told);
+  for (const std::string& id : node_audience_.node_changed(change.id)) caf::anon_send(service_actors_.at(id), told);
+}
+
+// Before a change of the service or of its tasks, after which other nodes may concern it.
+void LeaderActors::refresh_nodes(const std::string& service_id, const ServiceActor& actor) {
+  if (node_audience_.catch_up(service_id)) caf::anon_send(actor, NodesChanged{admission_.nodes(), {}, index_});
 }
 
 void LeaderActors::follow_service(const Change& change) {
@@ -430,8 +440,10 @@ void LeaderActors::follow_service(const Change& change) {
                    RouteStates{0, std::make_shared<std::vector<FoldedChange>>(admission_.states_for_routes())});
   }
   caf::anon_send(scheduler_, told);
+  node_audience_.service_is(*told.state, change.removed);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {
+    refresh_nodes(change.id, actor->second);
     caf::anon_send(actor->second, told);
   } else if (!change.removed) {
     start_service(change.id, told.state, {});
@@ -441,8 +453,11 @@ void LeaderActors::follow_service(const Change& change) {
 void LeaderActors::follow_task(const FoldedChange& folded) {
   const TaskPtr& task = std::get<TaskPtr>(folded.change.state);
   const TaskChanged told{task, folded.spec, folded.change.removed};
-  if (const auto service = service_actors_.find(task->service_id()); service != service_actors_.end())
+  node_audience_.task_is(*task, told.removed);
+  if (const auto service = service_actors_.find(task->service_id()); service != service_actors_.end()) {
+    refresh_nodes(service->first, service->second);
     caf::anon_send(service->second, told);
+  }
   caf::anon_send(scheduler_, told);
   if (!told.removed && concerns_reaper(*task)) caf::anon_send(reaper_, told);
   if (task->node_id().empty()) return;

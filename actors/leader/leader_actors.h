@@ -29,6 +29,7 @@
 #include "actors/leader/reaper_actor.h"
 #include "actors/leader/revert_actor.h"
 #include "actors/plan/node/root_change.h"
+#include "actors/plan/service/node_audience.h"
 
 namespace caf {
 class local_actor;
@@ -90,6 +91,7 @@ class LeaderActors {
   void start_service(const std::string& id, ServicePtr service, std::vector<std::pair<TaskPtr, SpecPtr>> tasks);
   void start_node(const NodePtr& node, std::vector<TaskForNode> tasks);
   void tell_nodes();
+  void refresh_nodes(const std::string& service_id, const ServiceActor& actor);
   void orphan(const TaskPtr& task);
   TaskForNode for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const;
 
@@ -106,6 +108,7 @@ class LeaderActors {
   std::uint64_t index_ = 0;  // of the newest record that was followed
   Admission admission_;
   plan::RootChange root_change_;
+  plan::NodeAudience node_audience_;
   std::function<void(std::function<void(const View&)>)> read_;  // the seed's
   std::shared_ptr<const SwarmFacts> facts_;                     // as the nodes were told
   NetworksActor networks_actor_;

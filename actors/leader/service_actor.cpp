@@ -48,11 +48,10 @@ struct ServiceState {
   bool progress_under_way = false;
   bool removed = false;
   bool reconcile_queued = false;
-  bool calm = false;                                // nothing is to be planned while tasks only come up
-  Passivation passivation;                          // of its tasks
-  std::optional<std::vector<std::uint64_t>> homes;  // where its tasks are: hashes of node ids, sorted; unset: not known
-  std::uint64_t generation = 0;                     // of the timer
-  bool has_timer = false;                           // the last plan has left something for later
+  bool calm = false;             // nothing is to be planned while tasks only come up
+  Passivation passivation;       // of its tasks
+  std::uint64_t generation = 0;  // of the timer
+  bool has_timer = false;        // the last plan has left something for later
   plan::CauseMemory memory;
   std::unique_ptr<plan::CanaryWatch> watch;  // while its canary is active
 };
@@ -114,16 +113,6 @@ void queue_passivation(ServiceSelf self) {
 // Has everybody come as far as is wanted?
 bool settled(const Task& task) { return plan::ended(task) || task.status().state() == task.desired(); }
 
-const std::vector<std::uint64_t>& homes(ServiceState& state) {
-  if (state.homes) return *state.homes;
-  std::vector<std::uint64_t>& all = state.homes.emplace();
-  for (const auto& [id, member] : state.tasks) all.push_back(std::hash<std::string>{}(member.task->node_id()));
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());
-  all.shrink_to_fit();
-  return all;
-}
-
 void passivate_if_quiet(ServiceSelf self, const PassivateIfQuiet& quiet) {
   ServiceState& state = self->state;
   const bool is_quiet = state.passivation.end_look(quiet.activity);
@@ -134,21 +123,10 @@ void passivate_if_quiet(ServiceSelf self, const PassivateIfQuiet& quiet) {
   if (busy) return queue_passivation(self);
   const auto unsettled = [](const auto& item) { return !settled(*item.second.task); };
   if (std::any_of(state.tasks.begin(), state.tasks.end(), unsettled)) return;  // the look after their change asks again
-  homes(state);
   state.tasks.clear();
   if (!state.has_timer && !plan::is_rolling(*state.writer->state())) state.memory.clear();
   state.streams->drop_spares();
   state.passivation.passivate();
-}
-
-// Can what a node is now make a difference to it?
-bool concerned(ServiceSelf self, const NodesChanged& changed) {
-  ServiceState& state = self->state;
-  if (state.removed) return true;
-  const ServiceSpec& spec = state.writer->state()->spec();
-  if (service::is_global(spec) || service::is_rebalanced(spec)) return true;
-  const std::vector<std::uint64_t>& all = homes(state);
-  return std::binary_search(all.begin(), all.end(), std::hash<std::string>{}(changed.changed));
 }
 
 // ---- tasks ---------------------------------------------------------------------------------------------------------
@@ -356,7 +334,6 @@ void on_task(ServiceSelf self, const TaskChanged& changed) {
   const auto known = state.tasks.find(task.id());
   if (known != state.tasks.end() && known->second.task->revision() > task.revision()) return;  // read since
   const bool came_up = known != state.tasks.end() && !changed.removed && plan::only_came_up(*known->second.task, task);
-  if (known == state.tasks.end() || known->second.task->node_id() != task.node_id()) state.homes.reset();
   if (changed.removed) {
     state.memory.task_removed(task.id());
     state.tasks.erase(task.id());
@@ -391,7 +368,7 @@ void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
 
 void on_nodes(ServiceSelf self, const NodesChanged& changed) {
   const std::shared_ptr<const NodeTable> before = std::exchange(self->state.args.nodes, changed.nodes);
-  if (!concerned(self, changed)) return;
+  if (changed.changed.empty()) return;
   self->state.memory.node_changed(changed.changed, before->find(changed.changed), changed.index);
   with_tasks(self, [self] { queue_reconcile(self); });
 }

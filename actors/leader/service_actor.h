@@ -4,7 +4,7 @@
 // receives     Ask<Service>          decisions about the service itself (update, removal, progress, new tasks)
 //              StateChanged<Service> the service after a record; removed: its tasks must go
 //              TaskChanged           one of its tasks after a record
-//              NodesChanged          the node table
+//              NodesChanged          the node table; without an id if the changes did not concern it (node_audience.h)
 //              AskTask               something for one of its tasks: wakes that task's actor
 //              ReconcileNow          from itself: changes have been taken in, look at the whole
 //              Passivated                 a task's actor has nothing left to do
