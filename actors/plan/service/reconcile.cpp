@@ -1,6 +1,7 @@
 #include "actors/plan/service/reconcile.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <optional>
@@ -171,7 +172,8 @@ bool Reconciler::astray(const TaskWithSpec& entry) const {
 // The node has changed and no longer meets the constraints (Swarm's constraint enforcer). If the service's constraints
 // have changed instead, the node still meets those of the task, and the roll-out moves the task in its turn.
 bool Reconciler::displaced(const TaskWithSpec& entry) const {
-  if (home_of(*entry.task, find_node_) != Home::good || ended(*entry.task) || !replicated()) return false;
+  if (spec_.task().placement().constraints().empty() || ended(*entry.task) || !replicated()) return false;
+  if (home_of(*entry.task, find_node_) != Home::good) return false;
   const Node& node = *find_node_(entry.task->node_id());
   if (node.spec().availability() != NodeSpec::ACTIVE || dirty_.fits(node)) return false;
   return !dirty_(entry) || !Constraints{entry.spec->spec().task().placement()}.satisfied_by(node);
@@ -188,11 +190,12 @@ bool Reconciler::replace(const Slot& slot, const TaskWithSpec& entry) {
 }
 
 void Reconciler::roll() {
+  const auto is_kept = [this](const Slot& slot) { return !slot.tasks.empty() && !deserted(slot); };
+  const bool keeps_all = std::ranges::all_of(slots_, is_kept);
   std::vector<Slot> kept;
-  for (const Slot& slot : slots_)
-    if (!slot.tasks.empty() && !deserted(slot)) kept.push_back(slot);
+  if (!keeps_all) std::ranges::copy_if(slots_, std::back_inserter(kept), is_kept);
   const RollOut out = roll_out(
-      *in_.service, kept, [this](const TaskWithSpec& b) { return dirty_(b); }, in_.now_ns);
+      *in_.service, keeps_all ? slots_ : kept, [this](const TaskWithSpec& b) { return dirty_(b); }, in_.now_ns);
   plan_.progress = out.status;
   if (out.status) plan_.progress_grounds = why_progress(out);
   plan_.roll_back = out.roll_back;
@@ -230,6 +233,9 @@ void Reconciler::rebalance() {
 
 // Leaves one task in the slot, and promotes the one that is held back when its time has come.
 void Reconciler::settle(const Slot& slot) {
+  const auto lives = [](const TaskWithSpec& entry) { return live(*entry.task); };
+  const auto is_held = [&](const TaskWithSpec& entry) { return lives(entry) && entry.task->desired() < up(); };
+  if (std::ranges::count_if(slot.tasks, lives) <= 1 && std::ranges::none_of(slot.tasks, is_held)) return;  // most slots
   const TaskWithSpec* best = best_of(slot, false);
   // Keep a task of an older spec until the roll-out replaces it.
   if (best == nullptr && !is_new(slot.key)) best = best_of(slot, true);

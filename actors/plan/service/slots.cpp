@@ -1,6 +1,7 @@
 #include "actors/plan/service/slots.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "events/domain/service.h"
 
@@ -18,14 +19,23 @@ void newest_first(Slot& slot) { std::sort(slot.tasks.begin(), slot.tasks.end(), 
 
 std::vector<Slot> group_by_slot(const Service& service, const std::vector<TaskWithSpec>& tasks) {
   const bool global = service::is_global(service.spec());
-  std::map<SlotKey, std::vector<TaskWithSpec>> by_key;
+  struct Member {
+    std::pair<std::uint64_t, std::string_view> key;
+    TaskWithSpec entry;
+  };
+  std::vector<Member> members;
+  members.reserve(tasks.size());
   for (const TaskWithSpec& entry : tasks)
-    by_key[global ? SlotKey{0, entry.task->node_id()} : SlotKey{entry.task->slot(), {}}].push_back(entry);
+    members.push_back(global ? Member{{0, entry.task->node_id()}, entry} : Member{{entry.task->slot(), {}}, entry});
+  std::ranges::sort(members, {}, &Member::key);
   std::vector<Slot> slots;
-  slots.reserve(by_key.size());
-  for (auto& [key, members] : by_key) {
-    slots.push_back({key, std::move(members)});
-    newest_first(slots.back());
+  slots.reserve(members.size());
+  for (auto at = members.begin(); at != members.end();) {
+    const auto end = std::find_if(at, members.end(), [&](const Member& other) { return other.key != at->key; });
+    Slot& slot = slots.emplace_back(Slot{{at->key.first, std::string{at->key.second}}, {}});
+    slot.tasks.reserve(static_cast<std::size_t>(end - at));
+    for (; at != end; ++at) slot.tasks.push_back(at->entry);
+    newest_first(slot);
   }
   return slots;
 }
