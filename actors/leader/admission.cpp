@@ -48,7 +48,7 @@ void Admission::follow(const Change& change) {
     case Aggregate::service:
       return follow_service(change);
     case Aggregate::network:
-      return follow_named(change, std::get<NetworkPtr>(change.state), networks_);
+      return follow_network(change);
     default:
       if (row_of(change.kind).generic) follow_named(change, Object{change.kind, change.state}, objects_);
   }
@@ -98,6 +98,14 @@ void Admission::follow_service(const Change& change) {
   hold_ports(change.id);
 }
 
+void Admission::follow_network(const Change& change) {
+  const NetworkPtr& network = std::get<NetworkPtr>(change.state);
+  follow_named(change, network, networks_);
+  if (!network->spec().ingress()) return;
+  const auto first = std::ranges::find_if(networks_, [](const auto& each) { return each.second->spec().ingress(); });
+  ingress_id_ = first == networks_.end() ? "" : first->first;
+}
+
 void Admission::count_replicas(const Change& change) {
   if (const ServicePtr before = service(change.id)) replicas_ -= service::replicas_of(before->spec());
   if (!change.removed) replicas_ += service::replicas_of(std::get<ServicePtr>(change.state)->spec());
@@ -110,7 +118,7 @@ void Admission::follow_named(const Change& change, Held state, ById<Held>& by_id
     names_.erase(name);
     by_id.erase(change.id);
   } else {
-    names_.insert(std::move(name));
+    names_.insert_or_assign(std::move(name), change.id);
     by_id[change.id] = std::move(state);
   }
 }
@@ -174,15 +182,8 @@ void Admission::hold_ports(const std::string& service_id) {
 std::string Admission::network_id(const std::string& id_or_name) const {
   if (networks_.contains(id_or_name) || id_or_name == network::kHost || id_or_name == network::kBridge)
     return id_or_name;
-  for (const auto& [id, network] : networks_)
-    if (network->spec().name() == id_or_name) return id;
-  return {};
-}
-
-std::string Admission::ingress_id() const {
-  for (const auto& [id, network] : networks_)
-    if (network->spec().ingress()) return id;
-  return {};
+  const auto named = names_.find({Aggregate::network, id_or_name});
+  return named == names_.end() ? "" : named->second;
 }
 
 std::shared_ptr<const Command> Admission::with_network_ids(std::shared_ptr<const Command> command) const {
@@ -236,7 +237,7 @@ Result<void> Admission::check_references(const ServiceSpec& spec) const {
       return Refusal{Errc::invalid, "Service cannot be explicitly attached to the ingress network \"" +
                                         network->second->spec().name() + "\""};
   }
-  if (route::needs_ingress(spec) && ingress_id().empty())
+  if (route::needs_ingress(spec) && ingress_id_.empty())
     return Refusal{Errc::failed_precondition, "service needs ingress network, but no ingress network is present"};
   if (Result<void> ok = check_files(spec.task().container().secrets(), Aggregate::secret); !ok) return ok;
   if (Result<void> ok = check_files(spec.task().container().configs(), Aggregate::config); !ok) return ok;
@@ -259,7 +260,7 @@ Result<void> Admission::check_replicas(const std::string& service_id, const Serv
 
 network::NetworkFacts Admission::network_facts() const {
   network::NetworkFacts facts;
-  facts.ingress_id = ingress_id();
+  facts.ingress_id = ingress_id_;
   const auto note = [&facts](const auto& network) {
     if (network.vni() != 0) facts.used_vnis.push_back(network.vni());
     for (const IpamConfig& ipam : network.ipam()) facts.used_subnets.push_back(ipam.subnet());
@@ -277,8 +278,8 @@ network::NetworkUse Admission::use_of_network(const std::string& id) const {
   network::NetworkUse use;
   std::set<std::string> services;
   const auto is_it = [&id](const TaskNetwork& network) { return network.network_id() == id; };
-  each_spec([&, ingress = ingress_id()](const ServiceSpec& spec) {
-    if (std::ranges::any_of(plan::attachments_of(spec, ingress), is_it)) services.insert(spec.name());
+  each_spec([&](const ServiceSpec& spec) {
+    if (std::ranges::any_of(plan::attachments_of(spec, ingress_id_), is_it)) services.insert(spec.name());
   });
   use.services.assign(services.begin(), services.end());
   for (const auto& [node_id, node] : attaching_)

@@ -87,12 +87,12 @@ class Admission {
   void follow_node(const Change& change);
   void note_node(const NodePtr& node);
   void follow_service(const Change& change);
+  void follow_network(const Change& change);
   void count_replicas(const Change& change);
   void hold_ports(const std::string& service_id);
   template <class Held>
   void follow_named(const Change& change, Held state, ById<Held>& by_id);
   std::string network_id(const std::string& id_or_name) const;  // empty: there is none
-  std::string ingress_id() const;                               // likewise
   Result<void> check_files(const google::protobuf::RepeatedPtrField<FileReference>& files, Aggregate kind) const;
   FilePtr route_file(const plan::RouteFile& wanted) const;  // null: there is none
   bool has_route_with(const ServiceSpec& spec, const std::string& file_id) const;
@@ -111,8 +111,9 @@ class Admission {
   ById<ServicePtr> services_;
   std::uint64_t replicas_ = 0;  // of all services together
   ById<NetworkPtr> networks_;
-  ById<Object> objects_;  // of the generic kinds
-  std::set<std::pair<Aggregate, std::string>> names_;
+  std::string ingress_id_;                                          // empty: there is none
+  ById<Object> objects_;                                            // of the generic kinds
+  std::map<std::pair<Aggregate, std::string>, std::string> names_;  // to ids
   plan::PortTable ports_;
   plan::PlaceTable places_;
   std::map<std::string, std::pair<ServiceSpec, Endpoint>> claimed_ports_;  // by service: what it may get

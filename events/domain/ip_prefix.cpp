@@ -22,7 +22,7 @@ bool bits_equal(const std::array<std::uint8_t, 16>& a, const std::array<std::uin
 
 // Adds `value * 2^shift` to the first `width` bits, taken as one number. False if it does not fit.
 bool add_shifted(std::array<std::uint8_t, 16>& bytes, unsigned width, std::uint64_t value, unsigned shift) {
-  for (unsigned bit = 0; bit < 64; ++bit) {
+  for (unsigned bit = 0; bit < 64 && (value >> bit) != 0; ++bit) {
     if (((value >> bit) & 1U) == 0) continue;
     const unsigned place = shift + bit;  // counted from the least significant bit
     if (place >= width) return false;
@@ -65,8 +65,8 @@ std::optional<IpPrefix> IpPrefix::parse(std::string_view cidr) {
 
 IpPrefix IpPrefix::network() const {
   IpPrefix cleared = *this;
-  for (unsigned bit = length_; bit < width_; ++bit)
-    cleared.bytes_[bit / 8] = static_cast<std::uint8_t>(cleared.bytes_[bit / 8] & ~(0x80U >> (bit % 8)));
+  for (unsigned at = length_ / 8; at < width_ / 8; ++at)
+    cleared.bytes_[at] &= static_cast<std::uint8_t>(at == length_ / 8 ? 0xFF00U >> (length_ % 8) : 0);
   return cleared;
 }
 

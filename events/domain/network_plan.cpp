@@ -55,7 +55,8 @@ Result<IpPrefix> given_subnet(const IpamConfig& config, const std::vector<IpPref
 
 // The lowest free subnet: one walk over what is taken, in order, stepping past each.
 std::optional<IpPrefix> lowest_free(const IpPrefix& pool, unsigned length, std::vector<IpPrefix> taken) {
-  std::sort(taken.begin(), taken.end(), [](const IpPrefix& a, const IpPrefix& b) { return a.network() < b.network(); });
+  for (IpPrefix& used : taken) used = used.network();
+  std::sort(taken.begin(), taken.end());
   std::uint64_t n = 0;
   auto candidate = pool.subnet(length, n);
   for (const IpPrefix& used : taken) {
