@@ -4,11 +4,15 @@
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...     (for example: 100 1000)
 
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
-leader's API says so. Needs the target skein_simulated_workers, which shares the machine with the managers.
+leader's API says so. With several sizes, it ends with the ratios of the leader's CPU times.
+Needs the target skein_simulated_workers, which shares the machine with the managers.
+SKEIN_TASKS_OF_A_WORKER sets another number of tasks.
 """
 import concurrent.futures
 import contextlib
+import itertools
 import json
+import os
 import resource
 import subprocess
 import sys
@@ -20,25 +24,40 @@ from daemons import call, start_managers
 import lab
 import takeover_times
 
-TASKS_OF_A_WORKER = 100
+TASKS_OF_A_WORKER = int(os.environ.get("SKEIN_TASKS_OF_A_WORKER", "100"))
 REPLICAS = 50
-STEP_SECONDS = 900
+STEP_SECONDS = 1800
+IDLE_SECONDS = 10
+
+
+def spread_over_addresses(netns: str) -> None:
+    """A manager limits the handshakes of one address that are under way. Real workers have an address each."""
+    addresses = ["10.77.0.%d" % host for host in range(100, 132)]
+    subprocess.run(["ip", "-n", netns, "-batch", "-"], check=True, text=True,
+                   input="".join("address add %s/24 dev eth0\n" % each for each in addresses))
+    rule = "oif eth0 snat to numgen inc mod %d map { %s }" % (
+        len(addresses), ", ".join("%d: %s" % pair for pair in enumerate(addresses)))
+    subprocess.run(["nsenter", "--net=/run/netns/" + netns, "nft", "-f", "-"], check=True, text=True,
+                   input="table ip workers { chain out { type nat hook postrouting priority 100; %s; }; }\n" % rule)
 
 
 class Workers:
-    def __init__(self, place: lab.Lab, leader: lab.Daemon, count: int) -> None:
+    def __init__(self, place: lab.Lab, leader: lab.Daemon) -> None:
         self.netns = place.outside()
+        spread_over_addresses(self.netns)
         token = leader.docker("swarm", "join-token", "-q", "worker")
         self.process = subprocess.Popen(
             ["nsenter", "--net=/run/netns/" + self.netns, lab.binary("../tools/load/skein_simulated_workers"),
-             leader.address + ":2377", token, str(count)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+             leader.address + ":2377", token, "0"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         if not self.process.stdout or self.process.stdout.readline() != "ready\n":
-            raise RuntimeError("the workers have not joined")
+            raise RuntimeError("the workers have not started")
 
     def ask(self, line: str = "count") -> list[int]:
         assert self.process.stdin and self.process.stdout
         print(line, file=self.process.stdin, flush=True)
-        return [int(word) for word in self.process.stdout.readline().split()]
+        if not (answer := self.process.stdout.readline()):
+            raise RuntimeError("the workers have ended")
+        return [int(word) for word in answer.split()]
 
     def bytes_received(self) -> int:
         link = json.loads(subprocess.check_output(["ip", "-n", self.netns, "-s", "-j", "link", "show", "eth0"]))
@@ -72,6 +91,7 @@ class Cluster:
     def __init__(self, managers: list[lab.Daemon], workers: Workers, size: int) -> None:
         self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
         self.tasks = size * TASKS_OF_A_WORKER
+        self.cpu_seconds: dict[str, float] = {}  # of the leader, by step
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
@@ -79,6 +99,7 @@ class Cluster:
         received, began = self.workers.bytes_received(), time.monotonic()
         yield
         seconds, used = time.monotonic() - began, takeover_times.cpu(self.leader.process) - cpu[self.leader]
+        self.cpu_seconds[name] = used
         print("%5d workers, %-26s %7.2f s; leader: %6.2f s of CPU, %5d MiB; %6.0f kB to each worker" % (
             self.size, name + ":", seconds, used, anonymous_mib(self.leader),
             (self.workers.bytes_received() - received) / self.size / 1000), flush=True)
@@ -93,6 +114,9 @@ class Cluster:
             return all(each["ServiceStatus"]["RunningTasks"] == REPLICAS for each in services)
         poll(lambda: self.workers.ask()[:2] == expected and is_logged())
 
+    def ready_nodes(self) -> int:
+        return sum(node["Status"]["State"] == "ready" for node in call(self.leader, "GET", "/nodes"))
+
     def create(self, number: int) -> None:
         call(self.leader, "POST", "/networks/create", {"Name": "n%d" % number, "Driver": "overlay"})
         call(self.leader, "POST", "/services/create", spec(number, 0))
@@ -102,6 +126,13 @@ class Cluster:
         call(self.leader, "POST", "/services/s%d/update?version=%d" % (number, version), spec(number, 1))
 
     def measure(self) -> None:
+        with self.step("join"):
+            self.workers.ask("join %d" % self.size)
+            poll(lambda: self.workers.ask()[2] >= self.size)
+            poll(lambda: self.ready_nodes() == self.size + len(self.managers))
+        time.sleep(IDLE_SECONDS / 2)  # the last joins are announced
+        with self.step("idle"):
+            time.sleep(IDLE_SECONDS)
         with self.step("place all tasks"):
             self.for_each_service(self.create)
             self.wait_until_running([self.tasks, 0])
@@ -124,14 +155,22 @@ class Cluster:
             print("the two other managers have led %d terms, where one is expected" % terms)
 
 
-def measure(size: int) -> None:
+def measure(size: int) -> dict[str, float]:
     with lab.Lab() as place:
         managers = start_managers(place, "skeind", 3)
         for each in managers:
             managers[0].docker("node", "update", "--availability", "drain", each.name)
-        with contextlib.closing(Workers(place, managers[0], size)) as workers:
-            poll(lambda: all(node["Status"]["State"] == "ready" for node in call(managers[0], "GET", "/nodes")))
-            Cluster(managers, workers, size).measure()
+        with contextlib.closing(Workers(place, managers[0])) as workers:
+            cluster = Cluster(managers, workers, size)
+            cluster.measure()
+            return cluster.cpu_seconds
+
+
+def compare(sizes: list[int]) -> None:
+    for (few, small), (many, large) in itertools.pairwise([(size, measure(size)) for size in sizes]):
+        for step, seconds in large.items():
+            print("%d to %d workers, %-26s %5.1f times the CPU" % (
+                few, many, step + ":", seconds / max(small[step], 0.01)))
 
 
 if __name__ == "__main__":
@@ -139,5 +178,4 @@ if __name__ == "__main__":
         sys.exit(__doc__)
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    for word in sys.argv[1:]:
-        measure(int(word))
+    compare([int(word) for word in sys.argv[1:]])

@@ -18,4 +18,4 @@ target_link_libraries(skein_load PRIVATE skein_control_wire skein_grpc skein_bas
 add_executable(skein_simulated_workers EXCLUDE_FROM_ALL simulated_workers.cpp)
 target_include_directories(skein_simulated_workers PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_compile_options(skein_simulated_workers PRIVATE ${skein_warnings})
-target_link_libraries(skein_simulated_workers PRIVATE skein_node)
+target_link_libraries(skein_simulated_workers PRIVATE skein_node jemalloc)  # leaves more CPU time to the managers

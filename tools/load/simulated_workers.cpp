@@ -1,8 +1,10 @@
 // skein_simulated_workers: joins COUNT workers to a swarm, each with a real TLS session. They have no containers and no
-// kernel, and report at once that their assignments and networks are carried out.
+// kernel, and report at once that their assignments and networks are carried out. They ignore the orders to probe other
+// machines: the probes of 1,000 nodes would take more than a core.
 //
 // usage: skein_simulated_workers MANAGER:PORT JOIN_TOKEN COUNT
 // Prints "ready" when all have joined. Then answers each line of its standard input with one line, until that ends:
+//   join N      N more workers join
 //   replace N   N more workers join, and the N oldest leave
 //   count       running tasks with an even ForceUpdate; with an odd one; sessions that have got all their networks
 #include <absl/synchronization/mutex.h>
@@ -16,7 +18,9 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <cstdio>
+#include <deque>
 #include <filesystem>
+#include <future>
 #include <iostream>
 #include <map>
 #include <memory>
@@ -106,9 +110,36 @@ class Folder {
   std::string path_;
 };
 
+class WithoutWatchOrders final : public Sink<wire::ToAgent> {
+ public:
+  explicit WithoutWatchOrders(ToAgentSink next) : next_{std::move(next)} {}
+  void put(std::shared_ptr<const wire::ToAgent> message) override {
+    if (!message->has_watch_nodes()) next_->put(std::move(message));
+  }
+  void end(const Refusal& why) override { next_->end(why); }
+
+ private:
+  const ToAgentSink next_;
+};
+
+// It is a prober, so that the leader makes those orders as for a real node.
+class WorkerWire final : public SessionWire, public TcpProber {
+ public:
+  explicit WorkerWire(CredentialsSource credentials) : real_{std::move(credentials)} {}
+  FromAgentSink dial(const std::string& addr, ToAgentSink told) override {
+    return real_.dial(addr, std::make_shared<WithoutWatchOrders>(std::move(told)));
+  }
+  FromAgentSink dial_through(const std::string& addr, ToAgentSink told) override {
+    return real_.dial_through(addr, std::make_shared<WithoutWatchOrders>(std::move(told)));
+  }
+
+ private:
+  GrpcSessionWire real_;
+};
+
 struct Worker {
   std::unique_ptr<NodeIdentity> identity;
-  std::unique_ptr<GrpcSessionWire> wire;
+  std::unique_ptr<WorkerWire> wire;
   std::unique_ptr<Counts> counts = std::make_unique<Counts>();
   SessionActor session;
 };
@@ -119,9 +150,16 @@ class Workers {
     world_ = std::make_shared<const World>(World{&clock_, [] { return std::make_unique<SystemRng>(); }, {}});
   }
 
+  // join_swarm() blocks, so each of those that join at the same time has a thread.
   Result<void> join(const Folder& folder, int count) {
-    for (int joined = 0; joined < count; ++joined)
-      if (Result<void> done = join_one(folder, static_cast<int>(workers_.size())); !done) return done;
+    std::deque<std::future<Result<NodeRole>>> joining;
+    const int end = static_cast<int>(workers_.size()) + count;
+    for (int next = end - count; next < end || !joining.empty(); joining.pop_front()) {
+      for (; next < end && joining.size() < kJoinsAtOnce; ++next)
+        joining.push_back(std::async(std::launch::async, [this, &folder, next] { return join_one(folder, next); }));
+      if (const Result<NodeRole> joined = joining.front().get(); !joined) return joined.refusal();
+      if (Result<void> started = start_next(folder); !started) return started;
+    }
     return {};
   }
   void leave(int count) {
@@ -137,26 +175,40 @@ class Workers {
   }
 
  private:
-  Result<void> join_one(const Folder& folder, int number) {
+  static constexpr std::size_t kJoinsAtOnce = 8;
+  static constexpr int kJoinTriesMax = 5;  // on a busy machine, a handshake may time out
+
+  static NodeDescription description_of(int number) {
     NodeDescription description;
     description.set_hostname(fmt::format("simulated{}", number));
-    const std::string dir = folder.of(number);
+    return description;
+  }
+
+  Result<NodeRole> join_one(const Folder& folder, int number) {
     const std::string addr = fmt::format("127.1.{}.{}", number / 250, 1 + number % 250);  // all on the loopback
-    const BootstrapParts parts{dir, clock_, rng_, description};
-    const Result<NodeRole> joined = join_swarm(parts, {"0.0.0.0:2377", addr, {}, {manager_}, token_});
-    if (!joined) return joined.refusal();
+    SystemRng rng;
+    for (int tries = 1;; ++tries) {
+      Result<NodeRole> joined = join_swarm({folder.of(number), clock_, rng, description_of(number)},
+                                           {"0.0.0.0:2377", addr, {}, {manager_}, token_});
+      if (joined || joined.refusal().code != Errc::unavailable || tries == kJoinTriesMax) return joined;
+    }
+  }
+
+  Result<void> start_next(const Folder& folder) {
+    const int number = static_cast<int>(workers_.size());
+    const std::string dir = folder.of(number);
     Result<std::unique_ptr<NodeIdentity>> identity = NodeIdentity::open(dir + "/certificates", {});
     if (!identity) return identity.refusal();
     const Result<std::optional<NodeFile>> file = read_node_file(dir + "/node.json");
     if (!file) return file.refusal();
-    attend(**file, std::move(*identity), description);
+    attend(**file, std::move(*identity), description_of(number));
     return {};
   }
 
   void attend(const NodeFile& file, std::unique_ptr<NodeIdentity> identity, const NodeDescription& description) {
     Worker& worker = workers_.emplace_back();
     worker.identity = std::move(identity);
-    worker.wire = std::make_unique<GrpcSessionWire>([own = worker.identity.get()] { return own->credentials(); });
+    worker.wire = std::make_unique<WorkerWire>([own = worker.identity.get()] { return own->credentials(); });
     wire::AgentHello hello;
     *hello.mutable_description() = description;
     hello.set_addr(file.addr);
@@ -173,7 +225,6 @@ class Workers {
 
   const std::string manager_, token_;
   SystemClock clock_;
-  SystemRng rng_;
   std::vector<Worker> workers_;
   std::size_t left_ = 0;  // the first of workers_ that has not left
   SystemConfig config_;
@@ -187,9 +238,9 @@ int run(const std::string& manager, const std::string& token, int count) {
   Result<void> joined = workers->join(folder, count);
   if (joined) std::cout << "ready" << std::endl;
   for (std::string word; joined && std::cin >> word;) {
-    if (word == "replace" && std::cin >> count) {
+    if ((word == "join" || word == "replace") && std::cin >> count) {
       joined = workers->join(folder, count);
-      workers->leave(count);
+      if (word == "replace") workers->leave(count);
     }
     std::cout << workers->counts() << std::endl;
   }
