@@ -67,7 +67,9 @@ using RunQueueScheduler = caf::scheduler::coordinator<RunQueuePolicy>;
 SystemConfig::SystemConfig() {
   load<RunQueueScheduler>();
   set("scheduler.max-threads", std::size_t{ordinary_workers()} + 1);
-  set("scheduler.max-throughput", std::size_t{64});
+  // Actors take turns. Thousands of nodes and tasks each send to leadership in their turn, so it must handle as many
+  // messages in its own. Otherwise its mailbox grows until heartbeats in it count as missed.
+  set("scheduler.max-throughput", std::size_t{16384});
 }
 
 void set_urgent_actor(caf::actor_system& system, caf::actor_id actor) {
