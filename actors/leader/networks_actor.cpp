@@ -25,7 +25,8 @@ constexpr std::chrono::minutes kLookAtKeys{10};
 // nodes is followed by a pause, in which changes gather. It is repeated until half of those nodes have confirmed.
 constexpr std::size_t kNodesOfALargeRound = 10;
 constexpr std::chrono::nanoseconds kPauseForANode = std::chrono::microseconds{500};
-constexpr std::chrono::nanoseconds kPausesOfARoundMax = std::chrono::milliseconds{500};
+// A join makes every node replace its rules that list all nodes. So after a large round with joins, further ones gather.
+constexpr std::chrono::nanoseconds kJoinsPauseForANode = std::chrono::milliseconds{5};
 
 // ---- keys of encrypted networks ------------------------------------------------------------------------------------
 
@@ -154,6 +155,12 @@ void tell(Self self, plan::NetworkTelling telling) {
     for (const std::string& node_id : telling.node_ids) self->send(state.listeners.at(node_id), NetworksTold{message});
 }
 
+// Rounds must not take all the time of a leader that is behind. A task is to be known as stopping within kDrainLease.
+std::chrono::nanoseconds longest_pauses(std::size_t round_nodes) {
+  using std::chrono::milliseconds;
+  return std::clamp(milliseconds{2} * static_cast<int>(round_nodes), milliseconds{500}, milliseconds{1500});
+}
+
 // False: the next round may begin.
 bool pause_after_round(Self self) {
   NetworksState& state = self->state;
@@ -170,11 +177,16 @@ void tell_nodes(Self self) {
   state.tell_queued = false;
   if (pause_after_round(self)) return;
   state.round_nodes = 0;
-  state.pauses_end_ns = state.args.world->clock->steady_ns() + kPausesOfARoundMax.count();
+  const std::int64_t now_ns = state.args.world->clock->steady_ns();
+  const bool had_joins = state.news.has_joins();
+  state.news.hold_joins(now_ns < state.joins_pause_end_ns);
   for (plan::NetworkTelling& telling : state.news.take()) {
     state.round_nodes += telling.node_ids.size();
     tell(self, std::move(telling));
   }
+  state.pauses_end_ns = now_ns + longest_pauses(state.round_nodes).count();
+  if (had_joins && !state.news.has_joins() && state.round_nodes >= kNodesOfALargeRound)
+    state.joins_pause_end_ns = now_ns + kJoinsPauseForANode.count() * static_cast<std::int64_t>(state.round_nodes);
   state.told = state.index;
   look_at_leases(self);
   pause_after_round(self);
@@ -248,6 +260,7 @@ NetworksActor::behavior_type networks(Self self, const NetworksArgs& args) {
       [self](LookAtLeases) {
         self->state.look_queued = false;
         end_drain_leases(self);
+        if (self->state.news.has_joins()) queue_news(self);
         look_at_leases(self);
       },
   };

@@ -10,7 +10,7 @@
 //              DrainTask         from a node actor: a task is to stop; answered when all nodes know, or it takes long
 //              AttachContainers  from a node actor: containers of its node alone that want to be on networks
 //              TellNodes         from itself: changes have gathered, or the pause after a large round is over
-//              LookAtLeases      from itself: a quarantine or a lease may be over
+//              LookAtLeases      from itself: a quarantine, a lease or the pause between joins may be over
 //              LookAtKeys        from itself: the keys of encrypted networks may be old
 // sends        AskTask{assign, hold_back}, AskAggregate{address of a node, of its containers, new keys} to leadership;
 //              NoAddress and PlaceNow to the scheduler; NetworksTold and TaskDrained to the node actors

@@ -133,7 +133,8 @@ void look_at_leases(Self self) {
   const std::int64_t now_ns = state.args.world->clock->now().ns;
   free_addresses(self, known, now_ns);
   release_drained(self, known);
-  if ((!state.book.has_quarantine() && state.draining.empty()) || std::exchange(state.look_queued, true)) return;
+  const bool waits = state.book.has_quarantine() || !state.draining.empty() || state.news.has_joins();
+  if (!waits || std::exchange(state.look_queued, true)) return;
   self->delayed_send(self, kLookAtLeases, LookAtLeases{});
 }
 

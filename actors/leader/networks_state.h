@@ -44,7 +44,8 @@ struct NetworksState {
   std::set<std::string> unaddressed;                               // nodes that wait for an ingress address
   std::map<std::string, std::vector<AttachContainers>> postponed;  // by node: until the chosen address is free
   std::size_t round_nodes = 0;                                     // that the last round of messages went to
-  std::int64_t pauses_end_ns = 0;  // after that round, at the latest; by the steady clock
+  std::int64_t pauses_end_ns = 0;       // after that round, at the latest; by the steady clock
+  std::int64_t joins_pause_end_ns = 0;  // likewise; until then, nodes that join are not announced
   bool tell_queued = false;
   bool look_queued = false;
 };

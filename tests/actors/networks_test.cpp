@@ -69,6 +69,22 @@ TEST_F(NetworksTest, EachNodeHasAnAddressOnTheIngressNetwork) {
   node.read([&](const View& view) { EXPECT_EQ(view.node(kNodeId)->ingress_address(), "10.255.0.2/16"); });
 }
 
+TEST_F(NetworksTest, ANewClusterHasAddressesForAPublishedPortOnMoreThan250Nodes) {
+  for (int number = 1; number < 300; ++number) node.join("worker" + std::to_string(number));
+  const std::string web = node.create("web", [](ServiceSpec& spec) {
+    replicas(spec, 1);
+    spec.mutable_endpoint()->add_ports()->set_target_port(80);
+  });
+  settle();
+  Texts all = addresses(web);
+  all.insert(virtual_ips(web));
+  node.read([&](const View& view) {
+    for (const NodePtr& each : view.nodes()) all.insert("ingress=" + each->ingress_address());
+  });
+  EXPECT_EQ(all.size(), 302U);
+  for (const std::string& each : all) EXPECT_TRUE(each.starts_with("ingress=10.255.")) << each;
+}
+
 class NewIngressTest : public NetworksTest {
  protected:
   // Two nodes, and room for one beside the gateway.
@@ -260,6 +276,31 @@ TEST_F(NetworkRoundsTest, NodesThatDoNotConfirmDelayChangesForHalfASecond) {
   publish_three_with(12);
   EXPECT_EQ(services_after(450), Counts{1});
   EXPECT_EQ(services_after(150), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, HundredsOfNodesThatDoNotConfirmDelayChangesForLonger) {
+  publish_three_with(300);
+  EXPECT_EQ(services_after(560), Counts{1});
+  EXPECT_EQ(services_after(150), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, JoinsGatherEvenIfAllNodesConfirmAtOnce) {
+  publish_three_with(20);
+  services_after(2000);
+  agents.front().sent.clear();
+  for (int number = 0; number < 40; ++number) {
+    node.join("late" + std::to_string(number));
+    services_after(5);
+    for (const TestAgent& agent : agents) caf::anon_send(agent.session, MeshIsTrue{index});
+  }
+  EXPECT_LE(services_after(1000).size(), 3U) << "messages: one in 105 ms";
+  Texts addressed;
+  for (const auto& message : agents.front().sent) {
+    const auto changes = plan::network_changes_in(message);
+    for (const MeshNode& each : changes->nodes())
+      if (!each.ingress_address().empty()) addressed.insert(each.id());
+  }
+  EXPECT_EQ(addressed.size(), 40U);
 }
 
 // Containers of the node alone, as it names them whenever something has changed.

@@ -241,6 +241,8 @@ class NetworkUpdates::Round {
 };
 
 std::vector<NetworkTelling> NetworkUpdates::take(std::size_t part_bytes) {
+  if (!holds_joins_ || !new_nodes_.empty() || restless_networks_.contains(ingress_id_))
+    new_nodes_.merge(std::exchange(joined_nodes_, {}));
   std::vector<NetworkTelling> out = Round{*this, part_bytes}.run();
   for (const std::string& id : std::exchange(restless_nodes_, {})) {
     if (!hearing_.contains(id)) continue;

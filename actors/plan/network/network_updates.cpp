@@ -178,7 +178,7 @@ void NetworkUpdates::node_is(const Node& node) {
   std::string encoded = one.SerializeAsString();
   if (encoded == known.encoded) return;
   known.encoded = std::move(encoded);
-  new_nodes_.insert(node.id());
+  (known.listens || !known.tasks.empty() ? new_nodes_ : joined_nodes_).insert(node.id());
 }
 
 bool NetworkUpdates::is_held_elsewhere(const std::string& node_id, const std::string& id) const {
@@ -302,6 +302,7 @@ void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 void NetworkUpdates::join(const std::string& id, const KnownTask& task) {
   KnownNode& node = nodes_.at(task.node_id);
   node.tasks.insert(id);
+  if (joined_nodes_.contains(task.node_id)) new_nodes_.insert(task.node_id);
   for (const std::string& network_id : task.networks) {
     KnownNetwork& network = networks_[network_id];
     network.tasks.insert(id);

@@ -52,6 +52,11 @@ class NetworkUpdates {
   // A part has at most `part_bytes`, unless one entry alone is larger.
   std::vector<NetworkTelling> take(std::size_t part_bytes = kNetworkPartBytes);
 
+  // While this is on, nodes that have joined are announced only when one of them gets a task, or when all nodes get a
+  // message anyway. Otherwise each join would cost a message to every node.
+  void hold_joins(bool holds) { holds_joins_ = holds; }
+  bool has_joins() const { return !joined_nodes_.empty(); }  // that are not announced
+
   // A task, or a container of another node, has this id: no container of `node_id` may be attached by it.
   bool is_held_elsewhere(const std::string& node_id, const std::string& id) const;
 
@@ -125,8 +130,10 @@ class NetworkUpdates {
   StringMap<KnownTask> tasks_;
   std::set<std::string, std::less<>> hearing_;  // nodes that listen and are not down
   std::set<std::string> new_nodes_;             // new, changed or gone: news for all
-  std::set<std::string> restless_nodes_;        // whose interest changed
-  std::set<std::string> restless_networks_;     // with news
+  std::set<std::string> joined_nodes_;          // news for all that can wait
+  bool holds_joins_ = false;
+  std::set<std::string> restless_nodes_;     // whose interest changed
+  std::set<std::string> restless_networks_;  // with news
 };
 
 }  // namespace skein::plan

@@ -164,6 +164,39 @@ TEST_F(NetworkUpdatesTest, AChangeTouchesOnlyTheNodesItConcerns) {
   EXPECT_TRUE(news.take().empty());
 }
 
+class HeldJoinsTest : public NetworkUpdatesTest {
+ protected:
+  HeldJoinsTest() {
+    world.tell(news);
+    news.listen("1");
+    news.take();
+    news.hold_joins(true);
+    world.node("4");
+    news.node_is(world.nodes["4"]);
+    EXPECT_TRUE(news.take().empty());
+  }
+  NetworkUpdates news;
+};
+
+TEST_F(HeldJoinsTest, TheNewNodeKnowsAllBeforeItIsAnnounced) {
+  news.listen("4");
+  EXPECT_EQ(ids(told_to(news, "4").nodes()), "1 2 3 4");
+  news.hold_joins(false);
+  EXPECT_EQ(ids(told_to(news, "1").nodes()), "4");
+  EXPECT_FALSE(news.has_joins());
+}
+
+TEST_F(HeldJoinsTest, ANodeIsAnnouncedWithItsFirstTask) {
+  world.task("d4", "db", "4", TASK_ASSIGNED);
+  news.task_is(world.tasks["d4"], world.spec_of(world.tasks["d4"]));
+  EXPECT_EQ(ids(told_to(news, "1").nodes()), "4");
+}
+
+TEST_F(HeldJoinsTest, ARemovalDoesNotWait) {
+  news.node_gone("2");
+  EXPECT_EQ(told_to(news, "1").nodes_gone_size(), 1);
+}
+
 TEST_F(NetworkUpdatesTest, NodesThatAreOnTheSameNetworksAreToldTheSameOnce) {
   for (const char* id : {"1", "2"}) world.task("d" + std::string{id}, "db", id, TASK_RUNNING);
   NetworkUpdates news;
