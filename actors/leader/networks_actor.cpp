@@ -25,7 +25,7 @@ constexpr std::chrono::minutes kLookAtKeys{10};
 // nodes is followed by a pause, in which changes gather. It is repeated until half of those nodes have confirmed.
 constexpr std::size_t kNodesOfALargeRound = 10;
 constexpr std::chrono::nanoseconds kPauseForANode = std::chrono::microseconds{500};
-// A join makes every node replace its rules that list all nodes. So after a large round with joins, further ones gather.
+// A join makes every node replace its rules that list all nodes. After a large round with joins, further ones gather.
 constexpr std::chrono::nanoseconds kJoinsPauseForANode = std::chrono::milliseconds{5};
 
 // ---- keys of encrypted networks ------------------------------------------------------------------------------------
