@@ -93,10 +93,12 @@ void add_piece(LogPiece piece, std::string_view attrs, SpoolPosition& at, std::s
 // A full disk ends a write of conmon at a block of the file, and the next write that succeeds continues there. Returns
 // where that one begins in a line at `offset`; 0: the line is whole. A log that a container prints has earlier times.
 std::size_t after_torn_write(std::string_view line, std::int64_t offset) {
-  constexpr std::size_t kSmallestBlock = 1024, kHeadBytes = 64;
+  constexpr std::size_t kSmallestBlock = 1024, kHeadBytes = 64, kYearDigits = 4;
   for (std::size_t at = kSmallestBlock - static_cast<std::size_t>(offset) % kSmallestBlock; at < line.size();
        at += kSmallestBlock) {
-    const auto later = line[at] == '{' ? std::nullopt : parse_log_line(line.substr(at, kHeadBytes));
+    const std::string_view head = line.substr(at, kHeadBytes);
+    // The parser also takes a year without its first digits, and JSON.
+    const auto later = head.find_first_not_of("0123456789") == kYearDigits ? parse_log_line(head) : std::nullopt;
     if (!later) continue;
     const auto torn = parse_log_line(line.substr(0, std::min(at, kHeadBytes)));
     if (!torn || torn->at < later->at) return at;
