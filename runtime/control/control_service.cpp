@@ -167,8 +167,7 @@ grpc::Status ControlService::end_of_stream(const Result<void>& done, const std::
   if (ports_.gateway() == gateway) return status_of(done);
   const LocalState state = ports_.node.state();
   if (state.kind != LocalState::Kind::active || !state.error.empty()) return to_status(no_manager(state));
-  return to_status(
-      {Errc::unavailable, "This node is not a swarm manager any more: its daemon is stopping, or it was demoted."});
+  return to_status({Errc::unavailable, "This node is not a swarm manager. Its daemon is stopping, or it was demoted."});
 }
 
 // What a command lacks and its sender may leave to the edge.
