@@ -79,6 +79,9 @@ Result<Response> RemoteCalls::answer(const Operation& operation, const Request& 
     const Result<void> fits = is_exec(operation) ? check_forwarded_exec(request) : Result<void>{};
     return fits ? action(request) : fits.refusal();
   }
+  // Before the search, because the stream may have broken when this node stopped being a manager.
+  if (operation.action == "exec inspect" && request.capture("id").find(kRemoteExecMark) != std::string::npos)
+    if (Result<void> whole = check_not_broken(request.capture("id")); !whole) return whole.refusal();
   const auto found = find_in_cluster(context_, operation.subject.kind, request.capture("id"));
   if (!found) return action(request);
   if (!*found) return found->refusal();
@@ -96,7 +99,6 @@ Result<Response> RemoteCalls::forward(const Operation& operation, const Request&
                                       const TaskContainer& container) {
   const std::string& typed = request.capture("id");
   const bool inspects_exec = operation.action == "exec inspect";
-  if (Result<void> whole = inspects_exec ? check_not_broken(typed) : Result<void>{}; !whole) return whole.refusal();
   if (Result<void> fine = operation.body == Body::json ? check_json_type(request) : Result<void>{}; !fine)
     return fine.refusal();
   auto gateway = manager_for_command(context_);

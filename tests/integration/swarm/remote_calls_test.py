@@ -203,6 +203,9 @@ class RemoteCallsTest(unittest.TestCase):
                                stderr=subprocess.PIPE, text=True) for program in ("docker", "skein")]
         for client in clients:
             self.assertEqual(client.stdout.readline(), "on\n")
+        execs = [self.worker.get("/exec/%s/json" % each)
+                 for each in self.worker.get("/containers/%s/json" % self.whole)["ExecIDs"]]
+        cut = next(each["ID"] for each in execs if "echo on; sleep 1000" in each["ProcessConfig"]["arguments"])
         follower, forwarder = (self.client("skein", *words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
                                for words in (["logs", "-f", "web.1"], ["port-forward", "web.1", "7000"]))
         self.assertTrue(follower.stdout.readline() and forwarder.stdout.readline())
@@ -220,6 +223,10 @@ class RemoteCallsTest(unittest.TestCase):
             self.assertEqual(client.returncode, 1)
         self.worker.start()
         wait_until(lambda: self.manager.skein("exec", "web", "echo", "back", status=None) == "back", "a new session")
+        self.leader.docker("node", "demote", self.manager.name)  # no test follows this one
+        wait_until(lambda: not self.manager.get("/info")["Swarm"]["ControlAvailable"], "it is no manager")
+        answer = self.manager.http("GET", "/exec/%s-%s/json" % (self.name.split(".")[2], cut))[1]
+        self.assertIn("may still run", answer["message"])
 
 
 if __name__ == "__main__":
