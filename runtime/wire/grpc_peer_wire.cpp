@@ -42,7 +42,7 @@ void GrpcPeerWire::connect() {
     if (kept != old.end() && kept->second->addr() == addr)
       links_.insert(old.extract(kept));
     else
-      links_[id] = std::make_shared<PeerLink>(PeerLink::Parts{id, addr, own_addr_, credentials_, calls_});
+      links_[id] = std::make_shared<PeerLink>(PeerLink::Parts{id, addr, own_addr_, credentials_, calls_, waits_});
   }
   for (const auto& [id, link] : old) link->close();
 }

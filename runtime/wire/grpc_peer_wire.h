@@ -15,6 +15,7 @@
 #include "actors/ports/peer_wire.h"
 #include "events/proto/wire.pb.h"
 #include "runtime/system/mutex.h"
+#include "runtime/system/work_pool.h"
 #include "runtime/wire/tls.h"
 
 namespace skein {
@@ -36,6 +37,8 @@ class GrpcPeerWire final : public PeerWire {
                std::function<void(const Outcome&)> reply) override;
 
  private:
+  static constexpr std::size_t kWaitsMax = 64;
+
   std::shared_ptr<PeerLink> link_to(const std::string& node_id) const;
   void connect() REQUIRES(mutex_);
 
@@ -48,6 +51,7 @@ class GrpcPeerWire final : public PeerWire {
   std::map<std::string, std::string> introduced_ GUARDED_BY(mutex_);
   std::map<std::string, std::string> heard_ GUARDED_BY(mutex_);
   std::map<std::string, std::shared_ptr<PeerLink>> links_ GUARDED_BY(mutex_);
+  WorkPool waits_{kWaitsMax};  // for handshakes and full sockets of direct connections
 };
 
 }  // namespace skein

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <netdb.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 
@@ -63,7 +64,7 @@ void StrangerConnections::forget(StrangerList::Id id) {
   if (const auto entry = sockets_.extract(id); !entry.empty()) by_peer_.erase(entry.mapped().peer);
 }
 
-void StrangerConnections::add(int fd) {
+void StrangerConnections::add(int fd, StrangerList::Id arrival) {
   struct stat file {};
   const std::string peer = peer_name_of(fd);
   if (peer.empty() || ::fstat(fd, &file) != 0) return;
@@ -72,12 +73,29 @@ void StrangerConnections::add(int fd) {
   if (sockets_.size() >= std::min(total_max_, kOfAddressMax))
     for (auto next = sockets_.begin(); next != sockets_.end();)
       if (const auto& [id, socket] = *next++; !socket.is_at(socket.fd)) forget(id);
-  by_peer_[peer] = ++last_;
-  sockets_.emplace(last_, Socket{fd, file.st_dev, file.st_ino, peer});
-  if (const std::optional<StrangerList::Id> surplus = list_.add(last_, peer.substr(0, peer.rfind(':')))) {
+  by_peer_[peer] = arrival;
+  sockets_.emplace(arrival, Socket{fd, file.st_dev, file.st_ino, peer, std::chrono::steady_clock::now()});
+  if (const std::optional<StrangerList::Id> surplus = list_.add(arrival, peer.substr(0, peer.rfind(':')))) {
     sockets_.at(*surplus).shut_down();
     forget(*surplus);
   }
+}
+
+// Older ones do not count, because a client can make gRPC stop reading from it.
+std::size_t StrangerConnections::count_unread() {
+  const auto since = std::chrono::steady_clock::now() - std::chrono::seconds{1};
+  const MutexLock lock{mutex_};
+  std::size_t count = 0;
+  for (const auto& [id, socket] : sockets_) {
+    if (socket.added < since) continue;
+    if (int bytes = 0; ::ioctl(socket.fd, FIONREAD, &bytes) == 0 && bytes > 0 && socket.is_at(socket.fd)) ++count;
+  }
+  return count;
+}
+
+std::string StrangerConnections::address_of(int fd) {
+  const std::string peer = peer_name_of(fd);
+  return peer.substr(0, peer.rfind(':'));
 }
 
 void StrangerConnections::is_of_node(const std::string& peer) {

@@ -6,6 +6,8 @@
 #pragma once
 #include <sys/types.h>
 
+#include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <map>
 #include <string>
@@ -20,8 +22,13 @@ class StrangerConnections {
   static constexpr std::size_t kTotalMax = 1024;  // and a quarter of the files that the process may open
   static constexpr std::size_t kOfAddressMax = 256;
 
-  void add(int fd);                          // before gRPC gets it
+  // Before gRPC gets it. A connection that waits before that has drawn its `arrival` when it was accepted.
+  void add(int fd, StrangerList::Id arrival);
+  void add(int fd) { add(fd, next_arrival()); }
+  StrangerList::Id next_arrival() { return ++arrivals_; }
   void is_of_node(const std::string& peer);  // as gRPC names it: "ipv4:10.0.0.7:41234"
+  std::size_t count_unread();                // those of the last second whose bytes wait for gRPC
+  static std::string address_of(int fd);     // of the client, without the port
 
  private:
   struct Socket {
@@ -29,6 +36,7 @@ class StrangerConnections {
     dev_t device;
     ino_t inode;
     std::string peer;  // "10.0.0.7:41234", also for IPv6 without brackets
+    std::chrono::steady_clock::time_point added;
 
     bool is_at(int descriptor) const;
     void shut_down() const;
@@ -36,9 +44,9 @@ class StrangerConnections {
   void forget(StrangerList::Id id) REQUIRES(mutex_);
 
   const std::size_t total_max_ = within_open_files(kTotalMax, 4);
+  std::atomic<StrangerList::Id> arrivals_{0};
   Mutex mutex_;  // the acceptor adds, and gRPC's threads remove
   StrangerList list_ GUARDED_BY(mutex_){total_max_, kOfAddressMax};
-  StrangerList::Id last_ GUARDED_BY(mutex_) = 0;
   std::map<StrangerList::Id, Socket> sockets_ GUARDED_BY(mutex_);
   std::map<std::string, StrangerList::Id> by_peer_ GUARDED_BY(mutex_);
 };

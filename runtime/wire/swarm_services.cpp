@@ -39,39 +39,30 @@ void tell_if_replaced(const CallAuthorizer& authorizer, const PeerIdentity& call
   endpoint.deliver({std::move(told)});
 }
 
-// The next two free themselves when gRPC says that the call is over. A read is always under way while nothing else is,
-// so a caller who goes, and a server that stops, show as a read that failed.
-class RaftStream final : public grpc::ServerBidiReactor<wire::RaftBatch, wire::Delivered> {
+// Checks the batches of one manager and passes them on, from its stream and from its direct connection.
+class RaftIntake {
  public:
-  RaftStream(const CallAuthorizer& authorizer, PeerIdentity caller, std::shared_ptr<ManagerEndpoint> endpoint)
-      : authorizer_{authorizer}, caller_{std::move(caller)}, endpoint_{std::move(endpoint)} {
-    StartSendInitialMetadata();
-    StartRead(&batch_);
-  }
-  void OnReadDone(bool ok) override {
-    if (!ok) return Finish(grpc::Status::OK);
-    if (Result<void> taken = take(); !taken) return Finish(to_status(taken.refusal()));
-    StartRead(&batch_);
-  }
-  void OnCancel() override { endpoint_->hung_up(caller_.node_id); }  // not told when the stream ends as it should
-  void OnDone() override { delete this; }
+  RaftIntake(const CallAuthorizer& authorizer, PeerIdentity caller, std::shared_ptr<ManagerEndpoint> endpoint)
+      : authorizer_{authorizer}, caller_{std::move(caller)}, endpoint_{std::move(endpoint)} {}
 
- private:
-  Result<void> take() {
+  void hung_up() const { endpoint_->hung_up(caller_.node_id); }
+
+  Result<void> take(wire::RaftBatch& batch) const {
     if (Result<void> good = authorizer_.still_good(caller_, WireCall::deliver); !good) return good;
     const bool asks_only = authorizer_.kind_of(caller_) == CallerKind::left_behind;
     std::vector<raft::Message> messages;
-    messages.reserve(static_cast<std::size_t>(batch_.messages_size()));
-    for (RaftMessage& message : *batch_.mutable_messages()) {
+    messages.reserve(static_cast<std::size_t>(batch.messages_size()));
+    for (RaftMessage& message : *batch.mutable_messages()) {
       if (message.from() != caller_.node_id)
         return Refusal{Errc::forbidden, "a manager can send only its own messages"};
       if (asks_only && !is_of_older_cluster(message)) continue;
       messages.push_back(raft::from_wire(std::move(message)));
     }
-    endpoint_->deliver(std::move(messages));
+    if (!messages.empty()) endpoint_->deliver(std::move(messages));
     return {};
   }
 
+ private:
   // Raft answers it with what became of that cluster, and does nothing else.
   bool is_of_older_cluster(const RaftMessage& message) const {
     return message.term() != 0 && is_later(authorizer_.own().issued, {Term{message.term()}, {}});
@@ -80,6 +71,47 @@ class RaftStream final : public grpc::ServerBidiReactor<wire::RaftBatch, wire::D
   const CallAuthorizer& authorizer_;
   const PeerIdentity caller_;
   const std::shared_ptr<ManagerEndpoint> endpoint_;
+};
+
+// After a refusal the sender returns to its stream, and gets the reason there. Only the stream says that the peer is
+// gone. That is repeated after the last batch, which would otherwise count as a sign of life.
+DirectOffer::Handlers direct_handlers(const RaftIntake& intake) {
+  const auto take = [intake](const std::string& bytes) {
+    wire::RaftBatch batch;
+    return batch.ParseFromString(bytes) && intake.take(batch);
+  };
+  return {take, [intake] { intake.hung_up(); }};
+}
+
+// The next two free themselves when gRPC says that the call is over. A read is always under way while nothing else is,
+// so a caller who goes, and a server that stops, show as a read that failed.
+class RaftStream final : public grpc::ServerBidiReactor<wire::RaftBatch, wire::Delivered> {
+ public:
+  RaftStream(grpc::CallbackServerContext& context, const RaftIntake& intake, DirectServer& direct)
+      : intake_{intake}, direct_{direct.offer(direct_handlers(intake))} {
+    context.AddInitialMetadata(kDirectKey, direct_->ticket().text());
+    StartSendInitialMetadata();
+    StartRead(&batch_);
+  }
+  void OnReadDone(bool ok) override {
+    if (!ok) return Finish(grpc::Status::OK);
+    if (Result<void> taken = intake_.take(batch_); !taken) return Finish(to_status(taken.refusal()));
+    direct_->count_stream_batch();
+    StartRead(&batch_);
+  }
+  // Not called when the stream ends as it should.
+  void OnCancel() override {
+    direct_->cancel();
+    intake_.hung_up();
+  }
+  void OnDone() override {
+    direct_->end_stream();
+    delete this;
+  }
+
+ private:
+  const RaftIntake intake_;
+  const std::shared_ptr<DirectOffer> direct_;
   wire::RaftBatch batch_;
 };
 
@@ -157,7 +189,7 @@ grpc::ServerBidiReactor<wire::RaftBatch, wire::Delivered>* RaftService::Deliver(
       said == context->client_metadata().end() ? "" : std::string{said->second.data(), said->second.size()};
   if (heard_ && !addr.empty()) heard_(caller->node_id, addr);
   tell_if_replaced(authorizer_, *caller, *endpoint, addr);
-  return new RaftStream{authorizer_, *std::move(caller), std::move(endpoint)};
+  return new RaftStream{*context, {authorizer_, *std::move(caller), std::move(endpoint)}, direct_};
 }
 
 grpc::ServerUnaryReactor* LeaderService::Submit(grpc::CallbackServerContext* context,

@@ -11,6 +11,7 @@
 #include "actors/ports/manager_endpoint.h"
 #include "events/proto/wire.grpc.pb.h"
 #include "runtime/wire/call_authorizer.h"
+#include "runtime/wire/direct/direct_server.h"
 #include "runtime/wire/grpc_session_wire.h"
 
 namespace skein {
@@ -21,14 +22,15 @@ using EndpointSource = std::function<std::shared_ptr<ManagerEndpoint>()>;  // nu
 
 class RaftService final : public wire::Raft::CallbackService {
  public:
-  RaftService(const CallAuthorizer& authorizer, EndpointSource endpoint, PeerHeard heard)
-      : authorizer_{authorizer}, endpoint_{std::move(endpoint)}, heard_{std::move(heard)} {}
+  RaftService(const CallAuthorizer& authorizer, EndpointSource endpoint, PeerHeard heard, DirectServer& direct)
+      : authorizer_{authorizer}, endpoint_{std::move(endpoint)}, heard_{std::move(heard)}, direct_{direct} {}
   grpc::ServerBidiReactor<wire::RaftBatch, wire::Delivered>* Deliver(grpc::CallbackServerContext* context) override;
 
  private:
   const CallAuthorizer& authorizer_;
   const EndpointSource endpoint_;
   const PeerHeard heard_;  // may be empty
+  DirectServer& direct_;
 };
 
 class LeaderService final : public wire::Leader::CallbackService {

@@ -22,6 +22,7 @@ inline constexpr const char* kNodeKey = "skein-node";        // metadata of Atte
 inline constexpr const char* kVersionsKey = "skein-wire";    // metadata: "1-2" from the caller, "2" from the called
 inline constexpr const char* kClockKey = "skein-clock";  // metadata of answers: the called node's time, ns since 1970
 inline constexpr const char* kProcessKey = "skein-process";  // metadata of Trust's answer: process_token()
+inline constexpr const char* kDirectKey = "skein-direct";    // metadata of Deliver's answer: a DirectTicket
 
 // Differs between processes. A caller finds out by it that an address, for example behind NAT, leads to itself.
 const std::string& process_token();

@@ -15,6 +15,7 @@
 #include "runtime/wire/channel.h"
 #include "runtime/wire/enroll/enroll_service.h"
 #include "runtime/wire/grpc_log.h"
+#include "runtime/wire/handshake_queue.h"
 #include "runtime/wire/heads/head_service.h"
 #include "runtime/wire/images/image_service.h"
 #include "runtime/wire/stranger_connections.h"
@@ -52,9 +53,10 @@ void set_limits(grpc::ServerBuilder& builder, const Limits& limits) {
 // All services, for one kind of callers.
 class Face {
  public:
-  Face(const WireServer::Options& options, const CallAuthorizer& authorizer, BlockingCalls& calls, const Limits& limits)
+  Face(const WireServer::Options& options, const CallAuthorizer& authorizer, BlockingCalls& calls, DirectServer& direct,
+       const Limits& limits)
       : tls_{server_tls(options.credentials, limits.callers)},
-        raft_{authorizer, options.endpoint, options.heard},
+        raft_{authorizer, options.endpoint, options.heard, direct},
         leader_{authorizer, options.endpoint},
         session_{authorizer, options.endpoint, options.credentials},
         enroll_{authorizer, options.enroller, calls, options.on_refused},
@@ -99,24 +101,32 @@ struct WireServer::State {
       : credentials{options.credentials},
         authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter,
                     [this](const std::string& peer) { strangers.is_of_node(peer); }}},
-        for_nodes{options, authorizer, calls, options.only_images ? kForImages : kForNodes} {
-    if (!options.only_images) for_strangers.emplace(options, authorizer, calls, kForStrangers);
+        for_nodes{options, authorizer, calls, direct, options.only_images ? kForImages : kForNodes} {
+    if (!options.only_images) for_strangers.emplace(options, authorizer, calls, direct, kForStrangers);
   }
 
   void take(int fd, const std::string& server_name) {
+    if (DirectTicket::is_name(server_name)) return direct.take(UniqueFd{fd}, server_name);
     const int on = 1;
     ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    const bool certified = server_name == kManagerForNodes || server_name == credentials()->self.node_id;
-    strangers.add(fd);
-    (certified || !for_strangers ? for_nodes : *for_strangers).take(fd);
+    const bool names_this_node = server_name == credentials()->self.node_id;
+    Face& face = names_this_node || server_name == kManagerForNodes || !for_strangers ? for_nodes : *for_strangers;
+    const auto start = [this, &face, arrival = strangers.next_arrival()](UniqueFd socket) {
+      strangers.add(socket.get(), arrival);
+      face.take(socket.release());
+    };
+    if (names_this_node) return start(UniqueFd{fd});  // other managers do, and an election must not wait
+    handshakes.add(UniqueFd{fd}, StrangerConnections::address_of(fd), start);
   }
 
   const CredentialsSource credentials;
   StrangerConnections strangers;
   const CallAuthorizer authorizer;
   BlockingCalls calls;
+  DirectServer direct;
   Face for_nodes;
   std::optional<Face> for_strangers;
+  HandshakeQueue handshakes{[this] { return strangers.count_unread(); }};
   std::unique_ptr<Acceptor> acceptor;
 };
 
@@ -138,8 +148,10 @@ int WireServer::port() const { return state_->acceptor->port(); }
 
 void WireServer::stop() {
   state_->acceptor->stop();
+  state_->handshakes.stop();
   if (state_->for_strangers) state_->for_strangers->stop();
   state_->for_nodes.stop();
+  state_->direct.stop();
 }
 
 WireServer::~WireServer() { stop(); }

@@ -19,6 +19,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
     "runtime/control/why_narrator.cpp": {"clause room_clause": "kCausesDeep"},
     "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
+    "runtime/wire/handshake_queue.cpp": {"start_some": "each round is a new job of the pool"},
     "runtime/volumes/pools/pool_set.cpp": {"check_space": "each round is a new job of the pool"},
     "runtime/containers/drivers/driver_mounts.cpp": {"retry_later retry_now": "each round is a new job of the pool"},
     "runtime/containers/logs/kept_output.cpp": {"drop_expired": "each round is a new job of the pool"},

@@ -21,7 +21,7 @@ IMAGES = ["runtime/images" + part for part in ("", "/archive", "/registry", "/st
 CONTAINERS = ["runtime/containers" + part for part in ("", "/drivers", "/files", "/logs", "/oci", "/processes")]
 API = ["runtime/api" + part for part in ("", "/json", "/json/containers", "/remote", "/routes", "/streams")]
 NET_PLAN = ["netmesh/plan", "netmesh/plan/rules"]
-NODE_WIRE = ["runtime/wire" + part for part in ("", "/enroll", "/images", "/heads")]
+NODE_WIRE = ["runtime/wire" + part for part in ("", "/direct", "/enroll", "/images", "/heads")]
 VOLUMES = ["runtime/volumes" + part for part in ("", "/backup", "/local", "/peers", "/pools")]
 # folder -> the folders it may include besides itself. A folder that is not here may not hold sources.
 MAY_INCLUDE = {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/base/files.h"
 
 namespace skein {
 
@@ -20,6 +21,12 @@ std::string loopback() {
   const int pid = ::getpid();
   return "127." + std::to_string(1 + (pid >> 16) % 250) + "." + std::to_string((pid >> 8) % 256) + "." +
          std::to_string(1 + pid % 254);
+}
+
+// gRPC names its threads; those of pools have the name of the process.
+void NotingEndpoint::deliver(std::vector<raft::Message> messages) {
+  is_on_grpc_thread = read_text("/proc/thread-self/comm") != read_text("/proc/self/comm");
+  for (raft::Message& message : messages) delivered.add(std::move(message));
 }
 
 void NotingEndpoint::take_forwarded(Command command, const Caller& caller, std::function<void(const Outcome&)> reply) {

@@ -67,14 +67,14 @@ struct Attended {
 };
 
 struct NotingEndpoint final : ManagerEndpoint {
-  void deliver(std::vector<raft::Message> messages) override {
-    for (raft::Message& message : messages) delivered.add(std::move(message));
-  }
+  void deliver(std::vector<raft::Message> messages) override;
   void take_forwarded(Command command, const Caller& caller, std::function<void(const Outcome&)> reply) override;
-  void hung_up(const std::string&) override {}
+  void hung_up(const std::string& node_id) override { hang_ups.add(node_id); }
   FromAgentSink attend(const std::string& node_id, ToAgentSink answers) override;
 
   Arrivals<raft::Message> delivered;
+  std::atomic<bool> is_on_grpc_thread = true;  // the last delivery
+  Arrivals<std::string> hang_ups;
   Arrivals<Attended> sessions;
   Arrivals<std::function<void(const Outcome&)>> owed;  // commands called "slow" are answered by the test
 };

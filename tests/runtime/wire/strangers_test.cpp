@@ -165,7 +165,11 @@ TEST_F(StrangersTest, StalledHandshakesAreBoundedAndCloseNoConnectionOfANode) {
   std::vector<pollfd> stalled(StrangerConnections::kOfAddressMax + 20);
   for (pollfd& each : stalled) each = {stalled_handshake(host_.addr()), POLLRDHUP, 0};
   EXPECT_TRUE(EnrollClient{}.renew(host_.addr(), *node_, "csr"));
-  const int closed = ::poll(stalled.data(), stalled.size(), 0);
+  int closed = 0;  // the renewal has overtaken those that still wait for their handshakes
+  for (int look = 0; look < 5000 && closed < 20; ++look) {
+    ::poll(nullptr, 0, 1);
+    closed = ::poll(stalled.data(), stalled.size(), 0);
+  }
   EXPECT_GE(closed, 20);
   EXPECT_EQ(stalled.back().revents, 0);
   EXPECT_EQ(channel->GetState(false), GRPC_CHANNEL_READY);
