@@ -100,6 +100,8 @@ void Admission::follow_service(const Change& change) {
 
 void Admission::follow_network(const Change& change) {
   const NetworkPtr& network = std::get<NetworkPtr>(change.state);
+  if (change.removed || networks_.contains(change.id)) used_.reset();
+  if (used_) used_->add(*network);
   follow_named(change, network, networks_);
   if (!network->spec().ingress()) return;
   const auto first = std::ranges::find_if(networks_, [](const auto& each) { return each.second->spec().ingress(); });
@@ -258,6 +260,11 @@ Result<void> Admission::check_replicas(const std::string& service_id, const Serv
 
 // ---- networks, secrets, configs ------------------------------------------------------------------------------------
 
+void Admission::UsedByNetworks::add(const Network& network) {
+  if (network.vni() != 0) vnis.insert(std::ranges::upper_bound(vnis, network.vni()), network.vni());
+  for (const IpamConfig& ipam : network.ipam()) subnets.add(ipam.subnet());
+}
+
 network::NetworkFacts Admission::network_facts() const {
   network::NetworkFacts facts;
   facts.ingress_id = ingress_id_;
@@ -265,7 +272,12 @@ network::NetworkFacts Admission::network_facts() const {
     if (network.vni() != 0) facts.used_vnis.push_back(network.vni());
     for (const IpamConfig& ipam : network.ipam()) facts.used_subnets.push_back(ipam.subnet());
   };
-  for (const auto& [id, network] : networks_) note(*network);
+  if (!used_) {
+    used_.emplace(UsedByNetworks{});
+    for (const auto& [id, network] : networks_) used_->add(*network);
+  }
+  facts.used_subnets = used_->subnets.texts();
+  facts.used_vnis = used_->vnis;
   claims_.each_network(note);
   if (cluster_) {
     facts.default_pool.assign(cluster_->default_addr_pool().begin(), cluster_->default_addr_pool().end());

@@ -16,6 +16,7 @@
 #include "actors/leader/claims.h"
 #include "actors/leader/content_gate.h"
 #include "actors/plan/network/port_table.h"
+#include "actors/plan/network/used_subnets.h"
 #include "actors/plan/route/place_table.h"
 #include "actors/plan/route/route_files.h"
 #include "events/domain/file_versions.h"
@@ -111,8 +112,14 @@ class Admission {
   ById<ServicePtr> services_;
   std::uint64_t replicas_ = 0;  // of all services together
   ById<NetworkPtr> networks_;
-  std::string ingress_id_;                                          // empty: there is none
-  ById<Object> objects_;                                            // of the generic kinds
+  struct UsedByNetworks {
+    plan::UsedSubnets subnets;
+    std::vector<std::uint32_t> vnis;  // sorted
+    void add(const Network& network);
+  };
+  mutable std::optional<UsedByNetworks> used_;  // of networks_; made when it is needed, and dropped at a removal
+  std::string ingress_id_;                      // empty: there is none
+  ById<Object> objects_;                        // of the generic kinds
   std::map<std::pair<Aggregate, std::string>, std::string> names_;  // to ids
   plan::PortTable ports_;
   plan::PlaceTable places_;

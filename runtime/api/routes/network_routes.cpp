@@ -145,9 +145,17 @@ bool is_local(const NetworkSpec& spec) {
 
 // A name means one network on a node, whether that is its own or the swarm's.
 Result<void> check_name_is_free(const ApiContext& context, const std::string& name) {
-  for (const ShownNetwork& each : all_networks(context, context.gateway().get()))
-    if (each.name == name) return Refusal{Errc::already_exists, "network with name " + name + " already exists"};
-  return {};
+  const auto has_name = [&name](const NetworkPtr& each) { return each->spec().name() == name; };
+  const auto is_in = [&](const View& view) {
+    const Result<NetworkPtr> found = view.find_network(name);
+    if (!found && found.refusal().code == Errc::not_found) return false;
+    return std::ranges::any_of(view.networks(), has_name);  // it may have been taken for an id
+  };
+  const auto gateway = context.gateway();
+  const bool is_of_swarm =
+      gateway ? read(*gateway, is_in) : std::ranges::any_of(context.networks.carried_networks(), has_name);
+  if (!is_of_swarm && std::ranges::count(context.networks.local_networks(), name, &LocalNetwork::name) == 0) return {};
+  return Refusal{Errc::already_exists, "network with name " + name + " already exists"};
 }
 
 // --config-only and --config-from each give a part of a network's settings.
