@@ -8,13 +8,17 @@ namespace {
 
 constexpr std::size_t kLeafMax = 128;  // about the root of what a large swarm has
 
-const std::string& id_of(const NodePtr& node) { return node->id(); }
-
 }  // namespace
 
+NodeTable::Key::Key(std::string_view node_id) : id{node_id} {
+  for (std::size_t at = 0; at < sizeof head; ++at)
+    head = head << 8 | (at < id.size() ? static_cast<unsigned char>(id[at]) : 0U);
+}
+
 NodeTable::NodeTable(const std::vector<NodePtr>& nodes) {
-  Leaf all = nodes;
-  std::ranges::sort(all, {}, id_of);
+  Leaf all;
+  for (const NodePtr& node : nodes) all.push_back({Key{node->id()}, node});
+  std::ranges::sort(all, {}, &Entry::key);
   for (auto from = all.cbegin(); from != all.cend();) {
     const auto upto = from + std::min<std::ptrdiff_t>(kLeafMax, all.cend() - from);
     leaves_.push_back(std::make_shared<const Leaf>(from, upto));
@@ -22,33 +26,35 @@ NodeTable::NodeTable(const std::vector<NodePtr>& nodes) {
   }
 }
 
-// The last one that begins at `id` or before. REQUIRES: there is a leaf.
-std::size_t NodeTable::leaf_for(std::string_view id) const {
-  const auto first_id = [](const auto& leaf) -> const std::string& { return leaf->front()->id(); };
-  const auto after = std::ranges::upper_bound(leaves_, id, {}, first_id);
+// The last one that begins at `key` or before. REQUIRES: there is a leaf.
+std::size_t NodeTable::leaf_for(const Key& key) const {
+  const auto after = std::ranges::upper_bound(leaves_, key, {}, [](const auto& leaf) { return leaf->front().key; });
   return after == leaves_.begin() ? 0 : static_cast<std::size_t>(after - leaves_.begin()) - 1;
 }
 
 NodePtr NodeTable::find(std::string_view id) const {
   if (leaves_.empty()) return nullptr;
-  const Leaf& leaf = *leaves_[leaf_for(id)];
-  const auto at = std::ranges::lower_bound(leaf, id, {}, id_of);
-  return at != leaf.end() && (*at)->id() == id ? *at : nullptr;
+  const Key key{id};
+  const Leaf& leaf = *leaves_[leaf_for(key)];
+  const auto at = std::ranges::lower_bound(leaf, key, {}, &Entry::key);
+  return at != leaf.end() && at->key == key ? at->node : nullptr;
 }
 
 NodeTable NodeTable::with(NodePtr node) const {
   NodeTable made{*this};
+  const Key key{node->id()};
+  Entry entry{key, std::move(node)};
   if (leaves_.empty()) {
-    made.leaves_.push_back(std::make_shared<const Leaf>(1, std::move(node)));
+    made.leaves_.push_back(std::make_shared<const Leaf>(1, entry));
     return made;
   }
-  const std::size_t number = leaf_for(node->id());
+  const std::size_t number = leaf_for(key);
   Leaf leaf = *leaves_[number];
-  const auto at = std::ranges::lower_bound(leaf, std::string_view{node->id()}, {}, id_of);
-  if (at != leaf.end() && (*at)->id() == node->id())
-    *at = std::move(node);
+  const auto at = std::ranges::lower_bound(leaf, key, {}, &Entry::key);
+  if (at != leaf.end() && at->key == key)
+    *at = std::move(entry);
   else
-    leaf.insert(at, std::move(node));
+    leaf.insert(at, std::move(entry));
   if (leaf.size() > kLeafMax) {
     const auto half = leaf.begin() + static_cast<std::ptrdiff_t>(leaf.size() / 2);
     const auto behind = made.leaves_.begin() + static_cast<std::ptrdiff_t>(number) + 1;
@@ -62,9 +68,9 @@ NodeTable NodeTable::with(NodePtr node) const {
 NodeTable NodeTable::without(std::string_view id) const {
   if (!find(id)) return *this;
   NodeTable made{*this};
-  const std::size_t number = leaf_for(id);
+  const std::size_t number = leaf_for(Key{id});
   Leaf leaf = *leaves_[number];
-  std::erase_if(leaf, [&](const NodePtr& node) { return node->id() == id; });
+  std::erase_if(leaf, [&](const Entry& entry) { return entry.key.id == id; });
   if (leaf.empty())
     made.leaves_.erase(made.leaves_.begin() + static_cast<std::ptrdiff_t>(number));
   else

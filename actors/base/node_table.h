@@ -4,6 +4,7 @@
 //
 // A B+-tree of height two; its leaves are sorted and never empty. Threads: any.
 #pragma once
+#include <cstdint>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -25,12 +26,23 @@ class NodeTable {
   template <class Visit>
   void each(const Visit& visit) const {
     for (const auto& leaf : leaves_)
-      for (const NodePtr& node : *leaf) visit(node);
+      for (const Entry& entry : *leaf) visit(entry.node);
   }
 
  private:
-  using Leaf = std::vector<NodePtr>;
-  std::size_t leaf_for(std::string_view id) const;
+  // Ordered as ids are. `head` has the first eight bytes, so that a search seldom reads a node.
+  struct Key {
+    explicit Key(std::string_view node_id);
+    std::uint64_t head = 0;
+    std::string_view id;
+    auto operator<=>(const Key&) const = default;
+  };
+  struct Entry {
+    Key key;  // points into the node
+    NodePtr node;
+  };
+  using Leaf = std::vector<Entry>;
+  std::size_t leaf_for(const Key& key) const;
 
   std::vector<std::shared_ptr<const Leaf>> leaves_;
 };

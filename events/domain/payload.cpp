@@ -12,11 +12,12 @@ constexpr std::size_t kSaltBytes = 16;
 constexpr std::size_t kDigestBytes = 32;
 
 std::string salted_digest(const std::string& salt, const std::string& data) {
+  static const EVP_MD* const kSha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);  // costs as much as a short digest
   std::string digest(kDigestBytes, '\0');
   EVP_MD_CTX* context = EVP_MD_CTX_new();
   CHECK(context != nullptr, "out of memory");
   unsigned length = 0;
-  const bool done = EVP_DigestInit_ex(context, EVP_sha256(), nullptr) == 1 &&
+  const bool done = EVP_DigestInit_ex(context, kSha256, nullptr) == 1 &&
                     EVP_DigestUpdate(context, salt.data(), salt.size()) == 1 &&
                     EVP_DigestUpdate(context, data.data(), data.size()) == 1 &&
                     EVP_DigestFinal_ex(context, reinterpret_cast<unsigned char*>(digest.data()), &length) == 1;

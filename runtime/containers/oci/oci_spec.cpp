@@ -146,7 +146,7 @@ Result<json> oci_spec(const ContainerFacts& facts) {
   const auto capabilities = effective_capabilities({spec.cap_add().begin(), spec.cap_add().end()},
                                                    {spec.cap_drop().begin(), spec.cap_drop().end()});
   if (!capabilities) return capabilities.refusal();
-  const auto seccomp = seccomp_profile(spec.privileges(), *capabilities);
+  auto seccomp = seccomp_profile(spec.privileges(), *capabilities);
   if (!seccomp) return seccomp.refusal();
   json out = {{"ociVersion", "1.0.0"},
               {"hostname", facts.process.hostname},
@@ -154,7 +154,7 @@ Result<json> oci_spec(const ContainerFacts& facts) {
               {"process", process(facts, *capabilities)},
               {"mounts", mounts_part(facts.mounts)},
               {"linux", linux_part(facts)}};
-  if (!seccomp->is_null()) out["linux"]["seccomp"] = *seccomp;
+  if (!seccomp->is_null()) out["linux"]["seccomp"] = *std::move(seccomp);
   for (const auto& label : facts.annotations) out["annotations"][label.key()] = label.value();
   return out;
 }

@@ -21,9 +21,10 @@ Names names_at(const json& object, const char* key) {
   return found == object.end() || found->is_null() ? Names{} : found->get<Names>();
 }
 
-json object_at(const json& rule, const char* key) {
+const json& object_at(const json& rule, const char* key) {
+  static const json kEmpty = json::object();
   const auto found = rule.find(key);
-  return found == rule.end() || found->is_null() ? json::object() : *found;
+  return found == rule.end() || found->is_null() ? kEmpty : *found;
 }
 
 bool has(const Names& names, const std::string& name) {
@@ -42,7 +43,7 @@ bool is_at_least(const SeccompMachine& machine, const json& minimum) {
 }
 
 bool is_excluded(const json& rule, const Names& capabilities, const SeccompMachine& machine) {
-  const json excludes = object_at(rule, "excludes");
+  const json& excludes = object_at(rule, "excludes");
   const Names caps = names_at(excludes, "caps");
   return has(names_at(excludes, "arches"), machine.name) ||
          std::any_of(caps.begin(), caps.end(), [&](const auto& cap) { return has(capabilities, cap); }) ||
@@ -50,7 +51,7 @@ bool is_excluded(const json& rule, const Names& capabilities, const SeccompMachi
 }
 
 bool is_included(const json& rule, const Names& capabilities, const SeccompMachine& machine) {
-  const json includes = object_at(rule, "includes");
+  const json& includes = object_at(rule, "includes");
   const Names caps = names_at(includes, "caps"), arches = names_at(includes, "arches");
   return (arches.empty() || has(arches, machine.name)) &&
          std::all_of(caps.begin(), caps.end(), [&](const auto& cap) { return has(capabilities, cap); }) &&
@@ -97,7 +98,8 @@ json converted_rule(const json& rule) {
 }
 
 json converted(const json& profile, const Names& capabilities, const SeccompMachine& machine) {
-  const json rules = profile.value("syscalls", json::array());
+  const json no_rules = json::array();
+  const json& rules = profile.contains("syscalls") ? profile.at("syscalls") : no_rules;
   const std::string action = profile.value("defaultAction", "");
   if (action.empty() && rules.empty()) return nullptr;
   json out = {{"defaultAction", action}, {"syscalls", json::array()}};
