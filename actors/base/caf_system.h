@@ -10,9 +10,6 @@ struct SystemConfig : caf::actor_system_config {
   SystemConfig();  // schedules the actors by a RunQueue
 };
 
-// One actor can have a worker in reserve, so that busy actors do not delay it. A test's scheduler ignores this.
-void set_urgent_actor(caf::actor_system& system, caf::actor_id actor);
-
 // CAF leaves a reference to the system's logger in every thread that spawns, and the system's destructor waits until
 // the last such thread has ended or is the one that destroys it. So whoever spawns does it on a thread of its own.
 template <class Work>

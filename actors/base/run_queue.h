@@ -1,15 +1,17 @@
-// RunQueue: the jobs that wait for a worker thread, first in, first out.
+// RunQueue: the jobs that wait for a worker thread, first in, first out within each of three classes.
 //
-// At most `places` ordinary jobs run at a time. Urgent jobs go first and need no place, so with one worker more than
-// places, they never wait for the end of an ordinary job.
+// At most `places` ordinary or bulk jobs run at a time. Urgent jobs go first and need no place, so with one worker more
+// than places, they never wait for the end of another job. While ordinary jobs wait, bulk jobs get one turn in
+// kBulkEvery.
 //
-// Waking a thread costs more than most steps of an actor, and most steps end by making one other actor runnable. So the
-// first job that a worker adds during a step wakes nobody: that worker returns for it. In case the step goes on for
-// long, one idle worker (the standby) looks at the queue after `patience`. Without a standby, every job wakes a worker.
-// A worker is the standby only while others take jobs, so an idle queue causes no wake-ups. Threads: any.
+// Waking a thread costs more than most steps of an actor. So while a worker is in a step, a few new jobs wake nobody:
+// that worker returns for them. In case the step goes on for long, one idle worker (the standby) looks at the queue
+// after `patience`. Without a standby, every job wakes a worker. A worker is the standby only while others take jobs,
+// so an idle queue causes no wake-ups. Threads: any.
 #pragma once
 #include <chrono>
 #include <condition_variable>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <mutex>
@@ -17,50 +19,54 @@
 
 namespace skein {
 
+enum class JobClass : unsigned char { urgent, ordinary, bulk };
+
 template <class Job>
 class RunQueue {
  public:
+  static constexpr unsigned kBulkEvery = 16;
+  static constexpr std::size_t kFewJobs = 8;
+
   // Each worker thread owns one.
   struct Worker {
-    bool has_added = false;  // during its current step
+    bool is_running = false;
     bool has_place = false;
     std::uint64_t seen = 0;  // `taken_` at its last look
   };
 
   RunQueue(unsigned places, std::chrono::microseconds patience) : patience_{patience}, free_places_{places} {}
 
-  // `from`: the calling worker; null on other threads.
-  void push(Job job, Worker* from, bool is_urgent = false) {
+  void push(Job job, JobClass kind = JobClass::ordinary) {
     std::unique_lock lock{mutex_};
-    (is_urgent ? urgent_ : ordinary_).push_back(std::move(job));
-    const bool is_first = from != nullptr && !std::exchange(from->has_added, true);
-    if (!is_first || !has_standby_) wake_one(lock);
+    (kind == JobClass::urgent ? urgent_ : kind == JobClass::bulk ? bulk_ : ordinary_).push_back(std::move(job));
+    if (!can_wait()) wake_one(lock);
   }
 
   Job pop(Worker& worker) {
     std::unique_lock lock{mutex_};
-    if (worker.has_place) ++free_places_;
+    end_step(worker);
     while (!can_start_one()) wait(worker, lock);
-    worker = {.has_place = urgent_.empty(), .seen = ++taken_};
+    ++running_;
+    worker = {.is_running = true, .has_place = urgent_.empty(), .seen = ++taken_};
     if (worker.has_place) --free_places_;
-    std::deque<Job>& jobs = worker.has_place ? ordinary_ : urgent_;
+    std::deque<Job>& jobs = worker.has_place ? next_with_place() : urgent_;
     Job job = std::move(jobs.front());
     jobs.pop_front();
-    wake_one(lock);  // further jobs may have counted on this worker
+    if (!can_wait()) wake_one(lock);
     return job;
   }
 
   // For a worker that will not call pop() again.
   void leave(const Worker& worker) {
     std::unique_lock lock{mutex_};
-    if (worker.has_place) ++free_places_;
+    end_step(worker);
     wake_one(lock);
   }
 
   // Removes jobs without running them; empty: none is left.
   std::deque<Job> drain() {
     const std::lock_guard lock{mutex_};
-    return std::exchange(urgent_.empty() ? ordinary_ : urgent_, {});
+    return std::exchange(urgent_.empty() ? next_with_place() : urgent_, {});
   }
 
   bool has_standby() const {
@@ -69,7 +75,18 @@ class RunQueue {
   }
 
  private:
-  bool can_start_one() const { return !urgent_.empty() || (!ordinary_.empty() && free_places_ > 0); }
+  bool can_start_one() const { return !urgent_.empty() || (ordinary_.size() + bulk_.size() > 0 && free_places_ > 0); }
+  bool can_wait() const { return running_ > 0 && has_standby_ && ordinary_.size() + bulk_.size() <= kFewJobs; }
+
+  void end_step(const Worker& worker) {
+    if (worker.is_running) --running_;
+    if (worker.has_place) ++free_places_;
+  }
+
+  std::deque<Job>& next_with_place() {
+    if (bulk_.empty() || ordinary_.empty()) return bulk_.empty() ? ordinary_ : bulk_;
+    return ++contested_ % kBulkEvery == 0 ? bulk_ : ordinary_;
+  }
 
   void wait(Worker& worker, std::unique_lock<std::mutex>& lock) {
     const bool others_work = std::exchange(worker.seen, taken_) != taken_;
@@ -95,10 +112,11 @@ class RunQueue {
   const std::chrono::microseconds patience_;
   mutable std::mutex mutex_;  // guards all below
   std::condition_variable sleepers_, standby_;
-  std::deque<Job> ordinary_, urgent_;
+  std::deque<Job> urgent_, ordinary_, bulk_;
+  unsigned contested_ = 0;  // turns for which both ordinary and bulk jobs waited
   unsigned free_places_;
   std::uint64_t taken_ = 0;
-  unsigned asleep_ = 0;
+  unsigned running_ = 0, asleep_ = 0;
   bool has_standby_ = false;
 };
 

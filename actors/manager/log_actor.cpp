@@ -11,7 +11,6 @@
 #include <optional>
 #include <utility>
 
-#include "actors/base/caf_system.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_state.h"
@@ -478,10 +477,6 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
 
 }  // namespace
 
-LogActor spawn_log(caf::actor_system& system, LogArgs args) {
-  LogActor actor = system.spawn(log, std::move(args));
-  set_urgent_actor(system, actor.id());  // heartbeats must not wait for other actors
-  return actor;
-}
+LogActor spawn_log(caf::actor_system& system, LogArgs args) { return system.spawn(log, std::move(args)); }
 
 }  // namespace skein

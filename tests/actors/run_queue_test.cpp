@@ -30,8 +30,8 @@ class QueueWorkers {
     for (std::size_t n = 0; n < threads_.size(); ++n) from_outside({});
   }
 
-  void from_outside(Step step, bool is_urgent = false) { queue_.push(std::move(step), nullptr, is_urgent); }
-  void from_step(Step step) { queue_.push(std::move(step), &own_); }
+  void from_outside(Step step, JobClass kind = JobClass::ordinary) { queue_.push(std::move(step), kind); }
+  void from_step(Step step) { queue_.push(std::move(step)); }
   bool has_standby() const { return queue_.has_standby(); }
 
   // Returns when `count` workers have been busy at the same time.
@@ -50,8 +50,31 @@ class QueueWorkers {
 TEST(RunQueue, JobsLeaveInTheOrderOfTheirArrival) {
   RunQueue<int> queue{1, std::chrono::hours{1}};
   RunQueue<int>::Worker worker;
-  for (int job = 0; job < 4; ++job) queue.push(job, job % 2 == 0 ? nullptr : &worker);
+  for (int job = 0; job < 4; ++job) queue.push(job);
   for (int job = 0; job < 4; ++job) EXPECT_EQ(queue.pop(worker), job);
+}
+
+TEST(RunQueue, BulkJobsLetOthersPassAndAreNotStarved) {
+  using Queue = RunQueue<JobClass>;
+  Queue queue{1, std::chrono::hours{1}};
+  Queue::Worker worker;
+  for (const JobClass kind : {JobClass::bulk, JobClass::ordinary})
+    for (int job = 0; job < 1000; ++job) queue.push(kind, kind);
+  for (unsigned turn = 1; turn <= 1000; ++turn)
+    ASSERT_EQ(queue.pop(worker) == JobClass::bulk, turn % Queue::kBulkEvery == 0) << turn;
+}
+
+TEST(RunQueue, ShortJobsNeverWaitForTheStandbysTimer) {
+  std::atomic<int> steps = 0;
+  QueueWorkers workers{3, std::chrono::hours{1}};
+  for (int round = 1; round <= 2000; ++round) {
+    workers.from_outside([&steps] {
+      ++steps;
+      steps.notify_one();
+    });
+    steps.wait(round - 1);
+  }
+  EXPECT_EQ(steps, 2000);
 }
 
 TEST(RunQueue, AChainOfStepsStaysOnOneThread) {
@@ -86,10 +109,10 @@ TEST(RunQueue, ALongStepDoesNotHoldUpTheJobThatItHasAdded) {
   }
 }
 
-TEST(RunQueue, JobsFromOutsideReachAllWorkersWithoutTheStandbysTimer) {
+TEST(RunQueue, JobsFromOutsideReachAllWorkers) {
   std::atomic<int> steps = 0;
   {
-    QueueWorkers workers{4, std::chrono::hours{1}};
+    QueueWorkers workers{4, std::chrono::microseconds{200}};
     for (int round = 0; round < 200; ++round) {
       workers.from_outside([&steps] { ++steps; });
       workers.occupy(4);
@@ -102,14 +125,14 @@ TEST(RunQueue, AnUrgentJobRunsWhileOrdinaryOnesHoldAllPlaces) {
   std::latch two_run{2}, may_end{1};
   std::atomic<int> begun = 0;
   std::promise<int> begun_before_it;
-  QueueWorkers workers{2, std::chrono::hours{1}, 1};
+  QueueWorkers workers{2, std::chrono::microseconds{200}, 1};
   for (int n = 0; n < 5; ++n)
     workers.from_outside([&] {
       if (++begun <= 2) two_run.count_down();
       may_end.wait();
     });
   two_run.wait();
-  workers.from_outside([&] { begun_before_it.set_value(begun); }, true);
+  workers.from_outside([&] { begun_before_it.set_value(begun); }, JobClass::urgent);
   EXPECT_EQ(begun_before_it.get_future().get(), 2);
   may_end.count_down();
 }
