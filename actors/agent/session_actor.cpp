@@ -23,7 +23,7 @@ namespace skein {
 namespace {
 
 constexpr int kReportsPerMessage = 1000;
-constexpr std::int64_t kTicks = 20;  // in a period, at which heartbeats are sent
+constexpr std::int64_t kTicks = 10;  // in a period, at which heartbeats are sent
 
 enum class Phase : unsigned char { resting, asking, attending, removed };
 
@@ -342,6 +342,7 @@ void on_message(SessionSelf self, const FromManager& from) {
   SessionState& state = self->state;
   if (from.attempt != state.attempt || state.phase == Phase::resting || state.phase == Phase::removed) return;
   const wire::ToAgent& message = *from.message;
+  state.unanswered = 0;  // the answers of a busy leader wait behind its other messages
   switch (message.body_case()) {
     case wire::ToAgent::kWelcome:
       return on_welcome(self, message.welcome());
@@ -354,7 +355,6 @@ void on_message(SessionSelf self, const FromManager& from) {
     case wire::ToAgent::kNetworks:
       return on_networks(self, plan::network_changes_in(from.message));
     case wire::ToAgent::kHeartbeat:
-      state.unanswered = 0;
       return state.search->found();
     case wire::ToAgent::kReadLogs:
       return state.logs->read_here(message.read_logs(), state.to_manager);

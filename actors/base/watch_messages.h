@@ -20,7 +20,8 @@ struct MachineVerdict {
   plan::Suspect::State state = plan::Suspect::State::well;
   std::size_t witnesses = 0;  // that get no answer from it
 };
-using WatchListener = serves<void(WatchOrder), void(MachineVerdict)>;
+struct OthersArrive {};  // to a node without a session (plan::TermArrivals)
+using WatchListener = serves<void(WatchOrder), void(MachineVerdict), void(OthersArrive)>;
 
 // The state of a node; sent whenever one of these fields changes.
 struct NodeStands {
@@ -46,6 +47,7 @@ using WatchActor = serves<void(NodeStands), void(NodesFound), void(WatchTick)>;
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::WatchOrder)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MachineVerdict)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::OthersArrive)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NodeStands)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NodesFound)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::WatchAgain)

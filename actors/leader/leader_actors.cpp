@@ -60,7 +60,8 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   reaper_ = spawn_reaper(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, args_.node_id});
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
-  watch_ = spawn_watch(parent_, args_.node_id);
+  turns_ = spawn_turns(parent_);
+  watch_ = spawn_watch(parent_, args_.node_id, args_.seed->nodes);
   if (args_.world->certificates)
     certificates_ = spawn_certificates(parent_, {args_.node_id, args_.world, args_.log, args_.seed});
   revert_ = spawn_revert(parent_, {args_.node_id, args_.world, args_.self, read_});
@@ -148,7 +149,7 @@ void LeaderActors::start_service(const std::string& id, ServicePtr service,
                                  std::vector<std::pair<TaskPtr, SpecPtr>> tasks) {
   service_actors_[id] =
       spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log, args_.world,
-                              ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr});
+                              ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr, turns_});
 }
 
 TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const {

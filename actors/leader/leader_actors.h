@@ -28,6 +28,7 @@
 #include "actors/leader/problems_actor.h"
 #include "actors/leader/reaper_actor.h"
 #include "actors/leader/revert_actor.h"
+#include "actors/leader/turn_actor.h"
 #include "actors/plan/node/root_change.h"
 #include "actors/plan/service/node_audience.h"
 
@@ -116,6 +117,7 @@ class LeaderActors {
   SchedulerActor scheduler_;
   ReaperActor reaper_;
   WatchActor watch_;
+  TurnActor turns_;
   CatalogActor catalog_;
   RoutesActor routes_;
   bool has_had_routes_ = false;  // in this term; until then the routes actor gets no records

@@ -191,6 +191,7 @@ FullNodeActor::behavior_type node_behavior(Self self, const NodeArgs& args) {
         if (self->state.to_agent) self->state.to_agent->put(order.message);
       },
       [self](const MachineVerdict& machine) { on_machine(self, machine); },
+      [self](OthersArrive) { self->state.liveness->others_arrive(steady_ns(self)); },
       [self](const CatalogTold& told) {
         if (self->state.to_agent && self->state.follows_catalog) self->state.to_agent->put(told.message);
       },

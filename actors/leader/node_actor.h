@@ -15,6 +15,7 @@
 //              ReportRefused        from a task's decision: the log could not take it, try again
 //              WatchOrder           from the watch actor: which machines its agent is to watch
 //              MachineVerdict       likewise: its own machine is silent, answers again, or is gone for good
+//              OthersArrive         likewise: it gets more time to open its session
 //              SpendBudget          from itself: what its agent said and had to wait is due (node_budget.h)
 //              CatalogTold          from the catalog actor: for an agent that follows the catalog
 //              AccessesWritten      from itself: the log has what its agent said of accesses

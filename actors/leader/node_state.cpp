@@ -126,6 +126,7 @@ void arm(Self self) {
   std::int64_t due = state.liveness->look_at_ns();
   if (due == 0) due = give_up_at_ns(self);
   if (due == 0 || (state.look_at_ns != 0 && state.look_at_ns <= due)) return;
+  if (due - steady_ns(self) > 2 * kSecondNs) due -= due % kSecondNs;  // so the timers of many nodes fire together
   state.look_at_ns = due;
   self->delayed_send(self, std::chrono::nanoseconds{std::max<std::int64_t>(0, due - steady_ns(self))},
                      LookAtNode{++state.timer});

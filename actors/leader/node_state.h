@@ -65,8 +65,8 @@ struct NodeState {
 };
 
 // Adds the messages that only the actor itself, the watch actor and the catalog actor send.
-using FullNodeActor = NodeActor::extend_with<
-    serves<void(WatchOrder), void(MachineVerdict), void(SpendBudget), void(CatalogTold), void(AccessesWritten)>>;
+using FullNodeActor = NodeActor::extend_with<serves<void(WatchOrder), void(MachineVerdict), void(OthersArrive),
+                                                    void(SpendBudget), void(CatalogTold), void(AccessesWritten)>>;
 using Self = FullNodeActor::stateful_pointer<NodeState>;
 
 inline const Node& node_of(Self self) { return *self->state.writer->state(); }

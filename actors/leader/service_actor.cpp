@@ -65,7 +65,7 @@ Origin origin_for(ServiceSelf self, const plan::Grounds& grounds) {
 void queue_reconcile(ServiceSelf self) {
   if (self->state.reconcile_queued) return;
   self->state.reconcile_queued = true;
-  self->send(self, ReconcileNow{0});
+  self->send(self->state.args.turns, WantTurn{ServiceActor{self}});
 }
 
 void arm(ServiceSelf self, std::int64_t at_ns) {

@@ -6,13 +6,13 @@
 //              TaskChanged           one of its tasks after a record
 //              NodesChanged          the node table; without an id if the changes did not concern it (node_audience.h)
 //              AskTask               something for one of its tasks: wakes that task's actor
-//              ReconcileNow          from itself: changes have been taken in, look at the whole
+//              ReconcileNow          from the turn actor, or a timer: plan for all changes so far
 //              Passivated                 a task's actor has nothing left to do
 //              RollBackEnded         leadership has carried out its RollBack, or says why not
 //              TrafficCounted        requests of its tasks, by which its canary is judged
 //              ProposalResult        of its own proposals
 // sends        Propose to the log; Ask<Task> to its tasks' actors; to leadership RollBack, and ServiceGone when nothing
-//              is left
+//              is left; WantTurn to the turn actor
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
 // at rest      a service in which nothing is to be done lets go of its tasks after kPassivateAfter and reads them from
 // the
@@ -29,6 +29,7 @@
 #include <vector>
 
 #include "actors/base/messages.h"
+#include "actors/leader/turn_actor.h"
 
 namespace caf {
 class local_actor;
@@ -49,6 +50,7 @@ struct ServiceArgs {
   std::string node_id;                                         // this manager's
   std::function<void(std::function<void(const View&)>)> read;  // LeaderSeed's
   bool is_new = false;                                         // `service` is as its first record has made it
+  TurnActor turns;
 };
 
 ServiceActor spawn_service(caf::local_actor& parent, ServiceArgs args);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/plan/node/term_arrivals.h"
 
 namespace skein {
 namespace {
@@ -19,11 +20,13 @@ constexpr std::chrono::milliseconds kGather{100};  // collects changes of the ri
 struct Listener {
   std::uint64_t session = 0;
   WatchListener node;
+  bool attends = false;
 };
 
 struct WatchState {
   static inline const char* name = "watch";
   std::optional<plan::LivenessWatch> watch;
+  std::optional<plan::TermArrivals> arrivals;
   std::map<std::string, Listener> listeners;  // by node
   bool gathering = false;
   std::uint64_t timer = 0;      // number of the current timer; older ones are ignored
@@ -66,11 +69,18 @@ void look(WatchSelf self) {
     self->delayed_send(self, kGather, WatchTick{});
 }
 
+void note_arrival(WatchSelf self, const std::string& node_id) {
+  if (!self->state.arrivals->arrived(node_id, steady_ns(self))) return;
+  for (const auto& [id, listener] : self->state.listeners)
+    if (!listener.attends) self->send(listener.node, OthersArrive{});
+}
+
 void on_node(WatchSelf self, const NodeStands& node) {
   WatchState& state = self->state;
   if (node.listener) {
-    state.listeners[node.node_id] = {node.session, node.listener};
+    state.listeners[node.node_id] = {node.session, node.listener, node.now.attends};
     state.watch->node_is(node.node_id, node.now);
+    if (node.now.attends) note_arrival(self, node.node_id);
   } else {
     state.watch->node_gone(node.node_id);
   }
@@ -89,8 +99,10 @@ void on_tick(WatchSelf self, WatchTick tick) {
   look(self);
 }
 
-WatchActor::behavior_type watch_behavior(WatchSelf self, const std::string& node_id) {
+WatchActor::behavior_type watch_behavior(WatchSelf self, const std::string& node_id,
+                                         const std::set<std::string>& nodes) {
   crash_loudly(self);
+  self->state.arrivals.emplace(nodes, steady_ns(self));
   self->state.watch.emplace(node_id);
   return {
       [self](const NodeStands& node) { on_node(self, node); },
@@ -104,8 +116,10 @@ WatchActor::behavior_type watch_behavior(WatchSelf self, const std::string& node
 
 }  // namespace
 
-WatchActor spawn_watch(caf::local_actor& parent, const std::string& node_id) {
-  return parent.spawn(watch_behavior, node_id);
+WatchActor spawn_watch(caf::local_actor& parent, const std::string& node_id, const std::vector<NodePtr>& nodes) {
+  std::set<std::string> ids;
+  for (const NodePtr& node : nodes) ids.insert(node->id());
+  return parent.spawn(watch_behavior, node_id, std::move(ids));
 }
 
 }  // namespace skein

@@ -22,6 +22,7 @@ void Liveness::change_rules(LivenessRules rules, std::int64_t now_ns) {
 
 void Liveness::opened(std::int64_t now_ns) {
   phase_ = Phase::attending;
+  postponed_ns_ = 0;
   heard(now_ns);
 }
 
@@ -33,6 +34,11 @@ void Liveness::closed(std::int64_t now_ns) {
   if (down() || phase_ == Phase::returning) return;
   phase_ = Phase::returning;
   since_ns_ = now_ns;
+}
+
+// An agent needs this long for its next attempt, whatever the heartbeat period is.
+void Liveness::others_arrive(std::int64_t now_ns) {
+  if (phase_ == Phase::absent || phase_ == Phase::returning) postponed_ns_ = now_ns + LivenessRules{}.arrival_ns();
 }
 
 NewStatus Liveness::left() {

@@ -49,6 +49,7 @@ class Liveness {
   void opened(std::int64_t now_ns);                      // a session: the node is ready
   void heard(std::int64_t now_ns);                       // anything, in the session
   void closed(std::int64_t now_ns);                      // the session, by the other side or the connection's end
+  void others_arrive(std::int64_t now_ns);               // the leader is busy with their sessions (term_arrivals.h)
   NewStatus left();                                      // the node said that it leaves for good
   NewStatus gone(std::string why, std::int64_t now_ns);  // it is down, perhaps before it has missed its heartbeats
   std::optional<NewStatus> look(std::int64_t now_ns);

@@ -14,6 +14,9 @@ namespace {
 
 // Messages that were held up arrive together, and look like a clock that is behind.
 constexpr std::int64_t kDiffersFor_ns = 3 * kSecondNs;
+// So do messages that wait for a busy leader. But their delays vary, and the error of a clock does not.
+constexpr std::int64_t kSameError_ns = kSecondNs / 10;
+constexpr std::int64_t kDelayMax_ns = 60 * kSecondNs;
 // A late message of a daemon that has been restarted causes two returns.
 constexpr int kReturnsOfTwoMachines = 3;
 constexpr std::int64_t kReturnsForgotten_ns = 30 * kSecondNs;
@@ -33,7 +36,12 @@ bool NodeWarnings::hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns) {
     differs_since_ns_.reset();
     return false;
   }
-  if (!differs_since_ns_) differs_since_ns_ = steady_ns;
+  const bool may_be_delay = ahead_ns < 0 && ahead_ns > -kDelayMax_ns;
+  const bool varies = std::abs(ahead_ns / 2 - differs_by_ns_ / 2) > kSameError_ns / 2;
+  if (!differs_since_ns_ || (may_be_delay && varies)) {
+    differs_since_ns_ = steady_ns;
+    differs_by_ns_ = ahead_ns;
+  }
   if (steady_ns - *differs_since_ns_ < kDiffersFor_ns) return false;
   differs_since_ns_.reset();
   ahead_ns_ = ahead_ns;

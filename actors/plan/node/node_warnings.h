@@ -37,9 +37,10 @@ class NodeWarnings {
   bool hear_hello(const wire::AgentHello& hello, std::int64_t steady_ns);
 
   std::optional<std::int64_t> differs_since_ns_;
-  std::int64_t ahead_ns_ = 0;  // as reported; 0: the clock is right
-  std::deque<Agent> agents_;   // those that had the session last; the current one is first
-  int returns_ = 0;            // of agents that had lost the session to another
+  std::int64_t differs_by_ns_ = 0;  // at that time
+  std::int64_t ahead_ns_ = 0;       // as reported; 0: the clock is right
+  std::deque<Agent> agents_;        // those that had the session last; the current one is first
+  int returns_ = 0;                 // of agents that had lost the session to another
   std::int64_t returned_ns_ = 0;
   std::int64_t reported_ns_ = 0;
   std::string machines_;  // as reported; empty: there is one
