@@ -20,7 +20,7 @@ set(skein_release_tests
     # a leader killed at each step of an order, a renewal under load, Chromium
     acme_orders_test
     # endurance
-    age_test oversized_requests_test silent_machine_test
+    age_test oversized_requests_test silent_machine_test many_nodes_test
     # tests of the simulator itself
     mutants_test simulate)
 
