@@ -6,7 +6,7 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
 leader's API says so. With several sizes, it ends with the ratios of the leader's CPU times.
 Needs the target skein_simulated_workers, which shares the machine with the managers.
-SKEIN_TASKS_OF_A_WORKER sets another number of tasks.
+SKEIN_TASKS_OF_A_WORKER sets another number of tasks. SKEIN_BUSY_LOOPS programs compete with the new leader for the CPU.
 """
 import concurrent.futures
 import contextlib
@@ -25,9 +25,11 @@ import lab
 import takeover_times
 
 TASKS_OF_A_WORKER = int(os.environ.get("SKEIN_TASKS_OF_A_WORKER", "100"))
+BUSY_LOOPS = int(os.environ.get("SKEIN_BUSY_LOOPS", "0"))
 REPLICAS = 50
 STEP_SECONDS = 1800
 IDLE_SECONDS = 10
+SETTLE_SECONDS = 7  # before a step: the last one's work ends, and actors release their tasks, at every size
 
 
 def spread_over_addresses(netns: str) -> None:
@@ -87,6 +89,18 @@ def poll(condition: Callable[[], object]) -> None:
         time.sleep(max(0.02, 0.02 * (time.monotonic() - began)))
 
 
+@contextlib.contextmanager
+def busy_loops() -> Iterator[None]:
+    command = ["timeout", str(STEP_SECONDS), "sh", "-c", "while :; do :; done"]
+    loops = [subprocess.Popen(command, start_new_session=True) for _ in range(BUSY_LOOPS)]
+    try:
+        yield
+    finally:
+        for each in loops:
+            each.terminate()
+            each.wait()
+
+
 class Cluster:
     def __init__(self, managers: list[lab.Daemon], workers: Workers, size: int) -> None:
         self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
@@ -95,6 +109,7 @@ class Cluster:
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
+        time.sleep(SETTLE_SECONDS)
         cpu = {each: takeover_times.cpu(each.process) for each in self.managers}
         received, began = self.workers.bytes_received(), time.monotonic()
         yield
@@ -130,7 +145,6 @@ class Cluster:
             self.workers.ask("join %d" % self.size)
             poll(lambda: self.workers.ask()[2] >= self.size)
             poll(lambda: self.ready_nodes() == self.size + len(self.managers))
-        time.sleep(IDLE_SECONDS / 2)  # the last joins are announced
         with self.step("idle"):
             time.sleep(IDLE_SECONDS)
         with self.step("place all tasks"):
@@ -143,7 +157,7 @@ class Cluster:
             self.workers.ask("replace %d" % (self.size // 10))
             self.wait_until_running([0, self.tasks])
         sessions = self.workers.ask()[2]
-        with self.step("kill the leader"):
+        with self.step("kill the leader"), busy_loops():
             self.leader.kill()
             self.managers.remove(self.leader)
             takeover_times.write(self.managers[0])
@@ -151,8 +165,8 @@ class Cluster:
             poll(lambda: self.workers.ask()[2] >= sessions + self.size)
             self.wait_until_running([0, self.tasks])
         terms = sum(each.log().count("leader: term started") for each in self.managers)
-        if terms != 1:
-            print("the two other managers have led %d terms, where one is expected" % terms)
+        down = sum(each.log().count("status=down") for each in self.managers)
+        print("terms since: %d; nodes counted as down, the killed one included: %d" % (terms, down))
 
 
 def measure(size: int) -> dict[str, float]:

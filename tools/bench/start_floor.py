@@ -28,6 +28,8 @@ from task_times import MANY, Bench
 CLONE_NEWNS = 0x20000
 UNIFIED = "/sys/fs/cgroup/unified"
 SETTLE_SECONDS = 2  # the kernel frees namespaces and cgroups in the background
+COLUMNS = ("time", "CPU", "kernel", "skeind")  # the last two are parts of the CPU time; skeind's is in user mode
+Seconds = list[float]
 Start = Callable[[Path], None]
 run = partial(subprocess.run, check=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
 
@@ -64,14 +66,25 @@ def hide_unified_tree() -> None:
     run(["mount", "-t", "tmpfs", "tmpfs", UNIFIED])
 
 
-def measured(work: Callable[[], object]) -> tuple[float, float]:
+def ticks_as_seconds(path: str, *fields: int) -> float:
+    words = Path(path).read_text().split()
+    return sum(int(words[field]) for field in fields) / os.sysconf("SC_CLK_TCK")
+
+
+def counters(daemon_pid: int) -> Seconds:
+    """In the order of COLUMNS. This process does not count."""
+    kernel = ticks_as_seconds("/proc/stat", 3, 6, 7) - os.times().system
+    return [time.monotonic(), machine_cpu_seconds(), kernel, ticks_as_seconds("/proc/%d/stat" % daemon_pid, 13)]
+
+
+def measured(work: Callable[[], object], daemon_pid: int) -> Seconds:
     time.sleep(SETTLE_SECONDS)
-    cpu, began = machine_cpu_seconds(), time.monotonic()
+    before = counters(daemon_pid)
     work()
-    return time.monotonic() - began, machine_cpu_seconds() - cpu
+    return [end - begin for begin, end in zip(before, counters(daemon_pid), strict=True)]
 
 
-def without_daemon(config: Any, start: Start, home: str, cgroup: str) -> tuple[float, float]:
+def without_daemon(config: Any, start: Start, home: str, cgroup: str, daemon_pid: int) -> Seconds:
     folder = Path(tempfile.mkdtemp(dir=home))
     bundles = [folder / ("floor%d" % number) for number in range(MANY)]
     for bundle in bundles:
@@ -79,7 +92,7 @@ def without_daemon(config: Any, start: Start, home: str, cgroup: str) -> tuple[f
         config["linux"]["cgroupsPath"] = cgroup + "/" + bundle.name
         (bundle / "config.json").write_text(json.dumps(config))
     with ThreadPoolExecutor(8) as pool:
-        seconds = measured(lambda: list(pool.map(start, bundles)))
+        seconds = measured(lambda: list(pool.map(start, bundles)), daemon_pid)
         list(pool.map(lambda each: run(["crun", *crun_options(each), "delete", "-f", each.name]), bundles))
     return seconds
 
@@ -96,10 +109,10 @@ def configurations(daemon: lab.Daemon) -> tuple[Any, Any]:
     return example, task
 
 
-def one_round() -> dict[str, tuple[float, float]]:
+def one_round() -> dict[str, Seconds]:
     with lab.Lab() as place:
         daemon = place.daemon().start().swarm()
-        bench = Bench(daemon)
+        bench, pid = Bench(daemon), daemon.process.pid
         bench.create("first", 1)  # compiles the filter
         bench.remove("first")
         bench.create("model", 1)
@@ -107,10 +120,10 @@ def one_round() -> dict[str, tuple[float, float]]:
         ways = {"crun, its example": (example, by_crun), "crun, confined as a task": (task, by_crun),
                 "the same under conmon": (task, by_conmon)}
         with ProcessPoolExecutor(1, initializer=hide_unified_tree) as apart:
-            rows = {what: apart.submit(without_daemon, config, start, daemon.home, daemon.cgroup).result()
+            rows = {what: apart.submit(without_daemon, config, start, daemon.home, daemon.cgroup, pid).result()
                     for what, (config, start) in ways.items()}
         bench.remove("model")
-        return rows | {"tasks of Skein": measured(lambda: bench.create("many", MANY))}
+        return rows | {"tasks of Skein": measured(lambda: bench.create("many", MANY), pid)}
 
 
 def main(rounds: int) -> None:
@@ -119,8 +132,8 @@ def main(rounds: int) -> None:
         for what, seconds in one_round().items():
             rows[what].append(seconds)
     for what, values in rows.items():
-        report("time", what, [each[0] for each in values])
-        report("CPU", what, [each[1] for each in values])
+        for at, column in enumerate(COLUMNS):
+            report(column, what, [each[at] for each in values])
 
 
 if __name__ == "__main__":
