@@ -52,7 +52,8 @@ int bound_socket(PortConfig::Protocol protocol, const std::string& on, std::uint
   const int fd = ::socket(own.value.ss_family, type | SOCK_CLOEXEC, protocol == PortConfig::SCTP ? IPPROTO_SCTP : 0);
   CHECK(fd >= 0);
   const int yes = 1;
-  ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  // With this option, the kernel may choose the same port for two UDP sockets.
+  if (port != 0) ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   CHECK(::bind(fd, own.raw(), own.length) == 0);
   return fd;
 }
