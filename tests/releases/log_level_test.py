@@ -143,12 +143,16 @@ class LogLevelTest(unittest.TestCase):
                    "it waits")
 
     def deploy_by_the_old_client(self) -> None:
-        """It tries the deployment on a copy of the state first."""
+        """It tries the deployment on a copy of the state first.
+
+        No task may start in that copy: the client of 0.2 can count it in freed memory, and abort.
+        """
         client = [unpacked("skein", self.first.home), "--host", "unix://%s/control.sock" % self.first.exec_root]
         done = subprocess.run(client + ["stack", "deploy", "--detach", "--resolve-image", "never", "-c", "-", "shop"],
-                              input="services: {web: {image: 'skein/whoami:1'}}", capture_output=True, text=True,
-                              timeout=60, check=False)
+                              input="services: {web: {image: 'skein/whoami:1', deploy: {replicas: 0}}}",
+                              capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
+        self.first.docker("service", "scale", "--detach", "shop_web=1")
         self.first.wait_running("shop_web", 1)
 
 
