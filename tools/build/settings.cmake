@@ -44,6 +44,8 @@ else()
   message(FATAL_ERROR "SKEIN_KIND is '${SKEIN_KIND}'; use release, debug, asan, tsan or arm64")
 endif()
 add_compile_options(${skein_kind_flags})
+# All libraries are static. With -fPIC alone, GCC would inline no function that a shared library could replace.
+add_compile_options(-fno-semantic-interposition)
 add_compile_definitions(SKEIN_VERSION="${PROJECT_VERSION}")
 
 # See skein_batches() in libraries.cmake. Small batches make a whole build slower, and a build after an edit quicker.
