@@ -5,6 +5,7 @@
 #include <absl/status/status.h>
 #include <absl/synchronization/mutex.h>
 #include <grpc/grpc.h>
+#include <grpcpp/server.h>
 #include <grpcpp/support/server_callback.h>
 #include <sanitizer/tsan_interface.h>
 #include <sys/socket.h>
@@ -140,6 +141,19 @@ void grpc::internal::ServerCallbackCall::CallOnCancel(ServerReactor* reactor) {
   static const auto real = replaced_function<void(ServerCallbackCall*, ServerReactor*)>();
   __tsan_acquire(&on_cancel_conditions_remaining_);
   real(this, new Cancellation{reactor, &callbacks_outstanding_});
+}
+
+// A server counts its calls, and its shutdown waits for the last one.
+void grpc::Server::UnrefWithPossibleNotify() {
+  static const auto real = replaced_function<void(Server*)>();
+  __tsan_release(&shutdown_refs_outstanding_);
+  real(this);
+}
+
+void grpc::Server::UnrefAndWaitLocked() {
+  static const auto real = replaced_function<void(Server*)>();
+  real(this);
+  __tsan_acquire(&shutdown_refs_outstanding_);
 }
 
 // The queue by which work on a call or a connection goes to the thread that has its turn. It is exported, but in no
