@@ -191,6 +191,11 @@ LocalState SwarmNode::state() const {
   LocalState state;
   const auto status = role_.status().get();
   if (status->locked) state.kind = LocalState::Kind::locked;
+  if (status->ending && !gateway()) {  // else a manager would tell its users that it is none
+    state.kind = LocalState::Kind::error;
+    state.error = plan::shutting_down().text;
+    return state;
+  }
   if (!status->member) return state;
   const plan::MemberStatus& member = *status->member;
   const std::shared_ptr<Gateway> manager = gateway();

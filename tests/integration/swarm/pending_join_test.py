@@ -1,4 +1,5 @@
 """A `docker swarm join` that waits holds up nothing else, and ends with the daemon or with `swarm leave`."""
+import http.client
 import signal
 import subprocess
 import unittest
@@ -38,6 +39,13 @@ class PendingJoinTest(unittest.TestCase):
             self.assertIn("the node is shutting down", str(joined.result()))
         self.node.start()
         self.assertEqual(self.state(), "inactive")
+
+    def test_a_manager_that_shuts_down_does_not_deny_being_one(self):
+        self.manager.docker("swarm", "init", "--advertise-addr", self.manager.address)
+        self.manager.process.terminate()
+        with self.assertRaises((OSError, http.client.HTTPException)):
+            for _ in range(10000):
+                self.assertNotIn("not a swarm manager", str(self.manager.http("GET", "/nodes")))
 
     def test_a_node_leaves_while_its_join_waits_for_the_leader(self):
         self.manager.docker("swarm", "init", "--listen-addr", "0.0.0.0:2377", "--advertise-addr", "10.77.0.99")
