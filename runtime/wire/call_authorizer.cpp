@@ -3,6 +3,7 @@
 #include <grpc/grpc_security_constants.h>
 #include <grpcpp/security/auth_context.h>
 
+#include <map>
 #include <string_view>
 
 namespace skein {
@@ -13,6 +14,19 @@ std::string_view view_of(const grpc::string_ref& text) { return {text.data(), te
 std::string_view versions_of(const grpc::CallbackServerContext& context) {
   const auto found = context.client_metadata().find(kVersionsKey);
   return found == context.client_metadata().end() ? std::string_view{} : view_of(found->second);
+}
+
+// OpenSSL takes longer to parse a certificate than the leader to carry out a command, and other managers forward each
+// command in a call of its own. Only the parsing is saved: expiry and revocation are checked for every call.
+Result<PeerIdentity> identity_in(std::string_view pem) {
+  constexpr std::size_t kManagersKept = 16;
+  thread_local std::map<std::string, PeerIdentity, std::less<>> managers;
+  if (const auto known = managers.find(pem); known != managers.end()) return known->second;
+  Result<PeerIdentity> read = read_identity(pem);
+  if (!read || read->role != MANAGER) return read;
+  if (managers.size() == kManagersKept) managers.clear();
+  managers.emplace(pem, *read);
+  return read;
 }
 
 }  // namespace
@@ -41,7 +55,7 @@ Result<PeerIdentity> CallAuthorizer::admit(grpc::CallbackServerContext& context,
   PeerIdentity caller;
   const auto shown = context.auth_context()->FindPropertyValues(GRPC_X509_PEM_CERT_PROPERTY_NAME);
   if (!shown.empty()) {
-    Result<PeerIdentity> read = read_identity(view_of(shown.front()));
+    Result<PeerIdentity> read = identity_in(view_of(shown.front()));
     if (!read) return read.refusal();
     caller = *std::move(read);
   }
