@@ -83,7 +83,7 @@ class ThreadedDisk final : public LogDisk {
  private:
   void settle() {
     settling_ = false;
-    log_.settle();
+    if (log_.unsettled()) log_.settle();  // appends during the last call have asked for this one
   }
 
   EventLog& log_;

@@ -13,7 +13,7 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kSettleBytes = std::size_t{1} << 20;
+constexpr std::size_t kSettleBytes = Journal::kBytes / 2;  // the store's flushes delay those of the journal
 
 }  // namespace
 

@@ -10,7 +10,7 @@
 // A log that was closed needs no journal, and versions that know of none can open it. One that was not is refused by
 // them, and by this one if its journal is missing.
 //
-// Taking up is due (unsettled) once a megabyte is pending; nothing happens by time, so an idle log never wakes anybody.
+// Taking up is due (unsettled) once the journal is half full; nothing happens by time, so an idle log wakes nobody.
 // If it fails, appends try it again first and are refused with its refusal. After a failed write to the journal every
 // append is refused until the log is opened again.
 // Threads: as EventLog and LmdbLog; settle() beside append. Errors: as EventLog.

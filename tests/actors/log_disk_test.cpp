@@ -4,6 +4,9 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <functional>
+#include <future>
+#include <utility>
 
 #include "events/store/memory_log.h"
 
@@ -18,10 +21,12 @@ class LazyLog final : public MemoryLog {
   }
   bool unsettled() const override { return left_; }
   void settle() override {
+    if (auto once = std::exchange(meanwhile, nullptr)) once();
     left_ = false;
     ++settled;
   }
   std::atomic<int> settled = 0;
+  std::function<void()> meanwhile;  // called in the first settle()
 
  private:
   std::atomic<bool> left_ = false;
@@ -39,6 +44,22 @@ TEST(LogDiskTest, WhatAppendsLeaveForLaterIsSettledBeforeTheDiskCloses) {
   EXPECT_FALSE(log.unsettled());
   EXPECT_GE(log.settled, 1);
   EXPECT_LE(log.settled, kAppends) << "once for each append at most";
+}
+
+TEST(LogDiskTest, AppendsDuringASettlingCauseNoNeedlessSecondOne) {
+  LazyLog log;
+  std::promise<void> appended;
+  const std::shared_future<void> has_appended = appended.get_future();
+  const auto disk = make_threaded_disk(log);
+  log.meanwhile = [&] {
+    disk->append(std::make_shared<AppendGroup>(), [](const Result<void>&) {});
+    disk->append(std::make_shared<AppendGroup>(), [&](const Result<void>&) { appended.set_value(); });
+    has_appended.wait();
+  };
+  disk->append(std::make_shared<AppendGroup>(), [](const Result<void>&) {});
+  has_appended.wait();
+  disk->close();
+  EXPECT_EQ(log.settled, 1);
 }
 
 }  // namespace

@@ -167,12 +167,12 @@ TEST_F(JournaledPayloadTest, RandomHistoriesAgreeWithAMapAcrossTheEndOfTheRing) 
   }
 }
 
-TEST_F(JournaledLogTest, SettlingIsDueByTheMegabyteAndEmptiesTheJournal) {
+TEST_F(JournaledLogTest, SettlingIsDueAtHalfOfTheJournalAndEmptiesIt) {
   ASSERT_TRUE(log->append(group_of({maker.make()})));
   EXPECT_FALSE(log->unsettled());
   while (!log->unsettled()) ASSERT_TRUE(log->append(group_of({maker.make(1, 50'000)})));
-  EXPECT_GT(maker.last().index.value(), 15u);
-  EXPECT_LT(maker.last().index.value(), 25u);
+  EXPECT_GT(maker.last().index.value(), 35u);
+  EXPECT_LT(maker.last().index.value(), 45u);
   log->settle();
   EXPECT_FALSE(log->unsettled());
   const auto after = crashed();
