@@ -10,11 +10,6 @@ constexpr std::size_t kLeafMax = 128;  // about the root of what a large swarm h
 
 }  // namespace
 
-NodeTable::Key::Key(std::string_view node_id) : id{node_id} {
-  for (std::size_t at = 0; at < sizeof head; ++at)
-    head = head << 8 | (at < id.size() ? static_cast<unsigned char>(id[at]) : 0U);
-}
-
 NodeTable::NodeTable(const std::vector<NodePtr>& nodes) {
   Leaf all;
   for (const NodePtr& node : nodes) all.push_back({Key{node->id()}, node});

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "events/base/id_map.h"
 #include "events/views/view.h"
 
 namespace skein {
@@ -32,7 +33,7 @@ class NodeTable {
  private:
   // Ordered as ids are. `head` has the first eight bytes, so that a search seldom reads a node.
   struct Key {
-    explicit Key(std::string_view node_id);
+    explicit Key(std::string_view node_id) : head{head_of_id(node_id)}, id{node_id} {}
     std::uint64_t head = 0;
     std::string_view id;
     auto operator<=>(const Key&) const = default;

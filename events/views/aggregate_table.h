@@ -5,7 +5,6 @@
 #pragma once
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "events/base/check.h"
+#include "events/base/id_map.h"
 #include "events/views/copy_on_write.h"
 #include "events/views/digest_sum.h"
 #include "events/views/state_digest.h"
@@ -92,7 +92,7 @@ class AggregateTable {
   }
 
   DigestKind kind_;
-  std::map<std::string, Entry, std::less<>> entries_;
+  IdMap<Entry> entries_;
   std::vector<std::string> dirty_;
   DigestSum sum_;
 };

@@ -3,17 +3,16 @@
 #pragma once
 #include <array>
 #include <cstddef>
-#include <functional>
-#include <set>
 #include <string>
 
+#include "events/base/id_map.h"
 #include "events/views/view.h"
 
 namespace skein {
 
 class ChangedIds {
  public:
-  using Ids = std::set<std::string, std::less<>>;
+  using Ids = IdSet;
 
   void note(Aggregate kind, const std::string& id) {
     if (ids_[static_cast<std::size_t>(kind)].insert(id).second) ++count_;

@@ -8,6 +8,10 @@
 namespace skein {
 namespace {
 
+std::uint32_t hash_of_command(std::string_view id) {
+  return static_cast<std::uint32_t>(std::hash<std::string_view>{}(id));
+}
+
 DigestSum digest_of_command(const RememberedCommand& command) {
   if (command.fingerprint().empty()) return DigestSum::of(DigestKind::command, command);
   RememberedCommand covered = command;
@@ -32,7 +36,7 @@ void CommandMemory::note(const Record& record) {
 }
 
 void CommandMemory::note(RememberedCommand command) {
-  if (!by_id_.contains(command.command_id())) remember(std::move(command));
+  if (find(command.command_id()) == nullptr) remember(std::move(command));
 }
 
 void CommandMemory::restore(const RememberedCommand& command) { remember(command); }
@@ -58,20 +62,26 @@ void CommandMemory::write_to(Snapshot& snapshot) const {
 void CommandMemory::remember(RememberedCommand command) {
   if (commands_.size() == kRemembered) forget_oldest();
   sum_ += digest_of_command(command);
-  const RememberedCommand& kept = commands_.emplace_back(std::move(command));
-  by_id_.emplace(kept.command_id(), &kept);
+  by_id_.insert(static_cast<std::uint32_t>((oldest_ + commands_.size()) % kRemembered),
+                hash_of_command(command.command_id()));
+  commands_.push_back(std::move(command));
 }
 
 void CommandMemory::forget_oldest() {
   const RememberedCommand& oldest = commands_.front();
   sum_ -= digest_of_command(oldest);
-  by_id_.erase(oldest.command_id());
+  by_id_.erase(oldest_, hash_of_command(oldest.command_id()));
+  oldest_ = (oldest_ + 1) % kRemembered;
   commands_.pop_front();
 }
 
 const RememberedCommand* CommandMemory::find(std::string_view command_id) const {
-  const auto at = by_id_.find(command_id);
-  return at == by_id_.end() ? nullptr : at->second;
+  const auto numbered = [this](std::uint32_t number) {
+    return &commands_[(number + kRemembered - oldest_) % kRemembered];
+  };
+  const std::uint32_t found = by_id_.find(
+      hash_of_command(command_id), [&](std::uint32_t number) { return numbered(number)->command_id() == command_id; });
+  return found == NumberIndex::kNone ? nullptr : numbered(found);
 }
 
 }  // namespace skein

@@ -5,14 +5,15 @@
 // Fingerprints are not part of the digest, and have a list of their own in snapshots: managers of 0.2 do not keep them.
 #pragma once
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <optional>
 #include <string_view>
-#include <unordered_map>
 
 #include "events/proto/record.pb.h"
 #include "events/proto/state.pb.h"
 #include "events/views/digest_sum.h"
+#include "events/views/number_index.h"
 
 namespace skein {
 
@@ -37,8 +38,9 @@ class CommandMemory {
   void remember(RememberedCommand command);
   void forget_oldest();
 
-  std::deque<RememberedCommand> commands_;  // never moved: by_id_ points into it; by_id_ is for look-up only
-  std::unordered_map<std::string_view, const RememberedCommand*> by_id_;
+  std::deque<RememberedCommand> commands_;
+  NumberIndex by_id_;         // commands are numbered in their order, modulo kRemembered
+  std::uint32_t oldest_ = 0;  // the number of the first one
   DigestSum sum_;
 };
 

@@ -1,10 +1,11 @@
 // FrozenView: the state of a View at one index, taken quickly by the View's owner, and made into a Snapshot later, on
 // any thread.
 //
-// The many (tasks) are bytes here and stay so; the few are as in the snapshot. It costs the owner a copy of the packed
-// tasks: half a second for a million.
+// The many (tasks) are bytes here and stay so; most others are shared with the View. It costs the owner a copy of the
+// packed tasks: half a second for a million.
 #pragma once
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,13 +29,19 @@ inline std::string_view packed_id(const char* task) {
 
 class FrozenView {
  public:
-  FrozenView(Snapshot rest, std::vector<TaskBytes> tasks) : rest_{std::move(rest)}, tasks_{std::move(tasks)} {}
+  struct Shared {
+    int field;  // of Snapshot
+    std::shared_ptr<const google::protobuf::Message> state;
+  };
+  FrozenView(Snapshot rest, std::vector<Shared> shared, std::vector<TaskBytes> tasks)
+      : rest_{std::move(rest)}, shared_{std::move(shared)}, tasks_{std::move(tasks)} {}
 
   LogIndex index() const { return LogIndex{rest_.index()}; }
   std::string to_bytes() const;  // of the Snapshot, tasks in id order
 
  private:
-  Snapshot rest_;  // all but the tasks
+  Snapshot rest_;
+  std::vector<Shared> shared_;
   std::vector<TaskBytes> tasks_;
 };
 

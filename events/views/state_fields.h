@@ -21,17 +21,4 @@ void each_state_in(const google::protobuf::Message& message, const AggregateRow&
     visit(state);
 }
 
-// Add() on the result appends a copy of a state.
-template <class State>
-auto states_to_write(google::protobuf::Message& message, const AggregateRow& row) {
-  return message.GetReflection()->GetMutableRepeatedFieldRef<State>(&message, field_of_kind(message, row));
-}
-
-inline void write_tables(const ViewTables& tables, google::protobuf::Message& out) {
-  each_table(tables, [&]<class State>(const AggregateRow& row, const AggregateTable<State>& table) {
-    const auto states = states_to_write<State>(out, row);
-    for (const auto& state : table.all()) states.Add(*state);
-  });
-}
-
 }  // namespace skein

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/base/id_map.h"
 #include "events/views/aggregates.h"
 #include "events/views/copy_on_write.h"
 
@@ -17,14 +18,6 @@ std::uint32_t hash_of_id(std::string_view id) { return static_cast<std::uint32_t
 
 std::uint32_t hash_of_slot(std::uint32_t service, std::uint64_t slot) {
   return static_cast<std::uint32_t>(XXH3_64bits_withSeed(&slot, sizeof slot, service));
-}
-
-std::uint64_t head_of(std::string_view id) {
-  std::uint64_t head = 0;
-  for (std::size_t i = 0; i < 8; ++i) {
-    head = (head << 8) | (i < id.size() ? static_cast<unsigned char>(id[i]) : 0U);
-  }
-  return head;
 }
 
 // Nothing is left to do for it: it ended, or it is as far as it should be.
@@ -59,7 +52,7 @@ void TaskTable::file(Number task, const PackedTaskKeys& keys) {
   CHECK(!keys.id.empty() && keys.id.size() < 128, "task id does not fit");
   Cell& c = cell(task);
   c.id_hash = hash_of_id(keys.id);
-  c.id_head = head_of(keys.id);
+  c.id_head = head_of_id(keys.id);
   c.slot = keys.slot;
   by_id_.insert(task, c.id_hash);
   c.service = by_service_.join(keys.service_id, task);
@@ -238,7 +231,7 @@ std::vector<TaskTable::Number> TaskTable::in_slot(std::string_view service_id, s
 std::vector<TaskTable::Number> TaskTable::with_prefix(std::string_view prefix) const {
   const std::size_t shared_bytes = std::min<std::size_t>(prefix.size(), 8);
   const std::uint64_t mask = shared_bytes == 0 ? 0 : ~std::uint64_t{0} << (8 * (8 - shared_bytes));
-  const std::uint64_t head = head_of(prefix) & mask;
+  const std::uint64_t head = head_of_id(prefix) & mask;
   std::vector<Number> out;
   for (Number n = 0; n < used_; ++n) {
     const Cell& c = cell(n);

@@ -70,8 +70,8 @@ class View {
   // A state as parts (events/proto/history.proto), each smaller than a snapshot: what changed, or all. from_deltas
   // wants the newest first and ends with the first that is whole. Commands are not in them, so such a View remembers
   // none.
-  StateDelta changes_of(const ChangedIds& changed) const;
-  StateDelta whole_state() const;
+  std::string changes_of(const ChangedIds& changed) const;  // a serialised StateDelta
+  std::string whole_state() const;                          // likewise
   static View from_deltas(std::span<const StateDelta> newest_first);
 
   // Folds the next record. REQUIRES record.index() == index() + 1. Returns what changed, one entry an aggregate:

@@ -7,6 +7,7 @@
 #include "events/base/check.h"
 #include "events/proto/history.pb.h"
 #include "events/views/changed_ids.h"
+#include "events/views/encoded_field.h"
 #include "events/views/number_index.h"
 #include "events/views/state_fields.h"
 #include "events/views/view.h"
@@ -31,11 +32,11 @@ void write_head(const ViewTables& tables, StateDelta& out) {
 
 template <class State>
 void write_changed(const AggregateRow& row, const AggregateTable<State>& table, const ChangedIds& changed,
-                   StateDelta& out) {
-  const auto states = states_to_write<State>(out, row);
+                   StateDelta& out, std::string& states) {
+  const int field = field_of_kind(out, row)->number();
   for (const std::string& id : changed.of(row.kind)) {
     if (const auto state = table.get(id))
-      states.Add(*state);
+      append_field(field, *state, states);
     else
       out.add_removed(id);
   }
@@ -48,7 +49,7 @@ void write_task(const TaskTable& tasks, TaskTable::Number task, StateDelta& out)
 }
 
 // A set of ids, which it does not copy.
-class IdSet {
+class MetIds {
  public:
   void reserve(std::size_t ids) {
     ids_.reserve(ids);
@@ -168,7 +169,7 @@ class Assembly {
   }
 
   ViewTables& tables_;
-  IdSet met_;                                                 // ids whose state is known
+  MetIds met_;                                                // ids whose state is known
   std::vector<std::pair<Version, std::uint64_t>> born_with_;  // number of tasks created with each version
   // For look-up only.
   std::unordered_map<Version, const SpecVersion*, VersionHash> specs_;
@@ -177,14 +178,16 @@ class Assembly {
 
 }  // namespace
 
-StateDelta View::changes_of(const ChangedIds& changed) const {
+std::string View::changes_of(const ChangedIds& changed) const {
   StateDelta out;
+  std::string states;
   const ViewTables& tables = *state_;
   write_head(tables, out);
   if (tables.cluster && !changed.of(Aggregate::cluster).empty()) *out.mutable_cluster() = *tables.cluster;
-  each_table(tables, [&](const AggregateRow& row, const auto& table) { write_changed(row, table, changed, out); });
+  each_table(tables,
+             [&](const AggregateRow& row, const auto& table) { write_changed(row, table, changed, out, states); });
   for (const std::string& id : changed.of(Aggregate::service))
-    for (const SpecPtr& spec : tables.specs.of_service(id)) *out.add_specs() = *spec;
+    for (const SpecPtr& spec : tables.specs.of_service(id)) append_field(StateDelta::kSpecsFieldNumber, *spec, states);
   for (const std::string& id : changed.of(Aggregate::service))
     if (const ServiceImages* images = tables.images.find(id)) *out.add_service_images() = *images;
   for (const std::string& id : changed.of(Aggregate::task)) {
@@ -193,20 +196,24 @@ StateDelta View::changes_of(const ChangedIds& changed) const {
     else
       out.add_removed(id);
   }
-  return out;
+  return out.SerializeAsString() + states;
 }
 
-StateDelta View::whole_state() const {
+std::string View::whole_state() const {
   StateDelta out;
+  std::string states;
   const ViewTables& tables = *state_;
   write_head(tables, out);
   out.set_whole(true);
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
-  write_tables(tables, out);
-  for (const SpecPtr& spec : tables.specs.all()) *out.add_specs() = *spec;
+  each_table(tables, [&](const AggregateRow& row, const auto& table) {
+    const int field = field_of_kind(out, row)->number();
+    for (const auto& state : table.all()) append_field(field, *state, states);
+  });
+  for (const SpecPtr& spec : tables.specs.all()) append_field(StateDelta::kSpecsFieldNumber, *spec, states);
   for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
   for (const TaskTable::Number task : tables.tasks.all()) write_task(tables.tasks, task, out);
-  return out;
+  return out.SerializeAsString() + states;
 }
 
 View View::from_deltas(std::span<const StateDelta> newest_first) {

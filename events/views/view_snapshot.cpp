@@ -1,11 +1,9 @@
 // View: to and from a snapshot.
-#include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/views/encoded_field.h"
 #include "events/views/state_fields.h"
 #include "events/views/user_changes.h"
 #include "events/views/view.h"
@@ -14,8 +12,7 @@
 namespace skein {
 namespace {
 
-constexpr std::uint32_t kTaskTag = Snapshot::kTasksFieldNumber << 3 | 2;  // wire type 2: a length, then the bytes
-constexpr std::size_t kTaskHeadMax = 1 + 5;                               // tag and length
+constexpr std::size_t kTaskHeadMax = 1 + 5;  // tag and length
 
 void read_head(const Snapshot& snapshot, ViewTables& tables) {
   tables.index = snapshot.index();
@@ -74,9 +71,15 @@ FrozenView View::frozen() const {
   out.set_at_ns(tables.at_ns);
   out.set_record_digest(tables.record_digest);
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
-  write_tables(tables, out);
+  for (const NodePtr& node : tables.nodes().all()) *out.add_nodes() = *node;
   move_user_changes_aside(out);
-  for (const auto& spec : tables.specs.all()) *out.add_specs() = *spec;
+  std::vector<FrozenView::Shared> shared;
+  each_table(tables, [&](const AggregateRow& row, const auto& table) {
+    if (row.kind == Aggregate::node) return;
+    const int field = field_of_kind(out, row)->number();
+    for (auto& state : table.all()) shared.push_back({field, std::move(state)});
+  });
+  for (auto& spec : tables.specs.all()) shared.push_back({Snapshot::kSpecsFieldNumber, std::move(spec)});
   tables.commands.write_to(out);
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
@@ -87,12 +90,13 @@ FrozenView View::frozen() const {
   for (const Problem& problem : tables.problems) *out.add_problems() = problem;
   for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
   out.set_state_digest(state_digest());
-  return {std::move(out), tables.tasks.bytes()};
+  return {std::move(out), std::move(shared), tables.tasks.bytes()};
 }
 
 std::string FrozenView::to_bytes() const {
   std::vector<std::string_view> tasks;
   std::string out = rest_.SerializeAsString();
+  for (const auto& [field, state] : shared_) append_field(field, *state, out);
   std::size_t size = out.size();
   for (const TaskBytes& some : tasks_) {
     const char* at = some.bytes.data();
@@ -101,14 +105,7 @@ std::string FrozenView::to_bytes() const {
   }
   std::ranges::sort(tasks, {}, [](std::string_view task) { return packed_id(task.data()); });
   out.reserve(size);
-  google::protobuf::io::StringOutputStream stream{&out};
-  google::protobuf::io::CodedOutputStream coded{&stream};
-  for (const std::string_view task : tasks) {
-    coded.WriteTag(kTaskTag);
-    coded.WriteVarint32(static_cast<std::uint32_t>(task.size()));
-    coded.WriteRaw(task.data(), static_cast<int>(task.size()));
-  }
-  coded.Trim();
+  for (const std::string_view task : tasks) append_field(Snapshot::kTasksFieldNumber, task, out);
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include "events/views/changed_ids.h"
 #include "events/views/ran_images.h"
 #include "tests/actors/test_swarm.h"
+#include "tests/support/parsed_delta.h"
 
 namespace skein::test {
 namespace {
@@ -146,12 +147,12 @@ TEST(ImageRuns, APastStateKnowsTheImagesOfItsRunningTasks) {
   images.scale(0);
   EXPECT_EQ(images.logged(), ImageIds{numbered_image(2)});
   View view;
-  std::vector<StateDelta> stored{view.whole_state()};
+  std::vector<StateDelta> stored{parsed_delta(view.whole_state())};
   std::vector<ImageIds> seen;
   for (const RecordPtr& record : images.records()) {
     ChangedIds changed;
     for (const Change& change : view.apply(*record)) changed.note(change.kind, change.id);
-    stored.insert(stored.begin(), view.changes_of(changed));
+    stored.insert(stored.begin(), parsed_delta(view.changes_of(changed)));
     const ServicePtr web = view.service(images.id);
     if (!web) continue;
     const ImageIds ids = ids_of_images(ran_images(view, *web));

@@ -10,6 +10,7 @@
 #include "events/store/chain.h"
 #include "events/store/memory_log.h"
 #include "tests/support/history.h"
+#include "tests/support/parsed_delta.h"
 
 namespace skein {
 namespace {
@@ -50,7 +51,7 @@ class ParallelReplayTest : public testing::Test {
     View view;
     const auto records = log_.read(LogIndex{1}, {index.value(), std::size_t{1} << 30});
     for (const RecordPtr& record : *records) view.apply(*record);
-    return view.whole_state();
+    return parsed_delta(view.whole_state());
   }
   // One cut lies between a state and the record of its digest.
   ReplayPlan plan(const std::function<void(StateDelta&)>& change = [](StateDelta&) {}) const {

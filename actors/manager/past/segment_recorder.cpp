@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "events/proto/history.pb.h"
 #include "events/views/event_targets.h"
 
 namespace skein {
@@ -20,6 +19,12 @@ std::size_t objects_in(const View& view) {
 }
 
 }  // namespace
+
+void SegmentRecorder::add(Term32 term) {
+  if (term_places_.find(term, [&](std::uint32_t at) { return terms_[at] == term; }) != NumberIndex::kNone) return;
+  term_places_.insert(static_cast<std::uint32_t>(terms_.size()), term);
+  terms_.push_back(term);
+}
 
 void SegmentRecorder::add_object(std::string_view key, const std::string& id, const std::string& name) {
   add(key, id);
@@ -101,10 +106,10 @@ void SegmentRecorder::note_record(const Record& record, const View& view) {
   tree_.add(leaf_hash(record.digest()));
   note_origin(record.origin());
   for (const Event& event : record.events()) {
-    terms_.insert(type_term(event.body_case()));
+    add(type_term(event.body_case()));
     // An unknown event was ignorable, so it changes no object. A release that knows it searches for it under `log`.
     const Aggregate kind = aggregate_of(event);
-    terms_.insert(aggregate_term(kind == Aggregate::unknown ? Aggregate::log : kind));
+    add(aggregate_term(kind == Aggregate::unknown ? Aggregate::log : kind));
     add_object("id", event.id(), event.id());
     if (const std::string_view name = name_in(event); !name.empty()) add("object", name);
     if (is_done_by_person(record.origin(), event)) add("by", kByPeople);
@@ -130,7 +135,7 @@ void SegmentRecorder::note_change(const FoldedChange& folded, const View& view) 
 
 void SegmentRecorder::take_step(const View& view) {
   changed_since_whole_ += changed_.count();
-  steps_.push_back({view.index(), view.changes_of(changed_).SerializeAsString()});
+  steps_.push_back({view.index(), view.changes_of(changed_)});
   changed_.clear();
 }
 
@@ -139,7 +144,7 @@ Segment SegmentRecorder::cut(const View& view) {
   Segment segment;
   segment.last = view.index();
   segment.whole = needs_whole_ || changed_since_whole_ > kChangesPerWhole * objects_in(view);
-  segment.state = (segment.whole ? view.whole_state() : view.changes_of(changed_)).SerializeAsString();
+  segment.state = segment.whole ? view.whole_state() : view.changes_of(changed_);
   segment.terms.assign(terms_.begin(), terms_.end());
   std::ranges::sort(segment.terms);
   if (tree_.size() == kSegmentRecords) segment.root = tree_.root();
@@ -149,6 +154,7 @@ Segment SegmentRecorder::cut(const View& view) {
   needs_whole_ = false;
   changed_.clear();
   terms_.clear();
+  term_places_ = {};
   nodes_.clear();
   specs_.clear();
   return segment;

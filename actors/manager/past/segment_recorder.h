@@ -15,6 +15,7 @@
 #include "events/store/lmdb/segment_store.h"
 #include "events/store/merkle.h"
 #include "events/views/changed_ids.h"
+#include "events/views/number_index.h"
 #include "events/views/terms.h"
 
 namespace skein {
@@ -30,7 +31,8 @@ class SegmentRecorder {
   std::optional<Segment> take(const FoldedRecord& folded, const View& view);
 
  private:
-  void add(std::string_view key, std::string_view value) { terms_.insert(term_of(key, value)); }
+  void add(std::string_view key, std::string_view value) { add(term_of(key, value)); }
+  void add(Term32 term);
   void add_object(std::string_view key, const std::string& id, const std::string& name);
   void add_node_of(const Task& task, const View& view);
   void add_named(Aggregate kind, const std::string& id, const std::string& name);
@@ -48,7 +50,8 @@ class SegmentRecorder {
 
   ChangedIds changed_;  // since the last step
   std::vector<Step> steps_;
-  std::unordered_set<Term32> terms_;
+  std::vector<Term32> terms_;
+  NumberIndex term_places_;                // in terms_, with each term as its own hash
   std::unordered_set<std::string> nodes_;  // whose names are among the terms
   std::unordered_set<SpecPtr> specs_;      // of tasks, likewise
   RootHasher tree_;                        // over the segment's records

@@ -222,7 +222,7 @@ Result<void> move_beginning(const RetentionParts& parts, const RetentionStep& st
       return stored;
   if (Result<void> dropped = parts.log->drop_before(next(step.to)); !dropped) return dropped;
   if (!begins_segments) return {};
-  return parts.segments->begin_after(step.to, state.whole_state().SerializeAsString());
+  return parts.segments->begin_after(step.to, state.whole_state());
 }
 
 LogStatus log_status_of(const RetentionParts& parts, const RetentionFacts& facts) {

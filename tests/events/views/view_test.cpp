@@ -204,6 +204,21 @@ TEST_F(ViewTest, ForgetsTheOldestCommandFirst) {
   EXPECT_EQ(resumed.remembered("c1")->index(), 2U);
 }
 
+TEST(CommandMemoryTest, FindsExactlyTheNewestCommandsAfterItHasForgottenMany) {
+  constexpr std::size_t kCommands = CommandMemory::kRemembered * 5 / 2;
+  CommandMemory memory;
+  for (std::size_t index = 1; index <= kCommands; ++index) {
+    RememberedCommand command;
+    command.set_command_id(std::to_string(index));
+    command.set_index(index);
+    memory.note(std::move(command));
+  }
+  for (std::size_t index = 1; index <= kCommands; ++index) {
+    const RememberedCommand* found = memory.find(std::to_string(index));
+    ASSERT_EQ(found == nullptr ? 0 : found->index(), index > kCommands - CommandMemory::kRemembered ? index : 0);
+  }
+}
+
 TEST_F(ViewTest, RemembersRemovedNodesForAsLongAsAnyCertificateOfTheirsMayBeGood) {
   event("c1").mutable_cluster_founded()->mutable_spec()->set_node_cert_expiry_ns(1000);
   for (const char* id : {"n1", "n2", "n3"}) event(id).mutable_node_joined();

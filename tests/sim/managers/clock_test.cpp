@@ -9,6 +9,7 @@
 #include "events/proto/history.pb.h"
 #include "events/store/log_time.h"
 #include "tests/actors/test_swarm.h"
+#include "tests/support/parsed_delta.h"
 
 namespace skein::test {
 namespace {
@@ -195,7 +196,7 @@ TEST_F(ClockTest, AfterStepsBackObjectsKeepTheirOrderAndRecordsAreFoundByTime) {
     }
     EXPECT_LE(before, swarm.true_time().ns);
     EXPECT_EQ(View::from_snapshot(view.to_snapshot()).set_back().size(), 3U);
-    const std::array whole{view.whole_state()};
+    const std::array whole{parsed_delta(view.whole_state())};
     EXPECT_EQ(View::from_deltas(whole).set_back().size(), 3U);
   });
 }
