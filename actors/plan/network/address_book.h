@@ -17,8 +17,10 @@
 #include <vector>
 
 #include "actors/plan/network/address_pool.h"
+#include "events/base/id_map.h"
 #include "events/base/result.h"
 #include "events/proto/state.pb.h"
+#include "events/views/string_hash.h"
 
 namespace skein::plan {
 
@@ -79,9 +81,9 @@ class AddressBook {
   void take(const Address& address);
   void let_go(const Address& address);
 
-  std::map<std::string, Pools> pools_;  // by network
+  IdMap<Pools> pools_;  // by network
   std::map<std::string, std::string> names_;
-  std::map<std::string, std::vector<Held>> holders_;
+  StringMap<std::vector<Held>> holders_;
   std::deque<Resting> quarantine_;  // in the order of the log
 };
 

@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
-#include <utility>
+
+#include "events/base/id_map.h"
 
 namespace skein::plan {
 
@@ -30,7 +30,7 @@ class Confirmations {
   }
   // `now`: the newest index there is. A node that confirmed all it was told is true to that.
   std::uint64_t all_true_to(std::uint64_t now) const { return behind_.empty() ? now : behind_.begin()->first; }
-  std::size_t nodes_behind() const { return behind_.size(); }
+  std::size_t nodes_behind() const { return nodes_behind_; }
 
  private:
   struct Node {
@@ -39,13 +39,20 @@ class Confirmations {
   template <class Change>
   void change(const std::string& id, Change change) {
     Node& node = nodes_[id];
-    behind_.erase({node.confirmed, id});
+    if (node.confirmed < node.told) {
+      --nodes_behind_;
+      if (--behind_.at(node.confirmed) == 0) behind_.erase(node.confirmed);
+    }
     change(node);
-    if (node.confirmed < node.told) behind_.insert({node.confirmed, id});
+    if (node.confirmed < node.told) {
+      ++nodes_behind_;
+      ++behind_[node.confirmed];
+    }
   }
 
-  std::map<std::string, Node> nodes_;
-  std::set<std::pair<std::uint64_t, std::string>> behind_;
+  IdMap<Node> nodes_;
+  std::map<std::uint64_t, std::size_t> behind_;  // how many of the nodes that are behind have confirmed each index
+  std::size_t nodes_behind_ = 0;
 };
 
 }  // namespace skein::plan

@@ -7,11 +7,11 @@
 #pragma once
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "actors/plan/network/address_book.h"
+#include "events/base/id_map.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
@@ -41,8 +41,8 @@ class FreedAddresses {
   void follow_node(const NodePtr& node, bool removed);
   void free(const AddressBook::Addresses& before, const AddressBook::Addresses& now);
 
-  std::map<std::string, ServicePtr> services_;
-  std::map<std::string, NodePtr> nodes_;
+  IdMap<ServicePtr> services_;
+  IdMap<NodePtr> nodes_;
   std::deque<FreedAddress> freed_;
   std::uint64_t index_ = 0;
   std::int64_t at_ns_ = 0;

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <deque>
 #include <map>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,18 +23,18 @@ class NetworkUpdates::Round {
   std::vector<NetworkTelling> run() {
     std::vector<NetworkTelling> out;
     std::map<Pieces, std::size_t> places;  // in `out`
-    for (const std::string_view id : find_listeners()) {
-      const Interest& interest = updates_.nodes_.find(id)->second.interest;
-      Pieces pieces = pieces_for(id, interest);
+    for (const KnownNode* node : find_listeners()) {
+      Pieces pieces = pieces_for(*node);
       if (pieces.empty()) continue;
       const auto [place, is_new] = places.try_emplace(std::move(pieces), out.size());
-      if (is_new) out.push_back({{}, interest.knows_nothing, in_parts(place->first)});
-      out[place->second].node_ids.emplace_back(id);
+      if (is_new) out.push_back({{}, node->interest.knows_nothing, in_parts(place->first)});
+      out[place->second].node_ids.emplace_back(*node->id);
     }
     return out;
   }
 
  private:
+  static constexpr std::size_t kPiecesAhead = 8;  // in a large cluster, few pieces are in the processor's cache
   using Piece = const std::string*;
   using Pieces = std::vector<Piece>;
   using AddGone = void (NetworkChanges::*)(const std::string&);
@@ -61,23 +60,27 @@ class NetworkUpdates::Round {
   using Lists = std::unordered_map<std::string_view, List>;  // by network; for look-up only
 
   // The nodes that may have news, in the order of their ids. Fills news_of_.
-  std::vector<std::string_view> find_listeners() {
-    for (const std::string& id : updates_.restless_nodes_) news_of_.try_emplace(id);
-    for (const std::string& id : updates_.restless_networks_) {
+  std::vector<const KnownNode*> find_listeners() {
+    for (const IdKey& id : updates_.restless_nodes_) news_of_.try_emplace(&updates_.nodes_.at(id));
+    const auto hears_news = [](const KnownNode* node) { return node->hears() && !node->interest.knows_nothing; };
+    for (const IdKey& id : updates_.restless_networks_) {
+      const std::vector<const KnownNode*>& members = updates_.networks_.at(id).nodes;
+      if (std::ranges::none_of(members, hears_news)) continue;
       const List& list = news(id);
-      for (const std::string& node : updates_.networks_.at(id).nodes) news_of_[node].push_back(&list);
+      for (const KnownNode* node : members) news_of_[node].push_back(&list);
     }
     if (!updates_.new_nodes_.empty() || updates_.restless_networks_.contains(updates_.ingress_id_))
-      return {updates_.hearing_.begin(), updates_.hearing_.end()};
-    std::vector<std::string_view> ids;
-    for (const auto& [id, lists] : news_of_)
-      if (updates_.hearing_.contains(id)) ids.push_back(id);
-    std::sort(ids.begin(), ids.end());
-    return ids;
+      for (const auto& [id, node] : updates_.nodes_) news_of_.try_emplace(&node);
+    std::vector<const KnownNode*> nodes;
+    for (const auto& [node, lists] : news_of_)
+      if (node->hears()) nodes.push_back(node);
+    std::ranges::sort(nodes, [](const KnownNode* a, const KnownNode* b) { return IdOrder{}(*a->id, *b->id); });
+    return nodes;
   }
 
   // A node gets all of a network that it has joined or left. Of the latter, what is also on its other networks stays.
-  Pieces pieces_for(std::string_view node_id, const Interest& interest) {
+  Pieces pieces_for(const KnownNode& node) {
+    const Interest& interest = node.interest;
     ++reader_;
     Pieces pieces = interest.knows_nothing ? beginning() : changed_nodes();
     bool keys = false;
@@ -85,14 +88,14 @@ class NetworkUpdates::Round {
       keys = keys || (list.keys && is_on);
       for (const Entry& entry : list.entries)
         if (std::exchange(entry.item->reader, reader_) != reader_)
-          pieces.push_back(is_on && entry.is_on_network ? entry.item->there : piece_of(*entry.item, interest));
+          pieces.push_back(is_on && entry.is_on_network ? entry.item->there : piece_of(entry, interest));
     };
     if (interest.knows_nothing) {
       add(whole(updates_.ingress_id_), true);
       for (const std::string& id : interest.on) add(whole(id), true);
     } else {
       add(news(updates_.ingress_id_), true);
-      for (const List* list : news_of_[node_id]) add(*list, true);
+      for (const List* list : news_of_[&node]) add(*list, true);
       for (const std::string& id : interest.turned) {
         add(news(id), concerns(interest, id));
         add(whole(id), concerns(interest, id));
@@ -106,8 +109,12 @@ class NetworkUpdates::Round {
     return network_id == updates_.ingress_id_ || interest.on.contains(network_id);
   }
 
-  Piece piece_of(Item& item, const Interest& interest) {
-    if (std::ranges::any_of(item.networks, [&](const std::string& id) { return concerns(interest, id); }))
+  // REQUIRES: the node, or the item, is not on the network of the entry's list.
+  Piece piece_of(const Entry& entry, const Interest& interest) {
+    Item& item = *entry.item;
+    const bool is_on_others = item.networks.size() > (entry.is_on_network ? 1U : 0U);
+    if (is_on_others &&
+        std::ranges::any_of(item.networks, [&](const std::string& id) { return concerns(interest, id); }))
       return item.there;
     if (item.gone == nullptr) item.gone = encode([&](NetworkChanges& one) { (one.*item.add_gone)(*item.id); });
     return item.gone;
@@ -117,7 +124,9 @@ class NetworkUpdates::Round {
     std::size_t left = 0;
     for (const Piece piece : pieces) left += piece->size();
     std::vector<std::string> parts;
-    for (const Piece piece : pieces) {
+    for (std::size_t at = 0; at < pieces.size(); ++at) {
+      if (at + kPiecesAhead < pieces.size()) __builtin_prefetch(pieces[at + kPiecesAhead]->data());
+      const Piece piece = pieces[at];
       if (parts.empty() || (!parts.back().empty() && parts.back().size() + piece->size() > part_bytes_))
         parts.emplace_back().reserve(std::min(left, part_bytes_));
       parts.back() += *piece;
@@ -168,26 +177,28 @@ class NetworkUpdates::Round {
     const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
     if (known == updates_.networks_.end()) return list->second;
     const Names& names = known->second.news;
-    return list->second = {names.keys, entries(known->first, names.network, names.services, names.tasks)};
+    std::vector<Entry> all = entries(known->first, names.network, names.services);
+    for (const std::string& id : names.tasks) all.push_back(entry_of(task_item(id), network_id));
+    return list->second = {names.keys, std::move(all)};
   }
 
   const List& whole(const std::string& network_id) {
     const auto [list, is_new] = wholes_.try_emplace(network_id);
     const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
     if (known == updates_.networks_.end()) return list->second;
-    return list->second = {updates_.is_encrypted(network_id),
-                           entries(known->first, true, known->second.services, known->second.tasks)};
+    std::vector<Entry> all = entries(known->first, true, known->second.services);
+    for (const auto& [id, task] : known->second.tasks) all.push_back({&task_item(id, *task), !task->node->down});
+    return list->second = {updates_.is_encrypted(network_id), std::move(all)};
   }
 
-  std::vector<Entry> entries(const std::string& network_id, bool with_network, const std::set<std::string>& services,
-                             const std::set<std::string>& tasks) {
+  static Entry entry_of(Item& item, const std::string& network_id) {
+    return {&item, std::ranges::find(item.networks, network_id) != item.networks.end()};
+  }
+
+  std::vector<Entry> entries(const std::string& network_id, bool with_network, const IdSet& services) {
     std::vector<Entry> out;
-    const auto add = [&](Item& item) {
-      out.push_back({&item, std::ranges::find(item.networks, network_id) != item.networks.end()});
-    };
-    if (with_network) add(network_item(network_id));
-    for (const std::string& id : services) add(service_item(id));
-    for (const std::string& id : tasks) add(task_item(id));
+    if (with_network) out.push_back(entry_of(network_item(network_id), network_id));
+    for (const std::string& id : services) out.push_back(entry_of(service_item(id), network_id));
     return out;
   }
 
@@ -210,31 +221,38 @@ class NetworkUpdates::Round {
   }
 
   Item& task_item(const std::string& id) {
-    const auto [at, is_new] = tasks_.try_emplace(id, Item{&id, &NetworkChanges::add_tasks_gone});
-    const auto task = is_new ? updates_.tasks_.find(id) : updates_.tasks_.end();
-    if (task == updates_.tasks_.end()) return at->second;
-    const KnownNode& node = updates_.nodes_.at(task->second.node_id);
-    if (node.down) return at->second;
-    at->second.networks = task->second.networks;
-    at->second.there = &task->second.encoded;
-    const auto service = updates_.services_.find(task->second.service_id);
-    const bool is_withheld = service != updates_.services_.end() && service->second.withholds_canary &&
-                             service->second.canary_tasks.contains(id);
-    if (node.silent || is_withheld)
+    if (const auto task = updates_.tasks_.find(id); task != updates_.tasks_.end()) return task_item(id, task->second);
+    return gone_tasks_.try_emplace(id, Item{&id, &NetworkChanges::add_tasks_gone}).first->second;
+  }
+
+  Item& task_item(const std::string& id, const KnownTask& task) {
+    const auto [at, is_new] = tasks_.try_emplace(&task, Item{&id, &NetworkChanges::add_tasks_gone});
+    if (!is_new || task.node->down) return at->second;
+    at->second.networks = task.networks;
+    at->second.there = &task.encoded;
+    if (task.node->silent || is_withheld(id, task))
       at->second.there = encode([&](NetworkChanges& one) {
-        CHECK(one.ParseFromString(task->second.encoded), "cannot parse an encoded task");
+        CHECK(one.ParseFromString(task.encoded), "cannot parse an encoded task");
         one.mutable_tasks(0)->set_serving(false);
       });
     return at->second;
   }
 
+  bool is_withheld(const std::string& id, const KnownTask& task) const {
+    if (!task.was_canary) return false;
+    const auto service = updates_.services_.find(task.service_id);
+    return service != updates_.services_.end() && service->second.withholds_canary &&
+           service->second.canary_tasks.contains(id);
+  }
+
   const NetworkUpdates& updates_;  // keys and spans below point into it
   const std::size_t part_bytes_;
   std::deque<std::string> encoded_;
-  Items networks_, services_, tasks_;
+  Items networks_, services_, gone_tasks_;
+  std::unordered_map<const KnownTask*, Item> tasks_;  // for look-up only
   Lists news_, wholes_;
   // By node: the news of its overlays. find_listeners() sorts the keys.
-  std::unordered_map<std::string_view, std::vector<const List*>> news_of_;  // for look-up only
+  std::unordered_map<const KnownNode*, std::vector<const List*>> news_of_;  // for look-up only
   Pieces beginning_, changed_nodes_;
   Piece keys_ = nullptr;
   std::size_t reader_ = 0;  // counts the nodes
@@ -245,10 +263,10 @@ std::vector<NetworkTelling> NetworkUpdates::take(std::size_t part_bytes) {
     new_nodes_.merge(std::exchange(joined_nodes_, {}));
   std::vector<NetworkTelling> out = Round{*this, part_bytes}.run();
   for (const std::string& id : std::exchange(restless_nodes_, {})) {
-    if (!hearing_.contains(id)) continue;
-    Interest& interest = nodes_.at(id).interest;
-    interest.knows_nothing = false;
-    interest.turned.clear();
+    KnownNode& node = nodes_.at(id);
+    if (!node.hears()) continue;
+    node.interest.knows_nothing = false;
+    node.interest.turned.clear();
   }
   new_nodes_.clear();
   for (const std::string& id : std::exchange(restless_networks_, {})) {

@@ -159,7 +159,8 @@ void NetworkUpdates::keys_are(std::vector<NetworkKey> keys) {
 }
 
 void NetworkUpdates::node_is(const Node& node) {
-  KnownNode& known = nodes_[node.id()];
+  auto& [key, known] = *nodes_.try_emplace(node.id()).first;
+  known.id = &key;
   NetworkChanges one;
   MeshNode& shown = *one.add_nodes();
   shown.set_id(node.id());
@@ -172,7 +173,6 @@ void NetworkUpdates::node_is(const Node& node) {
   const bool back = known.down && !down;
   known.down = down;
   known.silent = silent;
-  if (down) hearing_.erase(node.id());
   if (back && known.listens) listen(node.id());  // it missed what was told meanwhile
   attached_are(node);
   std::string encoded = one.SerializeAsString();
@@ -197,8 +197,7 @@ void NetworkUpdates::attached_are(const Node& node) {
     const auto known = tasks_.find(container.id());
     if (known != tasks_.end() && known->second.encoded == shown.encoded) continue;
     forget_task(container.id());  // it may be on other networks now
-    join(container.id(), shown);
-    note_task(container.id(), tasks_[container.id()] = std::move(shown));
+    add_task(container.id(), std::move(shown));
   }
   for (const std::string& id : gone) forget_task(id);
 }
@@ -206,9 +205,8 @@ void NetworkUpdates::attached_are(const Node& node) {
 void NetworkUpdates::node_gone(const std::string& id) {
   const auto node = nodes_.find(id);
   if (node == nodes_.end()) return;
-  for (const std::string& task : std::set<std::string>{node->second.tasks}) forget_task(task);
+  for (const std::string& task : IdSet{node->second.tasks}) forget_task(task);
   nodes_.erase(id);
-  hearing_.erase(id);
   restless_nodes_.erase(id);
   new_nodes_.insert(id);
 }
@@ -259,7 +257,7 @@ void NetworkUpdates::service_is(const Service& service) {
     Names* news = news_on(id);
     if (news == nullptr) continue;
     news->services.insert(service.id());
-    std::set<std::string>& there = networks_.at(id).services;
+    IdSet& there = networks_.at(id).services;
     on.contains(id) ? void(there.insert(service.id())) : void(there.erase(service.id()));
   }
   before.encoded = std::move(encoded);
@@ -282,34 +280,41 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   if (!may_hold_resources(task) || !nodes_.contains(task.node_id())) return forget_task(task.id());
   KnownTask shown = known_task(mesh_task(task, spec));
   if (shown.networks.empty()) return;
-  if (const auto service = services_.find(task.service_id()); service != services_.end())
-    if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above)
-      of.canary_tasks.insert(task.id());
   auto known = tasks_.find(task.id());
   if (known != tasks_.end() && known->second.service_id.empty()) {  // a container was logged by a task's id
     nodes_.at(known->second.node_id).attached.erase(task.id());
     forget_task(task.id());
     known = tasks_.end();
   }
-  if (known != tasks_.end() && known->second.encoded == shown.encoded) return;
-  if (known == tasks_.end()) join(task.id(), shown);
-  note_task(task.id(), tasks_[task.id()] = std::move(shown));
+  KnownTask& kept = known == tasks_.end() ? add_task(task.id(), shown) : known->second;
+  if (const auto service = services_.find(task.service_id()); service != services_.end())
+    if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above) {
+      of.canary_tasks.insert(task.id());
+      kept.was_canary = true;
+    }
+  if (kept.encoded == shown.encoded) return;
+  kept.encoded = std::move(shown.encoded);
+  note_task(task.id(), kept);
 }
 
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
 // A task never moves to another node or network: it joins once, and leaves once.
-void NetworkUpdates::join(const std::string& id, const KnownTask& task) {
+NetworkUpdates::KnownTask& NetworkUpdates::add_task(const std::string& id, KnownTask shown) {
+  KnownTask& task = tasks_[id] = std::move(shown);
   KnownNode& node = nodes_.at(task.node_id);
+  task.node = &node;
   node.tasks.insert(id);
   if (joined_nodes_.contains(task.node_id)) new_nodes_.insert(task.node_id);
   for (const std::string& network_id : task.networks) {
     KnownNetwork& network = networks_[network_id];
-    network.tasks.insert(id);
+    network.tasks.emplace(id, &task);
     if (++node.count[network_id] > 1 || network_id == ingress_id_) continue;
-    network.nodes.insert(task.node_id);
+    network.nodes.push_back(&node);
     turn(task.node_id, network_id, true);
   }
+  note_task(id, task);
+  return task;
 }
 
 void NetworkUpdates::leave(const std::string& id, const KnownTask& task) {
@@ -320,7 +325,7 @@ void NetworkUpdates::leave(const std::string& id, const KnownTask& task) {
     if (network != networks_.end()) network->second.tasks.erase(id);
     if (--node.count[network_id] > 0) continue;
     node.count.erase(network_id);
-    if (network != networks_.end()) network->second.nodes.erase(task.node_id);
+    if (network != networks_.end()) std::erase(network->second.nodes, &node);
     if (network_id != ingress_id_) turn(task.node_id, network_id, false);
   }
 }
@@ -340,9 +345,7 @@ void NetworkUpdates::listen(const std::string& node_id) {
   if (node == nodes_.end()) return;
   node->second.listens = true;
   node->second.interest.knows_nothing = true;
-  if (node->second.down) return;
-  hearing_.insert(node_id);
-  restless_nodes_.insert(node_id);
+  if (!node->second.down) restless_nodes_.insert(node_id);
 }
 
 }  // namespace skein::plan

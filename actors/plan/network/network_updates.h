@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/base/id_map.h"
 #include "events/base/result.h"
 #include "events/proto/mesh.pb.h"
 #include "events/views/string_hash.h"
@@ -35,6 +36,10 @@ struct NetworkTelling {
 
 class NetworkUpdates {
  public:
+  NetworkUpdates() = default;
+  NetworkUpdates(const NetworkUpdates&) = delete;  // its entries point to each other
+  NetworkUpdates& operator=(const NetworkUpdates&) = delete;
+
   void cluster_is(const Cluster& cluster) { data_path_port_ = cluster.data_path_port(); }
   void keys_are(std::vector<NetworkKey> keys);  // of encrypted networks, newest first
   void node_is(const Node& node);
@@ -69,30 +74,35 @@ class NetworkUpdates {
 
  private:
   class Round;
+  struct KnownTask;
   struct Names {  // ids of what is new or gone
-    std::set<std::string> services, tasks;
+    IdSet services, tasks;
     bool network = false;  // the network itself
     bool keys = false;
   };
   // What decides what a node is told.
   struct Interest {
     bool knows_nothing = false;
-    std::set<std::string> on;      // overlays with a task on it; the ingress network goes without saying
-    std::set<std::string> turned;  // overlays that it came to or left since it was told last
+    IdSet on;      // overlays with a task on it; the ingress network goes without saying
+    IdSet turned;  // overlays that it came to or left since it was told last
   };
   struct KnownNode {
+    const IdKey* id = nullptr;
     std::string encoded;  // NetworkChanges with only this node; likewise below
     bool down = false;
     bool silent = false;  // its machine does not answer: its tasks get no new connections
     bool listens = false;
-    std::set<std::string> tasks;            // that are on it, attached containers included
-    std::set<std::string> attached;         // containers of it alone (docker run --network)
-    std::map<std::string, unsigned> count;  // of them, by network
+    IdSet tasks;                     // that are on it, attached containers included
+    std::set<std::string> attached;  // containers of it alone (docker run --network)
+    IdMap<unsigned> count;           // of them, by network
     Interest interest;
+    bool hears() const { return listens && !down; }
   };
   struct KnownNetwork {
-    NetworkPtr network;                            // null: removed
-    std::set<std::string> services, tasks, nodes;  // nodes: with a task on it
+    NetworkPtr network;  // null: removed
+    IdSet services;
+    IdMap<const KnownTask*> tasks;
+    std::vector<const KnownNode*> nodes;  // with a task on it, in no order
     Names news;
   };
   struct KnownService {
@@ -107,6 +117,8 @@ class NetworkUpdates {
     std::string node_id;
     std::vector<std::string> networks;
     std::string service_id;  // empty: a container of one node alone
+    const KnownNode* node = nullptr;
+    bool was_canary = false;  // else it is in no KnownService::canary_tasks
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
@@ -115,7 +127,7 @@ class NetworkUpdates {
   void turn(const std::string& node_id, const std::string& network_id, bool joins);
   void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);
-  void join(const std::string& id, const KnownTask& task);
+  KnownTask& add_task(const std::string& id, KnownTask shown);
   void leave(const std::string& id, const KnownTask& task);
   void forget_task(const std::string& id);
   bool is_encrypted(const std::string& network_id) const;
@@ -123,17 +135,16 @@ class NetworkUpdates {
   std::uint32_t data_path_port_ = 0;
   std::string ingress_id_;
   std::vector<NetworkKey> keys_;
-  std::map<std::string, KnownNode, std::less<>> nodes_;
-  std::map<std::string, KnownNetwork> networks_;
+  IdMap<KnownNode> nodes_;
+  IdMap<KnownNetwork> networks_;
   std::map<std::string, NetworkPtr> node_networks_;  // those that are not overlays: no node is told of them here
   StringMap<KnownService> services_;
   StringMap<KnownTask> tasks_;
-  std::set<std::string, std::less<>> hearing_;  // nodes that listen and are not down
-  std::set<std::string> new_nodes_;             // new, changed or gone: news for all
-  std::set<std::string> joined_nodes_;          // news for all that can wait
+  std::set<std::string> new_nodes_;     // new, changed or gone: news for all
+  std::set<std::string> joined_nodes_;  // news for all that can wait
   bool holds_joins_ = false;
-  std::set<std::string> restless_nodes_;     // whose interest changed
-  std::set<std::string> restless_networks_;  // with news
+  IdSet restless_nodes_;     // whose interest changed
+  IdSet restless_networks_;  // with news
 };
 
 }  // namespace skein::plan

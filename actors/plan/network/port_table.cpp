@@ -98,7 +98,7 @@ void PortTable::hold(const std::string& service_id, const std::string& service_n
       host_[key][service_id] = service_name;
     }
   }
-  held_[service_id] = endpoint;
+  if (!endpoint.ports().empty()) held_[service_id] = endpoint;
 }
 
 void PortTable::release(const std::string& service_id) {

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "actors/plan/placement/place_ledger.h"
+#include "events/base/id_map.h"
 #include "events/views/string_hash.h"
 
 namespace skein::plan {
@@ -132,7 +133,7 @@ class PlacementTable {
 
   std::vector<Slot> nodes_;
   std::vector<Number> free_;
-  std::map<std::string, Number, std::less<>> numbers_;
+  IdMap<Number> numbers_;
   bool ranks_current_ = true;
   std::vector<Number> touched_;
   std::set<Place> order_;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/plan/service/slots.h"
+#include "events/base/id_map.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/volume_homes.h"
 #include "events/views/view.h"
@@ -79,7 +80,7 @@ class VolumeLedger {
 
   FindNode find_node_;
   ClusterPtr cluster_ = std::make_shared<const Cluster>();
-  std::map<std::string, ServicePtr> services_;                  // by id
+  IdMap<ServicePtr> services_;                                  // by id
   std::map<Key, Users> users_;                                  // no entry is empty
   std::map<std::string, std::set<Key>> by_service_;             // the keys of users_, by the name of the service
   std::map<Key, VolumeHome> unlogged_;                          // index: the revision of the task that shows it

@@ -4,7 +4,6 @@
 // View: take_marked(), read_services() on the View's thread, judge(). Pure: times are handed in.
 #pragma once
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,6 +13,7 @@
 #include "actors/plan/problem/object_problems.h"
 #include "actors/plan/problem/problem_book.h"
 #include "actors/plan/problem/service_problems.h"
+#include "events/base/id_map.h"
 
 namespace skein::plan {
 
@@ -55,9 +55,9 @@ class ProblemWatch {
   void look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
 
   ProblemBook book_;
-  std::map<std::string, NodeAndReport> nodes_;
-  std::map<std::string, WatchedService> services_;
-  std::set<std::string> marked_;
+  IdMap<NodeAndReport> nodes_;
+  IdMap<WatchedService> services_;
+  IdSet marked_;
   std::set<std::pair<std::int64_t, std::string>> timed_;  // look_again_ns, service
 };
 

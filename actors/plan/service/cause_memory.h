@@ -12,6 +12,7 @@
 
 #include "actors/plan/service/cause_onset.h"
 #include "actors/plan/service/grounds.h"
+#include "events/base/id_map.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
@@ -43,7 +44,7 @@ class CauseMemory {
 
   std::map<std::uint64_t, ServicePtr> service_;                    // by the record that replaced the state
   std::map<std::string, std::map<std::uint64_t, NodePtr>> nodes_;  // likewise; no entry is empty
-  std::map<std::string, TaskMarks> tasks_;                         // of successors, and of tasks that are not live
+  IdMap<TaskMarks> tasks_;                                         // of successors, and of tasks that are not live
   std::uint64_t service_removed_ = 0;
 };
 

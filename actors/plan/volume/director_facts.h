@@ -12,6 +12,7 @@
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/volume_ledger.h"
 #include "actors/plan/service/grounds.h"
+#include "events/base/id_map.h"
 #include "events/domain/volume.h"
 #include "events/proto/volume_orders.pb.h"
 
@@ -80,7 +81,7 @@ struct VolumeFacts {
   VolumeLedger& plain;
   ClusterPtr cluster = std::make_shared<const Cluster>();
   std::map<std::string, ClusterVolumePtr> volumes;                  // by name
-  std::map<std::string, KnownService> services;                     // by id
+  IdMap<KnownService> services;                                     // by id
   std::map<std::string, std::set<std::string>> mounted_by;          // ids of services, by the name of a volume
   std::map<std::string, std::map<std::string, WaitingTask>> users;  // unfinished tasks by id, likewise
   std::map<std::string, std::set<std::string>> of_stack;            // names of volumes of the driver
