@@ -9,15 +9,12 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <optional>
 
-#include "actors/agent/agent_log_relay.h"
 #include "actors/agent/manager_message_sink.h"
-#include "actors/agent/node_watch.h"
+#include "actors/agent/session_state.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/base/problem_messages.h"
 #include "actors/base/watch_messages.h"
 #include "actors/plan/network/encoded_changes.h"
-#include "actors/plan/node/leader_search.h"
-#include "actors/plan/node/liveness.h"
 
 namespace skein {
 namespace {
@@ -25,42 +22,7 @@ namespace {
 constexpr int kReportsPerMessage = 1000;
 constexpr std::int64_t kTicks = 10;  // in a period, at which heartbeats are sent
 
-enum class Phase : unsigned char { resting, asking, attending, removed };
-
-struct SessionState {
-  static inline const char* name = "session";
-  ~SessionState() {
-    if (logs) logs->session_ended();
-    if (args.entry != nullptr) args.entry->report_to({});
-    if (to_manager) to_manager->end({Errc::unavailable, "this node is stopping"});
-  }
-
-  SessionArgs args;
-  std::optional<plan::LeaderSearch> search;
-  std::unique_ptr<Rng> rng;
-  std::uint64_t instance = 0;                 // AgentHello.instance
-  std::shared_ptr<ManagerEndpoint> endpoint;  // of the manager on this node
-  bool endpoint_asked = false;                // in this round
-  std::string addr;                           // of the manager asked last; empty: the one on this node
-  Phase phase = Phase::resting;
-  std::uint64_t attempt = 0;  // the newest; what earlier ones still say is ignored
-  std::uint64_t timer = 0;    // likewise
-  FromAgentSink to_manager;
-  Term term;  // the highest a leader has welcomed us in
-  std::int64_t period_ns = plan::kHeartbeatDefault_ns;
-  int unanswered = 0;
-  std::optional<AgentLogRelay> logs;
-  std::optional<NodeWatch> watch;
-  std::uint64_t watch_timer = 0;  // the one that counts
-  std::int64_t watch_at_ns = 0;   // when it fires; 0: none is armed
-  std::string leader_id;
-  bool other_managers = false;  // than the one that leads
-  std::int64_t searching_since_ns = 0;
-  std::string last_refusal;                     // in this search
-  bool unconfirmed = false;                     // Welcome.unconfirmed of the last session
-  std::shared_ptr<const ProblemList> problems;  // null: this node does not look for any
-};
-
+using Phase = SessionState::Phase;
 using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems)>>;
 using SessionSelf = WatchingSession::stateful_pointer<SessionState>;
 
@@ -140,6 +102,8 @@ void ask_next(SessionSelf self) {
 }
 
 void look_again(SessionSelf self, const char* why) {
+  if (self->state.phase == Phase::asking && self->state.to_manager)
+    std::exchange(self->state.to_manager, nullptr)->cancel({Errc::unavailable, why});
   drop(self, why);
   ask_next(self);
 }

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "events/base/result.h"
 #include "events/proto/wire.pb.h"
@@ -19,7 +20,13 @@ class Sink {
  public:
   virtual ~Sink() = default;
   virtual void put(std::shared_ptr<const Message> message) = 0;
+  // In this order, and if possible in one write.
+  virtual void put_all(std::vector<std::shared_ptr<const Message>> messages) {
+    for (auto& message : messages) put(std::move(message));
+  }
   virtual void end(const Refusal& why) = 0;  // the session is over
+  // As end(), but what has not been sent is dropped. An attempt that went on would later replace the node's session.
+  virtual void cancel(const Refusal& why) { end(why); }
 };
 using ToAgentSink = std::shared_ptr<Sink<wire::ToAgent>>;
 using FromAgentSink = std::shared_ptr<Sink<wire::FromAgent>>;

@@ -62,7 +62,7 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   }
 
  private:
-  void write(const wire::FromAgent& message) override { StartWrite(&message); }
+  void write(const wire::FromAgent& message, grpc::WriteOptions options) override { StartWrite(&message, options); }
   void finish(const Refusal&) override {
     StartWritesDone();
     RemoveHold();

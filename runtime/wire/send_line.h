@@ -6,11 +6,15 @@
 // it may start gRPC's operations and nothing else. Whoever keeps the line may outlive the stream, which is finished
 // once.
 #pragma once
+#include <grpcpp/impl/call_op_set.h>
+
 #include <cstddef>
 #include <deque>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include "actors/ports/session_wire.h"
 #include "runtime/system/mutex.h"
@@ -25,21 +29,14 @@ class SendLine final : public Sink<Message> {
   class Stream {
    public:
     virtual ~Stream() = default;
-    virtual void write(const Message& message) = 0;  // answered by written()
-    virtual void finish(const Refusal& why) = 0;     // nothing is under way
-    virtual void abort() = 0;                        // the write under way is to fail
+    virtual void write(const Message& message, grpc::WriteOptions options) = 0;  // answered by written()
+    virtual void finish(const Refusal& why) = 0;                                 // nothing is under way
+    virtual void abort() = 0;                                                    // the write under way is to fail
   };
   explicit SendLine(Stream& stream) : stream_{&stream} {}
 
-  void put(std::shared_ptr<const Message> message) override {
-    const MutexLock lock{mutex_};
-    if (why_) return;
-    const std::size_t bytes = message->ByteSizeLong();
-    if (!waiting_.empty() && waiting_bytes_ + bytes > kWaitingBytesMax) return overflow();
-    waiting_bytes_ += bytes;
-    waiting_.push_back({std::move(message), bytes});
-    if (waiting_.size() == 1) stream_->write(*waiting_.front().message);
-  }
+  void put(std::shared_ptr<const Message> message) override { add({&message, 1}); }
+  void put_all(std::vector<std::shared_ptr<const Message>> messages) override { add(messages); }
 
   void end(const Refusal& why) override {
     const MutexLock lock{mutex_};
@@ -48,11 +45,20 @@ class SendLine final : public Sink<Message> {
     settle();
   }
 
+  void cancel(const Refusal& why) override {
+    const MutexLock lock{mutex_};
+    by_owner_ = true;
+    if (!why_) why_ = why;
+    if (waiting_.size() > 1) waiting_.resize(1);
+    if (stream_ != nullptr) stream_->abort();
+    settle();
+  }
+
   void written() {
     const MutexLock lock{mutex_};
     waiting_bytes_ -= waiting_.front().bytes;
     waiting_.pop_front();
-    if (!waiting_.empty()) return stream_->write(*waiting_.front().message);
+    if (!waiting_.empty()) return write_first();
     settle();
   }
 
@@ -67,10 +73,34 @@ class SendLine final : public Sink<Message> {
   }
 
  private:
+  static constexpr std::size_t kMessageHeadBytes = 5;
+  static constexpr std::size_t kBufferedBytesMax = std::size_t{32} * 1024;  // half of gRPC's buffer
   struct Waiting {
     std::shared_ptr<const Message> message;
     std::size_t bytes;
   };
+  void add(std::span<std::shared_ptr<const Message>> messages) {
+    const MutexLock lock{mutex_};
+    if (why_ || messages.empty()) return;
+    const bool is_idle = waiting_.empty();
+    for (auto& message : messages) {
+      const std::size_t bytes = message->ByteSizeLong();
+      waiting_bytes_ += bytes;
+      waiting_.push_back({std::move(message), bytes});
+    }
+    if (is_idle) write_first();
+    if (waiting_.size() > 1 && waiting_bytes_ > kWaitingBytesMax) overflow();
+  }
+  // gRPC keeps a small message for the write of the next one.
+  void write_first() REQUIRES(mutex_) {
+    grpc::WriteOptions options;
+    buffered_bytes_ += waiting_.front().bytes + kMessageHeadBytes;
+    if (waiting_.size() > 1 && buffered_bytes_ < kBufferedBytesMax)
+      options.set_buffer_hint();
+    else
+      buffered_bytes_ = 0;
+    stream_->write(*waiting_.front().message, options);
+  }
   void settle() REQUIRES(mutex_) {
     if (why_ && waiting_.empty() && stream_ != nullptr) std::exchange(stream_, nullptr)->finish(*why_);
   }
@@ -84,6 +114,7 @@ class SendLine final : public Sink<Message> {
   Stream* stream_ GUARDED_BY(mutex_);               // nullptr: finished
   std::deque<Waiting> waiting_ GUARDED_BY(mutex_);  // the first is being written
   std::size_t waiting_bytes_ GUARDED_BY(mutex_) = 0;
+  std::size_t buffered_bytes_ GUARDED_BY(mutex_) = 0;
   std::optional<Refusal> why_ GUARDED_BY(mutex_);  // the session is over
   bool by_owner_ GUARDED_BY(mutex_) = false;
 };

@@ -1,5 +1,6 @@
 #include "runtime/wire/swarm_services.h"
 
+#include <atomic>
 #include <utility>
 #include <vector>
 
@@ -151,7 +152,10 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
       return may_call(WireCall::attend, CallerKind::superseded);
     return authorizer_.still_good(caller_, call_);
   }
-  void write(const wire::ToAgent& message) override { StartWrite(&message); }
+  void write(const wire::ToAgent& message, grpc::WriteOptions options) override {
+    has_answered_ = true;
+    StartWrite(&message, options);
+  }
   void finish(const Refusal& why) override {
     credit_->stop();
     Finish(to_status(is_lost(why) ? kLostWithOldCluster : why));
@@ -163,7 +167,7 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   }
   void abort() override { context_.TryCancel(); }
   void close(const Refusal& why) {
-    if (const auto tell = answers_->close(why)) told_->end(*tell);
+    if (const auto tell = answers_->close(why)) has_answered_ ? told_->end(*tell) : told_->cancel(*tell);
   }
 
   const CallAuthorizer& authorizer_;
@@ -172,6 +176,7 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   const WireCall call_;
   const std::shared_ptr<SendLine<wire::ToAgent>> answers_ = std::make_shared<SendLine<wire::ToAgent>>(*this);
   FromAgentSink told_;
+  std::atomic<bool> has_answered_ = false;
   wire::FromAgent message_;
   const std::shared_ptr<SessionCredit> credit_ = std::make_shared<SessionCredit>([this] { StartRead(&message_); });
 };

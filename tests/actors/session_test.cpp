@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 struct Call : Sink<wire::FromAgent> {
   void put(std::shared_ptr<const wire::FromAgent> message) override { said.push_back(std::move(message)); }
   void end(const Refusal&) override { ended = true; }
+  void cancel(const Refusal&) override { ended = cancelled = true; }
   int count(wire::FromAgent::BodyCase kind) const {
     int count = 0;
     for (const auto& message : said) count += message->body_case() == kind ? 1 : 0;
@@ -24,7 +25,7 @@ struct Call : Sink<wire::FromAgent> {
   std::string addr;
   ToAgentSink to_agent;
   std::vector<std::shared_ptr<const wire::FromAgent>> said;
-  bool ended = false;
+  bool ended = false, cancelled = false;
 };
 
 struct Managers : SessionWire, ManagerEndpoint {
@@ -100,6 +101,18 @@ class SessionTest : public testing::Test {
   NetworkFollower mesh;
   SessionActor session;
 };
+
+TEST_F(SessionTest, OnlyAnAttemptWithoutAnAnswerIsCancelled) {
+  start({"a", "b"});
+  actors.pass(6s);
+  ASSERT_EQ(wire.calls.size(), 2U);
+  EXPECT_TRUE(wire.calls[0]->cancelled);
+  welcome(last(), 1);
+  actors.tell(session, LeaveSwarm{});
+  actors.run();
+  EXPECT_TRUE(last().ended);
+  EXPECT_FALSE(last().cancelled) << "the leader must get the last message";
+}
 
 TEST_F(SessionTest, SaysHelloFirstAndThenOnlyHeartbeats) {
   start({"a"});

@@ -2,8 +2,13 @@
 #include "runtime/wire/grpc_session_wire.h"
 
 #include <gtest/gtest.h>
+#include <poll.h>
+#include <future>
 
+#include "events/base/rng.h"
+#include "events/base/unique_fd.h"
 #include "events/proto/wire.grpc.pb.h"
+#include "runtime/wire/acceptor.h"
 #include "runtime/wire/channel.h"
 #include "tests/runtime/wire/loopback.h"
 
@@ -57,6 +62,25 @@ TEST_F(SessionWireTest, WhatOneSidePutsInComesOutOfTheOthersInOrder) {
   }
 }
 
+TEST_F(SessionWireTest, MessagesOfAnySizeThatArePutTogetherArriveWithoutALaterOne) {
+  open();
+  SeededRng rng{5};
+  for (int round = 0; round < 60; ++round) {
+    std::vector<std::shared_ptr<const wire::ToAgent>> messages(rng.below(6));
+    for (auto& message : messages) {
+      auto news = std::make_shared<wire::ToAgent>();
+      news->mutable_news()->set_warning(std::string(rng.below(std::uint64_t{1} << rng.below(20)), 'w'));
+      message = std::move(news);
+    }
+    session.answers->put_all(messages);
+    for (const auto& message : messages) {
+      const auto got = told->messages.take();
+      ASSERT_TRUE(got) << round;
+      EXPECT_EQ((*got)->news().warning().size(), message->news().warning().size());
+    }
+  }
+}
+
 TEST_F(SessionWireTest, AManagerThatDoesNotLeadSaysItsNewsAndWhyItEnds) {
   open();
   auto news = std::make_shared<wire::ToAgent>();
@@ -104,6 +128,23 @@ TEST_F(SessionWireTest, AnAgentThatGoesWithoutAWordIsMissed) {
   open();
   wire.reset();
   EXPECT_TRUE(session.said->ends.take());
+  EXPECT_EQ(0U, told->ends.size());
+}
+
+TEST_F(SessionWireTest, ACancelledAttemptDoesNotWaitForABusyManager) {
+  std::promise<int> accepted;
+  const auto busy = Acceptor::listen(loopback() + ":0", [&](int fd, const std::string&) { accepted.set_value(fd); });
+  ASSERT_TRUE(busy);
+  said = wire->dial(loopback() + ":" + std::to_string((*busy)->port()), told);
+  said->put(hello("first"));
+  std::future<int> arrival = accepted.get_future();
+  ASSERT_EQ(arrival.wait_for(std::chrono::seconds{9}), std::future_status::ready);
+  const UniqueFd connection{arrival.get()};
+  (*busy)->stop();
+  said->cancel({Errc::unavailable, "no answer"});
+  pollfd watched{connection.get(), POLLRDHUP, 0};
+  EXPECT_EQ(::poll(&watched, 1, 8000), 1) << "the handshake itself has ten seconds";
+  wire.reset();
   EXPECT_EQ(0U, told->ends.size());
 }
 
