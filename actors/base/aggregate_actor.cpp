@@ -32,9 +32,9 @@ void rest(StreamSelf<State> self) {
 }
 
 template <class State>
-void take(StreamSelf<State> self, const Ask<State>& ask) {
+void take(StreamSelf<State> self, Ask<State> ask) {
   ++self->state.taken;
-  self->state.writer->take(self, ask);
+  self->state.writer->take(self, std::move(ask));
   rest<State>(self);
 }
 
@@ -64,11 +64,11 @@ typename AggregateActor<State>::behavior_type stream(StreamSelf<State> self, con
   self->state.parent = args.parent;
   self->state.writer.emplace(args.log, args.world, nullptr);
   return {
-      [self](const Wake<State>& wake) {
+      [self](Wake<State>& wake) {
         self->state.writer->changed(wake.state);
-        take<State>(self, wake.ask);
+        take<State>(self, std::move(wake.ask));
       },
-      [self](const Ask<State>& ask) { take<State>(self, ask); },
+      [self](Ask<State>& ask) { take<State>(self, std::move(ask)); },
       [self](const ProposalResult& result) {
         follow(*self->state.writer, result);
         self->state.writer->result(self, result);

@@ -8,13 +8,13 @@
 #pragma once
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/base/aggregate_actor.h"
+#include "events/base/id_map.h"
 
 namespace skein {
 
@@ -63,7 +63,7 @@ class AggregatePool {
   caf::local_actor& parent_;
   const AggregateArgs args_;
   const std::size_t spares_max_;
-  std::map<std::string, Held, std::less<>> active_;  // by the aggregate's id
+  IdMap<Held> active_;  // by the aggregate's id
   std::vector<Held> spares_;
 };
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include <caf/actor_cast.hpp>
-#include <deque>
+#include <list>
 #include <memory>
 #include <string>
 #include <utility>
@@ -83,7 +83,7 @@ class AggregateWriter {
   WorldPtr world_;
   std::unique_ptr<Rng> rng_;
   std::shared_ptr<const State> state_;
-  std::deque<Ask<State>> queue_;
+  std::list<Ask<State>> queue_;  // an empty deque takes half a KiB
   Ask<State> current_;
   std::uint64_t ticket_ = 0;
   bool in_flight_ = false;

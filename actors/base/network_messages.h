@@ -36,7 +36,7 @@ struct EndpointUnused {
 
 // NetworkChanges, as they go to the agent: one message for all nodes that are told the same.
 struct NetworksTold {
-  std::shared_ptr<const wire::ToAgent> message;
+  std::shared_ptr<const wire::ToAgent> message;  // null: the answer to AwaitRound
 };
 struct TaskDrained {
   std::string task_id;
@@ -45,6 +45,10 @@ using NetworkListener = serves<void(NetworksTold), void(TaskDrained)>;
 // A node's session has opened: once the log says that it is not down, it is told the whole, then what changes.
 struct NodeListens {
   std::string node_id;
+  NetworkListener listener;
+};
+// A node actor has assignments, which can go out with the next changes of networks.
+struct AwaitRound {
   NetworkListener listener;
 };
 // The node's kernel is true to what it was told up to this index.
@@ -70,8 +74,8 @@ struct LookAtLeases {};
 struct LookAtKeys {};
 
 using NetworksActor = serves<void(FoldedRecords), void(AssignOnNetworks), void(WantVirtualIps), void(EndpointUnused),
-                             void(NodeListens), void(NodeIsTrue), void(DrainTask), void(AttachContainers),
-                             void(TellNodes), void(LookAtLeases), void(LookAtKeys)>;
+                             void(NodeListens), void(AwaitRound), void(NodeIsTrue), void(DrainTask),
+                             void(AttachContainers), void(TellNodes), void(LookAtLeases), void(LookAtKeys)>;
 
 }  // namespace skein
 
@@ -81,6 +85,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::EndpointUnused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NetworksTold)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::TaskDrained)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NodeListens)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AwaitRound)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NodeIsTrue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::DrainTask)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AttachContainers)

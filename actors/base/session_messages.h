@@ -28,6 +28,7 @@ struct NodeSaid {
   std::string node_id;
   std::uint64_t session = 0;
   std::shared_ptr<const wire::FromAgent> message;
+  std::int64_t arrived_ns = 0;  // the cluster's time, set by leadership; a node's actor may get its turn much later
 };
 struct NodeHungUp {
   std::string node_id;

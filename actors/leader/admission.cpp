@@ -105,7 +105,7 @@ void Admission::follow_network(const Change& change) {
   follow_named(change, network, networks_);
   if (!network->spec().ingress()) return;
   const auto first = std::ranges::find_if(networks_, [](const auto& each) { return each.second->spec().ingress(); });
-  ingress_id_ = first == networks_.end() ? "" : first->first;
+  ingress_id_ = first == networks_.end() ? "" : first->second->id();
 }
 
 void Admission::count_replicas(const Change& change) {

@@ -19,6 +19,7 @@
 #include "actors/plan/network/used_subnets.h"
 #include "actors/plan/route/place_table.h"
 #include "actors/plan/route/route_files.h"
+#include "events/base/id_map.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/network.h"
 
@@ -43,8 +44,8 @@ class Admission {
   Object object(Aggregate kind, std::string_view id) const;  // a network, or of a generic kind; empty: there is none
   std::vector<Object> objects(Aggregate kind) const;         // of a generic kind
 
-  const std::map<std::string, ServicePtr, std::less<>>& services() const { return services_; }  // by id
-  file_versions::FindFile file_finder() const;  // its results are valid until the next change
+  const IdMap<ServicePtr>& services() const { return services_; }  // by id
+  file_versions::FindFile file_finder() const;                     // its results are valid until the next change
 
   // ---- names ----
   // The name is the command's until it has ended. Refused: "name conflicts with an existing object: ...".
@@ -83,7 +84,7 @@ class Admission {
 
  private:
   template <class Ptr>
-  using ById = std::map<std::string, Ptr, std::less<>>;
+  using ById = IdMap<Ptr>;
 
   void follow_node(const Change& change);
   void note_node(const NodePtr& node);

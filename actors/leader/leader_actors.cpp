@@ -237,9 +237,11 @@ void LeaderActors::attend(const Attends& attends) {
   attends.answers->end({Errc::not_found, "unknown node " + attends.node_id});
 }
 
-void LeaderActors::hear(const NodeSaid& said) {
+void LeaderActors::hear(NodeSaid said) {
+  said.arrived_ns = args_.world->clock->now().ns;
   if (problems_ && said.message->has_problems()) caf::anon_send(problems_, said);
-  if (const auto node = node_actors_.find(said.node_id); node != node_actors_.end()) caf::anon_send(node->second, said);
+  if (const auto node = node_actors_.find(said.node_id); node != node_actors_.end())
+    caf::anon_send(node->second, std::move(said));
 }
 
 void LeaderActors::hear(const NodeHungUp& hung_up) {
@@ -294,10 +296,10 @@ void LeaderActors::hear(const TrafficCounted& counted) {
     caf::anon_send(service->second, counted);
 }
 
-void LeaderActors::ask(const AskTask& ask) {
+void LeaderActors::ask(AskTask ask) {
   const auto service = service_actors_.find(ask.service_id);
   if (service != service_actors_.end()) {
-    caf::anon_send(service->second, ask);
+    caf::anon_send(service->second, std::move(ask));
   } else if (ask.ask.reply) {
     ask.ask.reply(refused(ask.ask.origin.command_id(), {Errc::not_found, "task " + ask.task_id + " not found"}));
   }

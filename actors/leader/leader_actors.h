@@ -5,7 +5,6 @@
 // reaper and the networks actor, in that order per receiver; then the caller sends the results to the proposers.
 // Threads: the leadership actor's only. Errors: unknown ids are answered not_found through the ask's reply.
 #pragma once
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -31,6 +30,7 @@
 #include "actors/leader/turn_actor.h"
 #include "actors/plan/node/root_change.h"
 #include "actors/plan/service/node_audience.h"
+#include "events/base/id_map.h"
 
 namespace caf {
 class local_actor;
@@ -65,7 +65,7 @@ class LeaderActors {
     commands_->on_result(result);
     images_->on_result(result);
   }
-  void ask(const AskTask& ask);
+  void ask(AskTask ask);
   void ask(const AskAggregate& ask);
   void follow(const FoldedRecord& record);
   void tell(const FoldedRecords& records);  // those who want them whole, once all were followed
@@ -75,7 +75,7 @@ class LeaderActors {
 
   // Sessions of agents. A node that was removed is told so.
   void attend(const Attends& attends);
-  void hear(const NodeSaid& said);
+  void hear(NodeSaid said);
   void hear(const NodeHungUp& hung_up);
   void hear(const ImageSeen& seen);
   void hear(const TrafficCounted& counted);
@@ -124,8 +124,8 @@ class LeaderActors {
   RevertActor revert_;
   CertificatesActor certificates_;  // null: the World has no ports for them
   ProblemsActor problems_;          // null likewise: rehearsals and simulations log no problems
-  std::map<std::string, NodeActor, std::less<>> node_actors_;
-  std::map<std::string, ServiceActor, std::less<>> service_actors_;
+  IdMap<NodeActor> node_actors_;
+  IdMap<ServiceActor> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)
   AggregatePool<Cluster> cluster_pool_;
   AggregatePool<Object> object_pool_;      // networks, and the generic kinds

@@ -120,8 +120,8 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
       [self](const Lead& message) { lead(self, message); },
       [self](LeadLost) { lose_lead(self); },
       [self](const Folded& folded) { follow(self, folded); },
-      [self](const AskTask& ask) {
-        if (self->state.group) self->state.group->ask(ask);
+      [self](AskTask& ask) {
+        if (self->state.group) self->state.group->ask(std::move(ask));
       },
       [self](const AskAggregate& ask) {
         if (self->state.group) self->state.group->ask(ask);
@@ -133,8 +133,8 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
         if (!self->state.group) return attends.refer();
         self->state.group->attend(attends);
       },
-      [self](const NodeSaid& said) {
-        if (self->state.group) self->state.group->hear(said);
+      [self](NodeSaid& said) {
+        if (self->state.group) self->state.group->hear(std::move(said));
       },
       [self](const NodeHungUp& hung_up) {
         if (self->state.group) self->state.group->hear(hung_up);

@@ -15,6 +15,7 @@
 #include "events/domain/cluster.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
+#include "events/domain/task_state.h"
 
 namespace skein {
 namespace networks_actor {
@@ -184,6 +185,7 @@ void tell_nodes(Self self) {
     state.round_nodes += telling.node_ids.size();
     tell(self, std::move(telling));
   }
+  for (const NetworkListener& node : std::exchange(state.await_round, {})) self->send(node, NetworksTold{});
   state.pauses_end_ns = now_ns + longest_pauses(state.round_nodes).count();
   if (had_joins && !state.news.has_joins() && state.round_nodes >= kNodesOfALargeRound)
     state.joins_pause_end_ns = now_ns + kJoinsPauseForANode.count() * static_cast<std::int64_t>(state.round_nodes);
@@ -220,10 +222,12 @@ void start(Self self, const NetworksArgs& args) {
     if (!is_down(*node)) state.confirmations.told(node->id(), state.index);
   }
   for (const ServicePtr& service : seed.services) follow_service(self, *service, false);
-  auto tasks = seed.tasks;  // in the order of their creation, so that addresses go on where they were
-  std::sort(tasks.begin(), tasks.end(),
-            [](const auto& a, const auto& b) { return a.first->created_at_ns() < b.first->created_at_ns(); });
-  for (const auto& [task, spec] : tasks) follow_task(self, *task, spec, false);
+  std::vector<std::pair<std::int64_t, std::size_t>> by_age;  // so that addresses go on where they were
+  for (std::size_t at = 0; at < seed.tasks.size(); ++at)
+    if (const Task& task = *seed.tasks[at].first; !task.networks().empty() && may_hold_resources(task))
+      by_age.emplace_back(task.created_at_ns(), at);
+  std::ranges::sort(by_age);
+  for (const auto& [created, at] : by_age) follow_task(self, *seed.tasks[at].first, seed.tasks[at].second, false);
   remember_freed(self, *seed.freed_addresses);
   state.book.leave_gaps();
   for (const NodePtr& node : seed.nodes) address_node(self, *node);  // when all that is taken is known
@@ -242,6 +246,10 @@ NetworksActor::behavior_type networks(Self self, const NetworksArgs& args) {
       [self](const WantVirtualIps& request) { give_virtual_ips(self, request); },
       [self](const EndpointUnused& unused) { self->state.book.put_back(unused.service_id); },
       [self](const NodeListens& message) { on_listener(self, message); },
+      [self](const AwaitRound& message) {
+        self->state.await_round.push_back(message.listener);
+        queue_news(self);
+      },
       [self](const NodeIsTrue& message) {
         self->state.confirmations.confirmed(message.node_id, message.index);
         look_at_leases(self);

@@ -6,6 +6,7 @@
 //              WantVirtualIps    from the leadership actor, before a service is created or updated
 //              EndpointUnused    that came to nothing
 //              NodeListens       from a node actor whose session opened: answered with the whole
+//              AwaitRound        from a node actor: answered after the next round of messages to the nodes
 //              NodeIsTrue        from a node actor: how far its node's kernel is true
 //              DrainTask         from a node actor: a task is to stop; answered when all nodes know, or it takes long
 //              AttachContainers  from a node actor: containers of its node alone that want to be on networks

@@ -19,6 +19,7 @@
 #include "actors/plan/network/attached_names.h"
 #include "actors/plan/network/confirmations.h"
 #include "actors/plan/network/network_updates.h"
+#include "events/base/id_map.h"
 
 namespace skein::networks_actor {
 
@@ -34,7 +35,8 @@ struct NetworksState {
   plan::NetworkUpdates news;
   plan::Confirmations confirmations;
   ClusterPtr cluster;
-  std::map<std::string, NetworkListener> listeners;  // by node
+  IdMap<NetworkListener> listeners;  // by node
+  std::vector<NetworkListener> await_round;
   plan::AttachedNames attached;
   std::uint64_t index = 0;                          // of the newest record that was followed
   std::uint64_t told = 0;                           // all nodes that listen have been sent the changes up to this index

@@ -19,15 +19,21 @@ constexpr std::chrono::seconds kPlacedMeanwhile{1};
 void flush(Self self) {
   NodeState& state = self->state;
   state.flush_queued = false;
-  if (!state.to_agent) return;
-  for (AssignmentSet::Message& message : state.assigned->changes()) state.to_agent->put(std::move(message));
+  if (state.to_agent) state.to_agent->put_all(state.assigned->changes());
 }
 
 // Changes that were meant for the session before would be taken for all there is.
 void on_networks(Self self, const NetworksTold& told) {
   NodeState& state = self->state;
+  if (!told.message) {
+    state.awaits_round = false;
+    return flush(self);
+  }
   state.knows_networks |= told.message->networks().complete();
-  if (state.to_agent && state.knows_networks) state.to_agent->put(told.message);
+  if (!state.to_agent || !state.knows_networks) return;
+  std::vector<AssignmentSet::Message> messages = state.assigned->changes();
+  messages.push_back(told.message);
+  state.to_agent->put_all(std::move(messages));
 }
 
 void drain(Self self, const TaskForNode& item) {
@@ -37,8 +43,13 @@ void drain(Self self, const TaskForNode& item) {
 }
 
 void pass_on(Self self, const TaskForNode& item) {
-  if (!self->state.assigned->take(item) || std::exchange(self->state.flush_queued, true)) return;
-  self->send(self, FlushAssignments{});
+  NodeState& state = self->state;
+  if (!state.assigned->take(item)) return;
+  if (item.task->networks().empty()) {
+    if (!std::exchange(state.flush_queued, true)) self->send(self, FlushAssignments{});
+  } else if (!std::exchange(state.awaits_round, true)) {
+    self->send(state.args.networks, AwaitRound{NetworkListener{self}});
+  }
 }
 
 void on_task(Self self, const TaskForNode& item) {

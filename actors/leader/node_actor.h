@@ -21,7 +21,8 @@
 //              AccessesWritten      from itself: the log has what its agent said of accesses
 //              ReadLogsOf, LogCreditFor, LogsRead   logs on their way (leader_log_relay.h)
 //              ProposalResult       of its own proposals
-// sends        NodeListens, NodeIsTrue, DrainTask to the networks actor; NodeStands, NodesFound to the watch actor;
+// sends        NodeListens, AwaitRound, NodeIsTrue, DrainTask to the networks actor;
+//              NodeStands, NodesFound to the watch actor;
 //              FollowCatalog, CatalogReported to the catalog actor; NodeKeepsVolumes, VolumesReported to the scheduler;
 //              AskTask, and Submit of accesses, to leadership; Propose to the log
 // supervised   by leadership, which ends it with the term; rebuilt from the seed

@@ -147,20 +147,21 @@ static void report_image(Self self, const TaskForNode& item, const TaskReport& r
   self->send(self->state.args.router, std::move(seen));
 }
 
-static void report(Self self, const TaskForNode& item, const TaskReport& report) {
+static void report(Self self, const TaskForNode& item, TaskReport report) {
   if (item.task->status().state() < TASK_RUNNING || report.status().state() == TASK_RUNNING)
     report_image(self, item, report, true);
   Origin origin = own_origin("agent", node_of(self).id(), item.task->revision());
   origin.set_principal("node " + node_of(self).id());
-  const auto reply = [me = NodeActor{self}, report](const Outcome& outcome) {
+  const auto kept = std::make_shared<const TaskReport>(std::move(report));
+  const auto reply = [me = NodeActor{self}, kept](const Outcome& outcome) {
     const auto code = static_cast<Errc>(outcome.code());
     if (code == Errc::exhausted || code == Errc::outcome_unknown || code == Errc::unavailable)
-      caf::anon_send(me, ReportRefused{report, false});
+      caf::anon_send(me, ReportRefused{*kept, false});
   };
   self->send(self->state.args.router,
              AskTask{item.task->service_id(),
-                     report.task_id(),
-                     {[report](const Task& task, const DecideContext&) { return observe(task, report); },
+                     kept->task_id(),
+                     {[kept](const Task& task, const DecideContext&) { return observe(task, *kept); },
                       std::move(origin), reply}});
 }
 
@@ -175,7 +176,8 @@ static void on_report(Self self, TaskReport said) {
     return;
   }
   if (said.has_failure() && !state.budget.may_describe_failure(steady_ns(self))) said.clear_failure();
-  if (state.budget.may_report(said, item->task->status().state(), steady_ns(self))) report(self, *item, said);
+  if (state.budget.may_report(said, item->task->status().state(), steady_ns(self)))
+    report(self, *item, std::move(said));
 }
 
 static void on_reports(Self self, const wire::FromAgent& message) {
@@ -264,9 +266,9 @@ static void hear(Self self, const NodeSaid& said) {
   }
 }
 
-static void update_warnings(Self self, const wire::FromAgent& message) {
+static void update_warnings(Self self, const NodeSaid& said) {
   plan::NodeWarnings& warnings = self->state.warnings;
-  if (!warnings.hear(message, self->state.args.world->clock->now().ns, steady_ns(self))) return;
+  if (!warnings.hear(*said.message, said.arrived_ns, steady_ns(self))) return;
   if (warnings.text().empty())
     spdlog::info("nodes: warning cleared node={}", node_of(self).id());
   else
@@ -279,7 +281,7 @@ void on_said(Self self, const NodeSaid& said) {
   NodeState& state = self->state;
   if (said.session != state.session || !state.to_agent) return;
   state.liveness->heard(steady_ns(self));
-  update_warnings(self, *said.message);
+  update_warnings(self, said);
   if (!state.logs->is_paced_by_reader(*said.message)) state.budget.heard(said.message, steady_ns(self));
   hear(self, said);
   arm_budget(self);

@@ -55,6 +55,7 @@ struct NodeState {
   NodeBudget budget;
   bool budget_armed = false;
   bool flush_queued = false;
+  bool awaits_round = false;
   Passivation passivation;            // releases its tasks
   bool has_live_tasks = false;        // valid while it is passive
   std::uint64_t resources_index = 0;  // of the record that last changed its resources; 0: not in this term

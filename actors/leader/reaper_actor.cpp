@@ -11,6 +11,7 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
 #include "actors/plan/service/retention.h"
+#include "events/base/id_map.h"
 #include "events/domain/task.h"
 
 namespace skein {
@@ -26,7 +27,7 @@ struct ReaperState {
   static inline const char* name = "reaper";
   ReaperArgs args;
   std::function<void(std::function<void(const View&)>)> read;
-  std::map<std::string, Dirty> dirty;  // by service
+  IdMap<Dirty> dirty;  // by service
   std::int64_t history_limit = 0;
   bool queued = false;
 };

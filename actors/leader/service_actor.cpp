@@ -21,6 +21,7 @@
 #include "actors/plan/service/reconcile.h"
 #include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/task_batches.h"
+#include "events/base/id_map.h"
 #include "events/domain/canary.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
@@ -41,10 +42,10 @@ struct ServiceState {
   static inline const char* name = "service";
   ServiceArgs args;
   std::optional<AggregateWriter<Service>> writer;
-  std::map<std::string, Member, std::less<>> tasks;
-  std::optional<AggregatePool<Task>> streams;               // of tasks with something to do
-  std::map<std::string, TaskState, std::less<>> asked_for;  // changes of the desired state under way
-  std::size_t creations_under_way = 0;                      // records of new tasks
+  IdMap<Member> tasks;
+  std::optional<AggregatePool<Task>> streams;  // of tasks with something to do
+  IdMap<TaskState> asked_for;                  // changes of the desired state under way
+  std::size_t creations_under_way = 0;         // records of new tasks
   bool progress_under_way = false;
   bool removed = false;
   bool reconcile_queued = false;
@@ -394,7 +395,10 @@ ServiceActor::behavior_type service_behavior(ServiceSelf self, const ServiceArgs
       [self](const StateChanged<Service>& changed) { on_service(self, changed); },
       [self](const TaskChanged& changed) { with_tasks(self, [self, changed] { on_task(self, changed); }); },
       [self](const NodesChanged& changed) { on_nodes(self, changed); },
-      [self](const AskTask& ask) { with_tasks(self, [self, ask] { ask_task(self, ask.task_id, ask.ask); }); },
+      [self](AskTask& ask) {
+        with_tasks(self,
+                   [self, kept = std::move(ask)]() mutable { ask_task(self, kept.task_id, std::move(kept.ask)); });
+      },
       [self](const ReconcileNow& now) {
         const bool outdated = now.generation != 0 && now.generation != self->state.generation;
         if (!outdated) with_tasks(self, [self, now] { reconcile(self, now); });

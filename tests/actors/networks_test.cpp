@@ -278,6 +278,25 @@ TEST_F(NetworkRoundsTest, NodesThatDoNotConfirmDelayChangesForHalfASecond) {
   EXPECT_EQ(services_after(150), (Counts{1, 2}));
 }
 
+TEST_F(NetworkRoundsTest, OnlyTasksWithNetworksWaitForTheNextRound) {
+  publish_three_with(12);
+  node.create("plain", [](ServiceSpec& spec) { spec.mutable_global(); });
+  const auto assigned_after = [this](int milliseconds) {
+    services_after(milliseconds);
+    Texts names;
+    for (const auto& message : agents.front().sent)
+      for (const AssignedTask& task : message->assignments().update()) names.insert(task.service_name());
+    return names;
+  };
+  EXPECT_EQ(assigned_after(150), Texts{"plain"});
+  node.create("web", [](ServiceSpec& spec) {
+    spec.mutable_global();
+    spec.mutable_endpoint()->add_ports()->set_target_port(80);
+  });
+  EXPECT_EQ(assigned_after(150), Texts{"plain"});
+  EXPECT_EQ(assigned_after(300), (Texts{"plain", "web"}));
+}
+
 TEST_F(NetworkRoundsTest, HundredsOfNodesThatDoNotConfirmDelayChangesForLonger) {
   publish_three_with(300);
   EXPECT_EQ(services_after(560), Counts{1});
