@@ -4,9 +4,10 @@
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...     (for example: 100 1000)
 
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
-leader's API says so. With several sizes, it ends with the ratios of the leader's CPU times.
+leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times.
 Needs the target skein_simulated_workers, which shares the machine with the managers.
-SKEIN_TASKS_OF_A_WORKER sets another number of tasks. SKEIN_BUSY_LOOPS programs compete with the new leader for the CPU.
+SKEIN_TASKS_OF_A_WORKER sets another number of tasks. SKEIN_CPU_PERCENT lets the managers run for only that share of
+the time during the change of leader.
 """
 import concurrent.futures
 import contextlib
@@ -14,8 +15,10 @@ import itertools
 import json
 import os
 import resource
+import signal
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -25,7 +28,7 @@ import lab
 import takeover_times
 
 TASKS_OF_A_WORKER = int(os.environ.get("SKEIN_TASKS_OF_A_WORKER", "100"))
-BUSY_LOOPS = int(os.environ.get("SKEIN_BUSY_LOOPS", "0"))
+CPU_PERCENT = int(os.environ.get("SKEIN_CPU_PERCENT", "0"))
 REPLICAS = 50
 STEP_SECONDS = 1800
 IDLE_SECONDS = 10
@@ -90,22 +93,30 @@ def poll(condition: Callable[[], object]) -> None:
 
 
 @contextlib.contextmanager
-def busy_loops() -> Iterator[None]:
-    command = ["timeout", str(STEP_SECONDS), "sh", "-c", "while :; do :; done"]
-    loops = [subprocess.Popen(command, start_new_session=True) for _ in range(BUSY_LOOPS)]
+def limited_cpu(pid: int) -> Iterator[None]:
+    """Stops the process for the rest of each 20 ms."""
+    ended = threading.Event()
+
+    def limit() -> None:
+        while not ended.wait(0.0002 * CPU_PERCENT):
+            os.kill(pid, signal.SIGSTOP)
+            time.sleep(0.0002 * (100 - CPU_PERCENT))
+            os.kill(pid, signal.SIGCONT)
+
+    thread = threading.Thread(target=limit)
+    thread.start()
     try:
         yield
     finally:
-        for each in loops:
-            each.terminate()
-            each.wait()
+        ended.set()
+        thread.join()
 
 
 class Cluster:
     def __init__(self, managers: list[lab.Daemon], workers: Workers, size: int) -> None:
         self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
         self.tasks = size * TASKS_OF_A_WORKER
-        self.cpu_seconds: dict[str, float] = {}  # of the leader, by step
+        self.cpu_seconds: dict[str, float] = {}  # by step; the leader's, unless it names a follower
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
@@ -115,6 +126,8 @@ class Cluster:
         yield
         seconds, used = time.monotonic() - began, takeover_times.cpu(self.leader.process) - cpu[self.leader]
         self.cpu_seconds[name] = used
+        follower = next(each for each in self.managers if each is not self.leader)
+        self.cpu_seconds[name + ", a follower"] = takeover_times.cpu(follower.process) - cpu[follower]
         print("%5d workers, %-26s %7.2f s; leader: %6.2f s of CPU, %5d MiB; %6.0f kB to each worker" % (
             self.size, name + ":", seconds, used, anonymous_mib(self.leader),
             (self.workers.bytes_received() - received) / self.size / 1000), flush=True)
@@ -157,9 +170,11 @@ class Cluster:
             self.workers.ask("replace %d" % (self.size // 10))
             self.wait_until_running([0, self.tasks])
         sessions = self.workers.ask()[2]
-        with self.step("kill the leader"), busy_loops():
-            self.leader.kill()
+        with self.step("kill the leader"), contextlib.ExitStack() as limits:
             self.managers.remove(self.leader)
+            for each in self.managers if CPU_PERCENT else []:
+                limits.enter_context(limited_cpu(each.process.pid))
+            self.leader.kill()
             takeover_times.write(self.managers[0])
             self.leader = takeover_times.leader_of(self.managers)
             poll(lambda: self.workers.ask()[2] >= sessions + self.size)
@@ -183,7 +198,7 @@ def measure(size: int) -> dict[str, float]:
 def compare(sizes: list[int]) -> None:
     for (few, small), (many, large) in itertools.pairwise([(size, measure(size)) for size in sizes]):
         for step, seconds in large.items():
-            print("%d to %d workers, %-26s %5.1f times the CPU" % (
+            print("%d to %d workers, %-38s %5.1f times the CPU" % (
                 few, many, step + ":", seconds / max(small[step], 0.01)))
 
 

@@ -7,8 +7,11 @@
 //   join N      N more workers join
 //   replace N   N more workers join, and the N oldest leave
 //   count       running tasks with an even ForceUpdate; with an odd one; sessions that have got all their networks
+// With SPDLOG_LEVEL=info, the sessions log to the standard error.
 #include <absl/synchronization/mutex.h>
 #include <fmt/format.h>
+#include <spdlog/cfg/env.h>
+#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <stdlib.h>
 
@@ -257,7 +260,9 @@ int main(int argc, char** argv) {
     return 2;
   }
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);  // as skeind
-  spdlog::set_level(spdlog::level::off);                                // it would write to the standard output
+  spdlog::set_default_logger(spdlog::stderr_logger_mt("workers"));
+  spdlog::set_level(spdlog::level::off);
+  spdlog::cfg::load_env_levels();
   const int status = skein::run(argv[1], argv[2], std::atoi(argv[3]));
   std::_Exit(status);
 }
