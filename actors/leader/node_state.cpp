@@ -42,9 +42,7 @@ void passivate_if_quiet(Self self, const PassivateNodeIfQuiet& quiet) {
   NodeState& state = self->state;
   const bool is_quiet = state.passivation.end_look(quiet.activity);
   if (state.passivation.is_passive() || state.removed) return;
-  const bool awaits_first_session = state.session == 0 && !state.liveness->down();  // which gets all tasks
-  if (!is_quiet || awaits_first_session || !state.draining.empty() || state.assigned->has_news())
-    return queue_passivation(self);
+  if (!is_quiet || !state.draining.empty() || state.assigned->has_news()) return queue_passivation(self);
   state.has_live_tasks = state.assigned->any_live();
   state.assigned->let_go();
   state.passivation.passivate();
