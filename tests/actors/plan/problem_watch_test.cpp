@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "events/proto/history.pb.h"
+#include "tests/support/parsed_delta.h"
 
 namespace skein::plan {
 namespace {
@@ -197,7 +198,7 @@ TEST_F(ProblemWatchTest, ANewLeaderRepeatsNothingAndEndsWhatIsOver) {
   change_leader();
   pass(60);
   EXPECT_THAT(logged, ElementsAre("+service-unplaceable"));
-  const StateDelta whole = view.whole_state();
+  const StateDelta whole = parsed_delta(view.whole_state());
   EXPECT_EQ(View::from_deltas({&whole, 1}).problems().size(), 1U);
   observe(TASK_RUNNING);
   change_leader();
