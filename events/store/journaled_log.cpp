@@ -274,6 +274,16 @@ Result<Payload> JournaledLog::payload(const std::string& digest) const {
   return store_->payload(digest);
 }
 
+std::size_t JournaledLog::payloads_in_journal() const {
+  std::vector<std::string> digests;
+  {
+    const std::lock_guard lock{mutex_};
+    for (const auto& [digest, entry] : pending_.payloads) digests.push_back(digest);
+  }
+  std::erase_if(digests, [this](const std::string& digest) { return bool{store_->payload(digest)}; });
+  return digests.size();
+}
+
 LogPosition JournaledLog::last_position() const {
   {
     const std::lock_guard lock{mutex_};

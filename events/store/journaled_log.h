@@ -75,6 +75,8 @@ class JournaledLog final : public EventLog {
   Result<void> note_erased(const ErasureMark& mark) override { return store_->note_erased(mark); }
   Result<void> forget_erased() override { return store_->forget_erased(); }
   const LmdbLog& store() const { return *store_; }
+  // Those that the store lacks. They were compared with their digests when they were appended or recovered.
+  std::size_t payloads_in_journal() const;
   Result<void> verify_files() const override;
   DiskUsage usage() const override { return store_->usage(); }
   Result<void> check_in_place() const;  // the part of it that reads nothing which LMDB has written

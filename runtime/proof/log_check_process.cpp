@@ -135,7 +135,9 @@ Result<std::unique_ptr<LmdbLog>> open_store(const LogCheckOrder& order, const Da
 Result<LogCheckReport> read_log(const LogCheckOrder& order, const DataKey& key, LogMeter& meter) {
   if (order.stopped) {
     const auto log = JournaledLog::open_stopped(stopped_log_options(order.directory, key));
-    return log ? check_all(**log, (*log)->store(), order, meter) : log.refusal();
+    Result<LogCheckReport> report = log ? check_all(**log, (*log)->store(), order, meter) : log.refusal();
+    if (report && order.deep) report->payloads += (*log)->payloads_in_journal();
+    return report;
   }
   const auto store = open_store(order, key, false);
   return store ? check_all(**store, **store, order, meter) : store.refusal();

@@ -395,7 +395,8 @@ Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
     checked_ = true;
     if (Result<void> same = check_memory(last); !same) return same.refusal();
   }
-  return VerifiedLog{last.value() - prev(first).value(), report->payloads, report->snapshots};
+  const std::uint64_t payloads = deep ? report->payloads + parts_.log->payloads_in_journal() : 0;
+  return VerifiedLog{last.value() - prev(first).value(), payloads, report->snapshots};
 }
 
 // ---- repairing -----------------------------------------------------------------------------------------------------

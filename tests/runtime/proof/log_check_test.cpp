@@ -95,6 +95,21 @@ TEST_F(LogCheckTest, ReadsALogBesideTheManagerThatServesIt) {
   EXPECT_EQ(verified->payloads, 3U);
 }
 
+TEST_F(LogCheckTest, CountsPayloadsInTheJournalOnce) {
+  manager_.open();
+  for (const char* data : {"new 0", "new 1", "new 2", "secret 0"}) {
+    AppendGroup group;
+    Payload& payload = group.payloads.emplace_back();
+    payload.set_salt("salt");
+    payload.set_data(data);
+    payload.set_digest(payload_digest(payload.salt(), payload.data()));
+    ASSERT_TRUE(manager_.log().append(group));
+  }
+  const auto verified = manager_.heads().verify(true, {});
+  ASSERT_TRUE(verified) << verified.refusal().text;
+  EXPECT_EQ(verified->payloads, 6U);
+}
+
 // One byte in the header or in the middle of each page. LMDB leaves old pages behind: damage there changes nothing.
 TEST_F(LogCheckTest, EveryDamagedPageIsFoundOrOfNoConsequence) {
   const std::string whole = bytes_of(data_);
