@@ -76,7 +76,7 @@ std::int64_t ProblemWatch::next_look_ns(std::int64_t now_ns) const {
 
 std::vector<MarkedService> ProblemWatch::take_marked(std::int64_t now_ns) {
   while (!timed_.empty() && timed_.begin()->first <= now_ns)
-    marked_.insert(std::move(timed_.extract(timed_.begin()).value().second));
+    marked_.insert(timed_.extract(timed_.begin()).value().second);
   std::vector<MarkedService> taken;
   for (const std::string& id : std::exchange(marked_, {}))
     taken.push_back({id, !services_.at(id).failures.empty(), nullptr, std::nullopt});
