@@ -3,35 +3,17 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/unknown_field_set.h>
-#include <google/protobuf/wire_format_lite.h>
-#include <openssl/evp.h>
+#include <openssl/sha.h>
 
 #include <climits>
-#include <memory>
 
 #include "events/base/check.h"
+#include "events/base/packed_fields.h"
 #include "events/domain/erased_values.h"
 #include "events/store/hidden_values.h"
 
 namespace skein {
 namespace {
-
-struct DigestContextDeleter {
-  void operator()(EVP_MD_CTX* context) const { EVP_MD_CTX_free(context); }
-};
-
-// Fetched once: an implicit fetch per digest doubles its cost (measured).
-const EVP_MD* digest_algorithm() {
-  static const EVP_MD* const sha = EVP_MD_fetch(nullptr, "SHA256", nullptr);
-  CHECK(sha != nullptr, "OpenSSL has no SHA-256");
-  return sha;
-}
-
-EVP_MD_CTX* context() {
-  thread_local const std::unique_ptr<EVP_MD_CTX, DigestContextDeleter> own{EVP_MD_CTX_new()};
-  CHECK(own != nullptr);
-  return own.get();
-}
 
 void serialise(const Record& record, std::string& out) {
   const std::size_t size = record.ByteSizeLong();
@@ -53,14 +35,10 @@ std::size_t digest_field_bytes(const Record& record) {
 
 // Looks only at the tags of the record's own fields: verifying the log must not parse every record.
 bool has_hidden_field(std::string_view canonical) {
-  using Wire = google::protobuf::internal::WireFormatLite;
   if (canonical.size() > INT_MAX) return false;
-  google::protobuf::io::CodedInputStream input{reinterpret_cast<const std::uint8_t*>(canonical.data()),
-                                               static_cast<int>(canonical.size())};
-  for (std::uint32_t tag = input.ReadTag(); tag != 0; tag = input.ReadTag()) {
-    if (tag == Wire::MakeTag(Record::kHiddenFieldNumber, Wire::WIRETYPE_LENGTH_DELIMITED)) return true;
-    if (!Wire::SkipField(&input, tag)) return false;
-  }
+  PackedFields fields{canonical};
+  for (PackedField field; fields.next(field);)
+    if (field.number == Record::kHiddenFieldNumber && field.text.data() != nullptr) return true;
   return false;
 }
 
@@ -82,15 +60,19 @@ std::string public_bytes(Record record, std::string_view canonical) {
 
 }  // namespace
 
+// OpenSSL 3.0's EVP interface allocates and wipes a context for each digest, which takes as long as hashing a record.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 Digest sha256(std::string_view first, std::string_view second) {
-  EVP_MD_CTX* const hash = context();
+  SHA256_CTX hash;
   Digest digest;
-  CHECK(EVP_DigestInit_ex2(hash, digest_algorithm(), nullptr) == 1);
-  CHECK(EVP_DigestUpdate(hash, first.data(), first.size()) == 1);
-  CHECK(EVP_DigestUpdate(hash, second.data(), second.size()) == 1);
-  CHECK(EVP_DigestFinal_ex(hash, reinterpret_cast<unsigned char*>(digest.data()), nullptr) == 1);
+  CHECK(SHA256_Init(&hash) == 1);
+  CHECK(SHA256_Update(&hash, first.data(), first.size()) == 1);
+  CHECK(SHA256_Update(&hash, second.data(), second.size()) == 1);
+  CHECK(SHA256_Final(reinterpret_cast<unsigned char*>(digest.data()), &hash) == 1);
   return digest;
 }
+#pragma GCC diagnostic pop
 
 void append_canonical(const Record& record, std::string& out) {
   static_assert(Record::kDigestFieldNumber == 6 && Record::kEventsFieldNumber == 5);
