@@ -54,6 +54,14 @@ bool says_the_same(const TaskStatus& a, TaskStatus b) {
   return same(a, b);
 }
 
+void replace_status(Task& task, TaskState state, const char* message, const RecordHead& head) {
+  TaskStatus& status = *task.mutable_status();
+  status.Clear();
+  status.set_state(state);
+  status.mutable_message()->assign(message);
+  status.set_at_ns(head.at_ns);
+}
+
 void fold(Task& state, const TaskCreated& created, const RecordHead& head) {
   state.set_service_id(created.service_id());
   state.set_spec_version(created.spec_version() == 0 ? head.index : created.spec_version());
@@ -63,8 +71,7 @@ void fold(Task& state, const TaskCreated& created, const RecordHead& head) {
   state.set_job_iteration(created.job_iteration());
   state.set_start_not_before_ns(created.start_not_before_ns());
   state.set_replaces(created.replaces());
-  *state.mutable_status() = written_by_manager(created.state(), created.state() == TASK_NEW ? kCreated : kPending);
-  state.mutable_status()->set_at_ns(head.at_ns);
+  replace_status(state, created.state(), created.state() == TASK_NEW ? kCreated : kPending, head);
 }
 
 void fold(Task& state, const TaskAssigned& assigned, const RecordHead& head) {
@@ -72,8 +79,7 @@ void fold(Task& state, const TaskAssigned& assigned, const RecordHead& head) {
   state.set_node_id(assigned.node_id());
   *state.mutable_networks() = assigned.networks();
   *state.mutable_generic() = assigned.generic();
-  *state.mutable_status() = written_by_manager(TASK_ASSIGNED, preset ? kConfirmed : kAssigned);
-  state.mutable_status()->set_at_ns(head.at_ns);
+  replace_status(state, TASK_ASSIGNED, preset ? kConfirmed : kAssigned, head);
 }
 
 void fold(Task& state, const TaskObserved& seen, const RecordHead& head) {

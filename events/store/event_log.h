@@ -16,6 +16,7 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -99,6 +100,15 @@ class EventLog {
   virtual Result<std::size_t> verify(LogIndex from, ReadBounds bounds) const {
     const auto records = read(from, bounds);
     return records ? Result<std::size_t>{records->size()} : records.refusal();
+  }
+  // Gives `visit` the records that read() would return, one by one, and returns their number. After a refusal, it may
+  // have got those before the damage. `visit` must not keep the record, wait, or call this log.
+  using RecordVisit = std::function<void(const Record&)>;
+  virtual Result<std::size_t> scan(LogIndex from, ReadBounds bounds, const RecordVisit& visit) const {
+    const auto records = read(from, bounds);
+    if (!records) return records.refusal();
+    for (const RecordPtr& record : *records) visit(*record);
+    return records->size();
   }
   // The term of the record at `index`, base included; not_found outside.
   virtual Result<Term> term_at(LogIndex index) const = 0;

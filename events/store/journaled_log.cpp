@@ -311,6 +311,10 @@ Result<std::vector<RecordPtr>> JournaledLog::read(LogIndex from, ReadBounds boun
   return records;
 }
 
+Result<std::size_t> JournaledLog::scan(LogIndex from, ReadBounds bounds, const RecordVisit& visit) const {
+  return pending_from(from, 1).empty() ? store_->scan(from, bounds, visit) : EventLog::scan(from, bounds, visit);
+}
+
 Result<Term> JournaledLog::term_at(LogIndex index) const {
   if (const auto records = pending_from(index, 1); !records.empty()) return Term{records.front()->term()};
   return store_->term_at(index);

@@ -49,6 +49,7 @@ class JournaledLog final : public EventLog {
 
   Result<void> append(const AppendGroup& group) override;
   Result<std::vector<RecordPtr>> read(LogIndex from, ReadBounds bounds) const override;
+  Result<std::size_t> scan(LogIndex from, ReadBounds bounds, const RecordVisit& visit) const override;
   Result<Term> term_at(LogIndex index) const override;
   Result<LogIndex> index_at(std::int64_t at_ns) const override;
 

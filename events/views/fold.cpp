@@ -32,14 +32,31 @@ Fold::Fold(ViewTables& tables, const Record& record, const Upcasters& upcasters)
 
 std::vector<Change> Fold::run() {
   changes_.reserve(static_cast<std::size_t>(record_.events_size()));
+  fold_all_but_tasks();
+  for (const Event& event : record_.events()) {
+    if (aggregate_of(event) == Aggregate::task) fold_task_with_change(event);
+  }
+  for (const TaskTable::Number task : marked_) tables_.tasks.mark(task) = TaskTable::kNone;
+  finish();
+  return std::move(changes_);
+}
+
+void Fold::run_without_changes() {
+  fold_all_but_tasks();
+  for (const Event& event : record_.events()) {
+    if (aggregate_of(event) == Aggregate::task) fold_task(event, tables_.tasks.find(event.id()));
+  }
+  finish();
+}
+
+void Fold::fold_all_but_tasks() {
   for (const Event& event : record_.events()) {
     const Aggregate kind = aggregate_of(event);
     if (kind != Aggregate::task) fold(kind, event);
   }
-  for (const Event& event : record_.events()) {
-    if (aggregate_of(event) == Aggregate::task) fold_task(event);
-  }
-  for (const TaskTable::Number task : marked_) tables_.tasks.mark(task) = TaskTable::kNone;
+}
+
+void Fold::finish() {
   tables_.tasks.pack_now_and_then();
   tables_.specs.drop_unnamed();
   tables_.commands.note(record_);
@@ -47,7 +64,6 @@ std::vector<Change> Fold::run() {
   tables_.term = record_.term();
   tables_.at_ns = record_.at_ns();
   tables_.record_digest = record_.digest();
-  return std::move(changes_);
 }
 
 void Fold::fold(Aggregate kind, const Event& event) {
@@ -161,22 +177,29 @@ void Fold::fold_service(const Event& event) {
   }
 }
 
-void Fold::create_task(const Event& event) {
-  Task task;
-  task::evolve(task, event, head_);
-  tables_.specs.task_born(task);
-  const TaskTable::Number number = tables_.tasks.add(std::move(task));
-  tables_.tasks.mark(number) = static_cast<std::uint32_t>(changes_.size());
-  marked_.push_back(number);
-  changes_.push_back(Change{Aggregate::task, event.id(), false, tables_.tasks.get(number)});
-}
-
-void Fold::fold_task(const Event& event) {
-  const TaskTable::Number number = tables_.tasks.find(event.id());
+TaskTable::Number Fold::fold_task(const Event& event, TaskTable::Number number) {
   if (event.has_task_created()) {
     CHECK(number == TaskTable::kNone, "task was created twice");
-    return create_task(event);
+    Task task;
+    task::evolve(task, event, head_);
+    tables_.specs.task_born(task);
+    return tables_.tasks.add(std::move(task));
   }
+  if (number == TaskTable::kNone) return number;
+  if (event.has_task_reaped()) {
+    const PackedTaskKeys keys = tables_.tasks.keys(number);
+    tables_.specs.task_gone(keys.service_id, keys.spec_version);
+    tables_.tasks.remove(number);
+    return TaskTable::kNone;
+  }
+  task::evolve(tables_.tasks.edit(number), event, head_);
+  tables_.tasks.edited(number);
+  return number;
+}
+
+void Fold::fold_task_with_change(const Event& event) {
+  TaskTable::Number number = tables_.tasks.find(event.id());
+  if (event.has_task_created()) number = fold_task(event, number);
   if (number == TaskTable::kNone) return;
   if (tables_.tasks.mark(number) == TaskTable::kNone) {
     tables_.tasks.mark(number) = static_cast<std::uint32_t>(changes_.size());
@@ -185,16 +208,10 @@ void Fold::fold_task(const Event& event) {
   }
   Change& change = changes_[tables_.tasks.mark(number)];
   change.state = std::monostate{};  // let go, so that the state can change in place
-  if (event.has_task_reaped()) {
-    const TaskPtr last = tables_.tasks.remove(number);
-    tables_.specs.task_gone(*last);
-    change.removed = true;
-    change.state = last;
-    return;
-  }
-  task::evolve(tables_.tasks.edit(number), event, head_);
-  tables_.tasks.edited(number);
-  change.state = tables_.tasks.get(number);
+  change.removed = event.has_task_reaped();
+  if (change.removed) change.state = tables_.tasks.get(number);
+  if (!event.has_task_created()) fold_task(event, number);
+  if (!change.removed) change.state = tables_.tasks.get(number);
 }
 
 }  // namespace skein

@@ -21,8 +21,11 @@ class Fold {
  public:
   Fold(ViewTables& tables, const Record& record, const Upcasters& upcasters = Upcasters::released());
   std::vector<Change> run();
+  void run_without_changes();
 
  private:
+  void fold_all_but_tasks();
+  void finish();
   void fold(Aggregate kind, const Event& event);
   void fold_log(const Event& event);
   void fold_erasure(const Event& event);
@@ -30,8 +33,9 @@ class Fold {
   void fold_node(const Event& event);
   void fold_cluster(const Event& event);
   void fold_service(const Event& event);
-  void fold_task(const Event& event);
-  void create_task(const Event& event);
+  void fold_task_with_change(const Event& event);
+  // Takes and returns the number of the event's task, or kNone if it does not exist.
+  TaskTable::Number fold_task(const Event& event, TaskTable::Number number);
   void fold_object(Aggregate kind, const Event& event);  // REQUIRES: the kind has a table
   template <class State>
   void fold_in(AggregateTable<State>& table, const AggregateRow& row, const Event& event);

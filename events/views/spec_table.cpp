@@ -57,11 +57,11 @@ void SpecTable::tasks_born(std::string_view service_id, std::uint64_t version, s
   spec->second.uses += count;
 }
 
-void SpecTable::task_gone(const Task& task) {
-  if (task.service_id().empty()) return;
-  Version& version = services_.find(task.service_id())->second.versions.at(task.spec_version());
+void SpecTable::task_gone(std::string_view service_id, std::uint64_t spec_version) {
+  if (service_id.empty()) return;
+  Version& version = services_.find(service_id)->second.versions.at(spec_version);
   CHECK(version.uses > 0);
-  if (--version.uses == 0) to_check_.push_back(task.service_id());
+  if (--version.uses == 0) to_check_.emplace_back(service_id);
 }
 
 void SpecTable::drop_unnamed() {

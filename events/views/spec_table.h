@@ -25,7 +25,7 @@ class SpecTable {
   void service_gone(const std::string& service_id);
   void task_born(const Task& task);  // CHECKs that its spec is here; a task without a service has none
   void tasks_born(std::string_view service_id, std::uint64_t version, std::uint64_t count);
-  void task_gone(const Task& task);
+  void task_gone(std::string_view service_id, std::uint64_t spec_version);
   void drop_unnamed();  // at the end of a record
 
   void erase_values(const std::string& service_id, const ValuesErased& erased, std::uint64_t by);

@@ -36,6 +36,17 @@ std::string_view TaskTable::id(Number task) const {
   return c.live ? std::string_view{c.live->task.id()} : packed_id(c.packed.get());
 }
 
+PackedTaskKeys TaskTable::keys(Number task) const {
+  const Cell& c = cell(task);
+  if (c.live) {
+    const Task& t = c.live->task;
+    return {t.id(), t.service_id(), t.node_id(), t.spec_version(), t.slot()};
+  }
+  const std::optional<PackedTaskKeys> read = packed_task_keys({c.packed.get(), c.packed_size});
+  CHECK(read, "a stored task is damaged");
+  return *read;
+}
+
 TaskTable::Number TaskTable::take_cell() {
   if (!free_.empty()) {
     const Number task = free_.back();
@@ -65,8 +76,7 @@ TaskTable::Number TaskTable::add(Task task) {
   Cell& c = cell(number);
   c.live = std::make_shared<LiveTask>();
   c.live->task = std::move(task);
-  const Task& t = c.live->task;
-  file(number, {t.id(), t.service_id(), t.node_id(), t.spec_version(), t.slot()});
+  file(number, keys(number));
   note_dirty(number);
   return number;
 }
@@ -108,18 +118,14 @@ void TaskTable::edited(Number task) {
   c.node = by_node_.join(node_id, task);
 }
 
-std::shared_ptr<const Task> TaskTable::remove(Number task) {
+void TaskTable::remove(Number task) {
   Cell& c = cell(task);
-  if (!c.live) make_live(c);
-  sum_ -= c.live->counted;
+  sum_ -= c.live ? c.live->counted : DigestSum::of(DigestKind::task, {c.packed.get(), c.packed_size});
   unlink_slot(task);
   leave_groups(task);
   by_id_.erase(task, c.id_hash);
-  auto live = std::move(c.live);
   c = Cell{};
   free_.push_back(task);
-  const Task* last = &live->task;
-  return {std::move(live), last};
 }
 
 void TaskTable::leave_groups(Number task) {

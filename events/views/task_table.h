@@ -46,12 +46,13 @@ class TaskTable {
   // slot and spec_version stay as they are. Afterwards call edited().
   Task& edit(Number task);
   void edited(Number task);  // re-files the task under its node
-  std::shared_ptr<const Task> remove(Number task);
+  void remove(Number task);
 
   std::shared_ptr<const Task> get(Number task) const;
   std::vector<TaskBytes> bytes() const;  // of all, in no order
   void append_bytes(Number task, std::string& out) const;
   std::string_view id(Number task) const;
+  PackedTaskKeys keys(Number task) const;  // valid until the task changes
 
   // In id order.
   std::vector<Number> all() const;

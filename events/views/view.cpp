@@ -56,6 +56,7 @@ View::View(View&&) noexcept = default;
 View& View::operator=(View&&) noexcept = default;
 
 std::vector<Change> View::apply(const Record& record) { return Fold{*state_, record}.run(); }
+void View::advance(const Record& record) { Fold{*state_, record}.run_without_changes(); }
 
 LogIndex View::index() const { return LogIndex{state_->index}; }
 Term View::term() const { return Term{state_->term}; }

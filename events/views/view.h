@@ -78,6 +78,7 @@ class View {
   // first all but tasks, then tasks, each in the order of the record's events. Events of the log itself
   // (TermStarted ...) change no aggregate. What was born and ended within the record is there, as removed.
   std::vector<Change> apply(const Record& record);
+  void advance(const Record& record);  // the same, for a caller that needs no changes
 
   LogIndex index() const;
   Term term() const;

@@ -74,7 +74,7 @@ class SnapshotCheck {
       if (!records) return records.refusal();
       if (records->empty()) return Refusal{Errc::fault, "the log ends before index " + std::to_string(index.value())};
       for (const RecordPtr& record : *records) {
-        view_.apply(*record);
+        view_.advance(*record);
         if (const auto noted = ledger_.note(view_, *record); !noted) return noted.refusal();
       }
       meter_.add(records->size());

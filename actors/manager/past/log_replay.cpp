@@ -65,10 +65,9 @@ class Replay {
       if (auto named = cover.check_spec(view.index(), spec.service_id, spec.version, LogIndex{spec.by}); !named)
         return named.refusal();
     while (view.index() < end) {
-      const auto records = next_records(log_, view.index(), end);
-      if (!records) return records.refusal();
-      for (const RecordPtr& record : *records) part.fold(view, *record);
-      if (!meter_.add(records->size())) return Refusal{Errc::unavailable, "reading the log was stopped"};
+      const auto count = scan_next_records(log_, view.index(), end, [&](const Record& each) { part.fold(view, each); });
+      if (!count) return count.refusal();
+      if (!meter_.add(*count)) return Refusal{Errc::unavailable, "reading the log was stopped"};
     }
     part.end(view);
     return part;

@@ -8,13 +8,27 @@
 
 namespace skein {
 
+inline ReadBounds bounds_between(LogIndex folded, LogIndex last) {
+  return {std::min<std::size_t>(ReadBounds{}.records_max, last.value() - folded.value())};
+}
+
+inline Refusal log_ends_before(LogIndex last) {
+  return {Errc::fault, "the log ends before index " + std::to_string(last.value())};
+}
+
 // At least one of the records after `folded`, and none after `last`. REQUIRES: folded < last.
 inline Result<std::vector<RecordPtr>> next_records(const EventLog& log, LogIndex folded, LogIndex last) {
-  ReadBounds bounds;
-  bounds.records_max = std::min<std::size_t>(bounds.records_max, last.value() - folded.value());
-  Result<std::vector<RecordPtr>> records = log.read(next(folded), bounds);
+  Result<std::vector<RecordPtr>> records = log.read(next(folded), bounds_between(folded, last));
   if (!records || !records->empty()) return records;
-  return Refusal{Errc::fault, "the log ends before index " + std::to_string(last.value())};
+  return log_ends_before(last);
+}
+
+// The same by EventLog::scan.
+inline Result<std::size_t> scan_next_records(const EventLog& log, LogIndex folded, LogIndex last,
+                                             const EventLog::RecordVisit& visit) {
+  Result<std::size_t> count = log.scan(next(folded), bounds_between(folded, last), visit);
+  if (!count || *count > 0) return count;
+  return log_ends_before(last);
 }
 
 }  // namespace skein

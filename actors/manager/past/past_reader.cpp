@@ -37,12 +37,11 @@ Record without_tasks(Record record) {
 }
 
 Result<void> fold_up_to(const EventLog& log, LogIndex index, View& view, PastTasks tasks) {
-  while (view.index() < index) {
-    const auto records = next_records(log, view.index(), index);
-    if (!records) return records.refusal();
-    for (const RecordPtr& record : *records)
-      tasks == PastTasks::included ? view.apply(*record) : view.apply(without_tasks(*record));
-  }
+  const auto fold = [&](const Record& record) {
+    tasks == PastTasks::included ? view.advance(record) : view.advance(without_tasks(record));
+  };
+  while (view.index() < index)
+    if (const auto count = scan_next_records(log, view.index(), index, fold); !count) return count.refusal();
   return {};
 }
 

@@ -7,7 +7,7 @@
 namespace skein {
 
 void ReplayedPart::fold(View& view, const Record& record) {
-  view.apply(record);
+  view.advance(record);
   events_ += static_cast<std::uint64_t>(record.events_size());
   if (auto command = CommandMemory::command_of(record)) steps_.emplace_back(*std::move(command));
   for (const Event& event : record.events())

@@ -299,6 +299,12 @@ Result<std::vector<RecordPtr>> LmdbLog::read(LogIndex from, ReadBounds bounds) c
   return records_->read(txn, from, bounds);
 }
 
+Result<std::size_t> LmdbLog::scan(LogIndex from, ReadBounds bounds, const RecordVisit& visit) const {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();
+  return records_->scan(txn, from, bounds, visit);
+}
+
 Result<std::size_t> LmdbLog::verify(LogIndex from, ReadBounds bounds) const {
   LmdbTxn txn;
   if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();

@@ -156,6 +156,18 @@ Result<std::vector<RecordPtr>> LmdbRecords::read(const LmdbTxn& txn, LogIndex fr
   return out;
 }
 
+Result<std::size_t> LmdbRecords::scan(const LmdbTxn& txn, LogIndex from, ReadBounds bounds,
+                                      const EventLog::RecordVisit& visit) const {
+  Record record;  // one for all, so its memory stays in the CPU's cache
+  const auto parse = [&](LogIndex index, std::string_view digest, std::string_view canonical) -> Result<void> {
+    if (!parse_record(index, digest, canonical, record)) return damaged(index, "the hash chain is broken");
+    Result<void> known = check_kinds(record);
+    if (known) visit(record);
+    return known;
+  };
+  return walk(txn, from, bounds, parse);
+}
+
 Result<std::size_t> LmdbRecords::verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const {
   return walk(txn, from, bounds, {});
 }

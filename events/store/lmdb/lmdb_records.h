@@ -34,6 +34,8 @@ class LmdbRecords {
   Result<LogPosition> position(const LmdbTxn& txn, LogIndex index) const;
 
   Result<std::vector<RecordPtr>> read(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;
+  Result<std::size_t> scan(const LmdbTxn& txn, LogIndex from, ReadBounds bounds,
+                           const EventLog::RecordVisit& visit) const;
   Result<std::size_t> verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;  // without parsing them
   Result<LogIndex> index_at(const LmdbTxn& txn, std::int64_t at_ns) const;
   // Unseals records, verifies their chain and returns their number. `visit` gets each, unless it is empty.

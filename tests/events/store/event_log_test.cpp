@@ -77,6 +77,23 @@ TEST_P(EventLogTest, VerifyingCountsTheRecordsThatReadingReturns) {
   EXPECT_EQ(log->verify(LogIndex{0}, {}).refusal().code, Errc::not_found);
 }
 
+TEST_P(EventLogTest, ScanningGivesEachRecordWithoutPartsOfTheOneBefore) {
+  std::vector<std::string> written, scanned;
+  for (const int events : {3, 1, 5, 2, 1, 4, 1}) {
+    if (events == 4) open();  // the last two stay in the journal
+    const RecordPtr record = maker.make(events);
+    append({record});
+    written.push_back(record->SerializeAsString());
+  }
+  const auto keep = [&](const Record& record) { scanned.push_back(record.SerializeAsString()); };
+  EXPECT_EQ(*log->scan(LogIndex{1}, {.records_max = 2}, keep), 2U);
+  EXPECT_EQ(*log->scan(LogIndex{3}, {.records_max = 3}, keep), 3U);
+  EXPECT_EQ(*log->scan(LogIndex{6}, {}, keep), 2U);
+  EXPECT_EQ(*log->scan(LogIndex{8}, {}, keep), 0U);
+  EXPECT_EQ(log->scan(LogIndex{0}, {}, keep).refusal().code, Errc::not_found);
+  EXPECT_EQ(scanned, written);
+}
+
 TEST_P(EventLogTest, ARecordOutlivesThoseThatWereReadWithIt) {
   const auto records = maker.make_many(200);
   append(records);
