@@ -11,6 +11,7 @@
 #include "runtime/node/figures/cluster_metrics.h"
 #include "runtime/node/figures/usage_metrics.h"
 #include "runtime/node/volume_metrics.h"
+#include "runtime/query/spec_owners.h"
 #include "runtime/system/system_ports.h"
 
 namespace skein {
@@ -33,7 +34,8 @@ const char* name_of_state(NodeStatus::State state) {
 Numbers count(const View& view) {
   Numbers numbers;
   for (const NodePtr& node : view.nodes()) ++numbers.nodes[name_of_state(node->status().state())];
-  for (const TaskPtr& task : view.tasks()) ++numbers.tasks[task_state_name(task->status().state())];
+  for (const std::string& id : owners_of_specs(view, [](const ServiceSpec&) { return true; }))
+    for (const TaskProgress& task : view.progress_in_service(id)) ++numbers.tasks[task_state_name(task.state)];
   for (const AggregateRow& row : aggregate_rows())
     if (row.is_named()) numbers.objects[row.kind] = view.count(row.kind);
   numbers.index = view.index().value();

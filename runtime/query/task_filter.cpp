@@ -1,10 +1,12 @@
 #include "runtime/query/task_filter.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/task_state.h"
+#include "runtime/query/spec_owners.h"
 
 namespace skein {
 namespace {
@@ -26,6 +28,16 @@ Result<std::string> find_owner_id(const View& view, Aggregate kind, const std::s
   // The tasks of a removed service remain for a while, and are asked for by its id.
   if (kind == Aggregate::service && !view.tasks_of_service(typed).empty()) return typed;
   return found.refusal();
+}
+
+// In id order. It may include tasks of other versions of the same services.
+std::vector<TaskPtr> tasks_by_labels(const View& view, const Filters& filters) {
+  const auto has_labels = [&filters](const ServiceSpec& spec) { return filters.labels("label", spec.labels()); };
+  std::vector<TaskPtr> tasks;
+  for (const std::string& id : owners_of_specs(view, has_labels))
+    for (TaskPtr& task : view.tasks_of_service(id)) tasks.push_back(std::move(task));
+  std::ranges::sort(tasks, {}, &Task::id);
+  return tasks;
 }
 
 }  // namespace
@@ -65,7 +77,7 @@ bool TaskFilter::matches(const JoinedTask& joined) const {
 }
 
 std::vector<TaskPtr> TaskFilter::candidates(const View& view) const {
-  if (services.empty() && nodes.empty()) return view.tasks();
+  if (services.empty() && nodes.empty()) return filters_.has("label") ? tasks_by_labels(view, filters_) : view.tasks();
   std::vector<TaskPtr> out;
   const bool by_service = !services.empty();
   for (const std::string& id : by_service ? services : nodes) {

@@ -1,5 +1,7 @@
 // Networks as Docker shows them: the engine's form (`network ls`, `network inspect`), and swarm's inside tasks. Pure.
 #pragma once
+#include <set>
+#include <string>
 #include <vector>
 
 #include "events/views/view.h"
@@ -23,12 +25,14 @@ struct NetworkUsers {
     std::string service;    // name
     std::string node_addr;  // where it runs
   };
-  std::vector<User> users;  // tasks that run and have an address on it
+  std::vector<User> users;  // tasks that run and have an address on it; by service id
   std::vector<ServicePtr> services;
   std::vector<NodePtr> nodes;      // of the ingress network only: every node is on it
   std::vector<NodePtr> attaching;  // nodes with containers of their own on it
 };
 NetworkUsers users_of(const View& view, const Network& network);
+// The ids of those with such tasks, services or containers. It reads all tasks.
+std::set<std::string> networks_with_users(const View& view);
 // Containers of `node_id` and peers; with `verbose` the services of the whole cluster on it.
 void add_users(Json& into, const Network& network, const NetworkUsers& users, const std::string& node_id, bool verbose);
 // A container of this node, if it runs and is on the network ("bridge": the node's own).

@@ -58,13 +58,24 @@ bool has_container(const ApiContext& context, const ShownNetwork& network) {
   });
 }
 
-bool is_dangling(const ApiContext& context, Gateway* gateway, const ShownNetwork& network) {
-  if (network.builtin || network.driver == "null") return false;  // Docker does not prune config-only networks
-  if (!network.swarm) return !network.local->whole.id().empty() && !has_container(context, network);
-  if (!gateway) return false;
-  const NetworkUsers users = read(*gateway, [&](const View& view) { return users_of(view, *network.swarm); });
-  return users.users.empty() && users.services.empty() && users.attaching.empty();
-}
+// For one request, which reads the users of the swarm's networks at most once.
+class DanglingNetworks {
+ public:
+  DanglingNetworks(const ApiContext& context, Gateway* gateway) : context_{context}, gateway_{gateway} {}
+
+  bool contains(const ShownNetwork& network) {
+    if (network.builtin || network.driver == "null") return false;  // Docker does not prune config-only networks
+    if (network.local) return !network.local->whole.id().empty() && !has_container(context_, network);
+    if (gateway_ == nullptr) return false;
+    if (!used_) used_.emplace(read(*gateway_, [](const View& view) { return networks_with_users(view); }));
+    return !used_->contains(network.id);
+  }
+
+ private:
+  const ApiContext& context_;
+  Gateway* const gateway_;
+  std::optional<std::set<std::string>> used_;
+};
 
 AccessObject object_of(const ShownNetwork& network) {
   return {"network", network.id, network.name, label_map(network.labels)};
@@ -78,10 +89,10 @@ Result<Response> list_networks(const ApiContext& context, const Request& request
   const auto filter = NetworkFilter::parse(request.target.query.get("filters"));
   if (!filter) return filter.refusal();
   const auto gateway = context.gateway();
+  DanglingNetworks dangling{context, gateway.get()};
   Json out = Json::array();
   for (const ShownNetwork& network : all_networks(context, gateway.get()))
-    if (filter->matches(network, [&] { return is_dangling(context, gateway.get(), network); }))
-      out.push_back(to_json(network));
+    if (filter->matches(network, [&] { return dangling.contains(network); })) out.push_back(to_json(network));
   return json_response(out);
 }
 
@@ -379,13 +390,14 @@ Result<Response> prune_networks(const ApiContext& context, const Request& reques
     born_before_ns = std::min(born_before_ns, time->ns);
   }
   const auto gateway = context.gateway();
+  DanglingNetworks dangling{context, gateway.get()};  // the leader refuses those that get a user meanwhile
   Json deleted = Json::array();
   for (const ShownNetwork& network : all_networks(context, gateway.get())) {
     const bool named = filters->labels("label", network.labels) &&
                        !(filters->has("label!") && filters->labels("label!", network.labels));
     const std::int64_t created_at_ns = network.swarm ? network.swarm->created_at_ns() : network.local->created_at_ns;
     if (!named || (network.swarm && network.swarm->spec().ingress()) || created_at_ns >= born_before_ns) continue;
-    if (!is_dangling(context, gateway.get(), network)) continue;
+    if (!dangling.contains(network)) continue;
     if (!permit_of(request).ask_to_prune("network rm", object_of(network))) continue;
     Command command;
     command.mutable_remove_network()->set_network_id(network.id);

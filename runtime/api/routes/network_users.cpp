@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <map>
 
+#include "events/domain/service.h"
 #include "runtime/api/json/containers/container_networks_json.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/json/service_spec_json.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/query/spec_owners.h"
 
 namespace skein {
 namespace {
@@ -40,8 +42,8 @@ std::string vip_on(const Service& service, const std::string& network_id) {
 
 Json service_entry(const Network& network, const Service& service, const NetworkUsers& users) {
   Json tasks = Json::array();
-  for (const NetworkUsers::User& user : users.users) {
-    if (user.task->service_id() != service.id()) continue;
+  const auto service_of = [](const NetworkUsers::User& user) -> const std::string& { return user.task->service_id(); };
+  for (const NetworkUsers::User& user : std::ranges::equal_range(users.users, service.id(), {}, service_of)) {
     tasks.push_back(Json{{"Name", task_name(*user.task, user.service)},
                          {"EndpointID", user.task->id()},
                          {"EndpointIP", without_prefix_length(address_on(*user.task, network.id()))},
@@ -69,7 +71,13 @@ NetworkUsers users_of(const View& view, const Network& network) {
     if (attaching) out.attaching.push_back(node);
     if (network.spec().ingress()) out.nodes.push_back(node);
   }
-  for (const ServicePtr& service : view.services()) {
+  const auto may_use_it = [&network](const ServiceSpec& spec) {
+    return network.spec().ingress() ||
+           std::ranges::count(service::networks(spec), network.id(), &NetworkAttachmentConfig::target) > 0;
+  };
+  for (const std::string& id : owners_of_specs(view, may_use_it)) {
+    const ServicePtr service = view.service(id);
+    if (!service) continue;
     bool used = !vip_on(*service, network.id()).empty();
     for (const TaskPtr& task : view.tasks_of_service(service->id())) {
       if (task->status().state() != TASK_RUNNING || address_on(*task, network.id()).empty()) continue;
@@ -80,6 +88,22 @@ NetworkUsers users_of(const View& view, const Network& network) {
     if (used) out.services.push_back(service);
   }
   return out;
+}
+
+std::set<std::string> networks_with_users(const View& view) {
+  std::set<std::string> ids;
+  const auto add = [&ids](const auto& user) {
+    for (const TaskNetwork& attached : user.networks())
+      if (!attached.addresses().empty()) ids.insert(attached.network_id());
+  };
+  for (const NodePtr& node : view.nodes()) std::ranges::for_each(node->attached(), add);
+  for (const ServicePtr& service : view.services()) {
+    for (const VirtualIp& address : service->endpoint().virtual_ips())
+      if (!address.addr().empty()) ids.insert(address.network_id());
+    for (const TaskPtr& task : view.tasks_of_service(service->id()))
+      if (task->status().state() == TASK_RUNNING) add(*task);
+  }
+  return ids;
 }
 
 void add_container(Json& into, const std::string& network_id, const ContainerRecord& container) {

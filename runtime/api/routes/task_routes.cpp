@@ -13,9 +13,9 @@ Result<Response> list_tasks(const ApiContext& context, const Request& request) {
   if (!filter) return filter.refusal();
   auto tasks = read(**gateway, [&](const View& view) { return filter->select(view); });
   if (!tasks) return tasks.refusal();
-  Json out = Json::array();
-  for (const JoinedTask& task : *tasks) out.push_back(task_to_json(task));
-  return json_response(out);
+  std::string text = "[";  // a tree of the whole list would take several times the memory
+  for (const JoinedTask& task : *tasks) text.append(text.size() > 1 ? "," : "").append(dump(task_to_json(task)));
+  return plain_response(200, std::move(text) + "]\n");
 }
 
 Result<Response> inspect_task(const ApiContext& context, const Request& request) {

@@ -11,7 +11,6 @@ namespace skein::cli {
 namespace {
 
 constexpr const char* kManagerPort = "2377";
-constexpr const char* kRunning = R"({"desired-state":["running"]})";
 
 Json object_part(const Json& from, const char* key) {
   const auto found = from.find(key);
@@ -26,17 +25,14 @@ std::uint16_t published_port(const Json& service) {
   return 0;
 }
 
-// A task on the ingress network, for each node that has one: where VXLAN can be tried.
-std::map<std::string, VxlanTarget> targets(EngineClient& engine) {
-  std::map<std::string, std::uint16_t> ports;
-  std::map<std::string, VxlanTarget> found;
-  const auto services = engine.get("/services");
-  const auto tasks = engine.get("/tasks?filters=" + percent_encode(kRunning));
-  if (!services || !tasks) return found;
-  for (const Json& service : *services) ports[service.value("ID", "")] = published_port(service);
+void add_targets(EngineClient& engine, const Json& service, std::map<std::string, VxlanTarget>& found) {
+  const std::uint16_t port = published_port(service);
+  if (port == 0) return;
+  const Json filters{{"desired-state", Json::array({"running"})}, {"service", Json::array({service.value("ID", "")})}};
+  const auto tasks = engine.get("/tasks?filters=" + percent_encode(filters.dump()));
+  if (!tasks) return;
   for (const Json& task : *tasks) {
-    const std::uint16_t port = ports[task.value("ServiceID", "")];
-    if (port == 0 || object_part(task, "Status").value("State", "") != "running") continue;
+    if (object_part(task, "Status").value("State", "") != "running") continue;
     for (const Json& attached : object_part(task, "NetworksAttachments")) {
       const Json network = object_part(attached, "Network");
       const Json addresses = object_part(attached, "Addresses");
@@ -45,6 +41,13 @@ std::map<std::string, VxlanTarget> targets(EngineClient& engine) {
       found[task.value("NodeID", "")] = {network.value("ID", ""), address.substr(0, address.find('/')), port};
     }
   }
+}
+
+// A task on the ingress network, for each node that has one: where VXLAN can be tried.
+std::map<std::string, VxlanTarget> targets(EngineClient& engine) {
+  std::map<std::string, VxlanTarget> found;
+  if (const auto services = engine.get("/services"))
+    for (const Json& service : *services) add_targets(engine, service, found);
   return found;
 }
 

@@ -1,0 +1,55 @@
+#!/usr/bin/env python3
+"""Everyday commands on one manager with the simulated workers, services and networks of cluster_size.py.
+
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/size_commands.py WORKERS...     (for example: 100 1000)
+
+Prints median (min - max) of three, with the client's start. Needs the target skein_simulated_workers.
+"""
+import contextlib
+import resource
+import sys
+import time
+import timeit
+from functools import partial
+
+from cluster_size import SETTLE_SECONDS, Cluster, Workers, poll
+from daemons import report
+import lab
+
+METRICS = "127.0.0.1:9323"
+COMMANDS = ("docker node ls", "docker service ls", "docker service ps s5", "docker stack ps small",
+            "docker network inspect n5", "docker network prune -f", "skein status", "skein why s5",
+            "skein service ls --at 5s", "curl http://%s/metrics" % METRICS)
+
+
+def run(manager: lab.Daemon, command: str) -> None:
+    program, *words = command.split()
+    if program != "curl":
+        getattr(manager, program)(*words)
+    elif manager.curl("--fail", *words)[0] != 0:
+        raise RuntimeError(command + " has failed")
+
+
+def measure(size: int) -> None:
+    with lab.Lab() as place:
+        manager = place.host(flags=["--metrics-addr", METRICS]).start()
+        manager.docker("swarm", "init", "--advertise-addr", manager.address, "--availability", "drain")
+        with contextlib.closing(Workers(place, manager)) as workers:
+            cluster = Cluster([manager], workers, size)
+            workers.ask("join %d" % size)
+            poll(lambda: cluster.ready_nodes() == size + 1)
+            cluster.for_each_service(cluster.create)
+            cluster.wait_until_running([cluster.tasks, 0])
+            manager.create("small_web", "--label", "com.docker.stack.namespace=small")
+            time.sleep(SETTLE_SECONDS)
+            for command in COMMANDS:
+                report(str(size), command, timeit.repeat(partial(run, manager, command), repeat=3, number=1))
+
+
+if __name__ == "__main__":
+    if not sys.argv[1:] or not all(word.isdigit() for word in sys.argv[1:]):
+        sys.exit(__doc__)
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    for word in sys.argv[1:]:
+        measure(int(word))
