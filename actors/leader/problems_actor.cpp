@@ -17,8 +17,10 @@
 
 namespace skein {
 
+// After one of its reads.
 struct ProblemRound {
-  std::vector<plan::MarkedService> services;
+  std::vector<plan::MarkedService> unread, services;
+  std::int64_t unpacked = 0;  // tasks, in all reads so far
   std::optional<std::vector<Problem>> surveyed;
 };
 
@@ -26,7 +28,7 @@ namespace {
 
 constexpr std::int64_t kProblemSurveyEvery_ns = 10 * kSecondNs;
 constexpr std::int64_t kProblemRoundPause_ns = kSecondNs;
-constexpr std::int64_t kProblemPausePerTask_ns = 200'000;  // so that large rollouts take about 1 % of the View's time
+constexpr std::int64_t kProblemPausePerTask_ns = 200'000;  // a survey ends the pause
 
 struct ProblemsState {
   static inline const char* name = "problems";
@@ -63,15 +65,21 @@ Outcome outcome_with_problems(const plan::ProblemWatch& watch, const Command& co
   return outcome;
 }
 
-void read_problem_round(ProblemsSelf self) {
+void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unread, std::int64_t unpacked) {
   ProblemsState& state = self->state;
   const WallTime now = state.args.world->clock->now();
-  auto round = std::make_shared<ProblemRound>(ProblemRound{state.watch->take_marked(now.ns), std::nullopt});
+  auto round = std::make_shared<ProblemRound>(ProblemRound{std::move(unread), {}, unpacked, std::nullopt});
   state.read([me = ProblemsActor{self}, round, now, survey = std::exchange(state.survey, {})](const View& view) {
-    plan::read_services(view, round->services);
+    round->services = plan::read_services(view, round->unread);
+    for (const plan::MarkedService& service : round->services)
+      if (service.tasks) round->unpacked += std::ssize(*service.tasks);
     if (survey) round->surveyed = plan::find_surveyed_problems(view, *survey, now);
     caf::anon_send(me, ProblemsRead{round});
   });
+}
+
+void read_problem_round(ProblemsSelf self) {
+  read_for_problems(self, self->state.watch->take_marked(self->state.args.world->clock->now().ns), 0);
 }
 
 void begin_problem_survey(ProblemsSelf self) {
@@ -148,13 +156,11 @@ void on_problems_read(ProblemsSelf self, const ProblemRound& round) {
   const std::int64_t now_ns = state.args.world->clock->now().ns;
   state.watch->judge(round.services, now_ns);
   if (round.surveyed) state.watch->set_surveyed(*round.surveyed, now_ns);
+  if (!round.unread.empty()) return read_for_problems(self, round.unread, round.unpacked);
   for (const Submit& submit : std::exchange(state.answering, {}))
     submit.reply(outcome_with_problems(*state.watch, *submit.command));
   state.is_in_round = false;
-  state.round_not_before_ns = now_ns + kProblemRoundPause_ns;
-  for (const plan::MarkedService& service : round.services)
-    if (service.tasks)
-      state.round_not_before_ns += kProblemPausePerTask_ns * static_cast<std::int64_t>(service.tasks->size());
+  state.round_not_before_ns = now_ns + kProblemRoundPause_ns + kProblemPausePerTask_ns * round.unpacked;
   advance_problems(self, true);
 }
 
@@ -227,8 +233,7 @@ Outcome problems_of_view(const View& view, const Command& command, WallTime now)
   plan::ProblemWatch watch{{}, now.ns};
   seed_problem_watch(watch, view.nodes(), view.services(), view.tasks(), now.ns);
   std::vector<plan::MarkedService> services = watch.take_marked(now.ns);
-  plan::read_services(view, services);
-  watch.judge(services, now.ns);
+  while (!services.empty()) watch.judge(plan::read_services(view, services), now.ns);
   watch.set_surveyed(plan::find_surveyed_problems(view, {}, now), now.ns);
   return outcome_with_problems(watch, command);
 }

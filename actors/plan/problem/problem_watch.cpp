@@ -7,12 +7,18 @@
 
 namespace skein::plan {
 
-void read_services(const View& view, std::vector<MarkedService>& marked) {
-  for (MarkedService& each : marked) {
+std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked) {
+  std::vector<MarkedService> read;
+  for (std::size_t tasks = 0; !marked.empty() && tasks < kProblemTasksPerRead; marked.pop_back()) {
+    MarkedService& each = read.emplace_back(std::move(marked.back()));
     each.service = view.service(each.id);
-    if (each.service && (each.needs_tasks || !has_settled_tasks(view, *each.service)))
-      each.tasks = view.tasks_of_service(each.id);
+    if (!each.service) continue;
+    if (each.needs_tasks || !has_settled_tasks(view, *each.service))
+      tasks += each.tasks.emplace(view.tasks_of_service(each.id)).size();
+    else
+      tasks += each.service->spec().replicated().replicas();
   }
+  return read;
 }
 
 void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {

@@ -3,6 +3,7 @@
 // Nodes are judged as their records arrive. A service is marked, and judged when its owner brings its tasks from the
 // View: take_marked(), read_services() on the View's thread, judge(). Pure: times are handed in.
 #pragma once
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -23,7 +24,10 @@ struct MarkedService {
   ServicePtr service;                         // set by read_services(); null: it is gone
   std::optional<std::vector<TaskPtr>> tasks;  // likewise; nullopt: they are settled
 };
-void read_services(const View& view, std::vector<MarkedService>& marked);
+// A read ends with the service that reaches this, so that the View can fold records in between.
+inline constexpr std::size_t kProblemTasksPerRead = 10'000;
+// Takes some from the end of `marked`, at least one if there is any, and returns them filled.
+std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked);
 
 class ProblemWatch {
  public:

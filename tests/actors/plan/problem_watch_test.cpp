@@ -67,8 +67,7 @@ class ProblemWatchTest : public testing::Test {
       now_ns += kSecondNs;
       std::vector<MarkedService> marked = watch.take_marked(now_ns);
       looks += marked.size();
-      read_services(view, marked);
-      watch.judge(marked, now_ns);
+      for (; !marked.empty(); ++reads) watch.judge(read_services(view, marked), now_ns);
       for (Event& due : watch.book().due(now_ns)) {
         logged.push_back(due.has_problem_began() ? "+" + due.problem_began().problem().code()
                                                  : "-" + due.problem_ended().problem().code());
@@ -105,7 +104,7 @@ class ProblemWatchTest : public testing::Test {
   View view;
   ProblemWatch watch{{}, now_ns};
   std::vector<std::string> logged;
-  std::size_t looks = 0;
+  std::size_t looks = 0, reads = 0;
 
  private:
   Record record_;
@@ -280,6 +279,28 @@ TEST_F(ProblemWatchTest, TheLogHasABoundedNumberOfOpenProblems) {
   EXPECT_EQ(view.problems().size(), kLoggedProblemsMax);
   EXPECT_EQ(present().size(), many.size());
   EXPECT_EQ(watch.book().next_due_ns(), 0);
+}
+
+TEST_F(ProblemWatchTest, ManyTasksTakeSeveralReads) {
+  for (const char* id : {"a", "b", "c"}) {
+    ServiceSpec& spec = *event(id).mutable_service_created()->mutable_spec();
+    spec.set_name(id);
+    spec.mutable_replicated()->set_replicas(kProblemTasksPerRead / 2);
+    commit();
+    for (std::size_t slot = 1; slot <= kProblemTasksPerRead / 2; ++slot) {
+      TaskCreated& created = *event(id + std::to_string(slot)).mutable_task_created();
+      created.set_service_id(id);
+      created.set_spec_version(view.service(id)->spec_version());
+      created.set_slot(slot);
+      created.set_desired(TASK_RUNNING);
+      created.set_state(TASK_PENDING);
+    }
+    commit();
+  }
+  now_ns += 600 * kSecondNs;
+  pass(1);
+  EXPECT_EQ(reads, 2U);
+  EXPECT_THAT(present(), ElementsAre("service-replicas", "service-replicas", "service-replicas"));
 }
 
 TEST(NodeProblemsTest, WarningsOfTheLeaderAreProblemsAndUnknownReportsAreNot) {

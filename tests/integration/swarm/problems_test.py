@@ -28,7 +28,7 @@ class ProblemsTest(unittest.TestCase):
     def setUp(self):
         self.lab = Lab()
         self.addCleanup(self.lab.clean)
-        self.node = self.lab.daemon().start().swarm()
+        self.node = self.lab.daemon(flags=["--metrics-addr", "127.0.0.1:9323"]).start().swarm()
         shell_image.load(self.node)
         self.hook = http.server.HTTPServer(("127.0.0.1", 0), Webhook)
         self.hook.events = []
@@ -98,6 +98,19 @@ class ProblemsTest(unittest.TestCase):
         self.assertGreaterEqual(set(self.status("--at", broken)), BROKEN)
         self.assertEqual(self.node.skein("status", "--at", well), "No problems.")
         self.assertIn("service quitter: 0 of 1 tasks run", self.node.skein("log", "tail", "--filter", "type=Problem*"))
+
+    def test_all_services_are_judged_and_counted_when_their_tasks_take_several_reads(self):
+        def pending(count):
+            line = 'swarm_manager_tasks_total{state="pending"} %d\n' % count
+            return line in self.node.curl("http://127.0.0.1:9323/metrics")[1]
+        for name in "abc":
+            self.create(name, "sleep 999", "--constraint", "node.labels.gpu==yes", "--replicas", "5000")
+        wait_until(lambda: pending(15000), "all tasks are counted", 120)
+        expected = {(name, "service-unplaceable") for name in "abc"}
+        wait_until(lambda: set(self.status()) == expected, self.status, 60)
+        self.node.stop()
+        self.node.start()  # a new leader reads all services in its first round
+        wait_until(lambda: set(self.status()) == expected, self.status, 60)
 
 
 if __name__ == "__main__":
