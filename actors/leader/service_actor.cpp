@@ -20,6 +20,7 @@
 #include "actors/plan/service/cause_memory.h"
 #include "actors/plan/service/reconcile.h"
 #include "actors/plan/service/roll_out.h"
+#include "actors/plan/service/slot_planner.h"
 #include "actors/plan/service/task_batches.h"
 #include "events/base/id_map.h"
 #include "events/domain/canary.h"
@@ -43,6 +44,8 @@ struct ServiceState {
   ServiceArgs args;
   std::optional<AggregateWriter<Service>> writer;
   IdMap<Member> tasks;
+  std::optional<plan::SlotPlanner> slots;  // points into `tasks`
+  std::uint64_t planned_revision = 0;      // of the service, at the last plan; 0: nodes or all tasks have changed since
   std::optional<AggregatePool<Task>> streams;  // of tasks with something to do
   IdMap<TaskState> asked_for;                  // changes of the desired state under way
   std::size_t creations_under_way = 0;         // records of new tasks
@@ -79,6 +82,11 @@ void arm(ServiceSelf self, std::int64_t at_ns) {
 void look_after(ServiceSelf self, const Outcome& outcome) {
   if (outcome.code() == 0) return queue_reconcile(self);
   arm(self, self->state.args.world->clock->now().ns + kRefusedWait_ns);
+}
+
+void forget_slots(ServiceState& state) {
+  state.slots.reset();
+  state.planned_revision = 0;
 }
 
 // ---- at rest -------------------------------------------------------------------------------------------------------
@@ -124,6 +132,7 @@ void passivate_if_quiet(ServiceSelf self, const PassivateIfQuiet& quiet) {
   if (busy) return queue_passivation(self);
   const auto unsettled = [](const auto& item) { return !settled(*item.second.task); };
   if (std::any_of(state.tasks.begin(), state.tasks.end(), unsettled)) return;  // the look after their change asks again
+  forget_slots(state);
   state.tasks.clear();
   if (!state.has_timer && !plan::is_rolling(*state.writer->state())) state.memory.clear();
   state.streams->drop_spares();
@@ -285,11 +294,18 @@ void on_traffic(ServiceSelf self, const TrafficCounted& counted) {
 
 // ---- reconciling ---------------------------------------------------------------------------------------------------
 
+std::vector<plan::TaskWithSpec> all_tasks(const ServiceState& state) {
+  std::vector<plan::TaskWithSpec> tasks;
+  tasks.reserve(state.tasks.size());
+  for (const auto& [id, member] : state.tasks) tasks.push_back({member.task.get(), member.spec.get()});
+  return tasks;
+}
+
+// Without the tasks.
 plan::ReconcileInput look(ServiceSelf self) {
   ServiceState& state = self->state;
   plan::ReconcileInput input;
   input.service = state.removed ? nullptr : state.writer->state().get();
-  for (const auto& [id, member] : state.tasks) input.tasks.push_back({member.task.get(), member.spec.get()});
   input.find_node = [&nodes = *state.args.nodes](std::string_view id) -> const Node* { return nodes.find(id).get(); };
   if (input.service != nullptr &&
       (service::is_global(input.service->spec()) || service::is_rebalanced(input.service->spec())))
@@ -298,6 +314,21 @@ plan::ReconcileInput look(ServiceSelf self) {
   input.memory = &state.memory;
   input.watch = watch_canary(state);
   return input;
+}
+
+// The slots are indexed only for the second plan with the same service and nodes: many changes need just one.
+plan::ReconcilePlan next_plan(ServiceSelf self) {
+  ServiceState& state = self->state;
+  plan::ReconcileInput input = look(self);
+  if (input.service == nullptr || !plan::SlotPlanner::suits(*input.service) ||
+      std::exchange(state.planned_revision, input.service->revision()) != input.service->revision()) {
+    state.slots.reset();
+  } else {
+    if (!state.slots) state.slots.emplace(all_tasks(state));
+    if (std::optional<plan::ReconcilePlan> plan = state.slots->plan(input)) return *std::move(plan);
+  }
+  input.tasks = all_tasks(state);
+  return plan::reconcile(input);
 }
 
 void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
@@ -318,7 +349,7 @@ void reconcile(ServiceSelf self, const ReconcileNow& now) {
     return;
   }
   if (state.creations_under_way > 0 || state.progress_under_way) return;  // its end asks for another look
-  plan::ReconcilePlan plan = plan::reconcile(look(self));
+  plan::ReconcilePlan plan = next_plan(self);
   state.calm = plan.calm;
   state.has_timer = plan.look_again_at_ns != 0;
   if (plan.new_tasks.empty() && plan.desired_changes.empty() && !plan.progress && plan.look_again_at_ns == 0 &&
@@ -335,6 +366,8 @@ void on_task(ServiceSelf self, const TaskChanged& changed) {
   const auto known = state.tasks.find(task.id());
   if (known != state.tasks.end() && known->second.task->revision() > task.revision()) return;  // read since
   const bool came_up = known != state.tasks.end() && !changed.removed && plan::only_came_up(*known->second.task, task);
+  if (state.slots && known != state.tasks.end()) state.slots->remove(*known->second.task);
+  if (state.slots && !changed.removed) state.slots->add({&task, changed.spec.get()});
   if (changed.removed) {
     state.memory.task_removed(task.id());
     state.tasks.erase(task.id());
@@ -362,6 +395,7 @@ void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
     self->state.memory.service_removed(changed.index);
   else
     self->state.memory.service_changed(self->state.writer->state(), changed.state->revision());
+  forget_slots(self->state);
   self->state.removed = changed.removed;
   self->state.writer->changed(changed.removed ? gone(changed.state->id()) : changed.state);
   queue_reconcile(self);
@@ -369,6 +403,7 @@ void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
 
 void on_nodes(ServiceSelf self, const NodesChanged& changed) {
   const std::shared_ptr<const NodeTable> before = std::exchange(self->state.args.nodes, changed.nodes);
+  forget_slots(self->state);
   if (changed.changed.empty()) return;
   self->state.memory.node_changed(changed.changed, before->find(changed.changed), changed.index);
   with_tasks(self, [self] { queue_reconcile(self); });

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/plan/service/grounds.h"
@@ -38,6 +39,16 @@ struct DesiredChange {
   Grounds grounds = {};
 };
 
+// For slot_planner.h.
+struct SteadySlot {
+  std::uint64_t slot = 0;
+  bool is_outdated = false;
+};
+struct LeftOutSlots {
+  std::uint64_t count = 0;     // steady slots whose tasks are not in the input
+  std::string_view is_steady;  // a byte for each slot number: 1 or 0; those past its end are not
+};
+
 struct ReconcileInput {
   const Service* service = nullptr;  // nullptr: the service was removed, its tasks must go
   std::vector<TaskWithSpec> tasks;
@@ -46,6 +57,7 @@ struct ReconcileInput {
   std::int64_t now_ns = 0;
   const CauseMemory* memory = nullptr;  // only for the grounds; it changes no decision
   const CanaryWatch* watch = nullptr;   // nullptr: nothing was counted, and no time has passed
+  std::optional<LeftOutSlots> left_out = {};
 };
 
 struct ReconcilePlan {
@@ -58,6 +70,8 @@ struct ReconcilePlan {
   std::int64_t job_due_at_ns = 0;     // set: a job's schedule says that it runs once more
   std::int64_t look_again_at_ns = 0;  // 0: only when something changes
   bool calm = false;                  // nor then, as long as tasks do nothing but come up (only_came_up)
+  std::vector<SteadySlot> steady;     // only if the input has `left_out`
+  bool needs_all_slots = false;       // slots were left out, and so only `steady` is valid
 };
 
 ReconcilePlan reconcile(const ReconcileInput& input);

@@ -34,8 +34,9 @@ void Reconciler::fit_replicas() {
   std::vector<Slot*> counted;
   for (Slot& slot : slots_)
     if (counts(slot)) counted.push_back(&slot);
-  if (counted.size() < replicas) add_slots(counted.size(), std::min(replicas - counted.size(), room_for_new(counted)));
-  if (counted.size() > replicas) drop_slots(counted, counted.size() - replicas);
+  const std::uint64_t filled = counted.size() + slots_left_out();
+  if (filled < replicas) add_slots(filled, std::min(replicas - filled, room_for_new(counted)));
+  if (filled > replicas && has_all_slots()) drop_slots(counted, filled - replicas);
   if (!job()) forget_dead_slots();
 }
 
@@ -63,7 +64,9 @@ void Reconciler::add_slots(std::uint64_t filled, std::uint64_t missing) {
     fill(slot.key, why_vacant(slot));
     ++filled;
   }
+  const std::string_view is_steady = in_.left_out ? in_.left_out->is_steady : std::string_view{};
   for (std::uint64_t number = job() ? 0 : 1; filled < wanted; ++number) {
+    if (number < is_steady.size()) number = std::min(is_steady.find('\0', number), is_steady.size());
     const Slot* slot = find_slot({number, {}});
     if (slot != nullptr && counts(*slot)) continue;
     ++filled;

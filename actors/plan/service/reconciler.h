@@ -3,6 +3,7 @@
 //   reconcile.cpp        replaces tasks that ended or are outdated; leaves one task in each slot
 //   reconcile_slots.cpp  which slots the service needs: by number, or by node
 //   reconcile_causes.cpp the grounds of each decision
+//   reconcile_steady.cpp which slots the next plans need not look at
 // Included by these files only. Pure; holds references to its input.
 #pragma once
 #include <cstdint>
@@ -110,6 +111,13 @@ class Reconciler {
   std::uint64_t live_on(const std::string& node);
   void promote(const Slot& slot, const Task& held);
 
+  std::uint64_t slots_left_out() const { return in_.left_out ? in_.left_out->count : 0; }
+  // Must precede a decision that looks at steady slots. False: some are missing, and the plan says so.
+  bool has_all_slots() { return !(plan_.needs_all_slots = slots_left_out() > 0); }
+  void find_steady_slots();
+  bool has_completed(const Slot& slot, const TaskWithSpec& holder) const;
+  bool runs_steadily(const Slot& slot, const TaskWithSpec& holder) const;
+
   const Grounds& because(Cause::Kind kind, const std::string& node = {});
   Grounds why_lost(const TaskWithSpec& entry);  // REQUIRES that it has ended or is astray
   Grounds why_outdated(const TaskWithSpec& entry);
@@ -127,6 +135,7 @@ class Reconciler {
   Dirty dirty_;
   std::optional<CronSchedule> cron_;  // of a job that runs by a schedule
   bool owns_volumes_;
+  bool ends_earlier_runs_ = false;
   std::vector<TaskWithSpec> of_this_run_;  // a job's tasks of its current iteration
   std::vector<Slot> slots_;
   std::set<SlotKey> new_keys_;                    // of plan_.new_tasks

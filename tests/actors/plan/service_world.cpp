@@ -91,7 +91,7 @@ bool ServiceWorld::is_dirty(const Task& task) const { return Dirty{*service_, fi
 
 std::vector<Slot> ServiceWorld::slots() const { return group_by_slot(*service_, tasks_with_specs()); }
 
-ReconcilePlan ServiceWorld::plan() const {
+ReconcileInput ServiceWorld::input() const {
   ReconcileInput input;
   input.service = service();
   input.tasks = tasks_with_specs();
@@ -99,7 +99,7 @@ ReconcilePlan ServiceWorld::plan() const {
   for (const auto& [id, node] : nodes) input.nodes.push_back(&node);
   input.now_ns = now_ns;
   input.watch = &watch;
-  return reconcile(input);
+  return input;
 }
 
 void ServiceWorld::carry_out(const ReconcilePlan& plan) {

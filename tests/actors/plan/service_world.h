@@ -25,7 +25,8 @@ class ServiceWorld {
   Result<void> promote(Canary::Order order);
   void remove_service() { service_.reset(); }
 
-  ReconcilePlan plan() const;
+  ReconcileInput input() const;
+  ReconcilePlan plan() const { return reconcile(input()); }
   void carry_out(const ReconcilePlan& plan);
   void observe(const std::string& task_id, TaskState state);
   bool assign(const std::string& task_id, const std::string& node_id);

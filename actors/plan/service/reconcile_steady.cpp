@@ -1,0 +1,41 @@
+#include <algorithm>
+
+#include "actors/plan/service/reconciler.h"
+
+namespace skein::plan {
+
+void Reconciler::find_steady_slots() {
+  if (ends_earlier_runs_) return;  // those tasks are not in slots_
+  for (const Slot& slot : slots_) {
+    if (slot.tasks.empty()) continue;
+    const auto is_over = [](const TaskWithSpec& entry) { return !wanted(*entry.task) && ended(*entry.task); };
+    const auto holder = std::ranges::find_if_not(slot.tasks, is_over);
+    if (holder == slot.tasks.end() || !std::all_of(holder + 1, slot.tasks.end(), is_over)) continue;
+    if (job() ? has_completed(slot, *holder) : runs_steadily(slot, *holder))
+      plan_.steady.push_back({slot.key.slot, dirty_(*holder)});
+  }
+}
+
+// A task of an earlier spec decides the size of the run.
+bool Reconciler::has_completed(const Slot& slot, const TaskWithSpec& holder) const {
+  const auto is_current = [this](const TaskWithSpec& b) { return b.spec->version() == in_.service->spec_version(); };
+  return &holder == &slot.tasks.front() && done(*holder.task) && done_for_good(slot) &&
+         std::ranges::all_of(slot.tasks, is_current);
+}
+
+bool Reconciler::runs_steadily(const Slot& slot, const TaskWithSpec& holder) const {
+  const Service& service = *in_.service;
+  const Task& task = *holder.task;
+  // Not by find_node_, which shows a node that is down as good until its time is over.
+  if (!running(task) || task.desired() != up() || home_of(task, in_.find_node) != Home::good || displaced(holder))
+    return false;
+  if (!dirty_(holder) && !under_way(service)) return true;
+  const auto has_failed = [&](const TaskWithSpec& b) {
+    return plan::is_new(service, *b.task) && ended_by_itself(*b.task);
+  };
+  const bool rests =
+      plan::is_new(service, task) && in_.now_ns < task.running_since_ns() + policy_of(service).delay_ns();
+  return !rests && std::ranges::none_of(slot.tasks, has_failed);
+}
+
+}  // namespace skein::plan

@@ -1,0 +1,41 @@
+// SlotPlanner: the plans of reconcile(), at a cost that depends only on the slots in which something is under way.
+//
+// A slot is steady if a plan only counts it: its one task runs on a good node, or has completed its part of a job. Such
+// a slot is left out until one of its tasks changes, or a roll-out is about to reach it.
+// It holds for one revision of the service and one state of the nodes; after a change, its owner makes another.
+// Pure. It points to the owner's tasks and specs.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/plan/service/reconcile.h"
+
+namespace skein::plan {
+
+class SlotPlanner {
+ public:
+  static bool suits(const Service& service);  // it has numbered slots, and no canary
+  explicit SlotPlanner(const std::vector<TaskWithSpec>& tasks);
+
+  // A change is a removal of the old state, while that still exists, and an addition.
+  void add(const TaskWithSpec& entry);
+  void remove(const Task& task);
+
+  // Fills in the tasks. nullopt: this decision depends on all slots, so call reconcile() with all tasks.
+  std::optional<ReconcilePlan> plan(ReconcileInput& input);
+
+ private:
+  void open(std::uint64_t slot);
+  void close(const SteadySlot& steady);
+
+  std::map<std::uint64_t, std::vector<TaskWithSpec>> tasks_;  // by slot; never empty
+  std::set<std::uint64_t> open_;                              // the slots that are not steady
+  std::set<std::uint64_t> outdated_;                          // steady ones whose task a roll-out has to replace
+  std::string is_steady_;                                     // as LeftOutSlots::is_steady
+};
+
+}  // namespace skein::plan

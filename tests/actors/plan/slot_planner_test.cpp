@@ -1,0 +1,203 @@
+// On random histories of services and jobs, a plan without the steady slots equals the plan with all tasks.
+#include "actors/plan/service/slot_planner.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "events/base/rng.h"
+#include "tests/actors/plan/service_world.h"
+
+namespace skein::plan {
+namespace {
+
+std::multiset<std::string> lines_of_plan(const ReconcilePlan& plan) {
+  const auto why = [](const Grounds& it) {
+    return fmt::format("{} {} {}", static_cast<int>(it.kind), it.object, it.index);
+  };
+  std::multiset<std::string> lines{fmt::format("progress {} due {} again {} calm {}", plan.progress.has_value(),
+                                               plan.job_due_at_ns, plan.look_again_at_ns, plan.calm)};
+  for (const NewTask& task : plan.new_tasks)
+    lines.insert(fmt::format("new {} {} {} {} {}", task.key.slot, TaskState_Name(task.desired),
+                             task.start_not_before_ns, task.replaces, why(task.grounds)));
+  for (const DesiredChange& change : plan.desired_changes)
+    lines.insert(
+        fmt::format("{} {} {} {}", change.task_id, TaskState_Name(change.desired), change.why, why(change.grounds)));
+  return lines;
+}
+
+class SlotHistory {
+ public:
+  explicit SlotHistory(std::uint64_t seed) : rng_{seed} {
+    world.now_ns = 1000 * kSecond_ns;
+    for (const char* id : {"n0", "n1", "n2"}) {
+      world.nodes[id].set_id(id);
+      world.nodes[id].mutable_status()->set_state(NodeStatus::READY);
+    }
+  }
+
+  void draw_spec(bool is_job) {
+    ServiceSpec spec;
+    const auto label = [&](const char* key, const char* value) {
+      if (!one_in(3)) return;
+      Label& added = *spec.add_labels();
+      added.set_key(key);
+      added.set_value(value);
+    };
+    if (is_job) {
+      spec.mutable_replicated_job()->set_total_completions(4 + rng_.below(6));
+      spec.mutable_replicated_job()->set_max_concurrent(1 + rng_.below(3));
+      label("skein.cron", "* * * * *");
+    } else {
+      spec.mutable_replicated()->set_replicas(5 + rng_.below(4));
+      label("skein.rebalance", "true");
+      label("skein.failover-after", "10s");
+      draw_policy(*spec.mutable_update());
+      draw_policy(*spec.mutable_rollback());
+    }
+    TaskSpec& task = *spec.mutable_task();
+    task.mutable_container()->set_image(std::to_string(rng_.below(3)));
+    task.mutable_restart()->set_condition(static_cast<RestartPolicy::Condition>(rng_.below(3)));
+    task.mutable_restart()->set_delay_ns(seconds_below(3));
+    task.mutable_restart()->set_max_attempts(rng_.below(3));
+    task.mutable_restart()->set_window_ns(seconds_below(20));
+    task.mutable_placement()->set_max_replicas(rng_.below(4));
+    if (one_in(4)) task.mutable_placement()->add_constraints("node.hostname!=bad");
+    world.set_spec(spec);
+  }
+
+  void disturb() {
+    if (one_in(60)) draw_spec(world.service()->spec().has_replicated_job());
+    if (one_in(10)) world.reap(static_cast<std::int64_t>(rng_.below(3)));
+    for (auto& [id, task] : world.tasks) {
+      if (one_in(100) && task.status().state() == TASK_RUNNING) world.observe(id, TASK_FAILED);
+      if (one_in(2) && task.status().state() == TASK_PENDING) {
+        task.mutable_status()->set_error("no suitable node");
+        task.set_revision(task.revision() + 1'000'000);
+      }
+    }
+    if (!one_in(50)) return;
+    Node& node = world.nodes.at(draw_node());
+    node.mutable_status()->set_state(one_in(2) ? NodeStatus::DOWN : NodeStatus::READY);
+    node.set_down_since_ns(world.now_ns);
+    node.mutable_spec()->set_availability(one_in(5) ? NodeSpec::DRAIN : NodeSpec::ACTIVE);
+    node.mutable_description()->set_hostname(one_in(3) ? "bad" : "good");
+    revision_ = 0;
+  }
+
+  // Tasks go on, and both ways plan.
+  void step() {
+    world.now_ns += seconds_below(3);
+    for (const auto& [id, task] : world.tasks)
+      if (!ended(task) && !one_in(3)) move(task);
+    follow();
+    const ReconcilePlan expected = world.plan();
+    ReconcileInput input = world.input();
+    input.tasks.clear();
+    if (const auto plan = planner_->plan(input)) {
+      ASSERT_EQ(lines_of_plan(*plan), lines_of_plan(expected)) << world.service()->ShortDebugString();
+    } else {
+      tasks_read += world.tasks.size();
+    }
+    tasks_read += input.tasks.size();
+    tasks_present += world.tasks.size();
+    if (!one_in(8)) world.carry_out(expected);  // else the log has refused it
+  }
+
+  ServiceWorld world;
+  std::size_t tasks_read = 0, tasks_present = 0;  // summed over all plans
+
+ private:
+  bool one_in(std::uint64_t count) { return rng_.below(count) == 0; }
+  std::int64_t seconds_below(std::uint64_t limit) { return static_cast<std::int64_t>(rng_.below(limit)) * kSecond_ns; }
+  std::string draw_node() { return fmt::format("n{}", rng_.below(3)); }
+  void draw_policy(UpdateConfig& config) {
+    config.set_parallelism(rng_.below(4));
+    config.set_delay_ns(seconds_below(4));
+    config.set_monitor_ns(seconds_below(9));
+    config.set_failure_action(static_cast<UpdateConfig::FailureAction>(rng_.below(3)));
+    config.set_max_failure_ratio(static_cast<double>(rng_.below(3)) / 5);
+    config.set_order(static_cast<UpdateConfig::Order>(rng_.below(2)));
+  }
+  void move(const Task& task) {
+    const TaskState state = task.status().state();
+    if (state == TASK_PENDING) return (void)world.assign(task.id(), draw_node());
+    const TaskState next = wanted(task) ? task.desired() : TASK_SHUTDOWN;
+    if (next > state) world.observe(task.id(), next == TASK_COMPLETE && state < TASK_RUNNING ? TASK_RUNNING : next);
+  }
+  // As the service actor does.
+  void follow() {
+    if (std::exchange(revision_, world.service()->revision()) != world.service()->revision()) {
+      planner_ = std::make_unique<SlotPlanner>(std::vector<TaskWithSpec>{});
+      known_.clear();
+    }
+    std::erase_if(known_, [this](const auto& each) {
+      const auto now = world.tasks.find(each.first);
+      if (now != world.tasks.end() && now->second.revision() == each.second.revision()) return false;
+      planner_->remove(each.second);
+      return true;
+    });
+    for (const auto& [id, task] : world.tasks)
+      if (const auto [at, is_new] = known_.try_emplace(id, task); is_new)
+        planner_->add({&at->second, &world.spec_of(task)});
+  }
+
+  SeededRng rng_;
+  std::map<std::string, Task> known_;
+  std::unique_ptr<SlotPlanner> planner_;
+  std::uint64_t revision_ = 0;
+};
+
+TEST(SlotPlannerTest, ItsPlansEqualThoseWithAllTasks) {
+  std::size_t read = 0, present = 0;
+  for (std::uint64_t seed = 1; seed <= 2000 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    SlotHistory history{seed};
+    history.draw_spec(seed % 3 == 0);
+    for (int step = 0; step < 200 && !HasFailure(); ++step) {
+      history.disturb();
+      history.step();
+    }
+    read += history.tasks_read;
+    present += history.tasks_present;
+  }
+  EXPECT_LT(read, present * 4 / 5);
+}
+
+std::size_t tasks_read_by_update(std::uint64_t replicas) {
+  SlotHistory history{1};
+  ServiceSpec spec;
+  spec.mutable_replicated()->set_replicas(replicas);
+  spec.mutable_update()->set_parallelism(4);
+  history.world.set_spec(spec);
+  for (int step = 0; step < 30; ++step) history.step();
+  spec.mutable_task()->set_force_update(1);
+  history.world.set_spec(spec);
+  for (std::uint64_t step = 0; step < 4 * replicas; ++step) history.step();
+  EXPECT_EQ(history.world.service()->update_status().state(), UpdateStatus::COMPLETED);
+  return history.tasks_read;
+}
+
+std::size_t tasks_read_by_job(std::uint64_t completions) {
+  SlotHistory history{1};
+  ServiceSpec spec;
+  spec.mutable_replicated_job()->set_total_completions(completions);
+  spec.mutable_replicated_job()->set_max_concurrent(4);
+  history.world.set_spec(spec);
+  for (std::uint64_t step = 0; step < 3 * completions; ++step) history.step();
+  EXPECT_EQ(history.world.tasks.size(), completions);
+  return history.tasks_read;
+}
+
+TEST(SlotPlannerTest, TenTimesTheSlotsReadAtMostTwelveTimesTheTasks) {
+  EXPECT_LE(tasks_read_by_update(400), 12 * tasks_read_by_update(40));
+  EXPECT_LE(tasks_read_by_job(400), 12 * tasks_read_by_job(40));
+}
+
+}  // namespace
+}  // namespace skein::plan
