@@ -1,5 +1,6 @@
 #include "actors/leader/scheduler_actor.h"
 
+#include <algorithm>
 #include <caf/local_actor.hpp>
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
@@ -23,6 +24,9 @@ namespace {
 
 // What found no node is tried again when room may have come up, but not more often than this.
 constexpr std::chrono::milliseconds kTryAgainDelay{50};
+// A try visits all tasks that wait, so many of them are tried less often.
+constexpr std::chrono::microseconds kTryAgainDelayPerTask{25};
+constexpr std::chrono::seconds kTryAgainDelayMax{2};
 constexpr std::chrono::seconds kLogHomesAgain{5};  // after a refusal: a disk is full, or a manager runs release 0.2
 
 struct SchedulerState {
@@ -39,6 +43,7 @@ struct SchedulerState {
   std::map<std::string, plan::WaitingTask, std::less<>> held;         // found no node so far
   std::map<std::string, plan::WaitingTask, std::less<>> early;        // wait for other services to be up
   std::map<std::string, plan::WaitingTask, std::less<>> on_networks;  // being assigned by the networks actor
+  StringMap<std::string> proposed_reasons;                            // the last one of each task that waits
   std::function<void(std::function<void(const View&)>)> read;
   plan::SessionTimes sessions;
   bool place_queued = false;
@@ -54,16 +59,20 @@ void queue_place(SchedulerSelf self) {
   self->delayed_send(self, kPlaceDelay, PlaceNow{false});
 }
 
+std::chrono::microseconds try_again_delay(std::size_t waiting) {
+  return std::clamp<std::chrono::microseconds>(kTryAgainDelayPerTask * waiting, kTryAgainDelay, kTryAgainDelayMax);
+}
+
 void queue_again(SchedulerSelf self) {
   if (self->state.again_queued || self->state.held.empty()) return;
   self->state.again_queued = true;
-  self->delayed_send(self, kTryAgainDelay, PlaceNow{true});
+  self->delayed_send(self, try_again_delay(self->state.held.size()), PlaceNow{true});
 }
 
 void queue_order(SchedulerSelf self) {
   if (self->state.order_queued || self->state.early.empty()) return;
   self->state.order_queued = true;
-  self->delayed_send(self, kTryAgainDelay, LookAtStartOrder{});
+  self->delayed_send(self, try_again_delay(self->state.early.size()), LookAtStartOrder{});
 }
 
 // One proposal at a time; its outcome starts the next.
@@ -139,6 +148,7 @@ void on_task(SchedulerSelf self, const TaskChanged& changed) {
   state.held.erase(task.id());
   state.on_networks.erase(task.id());
   state.early.erase(task.id());
+  state.proposed_reasons.erase(task.id());
   state.causes.forget(task.id());
   if (changed.removed || task.status().state() >= TASK_RUNNING) queue_order(self);  // what others wait for may be up
   if (changed.removed || task.status().state() > TASK_RUNNING) queue_again(self);   // it may have made room
@@ -168,6 +178,9 @@ void ask(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Groun
 }
 
 void hold_back(SchedulerSelf self, const plan::WaitingTask& waiting, const std::string& reason) {
+  std::string& proposed = self->state.proposed_reasons[waiting.task->id()];
+  if (proposed == reason && waiting.task->status().error() == reason) return;  // logged, and no other is on its way
+  proposed = reason;
   ask(self, waiting, plan::next_step(waiting.task->revision()),
       [reason](const Task& task, const DecideContext&) { return task::hold_back(task, reason); });
 }
@@ -176,6 +189,7 @@ void assign(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Pl
   SchedulerState& state = self->state;
   const plan::Grounds grounds = state.causes.of(waiting, placed.node_id);
   state.causes.forget(placed.task_id);
+  state.proposed_reasons.erase(placed.task_id);
   if (plan::needs_networks(waiting.spec->spec())) {
     state.on_networks[placed.task_id] = waiting;
     return self->send(state.args.networks,

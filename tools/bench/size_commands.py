@@ -3,7 +3,8 @@
 
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/size_commands.py WORKERS...     (for example: 100 1000)
 
-Prints median (min - max) of three, with the client's start. Needs the target skein_simulated_workers.
+Prints median (min - max) of three, with the client's start. Then it times, once each, an update and a job with ten
+tasks for each worker. Needs the target skein_simulated_workers.
 """
 import contextlib
 import resource
@@ -30,6 +31,29 @@ def run(manager: lab.Daemon, command: str) -> None:
         raise RuntimeError(command + " has failed")
 
 
+def measure_large_service(manager: lab.Daemon, size: int) -> None:
+    def has_all(name: str, count: str) -> bool:
+        found = manager.get('/services?status=1&filters={"name":["%s"]}' % name)
+        return bool(found[0]["ServiceStatus"][count] == 10 * size)
+
+    def update() -> None:
+        manager.docker("service", "update", "-d", "--no-resolve-image", "--force", "large")
+        poll(lambda: manager.get("/services/large").get("UpdateStatus", {}).get("State") == "completed")
+
+    def job() -> None:
+        manager.create("job", *replicas, "--mode", "replicated-job", "--max-concurrent", "20")
+        poll(lambda: has_all("job", "CompletedTasks"))
+
+    replicas = ("--replicas", str(10 * size))
+    manager.create("large", *replicas, "--update-parallelism", "20", "--update-monitor", "1ms")
+    poll(lambda: has_all("large", "RunningTasks"))
+    report(str(size), "update, 20 at a time", [timeit.timeit(update, number=1)])
+    report(str(size), "job, 20 at a time", [timeit.timeit(job, number=1)])
+    manager.create("nowhere", *replicas, "--constraint", "node.labels.missing==yes")
+    time.sleep(SETTLE_SECONDS)
+    report(str(size), "update beside as many tasks without a node", [timeit.timeit(update, number=1)])
+
+
 def measure(size: int) -> None:
     with lab.Lab() as place:
         manager = place.host(flags=["--metrics-addr", METRICS]).start()
@@ -44,6 +68,7 @@ def measure(size: int) -> None:
             time.sleep(SETTLE_SECONDS)
             for command in COMMANDS:
                 report(str(size), command, timeit.repeat(partial(run, manager, command), repeat=3, number=1))
+            measure_large_service(manager, size)
 
 
 if __name__ == "__main__":
