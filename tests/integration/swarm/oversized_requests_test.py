@@ -167,7 +167,8 @@ class OversizedRequestsTest(unittest.TestCase):
         name = self.names.get(path.split("/")[1], "web")
         target = re.sub(r"\{[^}]*\}", name, path.replace("{kind}", "service"))
         target = re.sub(r"\?(\w+)$", r"?\1=web", target)
-        return with_parameter(target, "version=1") if path.split("?")[0].endswith("/update") else target
+        needs_version = path.split("?")[0].endswith("/update") or path.startswith("/volumes/{")
+        return with_parameter(target, "version=1") if needs_version else target
 
     def refuses(self, connect, limit, method, target, **request):
         """A wrong answer fails this case alone. No answer ends the test, because each would take a minute."""
