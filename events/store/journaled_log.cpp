@@ -1,6 +1,7 @@
 #include "events/store/journaled_log.h"
 
 #include <openssl/crypto.h>
+#include <sys/statvfs.h>
 
 #include <algorithm>
 #include <utility>
@@ -14,6 +15,12 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kSettleBytes = Journal::kBytes / 2;  // the store's flushes delay those of the journal
+
+// If not, payloads go straight to the store: in a journal that cannot be settled, they could not be erased.
+bool has_room_to_settle(const std::string& directory) {
+  struct statvfs disk {};
+  return ::statvfs(directory.c_str(), &disk) == 0 && disk.f_bavail * disk.f_frsize >= 2 * Journal::kBytes;
+}
 
 }  // namespace
 
@@ -63,6 +70,7 @@ Result<std::unique_ptr<const JournaledLog>> JournaledLog::open_stopped(LmdbLog::
 
 Result<void> JournaledLog::begin(const LmdbLog::Options& options, const std::optional<KnownPosition>& known,
                                  bool recovered) {
+  directory_ = options.directory;
   if (recovered)
     if (auto whole = check_log_is_whole(*this, options, known); !whole) return whole;
   if (!options.position_file.empty())
@@ -117,7 +125,8 @@ Result<void> JournaledLog::append(const AppendGroup& group) {
 }
 
 Result<void> JournaledLog::append_now(const AppendGroup& group) {
-  if (group.restart_after || group.truncate_from || (!group.payloads.empty() && !store_->journal().has_payloads))
+  if (group.restart_after || group.truncate_from) return append_straight(group);
+  if (!group.payloads.empty() && (!store_->journal().has_payloads || !has_room_to_settle(directory_)))
     return append_straight(group);
   if (auto fit = check_group(group); !fit) return fit;
   encode_group(group, last_position(), content_);

@@ -118,6 +118,7 @@ class JournaledLog final : public EventLog {
 
   const std::unique_ptr<LmdbLog> store_;
   const std::unique_ptr<Journal> journal_;  // after the store, whose sealer it uses
+  std::string directory_;                   // set by begin()
   std::mutex writing_;                      // held by an append; taken before the others
   std::string content_;                     // guarded by writing_
   std::optional<Refusal> halted_;           // likewise; why nothing can be appended any more

@@ -28,7 +28,7 @@ class DataRootTest(unittest.TestCase):
         pid = int(node.docker("inspect", "-f", "{{.State.Pid}}", "ends"))
         node.docker("config", "create", "before", "-", typed="x")
         disk.fill()
-        large = {"large%02d" % number: {"Data": "eHh4" * 130_000} for number in range(20)}  # the journal takes some
+        large = {"large%02d" % number: {"Data": "eHh4" * 130_000} for number in range(20)}  # free pages may take some
         kept = [name for name, spec in large.items()
                 if node.http("POST", "/v1.44/configs/create", dict(spec, Name=name))[0] == 201]
         self.assertNotIn("large19", kept)

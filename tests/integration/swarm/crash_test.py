@@ -175,11 +175,11 @@ class CrashTest(unittest.TestCase):
                 while True:
                     file.write(bytes(4096))
         data = base64.b64encode(os.urandom(200_000)).decode()
-        # The journal has its space already, and takes the first of them.
         answers = [node.http("POST", "/v1.44/configs/create", {"Name": "c%d" % n, "Data": data}) for n in range(50)]
         kept = {"c%d" % n for n, answer in enumerate(answers) if answer[0] == 201}
         unknown = {"c%d" % n for n, answer in enumerate(answers) if "outcome unknown" in str(answer[1])}
         self.assertEqual(answers[-1][0], 500)
+        self.assertLess(len(kept), 3, "only free pages of the store may take some; the journal must not")
         self.assertIn("no space left on the disk that holds the event log", answers[-1][1]["message"])
         self.assertTrue(node.runs(), node.log())
         os.remove(ballast)

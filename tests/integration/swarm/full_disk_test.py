@@ -53,7 +53,7 @@ class FullDiskTest(unittest.TestCase):
     def test_it_answers_what_needs_no_log_and_refuses_the_rest_with_the_reason(self):
         (full,), (one, two) = self.swarm_with_full_disks(1, 2)
         ballast = self.fill(full)
-        make_configs(one, "c", 12, os.urandom(400_000))  # more than the journal holds
+        make_configs(one, "c", 12, os.urandom(400_000))
         wait_until(lambda: "Unreachable" in one.nodes()[full.name], lambda: "the others show it: %s" % one.nodes())
         self.assertIn("no space left", one.docker("node", "inspect", full.name, "--format", "{{.Status.Message}}"))
         self.assert_waits_for_no_timeout(lambda: full.docker("ps"), 10)
@@ -79,7 +79,7 @@ class FullDiskTest(unittest.TestCase):
         one.docker("config", "create", "before", "-", typed="x")
         ballast = [self.fill(host) for host in full]
         data = base64.b64encode(os.urandom(900_000)).decode()
-        for number in range(6):  # more than the journal holds
+        for number in range(6):  # free pages of the store may take some
             large = {"Name": "large%d" % number, "Data": data}
             status, answer = one.http("POST", "/v1.44/configs/create", large, timeout=60)
             if status != 201:
