@@ -27,7 +27,7 @@ constexpr std::chrono::milliseconds kTryAgainDelay{50};
 // A try visits all tasks that wait, so many of them are tried less often.
 constexpr std::chrono::microseconds kTryAgainDelayPerTask{25};
 constexpr std::chrono::seconds kTryAgainDelayMax{2};  // less than the quiet time that ends a rehearsed failure
-constexpr std::chrono::seconds kLogHomesAgain{5};  // after a refusal: a disk is full, or a manager runs release 0.2
+constexpr std::chrono::seconds kLogHomesAgain{5};     // after a refusal: a disk is full, or a manager runs release 0.2
 
 struct SchedulerState {
   static inline const char* name = "scheduler";
