@@ -95,7 +95,8 @@ class FiguresTest(unittest.TestCase):
 
     def test_restarts_replicas_and_consensus_are_counted(self):
         text = self.given_up()
-        self.assertEqual(values(scrape(self.worker), "skein_service_restarts_total", service="crash"), [2])
+        wait_until(lambda: values(scrape(self.worker), "skein_service_restarts_total", service="crash") == [2],
+                   "a sample with both restarts; a node reuses one for a second")
         self.assertEqual(values(text, "skein_service_running_tasks", service="crash"), [0])
         self.assertEqual(values(text, "skein_service_desired_tasks", service="crash"), [1])
         self.assertEqual(values(text, "skein_problems", severity="critical"), [1])
