@@ -17,7 +17,7 @@
 
 namespace skein {
 
-// After one of its reads.
+// The state of a round after one read of the View.
 struct ProblemRound {
   std::vector<plan::MarkedService> unread, services;
   std::int64_t unpacked = 0;  // tasks, in all reads so far

@@ -24,7 +24,7 @@ namespace {
 
 // What found no node is tried again when room may have come up, but not more often than this.
 constexpr std::chrono::milliseconds kTryAgainDelay{50};
-// A try visits all tasks that wait, so many of them are tried less often.
+// A retry visits all waiting tasks, so its delay grows with their number.
 constexpr std::chrono::microseconds kTryAgainDelayPerTask{25};
 constexpr std::chrono::seconds kTryAgainDelayMax{2};  // less than the quiet time that ends a rehearsed failure
 constexpr std::chrono::seconds kLogHomesAgain{5};     // after a refusal: a disk is full, or a manager runs release 0.2

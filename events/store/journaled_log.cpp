@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kSettleBytes = Journal::kBytes / 2;  // the store's flushes delay those of the journal
 
-// If not, payloads go straight to the store: in a journal that cannot be settled, they could not be erased.
+// A payload in the journal can be erased only after the journal is settled, which needs free space.
 bool has_room_to_settle(const std::string& directory) {
   struct statvfs disk {};
   return ::statvfs(directory.c_str(), &disk) == 0 && disk.f_bavail * disk.f_frsize >= 2 * Journal::kBytes;

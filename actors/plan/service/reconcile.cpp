@@ -110,7 +110,7 @@ void Reconciler::keep_time() {
     if (slot.tasks.empty()) continue;
     since = std::max(since, slot.tasks.front().task->status().at_ns());
   }
-  if (!plan_.new_tasks.empty() || !has_all_slots()) return;
+  if (!plan_.new_tasks.empty() || !require_all_slots()) return;
   const auto due = cron_->next(WallTime{since});
   if (due && in_.now_ns >= due->ns) plan_.job_due_at_ns = due->ns;
   if (due && in_.now_ns < due->ns) look_again(due->ns);
@@ -224,7 +224,7 @@ void Reconciler::renew(const Slot& slot, bool start_first) {
 void Reconciler::rebalance() {
   const bool busy =
       !plan_.new_tasks.empty() || !plan_.desired_changes.empty() || plan_.progress || is_rolling(*in_.service);
-  if (busy || !spec_.task().placement().spread().empty() || !has_all_slots()) return;
+  if (busy || !spec_.task().placement().spread().empty() || !require_all_slots()) return;
   std::vector<const Node*> homes;
   for (const Node* node : in_.nodes)
     if (node_fits(node->id())) homes.push_back(node);
@@ -316,7 +316,7 @@ bool Reconciler::takes_its_place(const TaskWithSpec& old, const TaskWithSpec& wa
   const std::vector<std::uint32_t> wanted = Demand{*waiting.spec}.host_ports;
   if (std::ranges::find_first_of(held, wanted) != held.end()) return true;
   const std::uint64_t limit = waiting.spec->spec().task().placement().max_replicas();
-  return limit != 0 && has_all_slots() && live_on(old.task->node_id()) >= limit;
+  return limit != 0 && require_all_slots() && live_on(old.task->node_id()) >= limit;
 }
 
 std::uint64_t Reconciler::live_on(const std::string& node) {

@@ -36,7 +36,7 @@ void Reconciler::fit_replicas() {
     if (counts(slot)) counted.push_back(&slot);
   const std::uint64_t filled = counted.size() + slots_left_out();
   if (filled < replicas) add_slots(filled, std::min(replicas - filled, room_for_new(counted)));
-  if (filled > replicas && has_all_slots()) drop_slots(counted, filled - replicas);
+  if (filled > replicas && require_all_slots()) drop_slots(counted, filled - replicas);
   if (!job()) forget_dead_slots();
 }
 

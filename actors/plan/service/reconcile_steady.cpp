@@ -7,7 +7,6 @@ namespace skein::plan {
 void Reconciler::find_steady_slots() {
   if (ends_earlier_runs_) return;  // those tasks are not in slots_
   for (const Slot& slot : slots_) {
-    if (slot.tasks.empty()) continue;
     const auto is_over = [](const TaskWithSpec& entry) { return !wanted(*entry.task) && ended(*entry.task); };
     const auto holder = std::ranges::find_if_not(slot.tasks, is_over);
     if (holder == slot.tasks.end() || !std::all_of(holder + 1, slot.tasks.end(), is_over)) continue;
@@ -16,7 +15,7 @@ void Reconciler::find_steady_slots() {
   }
 }
 
-// A task of an earlier spec decides the size of the run.
+// Tasks of an earlier spec must stay in the input: slots_wanted() reads the size of the run from them.
 bool Reconciler::has_completed(const Slot& slot, const TaskWithSpec& holder) const {
   const auto is_current = [this](const TaskWithSpec& b) { return b.spec->version() == in_.service->spec_version(); };
   return &holder == &slot.tasks.front() && done(*holder.task) && done_for_good(slot) &&
@@ -26,7 +25,7 @@ bool Reconciler::has_completed(const Slot& slot, const TaskWithSpec& holder) con
 bool Reconciler::runs_steadily(const Slot& slot, const TaskWithSpec& holder) const {
   const Service& service = *in_.service;
   const Task& task = *holder.task;
-  // Not by find_node_, which shows a node that is down as good until its time is over.
+  // find_node_ would hide that a node is down during the failover delay.
   if (!running(task) || task.desired() != up() || home_of(task, in_.find_node) != Home::good || displaced(holder))
     return false;
   if (!dirty_(holder) && !under_way(service)) return true;

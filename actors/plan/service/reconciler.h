@@ -112,8 +112,8 @@ class Reconciler {
   void promote(const Slot& slot, const Task& held);
 
   std::uint64_t slots_left_out() const { return in_.left_out ? in_.left_out->count : 0; }
-  // Must precede a decision that looks at steady slots. False: some are missing, and the plan says so.
-  bool has_all_slots() { return !(plan_.needs_all_slots = slots_left_out() > 0); }
+  // Must precede a decision that looks at steady slots. If some are left out: marks the plan, returns false.
+  bool require_all_slots() { return !(plan_.needs_all_slots = slots_left_out() > 0); }
   void find_steady_slots();
   bool has_completed(const Slot& slot, const TaskWithSpec& holder) const;
   bool runs_steadily(const Slot& slot, const TaskWithSpec& holder) const;

@@ -2,7 +2,7 @@
 //
 // A slot is steady if a plan only counts it: its one task runs on a good node, or has completed its part of a job. Such
 // a slot is left out until one of its tasks changes, or a roll-out is about to reach it.
-// It holds for one revision of the service and one state of the nodes; after a change, its owner makes another.
+// A SlotPlanner is valid for one revision of the service and one state of the nodes.
 // Pure. It points to the owner's tasks and specs.
 #pragma once
 #include <cstdint>
@@ -21,7 +21,7 @@ class SlotPlanner {
   static bool suits(const Service& service);  // it has numbered slots, and no canary
   explicit SlotPlanner(const std::vector<TaskWithSpec>& tasks);
 
-  // A change is a removal of the old state, while that still exists, and an addition.
+  // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
   void remove(const Task& task);
 
