@@ -324,7 +324,7 @@ plan::ReconcilePlan next_plan(ServiceSelf self) {
       std::exchange(state.planned_revision, input.service->revision()) != input.service->revision()) {
     state.slots.reset();
   } else {
-    if (!state.slots) state.slots.emplace(all_tasks(state));
+    if (!state.slots) state.slots.emplace(*input.service, all_tasks(state));
     if (std::optional<plan::ReconcilePlan> plan = state.slots->plan(input)) return *std::move(plan);
   }
   input.tasks = all_tasks(state);

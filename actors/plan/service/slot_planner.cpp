@@ -2,6 +2,7 @@
 
 #include "actors/plan/service/roll_out.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
 
@@ -9,16 +10,25 @@ bool SlotPlanner::suits(const Service& service) {
   return !service::is_global(service.spec()) && !service.canary().active();
 }
 
-SlotPlanner::SlotPlanner(const std::vector<TaskWithSpec>& tasks) {
+SlotPlanner::SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks)
+    : run_{service.job_status().iteration()},
+      past_desired_{service::cron_of(service.spec()) ? TASK_SHUTDOWN : TASK_REMOVE} {
   for (const TaskWithSpec& entry : tasks) add(entry);
 }
 
+// No plan reads or changes such a task.
+bool SlotPlanner::is_of_past_run(const Task& task) const {
+  return task.job_iteration() != run_ && ended(task) && task.desired() >= past_desired_;
+}
+
 void SlotPlanner::add(const TaskWithSpec& entry) {
+  if (is_of_past_run(*entry.task)) return;
   tasks_[entry.task->slot()].push_back(entry);
   open(entry.task->slot());
 }
 
 void SlotPlanner::remove(const Task& task) {
+  if (is_of_past_run(task)) return;
   std::vector<TaskWithSpec>& of_slot = tasks_.at(task.slot());
   std::erase_if(of_slot, [&task](const TaskWithSpec& entry) { return entry.task == &task; });
   open(task.slot());

@@ -19,7 +19,7 @@ namespace skein::plan {
 class SlotPlanner {
  public:
   static bool suits(const Service& service);  // it has numbered slots, and no canary
-  explicit SlotPlanner(const std::vector<TaskWithSpec>& tasks);
+  SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks);
 
   // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
@@ -29,9 +29,12 @@ class SlotPlanner {
   std::optional<ReconcilePlan> plan(ReconcileInput& input);
 
  private:
+  bool is_of_past_run(const Task& task) const;
   void open(std::uint64_t slot);
   void close(const SteadySlot& steady);
 
+  const std::uint64_t run_;                                   // of a job
+  const TaskState past_desired_;                              // for the ended tasks of its earlier runs
   std::map<std::uint64_t, std::vector<TaskWithSpec>> tasks_;  // by slot; never empty
   std::set<std::uint64_t> open_;                              // the slots that are not steady
   std::set<std::uint64_t> outdated_;                          // steady ones whose task a roll-out has to replace

@@ -133,7 +133,7 @@ class SlotHistory {
   // As the service actor does.
   void follow() {
     if (std::exchange(revision_, world.service()->revision()) != world.service()->revision()) {
-      planner_ = std::make_unique<SlotPlanner>(std::vector<TaskWithSpec>{});
+      planner_ = std::make_unique<SlotPlanner>(*world.service(), std::vector<TaskWithSpec>{});
       known_.clear();
     }
     std::erase_if(known_, [this](const auto& each) {
@@ -194,9 +194,30 @@ std::size_t tasks_read_by_job(std::uint64_t completions) {
   return history.tasks_read;
 }
 
+std::size_t tasks_read_by_second_run(std::uint64_t completions) {
+  SlotHistory history{1};
+  ServiceSpec spec;
+  Label& schedule = *spec.add_labels();
+  schedule.set_key("skein.cron");
+  schedule.set_value("0 0 1 6 *");
+  spec.mutable_replicated_job()->set_total_completions(completions);
+  spec.mutable_replicated_job()->set_max_concurrent(4);
+  history.world.set_spec(spec);
+  for (std::uint64_t run = 1; run <= 2; ++run) {
+    spec.mutable_task()->set_force_update(run);
+    history.world.set_spec(spec);
+    history.tasks_read = 0;
+    for (int step = 0; step < 2000 && history.world.tasks.size() < run * completions; ++step) history.step();
+    for (int step = 0; run == 1 && step < 30; ++step) history.step();
+  }
+  EXPECT_EQ(history.world.tasks.size(), 2 * completions);
+  return history.tasks_read;
+}
+
 TEST(SlotPlannerTest, TenTimesTheSlotsReadAtMostTwelveTimesTheTasks) {
   EXPECT_LE(tasks_read_by_update(400), 12 * tasks_read_by_update(40));
   EXPECT_LE(tasks_read_by_job(400), 12 * tasks_read_by_job(40));
+  EXPECT_LE(tasks_read_by_second_run(400), 12 * tasks_read_by_second_run(40));
 }
 
 }  // namespace
