@@ -7,6 +7,7 @@
 #include "events/domain/erased_values.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/sequence.h"
+#include "events/domain/service_dirty.h"
 #include "events/domain/spec/service_spec.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/stamp.h"
@@ -61,6 +62,18 @@ bool says_the_same(ServiceSpec a, ServiceSpec b) {
   return same(a, b);
 }
 
+Event progressed(const Service& state, const UpdateStatus& status) {
+  Event event = event_for(state.id());
+  *event.mutable_service_update_progressed()->mutable_status() = status;
+  return event;
+}
+
+// A roll-out that began again after a change of scale or labels would not see the failures of its starting tasks.
+bool continues_roll_out(const Service& state, const ServiceSpec& wanted) {
+  return state.update_status().state() == UpdateStatus::UPDATING && !state.canary().active() &&
+         !tasks_differ(state.spec(), wanted);
+}
+
 Result<Decision> update(const Service& state, const UpdateService& command, const Endpoint& endpoint,
                         const DecideContext& context) {
   ServiceSpec wanted = command.spec();
@@ -88,15 +101,10 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
   *event.mutable_service_updated()->mutable_spec() = wanted;
   *event.mutable_service_updated()->mutable_endpoint() = endpoint;
   decision.events.push_back(std::move(event));
+  if (continues_roll_out(state, wanted)) decision.events.push_back(progressed(state, state.update_status()));
   if (!command.skips_canary()) canary::follow_update(state, wanted, context.now.ns, decision);
   if (orphaned) erase_payload(dropped, decision);
   return decision;
-}
-
-Event progressed(const Service& state, const UpdateStatus& status) {
-  Event event = event_for(state.id());
-  *event.mutable_service_update_progressed()->mutable_status() = status;
-  return event;
 }
 
 Event rolled_back(const Service& state, const Endpoint& endpoint, bool automatic) {

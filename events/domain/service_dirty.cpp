@@ -20,10 +20,12 @@ bool endpoint_differs(const ServiceSpec& a, const ServiceSpec& b) {
 
 }  // namespace
 
+bool tasks_differ(const ServiceSpec& one, const ServiceSpec& other) {
+  return endpoint_differs(one, other) || !same(essence(one.task()), essence(other.task()));
+}
+
 bool tasks_dirty(const SpecVersion& born_with, const Service& now) {
-  if (born_with.version() == now.spec_version()) return false;
-  if (endpoint_differs(born_with.spec(), now.spec())) return true;
-  return !same(essence(born_with.spec().task()), essence(now.spec().task()));
+  return born_with.version() != now.spec_version() && tasks_differ(born_with.spec(), now.spec());
 }
 
 bool only_placement_differs(const SpecVersion& born_with, const Service& now) {

@@ -10,6 +10,7 @@
 
 namespace skein {
 
+bool tasks_differ(const ServiceSpec& one, const ServiceSpec& other);
 bool tasks_dirty(const SpecVersion& born_with, const Service& now);
 // Dirty, but every difference is in the task's placement.
 bool only_placement_differs(const SpecVersion& born_with, const Service& now);

@@ -204,6 +204,8 @@ void Reconciler::roll() {
   look_again(out.look_again_at_ns);
   const bool start_first = policy_of(*in_.service).order() == UpdateConfig::START_FIRST;
   for (const Slot* slot : out.replace) renew(*slot, start_first);
+  // The next plan has the new status, and does not restart a failed task beside its running predecessor.
+  if (start_first && out.failed != nullptr) plan_.new_tasks.clear();
 }
 
 // True if all live tasks of the slot must leave their nodes: they are replaced without the roll-out, perhaps after the

@@ -1,4 +1,5 @@
 #include "actors/plan/service/roll_out.h"
+#include "events/domain/service_dirty.h"
 
 #include <fmt/format.h>
 #include <algorithm>
@@ -95,7 +96,13 @@ bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, 
   if (last == nullptr || failed / all <= policy.max_failure_ratio()) return false;
   out.failed = last;
   const std::string why = fmt::format("due to failure or early termination of task {}", last->id());
-  if (policy.failure_action() == UpdateConfig::ROLLBACK && !rolling_back(service) && service.has_previous_spec()) {
+  const bool wants_rollback =
+      policy.failure_action() == UpdateConfig::ROLLBACK && !rolling_back(service) && service.has_previous_spec();
+  if (wants_rollback && !tasks_differ(service.spec(), service.previous_spec())) {
+    out.status =
+        changed(service, UpdateStatus::PAUSED,
+                "update paused " + why + "; not rolled back, because the previous spec has the same tasks", now_ns);
+  } else if (wants_rollback) {
     out.roll_back = true;
     out.status = changed(service, UpdateStatus::ROLLBACK_STARTED, "update rolled back " + why, now_ns);
   } else if (rolling_back(service)) {
@@ -174,7 +181,11 @@ const UpdateConfig& policy_of(const Service& service) {
 
 bool is_new(const Service& service, const Task& task) {
   const std::int64_t began = service.update_status().started_at_ns();
-  return began != 0 && task.created_at_ns() >= began && task.spec_version() == service.spec_version();
+  if (began == 0 || task.created_at_ns() < began) return false;
+  // An update continues through versions that need no other tasks. Rollbacks and canaries span different tasks.
+  return task.spec_version() == service.spec_version() ||
+         (task.created_at_ns() > began && service.update_status().state() == UpdateStatus::UPDATING &&
+          !service.has_canary());
 }
 
 RollOut roll_out(const Service& service, const std::vector<Slot>& slots, const IsDirty& is_dirty, std::int64_t now_ns) {
