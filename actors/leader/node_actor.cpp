@@ -44,6 +44,10 @@ void drain(Self self, const TaskForNode& item) {
 
 void pass_on(Self self, const TaskForNode& item) {
   NodeState& state = self->state;
+  if (item.removed)
+    state.budget.forget(item.task->id());
+  else
+    state.budget.logged(item.task->id(), item.task->status().state());
   if (!state.assigned->take(item)) return;
   if (item.task->networks().empty()) {
     if (!std::exchange(state.flush_queued, true)) self->send(self, FlushAssignments{});

@@ -53,11 +53,7 @@ bool NodeBudget::may_report(const TaskReport& report, TaskState known, std::int6
   const auto forward = forward_.find(report.task_id());
   const TaskState furthest = forward == forward_.end() ? known : std::max(known, forward->second);
   const bool goes_on = report.status().state() > furthest;
-  if (goes_on) {
-    forward_[report.task_id()] = report.status().state();
-  } else if (forward != forward_.end() && forward->second <= known) {
-    forward_.erase(forward);
-  }
+  if (goes_on) forward_[report.task_id()] = report.status().state();
   if (goes_on || (!hello_ && news_.take(1, now_ns))) {
     reports_.erase(report.task_id());
     return true;
@@ -86,6 +82,11 @@ void NodeBudget::heard(const Message& message, std::int64_t now_ns) {
 
 void NodeBudget::let_go(std::int64_t now_ns) {
   while (!kept_.empty() && messages_.take(1, now_ns)) kept_.pop_front();
+}
+
+void NodeBudget::logged(const std::string& task_id, TaskState state) {
+  const auto forward = forward_.find(task_id);
+  if (forward != forward_.end() && forward->second <= state) forward_.erase(forward);
 }
 
 void NodeBudget::forget(const std::string& task_id) {

@@ -40,6 +40,7 @@ class NodeBudget {
   bool may_log_accesses(const wire::AccessReport& report, std::int64_t now_ns);
   bool may_describe_failure(std::int64_t now_ns) { return failures_.take(1, now_ns); }
   void heard(const Message& message, std::int64_t now_ns);
+  void logged(const std::string& task_id, TaskState state);
   void forget(const std::string& task_id);  // the task is no longer on this node
 
   std::int64_t next_ns() const;  // when the next waiting item is due; 0: nothing waits

@@ -203,7 +203,7 @@ void spend(Self self) {
 
 // Retries until the log has the report.
 void on_refused(Self self, const ReportRefused& refused) {
-  if (refused.waited) return on_report(self, refused.report);
+  if (refused.waited) return with_tasks(self, [self, refused] { on_report(self, refused.report); });
   self->delayed_send(self, kRefusedRetry, ReportRefused{refused.report, true});
 }
 

@@ -51,6 +51,16 @@ TEST(NodeBudgetTest, ATasksWayForwardIsFreeAndTheRestWaitsAsItsNewestWord) {
   EXPECT_EQ(budget.next_ns(), 0);
 }
 
+TEST(NodeBudgetTest, RemembersAReportedStateOnlyUntilItIsLogged) {
+  NodeBudget budget;
+  const auto is_free = [&budget] { return budget.may_report(report("a", TASK_RUNNING), TASK_ASSIGNED, kSecondNs); };
+  for (int word = 0; word <= 1000; ++word) ASSERT_TRUE(is_free());
+  budget.logged("a", TASK_STARTING);
+  EXPECT_FALSE(is_free());
+  budget.logged("a", TASK_RUNNING);
+  EXPECT_TRUE(is_free()) << "only the caller's state counts";
+}
+
 TEST(NodeBudgetTest, AHelloThatSaysNothingNewIsFree) {
   NodeBudget budget;
   wire::AgentHello hello;

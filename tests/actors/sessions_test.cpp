@@ -282,6 +282,22 @@ TEST_F(SessionsTest, WhatAFullDiskRefusedIsReportedAgain) {
   EXPECT_EQ(serving(), 2U);
 }
 
+TEST_F(SessionsTest, AReportOutlastsADiskThatStaysFull) {
+  swarm(2);
+  serve(3);
+  static SeededRng always{1};
+  node->log.set_odds(always, {.disk_full = 1'000'000});
+  for (const auto& agent : agents) {  // the first report waits in the log's queue, the second is refused
+    agent->executor.exit(agent->executor.containers.begin()->first, 3);
+    node->actors.pass(2s);
+  }
+  node->actors.pass(30s);
+  node->log.set_odds(always, {});
+  node->actors.pass(20s);
+  EXPECT_EQ(node->tasks(TASK_FAILED).size(), 2U);
+  EXPECT_EQ(serving(), 3U);
+}
+
 TEST_F(SessionsTest, ANewSessionEndsTheOneBefore) {
   swarm(1);
   serve(2);
