@@ -28,7 +28,7 @@ struct Config {
   std::size_t bytes_per_append_max = 1024 * 1024;        // at least one record whatever its size
   std::size_t uncommitted_bytes_max = 64 * 1024 * 1024;  // proposals are refused beyond this
   std::size_t committed_bytes_per_ready_max = 4 * 1024 * 1024;
-  std::size_t cache_bytes_max = 16 * 1024 * 1024;  // durable records kept in memory for followers
+  std::size_t cache_bytes_max = 16 * 1024 * 1024;  // durable records kept in memory for followers that are behind
   // A follower without records gets the host's newest snapshot if that covers so many; 0: only if they are gone.
   std::uint64_t records_for_snapshot = 0;
 

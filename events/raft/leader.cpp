@@ -78,10 +78,10 @@ void Raft::follow_membership(LogIndex first) {
   std::erase_if(progress_,
                 [this](const auto& entry) { return entry.first != config_.id && !membership_.now().has(entry.first); });
   const auto admit = [this, first](const std::string& peer) {
+    if (progress_.contains(peer)) return;
     const LogIndex known = std::max(membership_.index(), log_.first());
     const LogIndex from = membership_.now().is_voter(peer) ? first : std::min(first, known);
-    const auto [at, added] = progress_.try_emplace(peer, from, config_.inflight_max);
-    if (added) at->second.heard();  // it has a full period to answer in
+    progress_.try_emplace(peer, from, config_.inflight_max).first->second.heard();  // it has a full period to answer in
   };
   admit(config_.id);
   for (const RaftPeer& peer : membership_.now().peers()) admit(peer.id());

@@ -290,7 +290,9 @@ void Raft::take_committed(Ready& ready) {
   }
   ready.committed = *std::move(records);
   applied_ = LogIndex{ready.committed.back()->index()};
-  log_.forget(applied_);
+  LogIndex replicated = applied_;
+  for (const auto& [peer, progress] : progress_) replicated = std::min(replicated, progress.match());
+  log_.forget(applied_, replicated);
 }
 
 void Raft::advance(const Persisted& persisted) {

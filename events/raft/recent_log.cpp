@@ -10,6 +10,9 @@
 namespace skein::raft {
 namespace {
 
+// Parsed records take four times their bytes. A few stay for the followers of a next leader.
+constexpr std::size_t kReplicatedDivisor = 64;
+
 Refusal no_record(LogIndex index) {
   return {Errc::not_found, "the log has no record " + std::to_string(index.value())};
 }
@@ -128,10 +131,13 @@ void RecentLog::saved() {
     floor_ = LogIndex{1};  // the disk has begun anew, too; what it has before that was filled in since
 }
 
-void RecentLog::forget(LogIndex upto) {
+void RecentLog::forget(LogIndex upto, LogIndex replicated) {
   upto = std::min(upto, persisted_);
+  const auto bytes_max = [&] {
+    return base_.index < replicated ? cache_bytes_max_ / kReplicatedDivisor : cache_bytes_max_;
+  };
   while (!window_.empty() && window_.front().record->index() <= upto.value() &&
-         (window_.back().bytes_upto - bytes_before_window_ > cache_bytes_max_ ||
+         (window_.back().bytes_upto - bytes_before_window_ > bytes_max() ||
           (erasure_ <= upto && next(base_.index) < erasure_))) {
     base_ = position_of(*window_.front().record);
     bytes_before_window_ = window_.front().bytes_upto;

@@ -46,7 +46,9 @@ class RecentLog {
   bool has_unsaved() const { return restart_after_ || truncate_from_ || taken_ < last_.index; }
   void take_unsaved(AppendGroup& group);  // they are under way now
   void saved();                           // what was taken is durable
-  void forget(LogIndex upto);             // lets go of durable records up to there beyond the cache's size
+  // Lets go of durable records up to there beyond the cache's size. Those up to `replicated`, for which no follower
+  // waits, may fill only a small part of the cache.
+  void forget(LogIndex upto, LogIndex replicated = {});
 
  private:
   struct Held {

@@ -6,7 +6,8 @@
 //   erase    a payload is taken up, overwritten in the journal, and then erased in the store
 //
 // Readers see both as one log. Truncations, restarts and very large groups go straight to the store, with what is
-// pending before them. So does the first group with payloads, which notes in the store that the journal may have some.
+// pending before them. So does the first group with payloads, which notes in the store that the journal may have some,
+// and every group with payloads on a disk that is nearly full.
 // A log that was closed needs no journal, and versions that know of none can open it. One that was not is refused by
 // them, and by this one if its journal is missing.
 //

@@ -14,6 +14,7 @@ namespace {
 
 class RecentLogTest : public testing::Test {
  protected:
+  explicit RecentLogTest(std::size_t cache_bytes = 0) : tail{log_start(), reader, cache_bytes} {}
   void append(std::uint64_t term) {
     Record record = draft("t" + std::to_string(term));
     record.set_index(tail.last().index.value() + 1);
@@ -32,7 +33,7 @@ class RecentLogTest : public testing::Test {
   }
   MemoryLog disk;
   StoredLog reader{disk};
-  RecentLog tail{log_start(), reader, 0};
+  RecentLog tail;
 };
 
 TEST_F(RecentLogTest, AFlushAcknowledgesNothingThatWasCutOffMeanwhile) {
@@ -74,6 +75,21 @@ TEST_F(RecentLogTest, ReadsBackWhatItForgot) {
   append(5);
   save(take());
   EXPECT_EQ(disk.last(), LogIndex{2});
+}
+
+struct CachingRecentLogTest : RecentLogTest {
+  CachingRecentLogTest() : RecentLogTest{64'000} {}
+};
+
+TEST_F(CachingRecentLogTest, KeepsWhatAFollowerLacksAndLittleElse) {
+  for (int i = 0; i < 200; ++i) append(1);
+  save(take());
+  const std::size_t lacking = tail.bytes_after(LogIndex{50});
+  tail.forget(LogIndex{200}, LogIndex{50});
+  EXPECT_EQ(tail.bytes_after({}), lacking);
+  tail.forget(LogIndex{200}, LogIndex{200});
+  EXPECT_LE(tail.bytes_after({}), 1000U);
+  EXPECT_EQ((*tail.at(LogIndex{51}))->index(), 51U);
 }
 
 TEST_F(RecentLogTest, ForgetsOnlyWhatIsDurable) {
