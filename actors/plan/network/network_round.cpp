@@ -92,7 +92,7 @@ class NetworkUpdates::Round {
     };
     if (interest.knows_nothing) {
       add(whole(updates_.ingress_id_), true);
-      for (const std::string& id : interest.on) add(whole(id), true);
+      for (const auto& [id, tasks] : interest.on) add(whole(id), true);
     } else {
       add(news(updates_.ingress_id_), true);
       for (const List* list : news_of_[&node]) add(*list, true);
@@ -187,7 +187,8 @@ class NetworkUpdates::Round {
     const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
     if (known == updates_.networks_.end()) return list->second;
     std::vector<Entry> all = entries(known->first, true, known->second.services);
-    for (const auto& [id, task] : known->second.tasks) all.push_back({&task_item(id, *task), !task->node->down});
+    for (const auto& [number, task] : known->second.tasks)
+      all.push_back({&task_item(*task->id, *task), !task->node->down});
     return list->second = {updates_.is_encrypted(network_id), std::move(all)};
   }
 
@@ -228,7 +229,7 @@ class NetworkUpdates::Round {
   Item& task_item(const std::string& id, const KnownTask& task) {
     const auto [at, is_new] = tasks_.try_emplace(&task, Item{&id, &NetworkChanges::add_tasks_gone});
     if (!is_new || task.node->down) return at->second;
-    at->second.networks = task.networks;
+    at->second.networks = task.group->networks;
     at->second.there = &task.encoded;
     if (task.node->silent || is_withheld(id, task))
       at->second.there = encode([&](NetworkChanges& one) {
@@ -240,7 +241,7 @@ class NetworkUpdates::Round {
 
   bool is_withheld(const std::string& id, const KnownTask& task) const {
     if (!task.was_canary) return false;
-    const auto service = updates_.services_.find(task.service_id);
+    const auto service = updates_.services_.find(task.group->service_id);
     return service != updates_.services_.end() && service->second.withholds_canary &&
            service->second.canary_tasks.contains(id);
   }

@@ -63,6 +63,12 @@ MeshTask mesh_task(const std::string& node_id, const AttachedContainer& containe
   return shown;
 }
 
+std::string encoded_task(MeshTask task) {
+  NetworkChanges one;
+  *one.add_tasks() = std::move(task);
+  return one.SerializeAsString();
+}
+
 std::string encoded_service(const Service& service) {
   NetworkChanges one;
   MeshService& shown = *one.add_services();
@@ -87,25 +93,25 @@ NetworkUpdates::Names* NetworkUpdates::news_on(const std::string& network_id) {
   return &network->second.news;
 }
 
-NetworkUpdates::KnownTask NetworkUpdates::known_task(MeshTask task) {
-  KnownTask known{{}, task.node_id(), {}, task.service_id()};
-  for (const TaskNetwork& network : task.networks()) known.networks.push_back(network.network_id());
-  NetworkChanges one;
-  *one.add_tasks() = std::move(task);
-  known.encoded = one.SerializeAsString();
-  return known;
+std::shared_ptr<const NetworkUpdates::TaskGroup> NetworkUpdates::group_of(const MeshTask& task) {
+  auto group = std::make_shared<TaskGroup>();
+  group->service_id = task.service_id();
+  for (const TaskNetwork& network : task.networks()) group->networks.push_back(network.network_id());
+  const auto service = services_.find(task.service_id());
+  if (service == services_.end()) return group;
+  std::shared_ptr<const TaskGroup>& newest = service->second.group;
+  if (!newest || *newest != *group) newest = std::move(group);
+  return newest;
 }
 
-void NetworkUpdates::note_task(const std::string& id, const KnownTask& task) {
-  for (const std::string& network_id : task.networks)
-    if (Names* news = news_on(network_id)) news->tasks.insert(id);
+void NetworkUpdates::note_task(const KnownTask& task) {
+  for (const std::string& network_id : task.group->networks)
+    if (Names* news = news_on(network_id)) news->tasks.insert(*task.id);
 }
 
-void NetworkUpdates::turn(const std::string& node_id, const std::string& network_id, bool joins) {
-  Interest& interest = nodes_.at(node_id).interest;
-  joins ? void(interest.on.insert(network_id)) : void(interest.on.erase(network_id));
-  interest.turned.insert(network_id);
-  restless_nodes_.insert(node_id);
+void NetworkUpdates::turn(KnownNode& node, const std::string& network_id) {
+  node.interest.turned.insert(network_id);
+  restless_nodes_.insert(*node.id);
 }
 
 bool NetworkUpdates::is_encrypted(const std::string& network_id) const {
@@ -169,7 +175,7 @@ void NetworkUpdates::node_is(const Node& node) {
   const bool down = node.status().state() == NodeStatus::DOWN;
   const bool silent = node.status().state() == NodeStatus::DISCONNECTED;
   if (down != known.down || silent != known.silent)
-    for (const std::string& id : known.tasks) note_task(id, tasks_.at(id));
+    for (const auto& [number, task] : known.tasks) note_task(*task);
   const bool back = known.down && !down;
   known.down = down;
   known.silent = silent;
@@ -183,7 +189,7 @@ void NetworkUpdates::node_is(const Node& node) {
 
 bool NetworkUpdates::is_held_elsewhere(const std::string& node_id, const std::string& id) const {
   const auto known = tasks_.find(id);
-  return known != tasks_.end() && (known->second.node_id != node_id || !known->second.service_id.empty());
+  return known != tasks_.end() && (*known->second.node->id != node_id || !known->second.group->service_id.empty());
 }
 
 // Others reach such a container as they reach a task, by its name; no service leads to it.
@@ -193,11 +199,12 @@ void NetworkUpdates::attached_are(const Node& node) {
     if (is_held_elsewhere(node.id(), container.id())) continue;
     gone.erase(container.id());
     nodes_.at(node.id()).attached.insert(container.id());
-    KnownTask shown = known_task(mesh_task(node.id(), container));
+    const MeshTask shown = mesh_task(node.id(), container);
+    std::string encoded = encoded_task(shown);
     const auto known = tasks_.find(container.id());
-    if (known != tasks_.end() && known->second.encoded == shown.encoded) continue;
+    if (known != tasks_.end() && known->second.encoded == encoded) continue;
     forget_task(container.id());  // it may be on other networks now
-    add_task(container.id(), std::move(shown));
+    add_task(shown).encoded = std::move(encoded);
   }
   for (const std::string& id : gone) forget_task(id);
 }
@@ -205,7 +212,7 @@ void NetworkUpdates::attached_are(const Node& node) {
 void NetworkUpdates::node_gone(const std::string& id) {
   const auto node = nodes_.find(id);
   if (node == nodes_.end()) return;
-  for (const std::string& task : IdSet{node->second.tasks}) forget_task(task);
+  for (const auto& [number, task] : Tasks{node->second.tasks}) forget_task(*task->id);
   nodes_.erase(id);
   restless_nodes_.erase(id);
   new_nodes_.insert(id);
@@ -228,7 +235,7 @@ void NetworkUpdates::network_gone(const std::string& id) {
   networks_.at(id).network.reset();
   if (id != ingress_id_) return;
   ingress_id_.clear();
-  for (const auto& [node_id, node] : nodes_) turn(node_id, id, false);
+  for (auto& [node_id, node] : nodes_) turn(node, id);
 }
 
 // With routes, the canary's share is that of the requests that the entry nodes count.
@@ -237,7 +244,7 @@ void NetworkUpdates::canary_is(const Service& service, KnownService& known) {
   const bool withholds = canary.active() && (canary.percent() == 0 || route::has_routes(service.spec()));
   if (std::exchange(known.withholds_canary, withholds) != withholds)
     for (const std::string& id : known.canary_tasks)
-      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(id, task->second);
+      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(task->second);
   known.canary_above = canary.active() ? canary.baseline_version() : 0;
   if (!canary.active()) known.canary_tasks.clear();
 }
@@ -278,63 +285,65 @@ void NetworkUpdates::service_gone(const std::string& id) {
 
 void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   if (!may_hold_resources(task) || !nodes_.contains(task.node_id())) return forget_task(task.id());
-  KnownTask shown = known_task(mesh_task(task, spec));
-  if (shown.networks.empty()) return;
+  MeshTask shown = mesh_task(task, spec);
+  if (shown.networks().empty()) return;
   auto known = tasks_.find(task.id());
-  if (known != tasks_.end() && known->second.service_id.empty()) {  // a container was logged by a task's id
-    nodes_.at(known->second.node_id).attached.erase(task.id());
+  if (known != tasks_.end() && known->second.group->service_id.empty()) {  // a container was logged by a task's id
+    known->second.node->attached.erase(task.id());
     forget_task(task.id());
     known = tasks_.end();
   }
-  KnownTask& kept = known == tasks_.end() ? add_task(task.id(), shown) : known->second;
+  KnownTask& kept = known == tasks_.end() ? add_task(shown) : known->second;
   if (const auto service = services_.find(task.service_id()); service != services_.end())
     if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above) {
       of.canary_tasks.insert(task.id());
       kept.was_canary = true;
     }
-  if (kept.encoded == shown.encoded) return;
-  kept.encoded = std::move(shown.encoded);
-  note_task(task.id(), kept);
+  std::string encoded = encoded_task(std::move(shown));
+  if (kept.encoded == encoded) return;
+  kept.encoded = std::move(encoded);
+  note_task(kept);
 }
 
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
-// A task never moves to another node or network: it joins once, and leaves once.
-NetworkUpdates::KnownTask& NetworkUpdates::add_task(const std::string& id, KnownTask shown) {
-  KnownTask& task = tasks_[id] = std::move(shown);
-  KnownNode& node = nodes_.at(task.node_id);
-  task.node = &node;
-  node.tasks.insert(id);
-  if (joined_nodes_.contains(task.node_id)) new_nodes_.insert(task.node_id);
-  for (const std::string& network_id : task.networks) {
+// A task never moves to another node or network: it joins once, and leaves once. The caller sets `encoded`.
+NetworkUpdates::KnownTask& NetworkUpdates::add_task(const MeshTask& shown) {
+  KnownNode& node = nodes_.at(shown.node_id());
+  auto& [id, task] = *tasks_.try_emplace(shown.id()).first;
+  task = {{}, group_of(shown), &id, &node, ++tasks_added_};
+  node.tasks.emplace_hint(node.tasks.end(), task.number, &task);
+  if (joined_nodes_.contains(shown.node_id())) new_nodes_.insert(shown.node_id());
+  for (const std::string& network_id : task.group->networks) {
     KnownNetwork& network = networks_[network_id];
-    network.tasks.emplace(id, &task);
-    if (++node.count[network_id] > 1 || network_id == ingress_id_) continue;
+    network.tasks.emplace_hint(network.tasks.end(), task.number, &task);
+    if (network_id == ingress_id_ || ++node.interest.on[network_id] > 1) continue;
     network.nodes.push_back(&node);
-    turn(task.node_id, network_id, true);
+    turn(node, network_id);
   }
-  note_task(id, task);
+  note_task(task);
   return task;
 }
 
-void NetworkUpdates::leave(const std::string& id, const KnownTask& task) {
-  KnownNode& node = nodes_.at(task.node_id);
-  node.tasks.erase(id);
-  for (const std::string& network_id : task.networks) {
+void NetworkUpdates::leave(const KnownTask& task) {
+  KnownNode& node = *task.node;
+  node.tasks.erase(task.number);
+  for (const std::string& network_id : task.group->networks) {
     const auto network = networks_.find(network_id);
-    if (network != networks_.end()) network->second.tasks.erase(id);
-    if (--node.count[network_id] > 0) continue;
-    node.count.erase(network_id);
+    if (network != networks_.end()) network->second.tasks.erase(task.number);
+    const auto count = node.interest.on.find(network_id);
+    if (count == node.interest.on.end() || --count->second > 0) continue;
+    node.interest.on.erase(count);
     if (network != networks_.end()) std::erase(network->second.nodes, &node);
-    if (network_id != ingress_id_) turn(task.node_id, network_id, false);
+    turn(node, network_id);
   }
 }
 
 void NetworkUpdates::forget_task(const std::string& id) {
   const auto known = tasks_.find(id);
   if (known == tasks_.end()) return;
-  note_task(id, known->second);
-  leave(id, known->second);
+  note_task(known->second);
+  leave(known->second);
   tasks_.erase(known);
 }
 

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -75,6 +76,13 @@ class NetworkUpdates {
  private:
   class Round;
   struct KnownTask;
+  using Tasks = std::map<std::uint64_t, const KnownTask*>;  // by KnownTask::number
+  // What most tasks of a service have in common.
+  struct TaskGroup {
+    std::string service_id;  // empty: a container of one node alone
+    std::vector<std::string> networks;
+    bool operator==(const TaskGroup&) const = default;
+  };
   struct Names {  // ids of what is new or gone
     IdSet services, tasks;
     bool network = false;  // the network itself
@@ -83,8 +91,8 @@ class NetworkUpdates {
   // What decides what a node is told.
   struct Interest {
     bool knows_nothing = false;
-    IdSet on;      // overlays with a task on it; the ingress network goes without saying
-    IdSet turned;  // overlays that it came to or left since it was told last
+    IdMap<unsigned> on;  // overlays with tasks on it, and their number; without the ingress network
+    IdSet turned;        // overlays that it came to or left since it was told last
   };
   struct KnownNode {
     const IdKey* id = nullptr;
@@ -92,16 +100,15 @@ class NetworkUpdates {
     bool down = false;
     bool silent = false;  // its machine does not answer: its tasks get no new connections
     bool listens = false;
-    IdSet tasks;                     // that are on it, attached containers included
+    Tasks tasks;                     // that are on it, attached containers included
     std::set<std::string> attached;  // containers of it alone (docker run --network)
-    IdMap<unsigned> count;           // of them, by network
     Interest interest;
     bool hears() const { return listens && !down; }
   };
   struct KnownNetwork {
     NetworkPtr network;  // null: removed
     IdSet services;
-    IdMap<const KnownTask*> tasks;
+    Tasks tasks;
     std::vector<const KnownNode*> nodes;  // with a task on it, in no order
     Names news;
   };
@@ -111,24 +118,25 @@ class NetworkUpdates {
     std::uint64_t canary_above = 0;     // Canary.baseline_version while it is active
     bool withholds_canary = false;      // its tasks get no connections by virtual IP, name or published port
     std::set<std::string> canary_tasks;
+    std::shared_ptr<const TaskGroup> group;  // of its newest task
   };
   struct KnownTask {
     std::string encoded;  // serving: as far as the task itself goes
-    std::string node_id;
-    std::vector<std::string> networks;
-    std::string service_id;  // empty: a container of one node alone
-    const KnownNode* node = nullptr;
-    bool was_canary = false;  // else it is in no KnownService::canary_tasks
+    std::shared_ptr<const TaskGroup> group;
+    const std::string* id = nullptr;
+    KnownNode* node = nullptr;
+    std::uint64_t number = 0;  // in the order in which they were added
+    bool was_canary = false;   // else it is in no KnownService::canary_tasks
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
-  static KnownTask known_task(MeshTask task);
-  void note_task(const std::string& id, const KnownTask& task);
-  void turn(const std::string& node_id, const std::string& network_id, bool joins);
+  std::shared_ptr<const TaskGroup> group_of(const MeshTask& task);
+  void note_task(const KnownTask& task);
+  void turn(KnownNode& node, const std::string& network_id);
   void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);
-  KnownTask& add_task(const std::string& id, KnownTask shown);
-  void leave(const std::string& id, const KnownTask& task);
+  KnownTask& add_task(const MeshTask& shown);
+  void leave(const KnownTask& task);
   void forget_task(const std::string& id);
   bool is_encrypted(const std::string& network_id) const;
 
@@ -140,6 +148,7 @@ class NetworkUpdates {
   std::map<std::string, NetworkPtr> node_networks_;  // those that are not overlays: no node is told of them here
   StringMap<KnownService> services_;
   StringMap<KnownTask> tasks_;
+  std::uint64_t tasks_added_ = 0;
   std::set<std::string> new_nodes_;     // new, changed or gone: news for all
   std::set<std::string> joined_nodes_;  // news for all that can wait
   bool holds_joins_ = false;
