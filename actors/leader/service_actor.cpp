@@ -39,6 +39,11 @@ struct Member {
   SpecPtr spec;
 };
 
+struct DesireOrder {
+  plan::DesiredChange change;
+  std::string node_id;  // this manager's
+};
+
 struct ServiceState {
   static inline const char* name = "service";
   ServiceArgs args;
@@ -48,6 +53,7 @@ struct ServiceState {
   std::uint64_t planned_revision = 0;      // of the service, at the last plan; 0: nodes or all tasks have changed since
   std::optional<AggregatePool<Task>> streams;  // of tasks with something to do
   IdMap<TaskState> asked_for;                  // changes of the desired state under way
+  std::size_t removals_under_way = 0;          // among those
   std::size_t creations_under_way = 0;         // records of new tasks
   bool progress_under_way = false;
   bool removed = false;
@@ -151,16 +157,40 @@ void ask_task(ServiceSelf self, const std::string& task_id, Ask<Task> ask) {
   state.streams->ask(task_id, member->second.task, std::move(ask));
 }
 
+bool passes(const Outcome& outcome) {
+  const auto code = static_cast<Errc>(outcome.code());
+  return code == Errc::exhausted || code == Errc::unavailable || code == Errc::outcome_unknown;
+}
+
+// Repeated while the log refuses it, because plans do not repeat what was asked for.
+Ask<Task> ask_for(const ServiceActor& service, const std::shared_ptr<const DesireOrder>& order) {
+  const auto decide = [order](const Task& task, const DecideContext&) {
+    const plan::DesiredChange& change = order->change;
+    return change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why);
+  };
+  const auto reply = [service, order](const Outcome& outcome) {  // on the thread of the task's actor
+    if (!passes(outcome)) return;
+    caf::delayed_anon_send(service, std::chrono::nanoseconds{kRefusedWait_ns},
+                           AskTask{{}, order->change.task_id, ask_for(service, order)});
+  };
+  return {decide, own_origin("orchestrator", order->node_id, order->change.grounds), reply};
+}
+
 void desire(ServiceSelf self, const plan::DesiredChange& change) {
-  TaskState& asked = self->state.asked_for[change.task_id];
+  ServiceState& state = self->state;
+  TaskState& asked = state.asked_for[change.task_id];
   if (asked >= change.desired) return;
   asked = change.desired;
+  if (asked == TASK_REMOVE) ++state.removals_under_way;
   ask_task(self, change.task_id,
-           {[change](const Task& task, const DecideContext&) {
-              return change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why);
-            },
-            origin_for(self, change.grounds),
-            {}});
+           ask_for(ServiceActor{self}, std::make_shared<const DesireOrder>(DesireOrder{change, state.args.node_id})));
+}
+
+void end_desire(ServiceState& state, const TaskChanged& changed) {
+  const auto asked = state.asked_for.find(changed.task->id());
+  if (asked == state.asked_for.end() || (!changed.removed && changed.task->desired() < asked->second)) return;
+  if (asked->second == TASK_REMOVE) --state.removals_under_way;
+  state.asked_for.erase(asked);
 }
 
 // ---- the service itself --------------------------------------------------------------------------------------------
@@ -227,11 +257,6 @@ void roll_back(ServiceSelf self, const UpdateStatus& status, const plan::Grounds
   const auto reply = [me = ServiceActor{self}](const Outcome& outcome) { caf::anon_send(me, RollBackEnded{outcome}); };
   self->send(state.args.parent, RollBack{state.args.id, state.writer->state()->spec_version(), status.message(),
                                          origin_for(self, grounds), reply});
-}
-
-bool passes(const Outcome& outcome) {
-  const auto code = static_cast<Errc>(outcome.code());
-  return code == Errc::exhausted || code == Errc::unavailable || code == Errc::outcome_unknown;
 }
 
 // If there is no way back (somebody else has its port by now) the update stays where it is, and says so.
@@ -349,6 +374,7 @@ void reconcile(ServiceSelf self, const ReconcileNow& now) {
     return;
   }
   if (state.creations_under_way > 0 || state.progress_under_way) return;  // its end asks for another look
+  if (state.removals_under_way > 0) return;  // likewise; a plan before that could remove other slots as well
   plan::ReconcilePlan plan = next_plan(self);
   state.calm = plan.calm;
   state.has_timer = plan.look_again_at_ns != 0;
@@ -371,14 +397,11 @@ void on_task(ServiceSelf self, const TaskChanged& changed) {
   if (changed.removed) {
     state.memory.task_removed(task.id());
     state.tasks.erase(task.id());
-    state.asked_for.erase(task.id());
   } else {
     state.memory.task_changed(known == state.tasks.end() ? nullptr : known->second.task.get(), task);
     state.tasks[task.id()] = {changed.task, changed.spec};
-    if (const auto asked = state.asked_for.find(task.id());
-        asked != state.asked_for.end() && task.desired() >= asked->second)
-      state.asked_for.erase(asked);
   }
+  end_desire(state, changed);
   if (!state.calm || !came_up) return queue_reconcile(self);
   queue_passivation(self);
 }
