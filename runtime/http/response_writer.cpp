@@ -13,6 +13,8 @@
 namespace skein {
 namespace {
 
+constexpr std::size_t kUsualHeadBytes = 384;
+
 std::string http_date() {
   const std::time_t now = std::time(nullptr);
   std::tm parts{};
@@ -93,14 +95,20 @@ class ResponseWriter::Raw final : public Duplex {
 };
 
 std::string response_head(const Response& response, const HeaderList& common, std::string_view framing, bool keep) {
-  std::string head = fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason_phrase(response.status));
-  for (const auto& [name, value] : common) head += fmt::format("{}: {}\r\n", name, value);
-  for (const auto& [name, value] : response.headers) head += fmt::format("{}: {}\r\n", name, value);
-  if (has_body(response.status) && !response.content_type.empty())
-    head += fmt::format("Content-Type: {}\r\n", response.content_type);
-  head += fmt::format("Date: {}\r\n{}", http_date(), framing);
-  if (!keep) head += "Connection: close\r\n";
-  return head + "\r\n";
+  std::string head;
+  head.reserve(kUsualHeadBytes);
+  const auto add = [&head](std::string_view name, std::string_view value) {
+    head.append(name).append(": ").append(value).append("\r\n");
+  };
+  head += fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason_phrase(response.status));
+  for (const auto& [name, value] : common) add(name, value);
+  for (const auto& [name, value] : response.headers) add(name, value);
+  if (has_body(response.status) && !response.content_type.empty()) add("Content-Type", response.content_type);
+  add("Date", http_date());
+  head += framing;
+  if (!keep) add("Connection", "close");
+  head += "\r\n";
+  return head;
 }
 
 bool ResponseWriter::send(const Response& response, std::string_view unread) {

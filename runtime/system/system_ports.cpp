@@ -22,7 +22,7 @@ std::int64_t SystemClock::steady_ns() const {
   return static_cast<std::int64_t>(time.tv_sec) * kSecondNs + time.tv_nsec;
 }
 
-// A call to the kernel for each of the 25 draws of an id was a seventh of a leader's work. What was drawn is wiped.
+// One call to the kernel serves many draws. What was drawn is wiped.
 std::uint64_t SystemRng::next() {
   thread_local std::array<std::uint64_t, 32> drawn{};  // as much as getrandom gives without an interruption
   thread_local std::size_t left = 0;
