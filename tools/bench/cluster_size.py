@@ -5,6 +5,8 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...
 
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
 leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times.
+A size like 10x100 runs ten clusters at once and adds their CPU times. They load the machine and its caches as one
+cluster with 1,000 workers does.
 Needs the target skein_simulated_workers, which shares the machine with the managers.
 SKEIN_TASKS_OF_A_WORKER sets another number of tasks. SKEIN_CPU_PERCENT lets the managers run for only that share of
 the time during the change of leader.
@@ -13,7 +15,9 @@ import concurrent.futures
 import contextlib
 import itertools
 import json
+import multiprocessing
 import os
+import re
 import resource
 import signal
 import subprocess
@@ -117,9 +121,11 @@ class Cluster:
         self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
         self.tasks = size * TASKS_OF_A_WORKER
         self.cpu_seconds: dict[str, float] = {}  # by step; the leader's, unless it names a follower
+        self.wait_for_others: Callable[[], object] = lambda: None
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
+        self.wait_for_others()
         time.sleep(SETTLE_SECONDS)
         cpu = {each: takeover_times.cpu(each.process) for each in self.managers}
         received, began = self.workers.bytes_received(), time.monotonic()
@@ -184,27 +190,42 @@ class Cluster:
         print("terms since: %d; nodes counted as down, the killed one included: %d" % (terms, down))
 
 
-def measure(size: int) -> dict[str, float]:
+def measure(size: int, barrier: threading.Barrier) -> dict[str, float]:
     with lab.Lab() as place:
         managers = start_managers(place, "skeind", 3)
         for each in managers:
             managers[0].docker("node", "update", "--availability", "drain", each.name)
         with contextlib.closing(Workers(place, managers[0])) as workers:
             cluster = Cluster(managers, workers, size)
+            cluster.wait_for_others = barrier.wait
             cluster.measure()
+            barrier.wait()
             return cluster.cpu_seconds
 
 
-def compare(sizes: list[int]) -> None:
-    for (few, small), (many, large) in itertools.pairwise([(size, measure(size)) for size in sizes]):
+def measure_at_once(size: str) -> dict[str, float]:
+    count, _, workers = size.rpartition("x")
+    clusters = int(count or 1)
+    with multiprocessing.Manager() as shared, concurrent.futures.ProcessPoolExecutor(clusters) as pool:
+        barrier = shared.Barrier(clusters)
+        runs = [pool.submit(measure, int(workers), barrier) for _ in range(clusters)]
+        try:
+            results = [run.result() for run in concurrent.futures.as_completed(runs)]
+        finally:
+            barrier.abort()
+    return {step: sum(each[step] for each in results) for step in results[0]}
+
+
+def compare(sizes: list[str]) -> None:
+    for (few, small), (many, large) in itertools.pairwise([(size, measure_at_once(size)) for size in sizes]):
         for step, seconds in large.items():
-            print("%d to %d workers, %-38s %5.1f times the CPU" % (
+            print("%s to %s workers, %-38s %5.2f times the CPU" % (
                 few, many, step + ":", seconds / max(small[step], 0.01)))
 
 
 if __name__ == "__main__":
-    if not sys.argv[1:] or not all(word.isdigit() for word in sys.argv[1:]):
+    if not sys.argv[1:] or not all(re.fullmatch(r"([1-9]\d*x)?\d+", word) for word in sys.argv[1:]):
         sys.exit(__doc__)
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    compare([int(word) for word in sys.argv[1:]])
+    compare(sys.argv[1:])
