@@ -14,6 +14,7 @@ JSON_DEPTH = "JsonLimits::depth"
 # What bounds the depth.
 RECURSION: Dict[str, Dict[str, str]] = {
     "actors/agent/node_volumes.cpp": {"step_move follow_port": "each calls itself only from a later message"},
+    "actors/leader/service_actor.cpp": {"ask_for": "it calls itself only from the reply to a later message"},
     "actors/plan/node/role_machine.cpp": {"perform_all": "it calls itself only with the result of an effect"},
     "actors/plan/node/role_manager.cpp": {"open_log": "it calls itself only with the result of an effect"},
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},

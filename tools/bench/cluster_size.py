@@ -207,7 +207,7 @@ def measure_at_once(size: str) -> dict[str, float]:
     count, _, workers = size.rpartition("x")
     clusters = int(count or 1)
     with multiprocessing.Manager() as shared, concurrent.futures.ProcessPoolExecutor(clusters) as pool:
-        barrier = shared.Barrier(clusters)
+        barrier = shared.Barrier(clusters)  # type: ignore[attr-defined]  # missing in mypy's stubs
         runs = [pool.submit(measure, int(workers), barrier) for _ in range(clusters)]
         try:
             results = [run.result() for run in concurrent.futures.as_completed(runs)]
