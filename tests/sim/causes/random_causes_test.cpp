@@ -191,7 +191,7 @@ class Injector {
         "rollback", of_web, [](const Event& event) { return event.service_rolled_back().automatic(); },
         "because web was rolled back automatically");
     event(
-        "rejected", [](const Decided& task) { return task.service == "web" && task.is_creation; },
+        "rejected", [](const Decided& task) { return task.service == "web" && !task.replaces.empty(); },
         [](const Event& event) { return event.task_observed().status().state() == TASK_REJECTED; }, "could not start");
   }
 
