@@ -374,7 +374,7 @@ void reconcile(ServiceSelf self, const ReconcileNow& now) {
     return;
   }
   if (state.creations_under_way > 0 || state.progress_under_way) return;  // its end asks for another look
-  if (state.removals_under_way > 0) return;  // likewise; a plan before that could remove other slots as well
+  if (state.removals_under_way > 0) return;  // a plan that does not see them could remove further slots
   plan::ReconcilePlan plan = next_plan(self);
   state.calm = plan.calm;
   state.has_timer = plan.look_again_at_ns != 0;

@@ -10,7 +10,7 @@
 namespace skein::raft {
 namespace {
 
-// Parsed records take four times their bytes. A few stay for the followers of a next leader.
+// Records that all followers have may fill this fraction of the cache; a new leader may have to send them again.
 constexpr std::size_t kReplicatedDivisor = 64;
 
 Refusal no_record(LogIndex index) {

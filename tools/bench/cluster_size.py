@@ -5,8 +5,8 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...
 
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
 leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times.
-A size like 10x100 runs ten clusters at once and adds their CPU times. They load the machine and its caches as one
-cluster with 1,000 workers does.
+A size like 10x100 runs ten clusters at once and adds their CPU times. Together they have as many workers and tasks
+as one cluster of size 1000.
 Needs the target skein_simulated_workers, which shares the machine with the managers.
 SKEIN_TASKS_OF_A_WORKER sets another number of tasks. SKEIN_CPU_PERCENT lets the managers run for only that share of
 the time during the change of leader.

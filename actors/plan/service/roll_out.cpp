@@ -182,7 +182,8 @@ const UpdateConfig& policy_of(const Service& service) {
 bool is_new(const Service& service, const Task& task) {
   const std::int64_t began = service.update_status().started_at_ns();
   if (began == 0 || task.created_at_ns() < began) return false;
-  // An update continues through versions that need no other tasks. Rollbacks and canaries span different tasks.
+  // A scale or label change during an update sets a new version, so tasks of earlier versions count too. In a rollback
+  // or with a canary they do not, because they may have another task spec.
   return task.spec_version() == service.spec_version() ||
          (task.created_at_ns() > began && service.update_status().state() == UpdateStatus::UPDATING &&
           !service.has_canary());
