@@ -83,8 +83,7 @@ Grounds CauseMemory::of_task(Cause::Kind kind, const Task& task) const {
   Grounds grounds{kind, task.id(), 0, task.revision()};
   if (kind == Cause::TASK_REPLACED) grounds.index = marks.created;
   if (kind == Cause::TASK_STOPPED) grounds.index = marks.stopped;
-  // The next record of a task that has ended is the one that tells it to stop.
-  if (kind == Cause::TASK_ENDED) grounds.index = marks.ended == 0 && wanted(task) ? task.revision() : marks.ended;
+  if (kind == Cause::TASK_ENDED) grounds.index = marks.ended;
   return grounds;
 }
 
