@@ -298,6 +298,10 @@ Result<Decision> run_on_schedule(const Service& state, std::int64_t due_at_ns) {
   return decision;
 }
 
+bool repeats_spec(const Service& state, const ServiceUpdated& updated) {
+  return updated.keeps_previous() && (!state.canary().active() || says_the_same(updated.spec(), state.spec()));
+}
+
 void evolve(Service& state, const Event& event, const RecordHead& head) {
   switch (event.body_case()) {
     case Event::kServiceCreated:

@@ -63,6 +63,9 @@ Result<Decision> refresh(const Service& state, const ServiceSpec& pinned);
 // It is time for a job that runs by a schedule. Nothing if it has run since.
 Result<Decision> run_on_schedule(const Service& state, std::int64_t due_at_ns);
 
+// Whether `updated` changes nothing of the spec of `state`, except credentials.
+bool repeats_spec(const Service& state, const ServiceUpdated& updated);
+
 void evolve(Service& state, const Event& event, const RecordHead& head);
 
 }  // namespace skein::service

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "actors/plan/revert/revert_plan.h"
+#include "events/domain/service.h"
 #include "events/views/event_targets.h"
 #include "events/views/object.h"
 
@@ -62,6 +64,34 @@ Result<void> each_record_in(Gateway& gateway, LogRange part, const std::function
   }
 }
 
+bool is_asked(const Record& record) { return !record.origin().command_id().empty(); }
+bool is_service_event(const Event& event) { return aggregate_of(event) == Aggregate::service; }
+
+// The indexes of the updates that set the same spec again. They keep the previous spec, but so does a change during a
+// canary. REQUIRES: `records` has all events of services in `part`.
+Result<std::set<std::uint64_t>> repeated_specs(Gateway& gateway, LogRange part, const std::vector<RecordPtr>& records) {
+  std::map<std::string, Service> services;
+  for (const RecordPtr& record : records)
+    for (const Event& event : record->events())
+      if (event.service_updated().keeps_previous()) services.try_emplace(event.id());
+  if (!services.empty() && part.first != LogIndex{1}) {
+    const Result<void> read = gateway.read_specs_at(prev(part.first), [&services](const View& view) {
+      for (auto& [id, state] : services)
+        if (const ServicePtr known = view.service(id)) state = *known;
+    });
+    if (!read) return read.refusal();
+  }
+  std::set<std::uint64_t> repeated;
+  for (const RecordPtr& record : records)
+    for (const Event& event : record->events()) {
+      const auto found = services.find(event.id());
+      if (found == services.end() || !is_service_event(event)) continue;
+      if (service::repeats_spec(found->second, event.service_updated())) repeated.insert(record->index());
+      service::evolve(found->second, event, {record->index(), record->at_ns()});
+    }
+  return repeated;
+}
+
 // Finds the commands in one part of the log. Most events do not name their object, so it learns the objects from the
 // state before the part, when it first needs one, and from the events that create them.
 class PartCommands {
@@ -70,14 +100,17 @@ class PartCommands {
       : gateway_{gateway}, scope_{scope}, part_{part} {}
 
   Result<std::vector<plan::UserCommand>> read() {
-    std::vector<RecordPtr> asked;
+    std::vector<RecordPtr> records;
     const Result<void> done = each_record_in(gateway_, part_, [&](const RecordPtr& record) {
-      if (!record->origin().command_id().empty()) asked.push_back(record);
+      if (is_asked(*record) || std::ranges::any_of(record->events(), is_service_event)) records.push_back(record);
       return true;
     });
     if (!done) return done.refusal();
     std::vector<plan::UserCommand> commands;
-    for (const RecordPtr& record : asked) {
+    const Result<std::set<std::uint64_t>> repeated = repeated_specs(gateway_, part_, records);
+    if (!repeated) return repeated.refusal();
+    for (const RecordPtr& record : records) {
+      if (!is_asked(*record)) continue;
       const auto is_change = [](const Event& event) { return changes_a_spec(event.body_case()); };
       const auto event = std::ranges::find_if(record->events(), is_change);
       if (event == record->events().end() || record->events(0).has_cluster_founded()) continue;
@@ -85,7 +118,7 @@ class PartCommands {
         if (const Result<void> learned = learn_state(); !learned) return learned.refusal();
       if (const auto known = known_.find(event->id()); known != known_.end() && known->second)
         commands.push_back({record->index(), record->at_ns(), record->origin(), *known->second, removes_object(*event),
-                            !event->service_updated().keeps_previous()});
+                            !repeated->contains(record->index())});
     }
     return commands;
   }

@@ -178,6 +178,23 @@ TEST_F(RevertOfShop, WithoutAMomentItUndoesTheLastDeploymentThatChangedSomething
   EXPECT_EQ(cluster.prepare(revert_to(deployed, "shoop")).refusal().code, Errc::not_found);
 }
 
+TEST_F(RevertOfShop, AChangeDuringACanaryIsADeploymentOfItsOwn) {
+  Label& policy = *web.add_labels();
+  policy.set_key("skein.canary");
+  policy.set_value("manual");
+  web.mutable_task()->mutable_container()->set_image("bb:2");
+  deploy();
+  cluster.swarm.pass(20s);
+  ASSERT_TRUE(cluster.service("shop_web")->canary().active());
+  const SpecTexts begun = cluster.specs();
+  web.mutable_replicated()->set_replicas(3);
+  deploy();
+  cluster.swarm.pass(20s);
+  deploy();
+  cluster.revert(shop);
+  EXPECT_EQ(cluster.specs(), begun);
+}
+
 TEST_F(RevertOfShop, ACancelledRevertTakesNoFurtherStep) {
   Command cancel;
   cancel.mutable_cancel_revert();
