@@ -38,7 +38,7 @@ FilterObjects::FactsPtr FilterObjects::facts_of(const ServiceSpec& spec) {
 FilterObjects::Known& FilterObjects::add(Aggregate kind, const std::string& id, const std::string& name,
                                          FactsPtr facts) {
   named_.emplace(name, id);
-  return objects_[id] = Known{kind, id, name, false, std::move(facts), nullptr, {}};
+  return objects_[id] = Known{kind, id, name, false, std::move(facts), nullptr, nullptr, {}};
 }
 
 void FilterObjects::seed(const View& view) {
@@ -81,6 +81,7 @@ void FilterObjects::learn_service(std::uint64_t index, const Event& event) {
   const auto found = objects_.find(event.id());
   if (found == objects_.end()) return;
   Known& service = found->second;
+  if (event.has_service_updated() || event.has_service_rolled_back()) service.replaced = service.now;
   if (event.has_service_updated()) {
     if (!event.service_updated().keeps_previous()) service.previous = service.now;
     service.now = facts_of(event.service_updated().spec());
@@ -220,9 +221,8 @@ bool FilterObjects::has_facts(const Event& event, const std::function<bool(const
   if (const KnownTask* task = task_of(event)) return has(task->facts);
   const Known* object = object_of(event);
   if (object == nullptr || object->kind == Aggregate::node) return false;
-  const bool replaces =
-      (event.has_service_updated() && !event.service_updated().keeps_previous()) || event.has_service_rolled_back();
-  return has(object->now) || (replaces && has(object->previous));
+  const bool replaces = event.has_service_updated() || event.has_service_rolled_back();
+  return has(object->now) || (replaces && has(object->replaced));
 }
 
 bool FilterObjects::is_of_stack(const Event& event, const FilterValues& values) const {

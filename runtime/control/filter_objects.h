@@ -45,6 +45,7 @@ class FilterObjects {
     std::string id, name;
     bool removed = false;
     FactsPtr now, previous;                      // `previous`: of the spec that a rollback returns to
+    FactsPtr replaced;                           // of a service, by its last update or rollback
     std::map<std::uint64_t, FactsPtr> versions;  // of a service's specs
   };
   struct KnownTask {

@@ -164,6 +164,7 @@ std::optional<Segment> SegmentRecorder::take(const FoldedRecord& folded, const V
   if (recording_) {
     note_record(*folded.record, view);
     for (const FoldedChange& change : folded.changes) note_change(change, view);
+    for (const ServicePtr& service : folded.replaced) add_spec(service->spec());
   }
   if (view.index() != segment_end(view.index())) {
     if (recording_ && !needs_whole_ && view.index().value() % kStepRecords == 0) take_step(view);

@@ -177,6 +177,24 @@ TEST_F(RecordFilterTest, EachKeySelectsWhatItSaysAndTheSearchFindsIt) {
     EXPECT_THAT(probes[i].selected, testing::UnorderedElementsAreArray(expected[i].second)) << probes[i].text;
 }
 
+TEST_F(RecordFilterTest, AChangeConcernsTheSecretOfASpecThatIsNotKept) {
+  command("create key", "secret").mutable_secret_created()->mutable_spec()->set_name("key");
+  *command("create web", "service").mutable_service_created()->mutable_spec() = web(false);
+  *command("give key", "service").mutable_service_updated()->mutable_spec() = web(true);
+  add("automatic rollback", id_of("service")).mutable_service_rolled_back()->set_automatic(true);
+  *command("begin canary", "service").mutable_service_updated()->mutable_spec() = web(true);
+  for (const char* step : {"change canary", "repeat"}) {
+    ServiceUpdated& updated = *command(step, "service").mutable_service_updated();
+    *updated.mutable_spec() = web(false);
+    updated.set_keeps_previous(true);
+  }
+  std::vector<Probe> probes;
+  probes.push_back({"secret=key", *RecordFilter::parse({"secret=key"})});
+  fold(probes);
+  EXPECT_EQ(probes[0].selected,
+            (Steps{"create key", "give key", "automatic rollback", "begin canary", "change canary"}));
+}
+
 // Here all records share one segment, and the View is the truth.
 TEST_F(RecordFilterTest, InRandomHistoriesAFilterSelectsWhatTheViewSays) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
