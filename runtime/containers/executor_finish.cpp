@@ -23,11 +23,11 @@ namespace {
 constexpr int kEndTimeoutMs = 10'000;
 constexpr int kUnknownExit = 137;  // nobody saw the end: as if killed
 
-// When conmon wrote the exit code, which may be long before we read it.
-WallTime written_at(const std::string& path) {
+// When conmon wrote the exit code, which may be long before we read it. Times of files lag by up to a tick.
+WallTime written_at(const std::string& path, WallTime started) {
   struct stat info = {};
   if (::stat(path.c_str(), &info) != 0) return system_time();
-  return {info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec};
+  return std::max(started, WallTime{info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec});
 }
 
 // Reads nothing of a container that is set aside but its exit code.
@@ -37,7 +37,7 @@ Container ended_aside(Container container, const Crun& crun) {
   std::error_code ignored;
   const bool is_readable = std::filesystem::is_regular_file(exit_file, ignored);
   record.exit_code = is_readable ? crun.exit_code(record.id, container.dir).value_or(kUnknownExit) : kUnknownExit;
-  record.finished = written_at(exit_file);
+  record.finished = written_at(exit_file, record.started);
   container.set_phase(Phase::ended);
   return container;
 }
@@ -102,7 +102,7 @@ Container CrunExecutor::Core::ended(Container container) {
   }
   record.exit_code = code.value_or(kUnknownExit);
   record.oom_killed = cgroups_of(record, cgroups_).oom_kills(record.id) > 0;
-  record.finished = written_at(container.dir + "/" + record.id);
+  record.finished = written_at(container.dir + "/" + record.id, record.started);
   container.set_phase(Phase::ended);
   // Shown with the end, so that nobody takes the container for stopped until its actor has decided the same.
   record.restart.waiting = is_standalone(record) && record.started.ns != 0 &&

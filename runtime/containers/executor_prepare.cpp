@@ -378,6 +378,7 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   container->starting = starting.get_future();
   table_.put_loaded(*container);
   auto why = container->start_error;
+  const WallTime before_start = system_time();  // clients read the output of this run by `logs --since StartedAt`
   if (why.empty()) {
     if (const auto started = crun_.start(container->record.id, container->dir, container->init); !started)
       why = started.refusal().text;
@@ -396,7 +397,7 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
     return Refusal{Errc::failed_precondition, record.error};
   }
   container->set_phase(Phase::running);
-  record.started = system_time();
+  record.started = before_start;
   if (auto saved = table_.put(*container); !saved)
     spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
   forwarders_.begin(*container);

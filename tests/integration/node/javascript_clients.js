@@ -73,7 +73,7 @@ async function testcontainers() {
   const { GenericContainer, Network, Wait } = require("testcontainers");
   const network = await new Network().start();
   const web = await new GenericContainer(IMAGE)
-    .withCommand(["sh", "-c", "httpd -h /site; echo listening; exec sleep 1000"])
+    .withCommand(["sh", "-c", `httpd -h /site; while true; do echo listening; sleep ${process.env.LINE_EVERY}; done`])
     .withCopyContentToContainer([{ content: "page\n", target: "/site/index.html" }])
     .withExposedPorts(80).withNetwork(network).withNetworkAliases("web")
     .withHealthCheck({ test: ["CMD-SHELL", "wget -qO- http://127.0.0.1/"], interval: 200, retries: 100 })
