@@ -63,6 +63,16 @@ DataKey DataKey::random() {
   return key;
 }
 
+std::vector<DataKey> DataKey::random(std::size_t count) {
+  std::string all(count * kBytes, '\0');
+  CHECK(RAND_priv_bytes_ex(nullptr, reinterpret_cast<unsigned char*>(all.data()), all.size(), 0) == 1);
+  std::vector<DataKey> keys;
+  keys.reserve(count);
+  for (std::size_t at = 0; at < all.size(); at += kBytes) keys.push_back(from_bytes({all.data() + at, kBytes}));
+  OPENSSL_cleanse(all.data(), all.size());
+  return keys;
+}
+
 DataKey DataKey::from_bytes(std::string_view bytes) {
   CHECK(bytes.size() == kBytes);
   DataKey key;

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "events/base/result.h"
 
@@ -18,7 +19,8 @@ class DataKey {
   static constexpr std::size_t kBytes = 32;
 
   static DataKey random();
-  static DataKey from_bytes(std::string_view bytes);  // REQUIRES kBytes of them
+  static std::vector<DataKey> random(std::size_t count);  // quicker than one by one
+  static DataKey from_bytes(std::string_view bytes);      // REQUIRES kBytes of them
   // Reads the key in `path`, or makes one there that has reached the disk on return. Refuses a file others can read.
   // `unlock_key` is needed, and used, only if the key is locked.
   static Result<DataKey> load_or_create(const std::string& path, std::string_view unlock_key = {});

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <openssl/crypto.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -48,14 +49,24 @@ Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, c
   return slots;
 }
 
-Result<std::uint32_t> KeySlots::put(const std::string& digest, const DataKey& key) {
-  const bool reuse = !free_.empty();
-  const std::uint32_t slot = reuse ? free_.back() : count_;
-  std::array<char, kSlotBytes> bytes{};
-  sealer_->seal(slot_place(digest), key.bytes(), bytes.data());
-  if (auto put = file_.write_at(offset_of(slot), {bytes.data(), bytes.size()}); !put) return put.refusal();
-  reuse ? free_.pop_back() : static_cast<void>(++count_);
-  return slot;
+// Slots that follow each other share one write.
+Result<std::vector<std::uint32_t>> KeySlots::put(const std::vector<NewKey>& keys) {
+  const std::size_t reused = std::min(keys.size(), free_.size());
+  std::vector<std::uint32_t> slots{free_.end() - static_cast<std::ptrdiff_t>(reused), free_.end()};
+  std::uint32_t count = count_;
+  while (slots.size() < keys.size()) slots.push_back(count++);
+  std::string run;
+  for (std::size_t at = 0; at < keys.size(); ++at) {
+    const std::size_t before = run.size();
+    run.resize(before + kSlotBytes);
+    sealer_->seal(slot_place(keys[at].digest), keys[at].key.bytes(), run.data() + before);
+    if (at + 1 < keys.size() && slots[at + 1] == slots[at] + 1) continue;
+    if (auto put = file_.write_at(offset_of(slots[at]) - before, run); !put) return put.refusal();
+    run.clear();
+  }
+  free_.resize(free_.size() - reused);
+  count_ = count;
+  return slots;
 }
 
 Result<DataKey> KeySlots::get(std::uint32_t slot, const std::string& digest) const {

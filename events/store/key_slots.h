@@ -31,8 +31,12 @@ class KeySlots {
   static Result<KeySlots> open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used,
                                bool read_only = false);
 
-  // Takes a free slot for `key`, bound to `digest`. Durable only after sync().
-  Result<std::uint32_t> put(const std::string& digest, const DataKey& key);
+  struct NewKey {
+    std::string digest;  // to which it is bound
+    DataKey key;
+  };
+  // Takes a free slot for each key, or none. Durable only after sync().
+  Result<std::vector<std::uint32_t>> put(const std::vector<NewKey>& keys);
   Result<void> sync() { return file_.sync(); }
   // not_found: erased. fault: lost or damaged, or a wrong data key.
   Result<DataKey> get(std::uint32_t slot, const std::string& digest) const;

@@ -98,7 +98,7 @@ struct Sealer::Pool {
     used += kNonceBytes;
   }
 
-  const DataKey key;
+  DataKey key;
   std::mutex mutex;
   std::array<std::vector<Context>, 2> contexts;
   std::array<char, kNonceBytes * 64> nonces;
@@ -107,6 +107,14 @@ struct Sealer::Pool {
 
 Sealer::Sealer(const DataKey& key) : pool_{std::make_unique<Pool>(key)} {}
 Sealer::~Sealer() = default;
+
+void Sealer::change_key(const DataKey& key) {
+  constexpr int kSameDirection = -1;
+  pool_->key = key;
+  for (const std::vector<Context>& idle : pool_->contexts)
+    for (const Context& context : idle)
+      CHECK(EVP_CipherInit_ex2(context.get(), nullptr, raw(key.bytes()), nullptr, kSameDirection, nullptr) == 1);
+}
 
 void Sealer::seal(SealedPlace place, std::string_view plain, char* out) const {
   CHECK(plain.size() <= INT_MAX);

@@ -32,6 +32,8 @@ class Sealer {
   explicit Sealer(const DataKey& key);
   ~Sealer();
 
+  void change_key(const DataKey& key);  // quicker than a new Sealer. REQUIRES: no other thread or Unsealer uses this
+
   // Writes plain.size() + kSealBytes bytes to `out`, which must not overlap `plain`.
   void seal(SealedPlace place, std::string_view plain, char* out) const;
   std::string seal(SealedPlace place, std::string_view plain) const;

@@ -2,6 +2,7 @@
 
 #include <openssl/crypto.h>
 
+#include <unordered_set>
 #include <utility>
 
 #include "events/store/chain.h"
@@ -132,26 +133,37 @@ Result<std::uint64_t> LmdbPayloads::verify(const Counted& counted) const {
   return all->size();
 }
 
-Result<void> LmdbPayloads::put(LmdbTxn& txn, const std::vector<Payload>& payloads, Slots& taken) {
+// Each digest once: the same digest is the same content.
+Result<std::vector<const Payload*>> LmdbPayloads::not_stored(LmdbTxn& txn, const std::vector<Payload>& payloads) const {
+  std::vector<const Payload*> fresh;
+  std::unordered_set<std::string_view> seen;  // for look-up only
   for (const Payload& payload : payloads) {
-    if (auto put = put_one(txn, payload, taken); !put) return put;
+    std::optional<std::string_view> known;
+    if (const int code = txn.get(dbi_, payload.digest(), known); code != 0) return env_.refusal(code);
+    if (!known && seen.insert(payload.digest()).second) fresh.push_back(&payload);
   }
-  return taken.empty() ? Result<void>{} : slots_->sync();
+  return fresh;
 }
 
-Result<void> LmdbPayloads::put_one(LmdbTxn& txn, const Payload& payload, Slots& taken) {
-  std::optional<std::string_view> known;
-  if (const int code = txn.get(dbi_, payload.digest(), known); code != 0) return env_.refusal(code);
-  if (known) return {};  // the digest is the content: it is here already
-  const DataKey key = DataKey::random();
-  const auto slot = slots_->put(payload.digest(), key);
-  if (!slot) return slot.refusal();
-  taken.push_back(*slot);
-  std::string plain = payload.SerializeAsString();
-  const std::string value = encode_u32(*slot) + Sealer{key}.seal(place_of(payload.digest()), plain);
-  OPENSSL_cleanse(plain.data(), plain.size());
-  if (const int code = txn.put(dbi_, payload.digest(), value); code != 0) return env_.refusal(code);
-  return {};
+Result<void> LmdbPayloads::put(LmdbTxn& txn, const std::vector<Payload>& payloads, Slots& taken) {
+  const auto fresh = not_stored(txn, payloads);
+  if (!fresh) return fresh.refusal();
+  if (fresh->empty()) return {};
+  std::vector<KeySlots::NewKey> keys;
+  keys.reserve(fresh->size());
+  for (const DataKey& key : DataKey::random(fresh->size())) keys.push_back({(*fresh)[keys.size()]->digest(), key});
+  const auto slots = slots_->put(keys);
+  if (!slots) return slots.refusal();
+  taken.insert(taken.end(), slots->begin(), slots->end());
+  Sealer sealer{keys.front().key};
+  for (std::size_t at = 0; at < keys.size(); ++at) {
+    sealer.change_key(keys[at].key);
+    std::string plain = (*fresh)[at]->SerializeAsString();
+    const std::string value = encode_u32((*slots)[at]) + sealer.seal(place_of(keys[at].digest), plain);
+    OPENSSL_cleanse(plain.data(), plain.size());
+    if (const int code = txn.put(dbi_, keys[at].digest, value); code != 0) return env_.refusal(code);
+  }
+  return slots_->sync();
 }
 
 void LmdbPayloads::give_back(const Slots& taken) {

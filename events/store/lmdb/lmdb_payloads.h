@@ -48,7 +48,7 @@ class LmdbPayloads {
   Result<void> finish_erasures(MDB_dbi meta, const std::vector<Stored>& all);
   Result<void> forget(MDB_dbi meta, const std::vector<Stored>& erased);
   Refusal keys_lost(std::size_t count) const;
-  Result<void> put_one(LmdbTxn& txn, const Payload& payload, Slots& taken);
+  Result<std::vector<const Payload*>> not_stored(LmdbTxn& txn, const std::vector<Payload>& payloads) const;
   Result<std::optional<std::string>> value(const std::string& digest) const;
   Refusal damaged() const;
 

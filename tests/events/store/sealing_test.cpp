@@ -97,30 +97,36 @@ TEST(KeySlotFile, ADestroyedKeyIsGoneFromTheFile) {
   ASSERT_TRUE(slots);
   const DataKey one = DataKey::random();
   const DataKey two = DataKey::random();
-  const auto slot_one = slots->put("digest one", one);
-  const auto slot_two = slots->put("digest two", two);
-  ASSERT_TRUE(slot_one && slot_two);
-  EXPECT_EQ(slots->get(*slot_one, "digest one")->bytes(), one.bytes());
-  EXPECT_EQ(slots->get(*slot_one, "digest two").refusal().code, Errc::fault) << "bound to its payload";
-  const std::string sealed = file_bytes(path).substr(*slot_one * 64, 60);
-  ASSERT_TRUE(slots->destroy(*slot_one));
-  EXPECT_EQ(slots->get(*slot_one, "digest one").refusal().code, Errc::not_found);
+  const auto taken = slots->put({{"digest one", one}, {"digest two", two}});
+  ASSERT_TRUE(taken);
+  const std::uint32_t slot_one = taken->at(0), slot_two = taken->at(1);
+  EXPECT_EQ(slots->get(slot_one, "digest one")->bytes(), one.bytes());
+  EXPECT_EQ(slots->get(slot_one, "digest two").refusal().code, Errc::fault) << "bound to its payload";
+  const std::string sealed = file_bytes(path).substr(slot_one * 64, 60);
+  ASSERT_TRUE(slots->destroy(slot_one));
+  EXPECT_EQ(slots->get(slot_one, "digest one").refusal().code, Errc::not_found);
   EXPECT_EQ(file_bytes(path).find(sealed.substr(0, 16)), std::string::npos);
-  EXPECT_EQ(slots->get(*slot_two, "digest two")->bytes(), two.bytes());
+  EXPECT_EQ(slots->get(slot_two, "digest two")->bytes(), two.bytes());
 }
 
 TEST(KeySlotFile, FreeSlotsAreUsedAgainAndUsedOnesKept) {
   const ScratchDirectory directory;
   const Sealer sealer{DataKey::random()};
   const std::string path = directory.path("payload.keys");
+  const std::vector<DataKey> keys = DataKey::random(6);
   {
     auto slots = KeySlots::open(path, sealer, {});
-    for (int i = 0; i < 3; ++i) ASSERT_TRUE(slots->put("digest", DataKey::random()));
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(slots->put({{"digest", keys[i]}}));
   }
   auto slots = KeySlots::open(path, sealer, {0, 2});
   ASSERT_TRUE(slots);
-  EXPECT_EQ(*slots->put("new", DataKey::random()), 1u);
-  EXPECT_EQ(*slots->put("newer", DataKey::random()), 3u);
+  EXPECT_EQ(*slots->put({{"digest", keys[3]}, {"digest", keys[4]}, {"digest", keys[5]}}),
+            (std::vector<std::uint32_t>{1, 3, 4}));
+  std::set<std::string_view> different;
+  for (std::uint32_t slot = 0; const int key : {0, 3, 2, 4, 5}) {
+    EXPECT_EQ(slots->get(slot++, "digest")->bytes(), keys[key].bytes());
+    EXPECT_TRUE(different.insert(keys[key].bytes()).second);
+  }
   EXPECT_EQ(KeySlots::open(path, sealer, {9}).refusal().code, Errc::fault) << "a key LMDB refers to is missing";
 }
 
