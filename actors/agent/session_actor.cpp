@@ -56,6 +56,7 @@ void say_hello(SessionSelf self) {
     message.mutable_hello()->set_serves_routes(self->state.args.entry != nullptr);
     const CatalogFeed* const catalog = self->state.args.catalog;
     message.mutable_hello()->set_follows_catalog(catalog != nullptr && catalog->follows());
+    if (self->state.phase == Phase::asking) *message.mutable_held_tasks() = self->state.held_tasks.offer();
   });
 }
 
@@ -299,6 +300,7 @@ void say_mesh_true(SessionSelf self, std::uint64_t index) {
 
 void on_networks(SessionSelf self, std::shared_ptr<const NetworkChanges> changes) {
   if (self->state.phase != Phase::attending) return;
+  if (!self->state.held_tasks.follow(*changes)) return look_at_home(self, "the networks were for an earlier session");
   self->send(self->state.args.mesh, NetworkChangesFor{std::move(changes)});
 }
 

@@ -9,6 +9,7 @@
 #include "actors/agent/node_watch.h"
 #include "actors/agent/session_actor.h"
 #include "actors/base/problem_messages.h"
+#include "actors/plan/network/held_digests.h"
 #include "actors/plan/node/leader_search.h"
 #include "actors/plan/node/liveness.h"
 
@@ -38,6 +39,7 @@ struct SessionState {
   Term term;  // the highest a leader has welcomed us in
   std::int64_t period_ns = plan::kHeartbeatDefault_ns;
   int unanswered = 0;
+  plan::HeldDigests held_tasks;  // of what the mesh has got
   std::optional<AgentLogRelay> logs;
   std::optional<NodeWatch> watch;
   std::uint64_t watch_timer = 0;  // the one that counts

@@ -46,6 +46,7 @@ using NetworkListener = serves<void(NetworksTold), void(TaskDrained)>;
 struct NodeListens {
   std::string node_id;
   NetworkListener listener;
+  std::shared_ptr<const wire::FromAgent> hello;
 };
 // A node actor has assignments, which can go out with the next changes of networks.
 struct AwaitRound {

@@ -196,7 +196,7 @@ void tell_nodes(Self self) {
 
 void on_listener(Self self, const NodeListens& message) {
   self->state.listeners[message.node_id] = message.listener;
-  self->state.news.listen(message.node_id);
+  self->state.news.listen(message.node_id, message.hello->held_tasks());
   queue_news(self);
 }
 

@@ -78,10 +78,9 @@ void attend(Self self, const Attends& attends) {
   state.to_agent = attends.answers;
   state.watches = false;  // until the agent's hello says so
   state.told_news.clear();
-  state.knows_networks = false;
+  state.asked_for_networks = state.knows_networks = false;
   welcome(self);
   tell_news(self);
-  self->send(state.args.networks, NodeListens{node_of(self).id(), NetworkListener{self}});
   for (AssignmentSet::Message& message : state.assigned->complete()) state.to_agent->put(std::move(message));
 }
 
@@ -232,6 +231,8 @@ static void hear(Self self, const NodeSaid& said) {
   NodeState& state = self->state;
   switch (said.message->body_case()) {
     case wire::FromAgent::kHello:
+      if (!std::exchange(state.asked_for_networks, true))
+        self->send(state.args.networks, NodeListens{node_of(self).id(), NetworkListener{self}, said.message});
       return on_hello(self, said.message->hello());
     case wire::FromAgent::kReports:
       return on_reports(self, *said.message);

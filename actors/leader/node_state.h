@@ -49,6 +49,7 @@ struct NodeState {
   plan::WatchedNode stands;                         // as last sent to the watch actor
   NodeStatus::State otherwise = NodeStatus::READY;  // the state to return to when its machine answers again
   std::string told_news;                            // the last SwarmNews sent in this session, serialised
+  bool asked_for_networks = false;                  // in this session
   bool knows_networks = false;                      // it got the full state of its networks in this session
   bool follows_catalog = false;                     // it gets the catalog in this session
   plan::NodeWarnings warnings;

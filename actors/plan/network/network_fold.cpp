@@ -1,7 +1,9 @@
 #include "actors/plan/network/network_fold.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace skein::plan {
@@ -35,11 +37,21 @@ void take(google::protobuf::RepeatedPtrField<Item>& known, const google::protobu
   std::inplace_merge(known.pointer_begin(), known.pointer_begin() + before, known.pointer_end(), by_id);
 }
 
+void forget_all_but_kept(NetworkState& state, const NetworkChanges& changes) {
+  std::set<std::string_view> kept;
+  for (const TaskDigest& one : changes.kept()) kept.insert(one.network_id());
+  const auto is_kept = [&kept](const TaskNetwork& network) { return kept.contains(network.network_id()); };
+  NetworkState rest;
+  for (MeshTask& task : *state.mutable_tasks())
+    if (std::ranges::any_of(task.networks(), is_kept)) rest.add_tasks()->Swap(&task);
+  state.Swap(&rest);
+}
+
 }  // namespace
 
 void take_changes(NetworkState& state, const NetworkChanges& changes) {
   if (changes.complete()) {
-    state.Clear();
+    forget_all_but_kept(state, changes);
     state.set_data_path_port(changes.data_path_port());
   }
   state.set_index(changes.index());

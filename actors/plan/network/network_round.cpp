@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -55,6 +56,7 @@ class NetworkUpdates::Round {
   struct List {
     bool keys = false;
     std::vector<Entry> entries;
+    Piece digest = nullptr;  // of the network's tasks
   };
   using Items = std::unordered_map<std::string_view, Item>;  // for look-up only
   using Lists = std::unordered_map<std::string_view, List>;  // by network; for look-up only
@@ -89,10 +91,14 @@ class NetworkUpdates::Round {
       for (const Entry& entry : list.entries)
         if (std::exchange(entry.item->reader, reader_) != reader_)
           pieces.push_back(is_on && entry.is_on_network ? entry.item->there : piece_of(entry, interest));
+      if (is_on && list.digest != nullptr) pieces.push_back(list.digest);
     };
     if (interest.knows_nothing) {
-      add(whole(updates_.ingress_id_), true);
-      for (const auto& [id, tasks] : interest.on) add(whole(id), true);
+      NetworkChanges head;  // one piece, because it must be in the first part
+      head.set_data_path_port(updates_.data_path_port_);
+      add(lacking(updates_.ingress_id_, interest, head), true);
+      for (const auto& [id, tasks] : interest.on) add(lacking(id, interest, head), true);
+      pieces.front() = &*heads_.insert(head.SerializeAsString()).first;
     } else {
       add(news(updates_.ingress_id_), true);
       for (const List* list : news_of_[&node]) add(*list, true);
@@ -103,6 +109,24 @@ class NetworkUpdates::Round {
     }
     if (keys) pieces.push_back(all_keys());
     return pieces;
+  }
+
+  // What a node with a new session needs of a network. If it has the tasks, `head` gets their digest.
+  const List& lacking(const std::string& network_id, const Interest& interest, NetworkChanges& head) {
+    const auto held = interest.held.find(network_id);
+    const auto known = updates_.networks_.find(network_id);
+    if (held == interest.held.end() || known == updates_.networks_.end() || !known->second.network ||
+        held->second != known->second.digest)
+      return whole(network_id);
+    set_digest(*head.add_kept(), known->second);
+    const auto [list, is_new] = without_tasks_.try_emplace(known->first);
+    if (is_new) list->second = {updates_.is_encrypted(network_id), entries(known->first, true, known->second.services)};
+    return list->second;
+  }
+
+  static void set_digest(TaskDigest& digest, const KnownNetwork& known) {
+    digest.set_network_id(known.network->id());
+    digest.set_digest(known.digest);
   }
 
   bool concerns(const Interest& interest, const std::string& network_id) const {
@@ -153,10 +177,14 @@ class NetworkUpdates::Round {
     return keys_;
   }
 
-  // Never empty, and unlike any other list of pieces.
+  Piece digest_of(const KnownNetwork& known) {
+    return known.network ? encode([&](NetworkChanges& one) { set_digest(*one.add_digests(), known); }) : nullptr;
+  }
+
+  // The first place is for one of heads_, so the list is unlike that of a node which gets only changes.
   const Pieces& beginning() {
     if (!beginning_.empty()) return beginning_;
-    beginning_.push_back(encode([&](NetworkChanges& one) { one.set_data_path_port(updates_.data_path_port_); }));
+    beginning_.push_back(nullptr);
     for (const auto& [id, node] : updates_.nodes_) beginning_.push_back(&node.encoded);
     return beginning_;
   }
@@ -179,7 +207,7 @@ class NetworkUpdates::Round {
     const Names& names = known->second.news;
     std::vector<Entry> all = entries(known->first, names.network, names.services);
     for (const std::string& id : names.tasks) all.push_back(entry_of(task_item(id), network_id));
-    return list->second = {names.keys, std::move(all)};
+    return list->second = {names.keys, std::move(all), names.tasks.empty() ? nullptr : digest_of(known->second)};
   }
 
   const List& whole(const std::string& network_id) {
@@ -189,7 +217,7 @@ class NetworkUpdates::Round {
     std::vector<Entry> all = entries(known->first, true, known->second.services);
     for (const auto& [number, task] : known->second.tasks)
       all.push_back({&task_item(*task->id, *task), !task->node->down});
-    return list->second = {updates_.is_encrypted(network_id), std::move(all)};
+    return list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
   }
 
   static Entry entry_of(Item& item, const std::string& network_id) {
@@ -231,7 +259,7 @@ class NetworkUpdates::Round {
     if (!is_new || task.node->down) return at->second;
     at->second.networks = task.group->networks;
     at->second.there = &task.encoded;
-    if (task.node->silent || is_withheld(id, task))
+    if (task.is_withheld)
       at->second.there = encode([&](NetworkChanges& one) {
         CHECK(one.ParseFromString(task.encoded), "cannot parse an encoded task");
         one.mutable_tasks(0)->set_serving(false);
@@ -239,19 +267,13 @@ class NetworkUpdates::Round {
     return at->second;
   }
 
-  bool is_withheld(const std::string& id, const KnownTask& task) const {
-    if (!task.was_canary) return false;
-    const auto service = updates_.services_.find(task.group->service_id);
-    return service != updates_.services_.end() && service->second.withholds_canary &&
-           service->second.canary_tasks.contains(id);
-  }
-
   const NetworkUpdates& updates_;  // keys and spans below point into it
   const std::size_t part_bytes_;
   std::deque<std::string> encoded_;
   Items networks_, services_, gone_tasks_;
   std::unordered_map<const KnownTask*, Item> tasks_;  // for look-up only
-  Lists news_, wholes_;
+  Lists news_, wholes_, without_tasks_;
+  std::set<std::string> heads_;
   // By node: the news of its overlays. find_listeners() sorts the keys.
   std::unordered_map<const KnownNode*, std::vector<const List*>> news_of_;  // for look-up only
   Pieces beginning_, changed_nodes_;
@@ -267,6 +289,7 @@ std::vector<NetworkTelling> NetworkUpdates::take(std::size_t part_bytes) {
     KnownNode& node = nodes_.at(id);
     if (!node.hears()) continue;
     node.interest.knows_nothing = false;
+    node.interest.held.clear();
     node.interest.turned.clear();
   }
   new_nodes_.clear();

@@ -1,6 +1,7 @@
 #include "actors/plan/network/network_updates.h"
 
 #include <fmt/format.h>
+#include <xxhash.h>
 
 #include <algorithm>
 
@@ -104,9 +105,25 @@ std::shared_ptr<const NetworkUpdates::TaskGroup> NetworkUpdates::group_of(const 
   return newest;
 }
 
-void NetworkUpdates::note_task(const KnownTask& task) {
-  for (const std::string& network_id : task.group->networks)
-    if (Names* news = news_on(network_id)) news->tasks.insert(*task.id);
+bool NetworkUpdates::is_withheld(const KnownTask& task) const {
+  if (task.node->silent) return true;
+  const auto service = task.was_canary ? services_.find(task.group->service_id) : services_.end();
+  return service != services_.end() && service->second.withholds_canary &&
+         service->second.canary_tasks.contains(*task.id);
+}
+
+void NetworkUpdates::note_task(KnownTask& task) {
+  const std::uint64_t before = task.digest;
+  const bool is_gone = task.encoded.empty() || task.node->down;
+  task.is_withheld = is_withheld(task);
+  task.digest = is_gone ? 0 : XXH3_64bits_withSeed(task.encoded.data(), task.encoded.size(), task.is_withheld ? 1 : 0);
+  for (const std::string& network_id : task.group->networks) {
+    const auto network = networks_.find(network_id);
+    if (network == networks_.end()) continue;
+    network->second.digest += task.digest - before;
+    if (network->second.news.tasks.empty()) restless_networks_.insert(network_id);
+    network->second.news.tasks.insert(*task.id);
+  }
 }
 
 void NetworkUpdates::turn(KnownNode& node, const std::string& network_id) {
@@ -174,12 +191,13 @@ void NetworkUpdates::node_is(const Node& node) {
   shown.set_ingress_address(node.ingress_address());
   const bool down = node.status().state() == NodeStatus::DOWN;
   const bool silent = node.status().state() == NodeStatus::DISCONNECTED;
-  if (down != known.down || silent != known.silent)
-    for (const auto& [number, task] : known.tasks) note_task(*task);
+  const bool differs = down != known.down || silent != known.silent;
   const bool back = known.down && !down;
   known.down = down;
   known.silent = silent;
-  if (back && known.listens) listen(node.id());  // it missed what was told meanwhile
+  if (differs)
+    for (const auto& [number, task] : known.tasks) note_task(*task);
+  if (back && known.listens) tell_whole(known);  // it missed what was told meanwhile
   attached_are(node);
   std::string encoded = one.SerializeAsString();
   if (encoded == known.encoded) return;
@@ -204,7 +222,9 @@ void NetworkUpdates::attached_are(const Node& node) {
     const auto known = tasks_.find(container.id());
     if (known != tasks_.end() && known->second.encoded == encoded) continue;
     forget_task(container.id());  // it may be on other networks now
-    add_task(shown).encoded = std::move(encoded);
+    KnownTask& added = add_task(shown);
+    added.encoded = std::move(encoded);
+    note_task(added);
   }
   for (const std::string& id : gone) forget_task(id);
 }
@@ -307,7 +327,8 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
 
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
-// A task never moves to another node or network: it joins once, and leaves once. The caller sets `encoded`.
+// A task never moves to another node or network: it joins once, and leaves once. The caller sets `encoded`
+// and notes it.
 NetworkUpdates::KnownTask& NetworkUpdates::add_task(const MeshTask& shown) {
   KnownNode& node = nodes_.at(shown.node_id());
   auto& [id, task] = *tasks_.try_emplace(shown.id()).first;
@@ -321,7 +342,6 @@ NetworkUpdates::KnownTask& NetworkUpdates::add_task(const MeshTask& shown) {
     network.nodes.push_back(&node);
     turn(node, network_id);
   }
-  note_task(task);
   return task;
 }
 
@@ -342,6 +362,7 @@ void NetworkUpdates::leave(const KnownTask& task) {
 void NetworkUpdates::forget_task(const std::string& id) {
   const auto known = tasks_.find(id);
   if (known == tasks_.end()) return;
+  known->second.encoded.clear();
   note_task(known->second);
   leave(known->second);
   tasks_.erase(known);
@@ -349,12 +370,21 @@ void NetworkUpdates::forget_task(const std::string& id) {
 
 // ---- telling -------------------------------------------------------------------------------------------------------
 
-void NetworkUpdates::listen(const std::string& node_id) {
+void NetworkUpdates::tell_whole(KnownNode& node) {
+  node.interest.knows_nothing = true;
+  if (!node.down) restless_nodes_.insert(*node.id);
+}
+
+void NetworkUpdates::listen(const std::string& node_id, const TaskDigests& held) {
   const auto node = nodes_.find(node_id);
   if (node == nodes_.end()) return;
   node->second.listens = true;
-  node->second.interest.knows_nothing = true;
-  if (!node->second.down) restless_nodes_.insert(node_id);
+  Interest& interest = node->second.interest;
+  interest.held.clear();
+  for (const TaskDigest& one : held)
+    if (one.network_id() == ingress_id_ || interest.on.contains(one.network_id()))
+      interest.held[one.network_id()] = one.digest();
+  tell_whole(node->second);
 }
 
 }  // namespace skein::plan

@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/plan/network/held_digests.h"
 #include "events/base/id_map.h"
 #include "events/base/result.h"
 #include "events/proto/mesh.pb.h"
@@ -52,8 +53,8 @@ class NetworkUpdates {
   void task_is(const Task& task, const SpecVersion& spec);
   void task_gone(const std::string& id);
 
-  // From now on it is told what is new; the whole first.
-  void listen(const std::string& node_id);
+  // From now on it is told what is new; the whole first, without the tasks of networks whose digest is in `held`.
+  void listen(const std::string& node_id, const TaskDigests& held = {});
   // What is new since the last call. Nobody is named twice, and those with nothing new are not named.
   // A part has at most `part_bytes`, unless one entry alone is larger.
   std::vector<NetworkTelling> take(std::size_t part_bytes = kNetworkPartBytes);
@@ -76,7 +77,7 @@ class NetworkUpdates {
  private:
   class Round;
   struct KnownTask;
-  using Tasks = std::map<std::uint64_t, const KnownTask*>;  // by KnownTask::number
+  using Tasks = std::map<std::uint64_t, KnownTask*>;  // by KnownTask::number
   // What most tasks of a service have in common.
   struct TaskGroup {
     std::string service_id;  // empty: a container of one node alone
@@ -91,8 +92,9 @@ class NetworkUpdates {
   // What decides what a node is told.
   struct Interest {
     bool knows_nothing = false;
-    IdMap<unsigned> on;  // overlays with tasks on it, and their number; without the ingress network
-    IdSet turned;        // overlays that it came to or left since it was told last
+    IdMap<std::uint64_t> held;  // except tasks with these digests, by network
+    IdMap<unsigned> on;         // overlays with tasks on it, and their number; without the ingress network
+    IdSet turned;               // overlays that it came to or left since it was told last
   };
   struct KnownNode {
     const IdKey* id = nullptr;
@@ -110,6 +112,7 @@ class NetworkUpdates {
     IdSet services;
     Tasks tasks;
     std::vector<const KnownNode*> nodes;  // with a task on it, in no order
+    std::uint64_t digest = 0;             // the sum of those of its tasks
     Names news;
   };
   struct KnownService {
@@ -126,12 +129,16 @@ class NetworkUpdates {
     const std::string* id = nullptr;
     KnownNode* node = nullptr;
     std::uint64_t number = 0;  // in the order in which they were added
+    std::uint64_t digest = 0;  // of what nodes are told; 0: they are told that it is gone
+    bool is_withheld = false;  // they are told that it does not serve
     bool was_canary = false;   // else it is in no KnownService::canary_tasks
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
   std::shared_ptr<const TaskGroup> group_of(const MeshTask& task);
-  void note_task(const KnownTask& task);
+  bool is_withheld(const KnownTask& task) const;
+  void note_task(KnownTask& task);  // after each change of what nodes are to know of it
+  void tell_whole(KnownNode& node);
   void turn(KnownNode& node, const std::string& network_id);
   void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);

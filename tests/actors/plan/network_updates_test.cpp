@@ -1,121 +1,15 @@
-// What nodes are told of networks: folded changes are the whole, whatever happened, and nobody hears what he need not.
+// What nodes are told of networks, case by case.
 #include <gtest/gtest.h>
 
-#include <algorithm>
-
-#include "actors/plan/network/encoded_changes.h"
-#include "actors/plan/network/network_fold.h"
-#include "actors/plan/network/network_updates.h"
-#include "events/base/rng.h"
-#include "events/domain/stamp.h"
+#include "tests/actors/plan/news_world.h"
 
 namespace skein::plan {
 namespace {
-
-// The part of the log that counts here, and what becomes of it in a NetworkUpdates.
-struct NewsWorld {
-  std::map<std::string, Node> nodes;
-  std::map<std::string, NetworkPtr> networks;
-  std::map<std::string, Service> services;
-  std::map<std::string, Task> tasks;
-
-  void node(const std::string& id, bool down = false) {
-    Node& node = nodes[id];
-    node.set_id(id);
-    node.mutable_status()->set_addr("192.0.2." + id);
-    node.mutable_status()->set_state(down ? NodeStatus::DOWN : NodeStatus::READY);
-  }
-  void network(const std::string& id) {
-    auto network = std::make_shared<Network>();
-    network->set_id(id);
-    network->mutable_spec()->set_name(id);
-    network->mutable_spec()->set_driver("overlay");
-    network->mutable_spec()->set_ingress(id == "ingress");
-    networks[id] = std::move(network);
-  }
-  void service(const std::string& id, const std::vector<std::string>& on, bool publishes = false) {
-    Service& service = services[id];
-    service.set_id(id);
-    *service.mutable_previous_spec() = service.spec();
-    service.mutable_spec()->Clear();
-    service.mutable_spec()->set_name("name-" + id);
-    for (const std::string& network : on) service.mutable_spec()->mutable_task()->add_networks()->set_target(network);
-    if (publishes) service.mutable_spec()->mutable_endpoint()->add_ports()->set_published_port(80);
-    *service.mutable_endpoint()->mutable_ports() = service.spec().endpoint().ports();
-  }
-  void task(const std::string& id, const std::string& of, const std::string& on_node, TaskState state) {
-    Task& task = tasks[id];
-    task.set_id(id);
-    task.set_service_id(of);
-    task.set_slot(1);
-    task.set_desired(TASK_RUNNING);
-    task.mutable_status()->set_state(state);
-    if (!task.node_id().empty()) return;
-    task.set_node_id(on_node);
-    const Service& service = services.at(of);
-    if (!service.spec().endpoint().ports().empty()) attach(task, "ingress");
-    for (const auto& attached : service.spec().task().networks()) attach(task, attached.target());
-  }
-  static void attach(Task& task, const std::string& network) {
-    TaskNetwork& attached = *task.add_networks();
-    attached.set_network_id(network);
-    attached.add_addresses("10.0.0.9/24");
-  }
-  SpecVersion spec_of(const Task& task) const {
-    SpecVersion spec;
-    const auto service = services.find(task.service_id());
-    if (service != services.end()) *spec.mutable_spec() = service->second.spec();
-    spec.mutable_spec()->set_name("name-" + task.service_id());
-    return spec;
-  }
-
-  // What a new leader would make of it.
-  void tell(NetworkUpdates& news) const {
-    for (const auto& [id, network] : networks) news.network_is(network);
-    for (const auto& [id, node] : nodes) news.node_is(node);
-    for (const auto& [id, service] : services) news.service_is(service);
-    for (const auto& [id, task] : tasks) news.task_is(task, spec_of(task));
-  }
-};
 
 std::string ids(const auto& list) {
   std::string text;
   for (const auto& one : list) text += (text.empty() ? "" : " ") + one.id();
   return text;
-}
-
-// As another node parses them. The leader's own agent must get the same.
-std::vector<NetworkChanges> parts_of(const NetworkTelling& telling) {
-  std::vector<NetworkChanges> parts;
-  for (const auto& message : network_messages(telling.parts, telling.complete, 0)) {
-    const auto parsed = std::make_shared<wire::ToAgent>();
-    EXPECT_TRUE(parsed->ParseFromString(message->SerializeAsString()));
-    EXPECT_TRUE(same(parsed->networks(), *network_changes_in(message)));
-    EXPECT_EQ(network_changes_in(parsed).get(), &parsed->networks());
-    parts.push_back(parsed->networks());
-  }
-  return parts;
-}
-
-NetworkChanges changes_of(const NetworkTelling& telling) {
-  EXPECT_EQ(telling.parts.size(), 1U);
-  return parts_of(telling).at(0);
-}
-
-// What one node is told next.
-NetworkChanges told_to(NetworkUpdates& news, const std::string& node) {
-  for (const NetworkTelling& telling : news.take())
-    if (std::count(telling.node_ids.begin(), telling.node_ids.end(), node) == 1) return changes_of(telling);
-  return {};
-}
-
-NetworkState whole(const NewsWorld& world, const std::string& node) {
-  NetworkUpdates news;
-  world.tell(news);
-  news.listen(node);
-  NetworkState state;
-  take_changes(state, told_to(news, node));
-  return state;
 }
 
 class NetworkUpdatesTest : public testing::Test {
@@ -362,113 +256,35 @@ TEST_F(NetworkUpdatesTest, AContainerOfOneNodeIsKnownLikeATaskWithoutAService) {
   EXPECT_EQ(ids(whole(world, "3").tasks()), "w1") << "that one is on the ingress network, where all nodes are";
 }
 
-// Random histories: every node folds what it is told, and always ends where a new leader would start it.
-class NewsHistory {
- public:
-  explicit NewsHistory(std::uint64_t seed) : rng_{seed} {
-    for (const char* id : {"ingress", "n1", "n2", "n3"}) change_network(id);
-  }
+TEST_F(NetworkUpdatesTest, ANewLeaderSendsOnlyTheTasksOfNetworksThatHaveChanged) {
+  world.task("w1", "web", "1", TASK_RUNNING);
+  world.task("d1", "db", "1", TASK_RUNNING);
+  world.task("d2", "db", "2", TASK_RUNNING);
+  NetworkState state;
+  HeldDigests held;
+  const auto from_new_leader = [&] {
+    NetworkUpdates news;
+    world.tell(news);
+    news.listen("1", held.offer());
+    NetworkChanges changes = told_to(news, "1");
+    EXPECT_TRUE(held.follow(changes));
+    take_changes(state, changes);
+    EXPECT_EQ(state.ShortDebugString(), whole(world, "1").ShortDebugString());
+    return changes;
+  };
+  EXPECT_EQ(ids(from_new_leader().tasks()), "w1 d1 d2");
+  const NetworkChanges unchanged = from_new_leader();
+  EXPECT_EQ(ids(unchanged.tasks()), "");
+  world.nodes["2"].mutable_status()->set_state(NodeStatus::DISCONNECTED);
+  EXPECT_EQ(ids(from_new_leader().tasks()), "d1 d2");
+  EXPECT_EQ(ids(from_new_leader().tasks()), "");
 
-  void step() {
-    const std::string node = std::to_string(rng_.below(4));
-    const std::string service = "s" + std::to_string(rng_.below(5));
-    const std::string task = "t" + std::to_string(rng_.below(12));
-    switch (rng_.below(8)) {
-      case 0:
-        return change_node(node);
-      case 1:
-        return change_service(service);
-      case 2:
-        return listen(node);
-      default:
-        return change_task(task, service, node);
-    }
-  }
-
-  void check(const std::string& what) {
-    for (const NetworkTelling& telling : news_.take())
-      for (const std::string& node : telling.node_ids) take_changes(known_[node], changes_of(telling));
-    for (const auto& [node, state] : known_) {
-      if (world_.nodes.at(node).status().state() == NodeStatus::DOWN) continue;  // told when it is back
-      ASSERT_EQ(state.ShortDebugString(), whole(world_, node).ShortDebugString()) << what << ", node " << node;
-    }
-  }
-
- private:
-  void change_network(const std::string& id) {
-    world_.network(id);
-    news_.network_is(world_.networks[id]);
-  }
-  void change_node(const std::string& id) {
-    const auto on_it = [&](const auto& task) { return task.second.node_id() == id; };
-    if (world_.nodes.contains(id) && rng_.below(3) == 0) {
-      for (const auto& [task, state] : world_.tasks)
-        if (on_it(std::pair{task, state})) news_.task_gone(task);
-      std::erase_if(world_.tasks, on_it);
-      world_.nodes.erase(id);
-      known_.erase(id);
-      return news_.node_gone(id);
-    }
-    world_.node(id, rng_.below(2) == 0);
-    world_.nodes[id].clear_attached();
-    for (const char* container : {"a", "b"}) attach_perhaps(world_.nodes[id], id + container);
-    news_.node_is(world_.nodes[id]);
-  }
-  // docker run --network
-  void attach_perhaps(Node& node, const std::string& id) {
-    if (rng_.below(2) == 0) return;
-    AttachedContainer& container = *node.add_attached();
-    container.set_id(id);
-    container.set_name("name-" + id);
-    TaskNetwork& network = *container.add_networks();
-    network.set_network_id("n" + std::to_string(1 + rng_.below(3)));
-    network.add_addresses("10.0.1.9/24");
-  }
-  void change_service(const std::string& id) {
-    if (world_.services.contains(id) && rng_.below(4) == 0) {
-      world_.services.erase(id);
-      return news_.service_gone(id);
-    }
-    std::vector<std::string> on;
-    for (const char* network : {"n1", "n2", "n3"})
-      if (rng_.below(2) == 0) on.emplace_back(network);
-    world_.service(id, on, rng_.below(3) == 0);
-    news_.service_is(world_.services[id]);
-  }
-  void change_task(const std::string& id, const std::string& service, const std::string& node) {
-    const auto known = world_.tasks.find(id);
-    if (known == world_.tasks.end()) {
-      if (!world_.services.contains(service) || !world_.nodes.contains(node)) return;
-      world_.task(id, service, node, TASK_ASSIGNED);
-    } else if (rng_.below(4) == 0) {
-      world_.tasks.erase(known);
-      return news_.task_gone(id);
-    } else {
-      known->second.mutable_status()->set_state(rng_.below(2) == 0 ? TASK_RUNNING : TASK_FAILED);
-    }
-    news_.task_is(world_.tasks[id], world_.spec_of(world_.tasks[id]));
-  }
-  void listen(const std::string& node) {
-    if (!world_.nodes.contains(node)) return;
-    news_.listen(node);
-  }
-
-  SeededRng rng_;
-  NewsWorld world_;
-  NetworkUpdates news_;
-  std::map<std::string, NetworkState> known_;
-};
-
-TEST(NetworkUpdatesProperty, FoldedChangesAreTheWhole) {
-  for (std::uint64_t seed = 1; seed <= 15; ++seed) {
-    NewsHistory history{seed};
-    for (int i = 0; i < 150; ++i) {
-      history.step();
-      if (i % 3 != 0) continue;  // changes gather
-      history.check("seed " + std::to_string(seed) + " step " + std::to_string(i));
-      if (testing::Test::HasFatalFailure()) return;
-    }
-  }
+  EXPECT_FALSE(held.follow(unchanged)) << "it was made for an earlier session";
+  EXPECT_EQ(ids(from_new_leader().tasks()), "w1 d1 d2");
+  NetworkChanges of_release_02;
+  of_release_02.set_complete(true);
+  EXPECT_TRUE(held.follow(of_release_02));
+  EXPECT_TRUE(held.offer().empty());
 }
 
 }  // namespace
