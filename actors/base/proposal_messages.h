@@ -23,7 +23,7 @@ struct FoldedChange {
 struct FoldedRecord {
   RecordPtr record;
   std::vector<FoldedChange> changes;
-  std::vector<ServicePtr> replaced = {};  // as before the record, if their spec may not have become the previous one
+  std::vector<ServicePtr> replaced = {};  // earlier states of the services that it updates or rolls back
 };
 using FoldedRecordPtr = std::shared_ptr<const FoldedRecord>;
 

@@ -8,7 +8,7 @@ FoldedRecordPtr fold_record(View& view, const RecordPtr& record) {
   auto folded = std::make_shared<FoldedRecord>();
   folded->record = record;
   for (const Event& event : record->events())
-    if (event.service_updated().keeps_previous() || event.has_service_rolled_back())
+    if (event.has_service_updated() || event.has_service_rolled_back())
       if (ServicePtr service = view.service(event.id())) folded->replaced.push_back(std::move(service));
   for (Change& change : view.apply(*record)) {
     SpecPtr spec;

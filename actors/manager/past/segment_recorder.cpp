@@ -64,10 +64,7 @@ void SegmentRecorder::add_service_of(const Task& task, const SpecPtr& spec, cons
 void SegmentRecorder::add_state(const Object& object) {
   add_named(object.kind(), object.id(), object.name());
   add_stack(object.labels());
-  if (const ServicePtr service = object.as<Service>()) {
-    add_spec(service->spec());
-    add_spec(service->previous_spec());  // what an update has taken away
-  }
+  if (const ServicePtr service = object.as<Service>()) add_spec(service->spec());
 }
 
 void SegmentRecorder::note_access(const Origin& origin, const Event& event, const View& view) {
