@@ -12,7 +12,7 @@ using TaskDigests = google::protobuf::RepeatedPtrField<TaskDigest>;
 
 class HeldDigests {
  public:
-  // With all changes that the node folds, in their order. False: these rely on tasks that the node does not have. They
+  // Call it with all changes, in order, before they are folded. False: they rely on tasks that the node lacks. They
   // must not be folded, and the node needs a new session.
   [[nodiscard]] bool follow(const NetworkChanges& changes);
   TaskDigests offer() const;

@@ -181,7 +181,7 @@ class NetworkUpdates::Round {
     return known.network ? encode([&](NetworkChanges& one) { set_digest(*one.add_digests(), known); }) : nullptr;
   }
 
-  // The first place is for one of heads_, so the list is unlike that of a node which gets only changes.
+  // All nodes, after a placeholder that the caller replaces with an entry of heads_.
   const Pieces& beginning() {
     if (!beginning_.empty()) return beginning_;
     beginning_.push_back(nullptr);

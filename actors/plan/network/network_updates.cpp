@@ -328,7 +328,7 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
 // A task never moves to another node or network: it joins once, and leaves once. The caller sets `encoded`
-// and notes it.
+// and calls note_task().
 NetworkUpdates::KnownTask& NetworkUpdates::add_task(const MeshTask& shown) {
   KnownNode& node = nodes_.at(shown.node_id());
   auto& [id, task] = *tasks_.try_emplace(shown.id()).first;

@@ -92,7 +92,7 @@ class NetworkUpdates {
   // What decides what a node is told.
   struct Interest {
     bool knows_nothing = false;
-    IdMap<std::uint64_t> held;  // except tasks with these digests, by network
+    IdMap<std::uint64_t> held;  // digests that the node has offered, by network; until its complete state is sent
     IdMap<unsigned> on;         // overlays with tasks on it, and their number; without the ingress network
     IdSet turned;               // overlays that it came to or left since it was told last
   };
