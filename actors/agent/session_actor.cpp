@@ -21,6 +21,8 @@ namespace {
 
 constexpr int kReportsPerMessage = 1000;
 constexpr std::int64_t kTicks = 10;  // in a period, at which heartbeats are sent
+// After a leader has taken the request. Less than the 30 s after which another leader would count this node as down.
+constexpr std::int64_t kWelcomeTime_ns = 20'000'000'000;
 
 using Phase = SessionState::Phase;
 using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems)>>;
@@ -348,8 +350,8 @@ void on_message(SessionSelf self, const FromManager& from) {
       if (state.phase == Phase::attending && state.args.entry != nullptr)
         state.args.entry->apply({from.message, &message.routes()});
       return;
-    default:
-      return;  // of a later version
+    default:  // empty: the leader has taken the request; or of a later version
+      if (state.phase == Phase::asking) arm(self, kWelcomeTime_ns);
   }
 }
 

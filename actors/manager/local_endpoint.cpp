@@ -60,6 +60,9 @@ class LocalEndpoint final : public ManagerEndpoint {
 
   FromAgentSink attend(const std::string& node_id, ToAgentSink answers) override {
     const std::uint64_t session = ++sessions_;
+    // An empty message asks the agent to wait. It is sent here, because the actors of a new leader may be far behind.
+    if (manager_.table && manager_.table->now()->leader == manager_.node_id)
+      answers->put(std::make_shared<const wire::ToAgent>());
     caf::anon_send(manager_.leadership,
                    Attends{node_id, session, answers,
                            [view = manager_.view, table = manager_.table, answers] { refer(view, table, answers); }});

@@ -177,15 +177,16 @@ TEST_F(FloodTest, OfReportsMakesTheLogGrowByItsBudgetAndEndsWithTheTruth) {
 
 TEST_F(FloodTest, OfSessionsIsRefusedAndTheOneBeforeGoesOn) {
   struct Answers final : Sink<wire::ToAgent> {
-    void put(std::shared_ptr<const wire::ToAgent>) override { ++told; }
+    void put(std::shared_ptr<const wire::ToAgent> message) override { ++(message->ByteSizeLong() == 0 ? empty : told); }
     void end(const Refusal& why) override { whys.push_back(why.text); }
-    int told = 0;
+    int told = 0, empty = 0;
     std::vector<std::string> whys;
   };
   std::vector<std::shared_ptr<Answers>> sessions;
   for (int i = 0; i < 1000; ++i) {
     sessions.push_back(std::make_shared<Answers>());
     node.endpoint->attend("worker2", sessions.back());
+    ASSERT_EQ(sessions.back()->empty, 1) << "the request is confirmed before any actor runs";
   }
   node.actors.run();
   const auto refused = std::ranges::count_if(sessions, [](const auto& one) { return one->told == 0; });

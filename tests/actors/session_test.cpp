@@ -165,6 +165,24 @@ TEST_F(SessionTest, AManagerThatDoesNotAnswerIsGivenUpForTheNext) {
   EXPECT_TRUE(wire.calls[0]->ended);
 }
 
+TEST_F(SessionTest, ALeaderThatHasTakenTheRequestGetsTwentySeconds) {
+  start({"a", "b"});
+  say(last(), [](wire::ToAgent&) {});
+  actors.pass(19s);
+  EXPECT_EQ(wire.calls.size(), 1U);
+  actors.pass(2s);
+  EXPECT_EQ(wire.calls.size(), 2U);
+  EXPECT_TRUE(wire.calls[0]->cancelled);
+}
+
+TEST_F(SessionTest, AnEmptyMessageDoesNotDelayHeartbeats) {
+  start({"a"});
+  welcome(last(), 1);
+  say(last(), [](wire::ToAgent&) {});
+  actors.pass(6s);
+  EXPECT_GE(last().count(wire::FromAgent::kHeartbeat), 1);
+}
+
 TEST_F(SessionTest, ALeaderOfAnOlderTermIsNotAttended) {
   start({"a", "b"});
   welcome(last(), 5);

@@ -68,6 +68,8 @@ void TestNode::start() {
       spawn_view(actors.system(), {std::move(folded), kNodeId, disk_.get(), signal_.get(), leadership, give_up}));
   forwarder = actors.root(spawn_forwarder(actors.system(), {kNodeId, leadership, view, nullptr, table_}));
   ManagerHandles manager;  // as far as its endpoint needs them
+  manager.node_id = kNodeId;
+  manager.table = table_;
   manager.view = view;
   manager.leadership = leadership;
   manager.forwarder = forwarder;

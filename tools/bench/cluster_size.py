@@ -187,7 +187,9 @@ class Cluster:
             self.wait_until_running([0, self.tasks])
         terms = sum(each.log().count("leader: term started") for each in self.managers)
         down = sum(each.log().count("status=down") for each in self.managers)
-        print("terms since: %d; nodes counted as down, the killed one included: %d" % (terms, down))
+        ended = sum(each.log().count("nodes: session ended") for each in self.managers)
+        print("terms since: %d; nodes counted as down, the killed one included: %d; sessions that ended: %d" % (
+            terms, down, ended))
 
 
 def measure(size: int, barrier: threading.Barrier) -> dict[str, float]:
