@@ -4,6 +4,7 @@
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_certificate_verifier.h>
 #include <grpcpp/security/tls_credentials_options.h>
+#include <openssl/ssl.h>
 
 #include <cstdlib>
 #include <utility>
@@ -26,6 +27,15 @@ Asw1Oz0QW54R1Fe9HVM3W4LvTIUWp3r+MIjfX3GPiY49XOUaQ4CZyHHEjDpNYwfY
 dm5fmGUncMoFeAE=
 -----END CERTIFICATE-----
 )";
+
+// No node resumes a session, and for each ticket OpenSSL parses the client's certificate again. gRPC has no setting for
+// this, so it is set for each new connection of the process.
+void disable_session_tickets() {
+  const auto on_new = [](void* connection, void*, CRYPTO_EX_DATA*, int, long, void*) {
+    SSL_set_num_tickets(static_cast<SSL*>(connection), 0);
+  };
+  [[maybe_unused]] static const int kIndex = SSL_get_ex_new_index(0, nullptr, on_new, nullptr, nullptr);
+}
 
 class ServerTls final : public grpc::ServerCredentials {
  public:
@@ -66,6 +76,7 @@ class ServerTls final : public grpc::ServerCredentials {
 }  // namespace
 
 std::shared_ptr<grpc::ServerCredentials> server_tls(CredentialsSource source, Callers callers) {
+  disable_session_tickets();
   return std::make_shared<ServerTls>(std::move(source), callers);
 }
 

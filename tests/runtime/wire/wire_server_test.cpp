@@ -16,18 +16,19 @@
 namespace skein {
 namespace {
 
-// Whether a client that speaks this version and no other gets through the handshake.
-bool shakes_hands(const std::string& addr, int version) {
+// The connection of a client that speaks this version and no other. Null: the handshake has failed.
+std::unique_ptr<BIO, decltype(&BIO_free_all)> shakes_hands(const std::string& addr, int version) {
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context{SSL_CTX_new(TLS_client_method()), SSL_CTX_free};
   SSL_CTX_set_min_proto_version(context.get(), version);
   SSL_CTX_set_max_proto_version(context.get(), version);
-  const std::unique_ptr<BIO, decltype(&BIO_free_all)> connection{BIO_new_ssl_connect(context.get()), BIO_free_all};
+  std::unique_ptr<BIO, decltype(&BIO_free_all)> connection{BIO_new_ssl_connect(context.get()), BIO_free_all};
   SSL* ssl = nullptr;
   BIO_get_ssl(connection.get(), &ssl);
   const unsigned char http2[] = {2, 'h', '2'};
   SSL_set_alpn_protos(ssl, http2, sizeof http2);
   BIO_set_conn_hostname(connection.get(), addr.c_str());
-  return BIO_do_connect(connection.get()) == 1 && BIO_do_handshake(connection.get()) == 1;
+  if (BIO_do_connect(connection.get()) != 1 || BIO_do_handshake(connection.get()) != 1) connection.reset();
+  return connection;
 }
 
 TEST(WireServer, SpeaksTls13AndNothingOlder) {
@@ -36,6 +37,19 @@ TEST(WireServer, SpeaksTls13AndNothingOlder) {
   host.start();
   EXPECT_TRUE(shakes_hands(host.addr(), TLS1_3_VERSION));
   EXPECT_FALSE(shakes_hands(host.addr(), TLS1_2_VERSION));
+}
+
+TEST(WireServer, GivesNoTicketToResumeASession) {
+  const TestSwarm swarm;
+  Host host{swarm, 'a'};
+  host.start();
+  const auto connection = shakes_hands(host.addr(), TLS1_3_VERSION);
+  ASSERT_TRUE(connection);
+  char first = 0;
+  ASSERT_EQ(BIO_read(connection.get(), &first, 1), 1) << "tickets come before the settings of HTTP/2";
+  SSL* ssl = nullptr;
+  BIO_get_ssl(connection.get(), &ssl);
+  EXPECT_EQ(SSL_SESSION_has_ticket(SSL_get0_session(ssl)), 0);
 }
 
 TEST(WireServer, SaysWhereItCannotListen) {
