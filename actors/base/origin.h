@@ -43,6 +43,7 @@ inline Origin own_origin(std::string via, const std::string& node_id, const plan
   Cause& cause = *origin.mutable_cause();
   cause.set_kind(grounds.kind);
   cause.set_object(grounds.object);
+  for (const Cause::Kind kind : grounds.also_needed) cause.add_also_needed(kind);
   if (grounds.index != 0) return origin;
   cause.set_revision(grounds.revision);
   cause.set_position(grounds.position);

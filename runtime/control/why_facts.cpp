@@ -165,6 +165,32 @@ std::string LogFacts::implied_object(const Record& decision, const Task& task) {
   return before.task ? before.task->node_id() : std::string{};
 }
 
+TaskPtr LogFacts::newest_in_slot(std::uint64_t index, const Task& successor) {
+  TaskPtr newest;
+  read_state(index, true, [&](const View& view) {
+    const ServicePtr service = view.service(successor.service_id());
+    const bool by_node = service && service::is_global(service->spec());
+    for (const TaskPtr& task : by_node ? view.tasks_on_node(successor.node_id())
+                                       : view.tasks_in_slot(successor.service_id(), successor.slot()))
+      if (task->service_id() == successor.service_id() && (!newest || task->created_at_ns() > newest->created_at_ns()))
+        newest = task;
+  });
+  return newest;
+}
+
+FoundCause LogFacts::latest_needed(FoundCause latest, const Record& creation, const Task& task) {
+  const std::uint64_t revision = creation.origin().cause().revision();
+  const TaskPtr before = newest_in_slot(revision, task);
+  if (!before) return latest;
+  for (const int number : creation.origin().cause().also_needed()) {
+    const auto kind = static_cast<Cause::Kind>(number);
+    FoundCause other =
+        find({kind, is_about_task(kind) ? before->id() : before->node_id(), task.service_id(), revision});
+    if (other.record && (!latest.record || other.record->index() > latest.record->index())) latest = std::move(other);
+  }
+  return latest;
+}
+
 FoundCause LogFacts::cause_of(const Record& decision, const std::string& service_id, const Task* task) {
   const Cause& cause = decision.origin().cause();
   CauseQuestion question{cause.kind(), cause.object(), service_id, cause.revision(), cause.position()};
@@ -177,7 +203,8 @@ FoundCause LogFacts::cause_of(const Record& decision, const std::string& service
       event != nullptr && cause.kind() == Cause::SCALED_UP)
     question.position += static_cast<std::uint64_t>(std::ranges::find(decision.events(), task->id(), &Event::id) -
                                                     decision.events().begin());
-  return find(question);
+  const FoundCause found = find(question);
+  return task == nullptr || cause.also_needed().empty() ? found : latest_needed(found, decision, *task);
 }
 
 }  // namespace skein

@@ -70,6 +70,8 @@ class LogFacts {
   std::uint64_t removal(control::Kind kind, const std::string& id);
   std::uint64_t onset(const CauseQuestion& question);
   std::string implied_object(const Record& decision, const Task& task);
+  TaskPtr newest_in_slot(std::uint64_t index, const Task& successor);
+  FoundCause latest_needed(FoundCause latest, const Record& creation, const Task& task);
 
   Gateway& gateway_;
   const std::uint64_t upto_;

@@ -3,6 +3,7 @@
 #pragma once
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "events/proto/cause.pb.h"
 
@@ -14,6 +15,7 @@ struct Grounds {
   std::uint64_t index = 0;     // of the record with which the condition began; 0: none, or not known
   std::uint64_t revision = 0;  // the condition held in the state at this index
   std::uint64_t position = 0;
+  std::vector<Cause::Kind> also_needed = {};
 
   // The condition began with this record, or before it.
   std::uint64_t latest_onset() const { return index != 0 ? index : revision; }

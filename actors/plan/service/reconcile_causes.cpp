@@ -11,8 +11,16 @@ Grounds first_of(const std::optional<Grounds>& a, const Grounds& b) {
   return a && a->latest_onset() <= b.latest_onset() ? *a : b;
 }
 
-// Of two conditions that are both needed.
-Grounds last_of(const Grounds& a, const Grounds& b) { return a.latest_onset() >= b.latest_onset() ? a : b; }
+// Of two conditions that are both needed for a new task. If their order is not known, it names both and no record.
+// Only `a` may name further ones.
+Grounds last_of(Grounds a, const Grounds& b) {
+  if (a.index >= b.latest_onset()) return a;
+  if (b.index > a.latest_onset()) return b;
+  a.index = 0;
+  a.revision = std::max(a.revision, b.revision);
+  a.also_needed.push_back(b.kind);
+  return a;
+}
 
 }  // namespace
 
@@ -79,8 +87,7 @@ Grounds Reconciler::why_wanted_on(const std::string& node, const Slot* slot) {
   if (last == nullptr) return eligible;
   const bool ended_there = wanted(*last) || ended_by_itself(*last) || last->status().error() == kLacksResources;
   if (!ended_there) return eligible;
-  const Grounds vacant = why_vacant(*slot);
-  return eligible.index > vacant.latest_onset() ? eligible : vacant;
+  return last_of(why_vacant(*slot), eligible);
 }
 
 Grounds Reconciler::why_progress(const RollOut& out) {
