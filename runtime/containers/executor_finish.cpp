@@ -21,13 +21,16 @@ namespace skein {
 namespace {
 
 constexpr int kEndTimeoutMs = 10'000;
-constexpr int kUnknownExit = 137;  // nobody saw the end: as if killed
+constexpr int kUnknownExit = 137;                     // nobody saw the end: as if killed
+constexpr std::int64_t kFileTimeLag_ns = 20'000'000;  // two ticks of a kernel with 100 Hz
 
-// When conmon wrote the exit code, which may be long before we read it. Times of files lag by up to a tick.
+// When conmon wrote the exit code, which may be long before we read it. The time is rounded up, so that it follows
+// the last line of output.
 WallTime written_at(const std::string& path, WallTime started) {
   struct stat info = {};
   if (::stat(path.c_str(), &info) != 0) return system_time();
-  return std::max(started, WallTime{info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec});
+  const WallTime latest{info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec + kFileTimeLag_ns};
+  return std::max(started, std::min(latest, system_time()));
 }
 
 // Reads nothing of a container that is set aside but its exit code.

@@ -301,14 +301,14 @@ class RunTest(OneNodeTest):
         node.docker("run", "--rm", "--volumes-from", "store:ro", SHELL, "touch", "/kept/g", status=1)
         self.assertEqual(node.docker("run", "--rm", "--volumes-from", "store", SHELL, "cat", "/kept/f"), "mine")
 
-    def test_the_output_and_the_end_of_a_run_follow_its_start_time(self):
+    def test_the_output_of_a_run_is_between_its_start_and_its_end(self):
         node = self.node
         self.run_detached("brief", SHELL, "echo", "ready")
         node.docker("wait", "brief")
         for _ in range(10):
             node.docker("start", "-a", "brief")
             times = node.docker("inspect", "-f", "{{.State.StartedAt}} {{.State.FinishedAt}}", "brief").split()
-            self.assertEqual(node.docker("logs", "--since", times[0], "brief"), "ready")
+            self.assertEqual(node.docker("logs", "--since", times[0], "--until", times[1], "brief"), "ready")
             self.assertLessEqual(*map(datetime.datetime.fromisoformat, times))
 
     def test_events_of_a_container_and_its_volume(self):
