@@ -103,10 +103,17 @@ std::string node_story(Narrator& narrator, const Node& node, const std::string& 
   };
   const bool is_down = node.status().state() == NodeStatus::DOWN;
   const std::string down = is_down ? because(Cause::NODE_DOWN) : "";
-  const std::string text = fmt::format("{} is {}{}", node.description().hostname(), name_of(node.status().state()),
-                                       down.empty() ? "" : ": " + down);
-  if (node.spec().availability() == NodeSpec::ACTIVE)
-    return is_down ? text : text + " and active" + (joined.empty() ? "" : "; " + joined);
+  std::string text = fmt::format("{} is {}{}", node.description().hostname(), name_of(node.status().state()),
+                                 down.empty() ? "" : ": " + down);
+  if (node.spec().availability() == NodeSpec::ACTIVE) {
+    if (is_down) return text;
+    const FoundCause since = narrator.facts().find({Cause::NODE_DRAINED, node.id(), {}, node.revision()});
+    const Event* event = since.record ? first_event_of(*since.record, node.id()) : nullptr;
+    const bool was_activated = event != nullptr && event->has_node_spec_changed();
+    return text + " and active" +
+           (was_activated ? " because " + narrator.deed(*since.record, node.id(), since.kind) : "") +
+           (joined.empty() ? "" : "; " + joined);
+  }
   const std::string set = because(Cause::NODE_DRAINED);
   return text + (is_down ? "; it is " : " and ") +
          (node.spec().availability() == NodeSpec::DRAIN ? "drained" : "paused") +

@@ -322,6 +322,16 @@ TEST_F(Sentences, OfAnOlderLeadersDecisionTheCircumstancesAreToldAndNobodyIsName
   EXPECT_THAT(told.DebugString(), Not(HasSubstr("mallory")));
 }
 
+TEST_F(Sentences, AnActiveNodeNamesWhoActivatedIt) {
+  EXPECT_THAT(say(control::NODES, cluster_.id(2)), HasSubstr("node2 is ready and active; "));
+  set(2, NodeSpec::PAUSE);
+  set(2, NodeSpec::ACTIVE, "bob");
+  cluster_.done("mallory", cluster_.update_node(
+                               cluster_.id(2), [](NodeSpec& spec) { set_label(*spec.mutable_labels(), "rack", "1"); }));
+  EXPECT_THAT(say(control::NODES, cluster_.id(2)),
+              HasSubstr("and active because bob activated it at T (ticket of bob); "));
+}
+
 TEST_F(Sentences, TheChainEndsWhereTheLogBegins) {
   create_on_worker();
   const std::uint64_t drain = set(2, NodeSpec::DRAIN);
