@@ -50,7 +50,8 @@ std::string node_spec_text(const NodeSpec& spec) {
 std::string node_status_text(const NodeStatus& status) {
   std::string out{name_of(status.state())};
   if (!status.message().empty()) out += ": " + status.message();
-  return status.early() ? out + " (single replicas still wait for it)" : out;
+  // A leader of release 0.2 keeps `early` when the node is back.
+  return status.early() && status.state() == NodeStatus::DOWN ? out + " (single replicas still wait for it)" : out;
 }
 
 std::string progress_text(const UpdateStatus& status) {

@@ -3,6 +3,7 @@
 #include "events/base/duration.h"
 #include "runtime/api/json/cluster_json.h"
 #include "runtime/api/json/containers/container_json.h"
+#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
 #include "runtime/api/query_time.h"
 #include "runtime/identity/certificate.h"
@@ -133,6 +134,16 @@ TEST(Filters, PatternsAndNestingHaveLimitsThatTheRefusalNames) {
   EXPECT_FALSE(filters->matches("name", "ba(")) << "what is no expression matches only itself";
   EXPECT_TRUE(filters->matches("id", "abcd"));
   EXPECT_FALSE(filters->matches("id", "web"));
+}
+
+TEST(EventWords, SingleReplicasWaitOnlyForANodeThatIsDown) {
+  Event event;
+  NodeStatus& status = *event.mutable_node_status_changed()->mutable_status();
+  status.set_early(true);
+  status.set_state(NodeStatus::DOWN);
+  EXPECT_EQ(what_happened(event), "down (single replicas still wait for it)");
+  status.set_state(NodeStatus::READY);
+  EXPECT_EQ(what_happened(event), "ready");
 }
 
 }  // namespace
