@@ -134,8 +134,10 @@ void arm(Self self) {
 
 void stand(Self self) {
   NodeState& state = self->state;
+  // Its machine may fail together with the last leader, so it is watched before its first session, too.
+  const bool is_expected = state.session == 0 && !state.args.unheard;
   plan::WatchedNode now{plan::watch_address(node_of(self)), node_of(self).status().state() == NodeStatus::DOWN,
-                        state.watches, state.watches && state.to_agent};
+                        state.watches || is_expected, state.watches && state.to_agent};
   if (now == state.stands) return;
   state.stands = std::move(now);
   self->send(state.args.watch, NodeStands{node_of(self).id(), state.stands, state.session, WatchListener{self}});

@@ -74,6 +74,26 @@ TEST_P(SilentMachineTest, IsTheSameToTheNextLeaderIfItWasTheLastOnes) {
   until(lost, NodeStatus::READY);
 }
 
+TEST_P(SilentMachineTest, IsFoundByTheNextLeaderIfItFailsTogetherWithTheLastOne) {
+  const std::string lost = swarm.host(4).id();
+  swarm.net.cut_off(lost);
+  swarm.leader()->kill();
+  const milliseconds silent = until(lost, NodeStatus::DISCONNECTED);
+  EXPECT_LE(silent, 1500ms);
+  EXPECT_LE(silent + until(lost, NodeStatus::DOWN), 2500ms);
+  EXPECT_EQ(state_at(*swarm.leader(), swarm.host(5).id()), NodeStatus::READY);
+}
+
+TEST_P(SilentMachineTest, IsFoundIfItFailsBeforeItsFirstSessionWithALeader) {
+  const std::string lost = swarm.host(4).id();
+  swarm.host(4).kill();
+  swarm.leader()->kill();
+  swarm.pass(5s);
+  EXPECT_EQ(state_at(*swarm.leader(), lost), NodeStatus::READY) << "its machine answers";
+  swarm.net.cut_off(lost);
+  EXPECT_LE(until(lost, NodeStatus::DOWN), 2100ms);
+}
+
 TEST_P(SilentMachineTest, IsNoneWhoseLinkHasBecomeSlow) {
   const std::string slow = swarm.host(4).id();
   swarm.net.slow_down(slow, 750ms);

@@ -297,6 +297,32 @@ TEST(WatchOnceTest, TheLeadersKernelGetsAThousandQuestionsASecondHoweverManyAsk)
   EXPECT_LE(questions, 1000);
 }
 
+TEST(WatchOnceTest, OrdersAreShortAndDoNotDependOnTheOrderOfArrivals) {
+  using Orders = std::map<std::string, std::string>;
+  const auto follow = [](LivenessWatch& watch, Orders& orders) {
+    for (const LivenessWatch::Order& order : watch.take_orders()) {
+      EXPECT_LE(order.watch.nodes_size(), 8);
+      orders[order.node_id] = order.watch.ShortDebugString();
+    }
+  };
+  SeededRng rng{1};
+  LivenessWatch watch{"0"};
+  std::map<std::string, plan::WatchedNode> nodes;
+  Orders told;
+  for (int step = 0; step < 1000; ++step) {
+    const std::string id = std::to_string(rng.below(40));
+    const std::uint64_t choice = rng.below(6);
+    watch.node_is(id, nodes[id] = {id + ":2377", choice == 0, true, choice == 1});
+    if (choice != 1) told.erase(id);
+    follow(watch, told);
+    LivenessWatch anew{"0"};
+    for (const auto& [each, node] : nodes) anew.node_is(each, node);
+    Orders expected;
+    follow(anew, expected);
+    ASSERT_EQ(told, expected) << "step " << step;
+  }
+}
+
 TEST(WatchOnceTest, AWorkersKernelIsAskedOnAPortThatNeedNotBeOpen) {
   Node node;
   node.mutable_status()->set_addr("10.0.0.7");

@@ -6,6 +6,9 @@
 namespace skein::plan {
 namespace {
 
+// Places on the ring that one node watches at most. When a term begins, few nodes have a session.
+constexpr std::size_t kRingReach = 8;
+
 bool in_ring(const WatchedNode& node) { return node.watches && !node.down && !node.addr.empty(); }
 
 }  // namespace
@@ -43,7 +46,7 @@ std::vector<std::string> LivenessWatch::watched_by(const std::string& id) const 
   if (!can_watch(id)) return found;
   std::size_t others = 0;
   auto at = ring_.lower_bound(id);
-  for (std::size_t left = ring_.size(); left > 1 && others < kWatchers; --left) {
+  for (std::size_t left = ring_.size(); left > 1 && others < kWatchers && found.size() < kRingReach; --left) {
     if (at == ring_.begin()) at = ring_.end();
     --at;
     if (*at == id) continue;
@@ -55,7 +58,14 @@ std::vector<std::string> LivenessWatch::watched_by(const std::string& id) const 
 
 void LivenessWatch::ring_changed(const std::string& around) {
   to_tell_.insert(around);
-  to_tell_.merge(watchers_after(around, kWatchers + 1));
+  std::size_t watchers = 0;
+  auto at = ring_.upper_bound(around);
+  for (std::size_t left = std::min(ring_.size(), kRingReach); left > 0 && watchers <= kWatchers; --left, ++at) {
+    if (at == ring_.end()) at = ring_.begin();
+    if (!can_watch(*at)) continue;
+    to_tell_.insert(*at);
+    ++watchers;
+  }
   scale();
 }
 
@@ -112,7 +122,8 @@ void LivenessWatch::found_well(const std::string& watcher, const std::string& id
 // When a leader's machine fails, every node reports it to the next leader. Only the first few become its witnesses.
 void LivenessWatch::found_silent(const std::string& watcher, const wire::NodeSeen& seen, std::int64_t now_ns) {
   const std::int64_t since_ns = now_ns - std::clamp<std::int64_t>(seen.silent_ns(), 0, Suspect::kGoneAfter_ns);
-  if (!seen.answered_before() && !answered_.contains(seen.node_id())) return;  // perhaps a firewall drops the probes
+  if (seen.answered_before()) answered_.insert(seen.node_id());  // it may have been in an earlier term
+  if (!answered_.contains(seen.node_id())) return;               // perhaps a firewall drops the probes
   const auto [known, is_new] = suspects_.try_emplace(seen.node_id(), since_ns, now_ns);
   Suspect& suspect = known->second;
   if (is_new) ring_changed(seen.node_id());  // its watching is left to other nodes

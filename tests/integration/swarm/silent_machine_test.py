@@ -34,11 +34,12 @@ class SilentMachineTest(unittest.TestCase):
     def silent_machines_found(self):
         return sum(host.log().count('status=disconnected reason="machine does not answer') for host in self.lab.daemons)
 
-    def goes_and_comes_back(self, witness, lost):
+    def goes_and_comes_back(self, witness, lost, meanwhile=lambda: None):
         """It is found by its silent kernel, not by missed heartbeats; its tasks move, and it is taken in again.
         tests/actors/silent_machine_test.cpp tests how soon, in virtual time."""
         before = self.silent_machines_found()
         self.lab.cut(lost)
+        meanwhile()
         wait_until(lambda: witness.http("GET", "/v1.44/nodes")[0] == 200 and state(witness, lost) == "down",
                    lambda: "it is down: %s\n%s" % (witness.nodes(), witness.log()[-3000:]), 60)
         self.assertGreater(self.silent_machines_found(), before)
@@ -54,6 +55,13 @@ class SilentMachineTest(unittest.TestCase):
         one.docker("service", "update", "--detach=false", "--quiet", "--no-resolve-image", "--force", "web",
                    timeout=300)
         self.goes_and_comes_back(next(host for host in (one, two, three) if host is not lost), lost)
+
+    def test_a_machine_that_fails_together_with_the_leaders_daemon_is_found_by_the_next_leader(self):
+        *managers, worker = self.lab.swarm(managers=3, workers=1)
+        self.serve(managers[0], 4)
+        leads = next(host for host in managers if host.name == leader(managers[0]))
+        time.sleep(2)  # its neighbours must have had an answer from it
+        self.goes_and_comes_back(next(host for host in managers if host is not leads), worker, leads.kill)
 
     def test_a_worker_that_reaches_only_followers_is_ready_through_one(self):
         hosts = self.lab.swarm(managers=3, workers=1)
