@@ -21,7 +21,7 @@ namespace {
 
 constexpr int kReportsPerMessage = 1000;
 constexpr std::int64_t kTicks = 10;  // in a period, at which heartbeats are sent
-// After a leader has taken the request. Less than the 30 s after which another leader would count this node as down.
+// After a leader has taken the request. By default, another leader would count this node as down after 30 s.
 constexpr std::int64_t kWelcomeTime_ns = 20'000'000'000;
 
 using Phase = SessionState::Phase;
