@@ -7,7 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <set>
+#include <tuple>
 
 #include "runtime/attempts/caught.h"
 #include "runtime/images/digest.h"
@@ -50,7 +52,9 @@ Result<void> Content::start() {
   for (const auto& [id, manifest] : index->references.images) read_stored(id, *index);
   index_.set_shared(std::move(index));
   collect();
-  reserve_space();
+  // The store opens on a full disk, too. Each change tries again.
+  if (struct stat list = {}; ::stat(references_path().c_str(), &list) == 0)
+    std::ignore = reserve_space(static_cast<std::size_t>(list.st_size));
   return {};
 }
 
@@ -142,20 +146,23 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
 }
 
 // A removal needs space for the new list before it frees any. On a full disk the list is written over the reserve,
-// whose space no other process can take.
+// and the former list becomes the reserve: space that is free for a moment goes to other writers.
 Result<void> Content::save(const References& before, const References& after) {
   const auto entries = [](const References& all) { return all.images.size() + all.names.size() + all.digests.size(); };
-  Result<void> saved = save_references(after, scratch_.path("references").str(), references_path());
-  if (!saved && entries(after) < entries(before)) saved = save_references(after, reserve_path(), references_path());
-  reserve_space();
-  return saved;
+  const bool is_removal = entries(after) < entries(before);
+  const std::string text = references_text(after);
+  Result<void> saved = reserve_space(text.size());
+  if (saved) saved = replace_file(scratch_.path("references").str(), references_path(), text);
+  return !saved && is_removal ? exchange_file(reserve_path(), references_path(), text) : saved;
 }
 
-// As much as the list has. If that fails, the next change tries again.
-void Content::reserve_space() const {
-  struct stat list = {};
-  if (::stat(references_path().c_str(), &list) != 0) return;
-  if (const auto file = open_file(reserve_path(), O_WRONLY | O_CREAT)) ::fallocate(file->get(), 0, 0, list.st_size);
+// A file system without fallocate gets no reserve.
+Result<void> Content::reserve_space(std::size_t bytes) const {
+  const auto file = open_file(reserve_path(), O_WRONLY | O_CREAT);
+  if (!file) return file.refusal();
+  if (::fallocate(file->get(), 0, 0, static_cast<off_t>(bytes)) != 0 && (errno == ENOSPC || errno == EDQUOT))
+    return disk_fault("allocate " + reserve_path(), errno);
+  return {};
 }
 
 void Content::collect() {

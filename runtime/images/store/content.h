@@ -58,7 +58,7 @@ class Content {
   void restore(ImageDocument document);
   Result<std::shared_ptr<const ImageDocument>> document(const ImageIndex& before, const std::string& id) const;
   Result<void> save(const References& before, const References& after);
-  void reserve_space() const;
+  Result<void> reserve_space(std::size_t bytes) const;
   std::string reserve_path() const { return root_ + "/reserve"; }
   std::string references_path() const { return root_ + "/references.json"; }
 

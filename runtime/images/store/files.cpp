@@ -24,6 +24,15 @@ void crash_point(const char* step) {
 
 std::string folder_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
 
+Result<void> write_aside(const std::string& aside, std::string_view content) {
+  crash_point("write aside");
+  auto fd = open_file(aside, O_WRONLY | O_CREAT);  // not truncated first: its space may be all that there is
+  if (!fd) return fd.refusal();
+  if (auto r = write_all(fd->get(), content, aside); !r) return r;
+  if (::ftruncate(fd->get(), static_cast<off_t>(content.size())) != 0) return disk_fault("truncate " + aside, errno);
+  return sync_file(fd->get(), aside);
+}
+
 }  // namespace
 
 void set_crash_hook(void (*hook)(const char*)) { crash_hook = hook; }
@@ -95,13 +104,15 @@ Result<void> rename_durably(const std::string& from, const std::string& to, bool
 }
 
 Result<void> replace_file(const std::string& aside, const std::string& path, std::string_view content) {
-  crash_point("write aside");
-  auto fd = open_file(aside, O_WRONLY | O_CREAT);  // not truncated first: its space may be all that there is
-  if (!fd) return fd.refusal();
-  if (auto r = write_all(fd->get(), content, aside); !r) return r;
-  if (::ftruncate(fd->get(), static_cast<off_t>(content.size())) != 0) return disk_fault("truncate " + aside, errno);
-  if (auto r = sync_file(fd->get(), aside); !r) return r;
+  if (auto r = write_aside(aside, content); !r) return r;
   return rename_durably(aside, path, true);
+}
+
+Result<void> exchange_file(const std::string& aside, const std::string& path, std::string_view content) {
+  if (auto r = write_aside(aside, content); !r) return r;
+  if (::renameat2(AT_FDCWD, aside.c_str(), AT_FDCWD, path.c_str(), RENAME_EXCHANGE) != 0)
+    return rename_durably(aside, path, true);
+  return sync_directory(folder_of(path));
 }
 
 std::vector<std::string> digests_in(const std::string& directory) {

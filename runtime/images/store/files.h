@@ -27,6 +27,8 @@ Result<void> sync_filesystem(int fd, const std::string& path);  // for trees of 
 Result<void> rename_durably(const std::string& from, const std::string& to, bool replace);
 // Writes `content` at `aside` (same filesystem), then renames it over `path`. 0600.
 Result<void> replace_file(const std::string& aside, const std::string& path, std::string_view content);
+// The same, but the former file is at `aside` afterwards, if the file system can exchange names.
+Result<void> exchange_file(const std::string& aside, const std::string& path, std::string_view content);
 
 // Tests only: called before each step that changes the disk, so that a test can die exactly there. Not for threads.
 void set_crash_hook(void (*hook)(const char* step));

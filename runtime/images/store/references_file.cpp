@@ -80,12 +80,12 @@ Result<References> load_references(const std::string& path) {
   return references;
 }
 
-Result<void> save_references(const References& references, const std::string& aside, const std::string& path) {
+std::string references_text(const References& references) {
   json images = json::object();
   for (const auto& [id, manifest] : references.images) images[id] = {{"manifest", manifest}};
   const json file = {{"version", kVersion},           {"images", std::move(images)},   {"names", references.names},
                      {"digests", references.digests}, {"parents", references.parents}, {"tagged", references.tagged}};
-  return replace_file(aside, path, file.dump(1));
+  return file.dump(1);
 }
 
 }  // namespace skein::images

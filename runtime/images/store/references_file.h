@@ -30,6 +30,6 @@ struct References {
 };
 
 Result<References> load_references(const std::string& path);  // no file: empty
-Result<void> save_references(const References& references, const std::string& aside, const std::string& path);
+std::string references_text(const References& references);
 
 }  // namespace skein::images
