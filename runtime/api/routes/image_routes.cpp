@@ -13,6 +13,7 @@
 #include "events/domain/settings.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/layer_shares.h"
+#include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/query/filters.h"
 #include "runtime/query/recent_images.h"
@@ -192,6 +193,8 @@ void prune_names(const ApiContext& context, const Request& request, const Image&
     if (const auto removed = remove_unused(context, name, false)) {
       put_removed(deleted, context, image.id, *removed);
       permit_of(request).note_pruned({"image", image.id, name, {}});
+    } else {
+      log_prune_failure("image", name, removed.refusal());
     }
 }
 
@@ -249,6 +252,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   Json deleted = Json::array();
   Json spared = Json::array();
   std::uint64_t freed = 0;
+  std::optional<Refusal> fault;
   // In this order: an image is noted as used before its last container is gone.
   std::set<std::string> used;
   for (const ContainerRecord& container : context.containers.list()) used.insert(container.image_id);
@@ -273,11 +277,16 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
       const auto now = context.images.find(id);
       return id == image.id && now && now->tags != image.tags;  // it was tagged meanwhile
     });
-    if (!removed) continue;
+    if (!removed) {
+      log_prune_failure("image", image.id, removed.refusal());
+      if (removed.refusal().code == Errc::fault) fault = removed.refusal();
+      continue;
+    }
     put_removed(deleted, context, image.id, *removed);
     permit_of(request).note_pruned(object_of(image));
     if (!removed->deleted.empty()) freed += image.size_bytes;
   }
+  if (fault && deleted.empty()) return *fault;
   Json out{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}};
   if (!spared.empty()) out["ImagesKept"] = std::move(spared);
   return json_response(out);

@@ -6,6 +6,7 @@
 #include "runtime/api/json/containers/standalone_json.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/query_time.h"
+#include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/standalone_containers.h"
@@ -401,7 +402,12 @@ Result<Response> prune_networks(const ApiContext& context, const Request& reques
     if (!permit_of(request).ask_to_prune("network rm", object_of(network))) continue;
     Command command;
     command.mutable_remove_network()->set_network_id(network.id);
-    if (network.swarm ? !submit(context, *gateway, std::move(command), request) : !remove_local(context, network))
+    const auto failed = [&](const auto& removed) {
+      if (!removed) log_prune_failure("network", network.name, removed.refusal());
+      return !removed;
+    };
+    if (network.swarm ? failed(submit(context, *gateway, std::move(command), request))
+                      : failed(remove_local(context, network)))
       continue;
     permit_of(request).note_pruned(object_of(network));
     deleted.push_back(network.name);

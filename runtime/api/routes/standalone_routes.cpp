@@ -9,6 +9,7 @@
 #include "runtime/api/random_name.h"
 #include "runtime/api/routes/cluster_volume_calls.h"
 #include "runtime/api/routes/other_containers.h"
+#include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/logs/log_spool.h"
 #include "runtime/containers/oci/masked_paths.h"
@@ -174,7 +175,11 @@ Result<Response> prune_standalones(const ApiContext& context, const Request& req
     if (!permit_of(request).ask_to_prune("container rm", object)) continue;
     const std::uint64_t written = context.live.written_bytes(container.id) + log_disk_bytes(container.log_path);
     const ResourceLock unused = context.claims.lock_unused({NodeResource::Kind::container, container.task_id});
-    if (!unused.held || !context.standalone.run(container, {ContainerCommand::Kind::prune})) continue;
+    if (!unused.held) continue;
+    if (const auto removed = context.standalone.run(container, {ContainerCommand::Kind::prune}); !removed) {
+      log_prune_failure("container", container.id, removed.refusal());
+      continue;
+    }
     permit_of(request).note_pruned(object);
     deleted.push_back(container.id);
     freed += written;

@@ -7,6 +7,7 @@
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/json/volume_json.h"
 #include "runtime/api/routes/cluster_volume_calls.h"
+#include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/query/filters.h"
@@ -129,7 +130,10 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
       continue;
     if (!permit_of(request).ask_to_prune("volume rm", object_of(volume))) continue;
     const std::uint64_t bytes = context.volumes.size_bytes(volume.name);
-    if (!context.volumes.remove(volume.name)) continue;  // a container has taken it meanwhile
+    if (const auto removed = context.volumes.remove(volume.name); !removed) {
+      log_prune_failure("volume", volume.name, removed.refusal());
+      continue;
+    }
     permit_of(request).note_pruned(object_of(volume));
     freed += bytes;
     deleted.push_back(volume.name);

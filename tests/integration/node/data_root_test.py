@@ -55,6 +55,25 @@ class DataRootTest(unittest.TestCase):
         wait_until(lambda: node.http("POST", "/v1.44/configs/create", {"Name": "c", "Data": "eA=="})[0] == 201,
                    "the swarm takes commands again")
 
+    def test_images_can_be_removed_although_others_take_all_space_that_becomes_free(self):
+        node = self.lab.daemon()
+        disk = OwnDisk(node)
+        shell_image.load(node.start())
+        for name in "abc":
+            node.docker("tag", SHELL, name)
+        for name in "abc":
+            disk.fill()
+            # While the old list is open, its space is not free for the daemon. The next fill takes it.
+            with open(node.data_root + "/image/references.json", "rb"):
+                node.docker("rmi", name)
+        os.remove(node.data_root + "/image/reserve")
+        disk.fill()
+        node.docker("image", "prune", "-af", status=1)
+        self.assertIn("No space left", node.stderr)
+        self.assertIn("prune: cannot remove kind=image", node.log())
+        node.kill()
+        self.assertEqual(node.start().docker("images", "--format", "{{.Repository}}:{{.Tag}}"), SHELL)
+
     def test_a_node_whose_disk_is_full_or_hangs_gets_no_new_tasks(self):
         manager, worker = self.lab.host().start(), self.lab.host()
         disk = OwnDisk(worker)
