@@ -76,6 +76,16 @@ std::string canary_words(const Service& service) {
   return service.has_canary() && !is_told ? "; " + canary::words(canary) : "";
 }
 
+std::string omitted_words(const std::vector<NodePtr>& nodes) {
+  if (nodes.empty()) return {};
+  const Node& node = *nodes.front();
+  const char* state = node.spec().availability() == NodeSpec::PAUSE ? "paused" : "drained";
+  if (node.status().state() == NodeStatus::DOWN) state = "down";
+  if (nodes.size() == 1) return fmt::format("; {} has no task because it is {}", object_name(node), state);
+  return fmt::format("; {} nodes that are not ready and active have no task, such as {}, which is {}", nodes.size(),
+                     object_name(node), state);
+}
+
 std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
   const Service& service = *standing.service;
   const std::string spec =
@@ -93,7 +103,7 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
                                              waiting_words(*standing.witness.task))
                                : "";
   return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + next +
-         paused_words(narrator, service) + canary_words(service);
+         omitted_words(standing.omitted) + paused_words(narrator, service) + canary_words(service);
 }
 
 std::string node_story(Narrator& narrator, const Node& node, const std::string& joined) {

@@ -49,6 +49,19 @@ KnownTask waiting_successor(const View& view, const Service& service) {
   return {};
 }
 
+std::vector<NodePtr> omitted_nodes(const View& view, const ServiceSpec& spec, const std::vector<TaskPtr>& tasks) {
+  std::set<std::string> served;
+  for (const TaskPtr& task : tasks)
+    if (plan::live(*task)) served.insert(task->node_id());
+  const plan::Constraints constraints{spec.task().placement()};
+  std::vector<NodePtr> omitted;
+  for (const NodePtr& node : view.nodes()) {
+    const bool is_out = node->status().state() == NodeStatus::DOWN || node->spec().availability() != NodeSpec::ACTIVE;
+    if (is_out && !served.contains(node->id()) && constraints.satisfied_by(*node)) omitted.push_back(node);
+  }
+  return omitted;
+}
+
 ServiceStanding standing_of(const View& view, const ServicePtr& service) {
   ServiceStanding standing{service, count_tasks(view, *service)};
   const ServiceSpec& spec = service->spec();
@@ -57,6 +70,7 @@ ServiceStanding standing_of(const View& view, const ServicePtr& service) {
     return standing;
   }
   const std::vector<TaskPtr> tasks = view.tasks_of_service(service->id());
+  if (spec.has_global()) standing.omitted = omitted_nodes(view, spec, tasks);
   std::vector<plan::TaskWithSpec> entries;
   for (const TaskPtr& task : tasks)
     if (task->job_iteration() == service->job_status().iteration()) entries.push_back({task.get(), nullptr});

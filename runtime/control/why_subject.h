@@ -18,6 +18,8 @@ struct ServiceStanding {
   ServiceCounts counts;
   Lack lack = Lack::none;
   KnownTask witness = {};  // without a lack: a successor that waits, if there is one
+  // Of a global service: nodes that meet its constraints, but have no task because they are not ready and active.
+  std::vector<NodePtr> omitted = {};
 };
 
 struct WhySubject {

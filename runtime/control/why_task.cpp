@@ -12,6 +12,7 @@
 namespace skein {
 namespace {
 
+constexpr const char* kNoCause = "; the cause was not recorded";
 constexpr const char* kOlderLeader =
     "A leader of a release before 0.3 made a decision about this task. It did not record causes, so nobody is named.";
 constexpr int kWaitsListed = 2;  // the last reasons for which it was held back
@@ -70,8 +71,7 @@ class TaskStory {
       return name_ + (plan::running(task_) ? " runs" : " is starting") + on_node() + cause + waited();
     }
     const bool is_held = !task_.status().error().empty();
-    return fmt::format("{} {}; it was created{}", name_, is_held ? waiting_words(task_) : "has no node yet",
-                       because(created_));
+    return fmt::format("{} {}{}", name_, is_held ? waiting_words(task_) : "has no node yet", creation_words());
   }
 
   std::string ended_sentence() {
@@ -80,7 +80,13 @@ class TaskStory {
       const EndWords words = end_words(task_.status(), node_);
       text = "it " + words.verb + words.detail;
     }
-    return name_ + text.substr(2) + "; it was created" + because(created_);
+    return name_ + text.substr(2) + creation_words();
+  }
+
+  std::string creation_words() {
+    if (!created_) return "; the log does not have the record of its creation";
+    const std::string cause = because(created_);
+    return cause == kNoCause ? "; the cause of its creation was not recorded" : "; it was created" + cause;
   }
 
   // " because root drained node2 at ...", or what is known instead.
@@ -88,7 +94,7 @@ class TaskStory {
     if (!decision) return "; the log does not have the record of that decision";
     if (!decision->origin().has_cause()) {
       narrator_.add_note(kOlderLeader);
-      return circumstances(*decision) + "; the cause was not recorded";
+      return circumstances(*decision) + kNoCause;
     }
     FoundCause cause = facts_.cause_of(*decision, task_.service_id(), &task_);
     std::string text = narrator_.main_clause(cause);

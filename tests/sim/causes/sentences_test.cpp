@@ -258,6 +258,26 @@ TEST_F(Sentences, ANodeThatJoinsGetsATaskOfAGlobalService) {
   EXPECT_EQ(say("agent", 0), "agent.node3 runs on node3 because node3 joined and became ready at T.");
 }
 
+TEST_F(Sentences, AGlobalServiceNamesTheNodesThatItOmits) {
+  set(2, NodeSpec::PAUSE);
+  create("agent", 0, [](ServiceSpec& spec) { spec.mutable_global(); });
+  create("zoned", 0, [](ServiceSpec& spec) { in_zone(spec), spec.mutable_global(); });
+  set(1, NodeSpec::PAUSE);  // its task stays
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("; node2 has no task because it is paused."));
+  EXPECT_THAT(say(control::SERVICES, "zoned"), Not(HasSubstr("paused")));
+  set(1, NodeSpec::DRAIN);
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("; 2 nodes that are not ready and active have no task"));
+  set(2, NodeSpec::ACTIVE);
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("; node1 has no task because it is drained."));
+}
+
+TEST_F(Sentences, ATaskOfAnOlderLeaderSaysWhichCauseIsMissing) {
+  create("waits", 1, in_zone);
+  rewrite([](Record& record) { record.mutable_origin()->clear_cause(); });
+  EXPECT_THAT(why_in_other(control::TASKS, cluster_.newest("waits", 1)->id()).explanation.sentence(),
+              HasSubstr("nodes); the cause of its creation was not recorded."));
+}
+
 TEST_F(Sentences, AFailedUpdateIsRolledBackOrPaused) {
   for (const auto& host : cluster_.swarm.hosts()) host->executor.missing_image = "missing:1";
   const auto missing = [](ServiceSpec& spec) { spec.mutable_task()->mutable_container()->set_image("missing:1"); };
