@@ -21,8 +21,6 @@ namespace {
 
 constexpr int kReportsPerMessage = 1000;
 constexpr std::int64_t kTicks = 10;  // in a period, at which heartbeats are sent
-// After a leader has taken the request. By default, another leader would count this node as down after 30 s.
-constexpr std::int64_t kWelcomeTime_ns = 20'000'000'000;
 
 using Phase = SessionState::Phase;
 using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems)>>;
@@ -88,6 +86,7 @@ void ask_next(SessionSelf self) {
   SessionState& state = self->state;
   const auto sink = std::make_shared<ManagerMessageSink>(SessionActor{self}, ++state.attempt);
   state.phase = Phase::asking;
+  state.is_taken = false;
   if (state.endpoint && !std::exchange(state.endpoint_asked, true)) {
     state.addr.clear();
     state.to_manager = state.endpoint->attend(state.args.node_id, sink);
@@ -351,7 +350,7 @@ void on_message(SessionSelf self, const FromManager& from) {
         state.args.entry->apply({from.message, &message.routes()});
       return;
     default:  // empty: the leader has taken the request; or of a later version
-      if (state.phase == Phase::asking) arm(self, kWelcomeTime_ns);
+      if (state.phase == Phase::asking && !std::exchange(state.is_taken, true)) arm(self, plan::kHeartbeatDefault_ns);
   }
 }
 
@@ -364,14 +363,24 @@ void report_missing_leader(SessionSelf self) {
   state.args.on_news(news);
 }
 
+// A leader that is behind answers heartbeats before its welcome, too. Another request would only add to its work.
+void await_welcome(SessionSelf self) {
+  SessionState& state = self->state;
+  if (state.is_taken) state.last_refusal = "the leader is too busy to open a session";
+  report_missing_leader(self);
+  if (!state.is_taken || ++state.unanswered > kUnansweredMax) return look_again(self, "no answer");
+  put(self, [](wire::FromAgent& message) { message.mutable_heartbeat(); });
+  arm(self, plan::kHeartbeatDefault_ns);
+}
+
 void on_tick(SessionSelf self, SessionTick tick) {
   if (tick.timer != self->state.timer) return;
-  if (self->state.phase == Phase::resting || self->state.phase == Phase::asking) report_missing_leader(self);
   switch (self->state.phase) {
     case Phase::resting:
+      report_missing_leader(self);
       return ask_next(self);
     case Phase::asking:
-      return look_again(self, "no answer");
+      return await_welcome(self);
     case Phase::attending:
       return heartbeat(self);
     case Phase::removed:

@@ -39,6 +39,7 @@ struct SessionState {
   Term term;  // the highest a leader has welcomed us in
   std::int64_t period_ns = plan::kHeartbeatDefault_ns;
   int unanswered = 0;
+  bool is_taken = false;         // while asking: a leader has taken the request, and its welcome is to come
   plan::HeldDigests held_tasks;  // of what the mesh has got
   std::optional<AgentLogRelay> logs;
   std::optional<NodeWatch> watch;

@@ -183,7 +183,7 @@ void LeaderActors::start_node(const NodePtr& node, std::vector<TaskForNode> task
   node_actors_[node->id()] =
       spawn_node(parent_, {node, std::move(tasks), facts_, args_.restart_grace_ns, args_.log, args_.world,
                            NodeRouter{args_.self}, networks_actor_, term_, read_, hung_up, watch_, catalog_, unheard,
-                           VolumeListener{scheduler_}, routes_});
+                           VolumeListener{scheduler_}, routes_, args_.self});
   if (self) caf::anon_send(args_.agent, LookForLeader{term_});
 }
 

@@ -157,6 +157,7 @@ void on_tasks_read(Self self, NodeTasksRead read) {
 void start(Self self, const NodeArgs& args) {
   NodeState& state = self->state;
   state.args = args;
+  state.started_ns = steady_ns(self);
   state.writer.emplace(args.log, args.world, args.node);
   drain_again(self, state.args.tasks);
   state.assigned.emplace(args.world, state.args.tasks);
@@ -188,18 +189,16 @@ FullNodeActor::behavior_type node_behavior(Self self, const NodeArgs& args) {
       [self](FlushAssignments) { flush(self); },
       [self](const Attends& attends) { with_tasks(self, [self, attends] { attend(self, attends); }); },
       [self](const NodeSaid& said) {
-        const bool awaited = self->state.passivation.has_waiting() || said.message->has_reports();
-        awaited ? with_tasks(self, [self, said] { on_said(self, said); }) : on_said(self, said);
+        auto act = [self, said] { on_said(self, said); };
+        said.message->has_reports() ? with_tasks(self, std::move(act)) : in_order(self, std::move(act));
       },
-      [self](const NodeHungUp& hung_up) {
-        if (!self->state.passivation.has_waiting()) return on_hung_up(self, hung_up);
-        with_tasks(self, [self, hung_up] { on_hung_up(self, hung_up); });
-      },
+      [self](const NodeHungUp& hung_up) { in_order(self, [self, hung_up] { on_hung_up(self, hung_up); }); },
       [self](const SwarmChanged& changed) { on_facts(self, changed); },
       [self](MakeRoom) { with_tasks(self, [self] { make_room(self, false); }); },
       [self](const TaskDrained& drained) { on_drained(self, drained); },
       [self](const NetworksTold& told) { on_networks(self, told); },
       [self](LookAtNode now) { look(self, now); },
+      [self](JudgeNode then) { in_order(self, [self, then] { judge(self, then); }); },
       [self](const ReportRefused& refused) { on_refused(self, refused); },
       [self](SpendBudget) { with_tasks(self, [self] { spend(self); }); },
       [self](const WatchOrder& order) {

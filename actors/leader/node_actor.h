@@ -12,6 +12,7 @@
 //              SwarmChanged         managers, roots or the heartbeat's period; told to the agent
 //              FlushAssignments     from itself: changes have gathered, send them
 //              LookAtNode           from itself: it may be down, or down for so long that its tasks are given up
+//              JudgeNode            likewise, behind all that its agent had sent by then
 //              ReportRefused        from a task's decision: the log could not take it, try again
 //              WatchOrder           from the watch actor: which machines its agent is to watch
 //              MachineVerdict       likewise: its own machine is silent, answers again, or is gone for good
@@ -24,11 +25,10 @@
 // sends        NodeListens, AwaitRound, NodeIsTrue, DrainTask to the networks actor;
 //              NodeStands, NodesFound to the watch actor;
 //              FollowCatalog, CatalogReported to the catalog actor; NodeKeepsVolumes, VolumesReported to the scheduler;
-//              AskTask, and Submit of accesses, to leadership; Propose to the log
+//              AskTask, Resume, and Submit of accesses, to leadership; Propose to the log
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
 // at rest      after kPassivateAfter without a change it lets go of its tasks, and reads them from the View when
-// something
-//              stirs it; heartbeats do not
+//              it needs them; heartbeats do not
 // invariants   at most one session; the agent gets one complete set first, then changes, in log order; reports about
 //              tasks of other nodes are dropped; only changed verdicts enter the log, never heartbeats
 #pragma once
@@ -69,6 +69,7 @@ struct NodeArgs {
   bool unheard = false;  // since the swarm was begun anew: Unknown until it is heard of
   VolumeListener volumes = {};
   RoutesActor routes = {};
+  LeadershipActor leadership = {};  // whose mailbox the messages of its agent pass
 };
 
 NodeActor spawn_node(caf::local_actor& parent, NodeArgs args);

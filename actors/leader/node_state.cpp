@@ -12,6 +12,8 @@
 namespace skein::node_actor {
 
 constexpr std::int64_t kOrphanRetry_ns = 60'000'000'000;
+// A session begins with all tasks of the node, so a new actor keeps them for that long instead of reading them again.
+constexpr std::int64_t kFirstSession_ns = 18'000'000'000;
 constexpr const char* kSilentMachine = "machine does not answer";
 
 // ---- passivation ---------------------------------------------------------------------------------------------------
@@ -42,7 +44,9 @@ void passivate_if_quiet(Self self, const PassivateNodeIfQuiet& quiet) {
   NodeState& state = self->state;
   const bool is_quiet = state.passivation.end_look(quiet.activity);
   if (state.passivation.is_passive() || state.removed) return;
-  if (!is_quiet || !state.draining.empty() || state.assigned->has_news()) return queue_passivation(self);
+  const bool awaits_session = state.session == 0 && steady_ns(self) - state.started_ns < kFirstSession_ns;
+  if (!is_quiet || awaits_session || !state.draining.empty() || state.assigned->has_news())
+    return queue_passivation(self);
   state.has_live_tasks = state.assigned->any_live();
   state.assigned->let_go();
   state.passivation.passivate();
@@ -165,15 +169,25 @@ void look(Self self, LookAtNode look) {
   if (look.timer == 0) return settle_status(self);
   if (look.timer != state.timer) return;
   state.look_at_ns = 0;
-  if (const auto verdict = state.liveness->look(steady_ns(self))) {
-    hang_up(self, {Errc::unavailable, verdict->message});
-    conclude(self, *verdict);
-  } else if (const std::int64_t due = give_up_at_ns(self); due != 0 && due <= steady_ns(self)) {
+  if (const std::int64_t due = state.liveness->look_at_ns(); due != 0 && due <= steady_ns(self)) {
+    // A heartbeat or a request for a session may wait in leadership's mailbox.
+    const auto send_back = [me = FullNodeActor{self}, now = JudgeNode{steady_ns(self)}] { caf::anon_send(me, now); };
+    return self->send(state.args.leadership, Resume{state.args.term, send_back});
+  }
+  if (const std::int64_t due = give_up_at_ns(self); due != 0 && due <= steady_ns(self)) {
     state.gave_up_ns = steady_ns(self);
     with_tasks(self, [self] {
       give_up_tasks(self, "node was down for 24 hours",
                     {Cause::NODE_DOWN, node_of(self).id(), 0, node_of(self).revision()});
     });
+  }
+  arm(self);
+}
+
+void judge(Self self, JudgeNode judge) {
+  if (const auto verdict = self->state.liveness->look(judge.at_ns)) {
+    hang_up(self, {Errc::unavailable, verdict->message});
+    conclude(self, *verdict);
   }
   arm(self);
 }

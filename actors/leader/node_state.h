@@ -30,6 +30,16 @@ namespace skein::node_actor {
 
 inline constexpr std::chrono::seconds kRefusedRetry{1};  // before a retry when the log refused a record (full disk)
 
+struct JudgeNode {
+  std::int64_t at_ns = 0;  // steady; the messages that had reached this manager by then come before this one
+};
+
+}  // namespace skein::node_actor
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::node_actor::JudgeNode)
+
+namespace skein::node_actor {
+
 struct NodeState {
   static inline const char* name = "node";
   ~NodeState() {
@@ -63,12 +73,14 @@ struct NodeState {
   bool removed = false;
   std::uint64_t timer = 0;      // number of the current timer; older ones are ignored
   std::int64_t look_at_ns = 0;  // when it fires; 0: none is armed
+  std::int64_t started_ns = 0;  // steady
   std::int64_t gave_up_ns = 0;  // when its tasks were last given up; 0: never
 };
 
 // Adds the messages that only the actor itself, the watch actor and the catalog actor send.
-using FullNodeActor = NodeActor::extend_with<serves<void(WatchOrder), void(MachineVerdict), void(OthersArrive),
-                                                    void(SpendBudget), void(CatalogTold), void(AccessesWritten)>>;
+using FullNodeActor =
+    NodeActor::extend_with<serves<void(WatchOrder), void(MachineVerdict), void(OthersArrive), void(SpendBudget),
+                                  void(JudgeNode), void(CatalogTold), void(AccessesWritten)>>;
 using Self = FullNodeActor::stateful_pointer<NodeState>;
 
 inline const Node& node_of(Self self) { return *self->state.writer->state(); }
@@ -88,6 +100,12 @@ void with_tasks(Self self, Act act) {
   if (reads) read_tasks(self);
 }
 
+// For what needs no tasks, but must not overtake requests that wait for them.
+template <class Act>
+void in_order(Self self, Act act) {
+  self->state.passivation.has_waiting() ? with_tasks(self, std::move(act)) : act();
+}
+
 using DecideNode = std::function<Result<Decision>(const Node&, const DecideContext&)>;
 void decide_self(Self self, DecideNode decide, const std::string& principal, Reply reply);
 
@@ -99,6 +117,7 @@ void give_up_tasks(Self self, const char* why, const plan::Grounds& grounds);
 plan::LivenessRules rules_of(const NodeArgs& args);
 void arm(Self self);
 void look(Self self, LookAtNode look);
+void judge(Self self, JudgeNode judge);
 void stand(Self self);  // reports changes to the watch actor
 void on_machine(Self self, const MachineVerdict& machine);
 

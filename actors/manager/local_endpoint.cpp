@@ -2,18 +2,41 @@
 
 #include <atomic>
 #include <caf/send.hpp>
+#include <functional>
 
 #include "actors/plan/node/swarm_news.h"
 
 namespace skein {
 namespace {
 
+bool is_leading(const std::shared_ptr<PeerTable>& table, const std::string& node_id) {
+  return table && table->now()->leader == node_id;
+}
+
+// Answers a heartbeat in place of a node's actor. The log actor does it: it never waits for other actors, and if it is
+// stuck itself, the agent has to look for the next leader.
+std::function<void()> heartbeat_answer(const ManagerHandles& manager, const ToAgentSink& answers) {
+  const auto answer = [table = manager.table, id = manager.node_id, session = std::weak_ptr{answers}] {
+    const ToAgentSink agent = session.lock();
+    if (!agent || !is_leading(table, id)) return;
+    auto message = std::make_shared<wire::ToAgent>();
+    message->mutable_heartbeat();
+    agent->put(std::move(message));
+  };
+  return [log = manager.log_actor, answer] { caf::anon_send(log, DoneBeside{answer}); };
+}
+
 // What an agent says in one session, as messages to leadership, which knows the node's actor.
 class AgentMessageSink final : public Sink<wire::FromAgent> {
  public:
-  AgentMessageSink(LeadershipActor leadership, std::string node_id, std::uint64_t session)
-      : leadership_{std::move(leadership)}, node_id_{std::move(node_id)}, session_{session} {}
+  AgentMessageSink(LeadershipActor leadership, std::string node_id, std::uint64_t session, std::function<void()> answer)
+      : leadership_{std::move(leadership)},
+        node_id_{std::move(node_id)},
+        session_{session},
+        answer_{std::move(answer)} {}
   void put(std::shared_ptr<const wire::FromAgent> message) override {
+    if (message->has_heartbeat() && !unhandled_.expired()) answer_();
+    if (message->has_heartbeat() || message->has_hello()) unhandled_ = message;
     caf::anon_send(leadership_, NodeSaid{node_id_, session_, std::move(message)});
   }
   void end(const Refusal& why) override { caf::anon_send(leadership_, NodeHungUp{node_id_, session_, why}); }
@@ -22,6 +45,9 @@ class AgentMessageSink final : public Sink<wire::FromAgent> {
   const LeadershipActor leadership_;
   const std::string node_id_;
   const std::uint64_t session_;
+  const std::function<void()> answer_;
+  // The last hello or heartbeat, until the actors have released it. Those are put one at a time.
+  std::weak_ptr<const wire::FromAgent> unhandled_;
 };
 
 // Says where the managers are, and which of them leads as far as this one knows; after a forced new cluster has left it
@@ -61,12 +87,12 @@ class LocalEndpoint final : public ManagerEndpoint {
   FromAgentSink attend(const std::string& node_id, ToAgentSink answers) override {
     const std::uint64_t session = ++sessions_;
     // An empty message asks the agent to wait. It is sent here, because the actors of a new leader may be far behind.
-    if (manager_.table && manager_.table->now()->leader == manager_.node_id)
-      answers->put(std::make_shared<const wire::ToAgent>());
+    if (is_leading(manager_.table, manager_.node_id)) answers->put(std::make_shared<const wire::ToAgent>());
     caf::anon_send(manager_.leadership,
                    Attends{node_id, session, answers,
                            [view = manager_.view, table = manager_.table, answers] { refer(view, table, answers); }});
-    return std::make_shared<AgentMessageSink>(manager_.leadership, node_id, session);
+    return std::make_shared<AgentMessageSink>(manager_.leadership, node_id, session,
+                                              heartbeat_answer(manager_, answers));
   }
 
   std::string other_leader() const override {

@@ -28,7 +28,7 @@ struct StandNow {  // the leader is gone: time to try for the lead
   std::uint64_t generation = 0;
   Term since;  // in which that was planned
 };
-struct DoneBeside {  // work on the disk's second thread: what follows here
+struct DoneBeside {  // what follows here after work on another thread, such as the disk's second
   std::function<void()> then;
 };
 struct LogBegins {  // from the retention actor

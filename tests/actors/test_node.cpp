@@ -67,15 +67,17 @@ void TestNode::start() {
   view = actors.root(
       spawn_view(actors.system(), {std::move(folded), kNodeId, disk_.get(), signal_.get(), leadership, give_up}));
   forwarder = actors.root(spawn_forwarder(actors.system(), {kNodeId, leadership, view, nullptr, table_}));
+  start_log(applied);
   ManagerHandles manager;  // as far as its endpoint needs them
   manager.node_id = kNodeId;
   manager.table = table_;
+  manager.log_actor = log_actor;
   manager.view = view;
   manager.leadership = leadership;
   manager.forwarder = forwarder;
   endpoint = make_endpoint(std::move(manager), nullptr);
   caf::anon_send(session, EndpointChanged{endpoint});
-  start_log(applied);
+  actors.run();
 }
 
 void TestNode::start_log(LogIndex applied) {
@@ -89,7 +91,6 @@ void TestNode::start_log(LogIndex applied) {
   log_actor = actors.root(
       spawn_log(actors.system(), {config, *recovered, &log, disk_.get(), nullptr, table_, view, world_, &cluster_clock_,
                                   0, kLogLevel, [this](const Refusal& refusal) { given_up.push_back(refusal); }}));
-  actors.run();
 }
 
 void TestNode::stop() {
@@ -121,6 +122,7 @@ void TestNode::regain_lead() {
   LogIndex applied;
   read([&](const View& state) { applied = state.index(); });
   start_log(applied);
+  actors.run();
 }
 
 Told TestNode::submit(Command command) {

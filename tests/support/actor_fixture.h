@@ -12,12 +12,15 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/atom.hpp>
 #include <caf/exit_reason.hpp>
+#include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -66,8 +69,13 @@ class ActorFixture {
         const auto chosen = static_cast<std::ptrdiff_t>(rng_->below(scheduler_.jobs.size()));
         std::rotate(scheduler_.jobs.begin(), scheduler_.jobs.begin() + chosen, scheduler_.jobs.begin() + chosen + 1);
       }
-      scheduler_.run_once();
+      if (!set_aside_next()) scheduler_.run_once();
     }
+  }
+  // Actors with these names get no turn until the next call, as on a machine that is overloaded.
+  void hold(std::set<std::string> names) {
+    held_names_ = std::move(names);
+    for (caf::resumable* job : std::exchange(held_, {})) scheduler_.jobs.push_back(job);
   }
   // Timers fire in their time, in slices: what a handler arms is seen by the next slice.
   void pass(std::chrono::milliseconds time, std::chrono::milliseconds slice = std::chrono::milliseconds{10}) {
@@ -81,6 +89,7 @@ class ActorFixture {
   std::size_t actors() { return system_.registry().running() - before_; }
 
   void end_all() {
+    hold({});
     for (; !enders_.empty(); enders_.pop_back()) enders_.back()();
     run();
     scheduler_.clock().cancel_all();
@@ -98,6 +107,16 @@ class ActorFixture {
     }
   };
 
+  bool set_aside_next() {
+    auto* const actor = held_names_.empty() ? nullptr : dynamic_cast<caf::scheduled_actor*>(scheduler_.jobs.front());
+    if (actor == nullptr || !held_names_.contains(actor->name())) return false;
+    held_.push_back(actor);
+    scheduler_.jobs.pop_front();
+    return true;
+  }
+
+  std::set<std::string> held_names_;
+  std::vector<caf::resumable*> held_;
   Config config_;
   caf::actor_system system_{config_};
   caf::scheduler::test_coordinator& scheduler_ = static_cast<caf::scheduler::test_coordinator&>(system_.scheduler());

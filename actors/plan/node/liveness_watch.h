@@ -3,7 +3,7 @@
 // The nodes that can watch form a ring, in the order of their ids. The kWatchers nodes after a machine watch it; all
 // nodes watch the leader's. So a node's work does not grow with the swarm, and the leader's daemon has none while all
 // answer. If a node reports a silent machine, the leader asks more nodes (liveness_suspect.h). Nodes of older releases
-// cannot watch and are not watched: only missed heartbeats count for them.
+// cannot watch and are not watched once they have a session: only missed heartbeats count for them.
 //
 // The caller passes events, then takes orders for nodes and verdicts about machines. Pure: the caller passes the time,
 // from a monotonic clock.
@@ -28,7 +28,7 @@ std::string watch_address(const Node& node);
 struct WatchedNode {
   std::string addr;      // where to probe its machine, host:port; empty: nowhere
   bool down = false;     // as the log says
-  bool watches = false;  // its agent can watch machines
+  bool watches = false;  // its agent can watch machines; assumed before its first session
   bool attends = false;  // it has a session
   bool operator==(const WatchedNode&) const = default;
 };
