@@ -23,15 +23,15 @@ bool is_on_lost_node(const View& view, const Task& task) {
 
 std::pair<Lack, const Task*> lack_in(const View& view, const plan::Slot& slot, bool is_job) {
   const Task* live = nullptr;
-  const Task* failed = nullptr;  // the newest task that has ended, if it did so by itself
-  bool has_ended = false;
+  const Task* failed = nullptr;  // the newest task that has ended or is to stop, if it ended by itself
+  bool has_former = false;
   for (const plan::TaskWithSpec& entry : slot.tasks) {
     const Task& task = *entry.task;
     if (task.desired() == TASK_REMOVE) continue;
     if (plan::running(task) && !is_on_lost_node(view, task)) return {Lack::none, nullptr};
     if (is_job && task.status().state() == TASK_COMPLETE) return {Lack::none, nullptr};
     if (plan::live(task) && live == nullptr) live = &task;
-    if (plan::ended(task) && !std::exchange(has_ended, true) && plan::ended_by_itself(task)) failed = &task;
+    if (!plan::live(task) && !std::exchange(has_former, true) && plan::ended_by_itself(task)) failed = &task;
   }
   if (live == nullptr && failed == nullptr) return {Lack::none, nullptr};
   if (live == nullptr) return {plan::wanted(*failed) ? Lack::restarts : Lack::not_restarted, failed};
@@ -42,9 +42,10 @@ std::pair<Lack, const Task*> lack_in(const View& view, const plan::Slot& slot, b
 }
 
 // A task that waits although the one that it replaces still runs.
-KnownTask waiting_successor(const View& view, const Service& service) {
-  for (const TaskPtr& task : view.tasks_on_node({}))
-    if (task->service_id() == service.id() && plan::live(*task) && !task->status().error().empty())
+KnownTask waiting_successor(const View& view, const Service& service, const std::vector<TaskPtr>& among) {
+  for (const TaskPtr& task : among)
+    if (task->service_id() == service.id() && plan::live(*task) && task->status().state() < TASK_ASSIGNED &&
+        !task->status().error().empty())
       return {task, view.spec_of(*task)};
   return {};
 }
@@ -66,14 +67,17 @@ ServiceStanding standing_of(const View& view, const ServicePtr& service) {
   ServiceStanding standing{service, count_tasks(view, *service)};
   const ServiceSpec& spec = service->spec();
   if (spec.has_replicated() && standing.counts.running >= standing.counts.desired) {
-    standing.witness = waiting_successor(view, *service);
+    standing.witness = waiting_successor(view, *service, view.tasks_on_node({}));
     return standing;
   }
   const std::vector<TaskPtr> tasks = view.tasks_of_service(service->id());
   if (spec.has_global()) standing.omitted = omitted_nodes(view, spec, tasks);
+  std::set<std::string> omitted_ids;  // no task is missing there
+  for (const NodePtr& node : standing.omitted) omitted_ids.insert(node->id());
   std::vector<plan::TaskWithSpec> entries;
   for (const TaskPtr& task : tasks)
-    if (task->job_iteration() == service->job_status().iteration()) entries.push_back({task.get(), nullptr});
+    if (task->job_iteration() == service->job_status().iteration() && !omitted_ids.contains(task->node_id()))
+      entries.push_back({task.get(), nullptr});
   for (const plan::Slot& slot : plan::group_by_slot(*service, entries)) {
     const auto [lack, task] = lack_in(view, slot, service::is_job(spec));
     if (lack >= standing.lack) continue;
@@ -82,6 +86,7 @@ ServiceStanding standing_of(const View& view, const ServicePtr& service) {
   }
   if (standing.lack != Lack::none || service::is_job(spec)) return standing;
   if (spec.has_replicated()) standing.lack = Lack::no_task;
+  if (spec.has_global()) standing.witness = waiting_successor(view, *service, tasks);
   if (spec.has_global() && standing.counts.desired == 0) {
     const plan::Constraints constraints{spec.task().placement()};
     const auto is_eligible = [&](const NodePtr& node) {
@@ -111,6 +116,7 @@ Result<WhySubject> task_subject(const View& view, const std::string& typed) {
   const Task& task = **found;
   WhySubject subject = subject_for(view, Aggregate::task, task);
   subject.task = {*found, view.spec_of(task)};
+  subject.is_on_lost_node = is_on_lost_node(view, task);
   subject.name = task_name(task, subject.task.spec ? subject.task.spec->spec().name() : task.service_id());
   subject.known.push_back(task.spec_version());
   subject.related.insert(task.service_id());

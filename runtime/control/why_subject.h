@@ -33,6 +33,7 @@ struct WhySubject {
   std::vector<std::uint64_t> removals = {};  // the record that removed it; of a stack, those of its parts
 
   KnownTask task = {};
+  bool is_on_lost_node = false;  // that task
   NodePtr node = {};
   std::vector<ServiceStanding> services = {};  // itself, or those of the stack
   std::vector<std::string> users = {};         // the services that use a secret, config or network, by name

@@ -30,6 +30,7 @@ class TaskStory {
         known_{subject.task},
         task_{*subject.task.task},
         life_{life},
+        is_on_lost_node_{subject.is_on_lost_node},
         name_{facts_.name_of(known_)},
         node_{task_.node_id().empty() ? "" : facts_.name_of(Aggregate::node, task_.node_id())} {}
 
@@ -68,7 +69,8 @@ class TaskStory {
     if (task_.status().state() == TASK_ORPHANED) return name_ + " was given up" + on_node() + because(ended_);
     if (task_.status().state() >= TASK_ASSIGNED) {
       const std::string cause = because(created_);
-      return name_ + (plan::running(task_) ? " runs" : " is starting") + on_node() + cause + waited();
+      return name_ + (plan::running(task_) ? " runs" : " is starting") + on_node() + cause + waited() +
+             lost_node_words();
     }
     const bool is_held = !task_.status().error().empty();
     return fmt::format("{} {}{}", name_, is_held ? waiting_words(task_) : "has no node yet", creation_words());
@@ -81,6 +83,10 @@ class TaskStory {
       text = "it " + words.verb + words.detail;
     }
     return name_ + text.substr(2) + creation_words();
+  }
+
+  std::string lost_node_words() const {
+    return is_on_lost_node_ ? "; that is its last known state, as " + node_ + " is down" : "";
   }
 
   std::string creation_words() {
@@ -183,6 +189,7 @@ class TaskStory {
   const KnownTask& known_;
   const Task& task_;
   const WhyLife& life_;
+  const bool is_on_lost_node_;
   const std::string name_, node_;
   RecordPtr created_, stopped_, ended_;
   KnownTask before_;  // the task that it replaces, when it was created

@@ -271,6 +271,34 @@ TEST_F(Sentences, AGlobalServiceNamesTheNodesThatItOmits) {
   EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("; node1 has no task because it is drained."));
 }
 
+TEST_F(Sentences, AFailureOnAnOmittedNodeIsNoCauseOfAMissingTask) {
+  create("agent", 0, [](ServiceSpec& spec) { in_zone(spec), spec.mutable_global(); });
+  const auto add_zone = [](NodeSpec& spec) { set_label(*spec.mutable_labels(), "zone", "a"); };
+  cluster_.done("bob", cluster_.update_node(cluster_.id(2), add_zone));
+  cluster_.settle();
+  set(2, NodeSpec::PAUSE);
+  cluster_.swarm.host(2).executor.exit(cluster_.newest("agent", 0)->id(), 3);
+  cluster_.done("bob", cluster_.update_node(cluster_.id(1), add_zone));
+  EXPECT_EQ(say(control::SERVICES, "agent"),
+            "agent runs 1 of 1 tasks, with the spec that it got when alice created it at T (ticket of alice); node2 "
+            "has no task because it is paused.");
+}
+
+TEST_F(Sentences, AGlobalServiceSaysThatItsUpdateWaits) {
+  set(1, NodeSpec::DRAIN);
+  create("agent", 0, [](ServiceSpec& spec) { spec.mutable_global(); });
+  set(2, NodeSpec::PAUSE);
+  cluster_.done("bob", cluster_.update("agent", [](ServiceSpec& spec) { spec.mutable_task()->set_force_update(1); }));
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("; the next task of agent.node2 waits for a node: "));
+}
+
+TEST_F(Sentences, ATaskSaysThatItsNodeIsDown) {
+  create_on_worker(labelled("skein.failover-after", "1h"));
+  cluster_.swarm.host(2).kill();
+  cluster_.swarm.pass(std::chrono::seconds{30});
+  EXPECT_THAT(say("db"), HasSubstr("; that is its last known state, as node2 is down."));
+}
+
 TEST_F(Sentences, ATaskOfAnOlderLeaderSaysWhichCauseIsMissing) {
   create("waits", 1, in_zone);
   rewrite([](Record& record) { record.mutable_origin()->clear_cause(); });
