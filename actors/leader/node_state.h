@@ -34,12 +34,6 @@ struct JudgeNode {
   std::int64_t at_ns = 0;  // steady; the messages that had reached this manager by then come before this one
 };
 
-}  // namespace skein::node_actor
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::node_actor::JudgeNode)
-
-namespace skein::node_actor {
-
 struct NodeState {
   static inline const char* name = "node";
   ~NodeState() {
@@ -134,3 +128,5 @@ void on_written(Self self, const AccessesWritten& written);
 void spend(Self self);  // handles what its agent sent and the budget held back
 
 }  // namespace skein::node_actor
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::node_actor::JudgeNode)
