@@ -180,8 +180,10 @@ std::uint64_t start_time_of(pid_t pid) {
   if (name_end == std::string::npos) return 0;
   std::istringstream fields{line.substr(name_end + 1)};
   std::string field;
-  for (int n = 3; n <= 22 && fields >> field; ++n) {  // proc(5): field 3 is the state, field 22 the start time
-    if (n == 3 && (field == "Z" || field == "X")) return 0;
+  bool has_main_thread = true;                        // after its pthread_exit(), the others go on
+  for (int n = 3; n <= 22 && fields >> field; ++n) {  // proc(5): 3 is the state, 20 the threads, 22 the start time
+    if (n == 3) has_main_thread = field != "Z" && field != "X";
+    if (n == 20 && !has_main_thread && (field == "1" || field == "0")) return 0;
   }
   return std::strtoull(field.c_str(), nullptr, 10);
 }
