@@ -43,9 +43,12 @@ class CrunLive final : public LiveContainers {
   std::string layer_files(const std::string& container) const override;
   std::uint64_t written_bytes(const std::string& container) const override;
   void stop(const Container& container, const StopOrder& order);  // REQUIRES that it runs
-  void go_on(const Container& container);                         // if it is paused
+  bool kill(const Container& container);                          // false: it had ended
 
  private:
+  bool send(const Container& container, int signal_number);  // likewise
+  void go_on(const Container& container);                    // if it is paused
+  Result<void> freeze(const Container& container);
   bool has_frozen_volume(const Container& container) const;
   Result<std::string> directory_of(const std::string& typed) const;
   Result<Container> running(const std::string& typed) const;  // conflict: "container x is not running"

@@ -99,7 +99,7 @@ Container CrunExecutor::Core::ended(Container container) {
   close_output(container);  // before anybody sees the end, and stops following the log
   const auto code = crun_.exit_code(record.id, container.dir);
   if (!code) {
-    signal_process(container.init, SIGKILL);
+    live_.kill(container);
     record.error = "the container's monitor was lost; the container has been killed";
     spdlog::error("containers: container failed container={} error={:?}", record.id, record.error);
   }
@@ -173,8 +173,7 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   if (!container) return ContainerInfo{};
   if (volumes == AnonymousVolumes::kept) container->anonymous_volumes.clear();
   if (container->has_processes()) {
-    signal_process(container->init, SIGKILL);
-    live_.go_on(*container);
+    live_.kill(*container);
     wait_for_end(*container);
     settle(task, container->monitor);
   }

@@ -116,6 +116,11 @@ bool Cgroups::is_frozen(const std::string& container_id) const {
   return read(container_id, "freezer", "freezer.state").value_or("").starts_with("FROZEN");
 }
 
+bool Cgroups::is_thawed(const std::string& container_id) const {
+  const char* const file = mode_ == CgroupMode::v2 ? "cgroup.freeze" : "freezer.self_freezing";
+  return !read(container_id, "freezer", file).value_or("").starts_with('1');
+}
+
 Result<void> Cgroups::freeze(const std::string& container_id, bool frozen) const {
   const bool unified = mode_ == CgroupMode::v2;
   const std::string file = dir("freezer", path_of(container_id)) + (unified ? "/cgroup.freeze" : "/freezer.state");

@@ -1,0 +1,19 @@
+// Kills a container that may be frozen: with cgroups v1, a frozen process does not act on SIGKILL.
+//
+// A kill signals and then looks for a freeze; a pause freezes and then asks is_killed(). So one of two that run at the
+// same time sees the other. Threads: any.
+#pragma once
+#include <string>
+
+#include "runtime/containers/processes/cgroups.h"
+#include "runtime/system/process.h"
+
+namespace skein {
+
+// No frozen process runs its program again. Returns false if `init`, the first process, had ended.
+bool kill_container(const Cgroups& cgroups, const std::string& container_id, const ProcessName& init);
+
+// Whether the process has got SIGKILL, or has ended.
+bool is_killed(const ProcessName& process);
+
+}  // namespace skein
