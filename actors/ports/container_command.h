@@ -115,6 +115,8 @@ inline Refusal not_removable(const std::string& name, const std::string& state) 
                               ": stop the container before removing or force remove"};
 }
 
+inline Refusal not_killed() { return {Errc::fault, "tried to kill container, but did not receive an exit event"}; }
+
 using CommandNumber = std::uint64_t;  // 0: the lifecycle's own work
 
 }  // namespace skein

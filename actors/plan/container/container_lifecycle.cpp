@@ -167,7 +167,7 @@ bool ContainerLifecycle::expire_wait(std::int64_t now) {
   if (due->command.kind == Kind::remove)
     queue_.push_front(*due);
   else
-    answer(due->number, ContainerOutcome{});
+    answer(due->number, not_killed());
   ending_.erase(due);
   return true;
 }

@@ -35,7 +35,7 @@ Result<Response> kill(const ApiContext& context, const Request& request) {
   const bool stops = signal == SIGKILL || signal == stop_signal_of(context, *container);
   const PendingCommand killing{context, *container, {.kind = LiveCommand::kill, .signal = signal, .stops = stops}};
   if (is_standalone(*container)) return no_content(killing.wait());
-  return no_content(killing.wait_for(kTaskKillTime).value_or(ContainerOutcome{}));
+  return no_content(killing.wait_for(kTaskKillTime).value_or(not_killed()));
 }
 
 // "t" in seconds, below 0: for ever; "signal". What is not said is the container's own.

@@ -149,6 +149,7 @@ void ContainerSimulation::check_answer(const Asked& asked, const Result<Containe
     require(container.ends > asked.ends, key, "an earlier exit was reported as the next one");
   if (kind == Kind::wait_exit)
     require(container.has_unfinished_end || container.facts.exit_code == outcome->exit_code, key, "a wrong exit code");
+  if (kind == Kind::kill && asked.command.signal == SIGKILL) require(!runs, key, "reported as killed, but it runs");
   if (kind == Kind::stop) {
     require(!runs, key, "reported as stopped, but it runs");
     if (!outcome->is_unchanged && !asked.is_contested) promises_[key].stays_stopped = true;
