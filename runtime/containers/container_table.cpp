@@ -103,6 +103,7 @@ void ContainerTable::erase(const std::string& task_id) {
     const MutexLock lock{mutex_};
     by_task_.erase(task_id);
     paused_.erase(task_id);
+    pauses_.erase(task_id);
     health_.erase(task_id);
   }
   notify(before, task_id);
@@ -118,10 +119,23 @@ void ContainerTable::set_restart(const std::string& task_id, const RestartState&
 
 void ContainerTable::set_paused(const std::string& task_id, bool paused) {
   const MutexLock lock{mutex_};
-  if (paused && by_task_.contains(task_id))
-    paused_.insert(task_id);
-  else
+  if (!paused || !by_task_.contains(task_id))
     paused_.erase(task_id);
+  else if (paused_.insert(task_id).second)
+    ++pauses_[task_id];
+}
+
+std::map<std::string, ProcessName> ContainerTable::paused() const {
+  const MutexLock lock{mutex_};
+  std::map<std::string, ProcessName> found;
+  for (const std::string& task_id : paused_) found[task_id] = by_task_.at(task_id).init;
+  return found;
+}
+
+std::uint64_t ContainerTable::pauses_of(const std::string& task_id) const {
+  const MutexLock lock{mutex_};
+  const auto found = pauses_.find(task_id);
+  return found == pauses_.end() ? 0 : found->second;
 }
 
 void ContainerTable::health_is(const std::string& task_id, Health health, std::uint64_t failing) {

@@ -37,6 +37,8 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
   void set_paused(const std::string& task_id, bool paused);
   void health_is(const std::string& task_id, Health health, std::uint64_t failing);
   void health_answered(const std::string& task_id, HealthResult result);
+  std::map<std::string, ProcessName> paused() const;          // their first processes, by task
+  std::uint64_t pauses_of(const std::string& task_id) const;  // grows with each pause
 
   std::vector<ContainerRecord> list() const override;
   Result<ContainerRecord> find(const std::string& typed) const override;
@@ -66,8 +68,9 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
   mutable Mutex mutex_;  // not held during I/O or while a listener runs
   mutable std::vector<std::weak_ptr<ChangeListener>> listeners_ GUARDED_BY(mutex_);
   std::map<std::string, Container> by_task_ GUARDED_BY(mutex_);
-  std::set<std::string> paused_ GUARDED_BY(mutex_);                // tasks
-  std::map<std::string, HealthRecord> health_ GUARDED_BY(mutex_);  // by task, of those that have a health check
+  std::set<std::string> paused_ GUARDED_BY(mutex_);                 // tasks
+  std::map<std::string, std::uint64_t> pauses_ GUARDED_BY(mutex_);  // by task
+  std::map<std::string, HealthRecord> health_ GUARDED_BY(mutex_);   // by task, of those that have a health check
 };
 
 }  // namespace skein

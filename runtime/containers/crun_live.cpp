@@ -1,13 +1,10 @@
 #include "runtime/containers/crun_live.h"
 
 #include <fcntl.h>
-#include <signal.h>
-#include <spdlog/spdlog.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -17,7 +14,6 @@
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/root_fs.h"
-#include "runtime/containers/processes/container_kill.h"
 #include "runtime/containers/processes/process_list.h"
 #include "runtime/containers/processes/usage.h"
 #include "runtime/containers/random_hex.h"
@@ -160,89 +156,6 @@ Result<void> CrunLive::resize(const std::string& container, TerminalSize size) {
   const auto line = "1 " + std::to_string(size.rows) + " " + std::to_string(size.columns) + "\n";
   if (control && ::write(control.get(), line.data(), line.size()) > 0) return {};
   return Refusal{Errc::fault, "cannot resize container " + found->record.id};
-}
-
-Result<void> CrunLive::signal(const std::string& container, int signal_number) {
-  const auto found = running(container);
-  if (!found) return found.refusal();
-  if (send(*found, signal_number)) return {};
-  return Refusal{Errc::conflict, "container " + found->record.id + " is not running"};
-}
-
-Result<void> CrunLive::stop(const std::string& container, const StopOrder& order) {
-  const auto found = running(container);
-  if (!found) return found.refusal();
-  stop(*found, order);
-  return {};
-}
-
-void CrunLive::stop(const Container& container, const StopOrder& order) {
-  send(container, order.signal == 0 ? container.stop_signal : order.signal);
-  const auto grace = order.grace_ms.value_or(stop_grace_ms(container.record.task->spec().container()));
-  if (grace < 0) return;
-  watcher_.after(grace, [init = container.init, name = container.record.name, id = container.record.id,
-                         cgroups = cgroups_of(container.record, cgroups_)] {
-    if (!init.alive() || !kill_container(cgroups, id, init)) return;
-    spdlog::info("containers: container did not stop in time, killed it container={}", name);
-  });
-}
-
-Result<void> CrunLive::pause(const std::string& container, bool paused) {
-  const auto found = running(container);
-  if (!found) return found.refusal();
-  if (paused) return freeze(*found);
-  const std::string& id = found->record.id;
-  const Cgroups cgroups = cgroups_of(found->record, cgroups_);
-  if (cgroups.is_thawed(id)) return Refusal{Errc::conflict, "Container " + id + " is not paused"};
-  if (has_frozen_volume(*found))
-    return Refusal{Errc::conflict, "Container " + id + " stays paused, because another node may take its volume over"};
-  if (auto done = cgroups.freeze(id, false); !done) return done;
-  table_.set_paused(found->record.task_id, false);
-  return {};
-}
-
-// A freeze that takes too long is undone, unless it protects a volume. The next call then finds it complete.
-Result<void> CrunLive::freeze(const Container& container) {
-  const std::string& id = container.record.id;
-  const Cgroups cgroups = cgroups_of(container.record, cgroups_);
-  const bool was_frozen = cgroups.is_frozen(id);
-  Result<void> done = was_frozen ? Result<void>{} : cgroups.freeze(id, true);
-  if (done && (!was_frozen || has_frozen_volume(container))) table_.set_paused(container.record.task_id, true);
-  if (is_killed(container.init)) {
-    kill(container);
-    return Refusal{Errc::conflict, "container " + id + " is not running"};
-  }
-  if (was_frozen) return Refusal{Errc::conflict, "Container " + id + " is already paused"};
-  if (!done && !has_frozen_volume(container)) go_on(container);
-  return done;
-}
-
-bool CrunLive::kill(const Container& container) {
-  const bool is_sent = kill_container(cgroups_of(container.record, cgroups_), container.record.id, container.init);
-  table_.set_paused(container.record.task_id, false);
-  return is_sent;
-}
-
-bool CrunLive::send(const Container& container, int signal_number) {
-  if (signal_number == SIGKILL) return kill(container);
-  const bool is_sent = signal_process(container.init, signal_number);
-  if (!has_frozen_volume(container)) go_on(container);
-  return is_sent;
-}
-
-bool CrunLive::has_frozen_volume(const Container& container) const {
-  const auto frozen = volumes_.drivers().built_in().frozen_volumes.get();
-  return std::ranges::any_of(container.record.mounts, [&](const Mount& mount) {
-    return mount.volume_driver() == kBuiltInVolumeDriver && frozen->contains(mount.source());
-  });
-}
-
-void CrunLive::go_on(const Container& container) {
-  const Cgroups cgroups = cgroups_of(container.record, cgroups_);
-  if (cgroups.is_thawed(container.record.id)) return;
-  if (const auto done = cgroups.freeze(container.record.id, false); !done)
-    spdlog::error("containers: cannot resume container error={:?}", done.refusal().text);
-  table_.set_paused(container.record.task_id, false);
 }
 
 Result<ProcessList> CrunLive::processes(const std::string& container, const std::string& ps_arguments) const {

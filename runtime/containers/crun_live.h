@@ -17,7 +17,7 @@ namespace skein {
 class CrunLive final : public LiveContainers {
  public:
   CrunLive(ContainerTable& table, const Cgroups& cgroups, const Crun& crun, Watcher& watcher, Volumes& volumes)
-      : table_{table}, cgroups_{cgroups}, watcher_{watcher}, volumes_{volumes}, execs_{crun, watcher} {}
+      : table_{table}, cgroups_{cgroups}, crun_{crun}, watcher_{watcher}, volumes_{volumes}, execs_{crun, watcher} {}
 
   Result<std::string> make_exec(const std::string& container, ExecRequest request) override;
   Result<ProcessStreams> start_exec(const std::string& exec, bool attached, TerminalSize size) override;
@@ -33,6 +33,7 @@ class CrunLive final : public LiveContainers {
   Result<void> signal(const std::string& container, int signal_number) override;
   Result<void> stop(const std::string& container, const StopOrder& order) override;
   Result<void> pause(const std::string& container, bool paused) override;
+  Result<void> pause_briefly(const std::string& container) override;
   Result<ProcessList> processes(const std::string& container, const std::string& ps_arguments) const override;
   Result<Usage> usage(const std::string& container) const override;
   Result<std::string> root(const std::string& container) const override;
@@ -44,11 +45,14 @@ class CrunLive final : public LiveContainers {
   std::uint64_t written_bytes(const std::string& container) const override;
   void stop(const Container& container, const StopOrder& order);  // REQUIRES that it runs
   bool kill(const Container& container);                          // false: it had ended
+  void end_brief_pause(const Container& container);               // of an earlier daemon
 
  private:
   bool send(const Container& container, int signal_number);  // likewise
   void go_on(const Container& container);                    // if it is paused
   Result<void> freeze(const Container& container);
+  Result<void> thaw(const Container& container);
+  std::string brief_pause_file(const Container& container) const;
   bool has_frozen_volume(const Container& container) const;
   Result<std::string> directory_of(const std::string& typed) const;
   Result<Container> running(const std::string& typed) const;  // conflict: "container x is not running"
@@ -57,6 +61,7 @@ class CrunLive final : public LiveContainers {
 
   ContainerTable& table_;
   const Cgroups& cgroups_;
+  const Crun& crun_;
   Watcher& watcher_;
   Volumes& volumes_;
   ExecTable execs_;

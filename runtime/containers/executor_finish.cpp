@@ -15,6 +15,7 @@
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/failure_report.h"
 #include "runtime/containers/logs/kept_files.h"
+#include "runtime/containers/processes/container_kill.h"
 #include "runtime/containers/system_time.h"
 
 namespace skein {
@@ -103,6 +104,8 @@ Container CrunExecutor::Core::ended(Container container) {
     record.error = "the container's monitor was lost; the container has been killed";
     spdlog::error("containers: container failed container={} error={:?}", record.id, record.error);
   }
+  if (!kill_remaining(cgroups_of(record, cgroups_), record.id, std::chrono::milliseconds{kEndTimeoutMs}))
+    spdlog::error("containers: process does not exit container={}", record.id);
   record.exit_code = code.value_or(kUnknownExit);
   record.oom_killed = cgroups_of(record, cgroups_).oom_kills(record.id) > 0;
   record.finished = written_at(container.dir + "/" + record.id, record.started);
@@ -211,6 +214,7 @@ void CrunExecutor::Core::take_down(const Container& container) {
 void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                                      std::function<void(Result<int>)> done) {
   workers_.post([this, task, argv = std::move(argv), timeout_ms, done = std::move(done)] {
+    const std::uint64_t pauses = table_.pauses_of(task);
     const auto container = table_.get(task);
     if (!container || container->phase != Phase::running ||
         cgroups_of(container->record, cgroups_).is_frozen(container->record.id)) {
@@ -219,7 +223,9 @@ void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::s
     if (!container->record.set_aside.empty()) return done(Refusal{Errc::unavailable, container->record.set_aside});
     const auto attempt = attempts().begin(container_subject(container->record.id), "health");
     checks_.run(*container, argv, timeout_ms,
-                [this, task, begun = system_time(), done](const Result<int>& code, const std::string& output) {
+                [this, task, pauses, begun = system_time(), done](const Result<int>& code, const std::string& output) {
+                  if ((!code || *code != 0) && table_.pauses_of(task) != pauses)
+                    return done(Refusal{Errc::conflict, "Container of task " + task + " was paused during the check"});
                   if (code || code.refusal().code == Errc::fault)
                     table_.health_answered(
                         task, {begun, system_time(), code ? *code : -1, code ? output : code.refusal().text});

@@ -137,6 +137,8 @@ class LiveContainers {
   virtual Result<void> pause(const std::string&, bool /*paused*/) {
     return Refusal{Errc::unimplemented, "pausing containers is not supported"};
   }
+  // A pause that the next daemon ends, if this one does not.
+  virtual Result<void> pause_briefly(const std::string& container) { return pause(container, true); }
   // As the host's ps shows them; its arguments empty: -ef.
   virtual Result<ProcessList> processes(const std::string& container, const std::string& ps_arguments) const = 0;
   virtual Result<Usage> usage(const std::string& container) const = 0;

@@ -56,8 +56,8 @@ Result<void> VolumeUsers::check_ended(const std::vector<std::string>& ids) const
 }
 
 Result<void> VolumeUsers::freeze(const ContainerRecord& container) {
-  if (container.paused) return {};
-  return live_.pause(container.id, true);
+  const Result<void> done = live_.pause(container.id, true);  // also makes a commit's pause last
+  return container.paused && !done && done.refusal().code == Errc::conflict ? Result<void>{} : done;
 }
 
 // A container that has mounted the volume and has yet to start is waited for.

@@ -56,7 +56,7 @@ Result<Response> export_files(const ApiContext& context, const Request& request)
 class Pause {
  public:
   Pause(LiveContainers& live, const ContainerRecord& container, bool wanted) : live_{live}, id_{container.id} {
-    paused_ = wanted && container.running && !container.paused && live_.pause(id_, true);
+    paused_ = wanted && container.running && !container.paused && live_.pause_briefly(id_);
   }
   ~Pause() {
     if (paused_) (void)live_.pause(id_, false);

@@ -125,12 +125,15 @@ Result<void> Cgroups::freeze(const std::string& container_id, bool frozen) const
   const bool unified = mode_ == CgroupMode::v2;
   const std::string file = dir("freezer", path_of(container_id)) + (unified ? "/cgroup.freeze" : "/freezer.state");
   const char* const word = unified ? (frozen ? "1" : "0") : (frozen ? "FROZEN" : "THAWED");
+  const std::string failed = std::string{"cannot "} + (frozen ? "pause" : "unpause") + " container " + container_id;
   for (int look = 0; look < kFreezeLooksMax; ++look) {
-    if (!(std::ofstream{file} << word << std::flush)) break;
+    if (!(std::ofstream{file} << word << std::flush)) return Refusal{Errc::fault, failed + ": cannot write " + file};
     if (is_frozen(container_id) == frozen) return {};
     std::this_thread::sleep_for(kFreezeLookEvery);
   }
-  return Refusal{Errc::fault, std::string{"cannot "} + (frozen ? "pause" : "unpause") + " container " + container_id};
+  return Refusal{Errc::fault,
+                 failed + (frozen ? ": a process did not freeze in time; it may wait for CPU time, memory or a disk"
+                                  : ": its cgroup is still frozen")};
 }
 
 void Cgroups::remove(const std::string& container_id) const { remove_everywhere(path_of(container_id)); }

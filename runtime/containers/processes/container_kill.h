@@ -3,6 +3,7 @@
 // A kill signals and then looks for a freeze; a pause freezes and then asks is_killed(). So one of two that run at the
 // same time sees the other. Threads: any.
 #pragma once
+#include <chrono>
 #include <string>
 
 #include "runtime/containers/processes/cgroups.h"
@@ -12,6 +13,13 @@ namespace skein {
 
 // No frozen process runs its program again. Returns false if `init`, the first process, had ended.
 bool kill_container(const Cgroups& cgroups, const std::string& container_id, const ProcessName& init);
+
+// Kills what has outlived the first process, which happens in a shared PID namespace, and waits for its end.
+// Returns false if processes are left after `limit`.
+bool kill_remaining(const Cgroups& cgroups, const std::string& container_id, std::chrono::milliseconds limit);
+
+// Whether `init` is the first process of the PID namespace of `process`.
+bool dies_with(const ProcessName& process, const ProcessName& init);
 
 // Whether the process has got SIGKILL, or has ended.
 bool is_killed(const ProcessName& process);

@@ -41,7 +41,8 @@ namespace {
 
 constexpr std::size_t kOutputMax = 4096;  // as Docker
 constexpr int kLookMs = 20;
-constexpr int kLooksMax = 500;  // ten seconds for crun to get going
+constexpr int kLooksMax = 500;       // ten seconds for crun to get going
+constexpr int kKilledLooksMax = 25;  // a check in a paused container ends only with the pause
 const Refusal kClosed{Errc::unavailable, "the node is shutting down"};
 
 std::string seconds_text(std::int64_t ms) {
@@ -157,7 +158,7 @@ void HealthChecks::close() {
   closed_ = true;
   for (int looks = 0; !running_.empty() || beginning_ > 0; ++looks) {
     for (const auto& [pid, check] : running_) {
-      if (!check->kill() && looks > kLooksMax) signal_process(check->crun, SIGKILL);
+      if (looks > (check->kill() ? kKilledLooksMax : kLooksMax)) signal_process(check->crun, SIGKILL);
     }
     none_left_.wait_until(mutex_, std::chrono::steady_clock::now() + std::chrono::milliseconds{kLookMs});
   }

@@ -2,6 +2,8 @@
 
 With cgroups v1, a frozen process does not act on SIGKILL.
 """
+import contextlib
+import functools
 import os
 import re
 import signal
@@ -42,21 +44,40 @@ class KillTest(OneNodeTest):
     def group(self, container):
         return FREEZER / self.node.cgroup.lstrip("/") / container
 
+    @contextlib.contextmanager
+    def held(self, container):
+        """Delays the end of the first process, as a busy processor or a hanging disk does."""
+        pid, held = str(self.state(container)["Pid"]), self.group(container) / "held"
+        held.mkdir()
+        (held / "cgroup.procs").write_text(pid)
+        (held / "freezer.state").write_text("FROZEN")
+        try:
+            wait_until(lambda: (held / "freezer.state").read_text() == "FROZEN\n", "the first process is held")
+            yield
+        finally:
+            (self.group(container) / "cgroup.procs").write_text(pid)
+            held.rmdir()
+
+    @needs_v1
+    def test_a_kill_fails_if_the_container_does_not_end(self):
+        self.node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        self.addCleanup(self.node.docker, "swarm", "leave", "--force")
+        self.node.docker("service", "create", "-d", "--no-resolve-image", shell_image.NAME, "sleep", "600")
+        task = wait_until(lambda: self.node.docker("ps", "-q", "--no-trunc"), "the task runs")
+        container, _ = self.start()
+        with self.held(task), self.held(container), ThreadPoolExecutor(2) as pool:
+            answers = list(pool.map(lambda each: self.node.http("POST", f"/containers/{each}/kill"), (task, container)))
+        failure = (500, {"message": "tried to kill container, but did not receive an exit event"})
+        self.assertEqual(answers, [failure, failure])
+
     @needs_v1
     def test_a_pause_between_sigkill_and_the_end_is_refused(self):
         container, pid = self.start()
-        held = self.group(container) / "held"  # delays the end, as a busy processor does
-        held.mkdir()
-        (held / "cgroup.procs").write_text(str(pid))
-        (held / "freezer.state").write_text("FROZEN")
-        wait_until(lambda: (held / "freezer.state").read_text() == "FROZEN\n", "the first process is held")
-        with ThreadPoolExecutor(1) as pool:
+        with ThreadPoolExecutor(1) as pool, self.held(container):
             stop = pool.submit(self.node.http, "POST", f"/containers/{container}/stop?t=0")
             wait_until(lambda: int(status_field(pid, "ShdPnd"), 16) >> (signal.SIGKILL - 1) & 1, "SIGKILL is sent")
             paused = self.node.http("POST", f"/containers/{container}/pause")
-            (self.group(container) / "cgroup.procs").write_text(str(pid))
-            held.rmdir()
-            self.assertEqual(stop.result()[0], 204)
+        self.assertEqual(stop.result()[0], 204)
         self.assertEqual(paused, (409, {"message": f"container {container} is not running"}))
         self.assertEqual(self.state(container)["Status"], "exited")
 
@@ -69,6 +90,27 @@ class KillTest(OneNodeTest):
         for verb in ("pause", "unpause", "stop?t=0"):
             self.assertEqual(self.node.http("POST", f"/containers/{container}/{verb}"), (204, ""))
         self.assertEqual(self.state(container)["ExitCode"], 137)
+
+    def test_children_in_a_shared_pid_namespace_end_with_the_container(self):
+        owner, _ = self.start()
+        for mode in ("host", "container:" + owner):
+            container, _ = self.start("sleep 600 & sleep 600 & echo forked; wait", "--pid", mode)
+            wait_until(functools.partial(self.node.docker, "logs", container), "it has children")
+            pids = [row[1] for row in self.node.get(f"/containers/{container}/top")["Processes"]]
+            self.assertEqual(len(pids), 3)
+            self.node.docker("stop", container)
+            self.assertEqual([pid for pid in pids if os.path.exists(f"/proc/{pid}/root")], [])
+        self.assertEqual(self.state(owner)["Status"], "running")
+
+    def test_a_paused_container_ends_only_with_the_owner_of_its_pid_namespace(self):
+        owner, apart = self.start()[0], self.start()[0]
+        paused, sibling = (self.start("sleep 600", "--pid", "container:" + owner)[0] for _ in range(2))
+        self.node.docker("pause", paused, apart)
+        self.node.docker("kill", sibling)
+        self.assertEqual(self.state(paused)["Status"], "paused")
+        self.assertEqual(self.node.http("POST", f"/containers/{owner}/stop?t=0"), (204, ""))
+        self.assertEqual(self.node.docker("wait", paused), "137")
+        self.assertEqual(self.state(apart)["Status"], "paused")
 
     def test_a_paused_container_that_loses_its_monitor_ends_and_can_start_again(self):
         container, pid = self.start()
