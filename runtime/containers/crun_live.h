@@ -10,6 +10,7 @@
 #include "runtime/containers/exec_table.h"
 #include "runtime/containers/files/volumes.h"
 #include "runtime/containers/live_containers.h"
+#include "runtime/containers/pause_causes.h"
 #include "runtime/containers/processes/cgroups.h"
 
 namespace skein {
@@ -33,7 +34,8 @@ class CrunLive final : public LiveContainers {
   Result<void> signal(const std::string& container, int signal_number) override;
   Result<void> stop(const std::string& container, const StopOrder& order) override;
   Result<void> pause(const std::string& container, bool paused) override;
-  Result<void> pause_briefly(const std::string& container) override;
+  Result<void> pause_for(const std::string& container, PauseCause cause) override;
+  Result<void> end_pause(const std::string& container, PauseCause cause) override;
   Result<ProcessList> processes(const std::string& container, const std::string& ps_arguments) const override;
   Result<Usage> usage(const std::string& container) const override;
   Result<std::string> root(const std::string& container) const override;
@@ -45,14 +47,15 @@ class CrunLive final : public LiveContainers {
   std::uint64_t written_bytes(const std::string& container) const override;
   void stop(const Container& container, const StopOrder& order);  // REQUIRES that it runs
   bool kill(const Container& container);                          // false: it had ended
-  void end_brief_pause(const Container& container);               // of an earlier daemon
+  void end_pause_of_commit(const Container& container);           // of an earlier daemon
 
  private:
   bool send(const Container& container, int signal_number);  // likewise
   void go_on(const Container& container);                    // if it is paused
   Result<void> freeze(const Container& container);
   Result<void> thaw(const Container& container);
-  std::string brief_pause_file(const Container& container) const;
+  Result<void> end_pause(const Container& container, PauseCause cause);
+  PauseCauses causes_of(const Container& container) const { return PauseCauses{crun_.folder(container.record.id)}; }
   bool has_frozen_volume(const Container& container) const;
   Result<std::string> directory_of(const std::string& typed) const;
   Result<Container> running(const std::string& typed) const;  // conflict: "container x is not running"

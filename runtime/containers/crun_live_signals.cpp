@@ -1,7 +1,5 @@
 // The functions of CrunLive that signal, pause and resume containers.
-#include <fcntl.h>
 #include <spdlog/spdlog.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -12,6 +10,14 @@
 #include "runtime/containers/processes/container_kill.h"
 
 namespace skein {
+namespace {
+
+void log_if_not_resumed(const Result<void>& done) {
+  if (!done && done.refusal().code == Errc::fault)
+    spdlog::error("containers: cannot resume container error={:?}", done.refusal().text);
+}
+
+}  // namespace
 
 Result<void> CrunLive::signal(const std::string& container, int signal_number) {
   const auto found = running(container);
@@ -39,60 +45,66 @@ void CrunLive::stop(const Container& container, const StopOrder& order) {
 }
 
 Result<void> CrunLive::pause(const std::string& container, bool paused) {
+  if (paused) return pause_for(container, PauseCause::user);
   const auto found = running(container);
   if (!found) return found.refusal();
-  if (paused) return freeze(*found);
   const std::string& id = found->record.id;
-  const Cgroups cgroups = cgroups_of(found->record, cgroups_);
-  if (cgroups.is_thawed(id)) return Refusal{Errc::conflict, "Container " + id + " is not paused"};
+  if (cgroups_of(found->record, cgroups_).is_thawed(id))
+    return Refusal{Errc::conflict, "Container " + id + " is not paused"};
   if (has_frozen_volume(*found))
     return Refusal{Errc::conflict, "Container " + id + " stays paused, because another node may take its volume over"};
+  causes_of(*found).clear();
   return thaw(*found);
 }
 
-std::string CrunLive::brief_pause_file(const Container& container) const {
-  return crun_.folder(container.record.id) + "/brief-pause";
-}
-
-Result<void> CrunLive::pause_briefly(const std::string& container) {
+// A freeze that takes too long is undone, unless it protects a volume.
+Result<void> CrunLive::pause_for(const std::string& container, PauseCause cause) {
   const auto found = running(container);
   if (!found) return found.refusal();
-  const std::string path = brief_pause_file(*found);
-  const UniqueFd created{::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+  const std::string& id = found->record.id;
+  const PauseCauses causes = causes_of(*found);
+  if (cgroups_of(found->record, cgroups_).is_frozen(id)) {
+    if (cause == PauseCause::user || (cause == PauseCause::commit && causes.has(cause)))
+      return Refusal{Errc::conflict, "Container " + id + " is already paused"};
+    if (causes.is_empty()) causes.add(PauseCause::user);  // release 0.2 notes no cause
+  }
+  causes.add(cause);
   Result<void> done = freeze(*found);
-  if (!done && created) ::unlink(path.c_str());
+  if (!done && cause != PauseCause::volume) (void)end_pause(*found, cause);
   return done;
 }
 
-void CrunLive::end_brief_pause(const Container& container) {
-  const std::string path = brief_pause_file(container);
-  if (::access(path.c_str(), F_OK) != 0) return;
-  go_on(container);
-  ::unlink(path.c_str());
+Result<void> CrunLive::end_pause(const std::string& container, PauseCause cause) {
+  const auto found = running(container);
+  return found ? end_pause(*found, cause) : found.refusal();
 }
 
+Result<void> CrunLive::end_pause(const Container& container, PauseCause cause) {
+  if (cause == PauseCause::volume && has_frozen_volume(container)) return {};  // another one
+  const PauseCauses causes = causes_of(container);
+  causes.remove(cause);
+  if (!causes.is_empty() || has_frozen_volume(container)) return {};
+  return thaw(container);
+}
+
+void CrunLive::end_pause_of_commit(const Container& container) {
+  if (causes_of(container).has(PauseCause::commit)) log_if_not_resumed(end_pause(container, PauseCause::commit));
+}
+
+// A pause that began at the same time may have found the container still frozen.
 Result<void> CrunLive::thaw(const Container& container) {
   if (auto done = cgroups_of(container.record, cgroups_).freeze(container.record.id, false); !done) return done;
   table_.set_paused(container.record.task_id, false);
-  ::unlink(brief_pause_file(container).c_str());
-  return {};
+  return causes_of(container).is_empty() && !has_frozen_volume(container) ? Result<void>{} : freeze(container);
 }
 
-// A freeze that takes too long is undone, unless it protects a volume. The next call then finds it complete.
 Result<void> CrunLive::freeze(const Container& container) {
   const std::string& id = container.record.id;
-  const Cgroups cgroups = cgroups_of(container.record, cgroups_);
-  if (has_frozen_volume(container)) ::unlink(brief_pause_file(container).c_str());  // the next daemon must not thaw it
-  const bool was_frozen = cgroups.is_frozen(id);
-  Result<void> done = was_frozen ? Result<void>{} : cgroups.freeze(id, true);
-  if (done && (!was_frozen || has_frozen_volume(container))) table_.set_paused(container.record.task_id, true);
-  if (is_killed(container.init)) {
-    kill(container);
-    return Refusal{Errc::conflict, "container " + id + " is not running"};
-  }
-  if (was_frozen) return Refusal{Errc::conflict, "Container " + id + " is already paused"};
-  if (!done && !has_frozen_volume(container)) go_on(container);
-  return done;
+  Result<void> done = cgroups_of(container.record, cgroups_).freeze(id, true);
+  if (done) table_.set_paused(container.record.task_id, true);
+  if (!is_killed(container.init)) return done;
+  kill(container);
+  return Refusal{Errc::conflict, "container " + id + " is not running"};
 }
 
 // The first process of a PID namespace cannot end before all others, so paused containers that share it go first.
@@ -123,8 +135,8 @@ bool CrunLive::has_frozen_volume(const Container& container) const {
 
 void CrunLive::go_on(const Container& container) {
   if (cgroups_of(container.record, cgroups_).is_thawed(container.record.id)) return;
-  if (const auto done = thaw(container); !done)
-    spdlog::error("containers: cannot resume container error={:?}", done.refusal().text);
+  causes_of(container).clear();
+  log_if_not_resumed(thaw(container));
 }
 
 }  // namespace skein

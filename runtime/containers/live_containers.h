@@ -24,6 +24,8 @@
 
 namespace skein {
 
+enum class PauseCause : unsigned char { user, commit, volume };
+
 struct TerminalSize {
   std::uint16_t rows = 0, columns = 0;  // 0: unknown
 };
@@ -137,8 +139,9 @@ class LiveContainers {
   virtual Result<void> pause(const std::string&, bool /*paused*/) {
     return Refusal{Errc::unimplemented, "pausing containers is not supported"};
   }
-  // A pause that the next daemon ends, if this one does not.
-  virtual Result<void> pause_briefly(const std::string& container) { return pause(container, true); }
+  // It stays paused until each cause has ended. That of a commit also ends with the daemon.
+  virtual Result<void> pause_for(const std::string& container, PauseCause /*cause*/) { return pause(container, true); }
+  virtual Result<void> end_pause(const std::string& container, PauseCause /*cause*/) { return pause(container, false); }
   // As the host's ps shows them; its arguments empty: -ef.
   virtual Result<ProcessList> processes(const std::string& container, const std::string& ps_arguments) const = 0;
   virtual Result<Usage> usage(const std::string& container) const = 0;

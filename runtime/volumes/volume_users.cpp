@@ -55,18 +55,14 @@ Result<void> VolumeUsers::check_ended(const std::vector<std::string>& ids) const
   return {};
 }
 
-Result<void> VolumeUsers::freeze(const ContainerRecord& container) {
-  const Result<void> done = live_.pause(container.id, true);  // also makes a commit's pause last
-  return container.paused && !done && done.refusal().code == Errc::conflict ? Result<void>{} : done;
-}
-
 // A container that has mounted the volume and has yet to start is waited for.
 Result<void> VolumeUsers::stop_writes(const std::string& volume, bool kills) {
   Result<void> result;
   for (int look = 0; look < kUserLooksMax; ++look) {
     result = {};
     for (const ContainerRecord& container : mounters(volume)) {
-      const Result<void> done = kills ? live_.signal(container.id, SIGKILL) : freeze(container);
+      const Result<void> done =
+          kills ? live_.signal(container.id, SIGKILL) : live_.pause_for(container.id, PauseCause::volume);
       if (!done && done.refusal().code == Errc::fault) look = kUserLooksMax;  // it has waited itself
       if (!done) result = done;
       if (kills) result = Refusal{Errc::conflict, "container " + container.name + " has not ended yet"};
@@ -88,12 +84,12 @@ void VolumeUsers::set_frozen(const std::string& volume, bool is_frozen) {
 
 void VolumeUsers::stop() { volumes_.drivers().built_in().frozen_volumes.set({}); }
 
-// A container is refused (conflict) if it is not frozen, or while another of its volumes is.
+// A container is refused (conflict) if it has ended.
 Result<void> VolumeUsers::thaw(const std::string& volume) {
   set_frozen(volume, false);
   Result<void> result;
   for (const ContainerRecord& container : mounters(volume)) {
-    const Result<void> thawed = live_.pause(container.id, false);
+    const Result<void> thawed = live_.end_pause(container.id, PauseCause::volume);
     if (!thawed && thawed.refusal().code == Errc::fault) result = thawed;
   }
   return result;

@@ -33,7 +33,6 @@ class VolumeUsers {
 
  private:
   std::vector<ContainerRecord> mounters(const std::string& volume) const;
-  Result<void> freeze(const ContainerRecord& container);
   void set_frozen(const std::string& volume, bool is_frozen);
   Result<void> thaw(const std::string& volume);
   Result<void> stop_writes(const std::string& volume, bool kills);

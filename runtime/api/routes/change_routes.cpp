@@ -56,10 +56,10 @@ Result<Response> export_files(const ApiContext& context, const Request& request)
 class Pause {
  public:
   Pause(LiveContainers& live, const ContainerRecord& container, bool wanted) : live_{live}, id_{container.id} {
-    paused_ = wanted && container.running && !container.paused && live_.pause_briefly(id_);
+    paused_ = wanted && container.running && live_.pause_for(id_, PauseCause::commit);
   }
   ~Pause() {
-    if (paused_) (void)live_.pause(id_, false);
+    if (paused_) (void)live_.end_pause(id_, PauseCause::commit);
   }
   Pause(const Pause&) = delete;
   Pause& operator=(const Pause&) = delete;

@@ -194,6 +194,35 @@ class RowsTest(ClusterCase):
         self.assertIn("equals the live state", self.manager.skein("log", "replay"))
 
 
+class FreezeTest(ClusterCase):
+    def test_a_freeze_a_commit_and_a_user_end_only_their_own_pause(self):
+        self.begin(workers=2)
+        self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", *OPTIONS))
+        self.inside("db", "db", "true")
+        self.has_standby()
+        owner = self.owner()
+        (copy,) = [host for host in self.hosts[1:] if host is not owner]
+        names = ("paused", "other")
+        for name in names:
+            owner.docker("run", "-d", "--name", name, "-v", "db:/db", shell_image.NAME, "sleep", "600")
+
+        def states():
+            return owner.docker("inspect", "-f", "{{.State.Status}}", *names).split()
+
+        owner.docker("pause", "paused")
+        self.lab.cut(copy)  # so that it cannot take over
+        self.lab.cut(owner)
+        wait_until(lambda: states() == ["paused", "paused"], states)
+        owner.docker("commit", "other")
+        self.assertEqual(states(), ["paused", "paused"])
+        self.lab.mend(owner)
+        wait_until(lambda: states()[1] == "running", states, 60)
+        owner.docker("commit", "paused")
+        self.assertEqual(states(), ["paused", "running"])
+        owner.docker("unpause", "paused")
+        self.assertEqual(states(), ["running", "running"])
+
+
 class OneNodeTest(ClusterCase):
     def test_adoption_full_volume_reboot_and_leaving(self):
         self.begin(workers=0)
