@@ -47,10 +47,10 @@ class CrunLive final : public LiveContainers {
   std::uint64_t written_bytes(const std::string& container) const override;
   void stop(const Container& container, const StopOrder& order);  // REQUIRES that it runs
   bool kill(const Container& container);                          // false: it had ended
-  void end_pause_of_commit(const Container& container);           // of an earlier daemon
+  void recover_pause(const Container& container);                 // of an earlier daemon
 
  private:
-  bool send(const Container& container, int signal_number);  // likewise
+  bool send(const Container& container, int signal_number);  // false: it had ended
   void go_on(const Container& container);                    // if it is paused
   Result<void> freeze(const Container& container);
   Result<void> thaw(const Container& container);

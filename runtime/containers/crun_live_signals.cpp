@@ -63,11 +63,9 @@ Result<void> CrunLive::pause_for(const std::string& container, PauseCause cause)
   if (!found) return found.refusal();
   const std::string& id = found->record.id;
   const PauseCauses causes = causes_of(*found);
-  if (cgroups_of(found->record, cgroups_).is_frozen(id)) {
-    if (cause == PauseCause::user || (cause == PauseCause::commit && causes.has(cause)))
-      return Refusal{Errc::conflict, "Container " + id + " is already paused"};
-    if (causes.is_empty()) causes.add(PauseCause::user);  // release 0.2 notes no cause
-  }
+  const bool can_join = cause == PauseCause::volume || (cause == PauseCause::commit && !causes.has(cause));
+  if (!can_join && cgroups_of(found->record, cgroups_).is_frozen(id))
+    return Refusal{Errc::conflict, "Container " + id + " is already paused"};
   causes.add(cause);
   Result<void> done = freeze(*found);
   if (!done && cause != PauseCause::volume) (void)end_pause(*found, cause);
@@ -87,8 +85,11 @@ Result<void> CrunLive::end_pause(const Container& container, PauseCause cause) {
   return thaw(container);
 }
 
-void CrunLive::end_pause_of_commit(const Container& container) {
-  if (causes_of(container).has(PauseCause::commit)) log_if_not_resumed(end_pause(container, PauseCause::commit));
+void CrunLive::recover_pause(const Container& container) {
+  const PauseCauses causes = causes_of(container);
+  if (cgroups_of(container.record, cgroups_).is_thawed(container.record.id)) return causes.clear();
+  if (causes.is_empty()) causes.add(PauseCause::user);  // release 0.2 notes no cause
+  if (causes.has(PauseCause::commit)) log_if_not_resumed(end_pause(container, PauseCause::commit));
 }
 
 // A pause that began at the same time may have found the container still frozen.

@@ -1,4 +1,5 @@
 """Pauses that overlap a health check or the end of the daemon."""
+import os
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -37,6 +38,15 @@ class PauseTest(OneNodeTest):
         container = self.pause_in_the_first_check("10m")
         self.assertEqual(self.node.stop(), 0)
         self.node.start()
+        self.assertEqual(self.state(container)["Status"], "paused")
+
+    def test_a_commit_keeps_a_pause_without_a_cause(self):
+        container = self.start()
+        self.node.docker("pause", container)
+        self.node.kill()
+        os.unlink(f"{self.node.exec_root}/crun/{container}/paused-by-user")  # as release 0.2 leaves it
+        self.node.start()
+        self.node.docker("commit", container)
         self.assertEqual(self.state(container)["Status"], "paused")
 
     def test_the_next_daemon_ends_the_pause_of_a_commit_but_not_that_of_a_user(self):
