@@ -78,7 +78,7 @@ Result<void> CrunLive::end_pause(const std::string& container, PauseCause cause)
 }
 
 Result<void> CrunLive::end_pause(const Container& container, PauseCause cause) {
-  if (cause == PauseCause::volume && has_frozen_volume(container)) return {};  // another one
+  if (cause == PauseCause::volume && has_frozen_volume(container)) return {};  // another of its volumes is frozen
   const PauseCauses causes = causes_of(container);
   causes.remove(cause);
   if (!causes.is_empty() || has_frozen_volume(container)) return {};
@@ -92,7 +92,7 @@ void CrunLive::recover_pause(const Container& container) {
   if (causes.has(PauseCause::commit)) log_if_not_resumed(end_pause(container, PauseCause::commit));
 }
 
-// A pause that began at the same time may have found the container still frozen.
+// Freezes again if another thread has added a cause meanwhile.
 Result<void> CrunLive::thaw(const Container& container) {
   if (auto done = cgroups_of(container.record, cgroups_).freeze(container.record.id, false); !done) return done;
   table_.set_paused(container.record.task_id, false);
@@ -108,7 +108,7 @@ Result<void> CrunLive::freeze(const Container& container) {
   return Refusal{Errc::conflict, "container " + id + " is not running"};
 }
 
-// The first process of a PID namespace cannot end before all others, so paused containers that share it go first.
+// Also kills paused containers in its PID namespace, because its first process cannot exit before theirs.
 bool CrunLive::kill(const Container& container) {
   for (const auto& [task, init] : table_.paused()) {
     if (task == container.record.task_id || !dies_with(init, container.init)) continue;
