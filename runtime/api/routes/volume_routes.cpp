@@ -130,7 +130,7 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
       continue;
     if (!permit_of(request).ask_to_prune("volume rm", object_of(volume))) continue;
     const std::uint64_t bytes = context.volumes.size_bytes(volume.name);
-    if (const auto removed = context.volumes.remove(volume.name); !removed) {
+    if (const auto removed = context.volumes.prune(volume.name); !removed) {
       log_prune_failure("volume", volume.name, removed.refusal());
       continue;
     }

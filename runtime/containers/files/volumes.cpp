@@ -31,7 +31,11 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 
-constexpr const char* kRemovedPrefix = ".removed-";  // no name of a volume begins with a dot
+constexpr const char* kRemovedPrefix = ".removed-";    // no name of a volume begins with a dot
+constexpr const char* kKeptMarker = "/kept-for-task";  // an empty file beside _data
+
+// A failure is ignored, so that a volume can leave a full disk. mknod follows no link that another node has sent.
+void mark_as_kept(const std::string& folder) { (void)::mknod((folder + kKeptMarker).c_str(), S_IFREG | S_IRUSR, 0); }
 
 bool is_word(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
@@ -239,6 +243,7 @@ Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
   Result<Volume> volume = find_or_make(std::move(wanted));
   if (!volume || is_other_driver(volume->driver)) return volume;
   if (auto mounted = mount_if_needed(*volume); !mounted) return mounted.refusal();
+  ::unlink((dir(volume->name) + kKeptMarker).c_str());
   return volume;
 }
 
@@ -316,8 +321,17 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
                  "cannot copy the image's " + target + " into volume " + data_dir + ": " + copied.refusal().text};
 }
 
+void Volumes::keep_for_task(const std::string& name) {
+  const ResourceLock lock = claims_.lock(volume_resource(name));
+  if (find_local(name)) mark_as_kept(dir(name));
+}
+
+Result<void> Volumes::remove(const std::string& name, bool force) { return remove_unused(name, force, false); }
+
+Result<void> Volumes::prune(const std::string& name) { return remove_unused(name, false, true); }
+
 // A container that becomes a user after the check waits for the end of the lock, and then creates a new volume.
-Result<void> Volumes::remove(const std::string& name, bool force) {
+Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is_prune) {
   const std::string removed = dir(kRemovedPrefix + random_hex(16));
   std::error_code error;
   {
@@ -333,6 +347,8 @@ Result<void> Volumes::remove(const std::string& name, bool force) {
     if (!lock.held)
       return Refusal{Errc::conflict,
                      fmt::format("remove {}: volume is in use - [{}]", name, fmt::join(lock.users, ", "))};
+    if (is_prune && fs::exists(dir(name) + kKeptMarker, error))
+      return Refusal{Errc::conflict, "remove " + name + ": volume is kept for a task"};
     unmount(name);
     if (is_mounted(name)) return Refusal{Errc::fault, "remove " + name + ": cannot unmount " + dir(name) + "/_data"};
     fs::rename(dir(name), removed, error);
@@ -358,6 +374,7 @@ Result<void> Volumes::give_name(const std::string& folder, const std::string& na
 
 Result<void> Volumes::adopt(const std::string& folder, const std::string& name) {
   const ResourceLock lock = claims_.lock(volume_resource(name));
+  mark_as_kept(folder);
   return give_name(folder, name);
 }
 
@@ -372,6 +389,7 @@ Result<void> Volumes::rename(const std::string& name, const std::string& new_nam
   if (may)
     if (auto allowed = may((name < new_name ? first : second).users); !allowed) return allowed;
   if (auto named = give_name(dir(name), new_name); !named) return named;
+  ::unlink((dir(new_name) + kKeptMarker).c_str());
   on_change_(*volume, false);
   return {};
 }

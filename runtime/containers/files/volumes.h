@@ -56,12 +56,15 @@ class Volumes {
   // The name is free before the files are deleted. Refused: it has a user (conflict), or cannot be unmounted.
   // `force`: a volume whose driver fails is forgotten.
   Result<void> remove(const std::string& name, bool force = false);
+  Result<void> prune(const std::string& name);  // also refused (conflict) after keep_for_task()
+  // A move stops a task, and starts it on another node. Until the next ensure() or rename(), no prune takes the volume.
+  void keep_for_task(const std::string& name);
   // Gives a local volume another name, and flushes that. `may` is asked under the volume's lock, with the ids of its
   // users, of which some may have ended; they get a new volume at their next start. Refused: not_found; already_exists;
   // it has mount options.
   using MayRename = std::function<Result<void>(const std::vector<std::string>& users)>;
   Result<void> rename(const std::string& name, const std::string& new_name, const MayRename& may = {});
-  // The same for a folder on this file system that has _data, and is not a volume yet.
+  // The same for a folder on this file system that has _data, and is not a volume yet. It is kept for a task.
   Result<void> adopt(const std::string& folder, const std::string& name);
   // Deletes the files of volumes whose removal was interrupted. Call before the first remove().
   void finish_removals() const;
@@ -98,6 +101,7 @@ class Volumes {
  private:
   std::string dir(const std::string& name) const { return root_ + "/" + name; }
   Result<Volume> find_local(const std::string& name) const;
+  Result<void> remove_unused(const std::string& name, bool force, bool is_prune);
   void note_mount(const Volume& volume, bool exists);
   // These five need the volume's lock.
   Result<void> give_name(const std::string& folder, const std::string& name);

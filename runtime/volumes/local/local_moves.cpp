@@ -104,6 +104,7 @@ Result<void> LocalMoves::copy(const LocalMoveOrder& order, bool is_last, const O
   Result<ChangedFiles> changed = ChangedFiles{};
   if (const Result<Volume> volume = options_.volumes.find(move.volume())) {
     if (auto plain = check_plain(*volume, move.from_hostname()); !plain) return plain;
+    options_.volumes.keep_for_task(move.volume());
     changed = find_changed_files(folder, previous.get(), options_.margin, gate_);
     if (!changed) return changed.refusal();
   } else {

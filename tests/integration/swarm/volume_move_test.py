@@ -105,6 +105,24 @@ class VolumeMoveTest(unittest.TestCase):
     def move(self, host, status=0):
         return self.home.skein("volume", "move", VOLUMES[0], host.name, status=status)
 
+    def test_no_prune_takes_a_volume_between_two_tasks(self):
+        self.start()
+        moved = self.hold("hold-last", lambda: self.background.submit(self.move, self.other))
+        self.home.docker("service", "scale", "--detach", "db=0")
+        self.home.docker("container", "prune", "--force")
+        self.home.docker("volume", "prune", "--all", "--force")
+        self.release()
+        self.assertEqual(moved.result(), "data has moved")
+        wait_until(lambda: self.home.docker("volume", "ls", "--quiet") == "data.moved-away\njournal.moved-away",
+                   self.shown)
+        self.other.stop()
+        self.other.start().docker("volume", "prune", "--all", "--force")
+        self.assertIn("data.moved-away", self.home.docker("volume", "prune", "--all", "--force"))
+        self.home.docker("service", "scale", "--detach", "db=1")
+        self.has_every_row(self.other)
+        self.home.docker("service", "rm", "db")
+        wait_until(lambda: "data" in self.other.docker("volume", "prune", "--all", "--force").split(), "it is pruned")
+
     def test_a_drain_and_a_command_move_both_volumes_and_overwrite_nothing(self):
         self.start()
         self.other.docker("volume", "create", "data")
