@@ -16,6 +16,7 @@
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/revert_text.h"
 #include "tools/skein/format/text_format.h"
+#include "tools/skein/machine/ssh_client.h"
 #include "tools/skein/rehearsal/rehearsed_command.h"
 #include "tools/skein/session.h"
 
@@ -104,6 +105,21 @@ Printable undo_command_text(const RevertReport& report) {
                    report.plan.with_data() ? Printable{" --with-data"} : Printable{});
 }
 
+// With all that the plan depends on: without a scope, the command would revert the whole cluster. --command cannot be
+// repeated, because the first attempt has changed its objects.
+std::string repetition_text(const RevertRequest& request, const RevertPlan& plan) {
+  std::string words = "skein revert --to ";
+  words += request.data_to_ns() != 0 ? rfc3339(WallTime{request.data_to_ns()}) : std::to_string(plan.to_index());
+  if (!request.stack().empty()) words += " --stack " + shell_quoted(request.stack());
+  if (!request.service().empty()) words += " --service " + shell_quoted(request.service());
+  if (!request.command().empty()) words += " --service NAME";
+  if (request.nodes()) words += " --nodes";
+  if (request.current_images()) words += " --current-images";
+  if (request.current_secrets()) words += " --current-secrets";
+  if (request.with_data()) words += " --with-data";
+  return words;
+}
+
 Result<void> await_reverted_data(Session& session, const RevertReport& report) {
   std::map<std::uint64_t, std::string> begun;
   for (const RevertProgress& step : report.done)
@@ -112,13 +128,13 @@ Result<void> await_reverted_data(Session& session, const RevertReport& report) {
   return await_restores(session, std::move(begun));
 }
 
-int show_revert_failure(Session& session, const RevertReport& report) {
+int show_revert_failure(Session& session, const std::string& repetition, const RevertReport& report) {
   Terminal& console = session.console;
   console.err << printable("The revert has stopped: {}\n", report.ended->failure());
   if (report.ended->steps_done() == 0) return session.complain("Nothing was changed.");
   for (const RevertProgress& step : report.done) console.err << printable("  done: {}\n", step.text());
-  return session.complain(printable("Revert --to {} again to do the rest, or undo what was done: {}",
-                                    report.plan.to_index(), undo_command_text(report)));
+  return session.complain(
+      printable("To do the rest: {}\nTo undo what was done: {}", repetition, undo_command_text(report)));
 }
 
 // nullopt: the plan is outdated, nothing was changed, and `may_plan_again` is set.
@@ -143,9 +159,9 @@ std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, 
                   short_command_id(report.id)));
   }
   if (!restored)
-    return session.complain(printable("{}\nThe specs are reverted. To try again: --to {} --with-data",
-                                      restored.refusal().text, plan.to_index()));
-  if (!report.ended->failure().empty()) return show_revert_failure(session, report);
+    return session.complain(printable("{}\nThe specs are reverted. To try again: {}", restored.refusal().text,
+                                      repetition_text(request, plan)));
+  if (!report.ended->failure().empty()) return show_revert_failure(session, repetition_text(request, plan), report);
   if (!json)
     session.console.out << printable("Reverted in {} step{}. To undo this: {}\n", plan.steps(),
                                      plan.steps() == 1 ? "" : "s", undo_command_text(report))
