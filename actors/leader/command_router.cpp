@@ -17,6 +17,7 @@
 #include "events/domain/tags.h"
 #include "events/domain/volume.h"
 #include "events/domain/volume_homes.h"
+#include "events/domain/volume_snapshots.h"
 
 namespace skein {
 namespace {
@@ -278,8 +279,15 @@ void CommandRouter::submit_to_node(const Submit& submit) {
       node && node->spec().role() == WORKER && command.update_node().spec().role() == MANAGER)
     if (Result<void> able = admission_.check_can_manage(node->description()); !able)
       return refuse(submit, able.refusal());
-  const auto decide = [kept = submit.command, facts = node_facts(id)](const Node& node, const DecideContext& context) {
-    return decide_node(node, *kept, facts, context);
+  Result<void> has_no_data;
+  if (command.has_remove_node() && !command.remove_node().force())
+    for (const Object& each : admission_.objects(Aggregate::volume))
+      if (has_no_data) has_no_data = volume::check_nothing_only_on(*each.as<ClusterVolume>(), id);
+  const auto decide = [kept = submit.command, facts = node_facts(id), has_no_data](
+                          const Node& node, const DecideContext& context) -> Result<Decision> {
+    Result<Decision> decision = decide_node(node, *kept, facts, context);
+    if (decision && !has_no_data) return has_no_data.refusal();
+    return decision;
   };
   if (command.has_update_node() && command.update_node().spec().role() == WORKER) demotions_[command.id()] = id;
   ask<Node>(submit, id, Aggregate::node, decide);

@@ -73,6 +73,17 @@ void add_snapshot(ClusterVolume& state, const VolumeSnapshot& asked, const Recor
   if (asked.kind() == VolumeSnapshot::UPDATE) state.set_covered_index(head.index);
 }
 
+// Without a failure, a request UPDATE is withdrawn: the next task of its spec asks again.
+void drop_snapshots(ClusterVolume& state, const VolumeSnapshotsDropped& dropped) {
+  const auto is_dropped = [&](const VolumeSnapshot& each) {
+    return std::ranges::count(dropped.numbers(), each.number()) > 0;
+  };
+  for (const VolumeSnapshot& each : state.snapshots())
+    if (is_dropped(each) && each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 && dropped.failure().empty())
+      state.set_covered_index(std::min(state.covered_index(), each.state_index()));
+  erase_items(*state.mutable_snapshots(), is_dropped);
+}
+
 void end_backup(ClusterVolume& state, const VolumeBackup& ended) {
   if (ended.failure().empty()) return void(*state.mutable_backup() = ended);
   state.mutable_backup()->set_run(ended.run());
@@ -89,9 +100,7 @@ void evolve_snapshots(ClusterVolume& state, const Event& event, const RecordHead
           snapshot.set_at_ns(event.volume_snapshot_taken().at_ns());
       return;
     case Event::kVolumeSnapshotsDropped:
-      return erase_items(*state.mutable_snapshots(), [&](const VolumeSnapshot& snapshot) {
-        return std::ranges::count(event.volume_snapshots_dropped().numbers(), snapshot.number()) > 0;
-      });
+      return drop_snapshots(state, event.volume_snapshots_dropped());
     case Event::kVolumeBackupEnded:
       return end_backup(state, event.volume_backup_ended().backup());
     default:

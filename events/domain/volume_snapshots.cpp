@@ -12,16 +12,18 @@ bool can_stand_for_moment(const VolumeSnapshot& snapshot) {
   return snapshot.at_ns() != 0 && snapshot.kind() != VolumeSnapshot::LEFT_BEHIND;
 }
 
-const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const DataMoment& moment) {
+const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const DataMoment& moment,
+                                             const RecordByIndex& record_at) {
   const VolumeSnapshot* first = nullptr;
   for (const VolumeSnapshot& each : now.snapshots()) {
     const bool precedes_change = each.kind() == VolumeSnapshot::UPDATE || each.kind() == VolumeSnapshot::BEFORE_RESTORE;
     if (!precedes_change || !can_stand_for_moment(each) || each.state_index() < moment.index) continue;
     if (first == nullptr || each.state_index() < first->state_index()) first = &each;
   }
-  const bool is_soon =
-      first != nullptr && moment.next_at_ns != 0 && first->asked_at_ns() - moment.next_at_ns <= kBeforeChangeNs;
-  return is_soon ? first : nullptr;
+  if (first == nullptr || moment.next_at_ns == 0) return nullptr;
+  const auto is_soon = [&](std::int64_t at_ns) { return at_ns != 0 && at_ns - moment.next_at_ns <= kBeforeChangeNs; };
+  // The request is late if the change has waited for the owner, or for tasks to stop.
+  return is_soon(first->asked_at_ns()) || is_soon(record_at(first->state_index() + 1).at_ns()) ? first : nullptr;
 }
 
 // A restore that has replaced the data has such a snapshot; one that has failed has none.
@@ -46,7 +48,14 @@ const VolumeSnapshot* snapshot_restored_by(const ClusterVolume& now, const Recor
 
 const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume& then, const DataMoment& moment,
                                    const RecordByIndex& record_at) {
-  if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment)) return exact;
+  const auto ends_that_restore = [&](const VolumeSnapshot& each) {
+    return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.epoch() == then.epoch() &&
+           record_at(each.index()).origin().cause_index() == then.move().index();
+  };
+  if (then.move().has_restores() && std::ranges::any_of(now.snapshots(), ends_that_restore))
+    return snapshot_restored_by(now, record_at(then.move().index()));
+  if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment, record_at))
+    return exact;
   const VolumeSnapshot* discarded = last_before_restore(then);
   const VolumeSnapshot* newest = nullptr;
   for (const VolumeSnapshot& each : now.snapshots()) {
@@ -65,7 +74,13 @@ std::string snapshot_age_text(const VolumeSnapshot& snapshot, const DataMoment& 
   const std::string text =
       "snapshot " + std::to_string(snapshot.number()) + " of " + time.substr(0, time.find('.')) + "Z, ";
   const std::int64_t older_ns = (moment.at_ns - snapshot.at_ns()) / kSecondNs * kSecondNs;
-  if (snapshot.at_ns() <= moment.at_ns) return text + go_duration(older_ns) + " older than that moment";
+  if (snapshot.at_ns() <= moment.at_ns) {
+    // The state of an index lasts until the next record, which may be days later.
+    const std::int64_t until_next_ns = (moment.next_at_ns - snapshot.at_ns()) / kSecondNs * kSecondNs;
+    const bool lasts = !moment.by_time && until_next_ns > older_ns;
+    return text + go_duration(older_ns) + " older than that moment" +
+           (lasts ? ", and " + go_duration(until_next_ns) + " older than the next change" : "");
+  }
   return text + "taken " + go_duration(-older_ns) + " after that moment, for the change at index " +
          std::to_string(snapshot.state_index() + 1);
 }
@@ -97,6 +112,21 @@ Result<void> check_owner_has(const ClusterVolume& volume, const Node* owner, con
   }
   return Refusal{Errc::failed_precondition,
                  "its owner " + volume.owner_hostname() + " does not have snapshot " + std::to_string(number)};
+}
+
+Result<void> check_nothing_only_on(const ClusterVolume& volume, const std::string& node_id) {
+  const std::string& name = volume.spec().name();
+  const auto refuse = [&](const std::string& what) {
+    return Refusal{Errc::failed_precondition, "node " + node_id + what +
+                                                  ", and may have writes that no other node has; keep its file pools/" +
+                                                  name + "." + volume.id() + ".img if you need them, and use --force"};
+  };
+  if (volume.removing()) return {};
+  if (volume.owner() == node_id) return refuse(" owns volume " + name);
+  for (const VolumeSnapshot& each : volume.snapshots())
+    if (each.kind() == VolumeSnapshot::LEFT_BEHIND && each.node_id() == node_id)
+      return refuse(" has the left-behind snapshot " + name + "@" + std::to_string(each.number()));
+  return {};
 }
 
 }  // namespace skein::volume

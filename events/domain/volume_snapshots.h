@@ -12,7 +12,7 @@
 
 namespace skein::volume {
 
-// A snapshot before a change stands for an index if it was asked for at most this long after the next record.
+// A snapshot before a change stands for an index if that change came at most this long after the next record.
 inline constexpr std::int64_t kBeforeChangeNs = 60 * kSecondNs;
 
 struct DataMoment {
@@ -28,8 +28,8 @@ using RecordByIndex = std::function<Record(std::uint64_t index)>;
 // `then`: the same volume at that moment. The result points into `now`; nullptr: no snapshot fits.
 //
 // For an index, it is the first snapshot UPDATE or BEFORE_RESTORE from there on, if that came soon enough. Otherwise,
-// and for a time, it is the newest before the moment. Data that a restore had discarded by then is never chosen:
-// without a later snapshot, it is the one that was restored.
+// and for a time, it is the newest before the moment. Data that a restore had begun to discard by then is never
+// chosen: without a later snapshot, it is the one that was restored.
 const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume& then, const DataMoment& moment,
                                    const RecordByIndex& record_at);
 
@@ -42,5 +42,8 @@ std::vector<Mounted> mounted_by_all_slots(const ServiceSpec& spec, const std::se
 // Refused: the owner cannot read this snapshot. `owner`: nullptr if there is no such node.
 Result<void> check_owner_has(const ClusterVolume& volume, const Node* owner, const VolumeStatusList& statuses,
                              std::uint64_t number);
+
+// Refused: the node may have writes that no other node has, so that it is removed only by force.
+Result<void> check_nothing_only_on(const ClusterVolume& volume, const std::string& node_id);
 
 }  // namespace skein::volume

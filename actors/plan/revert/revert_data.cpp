@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "actors/plan/revert/revert_check.h"
+#include "events/domain/stamp.h"
 
 namespace skein::plan {
 namespace {
@@ -45,6 +47,30 @@ void warn_of_other_mounts(const RevertState& now, const RevertScope& scope, cons
       if (volumes.contains(each.name) && shared.insert(each.name).second)
         draft.warnings.push_back(fmt::format(
             "Service {} mounts volume {}, too: it keeps its spec, and restarts with the old data.", name, each.name));
+  }
+}
+
+// The snapshot was taken while services had other specs than those that return with it.
+void warn_of_other_specs(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                         const std::string& volume_name, const VolumeSnapshot& snapshot, RevertDraft& draft) {
+  for (const auto& [name, then] : past.services) {
+    if (!scope_has_service(scope, *then)) continue;
+    const ServicePtr present = object_named(now.services, name);
+    if (present && present->spec_version() <= snapshot.state_index() &&
+        !same(present->spec().task(), then->spec().task()))
+      draft.warnings.push_back(fmt::format(
+          "The snapshot of volume {} may contain what service {} wrote after its update.", volume_name, name));
+    if (std::ranges::count(mounted_in_state(past, *then), volume_name, &volume::Mounted::name) == 0 ||
+        snapshot.state_index() >= past.index)
+      continue;
+    if (!present)
+      draft.warnings.push_back(
+          fmt::format("Removing service {} took no snapshot. Without --with-data, volume {} keeps all that it wrote.",
+                      name, volume_name));
+    else if (snapshot.state_index() < then->spec_version() && then->has_previous_spec() &&
+             !same(then->previous_spec().task(), then->spec().task()))
+      draft.warnings.push_back(fmt::format(
+          "The snapshot of volume {} is older than the spec to which service {} returns.", volume_name, name));
   }
 }
 
@@ -108,6 +134,10 @@ void add_data_to_revert(const RevertState& past, const RevertState& now, const R
     item.mutable_part()->set_name(name);
     item.add_notes("from " + volume::snapshot_age_text(**snapshot, data.moment));
     item.add_notes("what was written later is discarded, but kept in a new snapshot");
+    warn_of_other_specs(past, now, scope, name, **snapshot, draft);
+    if (present.spec().availability() != VolumeSpec::ACTIVE)
+      draft.warnings.push_back(
+          fmt::format("No task starts with volume {0} until: docker volume update --availability active {0}", name));
     RevertStep& step = restores.emplace_back();
     step.set_name(name);
     step.set_object_id(present.id());

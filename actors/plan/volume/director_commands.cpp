@@ -60,7 +60,7 @@ VolumeEvents decide_removal(const VolumeFacts& facts, const ClusterVolume& volum
 VolumeEvents decide_move(const VolumeFacts& facts, const ClusterVolume& volume, const MoveVolume& command) {
   const std::string& name = volume.spec().name();
   if (command.cancel() && !volume.has_move()) return not_now("volume " + name + " is not being moved");
-  if (command.cancel()) return std::vector{move_failed(volume, "it was cancelled")};
+  if (command.cancel()) return move_given_up(volume, "it was cancelled");
   if (volume.has_move() && !volume.move().has_restores() && command.node_id() == volume.move().to())
     return std::vector<Event>{};
   if (volume.has_move()) return not_now("volume " + name + " is being moved or restored");
@@ -149,9 +149,13 @@ Result<VolumeSource> source_of_restore(const VolumeFacts& facts, const ClusterVo
   const VolumeReport* report = facts.owner_report(volume);
   if (report == nullptr || std::ranges::count(report->snapshots(), source.snapshot(), &HeldSnapshot::name) > 0)
     return source;
+  const std::set<std::string> nodes = nodes_with_snapshot(facts, volume, source.snapshot());
+  if (nodes.empty())
+    return not_now(fmt::format("no node that is ready has that snapshot; {} took it", (*snapshot)->hostname()));
   return not_now(
-      fmt::format("{0} does not have that snapshot; to read it: docker volume create -d skein -o from={1}@{2} NAME",
-                  volume.owner_hostname(), volume.spec().name(), command.number()));
+      fmt::format("{0} does not have that snapshot; to read it: docker volume create -d skein -o from={1}@{2} NAME; to "
+                  "restore it, first: skein volume move {1} {3}",
+                  volume.owner_hostname(), volume.spec().name(), command.number(), facts.hostname(*nodes.begin())));
 }
 
 VolumeEvents decide_restore(const VolumeFacts& facts, const ClusterVolume& volume, const RestoreVolume& command) {

@@ -101,26 +101,47 @@ class VolumeGate {
     for (const std::string& name : names) check_snapshot(*facts_.volume(name));
   }
 
+  // A spec that is not new is still unused if its task, and those of the stack's other changes, wait for the volume.
+  bool is_spec_unused(const ClusterVolume& volume) const {
+    const auto service = facts_.services.find(task_.service_id());
+    if (service == facts_.services.end()) return false;
+    if (now_ns_ - service->second.spec_at_ns < kSpecIsNewFor_ns) return true;
+    if (task_.created_at_ns() - service->second.spec_at_ns >= kSpecIsNewFor_ns ||
+        std::ranges::count(own_, &volume) == 0)
+      return false;
+    const std::set<std::string> stacks = facts_.stacks_of(volume);
+    const auto waiting = facts_.services_of(volume.spec().name());
+    return std::ranges::none_of(facts_.services, [&](const auto& entry) {
+      const Service& other = *entry.second.service;
+      return other.spec_version() > volume.covered_index() &&
+             stacks.contains(std::string{stack_in(other.spec().labels())}) &&
+             std::ranges::count(waiting, &entry.second) == 0;
+    });
+  }
+
   void check_snapshot(const ClusterVolume& volume) {
     const std::string& name = volume.spec().name();
     const volume::Options options = volume::options_of(volume);
     const VolumeReport* report = facts_.report(volume.owner(), volume);
+    const bool keeps = options.keep_hourly_ns + options.keep_daily_ns > 0;
+    const bool is_own = std::ranges::count(own_, &volume) > 0;
     const bool can_take = (report == nullptr || report->epoch() == volume.epoch()) && !volume.has_opening() &&
-                          !volume.removing() && facts_.is_ready(volume.owner()) &&
-                          options.keep_hourly_ns + options.keep_daily_ns > 0;
+                          !volume.removing() && facts_.is_ready(volume.owner()) && keeps;
     const bool is_asked = std::ranges::any_of(volume.snapshots(), [&](const VolumeSnapshot& each) {
-      return each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 && each.state_index() < task_.spec_version();
+      return each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 &&
+             (is_own || each.state_index() < task_.spec_version());
     });
     const bool is_newer = task_.spec_version() > volume.covered_index();
     if (!is_newer && !is_asked) return;
+    if (!can_take && keeps && is_own) return;  // it waits for the volume
     std::uint64_t& passed = facts_.memory[name].passed_version;
     if (!can_take) return void(passed = std::max(passed, task_.spec_version()));
     wait(fmt::format("{}{} is being taken", kSnapshotWait, name));
     if (!is_newer) return;
-    const auto service = facts_.services.find(task_.service_id());
-    const bool is_first = service != facts_.services.end() && passed <= volume.covered_index() &&
-                          now_ns_ - service->second.spec_at_ns < kSpecIsNewFor_ns;
-    const std::uint64_t state_index = is_first ? task_.spec_version() - 1 : task_.revision();
+    const bool is_first = passed <= volume.covered_index() && is_spec_unused(volume);
+    const std::uint64_t state_index =
+        is_first ? task_.spec_version() - 1
+                 : std::max({task_.revision(), volume.revision(), facts_.placer.node(volume.owner())->revision()});
     VolumeDemand& wanted = demand(name);
     if (wanted.snapshot_index == 0 || state_index < wanted.snapshot_index)
       wanted = {waiting_, wanted.node, state_index};

@@ -107,7 +107,10 @@ void VolumeDirector::volume_is(const ClusterVolumePtr& volume, bool removed, std
   facts_.plain.driver_has(name, !removed, !volume->has_opening());
   if (before && before->has_move() && !volume->has_move() && before->epoch() == volume->epoch())
     note_failure(name, before->move(), volume->move_failure(), now_ns);
-  if (!before || before->epoch() != volume->epoch()) facts_.memory[name] = {};
+  if (!before || before->epoch() != volume->epoch()) {
+    VolumeMemory& memory = facts_.memory[name];
+    memory.passed_version = std::exchange(memory, {}).passed_version;
+  }
   const bool has_begun_or_opened =
       before && (before->epoch() != volume->epoch() || (before->has_opening() && !volume->has_opening()));
   if (has_begun_or_opened && volume->epoch() > 1) facts_.memory[name].opened_index = volume->revision();

@@ -100,8 +100,9 @@ class VolumeSteps {
 
   void finish_opening() {
     if (report_ == nullptr) return;
-    if (report_->live_epoch() != volume_.epoch()) return take_back_failed_restore();
     const VolumeOpening& opening = volume_.opening();
+    if (report_->live_epoch() != volume_.epoch())
+      return opening.source().volume_id().empty() ? take_back_failed_restore() : open_beside_snapshot();
     VolumeOpened& opened = *add().mutable_volume_opened();
     opened.set_reason(opening.reason());
     opened.set_hostname(volume_.owner_hostname());
@@ -112,6 +113,17 @@ class VolumeSteps {
       opened.set_lost_ns(std::max<std::int64_t>(0, opening.silent_since_ns() - opened.data_at_ns()));
     out_.cause =
         facts_.remembered(name_).opened_index != 0 ? facts_.remembered(name_).opened_index : volume_.revision();
+  }
+
+  // After a failover, a snapshot may be only on the former owner of its volume.
+  void open_beside_snapshot() {
+    const VolumeSource& source = volume_.opening().source();
+    const ClusterVolume* from = facts_.volume(volume::options_of(volume_).from_volume);
+    if (report_->error().empty() || from == nullptr || from->id() != source.volume_id()) return;
+    const std::set<std::string> nodes = nodes_with_snapshot(facts_, *from, source.snapshot());
+    if (nodes.empty() || nodes.contains(volume_.owner())) return;
+    out_.events = owner_change(facts_, volume_, *nodes.begin(), volume_.opening(), std::nullopt);
+    out_.cause = volume_.revision();
   }
 
   // The id of the backup may be wrong, or the repository out of reach. The tasks go on with the data that they had.
@@ -161,7 +173,7 @@ class VolumeSteps {
                                     ? move.from_hostname() + " has lost the data"
                                     : progress.error();
     if (!failure.empty()) {
-      out_.events.push_back(move_failed(volume_, failure));
+      out_.events = move_given_up(volume_, failure);
     } else if (move.phase() == VolumeMove::COPYING) {
       if (progress.copied() && companions_are_copied(facts_, name_, move))
         add().mutable_volume_move_advanced()->set_phase(VolumeMove::STOPPING);
@@ -255,6 +267,11 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
     kept.set_hostname(facts.hostname(node_id));
     kept.set_epoch(report->live_epoch());
   }
+  for (const VolumeSnapshot& asked : volume.snapshots())  // withdrawn, so that the new owner is asked
+    if (asked.kind() == VolumeSnapshot::UPDATE && asked.at_ns() == 0)
+      events.insert(events.begin(), event_for(volume.id()))
+          ->mutable_volume_snapshots_dropped()
+          ->add_numbers(asked.number());
   return events;
 }
 
@@ -289,6 +306,19 @@ Event move_failed(const ClusterVolume& volume, const std::string& failure) {
   Event event = event_for(volume.id());
   event.mutable_volume_move_failed()->set_failure(failure);
   return event;
+}
+
+// Only the restore of a revert has a state_index.
+std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string& failure) {
+  if (volume.move().state_index() == 0 || volume.spec().availability() != VolumeSpec::ACTIVE)
+    return {move_failed(volume, failure)};
+  Event paused = event_for(volume.id());
+  *paused.mutable_volume_updated()->mutable_spec() = volume.spec();
+  paused.mutable_volume_updated()->mutable_spec()->set_availability(VolumeSpec::PAUSE);
+  return {move_failed(volume, fmt::format("{}; the volume is paused, so that no old program starts with the newer data "
+                                          "(to resume: docker volume update --availability active {})",
+                                          failure, volume.spec().name())),
+          paused};
 }
 
 Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {

@@ -36,6 +36,8 @@ std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVol
 // ---- director_snapshots.cpp ----
 Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, std::uint64_t state_index);
 void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& decision);
+std::set<std::string> nodes_with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume,
+                                          const std::string& name);  // that are ready
 bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot);
 
 // ---- director_options.cpp ----
@@ -57,6 +59,8 @@ std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& vo
                                std::int64_t silent_since_ns);
 std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move);
 Event move_failed(const ClusterVolume& volume, const std::string& failure);
+// Also pauses the volume if a revert has left old specs with it.
+std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string& failure);
 // The standby that takes over from a lost owner. Refused, with the reason for people: none does, or none yet.
 Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so that its move or restore may end

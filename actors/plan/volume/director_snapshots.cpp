@@ -52,7 +52,8 @@ void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std:
       event.set_at_ns(std::max<std::int64_t>(taken->at_ns(), 1));
       out.cause = asked.index();
     } else if (const std::string why = why_not_taken(facts, volume, asked, now_ns); !why.empty()) {
-      add_dropped(volume, asked.number(), why, out);
+      const bool asks_again = asked.kind() == VolumeSnapshot::UPDATE && !facts.is_ready(asked.node_id());
+      add_dropped(volume, asked.number(), asks_again ? "" : why, out);
       out.cause = asked.index();
     } else if (asked.kind() == VolumeSnapshot::UPDATE) {
       out.look_again(asked.asked_at_ns() + kUpdateSnapshotWait_ns);
@@ -149,6 +150,17 @@ Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, s
   snapshot.set_hostname(volume.owner_hostname());
   snapshot.set_epoch(volume.epoch());
   return event;
+}
+
+std::set<std::string> nodes_with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume,
+                                          const std::string& name) {
+  std::set<std::string> nodes = holders_of(volume);
+  std::erase_if(nodes, [&](const std::string& node_id) {
+    const VolumeReport* report = facts.report(node_id, volume);
+    return report == nullptr || !facts.is_ready(node_id) ||
+           std::ranges::count(report->snapshots(), name, &HeldSnapshot::name) == 0;
+  });
+  return nodes;
 }
 
 bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot) {

@@ -87,10 +87,21 @@ TEST_F(SnapshotChoiceTest, DataThatARestoreHadDiscardedDoesNotReturn) {
   EXPECT_EQ(chosen(300), 0U);
 }
 
+TEST_F(SnapshotChoiceTest, TheTimeOfTheChangeCountsIfItsSnapshotCameLate) {
+  add(VolumeSnapshot::PERIODIC, 10, 10);
+  add(VolumeSnapshot::BEFORE_RESTORE, 500, 198);
+  restore.set_index(199);
+  restore.set_at_ns(time_of_record(199));
+  EXPECT_EQ(chosen(198), 2U);
+  EXPECT_EQ(chosen(137), 1U);
+}
+
 TEST_F(SnapshotChoiceTest, SaysHowFarItIsFromTheMoment) {
   const VolumeSnapshot& snapshot = add(VolumeSnapshot::UPDATE, 12, 10);
   EXPECT_EQ(snapshot_age_text(snapshot, {103, time_of_record(103)}),
             "snapshot 1 of 1970-01-01T00:00:13Z, 1m30s older than that moment");
+  EXPECT_EQ(snapshot_age_text(snapshot, {21, time_of_record(21), false, time_of_record(3613)}),
+            "snapshot 1 of 1970-01-01T00:00:13Z, 8s older than that moment, and 1h0m0s older than the next change");
   EXPECT_EQ(snapshot_age_text(snapshot, {10, time_of_record(10)}),
             "snapshot 1 of 1970-01-01T00:00:13Z, taken 3s after that moment, for the change at index 11");
 }

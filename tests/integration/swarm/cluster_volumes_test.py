@@ -113,6 +113,31 @@ class ClusterCase(unittest.TestCase):
         wait_until(lambda: any(copy["Standby"] for copy in self.status(volume)["Copies"]), self.shown)
 
 
+class FormerOwnerTest(ClusterCase):
+    def test_a_snapshot_that_no_copy_has_got_can_be_read_after_a_failover(self):
+        self.begin(workers=2)
+        self.manager.docker("swarm", "update", "--dispatcher-heartbeat", "1s")
+        self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", *OPTIONS))
+        self.inside("db", "db", "true")
+        self.has_standby()
+        first = self.owner()
+        (second,) = [host for host in self.hosts[1:] if host is not first]
+        self.manager.skein("volume", "update", "db", "-o", "failover=manual")
+        second.kill()
+        self.inside("db", "db", "echo only >/db/rows")
+        snapshot = self.manager.skein("volume", "snapshot", "create", "db")
+        first.kill()
+        second.start()
+        wait_until(lambda: self.manager.nodes()[first.name][0] == "Down", self.shown, 60)
+        self.manager.skein("volume", "failover", "db", "--yes")
+        self.manager.skein("volume", "restore", snapshot, "--yes", status=1)
+        self.assertIn("no node that is ready has that snapshot; " + first.name, self.manager.stderr)
+        first.start()
+        self.manager.docker("volume", "create", "-d", "skein", "-o", "size=256M", "-o", "from=" + snapshot, "old")
+        self.service("reader", "--mount", mount("old"))
+        self.assertEqual(self.inside("reader", "old", "cat /db/rows"), "only")
+
+
 class RowsTest(ClusterCase):
     def setUp(self):
         self.begin(workers=2)

@@ -1,7 +1,10 @@
 """`skein stack clone` and `skein revert --with-data` after a migration that destroys the rows of another service."""
+import copy
 import json
 import os
+import shlex
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import shell_image
 from lab import Lab, wait_until
@@ -40,6 +43,66 @@ class UndoDataTest(unittest.TestCase):
 
     def script_of_app(self):
         return self.node.get("/services/shop_app")["Spec"]["TaskTemplate"]["ContainerSpec"]["Args"][-1]
+
+    def begin_slow_database(self):
+        """Its tasks stop only when they are killed. Version 1 has written a row before snapshot 1, and version 2 one
+        after it."""
+        self.background = ThreadPoolExecutor()
+        self.addCleanup(self.background.shutdown)
+        self.node.docker("service", "create", "-d", "--no-resolve-image", "--name", "slow_db", "-e", "V=1",
+                         "--stop-grace-period", "50s", "--mount",
+                         "src=data,dst=/store,volume-driver=skein,volume-opt=size=256M,volume-opt=copies=1",
+                         shell_image.NAME, "sleep", "1000")
+        self.shell("slow_db", "echo $V >>/store/rows")
+        self.node.docker("service", "update", "-d", "--env-add", "V=2", "slow_db")
+        self.end_stopping_task()
+        self.shell("slow_db", "echo $V >>/store/rows")
+
+    def end_stopping_task(self):
+        wait_until(lambda: not self.node.tasks("slow_db"), "its task is told to stop")
+        self.node.docker("kill", self.node.docker("ps", "-q", "-f", "name=slow_db"))
+
+    def wait_for_restore(self):
+        wait_until(lambda: "VolumeMoveBegun" in self.node.skein("log", "tail", "--filter", "type=VolumeMoveBegun"),
+                   "a restore has begun")
+
+    def test_after_a_failed_restore_no_task_starts_and_the_advice_reverts_nothing_else(self):
+        node = self.node
+        self.begin_slow_database()
+        node.create("unrelated", "--replicas", "0")
+        client = copy.copy(node)  # for a stderr of its own
+        undo = self.background.submit(client.skein, "revert", "--service", "slow_db", "--with-data", "--yes", status=1)
+        self.wait_for_restore()
+        node.skein("volume", "move", "--cancel", "data")
+        undo.result()
+        self.end_stopping_task()
+        wait_until(lambda: "is paused" in node.docker("service", "ps", "--no-trunc", "slow_db"), "its task waits")
+        said = node.skein(*shlex.split(client.stderr.split("To try again: skein ")[1]), "--yes")
+        node.docker(*said.split("until: docker ")[1].splitlines()[0].split())
+        self.assertEqual(self.shell("slow_db", "echo $V; cat /store/rows").split(), ["1", "1"])
+        node.get("/services/unrelated")
+
+    def test_undoing_an_update_during_a_restore_keeps_the_restore(self):
+        node = self.node
+        self.begin_slow_database()
+        restore = self.background.submit(node.skein, "volume", "restore", "data@1", "--yes")
+        self.wait_for_restore()
+        node.docker("service", "update", "-d", "--env-add", "V=3", "--stop-signal", "KILL", "slow_db")
+        self.end_stopping_task()
+        restore.result()
+        self.shell("slow_db", "echo $V >>/store/rows")
+        node.skein("revert", "--service", "slow_db", "--with-data", "--yes")
+        self.assertEqual(self.shell("slow_db", "echo $V; cat /store/rows").split(), ["2", "1"])
+
+    def test_the_plan_warns_of_a_snapshot_from_before_the_spec(self):
+        node = self.node
+        self.begin_slow_database()
+        words = ("revert", "--service", "slow_db", "--with-data", "--plan")
+        self.assertNotIn("The snapshot of", node.skein(*words))
+        node.docker("service", "update", "-d", "--label-add", "starts=nothing", "slow_db")
+        self.assertIn("is older than the spec to which service slow_db returns", node.skein(*words))
+        node.docker("service", "rm", "slow_db")
+        self.assertIn("Without --with-data, volume data keeps all that it wrote", node.skein(*words))
 
     def test_rows_that_a_migration_has_destroyed_come_back(self):
         node = self.node
