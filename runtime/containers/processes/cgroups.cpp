@@ -100,6 +100,17 @@ std::optional<std::string> Cgroups::read(const std::string& container_id, const 
   return read_file(dir(controller, path_of(container_id)) + "/" + file);
 }
 
+std::vector<std::string> Cgroups::folders_of(const std::string& container_id, const std::string& controller) const {
+  std::vector<std::string> folders{dir(controller, path_of(container_id))};
+  for (std::size_t next = 0; next < folders.size(); ++next) {
+    std::error_code gone;
+    if (fs::hard_link_count(folders[next], gone) == 2) continue;  // it contains no folder
+    for (fs::directory_iterator each{folders[next], gone}; each != fs::directory_iterator{}; each.increment(gone))
+      if (each->is_directory(gone)) folders.push_back(each->path());
+  }
+  return folders;
+}
+
 void Cgroups::lift_limit(const std::string& container_id, const std::string& controller) const {
   const bool cpu_of_v1 = controller == "cpu" && mode_ != CgroupMode::v2;
   const std::string file = cpu_of_v1 ? "cpu.cfs_quota_us" : controller + ".max";

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "events/base/result.h"
 
@@ -34,6 +35,8 @@ class Cgroups {
   // A control file's first bytes; `controller` only matters on v1 ("memory", "pids", "cpu").
   std::optional<std::string> read(const std::string& container_id, const std::string& controller,
                                   const std::string& file) const;
+  // The container's group, and those that it has made below, as systemd and dockerd do.
+  std::vector<std::string> folders_of(const std::string& container_id, const std::string& controller) const;
   // Removes a container's limit of processor time ("cpu") or of processes ("pids").
   void lift_limit(const std::string& container_id, const std::string& controller) const;
   // How often the kernel killed for want of memory in that container; 0 when its group is gone.

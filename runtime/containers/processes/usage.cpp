@@ -165,9 +165,11 @@ Usage read_usage(const Cgroups& cgroups, const std::string& container_id, pid_t 
 }
 
 std::vector<pid_t> read_processes(const Cgroups& cgroups, const std::string& container_id) {
-  std::istringstream lines{cgroups.read(container_id, "pids", "cgroup.procs").value_or("")};
   std::vector<pid_t> out;
-  for (pid_t pid = 0; lines >> pid;) out.push_back(pid);
+  for (const std::string& folder : cgroups.folders_of(container_id, "pids")) {
+    std::istringstream lines{read_text(folder + "/cgroup.procs")};
+    for (pid_t pid = 0; lines >> pid;) out.push_back(pid);
+  }
   return out;
 }
 

@@ -102,6 +102,19 @@ class KillTest(OneNodeTest):
             self.assertEqual([pid for pid in pids if os.path.exists(f"/proc/{pid}/root")], [])
         self.assertEqual(self.state(owner)["Status"], "running")
 
+    def test_processes_in_groups_that_the_container_has_made_are_listed_and_ended(self):
+        container, _ = self.start("sleep 600 & echo $!; wait", "--pid", "host")
+        child = wait_until(lambda: self.node.docker("logs", container), "it has a child")
+        for folder in self.node.cgroup_folders():
+            if Path(folder, container, "pids.max").exists():
+                inner = Path(folder, container, "a/b")
+                inner.mkdir(parents=True)
+                (inner / "cgroup.procs").write_text(child)
+        self.assertIn(container + "/a/b", Path(f"/proc/{child}/cgroup").read_text(encoding="ascii"))
+        self.assertIn(child, [row[1] for row in self.node.get(f"/containers/{container}/top")["Processes"]])
+        self.node.docker("kill", container)
+        self.assertFalse(os.path.exists(f"/proc/{child}/root"))
+
     def test_a_paused_container_ends_only_with_the_owner_of_its_pid_namespace(self):
         owner, apart = self.start()[0], self.start()[0]
         paused, sibling = (self.start("sleep 600", "--pid", "container:" + owner)[0] for _ in range(2))
