@@ -2,6 +2,7 @@
 
 #include <signal.h>
 #include <spdlog/spdlog.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -469,12 +470,21 @@ void Daemon::stop() {
   ::unlink(config_.pidfile.c_str());
 }
 
+// A shell's soft limit is 1,024, and each container and each node's session needs descriptors.
+void raise_limit_of_open_files() {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
 }  // namespace
 
 Result<void> run_daemon(const DaemonConfig& config, const ReadConfig& read) {
   set_up_log(config);
   for (const std::string& remark : config.remarks) spdlog::info("config: {}", remark);
   keep_memory_off_the_disk();
+  raise_limit_of_open_files();
   block_signals();
   Daemon daemon{config};
   if (Result<void> started = daemon.start(); !started) {

@@ -1,4 +1,5 @@
 """What a container gets without asking, and its health after its end."""
+import resource
 import unittest
 
 import shell_image
@@ -21,6 +22,11 @@ class ContainerDefaultsTest(OneNodeTest):
         self.assertEqual(scores.split(), ["0", "0"])
         with open("/proc/%d/oom_score_adj" % self.node.process.pid, encoding="ascii") as file:
             self.assertEqual(file.read(), "300\n")
+
+    def test_the_daemon_raises_a_shells_limit_of_open_files(self):
+        node = self.lab.daemon("limited")
+        node.wrapper = ["prlimit", "--nofile=1024:4096"]
+        self.assertEqual(resource.prlimit(node.start().process.pid, resource.RLIMIT_NOFILE), (4096, 4096))
 
     def test_a_container_that_has_ended_is_unhealthy(self):
         def health():
