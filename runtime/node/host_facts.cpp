@@ -11,6 +11,7 @@
 #include "events/base/files.h"
 #include "netmesh/kernel/ipsec.h"
 #include "runtime/containers/logs/log_settings.h"
+#include "runtime/containers/oci/apparmor.h"
 #include "runtime/node/config/reloadable.h"
 #include "runtime/node/generic_resources.h"
 
@@ -47,7 +48,7 @@ std::string file_system_of(const std::string& path) {
 
 std::vector<std::string> security_options(const DaemonConfig& config) {
   std::vector<std::string> out;
-  if (read_text("/sys/module/apparmor/parameters/enabled").starts_with('Y')) out.emplace_back("name=apparmor");
+  if (AppArmor::is_used({})) out.emplace_back("name=apparmor");
   out.emplace_back("name=seccomp,profile=builtin");
   if (cgroup_version() == "2") out.emplace_back("name=cgroupns");
   if (config.no_new_privileges) out.emplace_back("name=no-new-privileges");

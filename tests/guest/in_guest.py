@@ -8,8 +8,10 @@ has no disk and no wire, and modules load by themselves as on any machine. qemu 
 so programs run ten times slower. A GoogleTest program notes its cases in $SKEIN_RESULTS/NAME.json; what it skips here
 has failed, for the guest is there to have what is needed.
 Environment: SKEIN_GUEST_KERNEL  the unpacked kernel package (default: where tools/install-deps leaves it)
+             SKEIN_GUEST_SECONDS  the time limit (default: 580)
              and all of SKEIN_TEST_*, which the program sees, too
 """
+import contextlib
 import json
 import os
 import shlex
@@ -28,9 +30,10 @@ BTRFS_MODULES = ("kernel/lib", "kernel/crypto", "kernel/arch/x86/crypto", "kerne
                  "kernel/drivers/block", "modules.order", "modules.builtin", "modules.builtin.modinfo")
 NEVER_NEEDED = shutil.ignore_patterns("bluetooth", "wireless", "mac80211", "sunrpc", "ceph", "openvswitch", "tipc",
                                       "batman-adv", "rxrpc", "can", "vmw_vsock", "9p", "sched", "dccp", "rds")
-PROCESSOR = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes"  # what Debian's programs need; more of it boots slower
+PROCESSOR = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+rdrand"  # what Debian's programs need; more of it boots slower
 MEMORY_MIB = 1536
-SECONDS = 580  # for everything: a little less than ctest's limit, so that there is something to read
+# For everything: a little less than ctest's limit, so that there is something to read.
+SECONDS = int(os.environ.get("SKEIN_GUEST_SECONDS", "580"))
 BOOT_SECONDS = 60  # ten times what it takes; an interpreted kernel sometimes stops while it boots
 BOOTS = 3
 
@@ -147,11 +150,11 @@ def has_booted(folder, guest):
     return False
 
 
-def run(folder, kernel):
-    """Returns when the guest has switched itself off."""
+def run(folder, kernel, devices=lambda _: contextlib.nullcontext([])):
+    """Returns when the guest has switched itself off. `devices(folder)`: a context with further options of qemu."""
     end = time.monotonic() + SECONDS
     for _ in range(BOOTS):
-        with subprocess.Popen(qemu(folder, kernel), stdin=subprocess.DEVNULL) as guest:
+        with devices(folder) as more, subprocess.Popen(qemu(folder, kernel) + more, stdin=subprocess.DEVNULL) as guest:
             try:
                 if has_booted(folder, guest):
                     guest.wait(end - time.monotonic())

@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <algorithm>
+#include "events/base/files.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/json/containers/container_json.h"
 #include "runtime/api/routes/container_filters.h"
@@ -8,6 +10,7 @@
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_spec.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -65,6 +68,13 @@ std::string cgroup_namespace(const ContainerRecord& container, const HostFacts& 
   return options.value("CgroupnsMode", facts.private_cgroups && !must_share ? "private" : "host");
 }
 
+// That of its last start, from the configuration that the runtime got.
+std::string apparmor_profile(const std::string& dir, const HostFacts& facts) {
+  if (std::ranges::count(facts.security_options, "name=apparmor") == 0) return {};
+  const nlohmann::json config = json_or_null(read_text(dir + "/config.json"), kStoredJson);
+  return config.is_object() ? config.value(nlohmann::json::json_pointer{"/process/apparmorProfile"}, "unconfined") : "";
+}
+
 void put_paths(Json& out, const std::string& dir) {
   for (const auto& [key, file] : {std::pair{"ResolvConfPath", "/resolv.conf"}, std::pair{"HostnamePath", "/hostname"},
                                   std::pair{"HostsPath", "/hosts"}})
@@ -82,7 +92,9 @@ Result<Response> container_response(const ApiContext& context, const Request& re
     out["ExecIDs"] = execs;
   put_short_ids(out, request);
   put_volume_paths(out, context);
-  put_paths(out, facts.data_root + "/containers/" + container->id);
+  const std::string dir = facts.data_root + "/containers/" + container->id;
+  put_paths(out, dir);
+  out["AppArmorProfile"] = apparmor_profile(dir, facts);
   if (request.target.query.flag("size")) put_size(out, context, *container);
   return json_response(out);
 }

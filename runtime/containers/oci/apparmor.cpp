@@ -55,10 +55,13 @@ bool exists(const std::string& path) {
 
 }  // namespace
 
+bool AppArmor::is_used(const Places& places) { return exists(places.kernel) && exists(places.parser); }
+
 Result<std::string> AppArmor::profile_for(const Privileges& privileges) {
   const std::string& mode = privileges.apparmor_mode();
-  if (mode == "disabled" || !exists(places_.kernel) || !exists(places_.parser)) return std::string{};
+  if (mode == "disabled" || !exists(places_.kernel)) return std::string{};
   if (mode == "custom") return privileges.apparmor_profile();
+  if (!is_used(places_)) return std::string{};
   const auto load = [this] { return is_loaded(kDefaultProfile) ? Result<void>{} : load_default(); };
   if (!is_loaded(kDefaultProfile))
     if (auto loaded = loader_.call(load); !loaded) return loaded.refusal();

@@ -23,6 +23,7 @@ class AppArmor {
   };
   explicit AppArmor(Places places) : places_{std::move(places)} {}
 
+  static bool is_used(const Places& places);  // for containers that name no profile
   // Empty: no profile.
   Result<std::string> profile_for(const Privileges& privileges);
 

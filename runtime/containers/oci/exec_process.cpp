@@ -96,7 +96,6 @@ Result<void> give_privileges(json& process) {
   const auto all = effective_capabilities({"ALL"}, {});
   if (!all) return all.refusal();
   process["capabilities"] = {{"bounding", *all}, {"effective", *all}, {"permitted", *all}};
-  process.erase("apparmorProfile");
   return {};
 }
 

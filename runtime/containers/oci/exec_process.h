@@ -20,7 +20,7 @@ Result<nlohmann::json> exec_process_of(nlohmann::json process, const ExecRequest
 // What a shell would say of a refusal made above: 127 for a program that is not there, else 126.
 int refused_exit_code(const Refusal& refusal);
 
-// All capabilities that this process has itself, and no AppArmor: `--privileged`, of an exec or of a container.
+// All capabilities that this process has itself: `--privileged`, of an exec or of a container.
 Result<void> give_privileges(nlohmann::json& process);
 
 }  // namespace skein

@@ -106,17 +106,18 @@ Result<void> put_devices(const json& options, json& config) {
 
 bool has_no_quota(const json& options) { return options.value("CpuQuota", std::int64_t{0}) < 0; }
 
-bool has_own_seccomp(const json& options) {
+bool has_security_option(const json& options, const char* prefix) {
   const json security = options.value("SecurityOpt", json::array());
   return std::any_of(security.begin(), security.end(),
-                     [](const std::string& each) { return each.starts_with("seccomp="); });
+                     [&](const std::string& each) { return each.starts_with(prefix); });
 }
 
 // Grants all privileges of root on the node, except for separate settings. --cap-drop has no effect, as with Docker.
 Result<void> put_all_privileges(const json& options, json& config) {
   if (auto given = give_privileges(config["process"]); !given) return given;
   json& part = config["linux"];
-  if (!has_own_seccomp(options)) part.erase("seccomp");
+  if (!has_security_option(options, "seccomp=")) part.erase("seccomp");
+  if (!has_security_option(options, "apparmor")) config["process"].erase("apparmorProfile");
   for (const char* confining : {"maskedPaths", "readonlyPaths"}) part.erase(confining);
   for (const char* place : {"/sys", "/sys/fs/cgroup"}) drop_option(config, place, "ro");
   for (const Device& device : node_devices()) put_device(device, "rwm", config);

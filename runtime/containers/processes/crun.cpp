@@ -249,6 +249,9 @@ std::string docker_error(const std::string& crun_message, const std::string& pro
           "\": " + (path ? "stat " + program + ": no such file or directory" : "executable file not found in $PATH");
   } else if (cannot_be_executed(crun_message) && !program.empty()) {
     why = "exec: \"" + program + "\": permission denied";
+  } else if (crun_message.find("/attr/") != std::string::npos &&
+             crun_message.ends_with("exec`: No such file or directory")) {
+    why = "unable to apply apparmor profile: it is not loaded on this node";
   }
   return "failed to create shim task: OCI runtime create failed: crun create failed: unable to start container "
          "process: " +
