@@ -248,6 +248,23 @@ void VolumeCluster::follow(const Event& event) {
   }
   if (event.has_local_move_advanced() && event.local_move_advanced().phase() == VolumeMove::CLEANING)
     ++counts["plain moves"];
+  check_snapshot_before_update(event);
+}
+
+void VolumeCluster::check_snapshot_before_update(const Event& event) {
+  const VolumeOpening::Reason reason = event.volume_opened().reason();
+  const std::string& failure = event.volume_snapshots_dropped().failure();
+  if ((event.has_volume_opened() && (reason == VolumeOpening::CREATED || reason == VolumeOpening::RESTORED)) ||
+      (!failure.empty() && !failure.starts_with("its node ")))
+    saved_before_ = view_.index().value();
+  if (event.has_volume_snapshot_taken())
+    for (const VolumeSnapshot& each : view_.objects(Aggregate::volume).front().as<ClusterVolume>()->snapshots())
+      if (each.kind() == VolumeSnapshot::UPDATE && each.at_ns() != 0)
+        saved_before_ = std::max(saved_before_, each.index());
+  const TaskPtr task = event.has_task_observed() ? view_.task(event.id()) : nullptr;
+  if (task && task->status().state() == TASK_RUNNING && task->service_id() == view_.service_named("db")->id() &&
+      task->spec_version() > saved_before_)
+    violate("an update runs without a snapshot");
 }
 
 ClusterVolume VolumeCluster::volume() {

@@ -80,6 +80,7 @@ class VolumeCluster {
   void write_row(VolumeMachine& to, const VolumeMachine::Use& use);
   void violate(const std::string& rule);
   void follow(const Event& event);
+  void check_snapshot_before_update(const Event& event);
   void apply_cuts();
 
   Plan plan_;
@@ -90,6 +91,7 @@ class VolumeCluster {
   std::set<std::pair<std::string, std::string>> cuts_;
   View view_;
   std::uint64_t logged_epoch_ = 0;
+  std::uint64_t saved_before_ = 0;  // the data from before older specs has a snapshot, needs none, or a job has failed
   std::vector<std::string> story_;
 };
 
