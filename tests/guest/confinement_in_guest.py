@@ -82,7 +82,8 @@ class ConfinementTest(unittest.TestCase):
                                  ("--privileged --security-opt apparmor=docker-default", "docker-default")):
             self.start(options)
             self.assertEqual(self.docker("exec one cat /proc/1/attr/current").split()[0], profile)
-            self.assertEqual(self.docker("inspect -f {{.AppArmorProfile}} one"), profile)
+            # dockerd 20.10 shows the last one as unconfined, although the kernel confines it.
+            self.assertEqual(self.engines[0].get("/containers/one/json")["AppArmorProfile"], profile)
 
     def test_the_default_profile_refuses_mounts(self):
         self.start("--cap-add SYS_ADMIN")
