@@ -88,6 +88,8 @@ void carry_out(RunnerSelf self, plan::Effect effect) {
       return self->send(state.args.mesh, MeshServe{task, false, SandboxUser{self}});
     case plan::Effect::stop:
       return state.args.executor->stop(task, answer(self, ContainerAnswer::Kind::stopped));
+    case plan::Effect::cancel:
+      return state.args.executor->stop(task, [](const Result<ContainerInfo>&) {});
     case plan::Effect::remove:
       return state.args.executor->remove(task, answer(self, ContainerAnswer::Kind::removed));
     case plan::Effect::detach:

@@ -15,6 +15,7 @@
 // Linux 5.11 or later, root. Errors: see Executor.
 #pragma once
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,7 @@ class CrunExecutor final : public Executor {
 
   void prepare(PrepareRequest request, Done done) override;
   void start(const TaskId& task, Done done) override;
+  // Also refuses a prepare() of the task that waits for its image (task_pulls.h).
   void stop(const TaskId& task, Done done) override;
   void remove(const TaskId& task, Done done) override;
   void exec_health(const TaskId& task, std::vector<std::string> argv, std::int64_t timeout_ms,
@@ -67,11 +69,11 @@ class CrunExecutor final : public Executor {
   void health_is(const TaskId& task, Health health, std::uint64_t failing) override;
   void on_exit(std::function<void(ContainerExit)> told) override;
   // Called for an image that could not be pulled: stores it, or says why not. Blocks while the one before it runs.
-  using ImageFallback = std::function<Result<void>(const std::string& reference)>;
+  using ImageFallback = std::function<Result<void>(const std::string& reference, const std::stop_token& stop)>;
   void set_image_fallback(ImageFallback fetch);
   // Called in the place of a pull: stores the image in another way, or calls `pull`. Blocks likewise.
-  using ImageSource =
-      std::function<Result<void>(const std::string& reference, const std::function<Result<void>()>& pull)>;
+  using ImageSource = std::function<Result<void>(
+      const std::string& reference, const std::function<Result<void>()>& pull, const std::stop_token& stop)>;
   void set_image_source(ImageSource get);
   Result<std::vector<FoundContainer>> recover() override;
 

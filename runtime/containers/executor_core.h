@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/standalone_spec.h"
 #include "runtime/containers/stored_containers.h"
+#include "runtime/containers/task_pulls.h"
 #include "runtime/system/callback_slot.h"
 #include "runtime/system/watcher.h"
 #include "runtime/system/work_pool.h"
@@ -88,8 +90,9 @@ class CrunExecutor::Core {
 
   void begin(Order order);
   void prepare_now(const Order& order, Turn turn);
-  void pull_then_make(const Order& order);
-  Result<void> pull(const PrepareRequest& request);
+  void pull_then_make(const Order& order, Turn turn);
+  Result<ContainerInfo> make_pulled(const Order& order, const TaskPulls::Outcome& pulled);
+  Result<void> pull(const PrepareRequest& request, const std::stop_token& stop);
   Result<void> admit(const AssignedTask& task) const;  // refused: its service's spec is set aside
   Result<ContainerInfo> make(const Order& order, const std::string& image_id);
   // Over a directory that is there; what was written into the root file system before stays, also on a refusal.
@@ -143,12 +146,14 @@ class CrunExecutor::Core {
   LogCopier copier_;
   CallbackSlot<ContainerExit> on_exit_;
   CallbackSlot<const std::string&, ContainerEnd> on_standalone_end_;
-  CallbackSlot<const std::string&, Result<void>&> image_fallback_;
-  CallbackSlot<const std::string&, const std::function<Result<void>()>&, std::optional<Result<void>>&> image_source_;
+  CallbackSlot<const std::string&, const std::stop_token&, Result<void>&> image_fallback_;
+  CallbackSlot<const std::string&, const std::function<Result<void>()>&, const std::stop_token&,
+               std::optional<Result<void>>&>
+      image_source_;
   Published<Prepares> prepares_;
   bool has_resumed_standalone_ = false;  // recover() is called again whenever the node's agent starts
   WorkPool workers_;
-  WorkPool pullers_;
+  TaskPulls pulls_;
   Lanes lanes_;
   WorkPool port_checks_{1};  // looks whether started tasks listen, which reads large files of /proc
   Watcher watcher_;

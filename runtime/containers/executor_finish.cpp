@@ -128,7 +128,11 @@ void CrunExecutor::Core::answer_stops(const Container& container, const Result<C
 }
 
 void CrunExecutor::Core::stop(const std::string& task, Done done) {
-  lanes_.post(task, [this, task, done = std::move(done)](const Turn&) { stop_now(task, done); });
+  pulls_.begin_cancel(task);  // a prepare keeps the task's turn while it waits for the image
+  lanes_.post(task, [this, task, done = std::move(done)](const Turn&) {
+    pulls_.end_cancel(task);
+    stop_now(task, done);
+  });
 }
 
 void CrunExecutor::Core::stop_now(const std::string& task, Done done) {

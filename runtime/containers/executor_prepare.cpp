@@ -74,6 +74,13 @@ std::string pull_subject(const AssignedTask& task) {
   return fmt::format("pull {:?} {}", task.spec().container().image(), task.spec().force_update());
 }
 
+// Tasks share a pull only if they have the same credentials.
+std::string pull_key(const PrepareRequest& request) {
+  const ContainerSpec& spec = request.task->spec().container();
+  return fmt::format("{:?} {:?} {:?} {}", spec.image(), spec.pin().reference(), spec.pin().image().digest(),
+                     request.registry_auth);
+}
+
 BundleSettings bundle_settings(const CrunExecutor::Options& options) {
 #if defined(__x86_64__)
   const char* architecture = "x86_64";
@@ -115,7 +122,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
       crun_{options_.crun_path, options_.conmon_path, options_.exec_root + "/crun", *runtime_namespace_},
       builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_, crun_},
       workers_{options_.workers, WorkPool::Stalls::replaced},
-      pullers_{options_.pullers, WorkPool::Stalls::replaced},
+      pulls_{options_.pullers},
       lanes_{workers_},
       checks_{crun_, watcher_},
       live_{table_, cgroups_, crun_, watcher_, volumes_},
@@ -130,7 +137,7 @@ CrunExecutor::Core::~Core() {
   port_checks_.close();
   watcher_.close();  // from here on nothing posts
   lanes_.wait_until_idle();
-  pullers_.close();
+  pulls_.close();
   workers_.close();
   for (const Container& container : table_.all())
     answer_stops(container, Refusal{Errc::unavailable, "the node is shutting down; the container keeps running"});
@@ -164,14 +171,15 @@ void CrunExecutor::Core::cancel_prepares() {
 
 void CrunExecutor::Core::set_image_fallback(ImageFallback fetch) {
   if (!fetch) return image_fallback_.set({});
-  image_fallback_.set(
-      [fetch = std::move(fetch)](const std::string& reference, Result<void>& fetched) { fetched = fetch(reference); });
+  image_fallback_.set([fetch = std::move(fetch)](const std::string& reference, const std::stop_token& stop,
+                                                 Result<void>& fetched) { fetched = fetch(reference, stop); });
 }
 
 void CrunExecutor::Core::set_image_source(ImageSource get) {
   if (!get) return image_source_.set({});
   image_source_.set([get = std::move(get)](const std::string& reference, const std::function<Result<void>()>& pull,
-                                           std::optional<Result<void>>& got) { got = get(reference, pull); });
+                                           const std::stop_token& stop,
+                                           std::optional<Result<void>>& got) { got = get(reference, pull, stop); });
 }
 
 Result<void> CrunExecutor::Core::admit(const AssignedTask& task) const {
@@ -190,42 +198,55 @@ void CrunExecutor::Core::prepare_now(const Order& order, Turn turn) {
     return order.done(make(order, image->id));
   }
   if (order.request.standalone) return order.done(image.refusal());  // only its client decides on a pull
-  pullers_.post([this, order, turn = std::move(turn)] { pull_then_make(order); });
+  pull_then_make(order, std::move(turn));
 }
 
 // From its registry, or else from another node. Refused: the registry's reason, that it wants a login, for example.
-Result<void> CrunExecutor::Core::pull(const PrepareRequest& request) {
+Result<void> CrunExecutor::Core::pull(const PrepareRequest& request, const std::stop_token& stop) {
   const auto& reference = request.task->spec().container().image();
   auto credentials = parse_registry_auth(request.registry_auth);
   if (!credentials) return credentials.refusal();
   const auto attempt = attempts().begin(pull_subject(*request.task), "pull");
   const auto from_registry = [&] {
-    return pull_task_image(request.task->spec().container(), *credentials, *options_.images);
+    return pull_task_image(request.task->spec().container(), *credentials, *options_.images, stop);
   };
   std::optional<Result<void>> got;
-  image_source_(reference, from_registry, got);
+  image_source_(reference, from_registry, stop, got);
   const Result<void> pulled = got ? *got : from_registry();
   if (pulled) return {};
   Result<void> fetched = pulled.refusal();
-  image_fallback_(reference, fetched);
+  if (!stop.stop_requested()) image_fallback_(reference, stop, fetched);
   if (fetched) return {};
+  if (stop.stop_requested()) {
+    spdlog::info("containers: pull cancelled, no task waits for it image={:?}", reference);
+    return fetched;
+  }
   spdlog::error("containers: cannot pull image image={:?} error={:?} other_nodes={:?}", reference,
                 pulled.refusal().text, fetched.refusal().text);
   if (fetched.refusal().code != Errc::failed_precondition) return pulled.refusal();
   return Refusal{pulled.refusal().code, pulled.refusal().text + "; " + fetched.refusal().text};
 }
 
-// An image that is here will do, whatever others say.
-void CrunExecutor::Core::pull_then_make(const Order& order) {
-  const Done& done = order.done;
+void CrunExecutor::Core::pull_then_make(const Order& order, Turn turn) {
+  const AssignedTask& task = *order.request.task;
+  if (auto may = attempts().admit(pull_subject(task), "image " + task.spec().container().image(), "pulling it"); !may)
+    return order.done(may.refusal());
+  pulls_.join(
+      task.id(), pull_key(order.request),
+      [this, request = order.request](const std::stop_token& stop) { return pull(request, stop); },
+      [this, order, turn = std::move(turn)](const TaskPulls::Outcome& pulled) {
+        workers_.post([this, order, turn, pulled] { order.done(make_pulled(order, pulled)); });
+      });
+}
+
+// An image that is stored is used even if the pull has failed.
+Result<ContainerInfo> CrunExecutor::Core::make_pulled(const Order& order, const TaskPulls::Outcome& pulled) {
   const auto& reference = order.request.task->spec().container().image();
-  if (auto may = attempts().admit(pull_subject(*order.request.task), "image " + reference, "pulling it"); !may)
-    return done(may.refusal());
-  const Result<void> pulled = caught([&] { return pull(order.request); });
+  if (!pulled) return Refusal{Errc::unavailable, "the task was stopped while it waited for image " + reference};
   const auto image = options_.images->find(reference);
-  if (image) return done(make(order, image->id));
-  if (image.refusal().code == Errc::fault) return done(image.refusal());  // it is here, but set aside
-  done(Refusal{Errc::not_found, "No such image: " + reference + (pulled ? "" : ": " + pulled.refusal().text)});
+  if (image) return make(order, image->id);
+  if (image.refusal().code == Errc::fault) return image.refusal();  // it is here, but set aside
+  return Refusal{Errc::not_found, "No such image: " + reference + (*pulled ? "" : ": " + pulled->refusal().text)};
 }
 
 Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::string& image_id) {

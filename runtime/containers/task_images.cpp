@@ -26,7 +26,8 @@ std::string digest_in_repository(const Image& image, const ContainerSpec& spec) 
 
 }  // namespace
 
-Result<void> pull_task_image(const ContainerSpec& spec, const RegistryCredentials& credentials, ImageStore& images) {
+Result<void> pull_task_image(const ContainerSpec& spec, const RegistryCredentials& credentials, ImageStore& images,
+                             const std::stop_token& stop) {
   const ExactImage& pinned = spec.pin().image();
   const bool is_pinned = spec.has_pin() && pinned.id() == spec.image();
   if (is_pinned && !is_same_repository(pinned.digest(), spec.pin().reference()))
@@ -34,7 +35,7 @@ Result<void> pull_task_image(const ContainerSpec& spec, const RegistryCredential
                                         ", which did not come from its registry; no manager has it, and no node "
                                         "with the label skein.images=share"};
   const auto pulled =
-      images.pull({is_pinned ? pinned.digest() : spec.image(), {}, credentials}, [](const nlohmann::json&) {});
+      images.pull({is_pinned ? pinned.digest() : spec.image(), {}, credentials, stop}, [](const nlohmann::json&) {});
   if (!pulled) return pulled.refusal();
   if (is_pinned && *pulled != pinned.id())
     return Refusal{Errc::not_found, "the service is pinned to it, but " + pinned.digest() + " is another image here"};

@@ -16,6 +16,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -75,6 +76,7 @@ struct PullRequest {
   std::string reference;  // "name", "name:tag", "host:port/name@sha256:..."
   std::string platform;   // "linux/amd64"; empty: this machine's
   RegistryCredentials credentials;
+  std::stop_token stop = {};  // cancels the pull, unless another caller waits for it
 };
 
 // What a registry says of a reference, for GET /distribution.

@@ -22,27 +22,28 @@ std::chrono::milliseconds advice_pause(int question) { return std::min(question,
 
 }  // namespace
 
-Result<void> ImageExchange::get(const std::string& reference, const Pull& pull) {
+Result<void> ImageExchange::get(const std::string& reference, const Pull& pull, const std::stop_token& stop) {
   if (reference.find('@') == std::string::npos) return pull();
-  for (int looks = 1; looks <= kAdviceQuestionsMax; ++looks) {
+  for (int looks = 1; looks <= kAdviceQuestionsMax && !stop.stop_requested(); ++looks) {
     if (parts_.images.find(reference)) return {};
     if (owner_.call([&] { return under_way_.insert(reference).second; })) {
       const std::shared_ptr<void> ends{nullptr, [&](void*) { owner_.call([&] { under_way_.erase(reference); }); }};
-      return follow_advice(reference, pull);
+      return follow_advice(reference, pull, stop);
     }
     if (!gate_.wait_for(advice_pause(looks))) break;  // another task of this node gets it
   }
   return pull();
 }
 
-Result<void> ImageExchange::follow_advice(const std::string& reference, const Pull& pull) {
+Result<void> ImageExchange::follow_advice(const std::string& reference, const Pull& pull, const std::stop_token& stop) {
   ImageClient::Locate manager;
   wire::ImageQuestion question;
   question.set_reference(reference);
-  const wire::ImageAdvice advice = wait_for_advice(manager, question);
+  const wire::ImageAdvice advice = wait_for_advice(manager, question, stop);
   if (!advice.offer()) return pull();
   const bool is_from_node = advice.step() == wire::ImageAdvice::FETCH;
-  Result<void> got = is_from_node ? fetch(reference, advice) : pull();
+  Result<void> got = is_from_node ? fetch(reference, advice, stop) : pull();
+  if (!got && is_from_node && stop.stop_requested()) return got;  // a report would exclude a sender that works
   question.set_kind(got ? wire::ImageQuestion::HAVE : wire::ImageQuestion::FAILED);
   if (got) question.set_port(owner_.call([&] { return offer(reference); }));
   (void)ask(manager, question);
@@ -52,8 +53,9 @@ Result<void> ImageExchange::follow_advice(const std::string& reference, const Pu
   return pull();
 }
 
-wire::ImageAdvice ImageExchange::wait_for_advice(ImageClient::Locate& manager, const wire::ImageQuestion& question) {
-  for (int asked = 1; asked <= kAdviceQuestionsMax; ++asked) {
+wire::ImageAdvice ImageExchange::wait_for_advice(ImageClient::Locate& manager, const wire::ImageQuestion& question,
+                                                 const std::stop_token& stop) {
+  for (int asked = 1; asked <= kAdviceQuestionsMax && !stop.stop_requested(); ++asked) {
     const Result<wire::ImageAdvice> advice = ask(manager, question);
     if (!advice && advice.refusal().code != Errc::exhausted) break;
     if (advice && advice->step() != wire::ImageAdvice::WAIT) return *advice;
@@ -84,14 +86,15 @@ Result<wire::ImageAdvice> ImageExchange::ask(ImageClient::Locate& manager, const
 }
 
 // The digest of an index also proves its images for other processors.
-Result<void> ImageExchange::fetch(const std::string& reference, const wire::ImageAdvice& advice) {
+Result<void> ImageExchange::fetch(const std::string& reference, const wire::ImageAdvice& advice,
+                                  const std::stop_token& stop) {
   wire::ImageWanted wanted;
   wanted.set_reference(reference);
   for (std::string& chain : parts_.images.layers_here()) *wanted.add_layers_there() = std::move(chain);
   const auto take = [&](const std::string& id, const ByteSource& archive) {
     return parts_.images.load_as(reference, id, archive, ImageSender::worker);
   };
-  if (auto taken = client_.fetch(advice.addr(), *parts_.credentials(), wanted, take, advice.node_id()); !taken)
+  if (auto taken = client_.fetch({advice.addr(), advice.node_id()}, *parts_.credentials(), wanted, take, stop); !taken)
     return taken;
   const Result<Image> image = parts_.images.find(reference);
   if (!image) return image.refusal();

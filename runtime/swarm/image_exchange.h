@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <utility>
 
@@ -35,8 +36,8 @@ class ImageExchange final : private ImageProvider {
   ImageExchange(const ImageExchange&) = delete;
   ImageExchange& operator=(const ImageExchange&) = delete;
 
-  // Refused only with the refusal of `pull`.
-  Result<void> get(const std::string& reference, const Pull& pull);
+  // Refused only with the refusal of `pull`, unless `stop` has ended a transfer. `pull` must observe `stop` itself.
+  Result<void> get(const std::string& reference, const Pull& pull, const std::stop_token& stop);
   // For the server of a manager, which sends images as well. The port stays free as long as the result exists.
   std::shared_ptr<const void> yield_port();
   void stop();
@@ -48,9 +49,10 @@ class ImageExchange final : private ImageProvider {
 
   // Sets `manager` to the first that answers, unless it is set and still does.
   Result<wire::ImageAdvice> ask(ImageClient::Locate& manager, const wire::ImageQuestion& question);
-  wire::ImageAdvice wait_for_advice(ImageClient::Locate& manager, const wire::ImageQuestion& question);
-  Result<void> follow_advice(const std::string& reference, const Pull& pull);
-  Result<void> fetch(const std::string& reference, const wire::ImageAdvice& advice);
+  wire::ImageAdvice wait_for_advice(ImageClient::Locate& manager, const wire::ImageQuestion& question,
+                                    const std::stop_token& stop);
+  Result<void> follow_advice(const std::string& reference, const Pull& pull, const std::stop_token& stop);
+  Result<void> fetch(const std::string& reference, const wire::ImageAdvice& advice, const std::stop_token& stop);
   std::uint32_t offer(const std::string& reference);  // on owner_. The port; 0: it cannot be opened
   void withdraw(const std::string& reference);        // likewise
 

@@ -15,10 +15,10 @@ constexpr int kBusyTriesMax = 600;
 constexpr std::chrono::seconds kBusyPause{1};
 
 // Repeats the call while the other side is busy.
-Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Gate& gate) {
+Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Gate& gate, const std::stop_token& stop) {
   Result<void> taken = ask();
   for (int tries = 1; !taken && taken.refusal().code == Errc::exhausted && tries < kBusyTriesMax; ++tries) {
-    if (!gate.wait_for(kBusyPause)) break;
+    if (!gate.wait_for(kBusyPause) || stop.stop_requested()) break;
     taken = ask();
   }
   return taken;
@@ -104,30 +104,31 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   });
 }
 
-Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials& mine,
-                                      const wire::ImageWanted& wanted) {
+Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,
+                                      const std::stop_token& stop) {
   const auto take = [&](const std::string& id, const ByteSource& archive) {
     return images_.load_as(wanted.reference(), id, archive, ImageSender::manager);
   };
-  return retry_while_busy([&] { return client_.fetch(addr, mine, wanted, take); }, gate_);
+  return retry_while_busy([&] { return client_.fetch({addr}, mine, wanted, take, stop); }, gate_, stop);
 }
 
 Result<void> SharedImages::fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
-                                 const std::string& reference) {
+                                 const std::string& reference, const std::stop_token& stop) {
   Result<void> taken = Refusal{Errc::not_found, "no manager has image " + reference};
   wire::ImageWanted wanted;
   wanted.set_reference(reference);
   for (std::string& chain : images_.layers_here()) *wanted.add_layers_there() = std::move(chain);
   for (const wire::ManagerAddress& manager : managers) {
     if (manager.node_id() == mine.self.node_id) continue;
-    taken = fetch_from(manager.addr(), mine, wanted);
+    taken = fetch_from(manager.addr(), mine, wanted, stop);
+    if (stop.stop_requested()) return taken;
     if (!taken) continue;
     spdlog::info("images: fetched from a manager image={:?} manager={}", reference, manager.node_id());
     return {};
   }
   const std::shared_ptr<Gateway> gateway = gateway_();
   if (!gateway) return taken;
-  return retry_while_busy([&] { return search_.look_for(reference, gateway); }, gate_);
+  return retry_while_busy([&] { return search_.look_for(reference, gateway); }, gate_, stop);
 }
 
 void SharedImages::stop() {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -34,11 +35,12 @@ class SharedImages final : public ImageProvider {
   // Fetches the image from the first of these managers that has it or can get it; a busy one is asked again. If this
   // node is a manager, it then searches itself. Refused: with the last error.
   Result<void> fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
-                     const std::string& reference);
+                     const std::string& reference, const std::stop_token& stop);
   void stop();
 
  private:
-  Result<void> fetch_from(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted);
+  Result<void> fetch_from(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,
+                          const std::stop_token& stop);
 
   ImageStore& images_;
   const GatewaySource gateway_;

@@ -45,11 +45,13 @@ SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
       }},
       effects_{std::make_unique<EffectRunner>(parts_, role_, std::move(found))} {
   parts_.executor.volumes().drivers().built_in().set_notes_folder(volume_notes_folder(parts_.settings.data_root));
-  parts_.executor.set_image_fallback([this](const std::string& reference) { return fetch_image(reference); });
-  parts_.executor.set_image_source([this](const std::string& reference, const ImageExchange::Pull& pull) {
-    const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
-    return agent ? agent->image_exchange().get(reference, pull) : pull();
-  });
+  parts_.executor.set_image_fallback(
+      [this](const std::string& reference, const std::stop_token& stop) { return fetch_image(reference, stop); });
+  parts_.executor.set_image_source(
+      [this](const std::string& reference, const ImageExchange::Pull& pull, const std::stop_token& stop) {
+        const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+        return agent ? agent->image_exchange().get(reference, pull, stop) : pull();
+      });
 }
 
 Result<std::unique_ptr<SwarmNode>> SwarmNode::open(SwarmParts parts, std::vector<FoundContainer> found) {
@@ -175,10 +177,10 @@ std::shared_ptr<LogAudit> SwarmNode::audit() const {
   return role_.status().get()->serves ? effects_->running()->heads : nullptr;
 }
 
-Result<void> SwarmNode::fetch_image(const std::string& reference) const {
+Result<void> SwarmNode::fetch_image(const std::string& reference, const std::stop_token& stop) const {
   const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
   if (!agent) return Refusal{Errc::not_found, "this node is not part of a swarm"};
-  return agent->shared_images()->fetch(role_.status().get()->file.managers, *agent->credentials(), reference);
+  return agent->shared_images()->fetch(role_.status().get()->file.managers, *agent->credentials(), reference, stop);
 }
 
 HostFacts SwarmNode::facts() const {

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -46,7 +47,7 @@ class SwarmNode final : public NodeControl {
   using Deadline = std::chrono::steady_clock::time_point;
   SwarmNode(SwarmParts parts, std::vector<FoundContainer> found);
 
-  Result<void> fetch_image(const std::string& reference) const;
+  Result<void> fetch_image(const std::string& reference, const std::stop_token& stop) const;
   bool wait_attending(const std::string& node_id, std::chrono::seconds at_most) const;
   bool wait_addressed(std::chrono::seconds at_most) const;
 

@@ -40,6 +40,7 @@ void FakeExecutor::start(const TaskId& task, Done done) {
 void FakeExecutor::stop(const TaskId& task, Done done) {
   calls.push_back("stop " + task.str());
   const auto stop_now = [this, id = task.str(), done = std::move(done)] {
+    if (!containers.contains(id)) return done(ContainerInfo{});
     if (const bool runs = containers.at(id).running; runs && on_stop) on_stop(id);
     if (containers.at(id).running) exit(id, 143);
     done(info_of(id));

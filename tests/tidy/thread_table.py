@@ -29,6 +29,7 @@ MUTEXES: Table = {
     "runtime/containers/files/volumes.h": (1, "requests and the executor change the volumes"),
     "runtime/containers/networks/node_networks.h": (1, "the networks and their file"),
     "runtime/containers/processes/health_checks.h": (1, "a check's end, its time limit and its start meet"),
+    "runtime/containers/task_pulls.h": (1, "a stop cancels a task's pull from outside the task's lane"),
     "runtime/control/submit_stream.h": (1, "gRPC's threads read commands while actors add outcomes"),
     "runtime/event_stream/line_batch.h": (1, "followers share the lines that the first one formats"),
     "runtime/http/server.cpp": (1, "the connections, which enter and leave on their own threads"),
@@ -69,7 +70,6 @@ SLEEPS: Table = {
     "netmesh/proxy/proxy_process.cpp": (2, "polls for the removal of its folder, and for the end of the process"),
     "runtime/containers/processes/cgroups.cpp": (1, "the freezer of cgroup v1 has no notification"),
     "runtime/containers/processes/crun.cpp": (1, "the kernel does not report that another's child has called exec"),
-    "runtime/images/registry/registry_client.cpp": (1, "the pause before a request is repeated"),
 }
 
 ALLOWED = {"mutexes": MUTEXES, "threads": THREADS, "sleeps": SLEEPS}

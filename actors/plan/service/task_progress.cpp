@@ -77,6 +77,11 @@ void TaskProgress::tick(std::int64_t now_ns) { go_on(now_ns); }
 // Looks at where the task stands and at what is wanted of it. Phases with an effect under way wait for its answer.
 void TaskProgress::go_on(std::int64_t now_ns) {
   switch (phase_) {
+    case Phase::preparing:
+      if (!must_stop()) return;
+      phase_ = Phase::cancelling;
+      out_.effects.push_back(Effect::cancel);
+      return;
     case Phase::ready:
       if (must_stop()) return end(TASK_SHUTDOWN, "shutdown", {}, now_ns);
       if (task_->desired() < TASK_RUNNING) return;
@@ -138,7 +143,8 @@ void TaskProgress::attached(const Result<std::vector<PortConfig>>& host_ports, s
 }
 
 void TaskProgress::prepared(const Result<ContainerInfo>& info, std::int64_t now_ns) {
-  if (phase_ != Phase::preparing) return;
+  if (phase_ != Phase::preparing && phase_ != Phase::cancelling) return;
+  if (!info && phase_ == Phase::cancelling) return end(TASK_SHUTDOWN, "shutdown", {}, now_ns);
   if (!info) return fail(TASK_REJECTED, info.refusal().text, now_ns);
   note_container(*info);
   phase_ = Phase::ready;

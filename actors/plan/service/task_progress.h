@@ -4,14 +4,15 @@
 //            -> complete | failed | rejected                     by itself
 //            -> draining (unserve) -> stopping (stop) -> shutdown  when the desired state says so
 //                                                      -> failed   when it is unhealthy
+//   preparing -> cancelling (cancel) -> shutdown  when it must stop: the prepare gives up its pull and is answered
 //   ended, for whatever reason: detached from its networks. The container stays for its logs.
 //   dismissed: whatever it is doing, it ends and is removed; then gone().
 //
 // Every effect is answered by exactly one input of the same name (attached, prepared, started, unserved, stopped,
 // removed); at most one is under way, beside it a health check (checked) and the attach of a container that was found
-// running. `serve` and `detach` are not answered. An end by itself is told by exited(). Reports only grow; the texts
-// are swarmkit's (agent/exec/controller.go: Do). Not here: retries of pulls (the executor's), restarts and their delays
-// (the service's). Pure: time is handed in.
+// running. `serve`, `detach` and `cancel` are not answered. An end by itself is told by exited(). Reports only grow;
+// the texts are swarmkit's (agent/exec/controller.go: Do). Not here: retries of pulls (the executor's), restarts and
+// their delays (the service's). Pure: time is handed in.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -22,7 +23,7 @@
 
 namespace skein::plan {
 
-enum class Effect : unsigned char { attach, prepare, start, serve, unserve, stop, remove, detach, check };
+enum class Effect : unsigned char { attach, prepare, start, serve, unserve, stop, remove, detach, check, cancel };
 
 struct ProgressOutput {
   std::vector<Effect> effects;
@@ -64,6 +65,7 @@ class TaskProgress {
   enum class Phase : unsigned char {
     attaching,
     preparing,
+    cancelling,  // it must stop, and waits for the answer to prepare
     ready,
     starting,
     proving,  // it runs, but was never healthy

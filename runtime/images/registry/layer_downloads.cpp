@@ -19,7 +19,8 @@ LayerDownloads::LayerDownloads(Content& content, const RegistryClient& registry,
       progress_{[this](const nlohmann::json& line) {
         if (owner_progress_) reports_.push([this, line] { owner_progress_(line); });
       }},
-      downloads_max_{static_cast<std::size_t>(std::max(1, access.downloads_max))} {}
+      downloads_max_{static_cast<std::size_t>(std::max(1, access.downloads_max))},
+      stop_{access.stop} {}
 
 LayerDownloads::~LayerDownloads() {
   gate_.refuse();
@@ -59,6 +60,7 @@ Result<void> LayerDownloads::go_on() const {
 Result<void> LayerDownloads::wait_to_retry(const std::string& id, std::chrono::milliseconds length) {
   if (const auto count = std::chrono::duration_cast<std::chrono::seconds>(length).count(); count > 0)
     tell_status(progress_, "Retrying in " + std::to_string(count) + (count == 1 ? " second" : " seconds"), id);
+  const std::stop_callback interrupt{stop_, [this] { gate_.refuse(); }};
   gate_.wait_for(length);
   return go_on();
 }

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -57,6 +58,7 @@ class LayerDownloads {
   const Progress& owner_progress_;
   const Progress progress_;  // passes lines to the owner
   const std::size_t downloads_max_;
+  const std::stop_token stop_;
   std::vector<WantedLayer> layers_;
   std::atomic<std::size_t> next_{0};
   Queue<std::function<void()>> reports_{kReportsMax};  // wait() runs them

@@ -2,12 +2,12 @@
 
 #include <chrono>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "events/base/text_encoding.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
 #include "runtime/images/registry/registry_errors.h"
+#include "runtime/system/gate.h"
 
 namespace skein::images {
 namespace {
@@ -100,12 +100,18 @@ Refusal RegistryClient::scrubbed(Refusal refusal) const {
   return refusal;
 }
 
+Result<HttpReply> RegistryClient::exchange(HttpRequest request) {
+  if (access_.stop.stop_requested()) return Refusal{Errc::unavailable, "the pull is cancelled"};
+  if (access_.stop.stop_possible()) request.cancelled = [this] { return access_.stop.stop_requested(); };
+  return fetch_.run(request);
+}
+
 Result<HttpReply> RegistryClient::ping(const std::string& base) {
   HttpRequest request;
   request.url = base + "/v2/";
   request.allow_http = access_.insecure;
   request.certificates = access_.certificates;
-  return fetch_.run(request);
+  return exchange(std::move(request));
 }
 
 Result<void> RegistryClient::connect() {
@@ -180,7 +186,7 @@ Result<std::string> RegistryClient::token() {
   if (origin_of(challenge_->at("realm")).empty()) {
     return Refusal{Errc::invalid, "the registry's authentication challenge contains no token service"};
   }
-  auto reply = fetch_.run(token_request());
+  auto reply = exchange(token_request());
   if (!reply) return reply.refusal();
   if (is_worth_a_retry(reply->status)) return Refusal{Errc::unavailable, refusal_of(*reply).text};
   if (reply->status != 200) return refusal_of(*reply);
@@ -200,7 +206,7 @@ Result<HttpReply> RegistryClient::get(HttpRequest request) {
     auto value = at_home ? authorization(request.url) : Result<std::string>{std::string{}};
     if (!value) return value.refusal();
     request.authorization = *value;
-    auto reply = fetch_.run(request);
+    auto reply = exchange(request);
     if (!reply) return scrubbed(reply.refusal());
     if (!again && !challenge_ && reply->status == 401 && at_home && !reply->from_elsewhere) {
       challenge_ = challenge_in(*reply);
@@ -219,10 +225,11 @@ void RegistryClient::set_mount_source(const std::string& repository) {
 
 bool RegistryClient::wait_to_retry(RetryKind kind, int failures, std::chrono::seconds asked, const Wait& wait) const {
   const auto length = retry_pause(kind, failures, std::chrono::seconds{access_.retry_delay_s}, asked);
-  if (!length || failures >= access_.attempts) return false;
+  if (!length || failures >= access_.attempts || access_.stop.stop_requested()) return false;
   if (wait) return static_cast<bool>(wait(*length));
-  std::this_thread::sleep_for(*length);
-  return true;
+  Gate pause;
+  const std::stop_callback interrupt{access_.stop, [&pause] { pause.refuse(); }};
+  return pause.wait_for(*length);
 }
 
 Result<HttpReply> RegistryClient::get_retrying(const HttpRequest& request, RetryKind kind) {

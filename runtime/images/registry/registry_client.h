@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 
 #include "events/base/result.h"
@@ -29,12 +30,13 @@ struct RegistryAccess {
   RegistryCredentials credentials;
   bool insecure = false;
   std::uint32_t silence_s = 30;
-  std::string certificates;  // a directory of the registry's own (http_fetch.h)
-  bool writes = false;       // may push
-  std::string mirror = {};   // the URL to use in place of the registry's own; empty: none
-  int attempts = 5;          // of one download or call
-  int retry_delay_s = 5;     // registry_settings.h
-  int downloads_max = 3;     // layers at a time
+  std::string certificates;   // a directory of the registry's own (http_fetch.h)
+  bool writes = false;        // may push
+  std::string mirror = {};    // the URL to use in place of the registry's own; empty: none
+  int attempts = 5;           // of one download or call
+  int retry_delay_s = 5;      // registry_settings.h
+  int downloads_max = 3;      // layers at a time
+  std::stop_token stop = {};  // ends requests within about a second, and prevents retries
 };
 
 struct ServedManifest {
@@ -72,6 +74,7 @@ class RegistryClient {
 
  private:
   struct Download;
+  Result<HttpReply> exchange(HttpRequest request);
   Result<HttpReply> ping(const std::string& base);
   Result<HttpReply> get(HttpRequest request);
   Result<HttpReply> get_retrying(const HttpRequest& request, RetryKind kind = RetryKind::quick);

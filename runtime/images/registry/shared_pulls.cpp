@@ -10,9 +10,12 @@ struct SharedPulls::Shared {
   CondVar changed;
   std::vector<nlohmann::json> lines;
   std::optional<Result<std::string>> outcome;
+  std::size_t callers = 0;  // that have not stopped
+  std::stop_source stop;
 };
 
-Result<std::string> SharedPulls::run(const std::string& key, const Progress& progress, const Work& work) {
+Result<std::string> SharedPulls::run(const std::string& key, const Progress& progress, const std::stop_token& stop,
+                                     const Work& work) {
   std::shared_ptr<Shared> shared;
   bool is_first = false;
   {
@@ -21,22 +24,34 @@ Result<std::string> SharedPulls::run(const std::string& key, const Progress& pro
     is_first = !running;
     if (is_first) running = std::make_shared<Shared>();
     shared = running;
+    ++shared->callers;
   }
+  const std::stop_callback on_stop{stop, [&] { leave(key, *shared); }};
   return is_first ? lead(key, *shared, progress, work) : follow(*shared, progress);
+}
+
+void SharedPulls::leave(const std::string& key, Shared& shared) {
+  {
+    const MutexLock lock{mutex_};
+    if (--shared.callers > 0 || shared.outcome) return;
+    running_.erase(key);  // a later caller starts another pull
+  }
+  shared.stop.request_stop();
 }
 
 Result<std::string> SharedPulls::lead(const std::string& key, Shared& shared, const Progress& progress,
                                       const Work& work) {
-  auto outcome = work([&](const nlohmann::json& line) {
+  const Progress report = [&](const nlohmann::json& line) {
     {
       const MutexLock lock{mutex_};
       shared.lines.push_back(line);
     }
     shared.changed.notify_all();
     if (progress) progress(line);
-  });
+  };
+  auto outcome = work(report, shared.stop.get_token());
   const MutexLock lock{mutex_};
-  running_.erase(key);
+  if (shared.callers > 0) running_.erase(key);
   shared.outcome = outcome;
   shared.changed.notify_all();
   return outcome;

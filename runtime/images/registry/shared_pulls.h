@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include "events/base/result.h"
@@ -17,12 +18,15 @@ namespace skein::images {
 
 class SharedPulls {
  public:
-  using Work = std::function<Result<std::string>(const Progress& progress)>;
+  using Work = std::function<Result<std::string>(const Progress& progress, const std::stop_token& stop)>;
   // `key` says what is the same work, credentials included: nobody gets what only another may read.
-  Result<std::string> run(const std::string& key, const Progress& progress, const Work& work);
+  // The work is stopped when all its callers have stopped. Each call returns only when the work has ended.
+  Result<std::string> run(const std::string& key, const Progress& progress, const std::stop_token& stop,
+                          const Work& work);
 
  private:
   struct Shared;
+  void leave(const std::string& key, Shared& shared);
   Result<std::string> follow(Shared& shared, const Progress& progress);
   Result<std::string> lead(const std::string& key, Shared& shared, const Progress& progress, const Work& work);
 

@@ -285,7 +285,7 @@ Result<Answer> LocalImageStore::ask_sources(const RegistryAccess& home,
   for (const RegistryAccess& source : sources) {
     if (source.mirror.empty()) break;
     Result<Answer> answer = ask(source);
-    if (answer) return answer;
+    if (answer || home.stop.stop_requested()) return answer;
     spdlog::warn("images: no answer from a mirror, trying the next registry mirror={:?} error={:?}", source.mirror,
                  answer.refusal().text);
   }
@@ -300,7 +300,8 @@ Result<std::string> LocalImageStore::pull(const PullRequest& request, const Prog
   const auto& own = request.credentials;
   const std::string key = to->reference.text() + '\0' + platform->text() + '\0' + own.username + '\0' + own.password +
                           '\0' + own.identity_token + '\0' + own.registry_token;
-  auto id = pulls_.run(key, progress, [&](const Progress& shared) {
+  auto id = pulls_.run(key, progress, request.stop, [&](const Progress& shared, const std::stop_token& stop) {
+    to->stop = stop;
     return ask_sources<std::string>(*to, [&](const RegistryAccess& source) {
       return caught([&] { return ImagePull{*content_, {source, *platform}, shared}.run(); });
     });

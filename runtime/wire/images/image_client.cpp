@@ -72,13 +72,15 @@ ImageClient::Locate ImageClient::locator(const std::string& addr, const Credenti
   };
 }
 
-Result<void> ImageClient::fetch(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,
-                                const Take& take, const std::string& node_id) {
+Result<void> ImageClient::fetch(const Sender& from, const Credentials& mine, const wire::ImageWanted& wanted,
+                                const Take& take, const std::stop_token& stop) {
+  const auto& [addr, node_id] = from;
   const auto stub =
       wire::Images::NewStub(open_channel(addr, node_id.empty() ? kManagerForNodes : node_id, client_tls(mine)));
   grpc::ClientContext context;
   say_versions(context);
   const LiveCalls::Entry entry{*calls_, context};
+  const std::stop_callback cancel{stop, [&context] { context.TryCancel(); }};
   const auto stream = stub->Fetch(&context, wanted);
   PartReader parts{*stream, addr};
   const Result<bool> begun = parts.next();

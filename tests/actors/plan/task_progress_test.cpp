@@ -27,7 +27,7 @@ const Refusal kRefusal{Errc::fault, "it would not"};
 
 const char* name_of(Effect effect) {
   static const char* const names[] = {"attach", "prepare", "start",  "serve", "unserve",
-                                      "stop",   "remove",  "detach", "check"};
+                                      "stop",   "remove",  "detach", "check", "cancel"};
   return names[static_cast<std::size_t>(effect)];
 }
 
@@ -208,7 +208,7 @@ class RandomRunner {
 
  private:
   static bool is_answered(Effect effect) {
-    return effect != Effect::serve && effect != Effect::detach && effect != Effect::check;
+    return effect != Effect::serve && effect != Effect::detach && effect != Effect::check && effect != Effect::cancel;
   }
   // Some have a health check, all of one life the same.
   AssignedTaskPtr task(TaskState desired, TaskState status) {

@@ -1,6 +1,7 @@
 // What a well-behaved registry never does: broken connections, foreign redirects, tokens that run out, silence.
 #include <algorithm>
 #include <atomic>
+#include <future>
 
 #include "runtime/images/digest.h"
 #include "runtime/images/registry/registry_auth.h"
@@ -85,6 +86,38 @@ TEST_F(RegistryProtocolTest, ARegistryThatIgnoresRangesIsReadFromTheBeginning) {
   const auto id = pull(server);
   EXPECT_TRUE(id) << refusal_text(id);
   EXPECT_EQ(asked, 2);
+}
+
+TEST_F(RegistryProtocolTest, ACancelledPullIsNotRetriedAndLeavesNothing) {
+  std::stop_source stop;
+  std::atomic<int> asked{0};
+  const ScriptedServer server{[&](const SeenRequest& request) {
+    if (request.target != image.layer_path || ++asked > 1) return image.serve(request);
+    stop.request_stop();
+    return std::string{"hold"};
+  }};
+  EXPECT_FALSE(store->pull({server.host() + "/app:1", "", {}, stop.get_token()}, nullptr));
+  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(entries_in(root() + "/tmp") + entries_in(root() + "/blobs/sha256"), 0u);
+  EXPECT_TRUE(pull(server));
+}
+
+TEST_F(RegistryProtocolTest, ACancelledPullContinuesForAnotherCaller) {
+  const ScriptedServer server{[&](const SeenRequest& request) { return image.serve(request); }};
+  const std::string name = server.host() + "/app:1";
+  std::stop_source stop;
+  std::promise<void> stopped;
+  const Progress stop_first = [&](const json&) {
+    if (stop.request_stop()) stopped.set_value();
+  };
+  std::future<Result<std::string>> second;
+  const Progress start_second = [&](const json&) {
+    if (second.valid()) return;
+    second = std::async(std::launch::async, [&] { return store->pull({name, "", {}}, stop_first); });
+    stopped.get_future().wait();
+  };
+  EXPECT_TRUE(store->pull({name, "", {}, stop.get_token()}, start_second));
+  EXPECT_TRUE(second.get());
 }
 
 TEST_F(RegistryProtocolTest, RetriesAreBounded) {

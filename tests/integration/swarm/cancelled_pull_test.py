@@ -1,0 +1,92 @@
+"""A task that is shut down does not wait for its image, and a transfer that no task waits for ends."""
+import os
+import subprocess
+import unittest
+
+import registry
+import shell_image
+from lab import Lab, binary, wait_until
+
+REGISTRY = "10.77.0.1:5055"
+CANCELLED = "pull cancelled"
+
+
+class CancelledPullTest(unittest.TestCase):
+    def setUp(self):
+        """The manager has the registry and a large image, which needs minutes to reach the worker."""
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        self.manager, self.worker = [lab.host(flags=["--insecure-registry", REGISTRY]).start() for _ in range(2)]
+        self.manager.docker("swarm", "init", "--advertise-addr", self.manager.address)
+        self.worker.join(self.manager)
+        self.worker.docker("load", "-i", binary("whoami.tar"))
+        registry.start(self, self.manager, REGISTRY)
+        self.image = REGISTRY + "/large:1"
+        shell_image.load(self.manager)
+        self.manager.docker("run", "--name", "made", shell_image.NAME, "sh", "-c", "head -c 20000000 /dev/urandom >/f")
+        self.manager.docker("commit", "--change", 'CMD ["sleep", "999"]', "made", self.image)
+        self.limit("add", "tbf", "rate", "1mbit", "burst", "64k", "latency", "100ms")
+
+    def limit(self, verb, *words):
+        subprocess.run(["tc", "-n", self.manager.netns, "qdisc", verb, "dev", "eth0", "root", *words], check=True)
+
+    def is_receiving(self):
+        return bool(os.listdir(self.worker.data_root + "/image/tmp"))
+
+    def wait_for_state(self, service, state):
+        def states():
+            return [task["Status"]["State"] for task in self.manager.tasks(service, running=False)]
+        wait_until(lambda: state in states(), lambda: "%s among %s" % (state, states()))
+
+    def create(self, service):
+        self.manager.create(service, "--constraint", "node.role==worker", image=self.image)
+        self.wait_for_state(service, "preparing")
+        wait_until(self.is_receiving, "the transfer")
+
+    def replace_image(self, service):
+        self.manager.docker("service", "update", "--detach", "--no-resolve-image", "--image", "skein/whoami:1", service)
+        self.wait_for_state(service, "shutdown")
+        self.manager.wait_running(service, 1)
+
+    def expect_cancelled(self):
+        wait_until(lambda: CANCELLED in self.worker.log() and not self.is_receiving(), "the end of the transfer")
+        self.assertNotIn("large", self.worker.docker("images"))
+        self.assertNotIn("images: cannot", self.worker.log())
+
+    def test_an_update_cancels_a_pull(self):
+        self.manager.docker("push", self.image)
+        self.create("shop")
+        self.replace_image("shop")
+        self.expect_cancelled()
+
+    def test_a_pull_continues_for_another_task(self):
+        self.manager.docker("push", self.image)
+        self.create("shop")
+        self.create("other")
+        self.replace_image("shop")
+        self.limit("del")
+        self.manager.wait_running("other", 1)
+        self.assertEqual(len(self.manager.tasks("other", running=False)), 1)
+        self.assertNotIn(CANCELLED, self.worker.log())
+
+    def test_a_removal_cancels_a_transfer_from_a_manager(self):
+        self.create("shop")
+        self.manager.docker("service", "rm", "shop")
+        self.expect_cancelled()
+
+    def test_a_drain_cancels_a_transfer_from_the_node_that_has_pulled(self):
+        self.manager.docker("push", self.image)
+        digest = self.manager.docker("image", "inspect", "-f", "{{index .RepoDigests 0}}", self.image)
+        self.manager.docker("rmi", self.image)
+        self.manager.docker("node", "update", "--availability", "pause", self.worker.name)
+        self.manager.create("shop", "--mode", "global", image=digest)
+        self.manager.wait_running("shop", 1)
+        self.manager.docker("node", "update", "--availability", "active", self.worker.name)
+        wait_until(self.is_receiving, "the transfer")
+        self.manager.docker("node", "update", "--availability", "drain", self.worker.name)
+        self.wait_for_state("shop", "shutdown")
+        self.expect_cancelled()
+
+
+if __name__ == "__main__":
+    unittest.main()
