@@ -4,6 +4,8 @@
 #include <archive_entry.h>
 #include <locale.h>
 
+#include <algorithm>
+
 #include "events/base/check.h"
 #include "runtime/images/archive/archive_feed.h"
 
@@ -32,11 +34,30 @@ std::string text_or_empty(const char* text) { return text ? text : ""; }
 
 }  // namespace
 
-struct TarReader::Feed : ArchiveFeed {};
+// Supplies the padding after the last file if the archive lacks it. Go's archive/tar, and so Docker, accepts that.
+struct TarReader::Feed : ArchiveFeed {
+  static constexpr std::uint64_t kBlock = 512;
+  std::uint64_t position = 0;
+  std::uint64_t content_end = 0;  // of the current entry; 0: not known
+
+  Result<std::size_t> read(const ByteSource& plain, char* into, std::size_t size_max) {
+    auto size = plain(into, size_max);
+    if (!size) return size;
+    const std::uint64_t padding_end = (content_end + kBlock - 1) / kBlock * kBlock;
+    if (*size == 0 && position >= content_end && position < padding_end) {
+      *size = std::min<std::uint64_t>(size_max, padding_end - position);
+      std::fill_n(into, *size, '\0');
+    }
+    position += *size;
+    return size;
+  }
+};
 
 TarReader::TarReader(ByteSource plain, UnpackLimit limit)
     : feed_{std::make_unique<Feed>()}, archive_{archive_read_new()}, limit_{limit} {
-  feed_->source = std::move(plain);
+  feed_->source = [this, plain = std::move(plain)](char* into, std::size_t size_max) {
+    return feed_->read(plain, into, size_max);
+  };
   CHECK(archive_);
   archive_read_support_format_tar(archive_);
   archive_read_support_format_empty(archive_);
@@ -56,7 +77,13 @@ Result<struct archive_entry*> TarReader::next() {
   if (code == ARCHIVE_EOF) return static_cast<struct archive_entry*>(nullptr);
   if (code != ARCHIVE_OK && code != ARCHIVE_WARN) return feed->why(archive_);
   const bool has_holes = archive_entry_sparse_count(entry) > 0;  // then its size is not what it takes
-  if (!has_holes && archive_entry_size(entry) > 0) announced_ += static_cast<std::uint64_t>(archive_entry_size(entry));
+  if (!has_holes && archive_entry_size(entry) > 0) {
+    const auto size = static_cast<std::uint64_t>(archive_entry_size(entry));
+    announced_ += size;
+    feed_->content_end = static_cast<std::uint64_t>(archive_filter_bytes(archive_, 0)) + size;
+  } else {
+    feed_->content_end = 0;
+  }
   if (auto fits = limit_.check(announced_); !fits) return fits.refusal();
   return entry;
 }

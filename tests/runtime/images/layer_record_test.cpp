@@ -57,6 +57,24 @@ TEST_F(LayerRecordTest, ForAnArchiveInAnArchive) {
   expect_exact(tar.bytes());
 }
 
+TEST_F(LayerRecordTest, ForAnArchiveThatEndsInThePaddingOfItsLastFile) {
+  const std::string content = std::string(300'000, 'x') + "END";
+  const std::string whole = TarMaker{}.file("a", "first").file(std::string(150, 'n'), content).bytes();
+  for (const std::size_t padding : {0U, 1U, 28U}) {
+    expect_exact(whole.substr(0, whole.find("END") + 3 + padding));
+    EXPECT_EQ(content_of(layers("x:1").at(0) + "/" + std::string(150, 'n')), content);
+  }
+}
+
+TEST_F(LayerRecordTest, AnArchiveThatEndsInAFileOrAHeaderIsRefused) {
+  const std::string whole = TarMaker{}.file("a", "first").file("b", "second").bytes();
+  const std::size_t content = whole.find("second");
+  for (const std::size_t size : {content - 1, content, content + 5}) {
+    const auto loaded = StoreTest::load(docker_archive({layer_of(whole.substr(0, size))}, {"x:1"}));
+    EXPECT_THAT(refusal_text(loaded), HasSubstr("invalid archive")) << size;
+  }
+}
+
 TEST_F(LayerRecordTest, ForPaddingBehindTheEnd) {
   TarMaker tar;
   tar.file("a", "x");
