@@ -1,5 +1,7 @@
 #include "runtime/images/registry/image_pull.h"
 
+#include <algorithm>
+
 #include "runtime/images/digest.h"
 #include "runtime/images/progress.h"
 #include "runtime/images/registry/layer_downloads.h"
@@ -25,12 +27,18 @@ Result<std::string> ImagePull::run() {
   lease_.add(image->digest);
   lease_.add(image->manifest.config.digest);
   lease_.add(top->digest);
-  const auto index = content_.index();
-  const std::string& id = image->manifest.config.digest;
-  if (!index->references.images.contains(id) || index->set_aside.contains(id)) {
+  const bool was_stored = is_stored(image->manifest.config.digest);
+  if (!was_stored) {
     if (auto r = fetch(*image); !r) return r.refusal();
   }
-  return record(*top, *image);
+  return record(*top, *image, was_stored);
+}
+
+bool ImagePull::is_stored(const std::string& id) const {
+  const auto index = content_.index();
+  const auto found = index->documents.find(id);
+  return found != index->documents.end() && !index->set_aside.contains(id) &&
+         std::ranges::all_of(found->second->chains, [this](const auto& chain) { return content_.layers().has(chain); });
 }
 
 Result<ServedManifest> ImagePull::chosen(const ServedManifest& top) {
@@ -83,7 +91,7 @@ Result<void> ImagePull::fetch_layers(const Manifest& manifest, const ImageDocume
   return {};
 }
 
-Result<std::string> ImagePull::record(const ServedManifest& top, const ServedManifest& image) {
+Result<std::string> ImagePull::record(const ServedManifest& top, const ServedManifest& image, bool was_stored) {
   const Reference& reference = wanted_.access.reference;
   auto config = content_.blobs().read(image.manifest.config.digest);
   if (!config) return config.refusal();
@@ -95,7 +103,7 @@ Result<std::string> ImagePull::record(const ServedManifest& top, const ServedMan
   const auto before = content_.index();
   const auto& names = reference.digest.empty() ? before->references.names : before->references.digests;
   const auto old = names.find(reference.digest.empty() ? reference.text() : by_digest);
-  const bool is_new = old == names.end() || old->second != image.manifest.config.digest;
+  const bool is_new = !was_stored || old == names.end() || old->second != image.manifest.config.digest;
   auto id = content_.add(added);
   if (!id) return id;
   tell_status(progress_, "Digest: " + top.digest);

@@ -27,10 +27,11 @@ class ImagePull {
 
  private:
   Result<ServedManifest> chosen(const ServedManifest& top);  // of an index, the platform's manifest
+  bool is_stored(const std::string& id) const;               // with all its layers
   Result<void> fetch(const ServedManifest& image);
   Result<std::string> configuration(const Descriptor& described);
   Result<void> fetch_layers(const Manifest& manifest, const ImageDocument& document);
-  Result<std::string> record(const ServedManifest& top, const ServedManifest& image);
+  Result<std::string> record(const ServedManifest& top, const ServedManifest& image, bool was_stored);
 
   Content& content_;
   PullWanted wanted_;

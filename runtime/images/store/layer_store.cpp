@@ -1,5 +1,6 @@
 #include "runtime/images/store/layer_store.h"
 
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -33,6 +34,21 @@ ByteSource recorded(ByteSource plain, LayerRecorder& recorder) {
   return [plain = std::move(plain), &recorder](char* into, std::size_t size_max) {
     auto n = plain(into, size_max);
     if (n) recorder.take({into, *n});
+    return n;
+  };
+}
+
+// The reader of an archive may see nothing but its early end, so the reason is also logged.
+Refusal report_damage(const std::string& diff_id, Refusal why) {
+  why.text += "; remove all images with this layer, then pull or load them again";
+  spdlog::error("images: cannot read a stored layer layer={} error={:?}", diff_id, why.text);
+  return why;
+}
+
+ByteSource reporting_damage(ByteSource rebuilt, const std::string& diff_id) {
+  return [rebuilt = std::move(rebuilt), diff_id](char* into, std::size_t size_max) -> Result<std::size_t> {
+    auto n = rebuilt(into, size_max);
+    if (!n) return report_damage(diff_id, n.refusal());
     return n;
   };
 }
@@ -118,7 +134,7 @@ Result<std::string> LayerStore::add(const std::string& parent, const std::string
 
 Result<void> LayerStore::keep(const std::string& chain, const std::string& unpacked, const std::string& record,
                               const Unpacked& facts) {
-  if (has(chain) && has_archive(chain)) return {};
+  if (has_archive(chain)) return {};
   const ScratchPath note = scratch_.path("note");
   const nlohmann::json info = {{"size", facts.size_bytes}, {"archive", facts.archive_bytes}};
   if (!record.empty())
@@ -131,7 +147,7 @@ Result<void> LayerStore::keep(const std::string& chain, const std::string& unpac
 }
 
 bool LayerStore::has_archive(const std::string& chain) const {
-  return is_sha256(chain) && ::access(record_path(chain).c_str(), R_OK) == 0;
+  return has(chain) && ::access(record_path(chain).c_str(), R_OK) == 0;
 }
 
 // False: the layer alone does not have all contents.
@@ -168,11 +184,12 @@ Result<void> LayerStore::record(const std::string& chain, const std::string& dif
 
 Result<LayerStore::Archive> LayerStore::archive(const std::string& chain, const std::string& diff_id) const {
   auto text = read_file(info_path(chain), kInfoMax);
-  if (!text) return text.refusal();
+  if (!text) return report_damage(diff_id, text.refusal());
   auto bytes = recorded_archive(record_path(chain), directory(chain), diff_id);
-  if (!bytes) return bytes.refusal();
+  if (!bytes) return report_damage(diff_id, bytes.refusal());
   const auto info = json_or_null(*text, kStoredJson);
-  return Archive{*std::move(bytes), info.is_object() ? info.value("archive", std::uint64_t{0}) : 0};
+  if (!info.is_object()) return report_damage(diff_id, {Errc::fault, info_path(chain) + " is damaged"});
+  return Archive{reporting_damage(*std::move(bytes), diff_id), info.value("archive", std::uint64_t{0})};
 }
 
 Result<ScratchPath> LayerStore::retire(const std::string& chain) {

@@ -43,7 +43,7 @@ class LayerStore {
   Result<std::string> add(const std::string& parent, const std::string& diff_id, const ByteSource& archive,
                           const AddRules& rules = {});
 
-  // False: it was unpacked by a release that kept no record of its archive (layer_record.h).
+  // False: it is missing, or was unpacked by a release that kept no record of its archive (layer_record.h).
   bool has_archive(const std::string& chain) const;
   // Adds the record to a layer that has none. `open`: its archive, from the beginning each time.
   using Opened = std::function<Result<ByteSource>()>;

@@ -327,7 +327,7 @@ Result<void> LocalImageStore::have_archives(const std::vector<std::string>& ids,
                                             const RegistryCredentials& credentials) {
   const auto access = [&](const Reference& repository) { return access_to(repository, credentials); };
   for (const std::string& id : ids) {
-    if (auto usable = content_->index()->check_usable(id); !usable) return usable;
+    if (const auto stored = layers(id); !stored) return stored.refusal();
     if (auto there = ArchiveRecovery{*content_, access}.have_all(id); !there) return there;
   }
   return {};
@@ -424,7 +424,8 @@ Result<std::vector<std::string>> LocalImageStore::layers(const std::string& imag
   std::vector<std::string> directories;
   for (const auto& chain : found->second->chains) {
     if (!content_->layers().has(chain)) {
-      return Refusal{Errc::fault, "layer " + chain + " of image " + image_id + " is missing"};
+      return Refusal{Errc::fault,
+                     "layer " + chain + " of image " + image_id + " is missing; pull or load the image again"};
     }
     directories.push_back(content_->layers().directory(chain));
   }
