@@ -281,10 +281,12 @@ bool Reconciler::comes_after(const Task& other, const Task& best) {
 }
 
 // With stop-first, the old task runs until the new one is prepared, so that the slot is not empty during a pull. Not if
-// the scheduler has found no node for the new one: it may need what the old one holds.
+// the scheduler has found no node for the new one: it may need what the old one holds. A paused update does not make
+// room for a retry: an earlier attempt has failed, and the retry will probably fail too.
 bool Reconciler::waits_for_image(const TaskWithSpec& old, const TaskWithSpec& next) const {
   const TaskStatus& status = next.task->status();
-  const bool is_stuck = status.state() == TASK_PENDING && !status.error().empty();
+  const bool is_paused_retry = is_paused(*in_.service) && next.task->replaces() != old.task->id();
+  const bool is_stuck = status.state() == TASK_PENDING && !status.error().empty() && !is_paused_retry;
   return dirty_(old) && running(*old.task) && next.task->desired() < up() && status.state() < TASK_READY && !is_stuck &&
          policy_of(*in_.service).order() != UpdateConfig::START_FIRST &&
          old.spec->spec().task().container().image() != next.spec->spec().task().container().image();
