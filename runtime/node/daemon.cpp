@@ -2,7 +2,6 @@
 
 #include <signal.h>
 #include <spdlog/spdlog.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -48,6 +47,7 @@
 #include "runtime/node/manager_calls.h"
 #include "runtime/node/metrics.h"
 #include "runtime/node/node_catalog.h"
+#include "runtime/node/open_files.h"
 #include "runtime/node/operations.h"
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
@@ -468,14 +468,6 @@ void Daemon::stop() {
   if (actors_) actors_->engine().close();  // its commands refer to the API
   if (access_log_) access_log_->stop();
   ::unlink(config_.pidfile.c_str());
-}
-
-// A shell's soft limit is 1,024, and each container and each node's session needs descriptors.
-void raise_limit_of_open_files() {
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
-  files.rlim_cur = files.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &files);
 }
 
 }  // namespace
