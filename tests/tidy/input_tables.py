@@ -93,7 +93,8 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
     "runtime/containers/files/volumes.cpp": {
-        "write_volume make find_local list copy_up remove give_name finish_removals": VOLUME_FOLDER},
+        "write_volume make find_local list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,
+        "mark_as_kept ensure rename": "a fixed name beside _data; mknod and unlink do not follow a link"},
     "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},
     "runtime/images/archive/decompressed_stream.cpp": {"file_source": "this rule checks its callers"},
     "runtime/images/archive/rootfs_import.cpp": {"measure import_rootfs": "a temporary file of the store"},

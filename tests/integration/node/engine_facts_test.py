@@ -65,7 +65,7 @@ class EngineFactsTest(OneNodeTest):
 
     def test_stats_have_what_the_kernel_counts(self):
         self.run_container("busy", "-m", "64m", "--cpus", "0.2", "--pids-limit", "50", "-v", "/data2",
-                           command=("sh", "-c", "head -c 6000000 /dev/zero > /data2/x; echo written; while :; do :; done"))
+                           command=("sh", "-c", "head -c 6000000 /dev/zero > /data2/x; echo ok; while :; do :; done"))
         wait_until(lambda: self.node.docker("logs", "busy"), "it has written its file")
         stats = self.stats("busy")
         self.assertGreater(stats["read"], stats["preread"])
