@@ -50,28 +50,46 @@ void warn_of_other_mounts(const RevertState& now, const RevertScope& scope, cons
   }
 }
 
-// The snapshot was taken while services had other specs than those that return with it.
-void warn_of_other_specs(const RevertState& past, const RevertState& now, const RevertScope& scope,
-                         const std::string& volume_name, const VolumeSnapshot& snapshot, RevertDraft& draft) {
-  for (const auto& [name, then] : past.services) {
-    if (!scope_has_service(scope, *then)) continue;
-    const ServicePtr present = object_named(now.services, name);
-    if (present && present->spec_version() <= snapshot.state_index() &&
-        !same(present->spec().task(), then->spec().task()))
-      draft.warnings.push_back(fmt::format(
-          "The snapshot of volume {} may contain what service {} wrote after its update.", volume_name, name));
-    if (std::ranges::count(mounted_in_state(past, *then), volume_name, &volume::Mounted::name) == 0 ||
-        snapshot.state_index() >= past.index)
-      continue;
-    if (!present)
-      draft.warnings.push_back(
-          fmt::format("Removing service {} took no snapshot. Without --with-data, volume {} keeps all that it wrote.",
-                      name, volume_name));
-    else if (snapshot.state_index() < then->spec_version() && then->has_previous_spec() &&
-             !same(then->previous_spec().task(), then->spec().task()))
-      draft.warnings.push_back(fmt::format(
-          "The snapshot of volume {} is older than the spec to which service {} returns.", volume_name, name));
+// If the snapshot was taken while the service had another spec than `then`, which returns with it; else empty.
+std::string warning_of_other_spec(const RevertState& past, const RevertState& now, const Service& then,
+                                  const std::string& volume_name, const VolumeSnapshot& snapshot) {
+  const std::string& name = then.spec().name();
+  const ServicePtr present = object_named(now.services, name);
+  if (std::ranges::count(mounted_in_state(past, then), volume_name, &volume::Mounted::name) == 0) {
+    if (!present || present->spec_version() > snapshot.state_index() ||
+        same(present->spec().task(), then.spec().task()))
+      return {};
+    return fmt::format("The snapshot of volume {} may contain what service {} wrote after its update.", volume_name,
+                       name);
   }
+  if (snapshot.state_index() >= past.index) return {};
+  if (!present)
+    return fmt::format("Removing service {} took no snapshot. Without --with-data, volume {} keeps all that it wrote.",
+                       name, volume_name);
+  const bool was_updated = then.has_previous_spec() && !same(then.previous_spec().task(), then.spec().task());
+  if (!was_updated ||
+      then.spec_version() <= std::max(snapshot.state_index(), past.volumes.at(volume_name)->restored_index()))
+    return {};
+  return fmt::format("The snapshot of volume {} is older than the spec to which service {} returns.", volume_name,
+                     name);
+}
+
+bool precedes_revert_of(const ClusterVolume& volume, const RevertData& data) {
+  if (data.moment.by_time || data.moment.next_at_ns == 0) return false;
+  const Record next = data.record_at(data.moment.index + 1);
+  return std::ranges::any_of(next.events(), [&](const Event& event) {
+    return std::ranges::count(event.revert_begun().intent().volumes(), volume.id()) > 0;
+  });
+}
+
+// The restore of the revert that is undone has failed and paused the volume, so its data is still that of the moment.
+bool is_unchanged_by_revert(const ClusterVolume& volume, const RevertData& data) {
+  const auto is_of_restore = [&](const VolumeSnapshot& each) {
+    return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.state_index() >= data.moment.index;
+  };
+  return volume.spec().availability() == VolumeSpec::PAUSE && std::ranges::none_of(volume.snapshots(), is_of_restore) &&
+         precedes_revert_of(volume, data) &&
+         std::ranges::any_of(data.record_at(volume.spec_index()).events(), &Event::has_volume_move_failed);
 }
 
 Result<const VolumeSnapshot*> snapshot_to_restore(const RevertState& past, const RevertState& now,
@@ -80,6 +98,8 @@ Result<const VolumeSnapshot*> snapshot_to_restore(const RevertState& past, const
   if (!then || then->id() != present.id()) return invalid("it was created after that moment");
   const VolumeSnapshot* snapshot = volume::snapshot_for(present, *then, data.moment, data.record_at);
   if (snapshot == nullptr) return invalid("it has no snapshot of that moment or an earlier one");
+  if (snapshot->state_index() < data.moment.index && precedes_revert_of(present, data))
+    return invalid("it has no snapshot from just before that revert; if that has not restored it, omit --with-data");
   const NodePtr owner = object_named(now.nodes, present.owner());
   if (const auto held = volume::check_owner_has(present, owner.get(), data.statuses, snapshot->number()); !held)
     return held.refusal();
@@ -124,6 +144,13 @@ void add_data_to_revert(const RevertState& past, const RevertState& now, const R
   std::vector<RevertStep> restores;
   for (const std::string& name : names) {
     const ClusterVolume& present = *now.volumes.at(name);
+    if (present.spec().availability() != VolumeSpec::ACTIVE)
+      draft.warnings.push_back(
+          fmt::format("No task starts with volume {0} until: docker volume update --availability active {0}", name));
+    if (is_unchanged_by_revert(present, data)) {
+      draft.warnings.push_back("Volume " + name + " keeps its present data, because that revert has not restored it.");
+      continue;
+    }
     const Result<const VolumeSnapshot*> snapshot = snapshot_to_restore(past, now, present, data);
     if (!snapshot) {
       draft.refusals.push_back("cannot restore volume " + name + ": " + snapshot.refusal().text);
@@ -134,10 +161,11 @@ void add_data_to_revert(const RevertState& past, const RevertState& now, const R
     item.mutable_part()->set_name(name);
     item.add_notes("from " + volume::snapshot_age_text(**snapshot, data.moment));
     item.add_notes("what was written later is discarded, but kept in a new snapshot");
-    warn_of_other_specs(past, now, scope, name, **snapshot, draft);
-    if (present.spec().availability() != VolumeSpec::ACTIVE)
-      draft.warnings.push_back(
-          fmt::format("No task starts with volume {0} until: docker volume update --availability active {0}", name));
+    for (const auto& [service_name, then] : past.services) {
+      if (!scope_has_service(scope, *then)) continue;
+      if (std::string text = warning_of_other_spec(past, now, *then, name, **snapshot); !text.empty())
+        draft.warnings.push_back(std::move(text));
+    }
     RevertStep& step = restores.emplace_back();
     step.set_name(name);
     step.set_object_id(present.id());

@@ -130,10 +130,10 @@ class VolumeSteps {
   void take_back_failed_restore() {
     const bool has_failed = !report_->error().empty() && report_->failed_snapshot() == 0;
     const std::string& failure = has_failed ? report_->error() : facts_.repository_problem;
-    if (volume_.opening().source().backup().empty() || volume_.opening().from() != volume_.owner() || failure.empty())
-      return;
+    const std::string& from = volume_.opening().from();  // another node, if that went down during the restore
+    if (volume_.opening().source().backup().empty() || !facts_.is_ready(from) || failure.empty()) return;
     const auto is_former_data = [&](const VolumeSnapshot& each) {
-      return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.at_ns() != 0 &&
+      return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.at_ns() != 0 && each.node_id() == from &&
              each.index() > volume_.restored_index();
     };
     const auto former = std::ranges::find_if(volume_.snapshots(), is_former_data);
@@ -141,7 +141,7 @@ class VolumeSteps {
     VolumeOpening opening = volume_.opening();
     opening.mutable_source()->Clear();
     opening.mutable_source()->set_snapshot(volume::snapshot_name(*former));
-    out_.events = owner_change(facts_, volume_, volume_.owner(), opening, VolumeSnapshot::BEFORE_RESTORE);
+    out_.events = owner_change(facts_, volume_, from, opening, VolumeSnapshot::BEFORE_RESTORE);
     out_.events.insert(out_.events.begin(),
                        move_failed(volume_, "it keeps its data, because the backup cannot be restored: " + failure));
     out_.cause = volume_.restored_index();

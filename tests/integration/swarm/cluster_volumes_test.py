@@ -3,12 +3,14 @@ import ctypes
 import glob
 import json
 import os
+import pathlib
 import socket
 import threading
 import time
 import unittest
 
 import shell_image
+from backup_steps import use_repository
 from lab import Lab, wait_until
 
 OPTIONS = ("interval=1s", "failover=6s", "size=256M")
@@ -114,6 +116,29 @@ class ClusterCase(unittest.TestCase):
 
 
 class FormerOwnerTest(ClusterCase):
+    def test_the_data_returns_if_the_owner_dies_in_a_restore_that_then_fails(self):
+        self.begin(workers=2)
+        self.manager.docker("swarm", "update", "--dispatcher-heartbeat", "1s")
+        self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", *OPTIONS))
+        self.inside("db", "db", "echo kept >/db/rows")
+        use_repository(self.manager, "right", "RESTIC_REPOSITORY=" + self.manager.home + "/repository")
+        self.manager.skein("backup", "--now")
+        first = self.owner()
+        restic = pathlib.Path(first.home, "restic")
+        restic.write_text("#!/bin/sh\nkill -KILL $(cat $0.daemon)\n", encoding="ascii")
+        restic.chmod(0o755)
+        first.stop()
+        first.wrapper = ["env", "PATH=%s:%s" % (first.home, os.environ["PATH"])]
+        restic.with_suffix(".daemon").write_text(str(first.start().process.pid), encoding="ascii")
+        wait_until(lambda: self.manager.nodes()[first.name][0] == "Ready", self.shown)
+        self.manager.skein("volume", "restore", "db", "--from-backup", "--backup", "deadbeef", "--yes", status=1)
+        self.assertIn(first.name + " is down; the restore goes on", self.manager.stderr)
+        wait_until(lambda: "deadbeef" in self.manager.skein("volume", "ls"), self.shown, 60)
+        first.process.wait()
+        first.wrapper = []
+        first.start()
+        self.assertEqual(self.inside("db", "db", "cat /db/rows"), "kept")
+
     def test_a_snapshot_that_no_copy_has_got_can_be_read_after_a_failover(self):
         self.begin(workers=2)
         self.manager.docker("swarm", "update", "--dispatcher-heartbeat", "1s")

@@ -66,7 +66,8 @@ class UndoDataTest(unittest.TestCase):
         wait_until(lambda: "VolumeMoveBegun" in self.node.skein("log", "tail", "--filter", "type=VolumeMoveBegun"),
                    "a restore has begun")
 
-    def test_after_a_failed_restore_no_task_starts_and_the_advice_reverts_nothing_else(self):
+    def follow_advice_after_failed_restore(self, advice):
+        """-> the version that runs, and the rows"""
         node = self.node
         self.begin_slow_database()
         node.create("unrelated", "--replicas", "0")
@@ -77,10 +78,17 @@ class UndoDataTest(unittest.TestCase):
         undo.result()
         self.end_stopping_task()
         wait_until(lambda: "is paused" in node.docker("service", "ps", "--no-trunc", "slow_db"), "its task waits")
-        said = node.skein(*shlex.split(client.stderr.split("To try again: skein ")[1]), "--yes")
+        said = node.skein(*shlex.split(client.stderr.split(advice + ": skein ")[1].splitlines()[0]), "--yes")
         node.docker(*said.split("until: docker ")[1].splitlines()[0].split())
-        self.assertEqual(self.shell("slow_db", "echo $V; cat /store/rows").split(), ["1", "1"])
         node.get("/services/unrelated")
+        return self.shell("slow_db", "echo $V; cat /store/rows").split()
+
+    def test_a_failed_restore_starts_no_task_and_can_be_repeated(self):
+        self.assertEqual(self.follow_advice_after_failed_restore("To try again"), ["1", "1"])
+
+    def test_undoing_a_revert_whose_restore_has_failed_keeps_the_data(self):
+        self.assertEqual(self.follow_advice_after_failed_restore("To undo that"), ["2", "1", "2"])
+        self.assertNotIn("before-restore", self.node.skein("volume", "snapshot", "ls"))
 
     def test_undoing_an_update_during_a_restore_keeps_the_restore(self):
         node = self.node

@@ -105,14 +105,14 @@ Printable undo_command_text(const RevertReport& report) {
                    report.plan.with_data() ? Printable{" --with-data"} : Printable{});
 }
 
-// With all that the plan depends on: without a scope, the command would revert the whole cluster. --command cannot be
-// repeated, because the first attempt has changed its objects.
+// With all that the plan depends on: without a scope, the command would revert the whole cluster.
 std::string repetition_text(const RevertRequest& request, const RevertPlan& plan) {
-  std::string words = "skein revert --to ";
-  words += request.data_to_ns() != 0 ? rfc3339(WallTime{request.data_to_ns()}) : std::to_string(plan.to_index());
+  const std::string moment =
+      request.data_to_ns() != 0 ? rfc3339(WallTime{request.data_to_ns()}) : std::to_string(plan.to_index());
+  std::string words = "skein revert ";
+  words += request.command().empty() ? "--to " + moment : "--command " + shell_quoted(request.command());
   if (!request.stack().empty()) words += " --stack " + shell_quoted(request.stack());
   if (!request.service().empty()) words += " --service " + shell_quoted(request.service());
-  if (!request.command().empty()) words += " --service NAME";
   if (request.nodes()) words += " --nodes";
   if (request.current_images()) words += " --current-images";
   if (request.current_secrets()) words += " --current-secrets";
@@ -159,7 +159,8 @@ std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, 
                   short_command_id(report.id)));
   }
   if (!restored)
-    return session.complain(printable("{}\nThe specs are reverted. To try again: {}", restored.refusal().text,
+    return session.complain(printable("{}\nThe specs are reverted. To undo that: {}\nTo try again: {}",
+                                      restored.refusal().text, undo_command_text(report),
                                       repetition_text(request, plan)));
   if (!report.ended->failure().empty()) return show_revert_failure(session, repetition_text(request, plan), report);
   if (!json)
