@@ -1,8 +1,8 @@
 // AppArmor: selects the profile that confines a container's processes, if the host has AppArmor.
 //
 // The default is docker-default, as with Docker. It is loaded if it is missing, because system updates may unload it.
-// If the kernel has no AppArmor, or its parser is not installed, containers are confined by seccomp and capabilities
-// only. The rules are those of the Moby project's template (github.com/moby/profiles, apparmor/template.go; Copyright
+// Without the parser, only a profile that the user names is applied. Without AppArmor in the kernel, none is.
+// The rules are those of the Moby project's template (github.com/moby/profiles, apparmor/template.go; Copyright
 // The Moby Authors, licensed under the Apache License, Version 2.0). Threads: any. Errors: fault, if the default cannot
 // be loaded.
 #pragma once
