@@ -327,7 +327,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   for (const auto& [task, spec] : args.seed->tasks) {
     state.volumes.task_is(task, spec, false, true);
     on_task(self, {task, spec, false});
-    director.task_is(task, spec, false);
+    director.task_of_earlier_term_is(task, spec);
   }
   state.volumes.seeded();
   log_homes(self);

@@ -50,6 +50,7 @@ class VolumeDirector {
   void volume_is(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns);
   void service_is(const ServicePtr& service, bool removed);
   void task_is(const TaskPtr& task, const SpecPtr& spec, bool removed);
+  void task_of_earlier_term_is(const TaskPtr& task, const SpecPtr& spec);  // after all volumes and services
   void node_is(const std::string& id);
   void node_keeps(const std::string& id, bool keeps);  // its agent has said hello
   void reported(const std::string& id, const VolumeReports& reports);

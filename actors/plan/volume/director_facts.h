@@ -36,8 +36,9 @@ struct VolumeMemory {
   std::string heading_for;       // the node of a decision that is not in the log yet
   std::int64_t freed_at_ns = 0;  // when a snapshot was last dropped for space
   std::int64_t periodic_asked_ns = 0;
-  std::uint64_t opened_index = 0;    // of the record with which it became usable on another node, or with other data
-  std::uint64_t passed_version = 0;  // the newest spec of which a task has started without a snapshot
+  std::uint64_t opened_index = 0;  // of the record with which it became usable on another node, or with other data
+  // The newest spec of which a task has started without waiting for a snapshot, or in an earlier term.
+  std::uint64_t passed_version = 0;
   // The unfinished tasks of its stack while it is restored, as of `stack_index`.
   std::vector<WaitingTask> stack_tasks;
   std::uint64_t stack_index = 0;

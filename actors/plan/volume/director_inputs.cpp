@@ -8,6 +8,7 @@
 #include "events/domain/local_moves.h"
 #include "events/domain/settings.h"
 #include "events/domain/stamp.h"
+#include "events/views/event_targets.h"
 
 namespace skein::plan {
 namespace {
@@ -164,6 +165,18 @@ void VolumeDirector::task_is(const TaskPtr& task, const SpecPtr& spec, bool remo
     if (is_over) users.erase(task->id());
     if (users.empty()) facts_.users.erase(each.name);
     touch(each.name);
+  }
+}
+
+void VolumeDirector::task_of_earlier_term_is(const TaskPtr& task, const SpecPtr& spec) {
+  task_is(task, spec, false);
+  if (!spec || task->node_id().empty() || task->status().state() < TASK_ASSIGNED) return;
+  index_stacks();
+  const auto volumes = facts_.of_stack.find(std::string{stack_in(spec->spec().labels())});
+  if (volumes == facts_.of_stack.end()) return;
+  for (const std::string& name : volumes->second) {
+    std::uint64_t& passed = facts_.memory[name].passed_version;
+    passed = std::max(passed, task->spec_version());
   }
 }
 

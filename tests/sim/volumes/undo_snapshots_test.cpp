@@ -24,8 +24,21 @@ struct UndoSnapshots : testing::Test, VolumeCluster {
     EXPECT_EQ(violation, "");
     if (HasFailure()) std::cout << story() << '\n';
   }
-  bool runs_new_spec() {
-    const ServicePtr service = view().service_named("db");
+  void add_to_stack(const std::string& name) {
+    pass(3s);
+    const ServicePtr service = view().service_named(name);
+    Command command;
+    UpdateService& change = *command.mutable_update_service();
+    change.set_service_id(service->id());
+    change.set_expected_revision(service->revision());
+    *change.mutable_spec() = service->spec();
+    Label& label = *change.mutable_spec()->add_labels();
+    label.set_key("com.docker.stack.namespace");
+    label.set_value("shop");
+    ASSERT_EQ(give(command).text(), "");
+  }
+  bool runs_new_spec(const std::string& name = "db") {
+    const ServicePtr service = view().service_named(name);
     return std::ranges::any_of(view().tasks_of_service(service->id()), [&](const TaskPtr& task) {
       return task->spec_version() == service->spec_version() && task->status().state() == TASK_RUNNING;
     });
@@ -66,6 +79,25 @@ TEST_F(UndoSnapshots, AnUpdateWhileTheOwnerIsDownGetsOneFromTheNextLeader) {
   pass(10s);
   start(*first);
   expect_snapshot_before_update();
+}
+
+TEST_F(UndoSnapshots, TheNextLeaderKnowsThatAnotherServiceOfTheUpdateHasRun) {
+  Command create = test::create_service("web");
+  create.mutable_create_service()->mutable_spec()->mutable_replicated()->set_replicas(1);
+  ASSERT_EQ(give(create).code(), 0U);
+  for (const char* name : {"db", "web"}) add_to_stack(name);
+  first->kill_daemon();
+  pass(30s);
+  for (const char* name : {"db", "web"}) update(name);
+  pass(1s);
+  ASSERT_TRUE(pass_until([&] { return runs_new_spec("web"); }, 20s));
+  leader()->kill_daemon();
+  pass(5s);
+  start(*first);
+  ASSERT_TRUE(pass_until([&] { return runs_new_spec(); }, 20s));
+  const ClusterVolume now = volume();
+  ASSERT_FALSE(now.snapshots().empty());
+  EXPECT_GE(now.snapshots().rbegin()->state_index(), view().service_named("web")->spec_version());
 }
 
 TEST_F(UndoSnapshots, ACopyThatTakesOverIsAsked) {

@@ -100,7 +100,9 @@ void VolumeMachine::prepare(PrepareRequest request, Executor::Done done) {
 
 void VolumeMachine::start(const TaskId& task, Executor::Done done) {
   if (runs(task.str())) return host.executor.start(task, std::move(done));
-  const Mount& mount = host.executor.containers.at(task.str()).task->spec().container().mounts(0);
+  const auto& mounts = host.executor.containers.at(task.str()).task->spec().container().mounts();
+  if (mounts.empty()) return host.executor.start(task, std::move(done));
+  const Mount& mount = mounts[0];
   uses[task.str()] = {mount.source(), mount.volume_driver().empty()};
   const auto go_on = [this, task, done = std::move(done)](const Result<std::uint64_t>& epoch) {
     after(job_time_ns(), [this, task, done, epoch] {
