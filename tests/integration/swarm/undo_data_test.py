@@ -102,6 +102,30 @@ class UndoDataTest(unittest.TestCase):
         node.skein("revert", "--service", "slow_db", "--with-data", "--yes")
         self.assertEqual(self.shell("slow_db", "echo $V; cat /store/rows").split(), ["2", "1"])
 
+    def test_a_revert_is_not_undone_with_an_older_snapshot(self):
+        node = self.node
+        self.deploy("exec sleep 1000")
+        self.shell("shop_db", "true")
+        node.docker("service", "update", "--update-monitor", "1ms", "-q", "--env-add", "V=2", "shop_db")
+        node.skein("revert", "--service", "shop_db", "--with-data", "--yes")
+        self.shell("shop_db", "true")
+        node.skein("volume", "snapshot", "rm", "shop_data@2")
+        said = node.skein("revert", "--service", "shop_db", "--with-data", "--yes", status=1)
+        self.assertIn("no snapshot from just before that revert", said + node.stderr)
+
+    def test_the_plan_warns_of_a_snapshot_from_after_another_update(self):
+        node = self.node
+        self.deploy("exec sleep 1000")
+        for service in ("shop_app", "shop_db"):
+            self.shell(service, "true")
+        node.skein("tag", "before")
+        for service in ("shop_app", "shop_db"):
+            node.docker("service", "update", "--update-monitor", "1ms", "-q", "--env-add", "V=2", service)
+        words = ("revert", "--stack", "shop", "--to", "before", "--with-data", "--plan")
+        self.assertNotIn("The snapshot of", node.skein(*words))
+        node.skein("volume", "snapshot", "rm", "shop_data@1")
+        self.assertIn("may contain what service shop_app wrote after its update", node.skein(*words))
+
     def test_the_plan_warns_of_a_snapshot_from_before_the_spec(self):
         node = self.node
         self.begin_slow_database()

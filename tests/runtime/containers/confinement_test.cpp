@@ -136,6 +136,13 @@ TEST_F(AppArmorTest, AHostWithoutItConfinesNobody) {
   EXPECT_EQ(*profile("custom", "mine"), "");
 }
 
+TEST_F(AppArmorTest, WithoutTheParserOnlyANamedProfileIsApplied) {
+  make_host("mine (enforce)\n");
+  fs::remove(dir_ / "parser");
+  EXPECT_EQ(*profile(""), "");
+  EXPECT_EQ(*profile("custom", "mine"), "mine");
+}
+
 TEST_F(AppArmorTest, TheDefaultIsLoadedWhenItIsMissing) {
   make_host("other (enforce)\n");
   EXPECT_EQ(*profile(""), "docker-default");
