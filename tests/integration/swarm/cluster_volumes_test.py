@@ -132,7 +132,7 @@ class FormerOwnerTest(ClusterCase):
         restic.with_suffix(".daemon").write_text(str(first.start().process.pid), encoding="ascii")
         wait_until(lambda: self.manager.nodes()[first.name][0] == "Ready", self.shown)
         self.manager.skein("volume", "restore", "db", "--from-backup", "--backup", "deadbeef", "--yes", status=1)
-        self.assertIn(first.name + " is down; the restore goes on", self.manager.stderr)
+        self.assertIn(first.name + " is down; the restore continues", self.manager.stderr)
         wait_until(lambda: "deadbeef" in self.manager.skein("volume", "ls"), self.shown, 60)
         first.process.wait()
         first.wrapper = []

@@ -136,7 +136,7 @@ int await_opening(Session& session, const ClusterVolume& state, std::uint64_t in
     if (event.has_volume_owner_changed()) owner = event.volume_owner_changed().node_id();
     if (const VolumeOpening& opening = event.volume_owner_changed().opening(); owner == "" && !opening.from().empty())
       return failed(opening.from_hostname() +
-                    " is down; the restore goes on on another node, and \"skein volume ls\" shows the result");
+                    " is down; the restore continues on another node, and \"skein volume ls\" shows the result");
     if (owner && owner->empty()) return Result<std::string>{name + " gets its data when a task next uses it"};
     if (!owner || !event.has_volume_opened()) return std::nullopt;
     const std::string words = volume_event_words(event);
