@@ -1,10 +1,10 @@
 #include "events/domain/canary.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "events/domain/sequence.h"
 #include "events/domain/service_dirty.h"
-#include "events/domain/spec/canary_labels.h"
 #include "events/domain/stamp.h"
 
 namespace skein::canary {
@@ -26,7 +26,20 @@ void add_canary_event(const Service& state, Canary canary, Decision& decision) {
   *event.mutable_service_canary_progressed()->mutable_canary() = std::move(canary);
 }
 
+// Figures of different shares cannot be added, so the step begins again. A larger share waits for its tasks.
+void follow_changed_step(const Step& before, const Step& after, Canary& canary) {
+  if (before.percent == after.percent) return;
+  canary.set_percent(std::min(canary.percent(), after.percent));
+  if (canary.phase() == Canary::STARTING) return;
+  canary.set_phase(Canary::STARTING);
+  canary.set_message("the step begins again with another share");
+}
+
 }  // namespace
+
+const Step& step_of(const Canary& canary, const Policy& policy) {
+  return policy.steps[std::min<std::size_t>(canary.step(), policy.steps.size() - 1)];
+}
 
 bool has_task(const Service& service, const Task& task) {
   return service.canary().active() && task.spec_version() > service.canary().baseline_version();
@@ -34,7 +47,8 @@ bool has_task(const Service& service, const Task& task) {
 
 void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, Decision& decision) {
   const bool is_active = state.canary().active();
-  if (!policy_of(wanted) || !needs_other_tasks(is_active ? state.previous_spec() : state.spec(), wanted)) return;
+  const std::optional<Policy> policy = policy_of(wanted);
+  if (!policy || !needs_other_tasks(is_active ? state.previous_spec() : state.spec(), wanted)) return;
   Canary canary = state.canary();
   UpdateStatus status = state.update_status();
   if (!is_active || canary.phase() == Canary::FAILED || needs_other_tasks(state.spec(), wanted)) {
@@ -46,6 +60,8 @@ void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t
     status.set_state(UpdateStatus::UPDATING);
     status.set_started_at_ns(now_ns);
     status.set_message("update in progress");
+  } else if (const std::optional<Policy> before = policy_of(state.spec())) {
+    follow_changed_step(step_of(canary, *before), step_of(canary, *policy), canary);
   }
   add_canary_event(state, std::move(canary), decision);
   *decision.events.emplace_back(event_for(state.id())).mutable_service_update_progressed()->mutable_status() = status;

@@ -11,10 +11,14 @@
 #include <string>
 
 #include "events/domain/decision.h"
+#include "events/domain/spec/canary_labels.h"
 #include "events/proto/canary.pb.h"
 #include "events/proto/state.pb.h"
 
 namespace skein::canary {
+
+// The step that the canary is in; the last one if the label has lost steps since.
+const Step& step_of(const Canary& canary, const Policy& policy);
 
 // Was the task created for the active canary, or for one that it has replaced?
 bool has_task(const Service& service, const Task& task);

@@ -7,6 +7,7 @@
 
 #include "actors/plan/service/canary_verdict.h"
 #include "events/base/duration.h"
+#include "events/domain/canary.h"
 #include "events/domain/spec/route_labels.h"
 
 namespace skein::plan {
@@ -42,6 +43,7 @@ class CanaryStepper {
       return {concluded(with_figures(), Canary::FAILED, figures_of_failure()), observed};
     if (canary_.order() != Canary::NONE) return {obey(), by_record};
     if (canary_.phase() == Canary::STARTING) return tasks_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
+    if (shows_another_step()) return {begin(), by_record};
     if (step_.time_ns == 0) return {};
     // The proxy of a silent entry node may be serving the requests that are missing.
     const bool has_too_few = verdict_ == CanaryVerdict::too_few;
@@ -62,6 +64,10 @@ class CanaryStepper {
   }
 
  private:
+  // The label has changed its time or the number of steps. The figures and the start of the step stay.
+  bool shows_another_step() const {
+    return canary_.phase() == Canary::OBSERVING && !canary_.has_figures() && canary_.message() != begin().message();
+  }
   // At 0%, only the probes of the entry nodes can fail.
   bool is_still_closed(std::int64_t now_ns) const {
     return has_routes_ && !is_counted_ && watch_.failed_at_ns() != 0 &&
@@ -158,10 +164,6 @@ class CanaryStepper {
 };
 
 }  // namespace
-
-const canary::Step& step_of(const Canary& canary, const canary::Policy& policy) {
-  return policy.steps[std::min<std::size_t>(canary.step(), policy.steps.size() - 1)];
-}
 
 CanaryProgress next_canary_step(const Service& service, const canary::Policy& policy, const CanaryWatch& watch,
                                 bool tasks_run, std::int64_t now_ns) {

@@ -15,9 +15,6 @@ struct CanaryProgress {
   std::int64_t look_again_at_ns = 0;
 };
 
-// The step that the canary is in; the last one if the label has lost steps since.
-const canary::Step& step_of(const Canary& canary, const canary::Policy& policy);
-
 // `tasks_run`: all new tasks that the step needs are running. REQUIRES that the canary is active and has not failed.
 CanaryProgress next_canary_step(const Service& service, const canary::Policy& policy, const CanaryWatch& watch,
                                 bool tasks_run, std::int64_t now_ns);

@@ -18,6 +18,8 @@
 namespace skein::plan {
 namespace {
 
+constexpr const char* kCanaryWithoutTasks = "waits until the service has replicas again";
+
 // The service as it was before the update, with the present number of replicas. Paused, so that no task is replaced.
 Service baseline_of(const Service& service) {
   Service baseline = service;
@@ -53,6 +55,8 @@ class CanaryPlanner {
     } else if (const char* why = policy ? why_pointless() : "the service has no label skein.canary") {
       plan_.canary = concluded(canary_, Canary::SKIPPED, why);
       plan_.progress_grounds = by_canary_;
+    } else if (has_no_slots() && canary_.message() != kCanaryWithoutTasks) {
+      wait_for_slots();
     } else {
       go_on(*policy);
     }
@@ -124,8 +128,25 @@ class CanaryPlanner {
     plan_.progress_grounds = {Cause::TASK_ENDED, task.id(), 0, task.revision()};
   }
 
+  bool has_no_slots() const { return slots_.empty() && filling_.empty(); }
+
+  // Skipping the canary would give all later replicas a version that has not passed it. This is logged before the new
+  // tasks are removed, so that has_begun() stays true.
+  void wait_for_slots() {
+    plan_.canary = canary_;
+    plan_.canary->set_phase(Canary::STARTING);
+    plan_.canary->clear_percent();
+    plan_.canary->set_message(kCanaryWithoutTasks);
+    plan_.progress_grounds = by_canary_;
+  }
+
+  bool has_begun() const {
+    return canary_.phase() != Canary::STARTING || canary_.step() > 0 || canary_.message() == kCanaryWithoutTasks ||
+           std::ranges::any_of(new_, [](const TaskWithSpec& entry) { return wanted(*entry.task); });
+  }
+
   const char* why_pointless() const {
-    if (slots_.empty() && filling_.empty()) return "there are no old tasks to compare with";
+    if (has_no_slots() && !has_begun()) return "there are no old tasks to compare with";
     std::set<std::uint64_t> versions;
     for (const TaskWithSpec& entry : old_)
       if (live(*entry.task) && versions.insert(entry.spec->version()).second && !tasks_dirty(*entry.spec, service_))

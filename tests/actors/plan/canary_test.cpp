@@ -178,6 +178,43 @@ TEST(CanaryRollouts, RestartsAndFurtherReplicasAreOfTheOldVersion) {
   EXPECT_EQ(world.canary().phase(), Canary::OBSERVING);
 }
 
+TEST(CanaryRollouts, ScalingToZeroDoesNotPromoteIt) {
+  for (const bool has_started : {true, false}) {
+    CanaryWorld world{"10%:5s", 2};
+    world.deploy("v2");
+    world.carry_out(world.plan());
+    if (has_started) world.rest();
+    world.scale(0);
+    pass_seconds(world, 10, 0);
+    world.reap(0);
+    world.set_label("skein.canary", "20%:5s");
+    world.rest();
+    EXPECT_EQ(shown(world), "canary: waits until the service has replicas again");
+    EXPECT_TRUE(world.tasks.empty());
+    world.scale(3);
+    pass_seconds(world, 3, 0);
+    EXPECT_EQ(world.canary().phase(), Canary::OBSERVING);
+    EXPECT_EQ(world.count_running("v1"), 3U);
+    EXPECT_EQ(world.count_running("v2"), 1U);
+  }
+}
+
+TEST(CanaryRollouts, AChangedLabelAppliesToThePresentStep) {
+  CanaryWorld world{"50%:manual", 4};
+  world.deploy("v2");
+  world.rest();
+  world.set_label("skein.canary", "10%:manual");
+  EXPECT_EQ(world.canary().percent(), 10U);
+  world.rest();
+  world.set_label("skein.canary", "90%:manual");
+  EXPECT_EQ(world.canary().percent(), 10U) << "until its tasks run";
+  world.rest();
+  EXPECT_EQ(world.canary().percent(), 90U);
+  world.set_label("skein.canary", "90%:25s");
+  world.rest();
+  EXPECT_EQ(shown(world), "canary: step 1 of 1: new tasks get 90% of the requests for 25s");
+}
+
 TEST(CanaryRollouts, ANewerUpdateReplacesItAndKeepsTheBaseline) {
   CanaryWorld world{"10%:1s,50%:manual", 2};
   world.deploy("v2");

@@ -55,6 +55,19 @@ class CanaryFaultsTest(unittest.TestCase):
         wait_until(lambda: self.client.ask(entry, "web.test") and self.phase() != "waiting", self.phase, 60)
         self.assertEqual(self.phase(), "failed")
 
+    def test_a_version_whose_service_is_scaled_to_zero_and_whose_share_is_withdrawn(self):
+        def statuses():
+            return {self.client.ask(self.node, "web.test").status for _ in range(20)}
+        self.create("50%:manual")
+        self.node.docker("service", "update", "--detach", "--env-add", "FAIL_EVERY=1", "web")
+        wait_until(lambda: self.phase() == "observing", self.phase)
+        self.node.docker("service", "update", "--detach", "--label-add", "skein.canary=0%:manual", "web")
+        self.assertEqual(self.node.get("/v1.44/services/web")["Canary"]["Percent"], 0)
+        self.node.docker("service", "scale", "--detach", "web=0")
+        wait_until(lambda: not self.node.docker("service", "ps", "-q", "web"), "all tasks are removed")
+        self.node.docker("service", "scale", "--detach", "web=2")
+        wait_until(lambda: self.phase() == "observing" and statuses() == {200}, self.phase)
+
     def test_a_version_that_never_listens_in_a_step_without_requests(self):
         self.create("0%:10s")
         self.node.skein("service", "update", "--env-add", "PORT=81", "web", status=1)
