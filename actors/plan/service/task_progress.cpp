@@ -62,6 +62,12 @@ void TaskProgress::begin(std::int64_t now_ns) {
 
 void TaskProgress::assigned(AssignedTaskPtr task, std::int64_t now_ns) {
   CHECK(task->id() == task_->id());
+  // A restored backup or a forced new cluster may lack an end that this node has only heard of.
+  if (task_->status().state() > TASK_RUNNING && task->status().state() <= TASK_RUNNING) {
+    TaskStatus& told = out_.reports.emplace_back(status_);
+    told.set_message("ended earlier");
+    if (told.state() == TASK_ORPHANED) told.set_state(TASK_SHUTDOWN);  // only a leader sets that state
+  }
   if (task->desired() < task_->desired()) return;  // an older message
   task_ = std::move(task);
   go_on(now_ns);

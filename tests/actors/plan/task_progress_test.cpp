@@ -101,7 +101,7 @@ class ProgressScript {
     const bool refused = words.has("refused");
     const Result<ContainerInfo> info =
         refused ? Result<ContainerInfo>{kRefusal} : Result<ContainerInfo>{ContainerInfo{"c1", 7}};
-    if (verb == "assigned") progress_->assigned(again(state(words, "desired", TASK_RUNNING)), now_);
+    if (verb == "assigned") progress_->assigned(again(words), now_);
     if (verb == "dismissed") progress_->dismissed(now_);
     if (verb == "tick") progress_->tick(now_);
     if (verb == "attached" && refused) progress_->attached(kRefusal, now_);
@@ -122,9 +122,10 @@ class ProgressScript {
       if (words.has(std::to_string(code))) info.exit_code = code;
     return info;
   }
-  AssignedTaskPtr again(TaskState desired) const {
+  AssignedTaskPtr again(test::Words& words) const {
     auto task = std::make_shared<AssignedTask>(*task_);
-    task->set_desired(desired);
+    task->set_desired(state(words, "desired", TASK_RUNNING));
+    task->mutable_status()->set_state(state(words, "status", task_->status().state()));
     return task;
   }
   std::string said() {
