@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/domain/job_run.h"
 #include "events/domain/service.h"
 
 namespace skein {
@@ -24,6 +25,13 @@ std::uint64_t desired_of(const ServiceSpec& spec, std::uint64_t desired_tasks) {
   return desired_tasks;
 }
 
+std::uint64_t completed_slots(const View& view, const Service& job) {
+  const std::vector<TaskPtr> tasks = view.tasks_of_service(job.id());
+  JobRun run{job};
+  for (const TaskPtr& task : tasks) run.add(*task);
+  return run.count().completed;
+}
+
 std::string task_name_for_people(const View& view, const std::string& id) {
   const TaskPtr task = view.task(id);
   const ServicePtr service = task ? view.service(task->service_id()) : nullptr;
@@ -40,12 +48,15 @@ ServiceCounts count_tasks(const View& view, const Service& service) {
   const bool job = service::is_job(service.spec());
   ServiceCounts counts;
   std::uint64_t desired_tasks = 0;
+  bool may_count_twice = false;  // a task has completed after it was given up
   for (const TaskProgress& task : view.progress_in_service(service.id())) {
     if (job && task.job_iteration != service.job_status().iteration()) continue;
     if (is_running(view, task)) ++counts.running;
     if (job && task.state == TASK_COMPLETE) ++counts.completed;
+    may_count_twice |= job && task.state == TASK_COMPLETE && task.desired != TASK_COMPLETE;
     if (is_desired(task)) ++desired_tasks;
   }
+  if (may_count_twice) counts.completed = completed_slots(view, service);
   counts.desired = desired_of(service.spec(), desired_tasks);
   return counts;
 }

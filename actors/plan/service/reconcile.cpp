@@ -79,13 +79,15 @@ const Slot* Reconciler::find_slot(const SlotKey& key) const {
 void Reconciler::let_go_of_earlier_runs() {
   for (const TaskWithSpec& entry : in_.tasks) {
     if (entry.task->job_iteration() == in_.service->job_status().iteration()) {
-      of_this_run_.push_back(entry);
+      const bool is_withdrawn =
+          entry.task->desired() == TASK_REMOVE && (ended(*entry.task) || entry.task->status().state() < TASK_STARTING);
+      if (!is_withdrawn) of_this_run_.push_back(entry);
     } else {
       const bool show = cron_ && ended(*entry.task);  // finished runs stay visible as the job's history
       desire(*entry.task, show ? TASK_SHUTDOWN : TASK_REMOVE, because(Cause::JOB_RUN));
     }
   }
-  ends_earlier_runs_ = !plan_.desired_changes.empty();
+  ends_tasks_outside_slots_ = !plan_.desired_changes.empty();
 }
 
 // True: no further run is needed while tasks only come up. A run at each step of a thousand tasks would be slow.
@@ -119,6 +121,7 @@ void Reconciler::keep_time() {
 // Shuts down and replaces tasks that have ended or whose node is gone, as the restart policy allows. A task is shut
 // down only after its successor is in the log, so a new leader either finds the successor or still has to create it.
 void Reconciler::mend(Slot& slot) {
+  if (job()) withdraw_needless_attempt(slot);
   for (const TaskWithSpec& entry : slot.tasks) {
     const Task& task = *entry.task;
     if (!wanted(task) || (!ended(task) && !astray(entry)) || done(task)) continue;
@@ -131,14 +134,29 @@ void Reconciler::mend(Slot& slot) {
   }
 }
 
-// The successor may have to wait for the volumes on the node that is down. If that node was only cut off, the task
-// still runs there when it returns, so it is not stopped unless the successor has found another node. On a
+// A job's node was given up, and has returned before the next attempt began. That attempt is removed, not shut down:
+// the newest task of a slot tells how the slot has ended, and each successor counts as a restart.
+void Reconciler::withdraw_needless_attempt(Slot& slot) {
+  if (slot.tasks.size() < 2) return;
+  const Task& next = *slot.tasks[0].task;
+  const Task& before = *slot.tasks[1].task;
+  if (!live(next) || (next.desired() == up() && next.status().state() >= TASK_ASSIGNED)) return;
+  const bool is_last = ended_by_itself(before) && spec_.task().restart().condition() == RestartPolicy::NONE;
+  const bool goes_on = live(before) && !astray(slot.tasks[1]) && next.replaces() == before.id();
+  if (!done(before) && !is_last && !goes_on) return;
+  desire(next, TASK_REMOVE, {Cause::SLOT_FILLED, before.id()});
+  slot.tasks.erase(slot.tasks.begin());
+  ends_tasks_outside_slots_ = true;
+}
+
+// The successor may have to wait for the node that is down. If that node was only cut off, the task still runs there
+// when it returns, or has completed its job, so it is not stopped unless the successor has found another node. On a
 // drained node it runs while its volumes are copied; the director of volumes stops it (actors/plan/volume/director.h).
 bool Reconciler::may_come_back(const Slot& slot, const TaskWithSpec& entry) const {
   const Task& task = *entry.task;
   const Node* node = find_node_(task.node_id());
-  if (!owns_volumes_ || ended(task) || node == nullptr) return false;
-  const bool may_be_copied = node->status().state() == NodeStatus::READY && running(task) &&
+  if (!(owns_volumes_ || job()) || ended(task) || node == nullptr) return false;
+  const bool may_be_copied = owns_volumes_ && node->status().state() == NodeStatus::READY && running(task) &&
                              !volume::mounted_by(entry.spec->spec(), task.slot()).empty();
   const bool is_drained = node->spec().availability() == NodeSpec::DRAIN;
   if (is_drained ? !may_be_copied : node->status().state() != NodeStatus::DOWN) return false;
@@ -183,7 +201,9 @@ bool Reconciler::displaced(const TaskWithSpec& entry) const {
 
 bool Reconciler::replace(const Slot& slot, const TaskWithSpec& entry) {
   const Task& task = *entry.task;
-  if (in_.service->job_status().skipped() || !may_restart(*in_.service, slot, task, in_.now_ns)) return false;
+  if (in_.service->job_status().skipped()) return false;
+  const bool is_interrupted = job() && !ended(task);  // no restart: the slot would be filled in any case
+  if (!is_interrupted && !may_restart(*in_.service, slot, task, in_.now_ns)) return false;
   const bool at_once = astray(entry);  // the node is the cause, not the task: no delay
   if (!replicated() && (at_once || !node_fits(slot.key.node))) return false;  // global: if the node fits
   const std::int64_t delay = at_once ? 0 : restart_delay_ns(spec_);
@@ -330,6 +350,7 @@ std::uint64_t Reconciler::live_on(const std::string& node) {
 }
 
 void Reconciler::promote(const Slot& slot, const Task& held) {
+  if (job() && held.status().state() < TASK_ASSIGNED) return;  // it may be withdrawn
   const Promotion verdict = (owns_volumes_ ? promotion_with_volumes : promotion)(slot, held, find_node_, in_.now_ns);
   if (verdict.now) desire(held, up(), next_step(held.revision()));
   look_again(verdict.look_again_at_ns);

@@ -5,7 +5,7 @@
 namespace skein::plan {
 
 void Reconciler::find_steady_slots() {
-  if (ends_earlier_runs_) return;  // those tasks are not in slots_
+  if (ends_tasks_outside_slots_) return;  // the next plans must see them until that is logged
   for (const Slot& slot : slots_) {
     const auto is_over = [](const TaskWithSpec& entry) { return !wanted(*entry.task) && ended(*entry.task); };
     const auto holder = std::ranges::find_if_not(slot.tasks, is_over);

@@ -64,6 +64,7 @@ class Reconciler {
   void keep_time();
 
   void mend(Slot& slot);
+  void withdraw_needless_attempt(Slot& slot);
   bool succeeds(const TaskWithSpec& other, const TaskWithSpec& gone) const;
   bool done(const Task& task) const { return job() && task.status().state() == TASK_COMPLETE; }
   bool too_early(const Slot& slot, const TaskWithSpec& entry);
@@ -135,7 +136,7 @@ class Reconciler {
   Dirty dirty_;
   std::optional<CronSchedule> cron_;  // of a job that runs by a schedule
   bool owns_volumes_;
-  bool ends_earlier_runs_ = false;
+  bool ends_tasks_outside_slots_ = false;
   std::vector<TaskWithSpec> of_this_run_;  // a job's tasks of its current iteration
   std::vector<Slot> slots_;
   std::set<SlotKey> new_keys_;                    // of plan_.new_tasks

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "events/domain/job_run.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task_state.h"
@@ -15,10 +16,19 @@ std::uint64_t wanted(const ServiceSpec& spec, std::uint64_t there) {
   return std::max<std::uint64_t>(there, 1);  // one a node: what is there, and something must be
 }
 
+bool is_run_complete(const Service& job, const std::vector<TaskPtr>& tasks) {
+  JobRun run{job};
+  for (const TaskPtr& task : tasks) run.add(*task);
+  const JobRun::Slots slots = run.count();
+  return slots.completed >= wanted(job.spec(), slots.open + slots.completed + slots.failed);
+}
+
 bool has_tasks_from(TaskState least, const Service& service, const std::vector<TaskPtr>& tasks) {
   const bool job = service::is_job(service.spec());
   if (service.job_status().skipped())
     return std::ranges::none_of(tasks, [](const TaskPtr& task) { return is_live(*task); });
+  if (job && is_run_complete(service, tasks)) return true;
+  if (least == TASK_COMPLETE) return false;
   std::uint64_t good = 0;
   std::uint64_t there = 0;
   for (const TaskPtr& task : tasks) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/domain/canary.h"
+#include "events/domain/job_run.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/skein_labels.h"
 #include "tools/skein/format/rows.h"
@@ -73,10 +74,18 @@ ProgressLine Progress::look_at_job(const Seen& seen) {
   const JobStatus& job = seen.service.job_status();
   if (service::cron_of(spec) && (job.iteration() == 0 || job.last_execution_ns() < seen.service.updated_at_ns()))
     return {"job runs by its schedule", true, std::nullopt};
-  const std::uint64_t total = spec.has_replicated_job() ? spec.replicated_job().total_completions()
-                                                        : seen.counts.desired() + seen.counts.completed();
-  if (seen.counts.completed() >= total && total > 0) return {"job complete", true, std::nullopt};
-  return {fmt::format("job progress: {} out of {} complete", seen.counts.completed(), total), false, std::nullopt};
+  JobRun run{seen.service};
+  for (const Task& task : seen.tasks.tasks()) run.add(task);
+  const JobRun::Slots slots = run.count();
+  const std::uint64_t ended = slots.completed + slots.failed;
+  const std::uint64_t total =
+      spec.has_replicated_job() ? spec.replicated_job().total_completions() : slots.open + ended;
+  if (ended < total || total == 0)
+    return {fmt::format("job progress: {} out of {} complete", slots.completed, total), false, std::nullopt};
+  if (slots.failed == 0) return {"job complete", true, std::nullopt};
+  const std::string why = fmt::format("job {} has failed: {} of {} tasks are not tried again; {}", spec.name(),
+                                      slots.failed, total, newest_trouble(seen));
+  return {why, true, why};
 }
 
 ProgressLine Progress::look(const Seen& seen, WallTime now) {

@@ -2,8 +2,8 @@
 //
 // Fed with what is seen now and then; gives the line to print and whether it is over. Converged: every wanted task runs
 // with a spec that is not outdated, no update is under way, and it stayed so for the monitoring time (docker's verify).
-// A job is over when it has completed, or is not to run before its schedule says so. An update that was rolled back has
-// failed. Time is handed in. Source: docker/cli cli/command/service/progress. Pure.
+// A job is over when it has completed or failed, or is not to run before its schedule says so. An update that was
+// rolled back has failed. Time is handed in. Source: docker/cli cli/command/service/progress. Pure.
 #pragma once
 #include <optional>
 #include <string>

@@ -1,0 +1,81 @@
+"""What a job reports, beside what its tasks have really done, when a node fails or a task is given up."""
+import os
+import pathlib
+import unittest
+
+import shell_image
+from lab import Lab, wait_until
+
+SCRIPT = "echo >>/shared/$JOB; until [ -e /shared/$JOB.end ]; do sleep 0.1; done"
+
+
+class JobFaultsTest(unittest.TestCase):
+    def setUp(self):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+        self.manager, self.worker = self.lab.swarm(1, 1)
+        for node in (self.manager, self.worker):
+            shell_image.load(node)
+        self.shared = pathlib.Path(self.manager.home, "shared")
+        os.mkdir(self.shared)
+
+    def begin(self, name, *flags, mode="replicated-job"):
+        self.manager.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--mode", mode,
+                            "--restart-condition=none", "--label=skein.failover-after=0s", "-e", "JOB=" + name,
+                            "--mount", f"type=bind,src={self.shared},dst=/shared", *flags,
+                            shell_image.NAME, "sh", "-c", SCRIPT)
+        wait_until(lambda: self.states(name) == ["Running"] and (self.shared / name).exists(), "its task runs")
+
+    def states(self, name):
+        shown = self.manager.docker("service", "ps", "--format", "{{.CurrentState}}", name)
+        return sorted(line.split()[0] for line in shown.splitlines())
+
+    def wait_for_states(self, name, *states):
+        wait_until(lambda: self.states(name) == list(states), lambda: f"{name} has {self.states(name)}", 60)
+
+    def end(self, name):
+        (self.shared / (name + ".end")).touch()
+        wait_until(lambda: not self.worker.docker("ps", "-q", "-f", "name=" + name), "its container has ended")
+
+    def result(self, name):
+        """-> how often it has run, and what the list says"""
+        listed = self.manager.docker("service", "ls", "-f", "name=" + name, "--format", "{{.Replicas}}")
+        return len((self.shared / name).read_text()), listed.split(" ", 1)[1]
+
+    def test_a_node_that_was_cut_off_returns(self):
+        on_worker = "--constraint=node.role==worker"
+        self.manager.docker("node", "update", "--availability=pause", self.manager.name)
+        self.begin("moved")
+        self.manager.docker("node", "update", "--availability=active", self.manager.name)
+        self.begin("short", on_worker)
+        self.begin("long", on_worker)
+        self.begin("global", on_worker, mode="global-job")
+        self.lab.cut(self.worker)
+        for name in ("short", "long"):
+            self.wait_for_states(name, "Pending", "Running")
+        self.wait_for_states("moved", "Running", "Running")
+        for name in ("short", "global", "moved"):
+            self.end(name)
+        self.lab.mend(self.worker)
+        self.wait_for_states("long", "Running")
+        self.end("long")
+        for name in ("short", "long", "global"):
+            self.wait_for_states(name, "Complete")
+            self.assertEqual(self.result(name), (1, "(1/1 completed)"), name)
+        self.wait_for_states("moved", "Complete", "Complete")
+        self.assertEqual(self.result("moved"), (2, "(1/1 completed)"))
+
+    def test_a_job_with_a_failed_task_has_failed(self):
+        for name, *flags in (("global-job", "--restart-condition=none"),
+                             ("replicated-job", "--replicas=2", "--restart-max-attempts=1", "--restart-delay=1ms")):
+            said = self.manager.skein("service", "create", "--no-resolve-image", "--name", name, "--mode", name, *flags,
+                                      "--mount", f"type=bind,src={self.shared},dst=/shared",
+                                      shell_image.NAME, "mkdir", "/shared/" + name, status=1)
+            self.assertRegex(said, r"has failed: 1 of 2 tasks are not tried again; .*non-zero exit \(1\)")
+            self.manager.create("after-" + name, "--label", "skein.depends-on=" + name)
+            wait_until(lambda job=name: "waits for service " + job in self.manager.docker(
+                "service", "ps", "--no-trunc", "after-" + job), "the service waits")
+
+
+if __name__ == "__main__":
+    unittest.main()
