@@ -189,6 +189,21 @@ class BrokersTest(unittest.TestCase):
             wanted = [line for line in lines if line["type"] == "ServiceCreated"]
             self.assertEqual([json.loads(receiver.recv(65536).split(b" - - - ", 1)[1]) for _ in wanted], wanted)
 
+    def test_syslog_by_tcp_reports_a_receiver_that_has_ended_without_reading(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as receiver:
+            receiver.settimeout(20)
+            command = [binary("skein"), "-H", "unix://%s/control.sock" % self.node.exec_root, "log", "ship",
+                       "syslog+tcp://127.0.0.1:%d" % receiver.getsockname()[1], "--cursor", self.cursor(self.node),
+                       "--filter", "type=NetworkCreated"]
+            shipper = self.begin("sh", "-c", 'exec "$@" 2>&1', "-", *command)
+            with receiver.accept()[0]:
+                wait_until(lambda: os.path.exists(self.cursor(self.node)), "the first events are sent")
+            self.node.docker("network", "create", "-d", "overlay", "unread")
+            receiver.accept()[0].close()
+            shipper.kill()
+            assert shipper.stdout
+            self.assertIn("events that it had not read are lost", shipper.stdout.read())
+
     def test_a_cursor_of_version_0_2_is_continued(self) -> None:
         lines, path = self.lines(), self.node.home + "/continued.json"
         with open(self.cursor(self.node), "w", encoding="utf-8") as file:

@@ -84,6 +84,12 @@ class SyslogSink final : public EventSink {
   Result<void> connect() {
     pollfd entry{fd_.get(), POLLRDHUP, 0};
     if (fd_ && ::poll(&entry, 1, 0) == 0) return {};
+    if (target_.way == SyslogTarget::Way::tcp && (entry.revents & POLLERR) != 0) {
+      fd_.reset();
+      return Refusal{
+          Errc::unavailable,
+          fmt::format("syslog at {} has reset the connection; events that it had not read are lost", target_.host)};
+    }
     auto fd = connected_to(target_);
     if (!fd) return fd.refusal();
     fd_ = std::move(*fd);
