@@ -101,6 +101,10 @@ std::vector<Network> NodeActors::node_networks_of(const TaskId& container) const
   return swarm ? swarm->node_networks_of(container) : std::vector<Network>{};
 }
 
+void NodeActors::set_aliases(const AttachedContainer& container) {
+  if (const auto swarm = shared_->swarm()) swarm->set_aliases(container);
+}
+
 void NodeActors::leave_networks(const TaskId& container) {
   if (const auto swarm = shared_->swarm()) swarm->leave_networks(container);
 }

@@ -46,6 +46,7 @@ class NodeActors {
   // They replace those that it had. Blocks. Refused: a network is missing, not attachable or full; no leader answers.
   Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container);
   std::vector<Network> node_networks_of(const TaskId& container) const;  // those of them that are not overlays
+  void set_aliases(const AttachedContainer& container);                  // does not wait for the leader
   void leave_networks(const TaskId& container);
   bool is_in_swarm() const;
   // The swarm's networks that this node takes part in, as the leader last sent them. Null: none yet.

@@ -18,6 +18,7 @@ class SwarmAttachments {
   virtual ~SwarmAttachments() = default;
   virtual Result<std::vector<TaskNetwork>> join_networks(const AttachedContainer& container) = 0;
   virtual std::vector<Network> node_networks_of(const TaskId& container) const = 0;
+  virtual void set_aliases(const AttachedContainer& container) = 0;
   virtual void leave_networks(const TaskId& container) = 0;
 };
 

@@ -53,6 +53,9 @@ class NodeSystem::Impl final : public SwarmAttachments, public std::enable_share
   std::vector<Network> node_networks_of(const TaskId& container) const override {
     return attached_.node_networks_of(container.str());
   }
+  void set_aliases(const AttachedContainer& container) override {
+    if (attached_.set_aliases(container)) tell_hello();
+  }
   void leave_networks(const TaskId& container) override {
     if (attached_.forget(container.str())) tell_hello();
   }

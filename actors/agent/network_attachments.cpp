@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "events/base/check.h"
@@ -20,6 +21,21 @@ std::future<Result<NetworkAttachments::Networks>> NetworkAttachments::request(At
   auto answer = request->second.answer.get_future();
   if (closed_) refuse_all();
   return answer;
+}
+
+bool NetworkAttachments::set_aliases(const AttachedContainer& container) {
+  const std::lock_guard lock{mutex_};
+  const auto known = attached_.find(container.id());
+  if (known == attached_.end()) return false;
+  bool has_changed = false;
+  for (TaskNetwork& network : *known->second.mutable_networks()) {
+    const auto now = std::ranges::find(container.networks(), network.network_id(), &TaskNetwork::network_id);
+    const auto& aliases = (now == container.networks().end() ? TaskNetwork::default_instance() : *now).aliases();
+    if (std::ranges::equal(aliases, network.aliases())) continue;
+    *network.mutable_aliases() = aliases;
+    has_changed = true;
+  }
+  return has_changed;
 }
 
 void NetworkAttachments::close() {

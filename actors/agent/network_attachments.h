@@ -26,6 +26,8 @@ class NetworkAttachments {
   // What the leader makes of the request: its networks by id, with addresses. It replaces what the container had,
   // unless it is refused. One request a container at a time.
   std::future<Result<Networks>> request(AttachedContainer container);
+  // Networks that `container` does not name by their ids get none. False: nothing has changed.
+  bool set_aliases(const AttachedContainer& container);
   void withdraw(const std::string& id);  // the request; what was attached before stays
   bool forget(const std::string& id);    // the container is gone. False: it was on no network
   void close();                          // refuses the requests that wait, and all later ones

@@ -100,7 +100,10 @@ void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
   for (const OverlayTask& task : overlay.tasks) {
     names.names[task.address] = task.task->name();
     called[lower_case(task.task->name())] = {{task.address}};
-    for (const std::string& name : task.task->names()) {
+    // The `names` of a standalone container are its aliases of all networks together.
+    const bool is_standalone = task.task->service_id().empty();
+    for (const std::string& name :
+         is_standalone ? on_network(*task.task, overlay.network->id())->aliases() : task.task->names()) {
       if (!name.empty()) called[lower_case(name)].addresses.push_back(task.address);
     }
   }

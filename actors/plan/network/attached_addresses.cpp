@@ -16,6 +16,17 @@ Result<void> choose(AddressBook& book, const std::string& holder, std::vector<Ta
   return {};
 }
 
+std::string without_prefix_length(const std::string& cidr) { return cidr.substr(0, cidr.find('/')); }
+
+// A container has addresses that the book does not know if its node has joined again, or a backup was restored. It
+// keeps those that are free.
+void keep_reported(AddressBook& book, const std::string& holder, const AttachedContainer& wanted) {
+  for (const TaskNetwork& network : wanted.networks())
+    for (const std::string& cidr : network.addresses())
+      if (network.chosen().empty() && book.knows(network.network_id()))
+        (void)book.choose(holder, network.network_id(), without_prefix_length(cidr));
+}
+
 }  // namespace
 
 std::vector<std::string> overlays_of(const AddressBook& book, const std::vector<TaskNetwork>& attached) {
@@ -47,8 +58,12 @@ Result<std::vector<TaskNetwork>> attach(AddressBook& book, const NetworkUpdates&
     book.put_back(holder);
     return chosen.refusal();
   }
+  keep_reported(book, holder, wanted);
   const Result<AddressBook::Addresses> given = book.give(holder, overlays_of(book, *named), true);
-  if (!given) return given.refusal();
+  if (!given) {
+    book.put_back(holder);
+    return given.refusal();
+  }
   return with_addresses(std::move(*named), *given);
 }
 
@@ -61,6 +76,9 @@ std::vector<TaskNetwork> in_order_of(const AttachedContainer& wanted, const Netw
 }
 
 bool must_wait(const AddressBook& book, const NetworkUpdates& news, const AttachedContainer& wanted) {
+  for (const TaskNetwork& network : wanted.networks())
+    for (const std::string& cidr : network.addresses())
+      if (book.is_quarantined(network.network_id(), without_prefix_length(cidr))) return true;
   const Result<std::vector<TaskNetwork>> named = news.attachable(wanted.networks());
   return named && std::any_of(named->begin(), named->end(), [&](const TaskNetwork& network) {
            return std::any_of(network.chosen().begin(), network.chosen().end(), [&](const std::string& address) {

@@ -42,6 +42,17 @@ void drop_repeated_networks(AssignedTask& task) {
   networks.erase(std::remove_if(networks.begin(), networks.end(), is_repeated), networks.end());
 }
 
+// After its node has joined again, another container or task may have got them. `state` null: not known yet.
+bool has_its_addresses(const AttachedContainer& container, const NetworkState* state) {
+  if (std::ranges::any_of(container.networks(), [](const auto& one) { return one.addresses().empty(); })) return false;
+  if (state == nullptr) return true;
+  const auto known = std::ranges::find(state->tasks(), container.id(), &MeshTask::id);
+  const auto is_same = [](const TaskNetwork& a, const TaskNetwork& b) {
+    return std::ranges::equal(a.addresses(), b.addresses());
+  };
+  return known != state->tasks().end() && std::ranges::equal(known->networks(), container.networks(), is_same);
+}
+
 }  // namespace
 
 Result<void> StandaloneNetworking::resolve(StandaloneSpec& spec) const {
@@ -66,12 +77,13 @@ Result<void> StandaloneNetworking::resolve(StandaloneSpec& spec) const {
 }
 
 // A container that is started again still has its addresses.
-Result<void> StandaloneNetworking::join_swarm(StandaloneSpec& spec) {
+Result<void> StandaloneNetworking::join_swarm(StandaloneSpec& spec, const AttachedContainer& wanted) {
   AssignedTask& task = spec.common;
-  const AttachedContainer wanted = attached_container(spec);
-  const auto& networks = wanted.networks();
-  if (std::none_of(networks.begin(), networks.end(), [](const auto& one) { return one.addresses().empty(); }))
+  if (wanted.networks().empty()) return {};
+  if (has_its_addresses(wanted, actors_.swarm_networks().get())) {
+    actors_.set_aliases(wanted);
     return {};
+  }
   const Result<std::vector<TaskNetwork>> joined = actors_.join_networks(wanted);
   if (!joined) return joined.refusal();
   auto next = joined->begin();
@@ -79,6 +91,7 @@ Result<void> StandaloneNetworking::join_swarm(StandaloneSpec& spec) {
     if (!is_network_of_swarm(each.network_id()) || next == joined->end()) continue;
     const std::string typed = each.network_id();
     TaskNetwork given = *next++;
+    *given.mutable_aliases() = each.aliases();
     if (given.addresses().empty()) {  // this node chooses them
       *given.mutable_chosen() = each.chosen();
       given.set_mac(each.mac());
@@ -126,7 +139,8 @@ bool StandaloneNetworking::has_bridge(const AssignedTask& task) const {
 }
 
 Result<PrepareRequest> StandaloneNetworking::join(StandaloneSpec spec) {
-  if (Result<void> joined = join_swarm(spec); !joined) return joined.refusal();
+  if (Result<void> joined = join_swarm(spec, without_aliases(attached_container(spec))); !joined)
+    return joined.refusal();
   PrepareRequest request;
   set_spec(request, std::move(spec));
   return request;
@@ -164,7 +178,7 @@ Result<PrepareRequest> StandaloneNetworking::attach(StandaloneSpec spec, const s
   if (const std::string owner = network_owner(task); !owner.empty()) return share(std::move(spec), owner);
   PrepareRequest request;
   if (has_sandbox(spec)) {
-    if (Result<void> joined = join_swarm(spec); !joined) return joined.refusal();
+    if (Result<void> joined = join_swarm(spec, attached_container(spec)); !joined) return joined.refusal();
     if (Result<void> joined = join_node(spec, container_id); !joined) return joined.refusal();
     const Result<SandboxSeen> sandbox = actors_.attach(standalone_sandbox(spec, container_id));
     if (!sandbox) return sandbox.refusal();
@@ -199,6 +213,7 @@ void StandaloneNetworking::attach_recorded(const ContainerRecord& container) {
 void StandaloneNetworking::release(const ContainerRecord& container) {
   actors_.detach(TaskId{container.task_id});
   actors_.engine().set_addresses(container.id, {});
+  actors_.set_aliases(without_aliases(attached_container(*container.standalone)));
 }
 
 void StandaloneNetworking::leave(const StandaloneSpec& spec) {

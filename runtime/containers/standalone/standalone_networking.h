@@ -32,13 +32,13 @@ class StandaloneNetworking {
   void claim_recorded(const ContainerRecord& container);
   // Gives the mesh the sandbox of the record again, after a change was refused.
   void attach_recorded(const ContainerRecord& container);
-  // Gives up its sandbox and its addresses on networks of the node. Does not block.
+  // Gives up its sandbox, its aliases, and its addresses on networks of the node. Does not block.
   void release(const ContainerRecord& container);
   // Leaves the swarm's networks, and returns when the leader has logged that.
   void leave(const StandaloneSpec& spec);
 
  private:
-  Result<void> join_swarm(StandaloneSpec& spec);
+  Result<void> join_swarm(StandaloneSpec& spec, const AttachedContainer& wanted);
   Result<void> join_node(StandaloneSpec& spec, const std::string& container_id);
   bool has_bridge(const AssignedTask& task) const;
   Result<PrepareRequest> share(StandaloneSpec spec, const std::string& owner) const;

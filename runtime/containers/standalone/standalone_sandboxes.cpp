@@ -56,11 +56,17 @@ AttachedContainer attached_container(const StandaloneSpec& spec) {
   return attached;
 }
 
+AttachedContainer without_aliases(AttachedContainer container) {
+  for (TaskNetwork& network : *container.mutable_networks()) network.clear_aliases();
+  return container;
+}
+
 std::vector<AttachedContainer> attached_containers(const ContainerDirectory& containers) {
   std::vector<AttachedContainer> all;
   for (const ContainerRecord& container : containers.list()) {
     if (!is_standalone(container)) continue;
     AttachedContainer attached = attached_container(*container.standalone);
+    if (!container.prepared) attached = without_aliases(std::move(attached));
     if (!attached.networks().empty()) all.push_back(std::move(attached));
   }
   return all;
