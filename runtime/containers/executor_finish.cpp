@@ -106,6 +106,7 @@ Container CrunExecutor::Core::ended(Container container) {
   }
   if (!kill_remaining(cgroups_of(record, cgroups_), record.id, std::chrono::milliseconds{kEndTimeoutMs}))
     spdlog::error("containers: process does not exit container={}", record.id);
+  erase_task_files(container.dir);
   record.exit_code = code.value_or(kUnknownExit);
   record.oom_killed = cgroups_of(record, cgroups_).oom_kills(record.id) > 0;
   record.finished = written_at(container.dir + "/" + record.id, record.started);

@@ -70,6 +70,7 @@ void CrunExecutor::Core::adopt(Container container) {
   options_.claims->use({NodeResource::Kind::image, record.image_id}, record.id);
   if (!record.set_aside.empty()) return table_.put_loaded(std::move(container));
   const auto attempt = attempts().begin(container_subject(record.id), "adopt");
+  if (container.phase == Phase::ended) erase_task_files(container.dir);  // release 0.2 leaves them
   const auto layers = options_.images->layers(record.image_id);
   if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
     spdlog::warn("containers: layers not found container={} error={:?}", record.id, linked.refusal().text);

@@ -353,6 +353,11 @@ std::string mount_target(const std::string& typed) {
 
 Result<MountPlan> plan_mounts(const MountInput& input, Volumes& volumes) { return Planner{input, volumes}.run(); }
 
+void erase_task_files(const std::string& dir) {
+  std::error_code ignored;  // most containers have none
+  for (const auto& file : fs::directory_iterator{dir + "/files", ignored}) fs::resize_file(file.path(), 0, ignored);
+}
+
 bool unmount_sources(const std::string& dir) {
   const auto unmount = [](const std::string& path) {
     while (::umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) {

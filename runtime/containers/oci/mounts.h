@@ -44,6 +44,9 @@ struct MountInput {
 // Where a mount goes, written in one way only: "/a/b/../c/" is "/a/c".
 std::string mount_target(const std::string& typed);
 Result<MountPlan> plan_mounts(const MountInput& input, Volumes& volumes);
+// Empties the secrets and configs below `dir`. Unmounting would leave them in other mount namespaces.
+void erase_task_files(const std::string& dir);
+
 // Unmounts what plan_mounts mounted below `dir`: the tmpfs of secrets and configs, and parts of volumes. False:
 // something is still there, and to delete the directory would empty a volume.
 bool unmount_sources(const std::string& dir);

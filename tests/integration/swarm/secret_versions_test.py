@@ -1,6 +1,7 @@
 """Versions of secrets and configs with the stock docker client; real containers read their files."""
 import json
 import os
+import pathlib
 import signal
 import subprocess
 import unittest
@@ -98,6 +99,9 @@ class SecretVersionsTest(unittest.TestCase):
         node.docker(*self.deployment("shop", "p2", "c2", release="2"))
         self.wait_for_files("shop_app", "p2c2")
         self.assertEqual(node.skein("secret", "purge", "shop_pw"), "shop_pw: all old versions were destroyed")
+        for container in node.docker("ps", "-q", "--no-trunc", "-f", "status=exited", "-f", "name=shop_").split("\n"):
+            files = pathlib.Path(node.data_root, "containers", container, "files")
+            self.assertEqual([each.read_text() for each in files.iterdir()], ["", ""])
         self.assertEqual(len(node.skein("config", "versions", "shop_conf").splitlines()), 3)
         node.docker("service", "rollback", "--detach", "shop_app", status=1)
         self.assertIn("needs a version of secret shop_pw that was destroyed", node.stderr)
