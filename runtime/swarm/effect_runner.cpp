@@ -81,7 +81,7 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
     case Kind::keep_log_aside:
       return keep_log_aside();
     case Kind::remove_log:
-      std::filesystem::remove_all(parts_.dir() + "/log", ignored);
+      for (const char* name : {"/history", "/log"}) std::filesystem::remove_all(parts_.dir() + name, ignored);
       return {};
     default:
       return serve_request(effect, arguments, result);

@@ -105,6 +105,7 @@ class SwarmTest(unittest.TestCase):
         self.assertEqual(sorted(row[2] for row in two.nodes().values()), ["", "Leader", "Reachable"])
         wait_until(lambda: NOT_A_MANAGER in (one.docker("node", "ls", status=None) + one.stderr),
                    lambda: "node1 knows\n%s\n%s" % (one.stderr, one.log()[-3000:]), 60)
+        wait_until(lambda: not {"log", "history"} & set(os.listdir(one.data_root + "/swarm")), "its copies are deleted")
 
         two.docker("node", "rm", "node1", status=1)
         self.assertIn("is not down and can't be removed", two.stderr)
