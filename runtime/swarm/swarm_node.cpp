@@ -36,6 +36,14 @@ bool wait_for_log(Gateway& manager, const std::function<bool()>& holds, std::chr
   }
 }
 
+// What follows the semicolon is advice for the files of a manager, and the unpacked ones are removed by now.
+Refusal about_backup(Refusal why, const std::string& file) {
+  const std::size_t advice = why.text.find(';', why.text.find(" is damaged"));
+  if (why.code == Errc::fault && advice != std::string::npos)
+    why.text = file + " is damaged; use another backup (unpacked, " + why.text.substr(0, advice) + ")";
+  return why;
+}
+
 }  // namespace
 
 SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
@@ -113,7 +121,8 @@ Result<void> SwarmNode::unlock(const std::string& key) {
 Result<RestoreOutcome> SwarmNode::restore(const std::string& file, const std::string& advertise_addr,
                                           RestoreKind kind) {
   RequestArguments arguments{.addr = advertise_addr, .backup_file = file, .restore = {kind, {}}};
-  if (Result<void> restored = role_.ask({Asked::restore}, &arguments).outcome; !restored) return restored.refusal();
+  if (Result<void> restored = role_.ask({Asked::restore}, &arguments).outcome; !restored)
+    return about_backup(restored.refusal(), file);
   spdlog::info("swarm: restored from a backup, as the only manager file={:?} kind={}", file,
                plan::name_of(mode_of(arguments.restore.kind)));
   return std::move(arguments.restore);
@@ -125,6 +134,10 @@ Result<void> SwarmNode::reconnect(const std::string& addr) {
   if (!answer.outcome || wait_attending(answer.node_id, kReconnectTime)) return answer.outcome;
   const auto status = role_.status().get();
   if (!status->member) return plan::not_in_a_swarm();
+  if (status->member->removed)
+    return Refusal{Errc::conflict,
+                   "the manager does not know this node, which was removed or has joined after the backup. "
+                   "Run \"docker swarm leave\", and join again"};
   return Refusal{Errc::unavailable,
                  "the manager has not accepted this node yet, which keeps trying: " + status->member->why_no_leader};
 }
@@ -146,7 +159,10 @@ bool SwarmNode::wait_attending(const std::string& node_id, std::chrono::seconds 
   const Deadline deadline = std::chrono::steady_clock::now() + at_most;
   const auto is_member = [&](const plan::RoleStatus& now) { return now.member && now.member->file.node_id == node_id; };
   const auto status = role_.status().wait_until(
-      [&](const plan::RoleStatus& now) { return now.ending || !is_member(now) || now.member->attending; }, deadline);
+      [&](const plan::RoleStatus& now) {
+        return now.ending || !is_member(now) || now.member->attending || now.member->removed;
+      },
+      deadline);
   if (!status || !is_member(*status) || !status->member->attending) return false;
   const std::shared_ptr<Gateway> manager = gateway();
   return !manager || wait_for_log(

@@ -12,6 +12,7 @@ constexpr const char* kAlreadyPart =
     "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
 constexpr const char* kLeavesLocked =
     "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
+constexpr const char* kUnlockFirst = "This manager is locked. Run \"docker swarm unlock\" first.";
 constexpr const char* kDrillReplacesNothing =
     "this manager is a drill of a backup, and cannot replace a swarm. To replace one, run \"docker swarm leave "
     "--force\", then \"skein restore --replace FILE\"";
@@ -21,6 +22,8 @@ constexpr const char* kDrillReplacesNothing =
 void RoleMachine::serve(const RoleRequest& request) {
   using Asked = RoleRequest::Kind;
   if (request.kind == Asked::init && request.force && place_ == Place::member) return force_new_cluster();
+  if (request.kind == Asked::init && request.force && place_ == Place::locked)
+    return answer(Refusal{Errc::unavailable, kUnlockFirst});
   const bool enters = request.kind == Asked::start || request.kind == Asked::init || request.kind == Asked::join ||
                       request.kind == Asked::restore;
   if (enters && place_ != Place::outside) return answer(Refusal{Errc::unavailable, kAlreadyPart});

@@ -51,6 +51,8 @@ class LockedManagerTest(unittest.TestCase):
             self.assertEqual(manager.stop(), 0)
             manager.start()
             manager.docker("kill", first)
+            manager.docker("swarm", "init", "--force-new-cluster", status=1)
+            self.assertIn("docker swarm unlock", manager.stderr)
             manager.docker("swarm", "unlock", typed=key + "\n")
             wait_until(lambda: manager.docker("ps", "-q") not in ("", first), "another task runs")
 

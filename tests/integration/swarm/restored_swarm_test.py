@@ -1,8 +1,10 @@
 """A restored backup replaces its swarm only when the operator says so; copies of a node are reported."""
 import os
 import subprocess
+import tarfile
 import unittest
 
+import lmdb_file
 from lab import binary, wait_until
 from wrong_clock import DAY, ShiftedLab, doctor_says
 
@@ -115,6 +117,40 @@ class RestoredSwarmTest(unittest.TestCase):
         one.docker("swarm", "leave", "--force")
         wait_until(lambda: "old swarm" not in warnings(new), "the warning ends", 60)
         self.assertNotIn("two swarms", "\n".join(doctor_says(new)))
+
+    def test_tasks_that_ended_and_a_node_that_joined_after_the_backup(self):
+        one, worker = self.lab.swarm(workers=1)
+        new, late = self.spare(), self.spare()
+        one.create("db", "--constraint", "node.hostname==" + worker.name, "--restart-delay=0s")
+        one.wait_running("db", 1, 60)
+        file = os.path.join(one.home, "backup")
+        one.skein("backup", file)
+        late.join(one)
+        one.docker("service", "update", "--force", "--update-monitor=1ms", "db")
+        worker.stop()
+        worker.start()
+        one.docker("service", "update", "--force", "--update-monitor=1ms", "db")
+        newer = worker.docker("ps", "-q")
+        one.kill()
+        new.skein("restore", "--replace", "--advertise-addr", new.address, file)
+        worker.skein("swarm", "reconnect", new.address)
+        wait_until(lambda: set(worker.docker("ps", "-q").split()) - {newer}, "the task of the backup is replaced")
+        late.skein("swarm", "reconnect", new.address, status=1)
+        self.assertIn("has joined after the backup", late.stderr)
+
+    def test_a_damaged_backup_is_named(self):
+        (one,) = self.lab.swarm()
+        file, folder = os.path.join(one.home, "backup"), os.path.join(one.home, "unpacked")
+        one.skein("backup", file)
+        one.docker("swarm", "leave", "--force")
+        with tarfile.open(file) as whole, tarfile.open(file + "2", "w") as damaged:
+            whole.extractall(folder)
+            lmdb_file.flip_value(folder + "/log/data.mdb", b"log", 1)
+            for name in whole.getnames():
+                damaged.add(os.path.join(folder, name), name)
+        one.skein("restore", "--replace", file + "2", status=1)
+        self.assertIn(file + "2 is damaged; use another backup", one.stderr)
+        self.assertNotIn("--repair", one.stderr)
 
     def test_managers_can_join_a_restore_that_is_not_confirmed(self):
         one, two = self.lab.swarm(workers=1)
