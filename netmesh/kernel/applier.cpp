@@ -42,6 +42,8 @@ class Applying {
     }
     remove_doomed();
     if (!flows_.tasks.empty() || !flows_.ports.empty()) forget_flows();
+    for (const auto& [space, choice] : flows_inside_)
+      note("delete tracked connections in " + space, forget_flows_in(space, choice));
     settle();
     return std::move(applied_);
   }
@@ -192,14 +194,17 @@ class Applying {
       flows_.tasks.insert(step.addresses.begin(), step.addresses.end());
       return {};
     }
-    return handles_.in(step.space, [&](Links&) -> Result<void> {
+    return forget_flows_in(step.space, {step.addresses, {}, step.remaining});
+  }
+  Result<void> forget_flows_in(const std::string& space, const FlowChoice& choice) {
+    return handles_.in(space, [&](Links&) -> Result<void> {
       auto flows = Flows::open();
       if (!flows) return flows.refusal();
-      return flows->forget({step.addresses, {}});
+      return flows->forget(choice);
     });
   }
   Result<void> carry_out(const ForgetFlowsTo& step) {
-    flows_.ports.insert(step.port);
+    (step.space == kNodeSpace ? flows_ : flows_inside_[step.space]).ports[step.port] = step.former;
     return {};
   }
 
@@ -244,6 +249,7 @@ class Applying {
 
   KernelHandles& handles_;
   FlowChoice flows_;
+  std::map<std::string, FlowChoice> flows_inside_;          // by space
   std::map<std::string, std::vector<std::string>> doomed_;  // space -> links
   std::map<std::string, std::set<std::string>> attached_;   // space -> links
   // Closing one waits until all processors have left the replaced rules, 10 to 20 ms. Closed together, they wait once.

@@ -16,6 +16,8 @@ namespace {
 struct Tuple {
   Ipv4 source;
   Ipv4 destination;
+  std::string source6;  // empty in a flow of IPv4
+  std::string destination6;
   int protocol = 0;
   std::uint16_t destination_port = 0;
 };
@@ -34,6 +36,12 @@ std::string bytes_of(const nlattr* attribute) {
 
 Ipv4 address_of_attribute(const nlattr* attribute) { return attribute ? Ipv4{ntohl(nla_get_u32(attribute))} : Ipv4{}; }
 
+std::string address6_of_attribute(const nlattr* attribute) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  if (attribute != nullptr) ::inet_ntop(AF_INET6, nla_data(attribute), text.data(), text.size());
+  return text.data();
+}
+
 Tuple tuple_in(nlattr* attribute) {
   Tuple tuple;
   std::array<nlattr*, CTA_TUPLE_MAX + 1> parts{};
@@ -43,6 +51,8 @@ Tuple tuple_in(nlattr* attribute) {
   if (parts[CTA_TUPLE_IP] && nla_parse_nested(ip.data(), CTA_IP_MAX, parts[CTA_TUPLE_IP], nullptr) == 0) {
     tuple.source = address_of_attribute(ip[CTA_IP_V4_SRC]);
     tuple.destination = address_of_attribute(ip[CTA_IP_V4_DST]);
+    tuple.source6 = address6_of_attribute(ip[CTA_IP_V6_SRC]);
+    tuple.destination6 = address6_of_attribute(ip[CTA_IP_V6_DST]);
   }
   if (parts[CTA_TUPLE_PROTO] && nla_parse_nested(proto.data(), CTA_PROTO_MAX, parts[CTA_TUPLE_PROTO], nullptr) == 0) {
     if (proto[CTA_PROTO_NUM]) tuple.protocol = nla_get_u8(proto[CTA_PROTO_NUM]);
@@ -52,25 +62,27 @@ Tuple tuple_in(nlattr* attribute) {
 }
 
 bool is_chosen(const Tuple& original, const Tuple& reply, const FlowChoice& choice) {
-  if (choice.tasks.contains(original.source) || choice.tasks.contains(reply.source)) return true;
-  if (reply.source != original.destination) return false;  // translated: it found a task
-  for (const PortKey& port : choice.ports) {
-    if (port.number == original.destination_port && protocol_number(port.protocol) == original.protocol) return true;
+  if (!original.destination6.empty()) {
+    const auto vip = choice.remaining.find(original.destination6);
+    return vip != choice.remaining.end() && !vip->second.contains(reply.source6);
   }
-  return false;
+  if (choice.tasks.contains(original.source) || choice.tasks.contains(reply.source)) return true;
+  if (original.protocol != protocol_number(PortConfig::UDP)) return false;
+  const auto port = choice.ports.find({PortConfig::UDP, original.destination_port});
+  return port != choice.ports.end() && (reply.source == original.destination || reply.source == port->second);
 }
 
-Message flow_message(int type, int flags) {
+Message flow_message(std::uint8_t family, int type, int flags) {
   nfgenmsg header{};
-  header.nfgen_family = AF_INET;
+  header.nfgen_family = family;
   header.version = NFNETLINK_V0;
   Message message{(NFNL_SUBSYS_CTNETLINK << 8) | type, flags};
   message.header(header);
   return message;
 }
 
-Message deletion(const Entry& entry) {
-  Message message = flow_message(IPCTNL_MSG_CT_DELETE, 0);
+Message deletion(std::uint8_t family, const Entry& entry) {
+  Message message = flow_message(family, IPCTNL_MSG_CT_DELETE, 0);
   message.put_bytes(CTA_TUPLE_ORIG | NLA_F_NESTED, entry.original);
   if (!entry.id.empty()) message.put_bytes(CTA_ID, entry.id);
   if (!entry.zone.empty()) message.put_bytes(CTA_ZONE, entry.zone);
@@ -86,8 +98,13 @@ Result<Flows> Flows::open() {
 }
 
 Result<void> Flows::forget(const FlowChoice& choice) {
+  if (auto done = forget(AF_INET, choice); !done || choice.remaining.empty()) return done;
+  return forget(AF_INET6, choice);
+}
+
+Result<void> Flows::forget(std::uint8_t family, const FlowChoice& choice) {
   std::vector<Entry> entries;
-  const auto listed = netlink_.dump(flow_message(IPCTNL_MSG_CT_GET, NLM_F_DUMP), [&](nlmsghdr* header) {
+  const auto listed = netlink_.dump(flow_message(family, IPCTNL_MSG_CT_GET, NLM_F_DUMP), [&](nlmsghdr* header) {
     std::array<nlattr*, CTA_MAX + 1> parts{};
     if (nlmsg_parse(header, sizeof(nfgenmsg), parts.data(), CTA_MAX, nullptr) < 0) return;
     if (!is_chosen(tuple_in(parts[CTA_TUPLE_ORIG]), tuple_in(parts[CTA_TUPLE_REPLY]), choice)) return;
@@ -95,7 +112,7 @@ Result<void> Flows::forget(const FlowChoice& choice) {
   });
   if (!listed) return listed;
   for (const Entry& entry : entries) {
-    const auto deleted = netlink_.request(deletion(entry));
+    const auto deleted = netlink_.request(deletion(family, entry));
     if (!deleted && deleted.refusal().code != Errc::not_found) return deleted;
   }
   return {};

@@ -4,18 +4,21 @@
 // task for ever (and to nobody for ever, if it began before its port was published). Over nfnetlink with libnl-3.
 // One listing serves all addresses and ports asked for. Entries that end meanwhile are no error.
 #pragma once
+#include <map>
 #include <set>
 
 #include "events/base/result.h"
 #include "netmesh/kernel/netlink.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/memory.h"
+#include "netmesh/plan/netns.h"
 
 namespace skein::mesh {
 
 struct FlowChoice {
-  std::set<Ipv4> tasks;     // any flow from or translated to one of these
-  std::set<PortKey> ports;  // untranslated flows to one of these ports
+  std::set<Ipv4> tasks;           // any flow from or translated to one of these
+  std::map<PortKey, Ipv4> ports;  // flows to these UDP ports that are untranslated, or translated to the given address
+  TasksByVip6 remaining = {};     // flows to one of these virtual IPs that lead to none of its tasks
 };
 
 class Flows {
@@ -24,6 +27,7 @@ class Flows {
   Result<void> forget(const FlowChoice& choice);
 
  private:
+  Result<void> forget(std::uint8_t family, const FlowChoice& choice);
   explicit Flows(Netlink netlink) : netlink_{std::move(netlink)} {}
   Netlink netlink_;
 };

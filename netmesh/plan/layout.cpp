@@ -109,6 +109,7 @@ class LayingOut {
         if (vip.network_id() == id && !address.none()) vips_[id][address] = backends(overlay, service.id(), 0);
       }
     }
+    if (!index_.sixes.empty()) layout_.vips6[overlay_space(id)] = index_.in_ipv6(vips_[id]);
   }
 
   Ipv4 egress_address(const std::string& space) const {
@@ -130,6 +131,7 @@ class LayingOut {
       for (const auto& [port, backends] : ingress_ports_) {
         const bool reachable = !entry.none() && !serving(backends).empty();
         ports[port] = reachable ? std::vector{Backend{entry, port.number}} : std::vector<Backend>{};
+        layout_.mesh_ports.insert(port);
       }
     }
     leave_taken_ports(facts_.taken, memory_, ports, layout_.problems);

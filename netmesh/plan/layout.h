@@ -26,6 +26,8 @@ struct Layout {
   std::map<std::string, std::vector<std::string>> missing;  // task -> networks it is not on yet
   std::map<TaskId, std::string> refused;                    // why a task cannot be on one, however long it waits
   BackendsByPort relayed;                                   // published ports by IPv6 (relayed_ports.h)
+  std::set<PortKey> mesh_ports;  // those that the node passes to the ingress network, or refuses for lack of a task
+  std::map<std::string, TasksByVip6> vips6;  // by the overlay's space
   std::vector<std::string> problems;
 };
 

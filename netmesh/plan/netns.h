@@ -82,6 +82,9 @@ struct Neighbours {
   bool operator==(const Neighbours&) const = default;
 };
 
+// IPv6 virtual IP -> the IPv6 addresses of its tasks, including those that do not serve.
+using TasksByVip6 = std::map<std::string, std::set<std::string>>;
+
 // The two ends of a veth pair; `outside` is a port of a bridge.
 struct Leg {
   std::string space;

@@ -141,6 +141,18 @@ void NetworkIndex::add_virtual_ips(const MeshService& service) {
   }
 }
 
+TasksByVip6 NetworkIndex::in_ipv6(const std::map<Ipv4, Weights>& vips) const {
+  TasksByVip6 out;
+  for (const auto& [vip, backends] : vips) {
+    const auto six = sixes.find(vip);
+    if (six == sixes.end()) continue;
+    std::set<std::string>& tasks = out[six->second];
+    for (const auto& [backend, weight] : backends)
+      if (const auto task = sixes.find(backend.address); task != sixes.end()) tasks.insert(task->second);
+  }
+  return out;
+}
+
 const Overlay* NetworkIndex::ingress() const {
   const auto found = std::find_if(overlays.begin(), overlays.end(),
                                   [](const auto& entry) { return entry.second.network->spec().ingress(); });

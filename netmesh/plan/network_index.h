@@ -10,6 +10,7 @@
 
 #include "actors/ports/network_plane.h"
 #include "netmesh/plan/ipv4.h"
+#include "netmesh/plan/netns.h"
 
 namespace skein::mesh {
 
@@ -48,6 +49,7 @@ struct NetworkIndex {
   NetworkIndex& operator=(const NetworkIndex&) = delete;
 
   const Overlay* ingress() const;
+  TasksByVip6 in_ipv6(const std::map<Ipv4, Weights>& vips) const;  // those that have IPv6 addresses
 
   Ipv4 node;                                // this one
   std::map<std::string, Ipv4> nodes;        // id -> address

@@ -44,6 +44,25 @@ Map keys_without(const Map& some, const Map& others) {
   return out;
 }
 
+// Those that the rules translate or refuse.
+std::set<PortKey> udp_ports(const RuleSet& rules) {
+  const std::string udp = std::to_string(protocol_number(PortConfig::UDP)) + ",";  // spares parsing the other keys
+  std::set<PortKey> ports;
+  for (const auto& [set, elements] : rules.elements) {
+    if (set != "published" && set != "refused") continue;
+    for (const auto& [key, value] : elements) {
+      if (key.find(udp) == std::string::npos) continue;
+      if (const auto port = nft_json::port_in(key); port && port->protocol == PortConfig::UDP) ports.insert(*port);
+    }
+  }
+  return ports;
+}
+
+bool is_published(const RuleSet& rules, const PortKey& port) {
+  const auto published = rules.elements.find("published");
+  return published != rules.elements.end() && published->second.contains(nft_json::key_of(port));
+}
+
 class Planning {
  public:
   Planning(const WantedNetwork& wanted, const Subnet& subnet, Balancer balancer, const Seen& seen)
@@ -83,6 +102,7 @@ class Planning {
     rules(kNodeSpace, layout_.spaces.at(kNodeSpace));
     forward_last();
     published_ports();
+    redirect_udp_clients();
     removals();
     return std::move(plan_);
   }
@@ -256,7 +276,6 @@ class Planning {
     if (now == sysctls.end() || now->second != "1") add(SetSysctl{kNodeSpace, "net.ipv4.ip_forward", "1"});
   }
 
-  // UDP clients that began before their port was published are known to conntrack as going nowhere.
   void published_ports() {
     const auto elements = [](const RuleSet& rules, const char* set) {
       const auto found = rules.elements.find(set);
@@ -265,17 +284,35 @@ class Planning {
     const RuleSet& want = layout_.spaces.at(kNodeSpace).rules;
     const auto published = elements(want, "published");
     const auto refused = elements(want, "refused");
-    const auto before = elements(have_[kNodeSpace].rules, "published");
     for (const PortKey& port : seen_.listening) {
       const std::string key = nft_json::key_of(port);
       if (!has_ipv4(port) || (!published.contains(key) && !refused.contains(key)) || is_beside(port)) continue;
       plan_.problems.push_back(fmt::format(
           "published port {}: a process of this node also listens on it, but gets no connections", text(port)));
     }
-    for (const auto& [key, chain] : published) {
-      const auto port = nft_json::port_in(key);
-      if (port && port->protocol == PortConfig::UDP && !before.contains(key)) add(ForgetFlowsTo{*port});
+  }
+
+  // Only the first packet of a flow meets the rules, and the flow of a UDP client that keeps sending never expires.
+  void redirect_udp_clients() {
+    const RuleSet &want = layout_.spaces.at(kNodeSpace).rules, &have = have_[kNodeSpace].rules;
+    const std::string ingress = ingress_.empty() ? "" : ingress_.front().task.str();
+    const Ipv4 entry = ingress.empty() ? Ipv4{} : plan_.memory.allocations.at(TaskId{ingress}).address;
+    const std::set<PortKey> ports = udp_ports(want);
+    for (const PortKey& port : ports) {
+      const auto now = want.chains.find(port_chain(port)), before = have.chains.find(port_chain(port));
+      if (now == want.chains.end()) continue;  // a task that is stopping keeps its clients
+      const bool is_in_mesh = layout_.mesh_ports.contains(port);
+      const bool is_new = !is_published(have, port);
+      if (is_new || before == have.chains.end() || before->second != now->second) {
+        add(ForgetFlowsTo{kNodeSpace, port, is_in_mesh ? Ipv4{} : entry});
+        if (is_in_mesh) add(ForgetFlowsTo{ingress, port});
+      } else if (is_in_mesh && ground_.balancer == Balancer::nftables && !is_published(have_[ingress].rules, port)) {
+        add(ForgetFlowsTo{ingress, port});
+      }
     }
+    if (entry.none()) return;
+    for (const PortKey& port : udp_ports(have))
+      if (!ports.contains(port)) add(ForgetFlowsTo{kNodeSpace, port, entry});
   }
 
   // True if containers have published the number on other addresses of the node only.
@@ -329,7 +366,7 @@ class Planning {
   void forget_in_all(const std::string& overlay, const std::set<Ipv4>& dead) {
     add(ForgetFlowsOf{overlay, dead});
     for (const Leg& leg : layout_.legs) {
-      if (leg.outside_space == overlay) add(ForgetFlowsOf{leg.space, dead});
+      if (leg.outside_space == overlay) add(ForgetFlowsOf{leg.space, dead, layout_.vips6[overlay]});
     }
   }
 

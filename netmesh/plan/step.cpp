@@ -98,7 +98,7 @@ std::string text(const Step& step) {
           [](const EditNeighbours& s) {
             return "neighbours" + in(s.space) + ":" + text(s.gone, " -") + text(s.fresh, " +");
           },
-          [](const ForgetFlowsTo& s) { return "delete connections to " + mesh::text(s.port); },
+          [](const ForgetFlowsTo& s) { return "delete connections to " + mesh::text(s.port) + in(s.space); },
           [](const auto& s) { return text(s); },
       },
       step);

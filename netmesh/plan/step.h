@@ -77,10 +77,13 @@ struct EditSealing {  // of IPsec
 struct ForgetFlowsOf {  // conntrack entries from and to tasks that are gone
   std::string space;
   std::set<Ipv4> addresses;
+  TasksByVip6 remaining = {};  // entries from these virtual IPs to other tasks are deleted, too
 };
-struct ForgetFlowsTo {
+struct ForgetFlowsTo {  // conntrack entries to a port that are not translated, or translated to `former`
+  std::string space;
   PortKey port;
-};  // entries that passed a port by before it was published
+  Ipv4 former = {};
+};
 
 using Step =
     std::variant<SaveMemory, MakeSpace, RemoveSpace, RemoveLink, MakeLink, MakeLeg, DressLink, SetSysctl, AddRoute,

@@ -35,7 +35,7 @@ def create_site(manager, name, *flags, status=0, **labels):
 def in_namespace(netns, work):
     """Runs `work` on a thread in that network namespace; the sockets that it opens stay there."""
     def enter_and_work():
-        with open("/run/netns/" + netns, "rb") as space:
+        with open(os.path.join("/run/netns", netns), "rb") as space:
             if ctypes.CDLL(None).setns(space.fileno(), 0) != 0:
                 raise OSError("cannot enter " + netns)
         return work()

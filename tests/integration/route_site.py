@@ -2,6 +2,7 @@
 
 Port $PORT (80): every path answers the request as JSON. /slow/N waits N seconds first, /socket is a WebSocket that
 echoes. With $GRPC, port 50051 answers /site.Site/Echo. On SIGTERM it ends at once, without finishing its requests.
+With $UDP, that port answers each datagram with the host name.
 """
 import base64
 import concurrent.futures
@@ -11,6 +12,7 @@ import json
 import os
 import signal
 import socket
+import threading
 import time
 
 
@@ -74,7 +76,16 @@ def serve_grpc():
     return server
 
 
+def serve_udp():
+    with socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as server:
+        server.bind(("::", int(os.environ["UDP"])))
+        while True:
+            server.sendto(socket.gethostname().encode(), server.recvfrom(100)[1])
+
+
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
 time.sleep(float(os.environ.get("DELAY", 0)))
+if "UDP" in os.environ:
+    threading.Thread(target=serve_udp, daemon=True).start()
 GRPC = serve_grpc() if "GRPC" in os.environ else None
 Server(("", int(os.environ.get("PORT", 80))), Site).serve_forever()

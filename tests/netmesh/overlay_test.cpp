@@ -182,6 +182,27 @@ TEST_P(OverlayTest, DatagramsOfADeadTaskGoToALivingOneAtOnce) {
   });
 }
 
+TEST_P(OverlayTest, DatagramsReachTheNextTaskAfterATimeWithoutAny) {
+  in_swarm([](Lab& lab, SwarmLab& swarm) {
+    EchoClient inside{lab, swarm.netns(21), kVip, 53, PortConfig::UDP};
+    EchoClient outside{lab, "", swarm.node_address(1), 5353, PortConfig::UDP};
+    {
+      const Web web{lab, swarm};
+      ASSERT_NE(inside.ask(), "");
+      ASSERT_NE(outside.ask(), "");
+    }
+    for (const int number : {11, 12, 13}) swarm.remove_task(number);
+    swarm.apply();
+    for (EchoClient* client : {&inside, &outside}) EXPECT_EQ(client->ask(), "");
+    swarm.add_task(2, 14, "web");
+    swarm.apply();
+    const EchoServer next{lab, swarm.netns(14), "t14", 53, PortConfig::UDP};
+    for (EchoClient* client : {&inside, &outside}) client->ask();  // may report the earlier refusal
+    EXPECT_EQ(inside.ask(), "t14 10.0.1.21");
+    EXPECT_EQ(outside.ask(), "t14 10.9.1.100");
+  });
+}
+
 TEST_P(OverlayTest, NamesAreAnsweredInsideAndForwardedOutside) {
   in_swarm([](Lab& lab, SwarmLab& swarm) {
     swarm.add_service("rr", {1}, false);

@@ -93,9 +93,9 @@ void add_postrouting(RuleSet& rules, const BridgeNetwork& bridge) {
   if (bridge.masquerade && !bridge.internal) postrouting.push_back(rule(outward, from_subnet, verdict("masquerade")));
 }
 
-std::string port_chain(const PortKey& port) { return fmt::format("{}_{}", protocol_name(port.protocol), port.number); }
-
 }  // namespace
+
+std::string port_chain(const PortKey& port) { return fmt::format("{}_{}", protocol_name(port.protocol), port.number); }
 
 void add_published_ports(RuleSet& rules, const BackendsByPort& ports) {
   const json key = {"inet_proto", "inet_service"};

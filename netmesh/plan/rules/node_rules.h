@@ -33,6 +33,9 @@ void drop_transit(RuleSet& rules, const std::vector<BridgeNetwork>& bridges);
 // Family ip6: the same filtering for bridges with IPv6, in case the node forwards it. Empty if there is none.
 RuleSet node_rules6(const std::vector<BridgeNetwork>& bridges);
 
+// The name of the chain that translates a published port.
+std::string port_chain(const PortKey& port);
+
 // Family bridge: no frame passes from one task's port to another's, whatever its protocol, except flows that a
 // published port of this node sent that way. Bridge port isolation would do but for br_netfilter: where that is on (any
 // machine that ran Docker) a translated packet between two ports is bridged, not routed, and isolation drops it.
