@@ -31,8 +31,8 @@ std::optional<std::pair<std::uint32_t, std::uint32_t>> choice_of(const PortConfi
 
 class Allocating {
  public:
-  Allocating(const WantedTasks& wanted, const Subnet& subnet, const Seen& seen)
-      : wanted_{wanted}, subnet_{subnet}, seen_{seen}, next_address_{subnet.base.value + 2} {
+  Allocating(const WantedTasks& wanted, const NetworkState* state, const Subnet& subnet, const Seen& seen)
+      : wanted_{wanted}, state_{state}, subnet_{subnet}, seen_{seen}, next_address_{subnet.base.value + 2} {
     result_.memory.subnet = subnet;
   }
 
@@ -96,12 +96,15 @@ class Allocating {
   }
 
   void claim_ports() {
+    for (const auto& [task, sandbox] : wanted_)
+      if (is_standalone(*sandbox)) keep_ports(task, *sandbox);
     for (const auto& [task, sandbox] : wanted_) {
       for (const PortConfig& port : sandbox->ports) {
         if (!is_host(port) && is_port(port.published_port())) claimed_.insert(published_key(port));
       }
     }
-    for (const auto& [task, sandbox] : wanted_) keep_ports(task, *sandbox);
+    for (const auto& [task, sandbox] : wanted_)
+      if (!is_standalone(*sandbox)) keep_ports(task, *sandbox);
     for (const auto& [task, sandbox] : wanted_) add_ports(task, *sandbox);
   }
 
@@ -136,6 +139,9 @@ class Allocating {
   }
 
   void add_port(const TaskId& task, const PortConfig& port) {
+    // The leader has checked the fixed ports of services, with a state that may be newer than this node's.
+    if (is_standalone(*wanted_.at(task)) && publisher_of(state_, published_key(port)) != nullptr)
+      claimed_.insert(published_key(port));
     if (const auto key = choose(port)) return grant(task, *key, port);
     const std::string why = why_not(port);
     result_.problems.push_back(fmt::format("task {}: {}", task.str(), why));
@@ -191,6 +197,7 @@ class Allocating {
         choice_of(port).value_or(std::pair<std::uint32_t, std::uint32_t>{seen_.first_ephemeral, seen_.last_ephemeral});
     for (std::uint32_t number = first; number <= last; ++number) {
       key.number = static_cast<std::uint16_t>(number);
+      if (met_by(claimed_, key) != nullptr || publisher_of(state_, key) != nullptr) continue;
       if (const auto free = claim(key)) return free;
     }
     return std::nullopt;
@@ -201,6 +208,7 @@ class Allocating {
   }
 
   const WantedTasks& wanted_;
+  const NetworkState* state_;
   const Subnet& subnet_;
   const Seen& seen_;
   std::uint32_t next_address_;
@@ -229,10 +237,10 @@ std::optional<HostPort> take_grant(std::vector<HostPort>& grants, const PortConf
 }
 
 // Ports of local tasks, for a node that has not heard of the swarm's networks yet.
-void add_local_ports(BackendsByPort& table, const WantedSandbox& sandbox, Ipv4 address,
+void add_local_ports(BackendsByPort& table, const WantedSandbox& sandbox, Ipv4 address, const ContainersByPort& held,
                      std::vector<std::string>& problems) {
   for (const PortConfig& port : sandbox.ports) {
-    if (is_host(port)) continue;
+    if (is_host(port) || held.contains(published_key(port))) continue;
     if (!is_port(port.published_port()) || !is_port(port.target_port())) {
       problems.push_back(fmt::format("task {}: invalid published port {} -> {}", sandbox.task.str(),
                                      port.published_port(), port.target_port()));
@@ -246,8 +254,16 @@ void add_local_ports(BackendsByPort& table, const WantedSandbox& sandbox, Ipv4 a
 
 }  // namespace
 
-Allocated allocate(const WantedTasks& wanted, const Subnet& subnet, const Seen& seen) {
-  return Allocating{wanted, subnet, seen}.run();
+Allocated allocate(const WantedTasks& wanted, const NetworkState* state, const Subnet& subnet, const Seen& seen) {
+  return Allocating{wanted, state, subnet, seen}.run();
+}
+
+const MeshService* publisher_of(const NetworkState* state, const PortKey& port) {
+  if (state == nullptr) return nullptr;
+  for (const MeshService& service : state->services())
+    for (const PortConfig& each : service.ports())
+      if (!is_host(each) && has_same_number(published_key(each), port)) return &service;
+  return nullptr;
 }
 
 std::string publishing_failed(const WantedSandbox& sandbox, const std::string& why) {
@@ -276,8 +292,19 @@ std::vector<PortConfig> granted_ports(const WantedSandbox& sandbox, const Alloca
 
 std::string egress_leg(const WantedSandbox& sandbox) { return interface_name(sandbox, sandbox.networks.size()); }
 
+ContainersByPort standalone_ports(const WantedTasks& wanted, const Memory& memory) {
+  ContainersByPort held;
+  for (const auto& [task, sandbox] : wanted) {
+    if (!is_standalone(*sandbox) || sandbox->ports.empty()) continue;
+    for (const HostPort& port : memory.allocations.at(task).host_ports)
+      held[{port.published.protocol, port.published.number}] = sandbox->names.front();
+  }
+  return held;
+}
+
 BackendsByPort port_table(const WantedTasks& wanted, const Memory& memory, bool local_ingress,
                           std::vector<std::string>& problems) {
+  const ContainersByPort held = standalone_ports(wanted, memory);
   BackendsByPort table;
   for (const auto& [task, sandbox] : wanted) {
     const Allocation& allocation = memory.allocations.at(task);
@@ -289,7 +316,7 @@ BackendsByPort port_table(const WantedTasks& wanted, const Memory& memory, bool 
       problems.push_back(
           fmt::format("task {}: it has published ports but no interface on docker_gwbridge", task.str()));
     }
-    if (local_ingress) add_local_ports(table, *sandbox, allocation.address, problems);
+    if (local_ingress) add_local_ports(table, *sandbox, allocation.address, held, problems);
     for (const HostPort& port : allocation.host_ports) {
       auto& backends = table[port.published];
       if (sandbox->serving && !address.none()) backends.push_back({address, port.target});

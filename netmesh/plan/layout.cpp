@@ -128,7 +128,14 @@ class LayingOut {
     BackendsByPort ports = port_table(tasks_, memory_, ingress == nullptr, layout_.problems);
     if (ingress != nullptr) {
       const Ipv4 entry = egress_address(overlay_space(ingress->network->id()));
+      const ContainersByPort held = standalone_ports(tasks_, memory_);
       for (const auto& [port, backends] : ingress_ports_) {
+        if (const auto holder = held.find(port); holder != held.end()) {
+          layout_.problems.push_back(
+              fmt::format("published port {} of service {}: container {} has it on this node, until it stops",
+                          text(port), publisher_of(wanted_.state.get(), port)->name(), holder->second));
+          continue;
+        }
         const bool reachable = !entry.none() && !serving(backends).empty();
         ports[port] = reachable ? std::vector{Backend{entry, port.number}} : std::vector<Backend>{};
         layout_.mesh_ports.insert(port);

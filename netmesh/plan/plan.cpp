@@ -84,7 +84,7 @@ class Planning {
   }
 
   Plan run() {
-    auto allocated = allocate(tasks_, ground_.subnet, seen_);
+    auto allocated = allocate(tasks_, wanted_.state.get(), ground_.subnet, seen_);
     plan_.memory = std::move(allocated.memory);
     plan_.refused = std::move(allocated.refused);
     append(allocated.problems);
