@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "netmesh/plan/egress_overlap.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
 
@@ -56,7 +57,7 @@ class Allocating {
     }
     for (const auto& [task, sandbox] : wanted_) {
       Ipv4& address = result_.memory.allocations[task].address;
-      if (sandbox->egress && address.none()) address = lowest_free(task);
+      if (sandbox->egress && address.none()) address = free_address(task);
     }
   }
 
@@ -84,7 +85,9 @@ class Allocating {
     return address ? *address : Ipv4{};
   }
 
-  Ipv4 lowest_free(const TaskId& task) {
+  Ipv4 free_address(const TaskId& task) {
+    if (const Ipv4 beside = address_beside_overlays(*wanted_.at(task), subnet_, taken_); !beside.none())
+      return *taken_.insert(beside).first;
     while (next_address_ < subnet_.broadcast().value) {
       const Ipv4 candidate{next_address_++};
       if (taken_.insert(candidate).second) return candidate;

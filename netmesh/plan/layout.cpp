@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "netmesh/plan/egress_overlap.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/network_index.h"
@@ -377,6 +378,11 @@ class LayingOut {
     const std::string& name = sandbox.task.str();
     // A task whose end is in the log may still have its sandbox here, and another task its address.
     if (!overlay.is_held_by(name, address, sandbox.since)) return false;
+    const std::string overlap = overlap_problem(*wanted_.state, overlay, address, facts_.subnet, rules.egress_address);
+    if (!overlap.empty()) {  // a container that runs already stays connected
+      layout_.refused.emplace(sandbox.task, overlap);
+      layout_.problems.push_back(fmt::format("task {}: {}", name, overlap));
+    }
     const std::string inside = interface_name(sandbox, number);
     const std::string outside = task_link_name(name);
     const std::string room = overlay_space(attachment.network_id());

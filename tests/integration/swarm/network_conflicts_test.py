@@ -49,6 +49,39 @@ class NetworkConflictsTest(unittest.TestCase):
             node.docker("start", "plain", status=1)
             self.assertIn("port is already allocated", node.stderr)
 
+    def create_overlay(self, *flags):
+        self.assertEqual(self.worker.get("/v1.44/networks/docker_gwbridge")["IPAM"]["Config"][0]["Subnet"],
+                         "172.18.0.0/16")
+        self.manager.docker("network", "create", "-d", "overlay", *flags, "over")
+
+    def check_overlay_works(self, subnet):
+        self.create_overlay("--subnet", subnet)
+        tasks = {node: self.start(node.name, node, "--network", "over", "-p", "%d:80" % port)
+                 for port, node in enumerate(self.nodes, 8000)}
+        for node, other, port in ((self.manager, self.worker, 8001), (self.worker, self.manager, 8000)):
+            self.wait_for(node, port, tasks[other])
+            netns = "%s/netns/%s" % (node.exec_root, tasks[node]["ID"])
+            for name in (other.name, "tasks." + other.name):
+                wait_until(lambda: self.reach.host_name(netns, self.reach.address(netns, name), 80) ==
+                           host_name_of(tasks[other]), name + " answers")
+            wait_until(lambda: self.reach.host_name(netns, other.address, port) == host_name_of(tasks[other]),
+                       "the task reaches another machine")
+
+    def test_an_overlay_inside_the_subnet_of_the_egress_bridge_works(self):
+        self.check_overlay_works("172.18.0.0/24")
+
+    def test_an_overlay_with_the_subnet_of_the_egress_bridge_works(self):
+        self.check_overlay_works("172.18.0.0/16")
+
+    def test_a_wider_overlay_works_outside_the_subnet_of_the_egress_bridge(self):
+        self.check_overlay_works("172.16.0.0/14")
+
+    def test_a_task_that_the_egress_bridge_hides_is_rejected(self):
+        self.create_overlay("--subnet", "172.18.0.0/15")
+        self.manager.create("web", "--network", "over")
+        wait_until(lambda: "its subnet 172.18.0.0/15 overlaps 172.18.0.0/16 of this node's docker_gwbridge" in
+                   self.manager.docker("service", "ps", "--no-trunc", "web"), "the task is rejected")
+
 
 if __name__ == "__main__":
     unittest.main()
