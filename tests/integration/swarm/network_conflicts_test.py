@@ -82,6 +82,16 @@ class NetworkConflictsTest(unittest.TestCase):
         wait_until(lambda: "its subnet 172.18.0.0/15 overlaps 172.18.0.0/16 of this node's docker_gwbridge" in
                    self.manager.docker("service", "ps", "--no-trunc", "web"), "the task is rejected")
 
+    def test_a_task_on_an_internal_network_has_host_ports_only_beside_an_ingress_port(self):
+        self.create_overlay("--internal")
+        closed = self.start("closed", self.worker, "--network", "over", "-p", "mode=host,published=8000,target=80")
+        self.assertEqual(self.worker.docker("port", host_name_of(closed)), "")
+        self.assertNotIn("8000->", self.worker.docker("ps"))
+        task = self.start("open", self.worker, "--network", "over", "-p", "mode=host,published=8001,target=80", "-p",
+                          "8002:80")
+        self.assertIn("8001->", self.worker.docker("ps"))
+        self.wait_for(self.worker, 8001, task)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -27,9 +27,16 @@ std::vector<std::string> published_on(const PortConfig& port) {
                                              : std::vector<std::string>{"0.0.0.0", "::"};
 }
 
+// For example, a task whose overlays are all internal. No port of the node leads to it.
+bool is_task_without_bridge(const ContainerRecord& container) {
+  return !is_standalone(container) && container.address.empty() &&
+         std::ranges::any_of(container.task->networks(),
+                             [](const TaskNetwork& each) { return is_network_of_swarm(each.network_id()); });
+}
+
 Json host_ports(const ContainerRecord& container) {
   Json out = Json::array();
-  if (!container.task || !container.running) return out;
+  if (!container.task || !container.running || is_task_without_bridge(container)) return out;
   for (const PortConfig& port : container.task->endpoint().ports()) {
     if (port.publish_mode() != PortConfig::HOST) continue;
     for (const std::string& address : published_on(port))
