@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "events/base/text_encoding.h"
@@ -17,8 +18,8 @@ namespace skein::entry {
 namespace {
 
 constexpr std::size_t kCookieSuffixBytes = 6;
-constexpr const char* kAllowedMark = "!ALLOW-";                  // sorts before every host
-constexpr const char* kMappedIpv4 = "00000000000000000000ffff";  // ::ffff:0:0/96
+constexpr const char* kAllowedMark = "!ALLOW-";                       // sorts before every host
+constexpr std::string_view kMappedIpv4 = "00000000000000000000ffff";  // ::ffff:0:0/96
 constexpr const char* kMaintenanceAnswer =
     "http-request return status 503 hdr retry-after 60 hdr cache-control no-store";
 
@@ -32,8 +33,9 @@ constexpr const char* kOptionsPart = R"rules(  http-request allow unless {{ var(
   http-request set-var(txn.timeout,ifnotempty) var(txn.route),field(8,:)
   http-request set-var(txn.idle,ifnotempty) var(txn.route),field(9,:)
   acl restricted var(txn.allow) -m found
-  http-request set-var(txn.client) src,hex,lower if restricted
-  http-request set-var(txn.client) str({ipv4}),concat(,txn.client) if {{ var(txn.client) -m len 8 }}
+  http-request set-var(txn.client) src,hex,lower,regsub(^{mapped},) if restricted
+  http-request set-var(txn.client) str(v4),concat(,txn.client) if {{ var(txn.client) -m len 8 }}
+  http-request set-var(txn.client) str(v6),concat(,txn.client) if {{ var(txn.client) -m len 32 }}
   http-request deny if restricted !{{ var(txn.allow),concat(,txn.client),map_beg({map}) -m found }}
   acl maintained var(txn.maintenance) -m str text
   {maintenance} content-type text/plain string "This service is down for maintenance.\n" if maintained
@@ -66,7 +68,8 @@ std::string cookie_of(const EntryRoute& route) {
   return spec.sticky_cookie() + "-" + route.key().substr(0, kCookieSuffixBytes) + spec.name();
 }
 
-// With which hexadecimal digits the addresses of a network begin, as IPv6 addresses: up to eight texts.
+// With which hexadecimal digits the addresses of a network begin: up to eight texts. Each begins with its family,
+// "v4" or "v6". Mapped addresses count as IPv4.
 std::vector<std::string> leading_digits_of(const std::string& cidr) {
   const std::optional<IpPrefix> network = IpPrefix::parse(cidr);
   if (!network) return {};
@@ -75,7 +78,9 @@ std::vector<std::string> leading_digits_of(const std::string& cidr) {
   while (const std::optional<IpPrefix> part = network->subnet(4 * digits, texts.size())) {
     std::array<char, sizeof(in6_addr)> bytes{};
     ::inet_pton(part->is_v4() ? AF_INET : AF_INET6, part->address_text().c_str(), bytes.data());
-    texts.push_back((part->is_v4() ? kMappedIpv4 : "") + hex({bytes.data(), bytes.size()}).substr(0, digits));
+    const std::string text = hex({bytes.data(), bytes.size()}).substr(0, digits);
+    const bool is_mapped = text.starts_with(kMappedIpv4);
+    texts.push_back((part->is_v4() || is_mapped ? "v4" : "v6") + text.substr(is_mapped ? kMappedIpv4.size() : 0));
   }
   return texts;
 }
@@ -106,7 +111,7 @@ std::map<std::string, std::string> map_entries(const std::string& backend, const
 }
 
 std::string frontend_option_rules(const std::string& map_path) {
-  return fmt::format(kOptionsPart, fmt::arg("ipv4", kMappedIpv4), fmt::arg("map", map_path),
+  return fmt::format(kOptionsPart, fmt::arg("mapped", kMappedIpv4), fmt::arg("map", map_path),
                      fmt::arg("maintenance", kMaintenanceAnswer));
 }
 

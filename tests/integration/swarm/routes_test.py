@@ -176,6 +176,13 @@ class RoutesTest(unittest.TestCase):
             seen = self.client.site(self.worker, "extra.test", path)
             self.assertEqual((seen["path"], dict(seen["headers"])["x-forwarded-prefix"]), (rest, prefix))
 
+    def test_an_allowed_network_admits_its_own_family_only(self):
+        for allow, wanted in (("::/0", ["403", "200"]), ("0.0.0.0/0", ["200", "403"]),
+                              ("::1, ::ffff:127.0.0.0/104", ["200", "200"])):
+            self.relabel(allow=allow)
+            self.assertEqual([self.worker.curl("-o", "/dev/null", "-w", "%{http_code}", "-H", "Host: extra.test",
+                                               "http://%s/" % target)[1] for target in ("127.0.0.1", "[::1]")], wanted)
+
     def test_options_change_without_a_reload(self):
         workers = proxy_workers(self.worker)
         self.relabel(allow="127.0.0.2/31, ::/127", path="/a", strip_path="true", sticky="id", timeout="70s",

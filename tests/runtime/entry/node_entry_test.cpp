@@ -169,12 +169,12 @@ TEST(RouteOptions, AnAllowedNetworkIsTheLeadingDigitsOfItsAddresses) {
     for (const auto& [key, value] : map_entries("b1", route)) digits.insert(key.substr(key.find('/') + 1));
     return digits;
   };
-  const std::string ipv4 = "00000000000000000000ffff";
+  const std::string ipv4 = "v4";
   EXPECT_EQ(digits_of("0.0.0.0/0"), Lines{ipv4});
   EXPECT_EQ(digits_of("192.0.2.7/32"), Lines{ipv4 + "c0000207"});
   EXPECT_EQ(digits_of("100.64.0.0/10"), (Lines{ipv4 + "644", ipv4 + "645", ipv4 + "646", ipv4 + "647"}));
-  EXPECT_EQ(digits_of("fc00::/7"), (Lines{"fc", "fd"}));
-  EXPECT_EQ(digits_of("::1/128"), Lines{std::string(31, '0') + "1"});
+  EXPECT_EQ(digits_of("fc00::/7"), (Lines{"v6fc", "v6fd"}));
+  EXPECT_EQ(digits_of("::1/128"), Lines{"v6" + std::string(31, '0') + "1"});
 }
 
 TEST(TrafficMeter, CountsEachRequestOnceAcrossReloadsAndNewServers) {
