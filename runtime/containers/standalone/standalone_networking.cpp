@@ -130,11 +130,12 @@ Result<void> StandaloneNetworking::join_node(StandaloneSpec& spec, const std::st
   return {};
 }
 
-// A container that is only on macvlan and ipvlan networks, or on none, has no bridge, as with Docker.
+// A container that is only on macvlan, ipvlan and internal networks of the node, or on none, has no bridge for
+// published ports, as with Docker.
 bool StandaloneNetworking::has_bridge(const AssignedTask& task) const {
   return std::any_of(task.networks().begin(), task.networks().end(), [&](const TaskNetwork& each) {
     const auto network = networks_.find(each.network_id());
-    return each.network_id() != kNoNetwork && (!network || mesh::is_bridge(*network));
+    return each.network_id() != kNoNetwork && (!network || (mesh::is_bridge(*network) && !network->spec().internal()));
   });
 }
 

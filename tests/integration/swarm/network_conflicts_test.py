@@ -92,6 +92,15 @@ class NetworkConflictsTest(unittest.TestCase):
         self.assertIn("8001->", self.worker.docker("ps"))
         self.wait_for(self.worker, 8001, task)
 
+    def test_a_container_on_an_internal_bridge_starts_without_its_ports(self):
+        self.worker.docker("network", "create", "--internal", "closed")
+        self.worker.docker("run", "-d", "--name", "plain", "--hostname", "plain", "--network", "closed", "-p",
+                           "8000:80", IMAGE)
+        self.assertEqual(self.worker.docker("port", "plain"), "")
+        self.worker.docker("network", "connect", "bridge", "plain")
+        self.worker.docker("restart", "plain")
+        wait_until(lambda: self.answer(self.worker, 8000) == "plain", "the port is published")
+
 
 if __name__ == "__main__":
     unittest.main()
