@@ -82,16 +82,24 @@ void DnsNames::add_own(const WantedNetwork& wanted) {
   }
 }
 
-// On an overlay the network state names the container already.
+// On an overlay the network state names the container already, but has its aliases only once the leader knows of its
+// start.
 void DnsNames::add_container(const WantedSandbox& sandbox, const TaskNetwork& attachment, Names& names) {
   const Ipv4 address = address_in(attachment.addresses(0));
   if (const std::string six = six_in(attachment.addresses()); !six.empty())
     sixes_[address] = six.substr(0, six.find('/'));
-  if (!names.names.emplace(address, sandbox.names.front()).second) return;
+  const auto [holder, is_new] = names.names.emplace(address, sandbox.names.front());
+  if (holder->second != sandbox.names.front()) return;
   std::set<std::string> called;
-  for (const std::string& name : sandbox.names) called.insert(lower_case(name));
+  if (is_new)
+    for (const std::string& name : sandbox.names) called.insert(lower_case(name));
   for (const std::string& alias : attachment.aliases()) called.insert(lower_case(alias));
-  for (const std::string& name : called) names.named[name].addresses.push_back(address);
+  for (const std::string& name : called) {
+    Named& named = names.named[name];
+    const bool is_of_service = !named.has_six;
+    if (is_new || (!is_of_service && std::ranges::count(named.addresses, address) == 0))
+      named.addresses.push_back(address);
+  }
 }
 
 // A service's name wins over what tasks are called.

@@ -52,6 +52,18 @@ class AttachedContainersTest(unittest.TestCase):
         worker.docker("start", "db101")
         self.wait_for_addresses("db", 101, 102, 103)
 
+    def test_its_own_node_knows_an_alias_without_a_leader(self):
+        worker = self.worker
+        shell_image.load(worker)
+        worker.docker("run", "-d", "--name", "near", "--network", "back", shell_image.NAME, "sleep", "1000")
+        self.run_on(worker, "real", 101, "--network-alias=db")
+        worker.docker("kill", "real")
+        look_up = ("exec", "near", "busybox", "nslookup", "-timeout=1", "-type=a", "db.")
+        wait_until(lambda: "10.50.0.101" not in worker.docker(*look_up, status=None), "the alias is withdrawn")
+        self.manager.kill()
+        worker.docker("start", "real")
+        wait_until(lambda: "10.50.0.101" in worker.docker(*look_up, status=None), "the alias is known")
+
     def test_its_node_joins_again(self):
         manager, worker = self.manager, self.worker
         self.run_on(worker, "kept", 101)
