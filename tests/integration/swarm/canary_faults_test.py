@@ -63,7 +63,7 @@ class CanaryFaultsTest(unittest.TestCase):
         wait_until(lambda: self.phase() == "observing", self.phase)
         self.node.docker("service", "update", "--detach", "--label-add", "skein.canary=0%:manual", "web")
         self.assertEqual(self.node.get("/v1.44/services/web")["Canary"]["Percent"], 0)
-        self.node.docker("service", "scale", "--detach", "web=0")
+        self.node.skein("service", "scale", "web=0")
         wait_until(lambda: not self.node.docker("service", "ps", "-q", "web"), "all tasks are removed")
         self.node.docker("service", "scale", "--detach", "web=2")
         wait_until(lambda: self.phase() == "observing" and statuses() == {200}, self.phase)

@@ -103,6 +103,8 @@ ProgressLine Progress::look(const Seen& seen, WallTime now) {
     const std::string why = "a newer update of service " + spec.name() + " has replaced this one during its canary";
     return {why, true, why};
   }
+  if (canary.active() && !saw_canary_ && spec.has_replicated() && spec.replicated().replicas() == 0)
+    return {"service " + spec.name() + " has no replicas for its canary", true, std::nullopt};
   saw_canary_ = canary.active();
   if (canary.active() || (seen.service.has_canary() && canary.index() != told_canary_)) {
     told_canary_ = canary.index();
