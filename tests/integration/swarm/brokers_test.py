@@ -202,7 +202,7 @@ class BrokersTest(unittest.TestCase):
             receiver.accept()[0].close()
             shipper.kill()
             assert shipper.stdout
-            self.assertIn("events that it had not read are lost", shipper.stdout.read())
+            self.assertIn("events that it had not read may be lost", shipper.stdout.read())
 
     def test_a_cursor_of_version_0_2_is_continued(self) -> None:
         lines, path = self.lines(), self.node.home + "/continued.json"

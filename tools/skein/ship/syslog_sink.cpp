@@ -84,12 +84,7 @@ class SyslogSink final : public EventSink {
   Result<void> connect() {
     pollfd entry{fd_.get(), POLLRDHUP, 0};
     if (fd_ && ::poll(&entry, 1, 0) == 0) return {};
-    if (target_.way == SyslogTarget::Way::tcp && (entry.revents & POLLERR) != 0) {
-      fd_.reset();
-      return Refusal{
-          Errc::unavailable,
-          fmt::format("syslog at {} has reset the connection; events that it had not read are lost", target_.host)};
-    }
+    if (target_.way == SyslogTarget::Way::tcp && (entry.revents & POLLERR) != 0) return lost();
     auto fd = connected_to(target_);
     if (!fd) return fd.refusal();
     fd_ = std::move(*fd);
@@ -122,6 +117,10 @@ class SyslogSink final : public EventSink {
   Refusal lost() {
     const int error = errno;
     fd_.reset();
+    if (target_.way == SyslogTarget::Way::tcp)
+      return {Errc::unavailable,
+              fmt::format("syslog at {}: the connection has failed; events that it had not read may be lost",
+                          target_.host)};
     return {error == EMSGSIZE ? Errc::exhausted : Errc::unavailable,
             fmt::format("syslog at {}: {}", target_.host, std::strerror(error))};
   }
