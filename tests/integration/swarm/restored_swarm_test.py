@@ -118,23 +118,29 @@ class RestoredSwarmTest(unittest.TestCase):
         wait_until(lambda: "old swarm" not in warnings(new), "the warning ends", 60)
         self.assertNotIn("two swarms", "\n".join(doctor_says(new)))
 
-    def test_tasks_that_ended_and_a_node_that_joined_after_the_backup(self):
+    def test_a_task_that_ended_after_the_backup(self):
         one, worker = self.lab.swarm(workers=1)
-        new, late = self.spare(), self.spare()
         one.create("db", "--constraint", "node.hostname==" + worker.name, "--restart-delay=0s")
         one.wait_running("db", 1, 60)
         file = os.path.join(one.home, "backup")
         one.skein("backup", file)
-        late.join(one)
         one.docker("service", "update", "--force", "--update-monitor=1ms", "db")
         worker.stop()
         worker.start()
         one.docker("service", "update", "--force", "--update-monitor=1ms", "db")
         newer = worker.docker("ps", "-q")
+        one.docker("swarm", "leave", "--force")
+        one.skein("restore", "--replace", file)
+        wait_until(lambda: set(worker.docker("ps", "-q").split()) - {newer}, "the task of the backup is replaced")
+
+    def test_a_node_that_joined_after_the_backup(self):
+        (one,) = self.lab.swarm()
+        new, late = self.spare(), self.spare()
+        file = os.path.join(one.home, "backup")
+        one.skein("backup", file)
+        late.join(one)
         one.kill()
         new.skein("restore", "--replace", "--advertise-addr", new.address, file)
-        worker.skein("swarm", "reconnect", new.address)
-        wait_until(lambda: set(worker.docker("ps", "-q").split()) - {newer}, "the task of the backup is replaced")
         late.skein("swarm", "reconnect", new.address, status=1)
         self.assertIn("has joined after the backup", late.stderr)
 
