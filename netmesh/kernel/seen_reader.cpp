@@ -39,7 +39,7 @@ std::vector<std::string> keys_of(const std::string& space, const WantedSandbox* 
   }
   if (is_overlay_space(space)) {
     keys.insert(keys.end(), {"net.ipv4.ip_forward", kFiltersBridged, "net.ipv4.conf.all.send_redirects",
-                             "net.ipv4.conf.default.send_redirects"});
+                             "net.ipv4.conf.default.send_redirects", "net.ipv4.ip_default_ttl"});
     for (const char* key : {"rp_filter", "send_redirects", "arp_notify"})
       keys.push_back(fmt::format("net.ipv4.conf.{}.{}", kOverlayBridge, key));
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "events/base/route_port.h"
 #include "netmesh/plan/egress_overlap.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
@@ -88,7 +89,7 @@ class LayingOut {
     has_routes_ |= service.routed();
     if (service.routed() && tasks != overlay.services.end())
       for (const OverlayTask* task : tasks->second)
-        if (task->local) routed_tasks_.insert(task->task->id());
+        if (task->local) route_port_masks_[task->task->id()] = route_port_mask(service.id());
     for (const PortConfig& port : service.ports()) {
       if (port.publish_mode() != PortConfig::INGRESS) continue;
       const PortKey key{port.protocol(), static_cast<std::uint16_t>(port.published_port())};
@@ -266,6 +267,7 @@ class LayingOut {
   // The proxy of routes runs here. All nodes have the gateway's address, so it connects from the node's own.
   void add_entry(Netns& space) const {
     guard_routes(space.rules, space.bridge_rules);
+    space.sysctls["net.ipv4.ip_default_ttl"] = std::to_string(kProxyTtl);
     for (const MeshNode& node : wanted_.state->nodes())
       if (const Ipv4 own = address_in(node.ingress_address()); node.id() == wanted_.node_id && !own.none())
         space.links[kOverlayBridge].addresses.insert(own.text() + "/32");
@@ -400,7 +402,10 @@ class LayingOut {
       rules.ingress_link = inside;
       rules.ingress_address = address;
       rules.published = own_ports(sandbox);
-      if (routed_tasks_.contains(name)) rules.entry_nodes = own.subnet;
+      if (const auto mask = route_port_masks_.find(name); mask != route_port_masks_.end()) {
+        rules.entry_nodes = own.subnet;
+        rules.route_port_mask = mask->second;
+      }
     } else if (const auto vips = vips_.find(attachment.network_id()); vips != vips_.end()) {
       add_vips(name, vips->second, rules);
     }
@@ -446,7 +451,7 @@ class LayingOut {
   std::map<PortKey, Weights> ingress_ports_;
   std::map<std::string, std::map<PortKey, std::uint16_t>> own_ports_;  // by task here: its service's now
   bool has_routes_ = false;
-  std::set<std::string> routed_tasks_;  // on this node
+  std::map<std::string, std::uint16_t> route_port_masks_;  // of this node's tasks behind routes
   Layout layout_;
 };
 

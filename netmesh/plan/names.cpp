@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "events/base/fnv.h"
+
 namespace skein::mesh {
 namespace {
 
@@ -30,8 +32,7 @@ std::string task_link_name(const std::string& space) {
 
 // FNV-1a: the same in every build, for links outlive the daemon.
 std::string node_leg_name(const std::string& space, const std::string& network_id, bool isolated) {
-  std::uint64_t hash = 14695981039346656037U;
-  for (const char c : space + "/" + network_id) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
+  const std::uint64_t hash = fnv1a(space + "/" + network_id);
   return fmt::format("{}{:012x}", isolated ? kTaskLinkPrefix : kNodeLegPrefix, hash >> 16U);
 }
 

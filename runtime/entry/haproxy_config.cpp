@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "events/base/route_port.h"
 #include "runtime/entry/route_options.h"
 
 namespace skein::entry {
@@ -146,7 +147,7 @@ std::string backend_section(std::size_t number, const EntryRoute& route, std::ui
   text += fmt::format("  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
                       kHoldServer, hold_port);
   for (const RouteTarget& target : route.targets())
-    text += fmt::format("  server {} {}\n", server_name(target), server_settings(target));
+    text += fmt::format("  server {} {}\n", server_name(target), server_settings(route.key(), target));
   if (!route.users().empty()) text += fmt::format("userlist {}\n", backend_name(number));
   for (const RouteUser& user : route.users()) text += fmt::format("  user {} password {}\n", user.name(), user.hash());
   return text;
@@ -162,10 +163,14 @@ std::string server_name(const RouteTarget& target) {
 
 std::string task_of_server(const std::string& name) { return name.substr(0, name.rfind('_')); }
 
+std::uint32_t port_to_connect(const std::string& route_key, const RouteTarget& target) {
+  return masked_port(target.port(), route_port_mask(route_key.substr(0, route_key.find('.'))));
+}
+
 // A server that is added by a command keeps no idle connections unless it is told to.
-std::string server_settings(const RouteTarget& target) {
-  return fmt::format("{}:{} weight {} pool-max-conn -1 pool-purge-delay 2s{}", target.addr(), target.port(),
-                     target.weight(), target.h2c() ? " proto h2" : "");
+std::string server_settings(const std::string& route_key, const RouteTarget& target) {
+  return fmt::format("{}:{} weight {} pool-max-conn -1 pool-purge-delay 2s{}", target.addr(),
+                     port_to_connect(route_key, target), target.weight(), target.h2c() ? " proto h2" : "");
 }
 
 std::string certificate_file(const std::string& host) {

@@ -42,7 +42,8 @@ std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool
 std::string backend_name(std::size_t number);
 std::string server_name(const RouteTarget& target);
 std::string task_of_server(const std::string& name);
-std::string server_settings(const RouteTarget& target);  // what follows the name
+std::uint32_t port_to_connect(const std::string& route_key, const RouteTarget& target);
+std::string server_settings(const std::string& route_key, const RouteTarget& target);  // what follows the name
 std::string certificate_file(const std::string& host);
 
 }  // namespace skein::entry

@@ -20,8 +20,8 @@ constexpr std::size_t kProbesAtOnce = 256;
 constexpr int kClosedReportedMax = 1000;
 constexpr std::chrono::milliseconds kProbeRound{900};  // less than the pause between two looks
 
-UniqueFd begin_connecting(const RouteTarget& target) {
-  sockaddr_in address{AF_INET, htons(static_cast<std::uint16_t>(target.port())), {}, {}};
+UniqueFd begin_connecting(const std::string& route_key, const RouteTarget& target) {
+  sockaddr_in address{AF_INET, htons(static_cast<std::uint16_t>(port_to_connect(route_key, target))), {}, {}};
   UniqueFd socket{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   if (::inet_pton(AF_INET, target.addr().c_str(), &address.sin_addr) != 1) return {};
   const int begun = ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
@@ -79,7 +79,7 @@ void PortProbes::begin_round(const std::string& space) {
     if (!network || ::setns(network.get(), CLONE_NEWNET) != 0) return;
     for (; !waiting_.empty() && running_.size() < kProbesAtOnce; waiting_.pop_front())
       if (const std::shared_ptr<Target> target = waiting_.front().lock())
-        running_.push_back({target, begin_connecting(target->address)});
+        running_.push_back({target, begin_connecting(target->route_key, target->address)});
   });
 }
 

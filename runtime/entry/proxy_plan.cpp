@@ -32,7 +32,7 @@ void change_servers(const std::string& backend, const EntryRoute& from, const En
     const auto before = old.extract(name);
     const std::string server = backend + "/" + name;
     if (before.empty())
-      steps.commands.push_back({fmt::format("add server {} {}", server, server_settings(*target)), {}, true});
+      steps.commands.push_back({fmt::format("add server {} {}", server, server_settings(to.key(), *target)), {}, true});
     if (before.empty() || before.mapped()->weight() != target->weight())
       steps.commands.push_back({fmt::format("set weight {} {}", server, target->weight()), {}});
     if (before.empty()) steps.commands.push_back({"enable server " + server, {}});

@@ -52,12 +52,24 @@ void add_vips(RuleSet& rules, const SandboxRules& wanted, Balancer balancer) {
   }
 }
 
+// The TTL tells a proxy from a client of a published port whose own network overlaps the ingress network: a proxy's
+// packets pass one router at most.
+void add_route_ports(RuleSet& rules, const SandboxRules& wanted) {
+  const json port = field("tcp", "dport");
+  rules.chains["prerouting"].push_back(rule(match(meta("iifname"), wanted.ingress_link), from_router(),
+                                            match(field("ip", "saddr"), prefix(wanted.entry_nodes)),
+                                            match(field("ip", "ttl"), kProxyTtl - 1, ">="), go_to("from_proxy")));
+  const json own = {{"addr", wanted.ingress_address.text()}, {"port", {{"^", {port, wanted.route_port_mask}}}}};
+  rules.chains["from_proxy"] = {rule(match(port, wanted.route_port_mask, "!="), json{{"dnat", own}})};
+}
+
 // What other nodes and this one send to a published port has its number still: only the task knows which port of its
 // own is behind it, for while a service is updated they may differ. A UDP or SCTP server that listens on every address
 // answers from the one by which it would reach the client: there its packets are sent, or conntrack would not know the
 // answers.
 void add_own_ports(RuleSet& rules, const SandboxRules& wanted) {
   add_base_chain(rules, "prerouting", "nat", "prerouting", -100);
+  if (!wanted.entry_nodes.none()) add_route_ports(rules, wanted);
   for (const auto& [port, own] : wanted.published) {
     const bool by_egress = port.protocol != PortConfig::TCP && !wanted.egress_address.none();
     rules.chains["prerouting"].push_back(

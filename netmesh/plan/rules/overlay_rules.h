@@ -18,13 +18,16 @@
 
 namespace skein::mesh {
 
+inline constexpr int kProxyTtl = 255;  // of the packets that the proxy of routes sends to tasks
+
 struct SandboxRules {
   std::map<Ipv4, std::vector<Backend>> vips;   // nobody serves: connections are refused
   std::string ingress_link;                    // empty: it is not on the ingress network
   Ipv4 ingress_address;                        // there
   std::map<PortKey, std::uint16_t> published;  // port -> the task's own one behind it: what is reached by that network
   Ipv4 egress_address;                         // on docker_gwbridge
-  Subnet entry_nodes;  // the proxies of routes connect from there; none: its service has no routes
+  Subnet entry_nodes;                 // the proxies of routes connect from there; none: its service has no routes
+  std::uint16_t route_port_mask = 0;  // with `entry_nodes`; see events/base/route_port.h
 };
 
 RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer);

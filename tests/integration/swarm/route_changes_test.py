@@ -1,11 +1,12 @@
 """No request of a route is lost while tasks, proxies, daemons and the leader change."""
+import http.client
 import json
 import os
 import signal
 import unittest
 
 from lab import Lab, wait_until
-from route_lab import Client, Load, create_site, proxy_pid, proxy_workers, route_labels
+from route_lab import Client, Load, create_site, in_namespace, proxy_pid, proxy_workers, route_labels
 
 
 class RouteChangesTest(unittest.TestCase):
@@ -133,6 +134,44 @@ class RouteChangesTest(unittest.TestCase):
                          [self.client.address, "https", "shop.test", "/shop"])
         (cookie,) = response.headers.get_all("Set-Cookie")
         self.assertRegex(cookie, "=%s_80;.*; Secure" % self.manager.tasks("shop")[0]["ID"])
+
+    def test_an_outdated_proxy_does_not_reach_the_next_holder_of_an_address(self):
+        manager, = self.lab.swarm(1, 0)
+        manager.docker("swarm", "update", "--dispatcher-heartbeat", "1s")
+        manager.docker("network", "rm", "ingress", typed="y\n")
+        # The gateway, two nodes and two virtual IPs leave one address for tasks.
+        manager.docker("network", "create", "--ingress", "--driver", "overlay", "--subnet", "10.200.0.0/29", "small")
+        worker, client = self.lab.host().start(), Client(self.lab.outside())
+        worker.join(manager)
+        for name, replicas in (("shop", "1"), ("admin", "0")):
+            create_site(manager, name, "--replicas", replicas, "--constraint", "node.role==manager",
+                        host=name + ".test", port=80, https="off")
+        client.wait_for(worker, "shop.test")
+        worker.kill()
+        manager.docker("service", "scale", "--detach", "shop=0", "admin=1")
+        client.wait_for(manager, "admin.test")
+        self.assertEqual(client.ask(worker, "shop.test").text,
+                         "No task accepts connections on the port of this route.\n")
+
+    def test_a_published_port_with_the_number_of_the_route_leads_elsewhere(self):
+        manager, = self.lab.swarm(1, 0)
+        create_site(manager, "shop", "--env", "PORT=8080", "--publish", "8080:9000", host="shop.test", port=8080,
+                    https="off")
+        self.assertEqual(Client(self.lab.outside()).site(manager, "shop.test")["name"], "shop")
+
+    def test_a_client_within_the_ingress_subnet_is_not_taken_for_a_proxy(self):
+        nodes, client = self.lab.swarm(1, 1), Client(self.lab.outside())
+        nodes[0].docker("network", "rm", "ingress", typed="y\n")
+        subnet = client.address.rsplit(".", 1)[0] + ".128/25"
+        nodes[0].docker("network", "create", "--ingress", "--driver", "overlay", "--subnet", subnet, "overlapping")
+        create_site(nodes[0], "shop", "--publish", "8080:80", host="shop.test", port=80, https="off")
+        for node in nodes:
+            client.wait_for(node, "shop.test")
+            connection = http.client.HTTPConnection(node.address, 8080, 30)
+            self.addCleanup(connection.close)
+            in_namespace(client.netns, connection.connect)
+            self.assertEqual(client.ask_on(connection, "shop.test").status, 200)
+            self.assertNotIn(" mesh: ", node.log())
 
     def test_the_proxy_is_restarted_and_ends_with_the_last_route(self):
         self.start(1, 1, 1)
