@@ -6,6 +6,7 @@
 #include <array>
 #include <string_view>
 
+#include "runtime/api/json/containers/container_networks_json.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/containers/oci/run_options.h"
 
@@ -150,7 +151,7 @@ bool ContainerFilters::has_port(const ContainerRecord& container) const {
   if (!container.task) return false;
   for (const PortConfig& port : container.task->endpoint().ports()) {
     const auto protocol = name_of(port.protocol());
-    if (container.running && port.publish_mode() == PortConfig::HOST &&
+    if (container.running && !is_task_without_bridge(container) && port.publish_mode() == PortConfig::HOST &&
         covers(published_, port.published_port(), protocol))
       return true;
     if (covers(exposed_, port.target_port(), protocol)) return true;

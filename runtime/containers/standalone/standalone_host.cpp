@@ -144,6 +144,9 @@ Result<void> StandaloneHost::set_networks(const ContainerTurn& container, Standa
 Result<void> StandaloneHost::rewire(const ContainerTurn& container, StandaloneSpec spec) {
   for (TaskNetwork& network : *spec.common.mutable_networks())
     if (is_network_of_swarm(network.network_id())) network.clear_addresses();  // so that the leader is asked
+  // The list is empty if no earlier network could publish them.
+  if (const Endpoint& endpoint = spec.common.endpoint(); endpoint.ports().empty())
+    *spec.common.mutable_endpoint()->mutable_ports() = endpoint.spec().ports();
   const Result<PrepareRequest> request =
       container.prepared ? networking_.attach(std::move(spec), container.id) : networking_.join(std::move(spec));
   Result<void> done = request

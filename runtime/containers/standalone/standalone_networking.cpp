@@ -46,11 +46,18 @@ void drop_repeated_networks(AssignedTask& task) {
 bool has_its_addresses(const AttachedContainer& container, const NetworkState* state) {
   if (std::ranges::any_of(container.networks(), [](const auto& one) { return one.addresses().empty(); })) return false;
   if (state == nullptr) return true;
-  const auto known = std::ranges::find(state->tasks(), container.id(), &MeshTask::id);
+  const auto known = std::ranges::lower_bound(state->tasks(), container.id(), {}, &MeshTask::id);
   const auto is_same = [](const TaskNetwork& a, const TaskNetwork& b) {
     return std::ranges::equal(a.addresses(), b.addresses());
   };
-  return known != state->tasks().end() && std::ranges::equal(known->networks(), container.networks(), is_same);
+  return known != state->tasks().end() && known->id() == container.id() &&
+         std::ranges::equal(known->networks(), container.networks(), is_same);
+}
+
+bool is_internal(const std::string& network_id, const NetworkState* state) {
+  return state != nullptr && std::ranges::any_of(state->networks(), [&](const Network& network) {
+           return network.id() == network_id && network.spec().internal();
+         });
 }
 
 }  // namespace
@@ -123,17 +130,28 @@ Result<void> StandaloneNetworking::join_node(StandaloneSpec& spec, const std::st
       if (auto chosen = choose_addresses(network, taken(network.id()), *attachment); !chosen) return chosen.refusal();
     return node_addresses(spec);
   };
-  if (Result<void> claimed = actors_.engine().claim_addresses(container_id, choose); !claimed) return claimed;
-  if (task.endpoint().ports().empty() || has_bridge(task)) return {};
-  spdlog::warn("containers: published ports are ignored, use the container's own address container={:?}", spec.name);
-  task.mutable_endpoint()->clear_ports();
-  return {};
+  return actors_.engine().claim_addresses(container_id, choose);
 }
 
-// A container that is only on macvlan, ipvlan and internal networks of the node, or on none, has no bridge for
+// A node may learn only while it attaches a container that its overlay is internal.
+Result<SandboxSeen> StandaloneNetworking::attach_sandbox(StandaloneSpec& spec, const std::string& container_id) {
+  AssignedTask& task = spec.common;
+  const auto keeps_ports = [&] { return task.endpoint().ports().empty() || has_bridge(task); };
+  if (keeps_ports()) {
+    Result<SandboxSeen> sandbox = actors_.attach(standalone_sandbox(spec, container_id));
+    if (keeps_ports()) return sandbox;
+  }
+  spdlog::warn("containers: published ports are ignored, use the container's own address container={:?}", spec.name);
+  task.mutable_endpoint()->clear_ports();
+  return actors_.attach(standalone_sandbox(spec, container_id));
+}
+
+// A container that is only on macvlan, ipvlan and internal networks, or on none, has no bridge for
 // published ports, as with Docker.
 bool StandaloneNetworking::has_bridge(const AssignedTask& task) const {
   return std::any_of(task.networks().begin(), task.networks().end(), [&](const TaskNetwork& each) {
+    if (is_network_of_swarm(each.network_id()) && is_internal(each.network_id(), actors_.swarm_networks().get()))
+      return false;
     const auto network = networks_.find(each.network_id());
     return each.network_id() != kNoNetwork && (!network || (mesh::is_bridge(*network) && !network->spec().internal()));
   });
@@ -181,7 +199,7 @@ Result<PrepareRequest> StandaloneNetworking::attach(StandaloneSpec spec, const s
   if (has_sandbox(spec)) {
     if (Result<void> joined = join_swarm(spec, attached_container(spec)); !joined) return joined.refusal();
     if (Result<void> joined = join_node(spec, container_id); !joined) return joined.refusal();
-    const Result<SandboxSeen> sandbox = actors_.attach(standalone_sandbox(spec, container_id));
+    const Result<SandboxSeen> sandbox = attach_sandbox(spec, container_id);
     if (!sandbox) return sandbox.refusal();
     if (!sandbox->refused.empty()) return Refusal{Errc::fault, sandbox->refused};
     if (static_cast<int>(sandbox->host_ports.size()) != task.endpoint().ports_size()) {

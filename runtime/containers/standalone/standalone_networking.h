@@ -40,6 +40,7 @@ class StandaloneNetworking {
  private:
   Result<void> join_swarm(StandaloneSpec& spec, const AttachedContainer& wanted);
   Result<void> join_node(StandaloneSpec& spec, const std::string& container_id);
+  Result<SandboxSeen> attach_sandbox(StandaloneSpec& spec, const std::string& container_id);
   bool has_bridge(const AssignedTask& task) const;
   Result<PrepareRequest> share(StandaloneSpec spec, const std::string& owner) const;
 

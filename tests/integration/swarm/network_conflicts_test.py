@@ -87,19 +87,25 @@ class NetworkConflictsTest(unittest.TestCase):
         closed = self.start("closed", self.worker, "--network", "over", "-p", "mode=host,published=8000,target=80")
         self.assertEqual(self.worker.docker("port", host_name_of(closed)), "")
         self.assertNotIn("8000->", self.worker.docker("ps"))
+        self.assertEqual(self.worker.docker("ps", "-q", "--filter", "publish=8000"), "")
         task = self.start("open", self.worker, "--network", "over", "-p", "mode=host,published=8001,target=80", "-p",
                           "8002:80")
         self.assertIn("8001->", self.worker.docker("ps"))
         self.wait_for(self.worker, 8001, task)
 
-    def test_a_container_on_an_internal_bridge_starts_without_its_ports(self):
+    def test_a_container_has_no_ports_while_all_its_networks_are_internal(self):
         self.worker.docker("network", "create", "--internal", "closed")
-        self.worker.docker("run", "-d", "--name", "plain", "--hostname", "plain", "--network", "closed", "-p",
-                           "8000:80", IMAGE)
-        self.assertEqual(self.worker.docker("port", "plain"), "")
-        self.worker.docker("network", "connect", "bridge", "plain")
-        self.worker.docker("restart", "plain")
-        wait_until(lambda: self.answer(self.worker, 8000) == "plain", "the port is published")
+        self.create_overlay("--internal", "--attachable")
+        for network in ("closed", "over"):
+            self.worker.docker("run", "-d", "--name", "plain", "--hostname", "plain", "--network", network, "-p",
+                               "8000:80", IMAGE)
+            self.assertEqual(self.worker.docker("port", "plain"), "")
+            for command in (("network", "connect", "bridge"), ("restart",)):
+                self.worker.docker(*command, "plain")
+                wait_until(lambda: self.answer(self.worker, 8000) == "plain", "the port is published")
+            self.worker.docker("network", "disconnect", "bridge", "plain")
+            self.assertEqual(self.worker.docker("port", "plain"), "")
+            self.worker.docker("rm", "-f", "plain")
 
 
 if __name__ == "__main__":

@@ -27,13 +27,6 @@ std::vector<std::string> published_on(const PortConfig& port) {
                                              : std::vector<std::string>{"0.0.0.0", "::"};
 }
 
-// For example, a task whose overlays are all internal. No port of the node leads to it.
-bool is_task_without_bridge(const ContainerRecord& container) {
-  return !is_standalone(container) && container.address.empty() &&
-         std::ranges::any_of(container.task->networks(),
-                             [](const TaskNetwork& each) { return is_network_of_swarm(each.network_id()); });
-}
-
 Json host_ports(const ContainerRecord& container) {
   Json out = Json::array();
   if (!container.task || !container.running || is_task_without_bridge(container)) return out;
@@ -155,6 +148,12 @@ Json port_map(const ContainerRecord& container) {
 }
 
 }  // namespace
+
+bool is_task_without_bridge(const ContainerRecord& container) {
+  return !is_standalone(container) && container.address.empty() &&
+         std::ranges::any_of(container.task->networks(),
+                             [](const TaskNetwork& each) { return is_network_of_swarm(each.network_id()); });
+}
 
 std::string endpoint_id(const std::string& container_id, const std::string& network_id) {
   return images::hex_of(images::sha256_of(container_id + "/" + network_id));

@@ -23,6 +23,8 @@ Json container_networks(const ContainerRecord& container, const NetworkNames& na
 Json network_settings(const ContainerRecord& container, const NetworkNames& names);
 std::string endpoint_id(const std::string& container_id, const std::string& network_id);
 Json container_ports(const ContainerRecord& container);  // in `ps`
+// For example, a task whose overlays are all internal. No port of the node leads to it.
+bool is_task_without_bridge(const ContainerRecord& container);  // REQUIRES container.task
 
 // The MAC address 02:42 and the octets of an IPv4 address, with or without a prefix length. Interfaces of containers
 // have it by default. Empty: `address` is not an IPv4 address.
