@@ -50,7 +50,10 @@ std::string attached_holder(const std::string& node_id, const std::string& conta
 Result<std::vector<TaskNetwork>> attach(AddressBook& book, const NetworkUpdates& news, const std::string& node_id,
                                         const AttachedContainer& wanted) {
   if (news.is_held_elsewhere(node_id, wanted.id()))
-    return Refusal{Errc::forbidden, "container " + wanted.id() + " does not belong to this node"};
+    return Refusal{
+        Errc::forbidden,
+        "container " + wanted.id() +
+            " does not belong to this node; if the node has joined again, remove its former entry with docker node rm"};
   Result<std::vector<TaskNetwork>> named = news.attachable(wanted.networks());
   if (!named) return named;
   const std::string holder = attached_holder(node_id, wanted.id());

@@ -90,8 +90,11 @@ class AttachedClaimsTest : public testing::Test {
 };
 
 TEST_F(AttachedClaimsTest, ATasksIdGivesNeitherItsAddressNorItsTraffic) {
-  EXPECT_EQ(attach_at("greedy", container("victim")), "container victim does not belong to this node");
-  EXPECT_EQ(attach_at("honest", container("victim")), "container victim does not belong to this node") << "nor at home";
+  const std::string refused =
+      "container victim does not belong to this node; if the node has joined again, remove its former entry with "
+      "docker node rm";
+  EXPECT_EQ(attach_at("greedy", container("victim")), refused);
+  EXPECT_EQ(attach_at("honest", container("victim")), refused) << "nor at home";
   AttachedContainer logged = container("victim");
   *logged.mutable_networks(0) = on_back("10.77.0.9/24");
   say("greedy", {logged});  // a manager of an earlier release let it into the log
