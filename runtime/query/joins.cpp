@@ -25,11 +25,11 @@ std::uint64_t desired_of(const ServiceSpec& spec, std::uint64_t desired_tasks) {
   return desired_tasks;
 }
 
-std::uint64_t completed_slots(const View& view, const Service& job) {
+JobRun::Slots count_slots(const View& view, const Service& job) {
   const std::vector<TaskPtr> tasks = view.tasks_of_service(job.id());
   JobRun run{job};
   for (const TaskPtr& task : tasks) run.add(*task);
-  return run.count().completed;
+  return run.count();
 }
 
 std::string task_name_for_people(const View& view, const std::string& id) {
@@ -48,15 +48,20 @@ ServiceCounts count_tasks(const View& view, const Service& service) {
   const bool job = service::is_job(service.spec());
   ServiceCounts counts;
   std::uint64_t desired_tasks = 0;
-  bool may_count_twice = false;  // a task has completed after it was given up
+  bool has_given_up = false;  // such a task may have completed beside its successor, or have none
   for (const TaskProgress& task : view.progress_in_service(service.id())) {
     if (job && task.job_iteration != service.job_status().iteration()) continue;
     if (is_running(view, task)) ++counts.running;
     if (job && task.state == TASK_COMPLETE) ++counts.completed;
-    may_count_twice |= job && task.state == TASK_COMPLETE && task.desired != TASK_COMPLETE;
+    has_given_up |=
+        job && task.desired != TASK_COMPLETE && (task.state == TASK_COMPLETE || service.spec().has_global_job());
     if (is_desired(task)) ++desired_tasks;
   }
-  if (may_count_twice) counts.completed = completed_slots(view, service);
+  if (has_given_up) {
+    const JobRun::Slots slots = count_slots(view, service);
+    counts.completed = slots.completed;
+    desired_tasks += slots.failed;  // clients take desired plus completed for the size of a global job
+  }
   counts.desired = desired_of(service.spec(), desired_tasks);
   return counts;
 }

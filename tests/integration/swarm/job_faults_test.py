@@ -1,10 +1,11 @@
 """What a job reports, beside what its tasks have really done, when a node fails or a task is given up."""
 import os
 import pathlib
+import subprocess
 import unittest
 
 import shell_image
-from lab import Lab, wait_until
+from lab import Lab, binary, wait_until
 
 SCRIPT = "echo >>/shared/$JOB; until [ -e /shared/$JOB.end ]; do sleep 0.1; done"
 
@@ -72,9 +73,19 @@ class JobFaultsTest(unittest.TestCase):
                                       "--mount", f"type=bind,src={self.shared},dst=/shared",
                                       shell_image.NAME, "mkdir", "/shared/" + name, status=1)
             self.assertRegex(said, r"has failed: 1 of 2 tasks are not tried again; .*non-zero exit \(1\)")
+            self.assertIn("(1/2 completed)", self.manager.docker("service", "ls", "--filter", "name=" + name))
             self.manager.create("after-" + name, "--label", "skein.depends-on=" + name)
             wait_until(lambda job=name: "waits for service " + job in self.manager.docker(
                 "service", "ps", "--no-trunc", "after-" + job), "the service waits")
+
+    def test_a_global_job_without_a_node_says_why_it_waits(self):
+        command = [binary("skein"), "service", "create", "--no-resolve-image", "--name", "lone", "--mode", "global-job",
+                   "--constraint", "node.labels.chosen==yes", shell_image.NAME, "sh", "-c", "exit"]
+        environment = dict(os.environ, SKEIN_HOST=f"unix://{self.manager.exec_root}/control.sock")
+        with subprocess.Popen(["timeout", "60", *command], env=environment, stdout=subprocess.PIPE, text=True) as skein:
+            self.assertIn("job progress: 0 out of 0 complete; no available node meets its constraints\n", skein.stdout)
+            self.manager.docker("node", "update", "--label-add", "chosen=yes", self.manager.name)
+            self.assertEqual(list(skein.stdout)[-1], "job complete\n")
 
 
 if __name__ == "__main__":

@@ -33,6 +33,12 @@ bool was_rolled_back(const Service& service) {
   return service.update_status().state() == UpdateStatus::ROLLBACK_COMPLETED && !service.has_previous_spec();
 }
 
+// The leader needs a moment to create the tasks of a run.
+bool finds_no_node(const Seen& seen, WallTime now) {
+  return seen.service.spec().has_global_job() && seen.counts.desired() + seen.counts.completed() == 0 &&
+         now.ns - seen.service.updated_at_ns() > 2 * kProgressSecond;
+}
+
 std::optional<std::string> stuck(const Service& service) {
   if (const Canary& canary = service.canary(); canary.phase() == Canary::FAILED && !canary.active())
     return "service " + service.spec().name() + " was " + canary::words(canary);
@@ -90,7 +96,11 @@ ProgressLine Progress::look_at_job(const Seen& seen) {
 
 ProgressLine Progress::look(const Seen& seen, WallTime now) {
   const ServiceSpec& spec = seen.service.spec();
-  if (spec.has_replicated_job() || spec.has_global_job()) return look_at_job(seen);
+  if (spec.has_replicated_job() || spec.has_global_job()) {
+    ProgressLine line = look_at_job(seen);
+    if (!line.over && finds_no_node(seen, now)) line.text += "; no available node meets its constraints";
+    return line;
+  }
   if (auto why = stuck(seen.service)) return {*why, true, why};
   const Canary& canary = seen.service.canary();
   const auto state = seen.service.update_status().state();
