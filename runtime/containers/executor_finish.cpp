@@ -139,6 +139,7 @@ void CrunExecutor::Core::stop(const std::string& task, Done done) {
 void CrunExecutor::Core::stop_now(const std::string& task, Done done) {
   const auto container = table_.get(task);
   if (!container) return done(ContainerInfo{});
+  if (!container->start_error.empty()) erase_task_files(container->dir);  // no process will end
   if (container->phase == Phase::ended || !container->start_error.empty()) return done(container->info());
   container->stops->push_back(std::move(done));
   if (container->phase == Phase::created) {  // nothing runs in it yet that could be asked

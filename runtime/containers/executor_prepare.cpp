@@ -411,6 +411,7 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
     record.exit_code = why.find("permission denied") != std::string::npos ? 126 : 127;  // as a shell says it
     record.finished = system_time();
     container->set_phase(Phase::ended);
+    erase_task_files(container->dir);
     (void)table_.put(*container);
     signal_process(container->init, SIGKILL);
     attempt.reset();

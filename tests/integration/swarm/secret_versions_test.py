@@ -116,6 +116,23 @@ class SecretVersionsTest(unittest.TestCase):
         node.skein("secret", "purge", "--all")
         node.skein("secret", "versions", "shop_pw", status=1)
 
+    def test_a_task_that_cannot_start_keeps_no_secret(self):
+        node = self.node
+        node.docker("secret", "create", "unread", self.write("unread", "password"))
+        for name, *flags in (("failed", "--restart-condition=none"), ("stopped", "--restart-delay=1h")):
+            node.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--secret", "unread",
+                        *flags, shell_image.NAME, "/missing")
+            self.addCleanup(node.docker, "service", "rm", name)
+
+        def contents(name):
+            return sorted(each.read_text()
+                          for container in node.docker("ps", "-aq", "--no-trunc", "-f", "name=" + name).split()
+                          for each in pathlib.Path(node.data_root, "containers", container).glob("files/*"))
+        wait_until(lambda: contents("failed") == [""], lambda: contents("failed"))
+        wait_until(lambda: contents("stopped") == ["", "password"], lambda: contents("stopped"))  # the second is ready
+        node.docker("service", "update", "--detach", "--secret-rm", "unread", "stopped")
+        wait_until(lambda: contents("stopped") == ["", ""], lambda: contents("stopped"))
+
     def test_a_bad_version_is_rolled_back_and_a_good_one_is_taken(self):
         node = self.node
         node.skein(*self.deployment("auto", "p1"))
