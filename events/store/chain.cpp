@@ -5,6 +5,8 @@
 #include <google/protobuf/unknown_field_set.h>
 #include <openssl/sha.h>
 
+#include <algorithm>
+#include <array>
 #include <climits>
 
 #include "events/base/check.h"
@@ -104,7 +106,11 @@ Digest record_digest(std::string_view previous, std::string_view canonical) {
   if (has_hidden_field(canonical))
     if (Record record; record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size())))
       return sha256(previous, public_bytes(std::move(record), canonical));
-  return sha256(previous, canonical);
+  // Without SHA instructions, OpenSSL hashes two blocks at a time if it gets them in one call.
+  std::array<char, 1024> both;
+  if (previous.size() + canonical.size() > both.size()) return sha256(previous, canonical);
+  std::ranges::copy(canonical, std::ranges::copy(previous, both.begin()).out);
+  return sha256({both.data(), previous.size() + canonical.size()});
 }
 
 Result<Record> erased_form(const Record& record, LogIndex by) {
