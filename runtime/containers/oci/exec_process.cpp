@@ -114,10 +114,8 @@ Result<json> exec_process_of(json process, const ExecRequest& request, TerminalS
   const auto dir = process.value("cwd", std::string{"/"});
   if (auto fine = check_directory(dir, root); !fine) return fine.refusal();
   if (auto fine = check_program(request.argv.front(), env, dir, root); !fine) return fine.refusal();
-  if (request.privileged) {
+  if (request.privileged)
     if (auto given = give_privileges(process); !given) return given.refusal();
-    process["noNewPrivileges"] = false;
-  }
   process["args"] = request.argv;
   process["env"] = env;
   process["terminal"] = request.tty;

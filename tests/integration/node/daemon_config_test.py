@@ -82,6 +82,9 @@ class DaemonConfigTest(unittest.TestCase):
                          "NoNewPrivs:\t1", "\n1400\n", "inet 10.201.0."):
             self.assertIn(expected, out)
         self.assertNotIn("\nsh\nNoNew", out)  # the first process is an init
+        idle = node.docker("run", "-d", SHELL, "sleep", "999")
+        self.assertIn("NoNewPrivs:\t1", node.docker("exec", "--privileged", idle, "cat", "/proc/self/status"))
+        node.docker("rm", "-f", idle)
         self.assertEqual(node.docker("run", "--rm", "--ulimit", "nofile=99", SHELL, "sh", "-c", "ulimit -n"), "99")
         node.docker("network", "create", "own")
         self.assertIn("10.202.", node.docker("network", "inspect", "own", "-f", "{{(index .IPAM.Config 0).Subnet}}"))
