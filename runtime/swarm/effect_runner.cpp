@@ -49,7 +49,14 @@ plan::EffectResult EffectRunner::perform(const plan::RoleEffect& effect, Request
 Result<void> EffectRunner::back_up(const std::string& file) const {
   if (Result<void> may = plan::may_back_up(*role_.status().get()); !may) return may;
   const std::shared_ptr<JournaledLog> log = running()->log;
-  return log ? write_backup(parts_.dir(), *log, file) : plan::nothing_to_back_up();
+  if (!log) return plan::nothing_to_back_up();
+  if (Result<void> written = write_backup(parts_.dir(), *log, file); !written) return written;
+  // The copy has the same damage as the log. It stays, because a log that cannot be repaired has no better copy.
+  const std::shared_ptr<LogHeads> heads = running()->heads;
+  if (!heads || !log->check_in_place()) return {};  // the check opens the files by their names
+  const Result<VerifiedLog> verified = heads->verify(true, {});
+  if (verified || verified.refusal().code != Errc::fault) return {};
+  return Refusal{Errc::fault, "the backup is of a damaged log, so keep the earlier ones: " + verified.refusal().text};
 }
 
 // ---- the folder ----------------------------------------------------------------------------------------------------

@@ -144,6 +144,18 @@ class RestoredSwarmTest(unittest.TestCase):
         late.skein("swarm", "reconnect", new.address, status=1)
         self.assertIn("has joined after the backup", late.stderr)
 
+    def test_a_backup_of_a_damaged_log_says_so(self):
+        (one,) = self.lab.swarm()
+        one.skein("backup", os.path.join(one.home, "intact"))  # all is in the database then
+        for database, key, damage in ((b"log", 2, "damaged at record 2"), (b"payloads", None, "a payload cannot be")):
+            file = os.path.join(one.home, database.decode())
+            lmdb_file.flip_value(one.data_root + "/swarm/log/data.mdb", database, key)
+            one.skein("backup", file, status=1)
+            self.assertRegex(one.stderr, "so keep the earlier ones: .*" + damage)
+            self.assertTrue(tarfile.is_tarfile(file))
+            lmdb_file.flip_value(one.data_root + "/swarm/log/data.mdb", database, key)
+        one.skein("backup", os.path.join(one.home, "mended"))
+
     def test_a_damaged_backup_is_named(self):
         (one,) = self.lab.swarm()
         file, folder = os.path.join(one.home, "backup"), os.path.join(one.home, "unpacked")
