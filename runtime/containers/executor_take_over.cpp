@@ -1,6 +1,7 @@
 // The executor's steps that take over the containers of an earlier daemon, and rotate logs.
 #include <signal.h>
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
 
 #include <filesystem>
 #include <set>
@@ -10,6 +11,7 @@
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/logs/log_rotation.h"
+#include "runtime/containers/system_time.h"
 #include "runtime/containers/task_images.h"
 
 namespace skein {
@@ -31,6 +33,12 @@ void end_processes(const std::string& id) {
     std::this_thread::yield();
   }
   if (quiet < kQuietLooks) spdlog::error("containers: processes do not exit container={}", id);
+}
+
+WallTime last_change(const std::string& path) {
+  struct stat info = {};
+  if (::stat(path.c_str(), &info) != 0) return system_time();
+  return {info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec};
 }
 
 }  // namespace
@@ -71,6 +79,13 @@ void CrunExecutor::Core::adopt(Container container) {
   if (!record.set_aside.empty()) return table_.put_loaded(std::move(container));
   const auto attempt = attempts().begin(container_subject(record.id), "adopt");
   if (container.phase == Phase::ended) erase_task_files(container.dir);  // release 0.2 leaves them
+  if (container.phase == Phase::created && container.has_processes() &&
+      crun_.finish_interrupted_start(record.id, container.init)) {
+    container.set_phase(Phase::running);
+    record.started = last_change(container.dir + "/record.json");  // of its creation, so before all its output
+    record.restart.waiting = false;
+    (void)save_container(container);  // on a full disk, the next daemon finds the start again
+  }
   const auto layers = options_.images->layers(record.image_id);
   if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
     spdlog::warn("containers: layers not found container={} error={:?}", record.id, linked.refusal().text);

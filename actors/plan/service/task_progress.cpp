@@ -22,6 +22,11 @@ bool is_on_host_and_mesh(const AssignedTask& task) {
                                 [](const PortConfig& port) { return port.publish_mode() == PortConfig::INGRESS; });
 }
 
+// It was prepared, and has neither been started nor ended.
+bool waits_for_start(const FoundContainer& found) {
+  return !found.running && found.info.pid == 0 && !found.info.exit_code;
+}
+
 }  // namespace
 
 TaskProgress::TaskProgress(AssignedTaskPtr task, std::optional<FoundContainer> found, std::int64_t now_ns)
@@ -29,6 +34,9 @@ TaskProgress::TaskProgress(AssignedTaskPtr task, std::optional<FoundContainer> f
   if (status_.state() > TASK_RUNNING) {  // the log has its end already; only removal is left to do
     phase_ = Phase::ended;
     out_.effects.push_back(Effect::detach);
+  } else if (found && waits_for_start(*found) && status_.state() <= TASK_STARTING) {
+    note_container(found->info);
+    begin(now_ns);
   } else if (found && (found->running || status_.state() >= TASK_STARTING)) {  // the log may lag behind what runs
     adopt(*found, now_ns);
   } else if (status_.state() >= TASK_STARTING && must_stop()) {
@@ -162,6 +170,10 @@ void TaskProgress::started(const Result<ContainerInfo>& info, std::int64_t now_n
   if (phase_ != Phase::starting) return;
   if (!info) return fail(TASK_FAILED, info.refusal().text, now_ns);
   note_container(*info);
+  if (info->exit_code) {  // it has ended before this daemon began, or was killed while it was ready
+    has_ended_ = true;
+    note_exit(*info->exit_code, info->oom_killed);
+  }
   watch(*info, Health::starting, now_ns, now_ns);
   phase_ = Phase::proving;
   if (!watch_) return serve(now_ns);
@@ -236,6 +248,9 @@ void TaskProgress::fail(TaskState state, const std::string& error, std::int64_t 
 
 void TaskProgress::end(TaskState state, const char* message, const std::string& error, std::int64_t now_ns) {
   if (phase_ == Phase::running) out_.effects.push_back(Effect::unserve);  // nobody waits for the answer
+  // A container that was prepared has a monitor, a waiting first process and the task's secrets.
+  const bool is_before_start = phase_ == Phase::attaching || phase_ == Phase::preparing || phase_ == Phase::ready;
+  if (is_before_start && status_.has_container()) out_.effects.push_back(Effect::cancel);
   out_.effects.push_back(Effect::detach);  // the container stays for its logs, and needs no network
   watch_.reset();
   phase_ = Phase::ended;

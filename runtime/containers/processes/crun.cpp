@@ -13,6 +13,7 @@
 #include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -57,13 +58,27 @@ std::pair<dev_t, ino_t> program_of(pid_t pid) {
   return {info.st_dev, info.st_ino};
 }
 
-// All that `crun start` does for a container without hooks. False: nothing was done.
+// Whether a process has called execve since it was forked.
+bool has_executed(pid_t pid) {
+  constexpr unsigned kForkedWithoutExec = 0x40;  // PF_FORKNOEXEC
+  const std::string stat = read_text("/proc/" + std::to_string(pid) + "/stat");
+  std::istringstream fields{stat.substr(stat.rfind(')') + 1)};
+  std::string skipped;
+  for (int field = 3; field < 9; ++field) fields >> skipped;  // as proc(5) counts them
+  unsigned flags = 0;
+  return fields >> flags && (flags & kForkedWithoutExec) == 0;
+}
+
+// All that `crun start` does for a container without hooks. False: nothing was done. The file is removed last: without
+// it, a later daemon could not release the process.
 bool release_first_process(const std::string& state_folder) {
   const std::string path = state_folder + "/exec.fifo";
   const UniqueFd reader_is_there{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
   const UniqueFd fifo{reader_is_there ? ::open(path.c_str(), O_RDWR | O_CLOEXEC) : -1};  // cannot cause SIGPIPE
   const char word = 0;
-  return fifo && ::unlink(path.c_str()) == 0 && ::write(fifo.get(), &word, 1) == 1;
+  if (!fifo || ::write(fifo.get(), &word, 1) != 1) return false;
+  ::unlink(path.c_str());
+  return true;
 }
 
 Result<pid_t> created_pid(const std::string& answer, const CreateCommand& command) {
@@ -198,6 +213,13 @@ Result<void> Crun::start(const std::string& id, const std::string& bundle, const
   for (int look = 1; look <= kProgramLooksMax && program_of(init.pid) == runtime && init.alive(); ++look)
     std::this_thread::sleep_for(std::min(look, kProgramLookStepsMax) * kProgramLookStep);
   return {};
+}
+
+// The pipe is not opened: the waiting process would read its end.
+bool Crun::finish_interrupted_start(const std::string& id, const ProcessName& init) const {
+  const std::string fifo = folder(id) + "/exec.fifo";
+  if (has_executed(init.pid) && init.alive()) ::unlink(fifo.c_str());
+  return ::access(fifo.c_str(), F_OK) != 0 && ::access(folder(id).c_str(), F_OK) == 0;
 }
 
 Result<void> Crun::update(const std::string& id, const std::string& resources_file) const {

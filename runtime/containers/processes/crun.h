@@ -56,6 +56,8 @@ class Crun {
   Result<Created> create(const CreateCommand& command) const;
   // Returns once `init` runs the container's program, not the runtime's any more: then it gets what signals are sent.
   Result<void> start(const std::string& id, const std::string& bundle, const ProcessName& init) const;
+  // For a container that an earlier daemon has recorded as created. True: that daemon has started it, too.
+  bool finish_interrupted_start(const std::string& id, const ProcessName& init) const;
   // Other limits for a running container: a file with linux.resources.
   Result<void> update(const std::string& id, const std::string& resources_file) const;
   // Kills what is left of it and forgets it; fine if there is nothing.

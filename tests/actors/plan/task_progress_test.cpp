@@ -70,7 +70,8 @@ class ProgressScript {
       found->task = TaskId{"t1"};
       found->info = {"c1", 7};
       found->running = code == "running";
-      if (!found->running) found->exit_code = std::stoi(code);
+      if (code == "waiting") found->info.pid = 0;
+      if (!found->running && code != "waiting") found->exit_code = std::stoi(code);
     }
     auto task = task_with(desired, status);
     task->mutable_status()->set_at_ns(now_);
@@ -107,7 +108,7 @@ class ProgressScript {
     if (verb == "attached" && refused) progress_->attached(kRefusal, now_);
     if (verb == "attached" && !refused) progress_->attached(std::vector<PortConfig>{}, now_);
     if (verb == "prepared") progress_->prepared(info, now_);
-    if (verb == "started") progress_->started(info, now_);
+    if (verb == "started") progress_->started(words.has("ended") ? stopped_info(words) : info, now_);
     if (verb == "unserved") progress_->unserved(now_);
     if (verb == "stopped") progress_->stopped(refused ? info : stopped_info(words), now_);
     if (verb == "checked") progress_->checked(check_answer(words.next()), now_);

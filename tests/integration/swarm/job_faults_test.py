@@ -2,6 +2,7 @@
 import os
 import pathlib
 import subprocess
+import time
 import unittest
 
 import shell_image
@@ -20,11 +21,14 @@ class JobFaultsTest(unittest.TestCase):
         self.shared = pathlib.Path(self.manager.home, "shared")
         os.mkdir(self.shared)
 
-    def begin(self, name, *flags, mode="replicated-job"):
+    def create(self, name, *flags, mode="replicated-job"):
         self.manager.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--mode", mode,
                             "--restart-condition=none", "--label=skein.failover-after=0s", "-e", "JOB=" + name,
                             "--mount", f"type=bind,src={self.shared},dst=/shared", *flags,
                             shell_image.NAME, "sh", "-c", SCRIPT)
+
+    def begin(self, name, *flags, mode="replicated-job"):
+        self.create(name, *flags, mode=mode)
         wait_until(lambda: self.states(name) == ["Running"] and (self.shared / name).exists(), "its task runs")
 
     def states(self, name):
@@ -65,6 +69,37 @@ class JobFaultsTest(unittest.TestCase):
             self.assertEqual(self.result(name), (1, "(1/1 completed)"), name)
         self.wait_for_states("moved", "Complete", "Complete")
         self.assertEqual(self.result("moved"), (2, "(1/1 completed)"))
+
+    def test_tasks_run_once_if_the_daemon_is_killed_while_it_starts_them(self):
+        self.create("many", "--replicas=10", "--constraint=node.role==worker")
+        deadline = time.monotonic() + 60
+        while not (self.shared / "many").exists() and time.monotonic() < deadline:
+            time.sleep(0.001)
+        self.worker.kill()
+        self.worker.start()
+        self.wait_for_states("many", *["Running"] * 10)
+        self.end("many")
+        self.wait_for_states("many", *["Complete"] * 10)
+        self.assertEqual(self.result("many"), (10, "(10/10 completed)"))
+
+    def test_a_start_that_the_daemon_has_not_recorded_is_found(self):
+        for name in ("unlinked", "written"):
+            self.manager.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--restart-delay=1h",
+                                "--constraint=node.role==worker", "--mount", f"type=bind,src={self.shared},dst=/shared",
+                                shell_image.NAME, "sh", "-c", f"mkdir /shared/{name} || exec sleep 999")
+            self.wait_for_states(name, "Complete", "Ready")
+        ready = {name: self.worker.docker("ps", "-q", "--no-trunc", "-f", "status=created", "-f", "name=" + name)
+                 for name in ("unlinked", "written")}
+        self.worker.kill()
+        for name, container in ready.items():
+            fifo = pathlib.Path(self.worker.exec_root, "crun", container, "exec.fifo")
+            fifo.write_bytes(b"\0")
+            if name == "unlinked":
+                fifo.unlink()
+        self.worker.start()
+        for name, container in ready.items():
+            self.assertEqual(self.worker.docker("exec", container, "echo", "runs"), "runs")
+            self.wait_for_states(name, "Complete", "Running")
 
     def test_a_job_with_a_failed_task_has_failed(self):
         for name, *flags in (("global-job", "--restart-condition=none"),

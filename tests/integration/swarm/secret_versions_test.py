@@ -1,4 +1,5 @@
 """Versions of secrets and configs with the stock docker client; real containers read their files."""
+import functools
 import json
 import os
 import pathlib
@@ -116,22 +117,23 @@ class SecretVersionsTest(unittest.TestCase):
         node.skein("secret", "purge", "--all")
         node.skein("secret", "versions", "shop_pw", status=1)
 
-    def test_a_task_that_cannot_start_keeps_no_secret(self):
+    def test_a_task_that_never_starts_keeps_no_secret(self):
         node = self.node
         node.docker("secret", "create", "unread", self.write("unread", "password"))
-        for name, *flags in (("failed", "--restart-condition=none"), ("stopped", "--restart-delay=1h")):
+        for name, program in (("unstartable", "/missing"), ("ending", "/bin/sh")):
             node.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--secret", "unread",
-                        *flags, shell_image.NAME, "/missing")
+                        "--restart-delay=1h", shell_image.NAME, program)
             self.addCleanup(node.docker, "service", "rm", name)
 
         def contents(name):
             return sorted(each.read_text()
                           for container in node.docker("ps", "-aq", "--no-trunc", "-f", "name=" + name).split()
                           for each in pathlib.Path(node.data_root, "containers", container).glob("files/*"))
-        wait_until(lambda: contents("failed") == [""], lambda: contents("failed"))
-        wait_until(lambda: contents("stopped") == ["", "password"], lambda: contents("stopped"))  # the second is ready
-        node.docker("service", "update", "--detach", "--secret-rm", "unread", "stopped")
-        wait_until(lambda: contents("stopped") == ["", ""], lambda: contents("stopped"))
+        for name in ("unstartable", "ending"):
+            files = functools.partial(contents, name)
+            wait_until(lambda files=files: files() == ["", "password"], files)  # the second task is ready
+            node.docker("service", "update", "--detach", "--secret-rm", "unread", name)
+            wait_until(lambda files=files: files() == ["", ""], files)
 
     def test_a_bad_version_is_rolled_back_and_a_good_one_is_taken(self):
         node = self.node
