@@ -83,7 +83,7 @@ class JobFaultsTest(unittest.TestCase):
         self.assertEqual(self.result("many"), (10, "(10/10 completed)"))
 
     def test_a_start_that_the_daemon_has_not_recorded_is_found(self):
-        for name in ("unlinked", "written"):
+        for name in ("unlinked", "written", "waiting"):
             self.manager.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--restart-delay=1h",
                                 "--constraint=node.role==worker", "--mount", f"type=bind,src={self.shared},dst=/shared",
                                 shell_image.NAME, "sh", "-c", f"mkdir /shared/{name} || exec sleep 999")
@@ -100,6 +100,7 @@ class JobFaultsTest(unittest.TestCase):
         for name, container in ready.items():
             self.assertEqual(self.worker.docker("exec", container, "echo", "runs"), "runs")
             self.wait_for_states(name, "Complete", "Running")
+        self.assertEqual(self.worker.docker("ps", "-q", "-f", "name=waiting"), "")
 
     def test_a_job_with_a_failed_task_has_failed(self):
         for name, *flags in (("global-job", "--restart-condition=none"),
