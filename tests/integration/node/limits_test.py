@@ -104,7 +104,7 @@ class LimitsTest(unittest.TestCase):
         with open("/proc/%d/status" % self.node.process.pid, encoding="ascii") as file:
             return next(int(line.split()[1]) for line in file if line.startswith("RssAnon")) // 1024
 
-    def test_the_memory_of_a_burst_is_given_back(self):
+    def test_the_memory_of_a_burst_is_given_back_within_a_minute(self):
         spec = {"Name": "labelled", "Labels": {"key%d" % i: "v" * 90 for i in range(10_000)},
                 "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {"ContainerSpec": {"Image": "skein/whoami:1"}}}
         self.assertEqual(self.node.http("POST", "/v1.44/services/create", spec)[0], 201)
@@ -114,8 +114,7 @@ class LimitsTest(unittest.TestCase):
         with ThreadPoolExecutor(60) as clients:
             list(clients.map(lambda _: self.node.http("GET", "/v1.44/services", timeout=60, raw=True), range(300)))
         self.assertGreater(self.memory_mib(), before + 50, "it took some")
-        wait_until(lambda: self.memory_mib() < before + 16, lambda: "%d MiB, then %d" % (before, self.memory_mib()),
-                   120)  # up to 80 s: tools/skeind/allocator.cpp
+        wait_until(lambda: self.memory_mib() < before + 16, lambda: "%d MiB, then %d" % (before, self.memory_mib()), 60)
 
     def test_metrics_are_served_on_a_name(self):
         status, text = self.node.curl("http://localhost:9400/metrics")
