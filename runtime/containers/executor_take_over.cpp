@@ -82,7 +82,7 @@ void CrunExecutor::Core::adopt(Container container) {
   if (container.phase == Phase::created && container.has_processes() &&
       crun_.finish_interrupted_start(record.id, container.init)) {
     container.set_phase(Phase::running);
-    record.started = last_change(container.dir + "/record.json");  // of its creation, so before all its output
+    record.started = last_change(container.dir + "/record.json");  // precedes all output of this run
     record.restart.waiting = false;
     (void)save_container(container);  // on a full disk, the next daemon finds the start again
   }

@@ -48,16 +48,16 @@ ServiceCounts count_tasks(const View& view, const Service& service) {
   const bool job = service::is_job(service.spec());
   ServiceCounts counts;
   std::uint64_t desired_tasks = 0;
-  bool has_given_up = false;  // such a task may have completed beside its successor, or have none
+  bool needs_slots = false;  // a task was given up: it may have completed beside its replacement, or have none
   for (const TaskProgress& task : view.progress_in_service(service.id())) {
     if (job && task.job_iteration != service.job_status().iteration()) continue;
     if (is_running(view, task)) ++counts.running;
     if (job && task.state == TASK_COMPLETE) ++counts.completed;
-    has_given_up |=
+    needs_slots |=
         job && task.desired != TASK_COMPLETE && (task.state == TASK_COMPLETE || service.spec().has_global_job());
     if (is_desired(task)) ++desired_tasks;
   }
-  if (has_given_up) {
+  if (needs_slots) {
     const JobRun::Slots slots = count_slots(view, service);
     counts.completed = slots.completed;
     desired_tasks += slots.failed;  // clients take desired plus completed for the size of a global job

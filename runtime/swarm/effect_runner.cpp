@@ -51,7 +51,7 @@ Result<void> EffectRunner::back_up(const std::string& file) const {
   const std::shared_ptr<JournaledLog> log = running()->log;
   if (!log) return plan::nothing_to_back_up();
   if (Result<void> written = write_backup(parts_.dir(), *log, file); !written) return written;
-  // The copy has the same damage as the log. It stays, because a log that cannot be repaired has no better copy.
+  // The copy has the same damage as the log. It is kept, because the damage may be impossible to repair.
   const std::shared_ptr<LogHeads> heads = running()->heads;
   if (!heads || !log->check_in_place()) return {};  // the check opens the files by their names
   const Result<VerifiedLog> verified = heads->verify(true, {});

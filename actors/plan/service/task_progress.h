@@ -5,6 +5,7 @@
 //            -> draining (unserve) -> stopping (stop) -> shutdown  when the desired state says so
 //                                                      -> failed   when it is unhealthy
 //   preparing -> cancelling (cancel) -> shutdown  when it must stop: the prepare gives up its pull and is answered
+//   ready -> shutdown (cancel)  when it must stop: the processes of the prepared container are killed
 //   ended, for whatever reason: detached from its networks. The container stays for its logs.
 //   dismissed: whatever it is doing, it ends and is removed; then gone().
 //

@@ -52,8 +52,8 @@ void add_vips(RuleSet& rules, const SandboxRules& wanted, Balancer balancer) {
   }
 }
 
-// The TTL tells a proxy from a client of a published port whose own network overlaps the ingress network: a proxy's
-// packets pass one router at most.
+// A client of a published port can also have an address in the ingress network's subnet. The TTL distinguishes the two:
+// a proxy's packets pass one router at most.
 void add_route_ports(RuleSet& rules, const SandboxRules& wanted) {
   const json port = field("tcp", "dport");
   rules.chains["prerouting"].push_back(rule(match(meta("iifname"), wanted.ingress_link), from_router(),

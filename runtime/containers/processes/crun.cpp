@@ -215,7 +215,7 @@ Result<void> Crun::start(const std::string& id, const std::string& bundle, const
   return {};
 }
 
-// The pipe is not opened: the waiting process would read its end.
+// It does not open the FIFO, because the waiting process would get end-of-file when it is closed again.
 bool Crun::finish_interrupted_start(const std::string& id, const ProcessName& init) const {
   const std::string fifo = folder(id) + "/exec.fifo";
   if (has_executed(init.pid) && init.alive()) ::unlink(fifo.c_str());

@@ -133,7 +133,7 @@ Result<void> StandaloneNetworking::join_node(StandaloneSpec& spec, const std::st
   return actors_.engine().claim_addresses(container_id, choose);
 }
 
-// A node may learn only while it attaches a container that its overlay is internal.
+// The node may not know that an overlay is internal until the container is attached, so that is checked twice.
 Result<SandboxSeen> StandaloneNetworking::attach_sandbox(StandaloneSpec& spec, const std::string& container_id) {
   AssignedTask& task = spec.common;
   const auto keeps_ports = [&] { return task.endpoint().ports().empty() || has_bridge(task); };
