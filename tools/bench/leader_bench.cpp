@@ -1,6 +1,6 @@
 // What a leader holds: a log with a million settled tasks (1,000 services, 100 nodes) is folded and led. Counters:
 // bytes of memory a task, everything in (View, services, nodes, scheduler, reaper), and the rate of folding and
-// starting. Simulated nodes: nobody runs these tasks.
+// starting. Simulated nodes: nobody runs these tasks. `networks`: each service has this many overlays of its own.
 #include <benchmark/benchmark.h>
 #include <fmt/format.h>
 
@@ -57,9 +57,28 @@ void found(Writer& writer) {
   writer.write(std::move(events));
 }
 
-void run_service(Writer& writer, int number, int tasks) {
+// Each network has a /20.
+std::string address_on(int network, int host) {
+  return fmt::format("10.{}.{}.{}/20", network / 16, network % 16 * 16 + host / 256, host % 256);
+}
+
+void create_network(Writer& writer, int number) {
+  Event event = event_for(id_of('o', number));
+  NetworkCreated& created = *event.mutable_network_created();
+  created.mutable_spec()->set_name(fmt::format("network{}", number));
+  created.mutable_spec()->set_driver("overlay");
+  created.add_ipam()->set_subnet(address_on(number, 0));
+  created.set_vni(static_cast<std::uint32_t>(4096 + number));
+  writer.write({event});
+}
+
+void run_service(Writer& writer, int number, int tasks, int networks) {
   std::vector<Event> events{event_for(id_of('s', number))};
   ServiceSpec& spec = *events[0].mutable_service_created()->mutable_spec();
+  for (int n = number * networks; n < (number + 1) * networks; ++n) {
+    create_network(writer, n);
+    spec.mutable_task()->add_networks()->set_target(id_of('o', n));
+  }
   spec.set_name(fmt::format("service{}", number));
   spec.mutable_task()->mutable_container()->set_image("skein/whoami:1");
   spec.mutable_replicated()->set_replicas(static_cast<std::uint64_t>(tasks));
@@ -73,6 +92,11 @@ void run_service(Writer& writer, int number, int tasks) {
     created.set_state(TASK_PENDING);
     events.push_back(event_for(id));
     events.back().mutable_task_assigned()->set_node_id(id_of('n', t % kNodes));
+    for (int n = number * networks; n < (number + 1) * networks; ++n) {
+      TaskNetwork& network = *events.back().mutable_task_assigned()->add_networks();
+      network.set_network_id(id_of('o', n));
+      network.add_addresses(address_on(n, t + 2));
+    }
     events.push_back(event_for(id));
     TaskStatus& status = *events.back().mutable_task_observed()->mutable_status();
     status.set_state(TASK_RUNNING);
@@ -96,7 +120,7 @@ void LeadSettledTasks(benchmark::State& state) {
       return opened;
     }()});
     found(writer);
-    for (int s = 0; s < kServices; ++s) run_service(writer, s, tasks / kServices);
+    for (int s = 0; s < kServices; ++s) run_service(writer, s, tasks / kServices, static_cast<int>(state.range(1)));
     const std::size_t before = memory_in_use();
     state.ResumeTiming();
     IdleNode node{*log};
@@ -110,7 +134,12 @@ void LeadSettledTasks(benchmark::State& state) {
   }
   state.SetItemsProcessed(state.iterations() * tasks * 3);
 }
-BENCHMARK(LeadSettledTasks)->Arg(100'000)->Arg(1'000'000)->Iterations(1)->UseRealTime()->Unit(benchmark::kMillisecond);
+BENCHMARK(LeadSettledTasks)
+    ->ArgNames({"tasks", "networks"})
+    ->ArgsProduct({{100'000, 1'000'000}, {0, 1, 2}})
+    ->Iterations(1)
+    ->UseRealTime()
+    ->Unit(benchmark::kMillisecond);
 
 }  // namespace
 }  // namespace skein

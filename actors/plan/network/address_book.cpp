@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstring>
 
 #include "events/base/check.h"
 #include "events/domain/network.h"
@@ -12,24 +13,60 @@ namespace {
 
 bool is_v4(const std::string& cidr) { return cidr.find(':') == std::string::npos; }
 
+struct [[gnu::packed]] PackedHead {
+  std::uint32_t network;
+  bool logged;
+  std::uint8_t size;  // of the address
+};
+
 }  // namespace
 
 void AddressBook::network_is(const Network& network) {
-  if (network.spec().driver() != network::kOverlay || pools_.contains(network.id())) return;
-  names_[network.id()] = network.spec().name();
-  Pools& pools = pools_[network.id()];
-  for (const IpamConfig& ipam : network.ipam()) pools.emplace_back(ipam);
+  if (network.spec().driver() != network::kOverlay || knows(network.id())) return;
+  Overlay& added = networks_[network.id()] = {++networks_added_, network.spec().name(), {}};
+  for (const IpamConfig& ipam : network.ipam()) added.pools.emplace_back(ipam);
+  network_ids_[added.number] = network.id();
 }
 
 void AddressBook::network_gone(const std::string& id) {
-  pools_.erase(id);
-  names_.erase(id);
+  const auto network = networks_.find(id);
+  if (network == networks_.end()) return;
+  network_ids_.erase(network->second.number);
+  networks_.erase(network);
+}
+
+std::vector<AddressBook::Held> AddressBook::held_by(const std::string& holder) const {
+  std::vector<Held> held;
+  const auto packed = holders_.find(holder);
+  if (packed == holders_.end()) return held;
+  for (std::string_view rest = packed->second; !rest.empty();) {
+    PackedHead head{};
+    std::memcpy(&head, rest.data(), sizeof head);
+    if (const auto id = network_ids_.find(std::uint32_t{head.network}); id != network_ids_.end())
+      held.push_back({{id->second, std::string{rest.substr(sizeof head, head.size)}}, head.logged});
+    rest.remove_prefix(sizeof head + head.size);
+  }
+  return held;
+}
+
+void AddressBook::set_held(const std::string& holder, const std::vector<Held>& held) {
+  std::string packed;
+  for (const Held& one : held) {
+    const auto network = networks_.find(one.address.network_id);
+    if (network == networks_.end()) continue;
+    const PackedHead head{network->second.number, one.logged, static_cast<std::uint8_t>(one.address.cidr.size())};
+    packed.append(reinterpret_cast<const char*>(&head), sizeof head).append(one.address.cidr, 0, head.size);
+  }
+  if (packed.empty())
+    holders_.erase(InlineId{holder});
+  else
+    holders_.insert_or_assign(InlineId{holder}, PackedHeld{packed});
 }
 
 bool AddressBook::fits(const std::string& network_id, const std::string& cidr) const {
-  const auto pools = pools_.find(network_id);
-  return pools != pools_.end() && std::any_of(pools->second.begin(), pools->second.end(),
-                                              [&](const AddressPool& pool) { return pool.could_give(cidr); });
+  const auto network = networks_.find(network_id);
+  return network != networks_.end() &&
+         std::ranges::any_of(network->second.pools, [&](const AddressPool& pool) { return pool.could_give(cidr); });
 }
 
 Result<void> AddressBook::give_one(const std::string& network_id, bool v4, std::vector<Held>& held, Addresses& out) {
@@ -41,7 +78,7 @@ Result<void> AddressBook::give_one(const std::string& network_id, bool v4, std::
     return {};
   }
   bool has_family = false;
-  for (AddressPool& pool : pools_.at(network_id)) {
+  for (AddressPool& pool : networks_.at(network_id).pools) {
     if (pool.is_v4() != v4) continue;
     has_family = true;
     if (auto cidr = pool.give()) {
@@ -52,39 +89,36 @@ Result<void> AddressBook::give_one(const std::string& network_id, bool v4, std::
   }
   if (!has_family) return {};
   return Refusal{Errc::exhausted, fmt::format("no available {} addresses on network {}: its subnet is full",
-                                              v4 ? "IPv4" : "IPv6", names_.at(network_id))};
+                                              v4 ? "IPv4" : "IPv6", networks_.at(network_id).name)};
 }
 
 Result<AddressBook::Addresses> AddressBook::give(const std::string& holder, const std::vector<std::string>& networks,
                                                  bool v6) {
   Addresses out;
-  std::vector<Held>& held = holders_[holder];
+  std::vector<Held> held = held_by(holder);
   const std::size_t before = held.size();
   for (const std::string& network : networks) {
     Result<void> given = give_one(network, true, held, out);
     if (given && v6) given = give_one(network, false, held, out);
     if (given) continue;
     for (std::size_t i = before; i < held.size(); ++i) let_go(held[i].address);
-    held.resize(before);
-    if (held.empty()) holders_.erase(holder);
     return given.refusal();
   }
-  if (held.empty()) holders_.erase(holder);
+  set_held(holder, held);
   return out;
 }
 
 void AddressBook::put_back(const std::string& holder) {
-  const auto at = holders_.find(holder);
-  if (at == holders_.end()) return;
-  std::erase_if(at->second, [&](const Held& held) {
-    if (!held.logged) let_go(held.address);
-    return !held.logged;
+  std::vector<Held> held = held_by(holder);
+  std::erase_if(held, [&](const Held& one) {
+    if (!one.logged) let_go(one.address);
+    return !one.logged;
   });
-  if (at->second.empty()) holders_.erase(at);
+  set_held(holder, held);
 }
 
 std::pair<AddressPool*, std::string> AddressBook::place_of(const std::string& network_id, const std::string& address) {
-  for (AddressPool& pool : pools_.at(network_id))
+  for (AddressPool& pool : networks_.at(network_id).pools)
     if (auto cidr = pool.as_given(address)) return {&pool, *std::move(cidr)};
   return {};
 }
@@ -94,13 +128,11 @@ Result<void> AddressBook::choose(const std::string& holder, const std::string& n
   if (pool == nullptr)
     return Refusal{Errc::invalid, "no configured subnet or ip-range contain the IP address " + address};
   const Address chosen{network_id, cidr};
-  const auto held = holders_.find(holder);
-  if (held != holders_.end() &&
-      std::any_of(held->second.begin(), held->second.end(), [&](const Held& one) { return one.address == chosen; }))
-    return {};
+  std::vector<Held> held = held_by(holder);
+  if (std::ranges::find(held, chosen, &Held::address) != held.end()) return {};
   if (!pool->claim(cidr)) return Refusal{Errc::forbidden, "Address already in use"};
-  std::vector<Held>& now = holders_[holder];
-  now.insert(now.begin(), {chosen, false});  // before one that it may have had there: give() takes the first
+  held.insert(held.begin(), {chosen, false});  // before one that it may have had there: give() takes the first
+  set_held(holder, held);
   return {};
 }
 
@@ -113,7 +145,7 @@ bool AddressBook::is_quarantined(const std::string& network_id, const std::strin
 void AddressBook::holds(const std::string& holder, const Addresses& addresses, std::uint64_t index,
                         std::int64_t now_ns) {
   if (addresses.empty() && !holders_.contains(holder)) return;
-  std::vector<Held>& held = holders_[holder];
+  std::vector<Held> held = held_by(holder);
   std::erase_if(held, [&](const Held& one) {
     const bool stays = !one.logged || std::find(addresses.begin(), addresses.end(), one.address) != addresses.end();
     if (!stays) quarantine_.push_back({one.address, index, now_ns});
@@ -128,7 +160,7 @@ void AddressBook::holds(const std::string& holder, const Addresses& addresses, s
       held.push_back({address, true});
     }
   }
-  if (held.empty()) holders_.erase(holder);
+  set_held(holder, held);
 }
 
 void AddressBook::rests_since(const Address& address, std::uint64_t index, std::int64_t at_ns) {
@@ -137,8 +169,8 @@ void AddressBook::rests_since(const Address& address, std::uint64_t index, std::
 }
 
 void AddressBook::leave_gaps() {
-  for (auto& [id, pools] : pools_)
-    for (AddressPool& pool : pools) pool.leave_gap();
+  for (auto& [id, network] : networks_)
+    for (AddressPool& pool : network.pools) pool.leave_gap();
 }
 
 bool AddressBook::settle(std::uint64_t index, std::int64_t now_ns) {
@@ -154,15 +186,15 @@ bool AddressBook::settle(std::uint64_t index, std::int64_t now_ns) {
 }
 
 void AddressBook::take(const Address& address) {
-  const auto pools = pools_.find(address.network_id);
-  if (pools == pools_.end()) return;
-  for (AddressPool& pool : pools->second) pool.take(address.cidr);
+  const auto network = networks_.find(address.network_id);
+  if (network == networks_.end()) return;
+  for (AddressPool& pool : network->second.pools) pool.take(address.cidr);
 }
 
 void AddressBook::let_go(const Address& address) {
-  const auto pools = pools_.find(address.network_id);
-  if (pools == pools_.end()) return;
-  for (AddressPool& pool : pools->second) pool.let_go(address.cidr);
+  const auto network = networks_.find(address.network_id);
+  if (network == networks_.end()) return;
+  for (AddressPool& pool : network->second.pools) pool.let_go(address.cidr);
 }
 
 }  // namespace skein::plan

@@ -10,17 +10,17 @@
 #pragma once
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "actors/plan/network/address_pool.h"
+#include "actors/plan/network/inline_bytes.h"
 #include "events/base/id_map.h"
 #include "events/base/result.h"
 #include "events/proto/state.pb.h"
-#include "events/views/string_hash.h"
 
 namespace skein::plan {
 
@@ -36,7 +36,7 @@ class AddressBook {
   // Only overlay networks have addresses here; others are ignored.
   void network_is(const Network& network);
   void network_gone(const std::string& id);
-  bool knows(const std::string& network_id) const { return pools_.contains(network_id); }
+  bool knows(const std::string& network_id) const { return networks_.contains(network_id); }
 
   // Is `cidr` an address of that network? One with the same name may have had other subnets before.
   bool fits(const std::string& network_id, const std::string& cidr) const;
@@ -68,22 +68,31 @@ class AddressBook {
     Address address;
     bool logged = false;
   };
+  using PackedHeld = InlineBytes<24>;  // for each address, a PackedHead and the text; one of IPv4 is inline
   struct Resting {
     Address address;
     std::uint64_t index = 0;  // the record that let it go
     std::int64_t at_ns = 0;
   };
-  using Pools = std::vector<AddressPool>;
+  struct Overlay {
+    std::uint32_t number = 0;  // stands for the id in holders_
+    std::string name;
+    std::vector<AddressPool> pools;
+  };
 
+  // Addresses on networks that are unknown, or gone, are left out.
+  std::vector<Held> held_by(const std::string& holder) const;
+  void set_held(const std::string& holder, const std::vector<Held>& held);
   Result<void> give_one(const std::string& network_id, bool v4, std::vector<Held>& held, Addresses& out);
   // The pool whose subnet it lies in, and how it is written there; null: none.
   std::pair<AddressPool*, std::string> place_of(const std::string& network_id, const std::string& address);
   void take(const Address& address);
   void let_go(const Address& address);
 
-  IdMap<Pools> pools_;  // by network
-  std::map<std::string, std::string> names_;
-  StringMap<std::vector<Held>> holders_;
+  IdMap<Overlay> networks_;
+  std::unordered_map<std::uint32_t, std::string> network_ids_;  // by number; for look-up only
+  std::uint32_t networks_added_ = 0;
+  InlineIdMap<PackedHeld> holders_;
   std::deque<Resting> quarantine_;  // in the order of the log
 };
 

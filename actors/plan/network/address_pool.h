@@ -6,8 +6,9 @@
 // the quarantine of an earlier one); it is free when all let go. Source: swarm-features section 17. One owner, no
 // threads.
 #pragma once
+#include <absl/container/btree_map.h>
+
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 
@@ -31,7 +32,7 @@ class AddressPool {
   void leave_gap();                      // if any was taken: the next ones are given far behind them
 
  private:
-  using Taken = std::map<std::uint64_t, unsigned>;  // how often
+  using Taken = absl::btree_map<std::uint64_t, unsigned>;  // how often
   std::optional<std::uint64_t> offset_of(const std::string& cidr) const;
   bool is_in_range(std::uint64_t offset) const { return offset >= first_ && offset <= last_; }
   Taken& taken_beside(std::uint64_t offset) { return is_in_range(offset) ? taken_ : outside_; }

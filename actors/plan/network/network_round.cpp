@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/plan/network/network_updates.h"
-#include "events/base/check.h"
+#include "events/views/encoded_field.h"
 
 namespace skein::plan {
 
@@ -38,12 +38,11 @@ class NetworkUpdates::Round {
   static constexpr std::size_t kPiecesAhead = 8;  // in a large cluster, few pieces are in the processor's cache
   using Piece = const std::string*;
   using Pieces = std::vector<Piece>;
-  using AddGone = void (NetworkChanges::*)(const std::string&);
 
   // A network, a service or a task.
   struct Item {
-    const std::string* id = nullptr;
-    AddGone add_gone = nullptr;
+    std::string_view id;
+    int gone_field = 0;                          // of NetworkChanges
     std::span<const std::string> networks = {};  // a node on one of them gets `there`; empty: it is gone for all
     Piece there = nullptr;
     Piece gone = nullptr;    // made on first use
@@ -97,7 +96,7 @@ class NetworkUpdates::Round {
       NetworkChanges head;  // one piece, because it must be in the first part
       head.set_data_path_port(updates_.data_path_port_);
       add(lacking(updates_.ingress_id_, interest, head), true);
-      for (const auto& [id, tasks] : interest.on) add(lacking(id, interest, head), true);
+      for (const auto& [id, tasks] : interest.on) add(lacking(*id, interest, head), true);
       pieces.front() = &*heads_.insert(head.SerializeAsString()).first;
     } else {
       add(news(updates_.ingress_id_), true);
@@ -140,8 +139,9 @@ class NetworkUpdates::Round {
     if (is_on_others &&
         std::ranges::any_of(item.networks, [&](const std::string& id) { return concerns(interest, id); }))
       return item.there;
-    if (item.gone == nullptr) item.gone = encode([&](NetworkChanges& one) { (one.*item.add_gone)(*item.id); });
-    return item.gone;
+    if (item.gone != nullptr) return item.gone;
+    append_field(item.gone_field, item.id, encoded_.emplace_back());
+    return item.gone = &encoded_.back();
   }
 
   std::vector<std::string> in_parts(const Pieces& pieces) const {
@@ -215,8 +215,7 @@ class NetworkUpdates::Round {
     const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
     if (known == updates_.networks_.end()) return list->second;
     std::vector<Entry> all = entries(known->first, true, known->second.services);
-    for (const auto& [number, task] : known->second.tasks)
-      all.push_back({&task_item(*task->id, *task), !task->node->down});
+    for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->node->down});
     return list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
   }
 
@@ -232,7 +231,7 @@ class NetworkUpdates::Round {
   }
 
   Item& network_item(const std::string& id) {
-    const auto [at, is_new] = networks_.try_emplace(id, Item{&id, &NetworkChanges::add_networks_gone});
+    const auto [at, is_new] = networks_.try_emplace(id, Item{id, NetworkChanges::kNetworksGoneFieldNumber});
     const NetworkPtr& network = updates_.networks_.at(id).network;
     if (!is_new || !network) return at->second;
     at->second.networks = {&id, 1};
@@ -241,7 +240,7 @@ class NetworkUpdates::Round {
   }
 
   Item& service_item(const std::string& id) {
-    const auto [at, is_new] = services_.try_emplace(id, Item{&id, &NetworkChanges::add_services_gone});
+    const auto [at, is_new] = services_.try_emplace(id, Item{id, NetworkChanges::kServicesGoneFieldNumber});
     const auto service = is_new ? updates_.services_.find(id) : updates_.services_.end();
     if (service == updates_.services_.end()) return at->second;
     at->second.networks = service->second.networks;
@@ -250,20 +249,15 @@ class NetworkUpdates::Round {
   }
 
   Item& task_item(const std::string& id) {
-    if (const auto task = updates_.tasks_.find(id); task != updates_.tasks_.end()) return task_item(id, task->second);
-    return gone_tasks_.try_emplace(id, Item{&id, &NetworkChanges::add_tasks_gone}).first->second;
+    if (const auto task = updates_.tasks_.find(id); task != updates_.tasks_.end()) return task_item(task->second);
+    return gone_tasks_.try_emplace(id, Item{id, NetworkChanges::kTasksGoneFieldNumber}).first->second;
   }
 
-  Item& task_item(const std::string& id, const KnownTask& task) {
-    const auto [at, is_new] = tasks_.try_emplace(&task, Item{&id, &NetworkChanges::add_tasks_gone});
+  Item& task_item(const KnownTask& task) {
+    const auto [at, is_new] = tasks_.try_emplace(&task, Item{*task.id, NetworkChanges::kTasksGoneFieldNumber});
     if (!is_new || task.node->down) return at->second;
-    at->second.networks = task.group->networks;
-    at->second.there = &task.encoded;
-    if (task.is_withheld)
-      at->second.there = encode([&](NetworkChanges& one) {
-        CHECK(one.ParseFromString(task.encoded), "cannot parse an encoded task");
-        one.mutable_tasks(0)->set_serving(false);
-      });
+    at->second.networks = task.common->networks;
+    at->second.there = &encoded_.emplace_back(task.encoded());
     return at->second;
   }
 
@@ -295,9 +289,8 @@ std::vector<NetworkTelling> NetworkUpdates::take(std::size_t part_bytes) {
   new_nodes_.clear();
   for (const std::string& id : std::exchange(restless_networks_, {})) {
     KnownNetwork& network = networks_.at(id);
-    const bool removed = !network.network && network.news.network;
     network.news = {};
-    if (removed) networks_.erase(id);
+    if (!network.network && network.tasks.empty()) networks_.erase(id);
   }
   return out;
 }

@@ -1,73 +1,24 @@
 #include "actors/plan/network/network_updates.h"
 
-#include <fmt/format.h>
 #include <xxhash.h>
 
 #include <algorithm>
 
 #include "actors/plan/network/attachments.h"
 #include "events/domain/network.h"
-#include "events/domain/service.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
 
 namespace skein::plan {
 namespace {
 
-constexpr std::size_t kShortId = 12;
-constexpr std::size_t kContainerId = 64;
-
-// A node reports the id, and it becomes a name for all: nothing else may come in by that way.
-bool is_container_id(const std::string& text) {
-  return text.size() == kContainerId && text.find_first_not_of("0123456789abcdef") == std::string::npos;
-}
-
 std::string without_port(const std::string& addr) {
   const auto colon = addr.rfind(':');
   return addr.find(':') == colon ? addr.substr(0, colon) : addr;  // an IPv6 address has more than one
 }
 
-std::string name_of(const Task& task, const ServiceSpec& spec) {
-  const bool slotted = service::is_replicated(spec);
-  return fmt::format("{}.{}.{}", spec.name(), slotted ? std::to_string(task.slot()) : task.node_id(), task.id());
-}
-
-MeshTask mesh_task(const Task& task, const SpecVersion& spec) {
-  MeshTask shown;
-  shown.set_id(task.id());
-  shown.set_service_id(task.service_id());
-  shown.set_node_id(task.node_id());
-  shown.set_name(name_of(task, spec.spec()));
-  const std::string& hostname = spec.spec().task().container().hostname();
-  if (!hostname.empty()) shown.add_names(hostname);
-  const std::string& container = task.status().container_id();
-  if (is_container_id(container)) {
-    shown.add_names(container);
-    shown.add_names(container.substr(0, kShortId));
-  }
-  for (const TaskNetwork& network : task.networks())
-    if (!network.addresses().empty()) *shown.add_networks() = network;
-  shown.set_serving(task.status().state() == TASK_RUNNING && is_runnable_desired(task.desired()));
-  return shown;
-}
-
-MeshTask mesh_task(const std::string& node_id, const AttachedContainer& container) {
-  MeshTask shown;
-  shown.set_id(container.id());
-  shown.set_node_id(node_id);
-  shown.set_name(container.name());
-  for (const TaskNetwork& network : container.networks())
-    if (!network.addresses().empty()) *shown.add_networks() = network;
-  for (const TaskNetwork& network : container.networks())
-    for (const std::string& alias : network.aliases()) shown.add_names(alias);
-  shown.set_serving(true);
-  return shown;
-}
-
-std::string encoded_task(MeshTask task) {
-  NetworkChanges one;
-  *one.add_tasks() = std::move(task);
-  return one.SerializeAsString();
+bool has_addresses(const Task& task) {
+  return std::ranges::any_of(task.networks(), [](const TaskNetwork& network) { return !network.addresses().empty(); });
 }
 
 std::string encoded_service(const Service& service) {
@@ -94,39 +45,42 @@ NetworkUpdates::Names* NetworkUpdates::news_on(const std::string& network_id) {
   return &network->second.news;
 }
 
-std::shared_ptr<const NetworkUpdates::TaskGroup> NetworkUpdates::group_of(const MeshTask& task) {
-  auto group = std::make_shared<TaskGroup>();
-  group->service_id = task.service_id();
-  for (const TaskNetwork& network : task.networks()) group->networks.push_back(network.network_id());
-  const auto service = services_.find(task.service_id());
-  if (service == services_.end()) return group;
-  std::shared_ptr<const TaskGroup>& newest = service->second.group;
-  if (!newest || *newest != *group) newest = std::move(group);
+std::shared_ptr<const CommonTaskPart> NetworkUpdates::shared(CommonTaskPart common) {
+  const auto service = services_.find(common.service_id);
+  if (service == services_.end()) return std::make_shared<CommonTaskPart>(std::move(common));
+  std::shared_ptr<const CommonTaskPart>& newest = service->second.common;
+  if (!newest || *newest != common) newest = std::make_shared<CommonTaskPart>(std::move(common));
   return newest;
 }
 
 bool NetworkUpdates::is_withheld(const KnownTask& task) const {
   if (task.node->silent) return true;
-  const auto service = task.was_canary ? services_.find(task.group->service_id) : services_.end();
+  const auto service = task.was_canary ? services_.find(task.common->service_id) : services_.end();
   return service != services_.end() && service->second.withholds_canary &&
-         service->second.canary_tasks.contains(*task.id);
+         service->second.canary_tasks.contains(std::string_view{*task.id});
 }
 
 void NetworkUpdates::note_task(KnownTask& task) {
-  const std::uint64_t before = task.digest;
-  const bool is_gone = task.encoded.empty() || task.node->down;
   task.is_withheld = is_withheld(task);
-  task.digest = is_gone ? 0 : XXH3_64bits_withSeed(task.encoded.data(), task.encoded.size(), task.is_withheld ? 1 : 0);
-  for (const std::string& network_id : task.group->networks) {
-    const auto network = networks_.find(network_id);
-    if (network == networks_.end()) continue;
-    network->second.digest += task.digest - before;
-    if (network->second.news.tasks.empty()) restless_networks_.insert(network_id);
-    network->second.news.tasks.insert(*task.id);
+  if (task.node->down) return set_digest(task, 0);
+  const std::string encoded = task.encoded();
+  set_digest(task, XXH3_64bits(encoded.data(), encoded.size()));
+}
+
+void NetworkUpdates::set_digest(KnownTask& task, std::uint64_t digest) {
+  const std::uint64_t before = std::exchange(task.digest, digest);
+  const IdKey id{std::string{*task.id}};
+  for (const std::string& network_id : task.common->networks) {
+    KnownNetwork& network = networks_.find(network_id)->second;
+    network.digest += digest - before;
+    if (network.news.tasks.empty()) restless_networks_.insert(network_id);
+    network.news.tasks.insert(id);
   }
 }
 
+// Any other node gets the whole when it is told next.
 void NetworkUpdates::turn(KnownNode& node, const std::string& network_id) {
+  if (!node.hears()) return;
   node.interest.turned.insert(network_id);
   restless_nodes_.insert(*node.id);
 }
@@ -207,7 +161,7 @@ void NetworkUpdates::node_is(const Node& node) {
 
 bool NetworkUpdates::is_held_elsewhere(const std::string& node_id, const std::string& id) const {
   const auto known = tasks_.find(id);
-  return known != tasks_.end() && (*known->second.node->id != node_id || !known->second.group->service_id.empty());
+  return known != tasks_.end() && (*known->second.node->id != node_id || !known->second.common->service_id.empty());
 }
 
 // Others reach such a container as they reach a task, by its name; no service leads to it.
@@ -217,13 +171,14 @@ void NetworkUpdates::attached_are(const Node& node) {
     if (is_held_elsewhere(node.id(), container.id())) continue;
     gone.erase(container.id());
     nodes_.at(node.id()).attached.insert(container.id());
-    const MeshTask shown = mesh_task(node.id(), container);
-    std::string encoded = encoded_task(shown);
+    CommonTaskPart common = common_part(container);
+    OwnTaskPart own = own_part(container);
     const auto known = tasks_.find(container.id());
-    if (known != tasks_.end() && known->second.encoded == encoded) continue;
+    if (known != tasks_.end() && *known->second.common == common && known->second.own == own) continue;
     forget_task(container.id());  // it may be on other networks now
-    KnownTask& added = add_task(shown);
-    added.encoded = std::move(encoded);
+    KnownTask& added = add_task(container.id(), node.id(), std::move(common));
+    added.own = std::move(own);
+    added.serves = true;
     note_task(added);
   }
   for (const std::string& id : gone) forget_task(id);
@@ -305,40 +260,47 @@ void NetworkUpdates::service_gone(const std::string& id) {
 
 void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   if (!may_hold_resources(task) || !nodes_.contains(task.node_id())) return forget_task(task.id());
-  MeshTask shown = mesh_task(task, spec);
-  if (shown.networks().empty()) return;
+  if (!has_addresses(task)) return;
   auto known = tasks_.find(task.id());
-  if (known != tasks_.end() && known->second.group->service_id.empty()) {  // a container was logged by a task's id
+  if (known != tasks_.end() && known->second.common->service_id.empty()) {  // a container was logged by a task's id
     known->second.node->attached.erase(task.id());
     forget_task(task.id());
     known = tasks_.end();
   }
-  KnownTask& kept = known == tasks_.end() ? add_task(shown) : known->second;
+  KnownTask& kept =
+      known == tasks_.end() ? add_task(task.id(), task.node_id(), common_part(task, spec.spec())) : known->second;
   if (const auto service = services_.find(task.service_id()); service != services_.end())
     if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above) {
       of.canary_tasks.insert(task.id());
       kept.was_canary = true;
     }
-  std::string encoded = encoded_task(std::move(shown));
-  if (kept.encoded == encoded) return;
-  kept.encoded = std::move(encoded);
+  OwnTaskPart own = own_part(task, spec.spec());
+  const bool serves = task.status().state() == TASK_RUNNING && is_runnable_desired(task.desired());
+  if (kept.own == own && kept.serves == serves) return;
+  kept.own = std::move(own);
+  kept.serves = serves;
   note_task(kept);
 }
 
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
-// A task never moves to another node or network: it joins once, and leaves once. The caller sets `encoded`
+// A task's node, networks and spec never change: it joins once, and leaves once. The caller sets `own` and `serves`,
 // and calls note_task().
-NetworkUpdates::KnownTask& NetworkUpdates::add_task(const MeshTask& shown) {
-  KnownNode& node = nodes_.at(shown.node_id());
-  auto& [id, task] = *tasks_.try_emplace(shown.id()).first;
-  task = {{}, group_of(shown), &id, &node, ++tasks_added_};
-  node.tasks.emplace_hint(node.tasks.end(), task.number, &task);
-  if (joined_nodes_.contains(shown.node_id())) new_nodes_.insert(shown.node_id());
-  for (const std::string& network_id : task.group->networks) {
-    KnownNetwork& network = networks_[network_id];
-    network.tasks.emplace_hint(network.tasks.end(), task.number, &task);
-    if (network_id == ingress_id_ || ++node.interest.on[network_id] > 1) continue;
+NetworkUpdates::KnownTask& NetworkUpdates::add_task(const std::string& id, const std::string& node_id,
+                                                    CommonTaskPart common) {
+  KnownNode& node = nodes_.at(node_id);
+  auto& [key, task] = *tasks_.try_emplace(InlineId{id}).first;
+  const std::uint64_t number = ++tasks_added_;
+  task.common = shared(std::move(common));
+  task.id = &key;
+  task.node = &node;
+  task.number = number % (std::uint64_t{1} << kNumberBits);
+  node.tasks.emplace_hint(node.tasks.end(), number, &task);
+  if (joined_nodes_.contains(node_id)) new_nodes_.insert(node_id);
+  for (const std::string& network_id : task.common->networks) {
+    auto& [network_key, network] = *networks_.try_emplace(network_id).first;
+    network.tasks.emplace_hint(network.tasks.end(), number, &task);
+    if (network_id == ingress_id_ || ++node.interest.on[&network_key] > 1) continue;
     network.nodes.push_back(&node);
     turn(node, network_id);
   }
@@ -347,23 +309,23 @@ NetworkUpdates::KnownTask& NetworkUpdates::add_task(const MeshTask& shown) {
 
 void NetworkUpdates::leave(const KnownTask& task) {
   KnownNode& node = *task.node;
-  node.tasks.erase(task.number);
-  for (const std::string& network_id : task.group->networks) {
-    const auto network = networks_.find(network_id);
-    if (network != networks_.end()) network->second.tasks.erase(task.number);
-    const auto count = node.interest.on.find(network_id);
+  const std::uint64_t number = task.number;
+  node.tasks.erase(number);
+  for (const std::string& network_id : task.common->networks) {
+    auto& [network_key, network] = *networks_.find(network_id);
+    network.tasks.erase(number);
+    const auto count = node.interest.on.find(&network_key);
     if (count == node.interest.on.end() || --count->second > 0) continue;
     node.interest.on.erase(count);
-    if (network != networks_.end()) std::erase(network->second.nodes, &node);
+    std::erase(network.nodes, &node);
     turn(node, network_id);
   }
 }
 
-void NetworkUpdates::forget_task(const std::string& id) {
+void NetworkUpdates::forget_task(std::string_view id) {
   const auto known = tasks_.find(id);
   if (known == tasks_.end()) return;
-  known->second.encoded.clear();
-  note_task(known->second);
+  set_digest(known->second, 0);
   leave(known->second);
   tasks_.erase(known);
 }

@@ -2,12 +2,14 @@
 // network_fold.h: it is told what the log says, and says what that means for whom.
 //
 // A node takes part in the ingress network always, in an overlay while it has a task there. It knows every node, and
-// the services and tasks of its networks. Changes gather by network until they are taken. Nodes, services and tasks are
-// kept encoded (encoded_changes.h), and nodes that get the same bytes share them.
+// the services and tasks of its networks. Changes gather by network until they are taken. Nodes and services are
+// kept encoded (encoded_changes.h), tasks in parts (mesh_task_parts.h). Nodes that get the same bytes share them.
 // A node that is down is told nothing, and the whole when it is back. Its tasks are gone for all others, so that nobody
 // goes on sending to them, whatever had begun.
 // One owner, no threads.
 #pragma once
+#include <absl/container/btree_map.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -15,10 +17,13 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "actors/plan/network/held_digests.h"
+#include "actors/plan/network/inline_bytes.h"
+#include "actors/plan/network/mesh_task_parts.h"
 #include "events/base/id_map.h"
 #include "events/base/result.h"
 #include "events/proto/mesh.pb.h"
@@ -77,12 +82,13 @@ class NetworkUpdates {
  private:
   class Round;
   struct KnownTask;
-  using Tasks = std::map<std::uint64_t, KnownTask*>;  // by KnownTask::number
-  // What most tasks of a service have in common.
-  struct TaskGroup {
-    std::string service_id;  // empty: a container of one node alone
-    std::vector<std::string> networks;
-    bool operator==(const TaskGroup&) const = default;
+  using Tasks = absl::btree_map<std::uint64_t, KnownTask*>;  // by KnownTask::number
+  // Orders pointers to keys of networks_ like the ids.
+  struct NetworkOrder {
+    using is_transparent = void;
+    bool operator()(const auto& a, const auto& b) const { return IdOrder{}(id(a), id(b)); }
+    static const IdKey& id(const IdKey* key) { return *key; }
+    static const std::string& id(const std::string& text) { return text; }
   };
   struct Names {  // ids of what is new or gone
     IdSet services, tasks;
@@ -93,8 +99,9 @@ class NetworkUpdates {
   struct Interest {
     bool knows_nothing = false;
     IdMap<std::uint64_t> held;  // digests that the node has offered, by network; until its complete state is sent
-    IdMap<unsigned> on;         // overlays with tasks on it, and their number; without the ingress network
-    IdSet turned;               // overlays that it came to or left since it was told last
+    // Overlays with tasks on it, and their number; without the ingress network.
+    absl::btree_map<const IdKey*, unsigned, NetworkOrder> on;
+    IdSet turned;  // overlays that it came to or left since it was told last
   };
   struct KnownNode {
     const IdKey* id = nullptr;
@@ -108,7 +115,7 @@ class NetworkUpdates {
     bool hears() const { return listens && !down; }
   };
   struct KnownNetwork {
-    NetworkPtr network;  // null: removed
+    NetworkPtr network;  // null: removed; the entry stays as long as it has tasks
     IdSet services;
     Tasks tasks;
     std::vector<const KnownNode*> nodes;  // with a task on it, in no order
@@ -120,31 +127,35 @@ class NetworkUpdates {
     std::vector<std::string> networks;  // sorted
     std::uint64_t canary_above = 0;     // Canary.baseline_version while it is active
     bool withholds_canary = false;      // its tasks get no connections by virtual IP, name or published port
-    std::set<std::string> canary_tasks;
-    std::shared_ptr<const TaskGroup> group;  // of its newest task
+    std::set<std::string, std::less<>> canary_tasks;
+    std::shared_ptr<const CommonTaskPart> common;  // of its newest task
   };
+  static constexpr unsigned kNumberBits = 61;  // leaves room for the flags
   struct KnownTask {
-    std::string encoded;  // serving: as far as the task itself goes
-    std::shared_ptr<const TaskGroup> group;
-    const std::string* id = nullptr;
+    OwnTaskPart own;
+    std::shared_ptr<const CommonTaskPart> common;
+    const InlineId* id = nullptr;
     KnownNode* node = nullptr;
-    std::uint64_t number = 0;  // in the order in which they were added
-    std::uint64_t digest = 0;  // of what nodes are told; 0: they are told that it is gone
-    bool is_withheld = false;  // they are told that it does not serve
-    bool was_canary = false;   // else it is in no KnownService::canary_tasks
+    std::uint64_t digest = 0;                // of what nodes are told; 0: they are told that it is gone
+    std::uint64_t number : kNumberBits = 0;  // in the order in which they were added
+    bool serves : 1 = false;                 // as far as the task itself goes
+    bool is_withheld : 1 = false;            // nodes are told that it does not serve
+    bool was_canary : 1 = false;             // else it is in no KnownService::canary_tasks
+    std::string encoded() const { return encoded_task({*id, *node->id, *common, own, serves && !is_withheld}); }
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
-  std::shared_ptr<const TaskGroup> group_of(const MeshTask& task);
+  std::shared_ptr<const CommonTaskPart> shared(CommonTaskPart common);
   bool is_withheld(const KnownTask& task) const;
   void note_task(KnownTask& task);  // after each change of what nodes are to know of it
+  void set_digest(KnownTask& task, std::uint64_t digest);
   void tell_whole(KnownNode& node);
   void turn(KnownNode& node, const std::string& network_id);
   void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);
-  KnownTask& add_task(const MeshTask& shown);
+  KnownTask& add_task(const std::string& id, const std::string& node_id, CommonTaskPart common);
   void leave(const KnownTask& task);
-  void forget_task(const std::string& id);
+  void forget_task(std::string_view id);
   bool is_encrypted(const std::string& network_id) const;
 
   std::uint32_t data_path_port_ = 0;
@@ -154,7 +165,7 @@ class NetworkUpdates {
   IdMap<KnownNetwork> networks_;
   std::map<std::string, NetworkPtr> node_networks_;  // those that are not overlays: no node is told of them here
   StringMap<KnownService> services_;
-  StringMap<KnownTask> tasks_;
+  InlineIdMap<KnownTask> tasks_;
   std::uint64_t tasks_added_ = 0;
   std::set<std::string> new_nodes_;     // new, changed or gone: news for all
   std::set<std::string> joined_nodes_;  // news for all that can wait

@@ -1,0 +1,138 @@
+// An own part is the slot in decimal, if the task has one; for each network, a space and the addresses with commas between
+// them; and, if it has a container, a zero byte and the container's id in binary.
+#include "actors/plan/network/mesh_task_parts.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "events/base/text_encoding.h"
+#include "events/domain/service.h"
+#include "events/proto/mesh.pb.h"
+#include "events/views/encoded_field.h"
+
+namespace skein::plan {
+namespace {
+
+using Networks = google::protobuf::RepeatedPtrField<TaskNetwork>;
+
+constexpr std::size_t kShortId = 12;
+constexpr std::size_t kContainerId = 64;
+constexpr std::size_t kUsualBytes = 320;  // of an encoded task
+
+bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
+int value_of_digit(char c) { return c <= '9' ? c - '0' : c - 'a' + 10; }
+
+// A node reports the id, and it becomes a name for all: nothing else may come in by that way.
+bool is_container_id(const std::string& text) {
+  return text.size() == kContainerId && std::ranges::all_of(text, is_hex_digit);
+}
+
+void add_networks(const Networks& networks, CommonTaskPart& common) {
+  for (const TaskNetwork& network : networks) {
+    if (network.addresses().empty()) continue;
+    common.networks.push_back(network.network_id());
+    std::string& aliases = common.aliases.emplace_back();
+    for (const std::string& alias : network.aliases()) append_field(TaskNetwork::kAliasesFieldNumber, alias, aliases);
+  }
+}
+
+void append_addresses(const Networks& networks, std::string& own) {
+  for (const TaskNetwork& network : networks)
+    for (const std::string& address : network.addresses()) {
+      own += &address == &network.addresses(0) ? ' ' : ',';
+      own += address;
+    }
+}
+
+// Returns what is before the first `separator`, and leaves what is after it.
+std::string_view take_until(char separator, std::string_view& rest) {
+  const std::string_view taken = rest.substr(0, rest.find(separator));
+  rest.remove_prefix(std::min(rest.size(), taken.size() + 1));
+  return taken;
+}
+
+// A field whose contents `append` adds to `out`.
+template <class Append>
+void append_nested(int number, std::string& out, const Append& append) {
+  const std::size_t start = out.size();
+  append();
+  std::string head;
+  append_field_head(number, out.size() - start, head);
+  out.insert(start, head);
+}
+
+void append_fields(const MeshTaskParts& task, std::string& out) {
+  const CommonTaskPart& common = task.common;
+  std::string_view container = task.own;
+  std::string_view networks = take_until('\0', container);
+  const std::string_view slot = take_until(' ', networks);
+  append_field(MeshTask::kIdFieldNumber, task.id, out);
+  if (!common.service_id.empty()) append_field(MeshTask::kServiceIdFieldNumber, common.service_id, out);
+  append_field(MeshTask::kNodeIdFieldNumber, task.node_id, out);
+  append_nested(MeshTask::kNameFieldNumber, out, [&] {
+    out += common.name;
+    if (!common.service_id.empty())
+      out.append(".").append(slot.empty() ? task.node_id : slot).append(".").append(task.id);
+  });
+  for (const std::string& name : common.names) append_field(MeshTask::kNamesFieldNumber, name, out);
+  if (!container.empty()) {
+    const std::string id = hex(container);
+    append_field(MeshTask::kNamesFieldNumber, id, out);
+    append_field(MeshTask::kNamesFieldNumber, std::string_view{id}.substr(0, kShortId), out);
+  }
+  for (std::size_t at = 0; at < common.networks.size(); ++at)
+    append_nested(MeshTask::kNetworksFieldNumber, out, [&] {
+      append_field(TaskNetwork::kNetworkIdFieldNumber, common.networks[at], out);
+      for (std::string_view addresses = take_until(' ', networks); !addresses.empty();)
+        append_field(TaskNetwork::kAddressesFieldNumber, take_until(',', addresses), out);
+      out += common.aliases[at];
+    });
+  if (task.serving) out += {MeshTask::kServingFieldNumber << 3, 1};
+}
+
+}  // namespace
+
+CommonTaskPart common_part(const Task& task, const ServiceSpec& spec) {
+  CommonTaskPart common;
+  common.service_id = task.service_id();
+  common.name = spec.name();
+  if (const std::string& hostname = spec.task().container().hostname(); !hostname.empty()) common.names = {hostname};
+  add_networks(task.networks(), common);
+  return common;
+}
+
+CommonTaskPart common_part(const AttachedContainer& container) {
+  CommonTaskPart common;
+  common.name = container.name();
+  for (const TaskNetwork& network : container.networks())
+    common.names.insert(common.names.end(), network.aliases().begin(), network.aliases().end());
+  add_networks(container.networks(), common);
+  return common;
+}
+
+OwnTaskPart own_part(const Task& task, const ServiceSpec& spec) {
+  std::string own = service::is_replicated(spec) ? std::to_string(task.slot()) : std::string{};
+  own.reserve(sizeof(OwnTaskPart));
+  append_addresses(task.networks(), own);
+  if (const std::string& id = task.status().container_id(); is_container_id(id)) {
+    own += '\0';
+    for (std::size_t at = 0; at < id.size(); at += 2)
+      own += static_cast<char>(value_of_digit(id[at]) << 4 | value_of_digit(id[at + 1]));
+  }
+  return OwnTaskPart{own};
+}
+
+OwnTaskPart own_part(const AttachedContainer& container) {
+  std::string own;
+  append_addresses(container.networks(), own);
+  return OwnTaskPart{own};
+}
+
+std::string encoded_task(const MeshTaskParts& task) {
+  std::string out;
+  out.reserve(kUsualBytes);
+  append_nested(NetworkChanges::kTasksFieldNumber, out, [&] { append_fields(task, out); });
+  return out;
+}
+
+}  // namespace skein::plan
