@@ -9,7 +9,8 @@
 // or has ended the daemon twice, is set aside (stored_containers.h); so are, for a time, a service's spec and a pull.
 // Order in Docker's words: what is wrong with image, mounts or options refuses prepare(); what is wrong with the user
 // or the program is found there too but told by start(), as "starting container failed: ...", where Docker tells it.
-// recover() answers for exits that nobody watched; on_exit is told of those that come later. A container that has
+// recover() answers for exits that nobody watched; on_exit is told of those that come later. If it is set after
+// recover(), which must have returned, it gets those since then, some perhaps twice. A container that has
 // lost its conmon cannot be supervised: it is killed and counts as ended with 137.
 // Threads: all calls from any thread; `done` and `told` run on the executor's threads and must not block.
 // Linux 5.11 or later, root. Errors: see Executor.

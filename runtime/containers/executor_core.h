@@ -61,7 +61,7 @@ class CrunExecutor::Core {
   void gateways_are(std::string of_tasks, std::string of_own) {
     builder_.gateways_are(std::move(of_tasks), std::move(of_own));
   }
-  void on_exit(std::function<void(ContainerExit)> told) { on_exit_.set(std::move(told)); }
+  void on_exit(std::function<void(ContainerExit)> told);
   void set_image_fallback(ImageFallback fetch);
   void set_image_source(ImageSource get);
   Result<std::vector<FoundContainer>> recover();
@@ -129,6 +129,7 @@ class CrunExecutor::Core {
 
   void watch(const Container& container);
   void settle(const std::string& task, const ProcessName& monitor);  // records and reports its end
+  void report_exit(const ContainerRecord& ended);
   Container ended(Container container);
   std::shared_ptr<const TaskFailureDescribed> failure_of(const std::string& task) const;  // null: it has not failed
   static void answer_stops(const Container& container, const Result<ContainerInfo>& answer);
@@ -151,7 +152,8 @@ class CrunExecutor::Core {
                std::optional<Result<void>>&>
       image_source_;
   Published<Prepares> prepares_;
-  bool has_resumed_standalone_ = false;  // recover() is called again whenever the node's agent starts
+  bool has_resumed_standalone_ = false;     // recover() is called again whenever the node's agent starts
+  std::vector<std::string> found_running_;  // tasks, by the last recover(); until the next on_exit()
   WorkPool workers_;
   TaskPulls pulls_;
   Lanes lanes_;

@@ -79,11 +79,14 @@ void CrunExecutor::Core::settle(const std::string& task, const ProcessName& moni
         task, {record.exit_code, started ? record.finished.ns - record.started.ns : 0, record.restart.waiting});
   if (auto saved = table_.put(after); !saved)
     spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
-  if (started && !is_standalone(record))
-    on_exit_({TaskId{task}, record.exit_code, record.oom_killed, record.finished, failure_of(task)});
+  if (started && !is_standalone(record)) report_exit(record);
   if (started && !is_standalone(record) && record.set_aside.empty() && after.stops->empty())
     flush_output_and_record(after);
   answer_stops(after, after.info());
+}
+
+void CrunExecutor::Core::report_exit(const ContainerRecord& ended) {
+  on_exit_({TaskId{ended.task_id}, ended.exit_code, ended.oom_killed, ended.finished, failure_of(ended.task_id)});
 }
 
 void CrunExecutor::Core::close_output(const Container& container) {

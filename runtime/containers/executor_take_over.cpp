@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <set>
 #include <thread>
+#include <utility>
 
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
@@ -109,17 +110,27 @@ void CrunExecutor::Core::sweep_stray(const std::string& dir) {
 
 Result<std::vector<FoundContainer>> CrunExecutor::Core::recover() {
   std::vector<FoundContainer> found;
+  found_running_.clear();
   for (Container& container : table_.all()) {
     if (!is_standalone(container.record)) {
       const ContainerRecord record = container.record;
       FoundContainer& task = found.emplace_back(resume(std::move(container)));
       task.info = with_image(std::move(task.info), record, *options_.images);
+      if (task.running) found_running_.push_back(record.task_id);
     } else if (!has_resumed_standalone_) {
       resume(std::move(container));
     }
   }
   has_resumed_standalone_ = true;
   return found;
+}
+
+// settle() stores an end before it reports it, so each end is reported there or here.
+void CrunExecutor::Core::on_exit(std::function<void(ContainerExit)> told) {
+  on_exit_.set(std::move(told));
+  for (const std::string& task : std::exchange(found_running_, {}))
+    if (const auto container = table_.get(task); container && container->phase == Phase::ended)
+      report_exit(container->record);
 }
 
 FoundContainer CrunExecutor::Core::resume(Container container) {

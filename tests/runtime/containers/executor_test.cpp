@@ -291,6 +291,23 @@ TEST_F(ExecutorTest, ContainersLiveOnAndAreFoundAgain) {
   EXPECT_EQ(exits_.count(ends.id()), 0U);  // recover() has said it
 }
 
+TEST_F(ExecutorTest, AnExitBetweenRecoveringAndListeningIsReported) {
+  const auto task = script_task("sleep 1000");
+  ASSERT_TRUE(prepare(task));
+  const auto pid = start(task)->pid;
+  drop_executor();
+  open_executor();
+  ASSERT_TRUE(executor_->recover()->front().running);
+  ::kill(static_cast<pid_t>(pid), SIGKILL);
+  wait_exit(task);  // by the fixture's listener, which stands for none
+  std::vector<ContainerExit> told;
+  executor_->on_exit([&](const ContainerExit& exit) { told.push_back(exit); });
+  executor_->on_exit({});
+  ASSERT_EQ(told.size(), 1U);
+  EXPECT_EQ(told[0].task.str(), task.id());
+  EXPECT_EQ(told[0].exit_code, 137);
+}
+
 TEST_F(ExecutorTest, LostMonitorEndsTheContainer) {
   const auto task = script_task("echo ready; sleep 1000");
   const auto id = prepare(task)->container_id;
