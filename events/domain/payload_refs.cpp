@@ -68,9 +68,11 @@ std::vector<std::string> payloads_in(const Record& record) {
   return found;
 }
 
-std::vector<std::string> payloads_in(const Snapshot& snapshot) {
+std::vector<std::string> payloads_in(const Snapshot& snapshot) { return payloads_in_part(snapshot); }
+
+std::vector<std::string> payloads_in_part(const Message& part) {
   std::vector<std::string> found;
-  collect(all_paths(), snapshot, found);
+  collect(all_paths(), part, found);
   return found;
 }
 

@@ -14,6 +14,7 @@ namespace skein {
 
 // Digests, in the order of the record, none empty. A repeated one is named again.
 std::vector<std::string> payloads_in(const Record& record);
-std::vector<std::string> payloads_in(const Snapshot& snapshot);  // all that the state still needs
+std::vector<std::string> payloads_in(const Snapshot& snapshot);                    // all that the state still needs
+std::vector<std::string> payloads_in_part(const google::protobuf::Message& part);  // REQUIRES a part of a Snapshot
 
 }  // namespace skein

@@ -14,6 +14,7 @@
 #include "runtime/proof/dropped_heads.h"
 #include "runtime/proof/log_check.h"
 #include "runtime/proof/log_repair.h"
+#include "runtime/proof/needed_payloads.h"
 #include "runtime/proof/stopped_log.h"
 #include "runtime/wire/heads/head_client.h"
 
@@ -390,6 +391,8 @@ Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
   if (!report) return report.refusal();
   if (report->last < last)  // the remaining records were only in the journal
     if (const auto rest = verify_range(*parts_.log, {next(report->last), last}, {}); !rest) return rest.refusal();
+  if (Result<void> whole = deep ? check_needed_payloads(*parts_.log, *gateway) : Result<void>{}; !whole)
+    return whole.refusal();
   if (wait_for_tree(kTreeWait)) {
     const MutexLock lock{memory_mutex_};
     checked_ = true;

@@ -24,7 +24,7 @@ class SnapshotCheck {
   SnapshotCheck(const EventLog& log, LogMeter& meter, const ReadsPart& reads)
       : log_{log}, meter_{meter}, reads_{reads}, base_{log.base()}, folds_{base_.index == LogIndex{}} {}
 
-  Result<std::uint64_t> run(LogIndex last) {
+  Result<CheckedSnapshots> run(LogIndex last) {
     const auto snapshots = log_.snapshots();
     if (!snapshots) return snapshots.refusal();
     meter_.begin("snapshots", last.value());
@@ -34,7 +34,7 @@ class SnapshotCheck {
       if (Result<void> equal = compare(index); !equal) return equal.refusal();
     }
     if (Result<void> folded = fold_to(last); !folded) return folded.refusal();
-    return checked_;
+    return CheckedSnapshots{checked_, std::move(view_)};
   }
 
  private:
@@ -94,7 +94,7 @@ class SnapshotCheck {
 
 }  // namespace
 
-Result<std::uint64_t> check_snapshots(const EventLog& log, LogIndex last, LogMeter& meter, const ReadsPart& reads) {
+Result<CheckedSnapshots> check_snapshots(const EventLog& log, LogIndex last, LogMeter& meter, const ReadsPart& reads) {
   return SnapshotCheck{log, meter, reads}.run(last);
 }
 

@@ -8,13 +8,17 @@
 
 #include "actors/ports/log_watch.h"
 #include "events/store/event_log.h"
+#include "events/views/view.h"
 
 namespace skein {
 
 // Is called before each read, with "record" or "snapshot".
 using ReadsPart = std::function<void(const char* part, LogIndex index)>;
 
-// Returns the number of snapshots that were checked.
-Result<std::uint64_t> check_snapshots(const EventLog& log, LogIndex last, LogMeter& meter, const ReadsPart& reads);
+struct CheckedSnapshots {
+  std::uint64_t count = 0;
+  View state;  // after `last`; empty if folding could not begin
+};
+Result<CheckedSnapshots> check_snapshots(const EventLog& log, LogIndex last, LogMeter& meter, const ReadsPart& reads);
 
 }  // namespace skein

@@ -23,6 +23,17 @@ def flip_value(path, database, number):
         file.write(bytes([data[start + size // 2] ^ 0x10]))
 
 
+def flip_largest_value(path, database):
+    """Flips the byte in the middle of the largest value of `database`."""
+    with open(path, "rb") as file:
+        data = file.read()
+    tree = struct.unpack_from("<Q", data, _find(data, _main_root(data), lambda key: key == database)[0] + 40)[0]
+    keys = []
+    _find(data, tree, keys.append)
+    start, size = max((_find(data, tree, key.__eq__) for key in keys), key=lambda place: place[1])
+    flip_byte(path, start + size // 2)
+
+
 def integer_keys(path, database):
     """-> all of them, rising"""
     data = _between_commits(path)

@@ -156,6 +156,32 @@ class RestoredSwarmTest(unittest.TestCase):
             lmdb_file.flip_value(one.data_root + "/swarm/log/data.mdb", database, key)
         one.skein("backup", os.path.join(one.home, "mended"))
 
+    def test_a_lost_secret_is_named_by_a_new_manager_and_by_a_restore(self):
+        (one,) = self.lab.swarm()
+        one.docker("secret", "create", "large", "-", typed="x" * 20000)
+        one.skein("backup", os.path.join(one.home, "intact"))  # all is in the database then
+        lmdb_file.flip_largest_value(one.data_root + "/swarm/log/data.mdb", b"payloads")
+        damaged = os.path.join(one.home, "damaged")
+        one.skein("backup", damaged, status=1)
+        self.assertIn("a payload cannot be verified, of secret large;", one.stderr)
+
+        two = self.lab.host().start()
+        two.join(one, "manager")
+        wait_until(lambda: "large" in two.docker("secret", "ls", status=None), "the new manager has the records")
+        missing = "a payload is missing, of secret large;"
+        two.skein("backup", os.path.join(two.home, "backup"), status=1)
+        self.assertIn(missing, two.stderr)
+        two.stop()
+        two.skein("log", "verify", "--deep", "--data-root", two.data_root, status=1)
+        self.assertIn(missing, two.stderr)
+
+        one.docker("swarm", "leave", "--force")
+        self.assertIn("This node is restored", one.skein("restore", "--drill", damaged, status=1))
+        self.assertRegex(one.stderr, "the backup is damaged.* of secret large;")
+        one.docker("secret", "rm", "large")
+        one.skein("secret", "purge", "large", status=None)  # refused if no version was kept
+        wait_until(lambda: "snapshots are intact" in one.skein("log", "verify", "--deep", status=None), "it is erased")
+
     def test_a_damaged_backup_is_named(self):
         (one,) = self.lab.swarm()
         file, folder = os.path.join(one.home, "backup"), os.path.join(one.home, "unpacked")

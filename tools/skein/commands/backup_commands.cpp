@@ -6,6 +6,7 @@
 
 #include "events/base/text_encoding.h"
 #include "tools/skein/commands/repository_commands.h"
+#include "tools/skein/format/log_progress.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
@@ -52,7 +53,8 @@ void explain_restore(Output& out, const Json& outcome) {
          "workers.\n";
 }
 
-int restore(Session& session, const RestoreFlags& flags) {
+// `is_open` is set if the node is restored, and not locked.
+int restore(Session& session, const RestoreFlags& flags, bool& is_open) {
   const std::string kind = flags.drill ? "/drill" : flags.replace ? "/replace" : "";
   const auto outcome =
       session.engine().post("/skein/v1/restore" + kind + "?file=" + percent_encode(whole_path(flags.file)) +
@@ -60,11 +62,27 @@ int restore(Session& session, const RestoreFlags& flags) {
   if (!outcome) return session.fail(outcome.refusal());
   const auto info = session.engine().get("/info");
   if (!info) return session.fail(info.refusal());
-  if (info->at("Swarm").value("LocalNodeState", std::string{}) == "locked")
-    session.console.out << "This node is restored and locked. Unlock it with `skein swarm unlock`.\n";
-  else
+  is_open = info->at("Swarm").value("LocalNodeState", std::string{}) != "locked";
+  if (is_open)
     session.console.out << "This node is restored and is the only manager.\n";
+  else
+    session.console.out << "This node is restored and locked. Unlock it with `skein swarm unlock`.\n";
   if (outcome->is_object()) explain_restore(session.console.out, *outcome);  // release 0.2 does not say it
+  return kDone;
+}
+
+// A damaged secret does not prevent a restore, because the backup may be the only one.
+int check_restored_log(Session& session) {
+  control::VerifyRequest request;
+  request.set_deep(true);
+  const auto report = with_log_progress(
+      session.console, [&](const auto& progress) { return session.client->verify(request, progress); });
+  if (report) return kDone;
+  if (report.refusal().code == Errc::fault)
+    return session.complain("Error: the node is restored, but the backup is damaged; prefer another one: " +
+                            report.refusal().text);
+  session.console.err << printable("WARNING: the backup was not checked; type `skein log verify --deep`: {}\n",
+                                   report.refusal().text);
   return kDone;
 }
 
@@ -82,11 +100,15 @@ int run_backup_command(Session& session, const BackupFlags& flags) {
 
 int run_restore_command(Session& session, RestoreFlags flags) {
   if (flags.file.empty() && flags.from.repository.empty()) return session.misuse("a file is required, or --repository");
-  if (!flags.file.empty()) return restore(session, flags);
-  return restore_from_repository(session, flags.from, [&](const std::string& fetched) {
-    flags.file = fetched;
-    return restore(session, flags);
-  });
+  bool is_open = false;
+  const auto restore_file = [&](const std::string& file) {
+    flags.file = file;
+    return restore(session, flags, is_open);
+  };
+  const int code = flags.file.empty() ? restore_from_repository(session, flags.from, restore_file)
+                                      : restore(session, flags, is_open);
+  const int checked = is_open ? check_restored_log(session) : kDone;
+  return code != kDone ? code : checked;
 }
 
 }  // namespace
