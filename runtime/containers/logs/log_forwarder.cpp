@@ -12,6 +12,7 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kForwardPatience{5};
+constexpr int kForwardWaitsMax = 60;
 constexpr std::chrono::seconds kSavePositionEvery{1};
 constexpr std::size_t kConnectorsMax = 256;
 constexpr std::size_t kConnectsToOneCollector = 4;  // at once
@@ -34,6 +35,7 @@ struct LogForwarders::Forwarder {
   bool save_posted = false, timeout_posted = false;
   std::unique_ptr<Watcher> socket_watcher;  // it keeps the socket open while it waits
   bool awaits_room = false;
+  std::uint64_t sent_messages = 0;  // of `sender`, after its last turn
 };
 
 LogForwarders::LogForwarders(const ContainerTable& table, std::string host, Attempts& attempts)
@@ -65,7 +67,15 @@ void LogForwarders::end(const std::string& task_id) {
     return found->second;
   });
   if (!forwarder) return;
-  (void)forwarder->running.wait_for(kForwardPatience);
+  const auto sent_messages = [&] { return owner_.call([&] { return forwarder->sent_messages; }); };
+  std::uint64_t sent = sent_messages();
+  for (int waits = 1; forwarder->running.wait_for(kForwardPatience); ++waits) {
+    const std::uint64_t before = std::exchange(sent, sent_messages());
+    if (sent != before && waits < kForwardWaitsMax) continue;
+    spdlog::error("containers: a container is removed, and its last log lines were not delivered container={}",
+                  forwarder->container_id);
+    break;
+  }
   owner_.call([&] { stop(forwarder); });
 }
 
@@ -131,6 +141,7 @@ void LogForwarders::take_turn(const ForwarderPtr& forwarder) {
   forwarder->has_turn = false;
   if (!std::exchange(forwarder->is_watched, true)) folders_.add(forwarder->task_id, forwarder->sender->folder());
   const Result<Need> need = caught([&]() -> Result<Need> { return forwarder->sender->step(); });
+  forwarder->sent_messages = forwarder->sender->sent_messages();
   save_later(forwarder);
   provide(forwarder, need);
 }

@@ -28,7 +28,8 @@ class LogForwarders {
 
   // Does not block. Does nothing if the driver sends nothing, or all has been sent.
   void begin(const Container& container);
-  // Waits up to five seconds for the rest to be sent, then gives up. For a container that is about to be removed.
+  // For a container that is about to be removed: waits until the rest is sent. Gives up, with an error in the daemon's
+  // log, after five seconds in which the collector took nothing, or after five minutes.
   void end(const std::string& task_id);
   void close();
 

@@ -79,6 +79,7 @@ LogSender::Need LogSender::send_lines() {
     if (!*sent) return Need::room;
     failing_ = false;
     messages_.pop_front();
+    ++sent_messages_;
   }
   return Need::nothing;
 }

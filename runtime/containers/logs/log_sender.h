@@ -35,6 +35,7 @@ class LogSender {
   int socket() const { return wire_.fd(); }
   std::string folder() const { return cursor_->folder(); }
 
+  std::uint64_t sent_messages() const { return sent_messages_; }
   bool has_unsaved_position() const { return unsaved_; }
   void save_position();
 
@@ -48,6 +49,7 @@ class LogSender {
   const std::string position_path_;
   LinePosition position_;
   bool unsaved_ = false;
+  std::uint64_t sent_messages_ = 0;
   LineSkip skip_{{}};
   std::unique_ptr<LogCursor> cursor_;
   LogCursor::Progress progress_ = LogCursor::Progress::more;

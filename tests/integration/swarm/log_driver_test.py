@@ -8,6 +8,7 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 import unittest
 import zlib
 
@@ -35,8 +36,9 @@ def in_namespace(netns, make):
 class Receiver:
     """A server of one kind of socket that keeps what comes: datagrams whole, streams cut at `end`."""
 
-    def __init__(self, listener, end=None, tls=None):
+    def __init__(self, listener, end=None, tls=None, pause=0):
         self.listener, self.end, self.tls = listener, end, tls
+        self.pause = pause  # seconds between two reads of a stream
         self.listener.settimeout(60)
         self.messages = queue.Queue()
         self.connection = None
@@ -66,6 +68,7 @@ class Receiver:
             *whole, rest = (rest + data).split(self.end)
             for message in whole:
                 self.messages.put(message)
+            time.sleep(self.pause)
 
     def take(self, count):
         """-> the next `count`, sorted: two streams of a container have no order."""
@@ -168,6 +171,19 @@ class LogDriverTest(unittest.TestCase):
         server = self.receiver(socket.AF_UNIX, socket.SOCK_STREAM, path, end=b"\n")
         numbers = [int(server.messages.get(timeout=60).rsplit(b" ", 1)[1]) for _ in range(8000)]
         self.assertEqual(numbers, list(range(1000, 9000)))
+
+    def test_a_removal_waits_for_a_slow_server_but_not_for_one_that_is_away(self):
+        slow, away = (os.path.join(self.node.exec_root, name) for name in ("slow", "away"))
+        server = self.receiver(socket.AF_UNIX, socket.SOCK_STREAM, slow, end=b"\n", pause=0.5)
+        containers = [self.node.docker("run", "--detach", "--rm", "--log-driver", "syslog", "--log-opt",
+                                       "syslog-address=unix://" + path, shell_image.NAME, "sh", "-c",
+                                       "printf '%01000d\\n' $(seq 1000)")
+                      for path in (slow, away)]
+        numbers = [int(server.messages.get(timeout=60).rsplit(b" ", 1)[1]) for _ in range(1000)]
+        self.assertEqual(numbers, list(range(1, 1001)))
+        wait_until(lambda: not set(containers) & set(self.node.docker("ps", "-aq", "--no-trunc").split()), "removed")
+        lost = ["were not delivered container=" + container in self.node.log() for container in containers]
+        self.assertEqual(lost, [False, True])
 
     # ---- gelf ----
 
