@@ -366,12 +366,23 @@ std::vector<std::string> LocalImageStore::layers_here() const {
 }
 
 Result<void> LocalImageStore::write_archive(const std::vector<std::string>& references, ArchiveSaver saver) {
-  auto chosen = saved_images(*content_->index(), references);
+  const auto index = content_->index();
+  auto chosen = saved_images(*index, references);
   if (!chosen) return chosen.refusal();
   std::vector<std::string> ids;
-  for (const auto& [id, names] : *chosen) ids.push_back(id);
-  if (auto there = have_archives(ids, {}); !there) return there;
-  return saver.save(*chosen);
+  std::optional<Lease> lease{*content_};  // an image may be removed while it is written
+  for (const auto& [id, names] : *chosen) {
+    ids.push_back(id);
+    lease->add(id);
+    if (const auto document = index->documents.find(id); document != index->documents.end())
+      for (const std::string& chain : document->second->chains) lease->add(chain);
+  }
+  Result<void> saved = have_archives(ids, {});
+  if (saved) saved = saver.save(*chosen);
+  lease.reset();
+  const auto is_removed = [now = content_->index()](const std::string& id) { return !now->documents.contains(id); };
+  if (std::ranges::any_of(ids, is_removed)) content_->collect();
+  return saved;
 }
 
 Result<void> LocalImageStore::load_as(const std::string& reference, const std::string& id, const ByteSource& archive,

@@ -93,6 +93,25 @@ TEST_F(LayerRecordTest, SavedImagesLoadInAnEmptyStore) {
   EXPECT_THAT(store->find(id)->tags, ElementsAre("x:1", "x:2"));
 }
 
+TEST_F(LayerRecordTest, AnImageThatIsRemovedWhileItIsSavedIsSavedWhole) {
+  TarMaker below, above;
+  below.file("a", "1");
+  above.file("b", "2");
+  load(docker_archive({layer_of(below.bytes()), layer_of(above.bytes())}, {"x:1"}));
+  const std::string id = store->find("x:1")->id;
+  std::string archive;
+  ASSERT_TRUE(store->save({"x:1"}, [&](std::string_view bytes) {
+    if (archive.empty()) {
+      EXPECT_TRUE(store->remove(id, true, {}));
+    }
+    archive += bytes;
+    return true;
+  }));
+  EXPECT_TRUE(store->layers_here().empty());
+  load(archive);
+  EXPECT_EQ(store->find("x:1")->id, id);
+}
+
 TEST_F(LayerRecordTest, AnotherNodeIsSentOnlyTheLayersThatItHasNot) {
   TarMaker below, above;
   below.file("a", "content of the lower layer");
