@@ -20,8 +20,10 @@ bool endpoint_differs(const ServiceSpec& a, const ServiceSpec& b) {
 
 }  // namespace
 
+bool task_specs_differ(const TaskSpec& one, const TaskSpec& other) { return !same(essence(one), essence(other)); }
+
 bool tasks_differ(const ServiceSpec& one, const ServiceSpec& other) {
-  return endpoint_differs(one, other) || !same(essence(one.task()), essence(other.task()));
+  return endpoint_differs(one, other) || task_specs_differ(one.task(), other.task());
 }
 
 bool tasks_dirty(const SpecVersion& born_with, const Service& now) {

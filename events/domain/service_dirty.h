@@ -10,6 +10,7 @@
 
 namespace skein {
 
+bool task_specs_differ(const TaskSpec& one, const TaskSpec& other);
 bool tasks_differ(const ServiceSpec& one, const ServiceSpec& other);
 bool tasks_dirty(const SpecVersion& born_with, const Service& now);
 // Dirty, but every difference is in the task's placement.

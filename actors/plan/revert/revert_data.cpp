@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/plan/revert/revert_check.h"
+#include "events/domain/service_dirty.h"
 #include "events/domain/stamp.h"
 
 namespace skein::plan {
@@ -57,7 +58,7 @@ std::string warning_of_other_spec(const RevertState& past, const RevertState& no
   const ServicePtr present = object_named(now.services, name);
   if (std::ranges::count(mounted_in_state(past, then), volume_name, &volume::Mounted::name) == 0) {
     if (!present || present->spec_version() > snapshot.state_index() ||
-        same(present->spec().task(), then.spec().task()))
+        !task_specs_differ(present->spec().task(), then.spec().task()))
       return {};
     return fmt::format("The snapshot of volume {} may contain what service {} wrote after its update.", volume_name,
                        name);
@@ -66,7 +67,8 @@ std::string warning_of_other_spec(const RevertState& past, const RevertState& no
   if (!present)
     return fmt::format("Removing service {} took no snapshot. Without --with-data, volume {} keeps all that it wrote.",
                        name, volume_name);
-  const bool was_updated = then.has_previous_spec() && !same(then.previous_spec().task(), then.spec().task());
+  const bool was_updated =
+      then.has_previous_spec() && task_specs_differ(then.previous_spec().task(), then.spec().task());
   if (!was_updated ||
       then.spec_version() <= std::max(snapshot.state_index(), past.volumes.at(volume_name)->restored_index()))
     return {};

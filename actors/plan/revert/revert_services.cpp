@@ -8,6 +8,7 @@
 #include "events/domain/image_pins.h"
 #include "events/domain/kept_contents.h"
 #include "events/domain/service.h"
+#include "events/domain/service_dirty.h"
 #include "events/domain/spec/service_spec.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/stamp.h"
@@ -101,7 +102,7 @@ bool RevertPlanner::may_start_other_image(const ServiceSpec& present, const Serv
 void RevertPlanner::choose_image(ServiceSpec& wanted, const ServiceSpec* present) const {
   const ServiceRun then = object_named(past_.runs, wanted.name());
   const bool same_tasks =
-      present != nullptr && same(task_without_pin(wanted.task()), task_without_pin(present->task()));
+      present != nullptr && !task_specs_differ(task_without_pin(wanted.task()), task_without_pin(present->task()));
   if (same_tasks && (options_.current_images || !then.image)) return copy_pin(*present, wanted);
   if (same_tasks && then.image_ids == object_named(now_.runs, wanted.name()).image_ids &&
       (image_pins::pinned(present->task()) != nullptr || !may_start_other_image(*present, wanted, *then.image)))
@@ -181,7 +182,7 @@ void RevertPlanner::plan_service(const std::string& name) {
   if (is_same) item.add_notes("it keeps the versions of its secrets and configs");
   if (!replaced.empty()) item.add_notes("it is removed and created again, because " + replaced);
   add_service_notes(item, target);
-  if (!target.updated || !same(target.spec.task(), present.task())) add_needed_image(target);
+  if (!target.updated || task_specs_differ(target.spec.task(), present.task())) add_needed_image(target);
   targets_.emplace(name, std::move(target));
 }
 

@@ -102,6 +102,17 @@ class RevertTest(unittest.TestCase):
             self.assertIn("the chain is intact", host.skein("log", "verify", "--deep"))
             self.assertNotIn("swordfish", host.log())
 
+    def test_undoing_a_scale_keeps_the_tasks(self):
+        node = self.lab.daemon("scaled").start().swarm()
+        node.docker("stack", "deploy", "--resolve-image", "never", "-c", "-", "blog",
+                    typed="services: {web: {image: 'skein/whoami:1'}}")
+        (first,) = node.wait_running("blog_web", 1)
+        node.docker("service", "scale", "--detach", "blog_web=2")
+        both = {task["ID"] for task in node.wait_running("blog_web", 2)}
+        self.assertIn(first["ID"], both)
+        self.assertNotIn("restarts tasks", node.skein("revert", "--stack", "blog", "--yes"))
+        self.assertIn(node.wait_running("blog_web", 1)[0]["ID"], both)
+
     def test_a_deployment_is_undone_unless_something_is_in_the_way(self):
         node = self.lab.daemon("node3", ["--hostname", "node3"])
         node.flags += ["--access-rules", self.write(node, "rules.json", '{"rules": []}')]
