@@ -47,6 +47,9 @@ class RehearsalTest(unittest.TestCase):
                 self.assertIn("web: 3 tasks start, 0 stop", told)
                 self.assertEqual(self.replicas(), "1/1")
 
+    def test_the_index_is_one_of_the_real_log(self):
+        self.assertIn("Rehearsed on a copy as of index 5;", self.rehearse("--at", "5", "true"))
+
     def test_what_the_copy_cannot_answer_for_is_refused(self):
         elsewhere = "unix://%s/another.sock" % self.node.home
         self.assertIn(elsewhere + " is not part of this rehearsal",

@@ -31,9 +31,11 @@ RehearsalPicture at_rest(const Session& session, const RehearsalSocket& rehearsa
   return picture_at_rest(session.console, [&rehearsal](const auto& reader) { rehearsal.read(reader); });
 }
 
-void tell(Session& session, const RehearsalPicture& before, const RehearsalPicture& after, bool client) {
+// `copied`: the last index of the real log. The copy adds records of its own before the command begins.
+void tell(Session& session, std::uint64_t copied, const RehearsalPicture& before, const RehearsalPicture& after,
+          bool client) {
   session.console.err << printable(
-      "\nRehearsed on a copy as of index {}; {}. {} records would be logged.\n", before.index.value(),
+      "\nRehearsed on a copy as of index {}; {}. {} records would be logged.\n", copied,
       client ? "nothing was changed"
              : "docker and skein commands changed nothing, but changes by other programs are real",
       after.index.value() - before.index.value());
@@ -95,7 +97,7 @@ int rehearse(Session& session, const Plan& plan) {
   (*copy)->begin();
   const int code = wait_for(*child);
   signals.reset();
-  tell(session, before, at_rest(session, **copy), command.is_client());
+  tell(session, plan.state->index(), before, at_rest(session, **copy), command.is_client());
   warn_of(session, space->uncovered());
   return code;
 }
