@@ -58,6 +58,7 @@ void NodeActors::start_mesh(MeshParts parts) {
   MeshArgs args{parts.plane, std::move(parts.of_tasks)};
   args.on_state = [shared = shared_.get()](const auto& state) { shared->set_networks(state); };
   args.standalone = std::move(parts.of_standalone);
+  args.node_id = std::move(parts.node_id);
   args.is_in_swarm = false;
   on_own_thread([&] { shared_->mesh = spawn_mesh(shared_->system, std::move(args)); });
 }

@@ -19,6 +19,7 @@ class NodeActors {
     NetworkPlane* plane = nullptr;                                  // lives until stop_mesh() has returned
     std::vector<WantedSandbox> of_standalone = {}, of_tasks = {};   // of the containers that have processes
     std::function<std::vector<AttachedContainer>()> attached = {};  // standalone ones on networks of the swarm
+    std::string node_id = {};  // in the swarm whose networks the plane has stored; a locked manager keeps those
   };
 
   NodeActors();

@@ -52,6 +52,7 @@
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
 #include "runtime/node/root_lock.h"
+#include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_node.h"
 #include "runtime/system/http/http_fetch.h"
 #include "runtime/system/service_manager.h"
@@ -177,8 +178,10 @@ Result<void> Daemon::open_networks(const std::string& id) {
 void Daemon::start_mesh(const std::string& id) {
   const ContainerDirectory& containers = executor_->directory();
   node_plane_ = std::make_unique<NodePlane>(*plane_, *networks_);
+  const auto member = read_node_file(config_.data_root + "/swarm/node.json");  // SwarmNode reports a refusal
   actors_->start_mesh({node_plane_.get(), standalone_sandboxes(containers), task_sandboxes(containers),
-                       [&containers] { return attached_containers(containers); }});
+                       [&containers] { return attached_containers(containers); },
+                       member && *member ? (*member)->node_id : ""});
   running_mesh_ = {actors_.get(), [](NodeActors* actors) { actors->stop_mesh(); }};
   own_networks_ = std::make_unique<OwnNetworks>(id, *networks_, *node_plane_, *actors_);
 }

@@ -56,6 +56,20 @@ class LockedManagerTest(unittest.TestCase):
             manager.docker("swarm", "unlock", typed=key + "\n")
             wait_until(lambda: manager.docker("ps", "-q") not in ("", first), "another task runs")
 
+    def test_ports_and_overlay_networks_work_before_the_unlock(self):
+        with Lab() as lab:
+            manager = lab.swarm()[0]
+            manager.docker("swarm", "update", "--autolock=true")
+            manager.create("web", "--publish", "8080:80")
+            manager.wait_running("web", 1)
+            wait_until(lambda: manager.curl("127.0.0.1:8080")[0] == 0, "the port answers")
+            wait_until(lambda: os.path.getsize(manager.data_root + "/swarm/data.key") == 60, "the key is locked")
+            self.assertEqual(manager.stop(), 0)
+            manager.start()
+            manager.docker("run", "-d", "skein/whoami:1")  # the node's networks are configured for it
+            self.assertEqual(manager.docker("info", "--format", "{{.Swarm.LocalNodeState}}"), "locked")
+            self.assertEqual(manager.curl("--max-time", "10", "127.0.0.1:8080")[0], 0)
+
     def test_a_container_of_an_overlay_network_starts_while_it_is_locked_and_after_it_has_left(self):
         with Lab() as lab:
             manager = lab.swarm()[0]
