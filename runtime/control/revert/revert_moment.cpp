@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/plan/revert/revert_plan.h"
+#include "events/domain/file_versions.h"
 #include "events/domain/revert.h"
 #include "events/views/event_targets.h"
 #include "runtime/control/command_search.h"
@@ -167,9 +168,29 @@ class MomentJudge {
   const std::uint64_t last_;
 };
 
-}  // namespace
+// The newest content that a service in `scope` has got from a secret or config outside it.
+struct ContentChange {
+  std::uint64_t index = 0;  // 0: there is none
+  std::string file;         // "secret NAME"
+};
 
-Result<UndoneCommands> last_burst(Gateway& gateway, const plan::RevertScope& scope, std::uint64_t last) {
+ContentChange last_content_change(const View& view, const plan::RevertScope& scope) {
+  ContentChange last;
+  for (const ServicePtr& service : view.services()) {
+    if (!scope.has({Aggregate::service, service->spec().name()}, service->spec().labels())) continue;
+    file_versions::each_reference(service->spec(), [&](const FileReference& reference, bool secret) {
+      const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
+      const FilePtr file = secret ? view.secret(reference.id()) : view.config(reference.id());
+      if (!file || scope.has({kind, file->spec().name()}, file->spec().labels())) return;
+      const std::uint64_t index = std::max(file->versions().since_index(), file->versions().issued_index());
+      if (index > last.index && index < service->spec_version())
+        last = {index, fmt::format("{} {}", aggregate_name(kind), file->spec().name())};
+    });
+  }
+  return last;
+}
+
+Result<UndoneCommands> last_own_burst(Gateway& gateway, const plan::RevertScope& scope, std::uint64_t last) {
   const auto commands = commands_until(gateway, scope, last, std::nullopt);
   if (!commands) return commands.refusal();
   const std::vector<std::span<const plan::UserCommand>> bursts = plan::bursts_of(*commands);
@@ -181,6 +202,22 @@ Result<UndoneCommands> last_burst(Gateway& gateway, const plan::RevertScope& sco
   return Refusal{Errc::not_found,
                  fmt::format("found no change of {} in the log; check the name, or give a moment with --to",
                              scope.stack.empty() ? "service " + scope.service : "stack " + scope.stack)};
+}
+
+}  // namespace
+
+// The leader updates a service for a new content, so that change is no command in the scope.
+Result<UndoneCommands> last_burst(Gateway& gateway, const plan::RevertScope& scope, std::uint64_t last) {
+  Result<UndoneCommands> burst = last_own_burst(gateway, scope, last);
+  if (!burst) return burst;
+  ContentChange content;
+  gateway.read([&](const View& view) { content = last_content_change(view, scope); });
+  if (content.index < burst->after) return burst;
+  const Result<RecordPtr> record = gateway.record(LogIndex{content.index});
+  if (!record) return record.refusal();
+  return UndoneCommands{
+      content.index - 1, content.index,
+      fmt::format("the rollout of {}, which was changed by {}", content.file, author_text((*record)->origin()))};
 }
 
 Result<UndoneCommands> command_to_undo(Gateway& gateway, const std::string& typed, std::uint64_t last) {

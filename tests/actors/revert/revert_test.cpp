@@ -178,6 +178,24 @@ TEST_F(RevertOfShop, WithoutAMomentItUndoesTheLastDeploymentThatChangedSomething
   EXPECT_EQ(cluster.prepare(revert_to(deployed, "shoop")).refusal().code, Errc::not_found);
 }
 
+TEST_F(RevertOfShop, TheRolloutOfASecretIsTheLastChangeOfAServiceThatUsesIt) {
+  RevertRequest of_db;
+  of_db.set_service("shop_db");
+  const std::string before = cluster.specs().at("service shop_db");
+  cluster.swarm.pass(20s);
+  ok(cluster.put_file(Aggregate::secret, "shop_key", "second key"));
+  cluster.swarm.pass(20s);
+  const SpecTexts updated = cluster.specs();
+  ASSERT_NE(updated.at("service shop_db"), before);
+  EXPECT_THAT(plan_of(of_db).undoes(), HasSubstr("the rollout of secret shop_key"));
+  EXPECT_THAT(plan_of(shop).undoes(), HasSubstr("1 command"));
+  cluster.revert(of_db);
+  cluster.swarm.pass(20s);
+  EXPECT_EQ(cluster.specs().at("service shop_db"), before);
+  EXPECT_EQ(cluster.specs().at("secret shop_key"), updated.at("secret shop_key"));
+  EXPECT_THAT(plan_of(of_db).undoes(), HasSubstr("the revert"));
+}
+
 TEST_F(RevertOfShop, AChangeDuringACanaryIsADeploymentOfItsOwn) {
   Label& policy = *web.add_labels();
   policy.set_key("skein.canary");
