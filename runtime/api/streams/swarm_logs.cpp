@@ -78,6 +78,7 @@ class SwarmFollower {
     merger_.report_lost_places();
     for (auto next_check = std::chrono::steady_clock::now(); !client.gone();) {
       if (const auto now = std::chrono::steady_clock::now(); now >= next_check) {
+        if (has_manager_ended()) return client.trouble("the daemon is stopping, or this node was demoted");
         order_logs();
         next_check = now + kNodesEvery;
       }
@@ -98,6 +99,13 @@ class SwarmFollower {
     int failures = 0;       // orders in a row that have ended because the node or the leader has gone
     bool is_first = false;  // its order counts against kOrdersAhead
   };
+
+  // The manager's log stays open as long as its gateway is in use.
+  bool has_manager_ended() {
+    LogIndex index;
+    gateway_.read([&index](const View& view) { index = view.index(); });
+    return index == LogIndex{};
+  }
 
   // Orders the logs of each node that has tasks and no order, or whose last order has failed.
   void order_logs() {

@@ -192,3 +192,17 @@ class KeptOutputTest(unittest.TestCase):
         for follower in followers:
             self.assertIn("the daemon is stopping", follower.communicate(timeout=30)[1])
             self.assertEqual(follower.returncode, 1)
+
+    def test_a_follower_is_told_when_its_manager_is_demoted(self):
+        self.start()
+        one, two = self.one, self.two
+        one.docker("node", "promote", "node2")
+        self.create("near", "echo near")
+        wait_until(lambda: two.docker("service", "logs", "near", status=None), "the new manager has the line")
+        follower = subprocess.Popen(["docker", "-H", "unix://" + two.socket, "service", "logs", "-f", "near"],
+                                    stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        self.addCleanup(follower.kill)
+        self.assertIn("near", follower.stdout.readline())
+        one.docker("node", "demote", "node2")
+        self.assertIn("this node was demoted", follower.communicate(timeout=30)[1])
+        self.assertEqual(follower.returncode, 1)
