@@ -258,8 +258,7 @@ Result<void> JournaledLog::check_in_place() const {
 }
 
 Result<void> JournaledLog::copy_to(const std::string& directory) {
-  if (auto up = take_up(); !up) return up;
-  return store_->copy_to(directory);
+  return store_->copy_to(directory, [this] { return take_up(); });
 }
 
 // ---- reading: what is pending first; what has left it by then is in the store

@@ -335,13 +335,14 @@ Result<void> LmdbLog::erase_payload(const std::string& digest) {
 }
 
 // The keys are copied after the records: with no slot given up meanwhile, every payload in the copy finds its own.
-Result<void> LmdbLog::copy_to(const std::string& directory) {
+Result<void> LmdbLog::copy_to(const std::string& directory, const std::function<Result<void>()>& complete) {
   {
     const std::lock_guard writing{writing_};
     if (spared_) return Refusal{Errc::conflict, "the event log is being copied already"};
     spared_.emplace();
   }
-  Result<void> copied = env_->copy_to(directory);
+  Result<void> copied = complete ? complete() : Result<void>{};
+  if (copied) copied = env_->copy_to(directory);
   if (copied) copied = forget_journal(directory);
   if (copied) {
     const auto keys = read_whole_file(env_->directory() + "/payload.keys");

@@ -12,6 +12,7 @@
 // Threads: as EventLog; save_snapshot, drop_snapshot, fill_before and pack may run beside append, on another thread.
 #pragma once
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -110,7 +111,8 @@ class LmdbLog final : public EventLog {
 
   // A copy as of one moment, without a journal, which opens with the same data key; appends go on meanwhile, and
   // payloads that are to be erased live until it is done. `directory` must not exist. One at a time.
-  Result<void> copy_to(const std::string& directory);
+  // `complete` is to store the records that have caused the erasures so far, or the copy would need their payloads.
+  Result<void> copy_to(const std::string& directory, const std::function<Result<void>()>& complete = {});
 
  private:
   // What is known without asking the disk.

@@ -14,6 +14,7 @@
 #include <random>
 #include <set>
 #include <thread>
+#include <utility>
 
 #include "events/store/chain.h"
 #include "tests/events/store/store_fixture.h"
@@ -111,6 +112,32 @@ TEST_F(JournaledPayloadTest, AllButTheFirstTakeOneWriteAndSurviveACrash) {
   EXPECT_EQ(open_journaled(*after)->payload(digest)->data(), "a secret text");
   EXPECT_EQ(open_lmdb(*after)->payload(digest)->data(), "a secret text");
   EXPECT_EQ(open_lmdb(*after)->payload(first)->data(), "first");
+}
+
+// As a token is rotated: each record brings a payload, and the one before is erased after it.
+TEST_F(JournaledPayloadTest, ACopyHasThePayloadOfItsLastRecord) {
+  std::map<LogIndex, std::string> digests{{log->last(), first}};
+  std::vector<std::unique_ptr<ScratchDirectory>> copies;
+  std::atomic<bool> is_done{false};
+  std::thread rotating{[&] {
+    std::string last = first;
+    for (int n = 0; n < 100'000 && !is_done; ++n) {
+      const std::string newest = append_payload(*log, maker, std::to_string(n));
+      digests[maker.last().index] = newest;
+      EXPECT_TRUE(log->erase_payload(std::exchange(last, newest)));
+    }
+  }};
+  for (int n = 0; n < 100; ++n) {
+    copies.push_back(std::make_unique<ScratchDirectory>());
+    EXPECT_TRUE(log->copy_to(copies.back()->path("log")));
+  }
+  is_done = true;
+  rotating.join();
+  for (const auto& copy : copies) {
+    fs::copy(directory.path("data.key"), copy->path("data.key"));
+    const auto opened = open_lmdb(*copy);
+    EXPECT_TRUE(opened->payload(digests.at(opened->last())));
+  }
 }
 
 TEST_F(JournaledPayloadTest, ErasingOverwritesItInTheJournalAndKeepsTheOthers) {
