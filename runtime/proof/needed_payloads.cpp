@@ -41,7 +41,9 @@ std::vector<NeededPayload> needed_payloads(const View& state) {
   for (const KeptContent& kept : cluster->kept())
     add(kept.payload(),
         (kept.secret() ? "an earlier version of secret " : "an earlier version of config ") + kept.name());
-  for (const std::string& digest : payloads_in_part(*cluster)) add(digest, "a key or token of the swarm");
+  add(cluster->worker_token_payload(), "the join token of workers");
+  add(cluster->manager_token_payload(), "the join token of managers");
+  for (const std::string& digest : payloads_in_part(*cluster)) add(digest, "a key of the swarm");
   return needed;
 }
 
@@ -64,7 +66,7 @@ Result<void> report_lost(const LostPayloads& lost) {
   if (!lost.missing.empty()) text += "a payload is missing, of " + owners_of(lost.missing) + "; ";
   return Refusal{Errc::fault, text +
                                   "if another manager has it, remove this one from the swarm and join it again; "
-                                  "otherwise restore a backup, or remove and purge the secret or config"};
+                                  "otherwise remove and purge a secret or config, rotate a token, or restore a backup"};
 }
 
 // A payload is erased after the state has stopped needing it.

@@ -23,14 +23,14 @@ def flip_value(path, database, number):
         file.write(bytes([data[start + size // 2] ^ 0x10]))
 
 
-def flip_largest_value(path, database):
-    """Flips the byte in the middle of the largest value of `database`."""
+def flip_value_by_size(path, database, choose):
+    """Flips the byte in the middle of the value of `database` that `choose`, min or max, picks by its size."""
     with open(path, "rb") as file:
         data = file.read()
     tree = struct.unpack_from("<Q", data, _find(data, _main_root(data), lambda key: key == database)[0] + 40)[0]
     keys = []
     _find(data, tree, keys.append)
-    start, size = max((_find(data, tree, key.__eq__) for key in keys), key=lambda place: place[1])
+    start, size = choose((_find(data, tree, key.__eq__) for key in keys), key=lambda place: place[1])
     flip_byte(path, start + size // 2)
 
 

@@ -4,10 +4,13 @@
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/identity/cluster_root.h"
+#include "runtime/identity/join_token.h"
 #include "runtime/identity/key_lock.h"
 
 namespace skein {
 namespace {
+
+constexpr const char* kLostToken = "LOST-rotate-this-token";
 
 SwarmInit init_from_json(const JsonReader& from) {
   SwarmInit init;
@@ -108,17 +111,29 @@ Result<ClusterPtr> cluster_of(Gateway& gateway) {
   return cluster;
 }
 
+// nullopt: the token in force is missing or damaged. Only a rotation replaces it, and clients read the swarm before that.
+Result<std::optional<std::string>> token_of(Gateway& gateway, const std::string& payload) {
+  Result<std::string> token = gateway.payload(payload);
+  if (token) return std::optional{*std::move(token)};
+  if (token.refusal().code != Errc::not_found && token.refusal().code != Errc::fault) return token.refusal();
+  const auto now = cluster_of(gateway);
+  if (!now) return now.refusal();
+  const bool is_in_force = payload == (*now)->worker_token_payload() || payload == (*now)->manager_token_payload();
+  if (!is_in_force) return token.refusal();
+  return std::optional<std::string>{};
+}
+
 Result<Response> inspect_swarm(const ApiContext& context, const Request& /*request*/) {
   auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   auto cluster = cluster_of(**gateway);
   if (!cluster) return cluster.refusal();
-  auto worker = (*gateway)->payload((*cluster)->worker_token_payload());
+  auto worker = token_of(**gateway, (*cluster)->worker_token_payload());
   if (!worker) return worker.refusal();
-  auto manager = (*gateway)->payload((*cluster)->manager_token_payload());
+  auto manager = token_of(**gateway, (*cluster)->manager_token_payload());
   if (!manager) return manager.refusal();
   Json out = cluster_to_json(**cluster);
-  out["JoinTokens"] = Json{{"Worker", *worker}, {"Manager", *manager}};
+  out["JoinTokens"] = Json{{"Worker", worker->value_or(kLostToken)}, {"Manager", manager->value_or(kLostToken)}};
   return json_response(out);
 }
 
@@ -135,10 +150,13 @@ Result<Response> unlock_key(const ApiContext& context, const Request& /*request*
 }
 
 // SWMTKN-1-<digest of the root certificate>-<secret>: only the secret changes.
-Result<std::string> rotated_token(const ApiContext& context, Gateway& gateway, const std::string& payload) {
-  auto current = gateway.payload(payload);
+Result<std::string> rotated_token(const ApiContext& context, Gateway& gateway, const Cluster& cluster,
+                                  const std::string& payload) {
+  const auto current = token_of(gateway, payload);
   if (!current) return current.refusal();
-  return current->substr(0, current->rfind('-') + 1) + context.random_id();
+  const std::optional<std::string>& token = *current;
+  if (!token) return make_join_token(cluster.root_ca_cert_pem(), context.rng);
+  return token->substr(0, token->rfind('-') + 1) + context.random_id();
 }
 
 // `docker swarm ca --rotate` counts ForceRotate up, or brings a certificate and its key.
@@ -160,12 +178,12 @@ Result<void> replace_root_if_asked(const ApiContext& context, Gateway& gateway, 
 Result<void> rotate(const ApiContext& context, Gateway& gateway, const Cluster& cluster, const Query& query,
                     UpdateCluster& update) {
   if (query.flag("rotateWorkerToken")) {
-    auto token = rotated_token(context, gateway, cluster.worker_token_payload());
+    auto token = rotated_token(context, gateway, cluster, cluster.worker_token_payload());
     if (!token) return token.refusal();
     update.set_new_worker_token(*token);
   }
   if (query.flag("rotateManagerToken")) {
-    auto token = rotated_token(context, gateway, cluster.manager_token_payload());
+    auto token = rotated_token(context, gateway, cluster, cluster.manager_token_payload());
     if (!token) return token.refusal();
     update.set_new_manager_token(*token);
   }

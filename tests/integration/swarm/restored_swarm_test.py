@@ -1,5 +1,6 @@
 """A restored backup replaces its swarm only when the operator says so; copies of a node are reported."""
 import os
+import re
 import subprocess
 import tarfile
 import unittest
@@ -160,7 +161,7 @@ class RestoredSwarmTest(unittest.TestCase):
         (one,) = self.lab.swarm()
         one.docker("secret", "create", "large", "-", typed="x" * 20000)
         one.skein("backup", os.path.join(one.home, "intact"))  # all is in the database then
-        lmdb_file.flip_largest_value(one.data_root + "/swarm/log/data.mdb", b"payloads")
+        lmdb_file.flip_value_by_size(one.data_root + "/swarm/log/data.mdb", b"payloads", max)
         damaged = os.path.join(one.home, "damaged")
         one.skein("backup", damaged, status=1)
         self.assertIn("a payload cannot be verified, of secret large;", one.stderr)
@@ -180,6 +181,17 @@ class RestoredSwarmTest(unittest.TestCase):
         self.assertRegex(one.stderr, "the backup is damaged.* of secret large;")
         one.docker("secret", "rm", "large")
         one.skein("secret", "purge", "large", status=None)  # refused if no version was kept
+        wait_until(lambda: "snapshots are intact" in one.skein("log", "verify", "--deep", status=None), "it is erased")
+
+    def test_a_rotation_replaces_a_damaged_join_token(self):
+        (one,) = self.lab.swarm()
+        one.skein("backup", os.path.join(one.home, "intact"))  # all is in the database then
+        lmdb_file.flip_value_by_size(one.data_root + "/swarm/log/data.mdb", b"payloads", min)
+        one.skein("log", "verify", "--deep", status=1)
+        role = re.search("of the join token of (worker|manager)s;", one.stderr).group(1)
+        self.assertEqual(one.docker("swarm", "join-token", "-q", role), "LOST-rotate-this-token")
+        one.docker("swarm", "join-token", "--rotate", role)
+        self.lab.host().start().join(one, role)
         wait_until(lambda: "snapshots are intact" in one.skein("log", "verify", "--deep", status=None), "it is erased")
 
     def test_a_damaged_backup_is_named(self):
