@@ -4,9 +4,12 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <utility>
 
 #include "events/base/text_encoding.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/template_fields.h"
 #include "events/proto/mesh.pb.h"
 #include "events/views/encoded_field.h"
 
@@ -25,6 +28,23 @@ int value_of_digit(char c) { return c <= '9' ? c - '0' : c - 'a' + 10; }
 // A node reports the id, and it becomes a name for all: nothing else may come in by that way.
 bool is_container_id(const std::string& text) {
   return text.size() == kContainerId && std::ranges::all_of(text, is_hex_digit);
+}
+
+// Empty: it has none, or only its node can tell.
+std::string hostname_of(const Task& task, const ServiceSpec& spec, const std::string& node_hostname) {
+  const std::string slot = task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
+  const auto value_of = [&](std::string_view field) -> std::optional<std::string> {
+    if (field == ".Service.ID") return task.service_id();
+    if (field == ".Service.Name") return spec.name();
+    if (field == ".Node.ID") return task.node_id();
+    if (field == ".Node.Hostname") return node_hostname;
+    if (field == ".Task.ID") return task.id();
+    if (field == ".Task.Name") return spec.name() + "." + slot + "." + task.id();
+    return field == ".Task.Slot" ? std::optional{slot} : std::nullopt;
+  };
+  std::string hostname = with_template_fields(spec.task().container().hostname(), value_of);
+  if (hostname.find("{{") != std::string::npos) hostname.clear();
+  return hostname;
 }
 
 void add_networks(const Networks& networks, CommonTaskPart& common) {
@@ -92,11 +112,12 @@ void append_fields(const MeshTaskParts& task, std::string& out) {
 
 }  // namespace
 
-CommonTaskPart common_part(const Task& task, const ServiceSpec& spec) {
+CommonTaskPart common_part(const Task& task, const ServiceSpec& spec, const std::string& node_hostname) {
   CommonTaskPart common;
   common.service_id = task.service_id();
   common.name = spec.name();
-  if (const std::string& hostname = spec.task().container().hostname(); !hostname.empty()) common.names = {hostname};
+  if (std::string hostname = hostname_of(task, spec, node_hostname); !hostname.empty())
+    common.names = {std::move(hostname)};
   add_networks(task.networks(), common);
   return common;
 }

@@ -22,7 +22,7 @@ struct CommonTaskPart {
 // Its slot, its addresses and its container's id. With one IPv4 address, it is inline.
 using OwnTaskPart = InlineBytes<56>;
 
-CommonTaskPart common_part(const Task& task, const ServiceSpec& spec);
+CommonTaskPart common_part(const Task& task, const ServiceSpec& spec, const std::string& node_hostname);
 CommonTaskPart common_part(const AttachedContainer& container);
 OwnTaskPart own_part(const Task& task, const ServiceSpec& spec);
 OwnTaskPart own_part(const AttachedContainer& container);

@@ -138,6 +138,7 @@ void NetworkUpdates::keys_are(std::vector<NetworkKey> keys) {
 void NetworkUpdates::node_is(const Node& node) {
   auto& [key, known] = *nodes_.try_emplace(node.id()).first;
   known.id = &key;
+  known.hostname = node.description().hostname();
   NetworkChanges one;
   MeshNode& shown = *one.add_nodes();
   shown.set_id(node.id());
@@ -267,8 +268,9 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
     forget_task(task.id());
     known = tasks_.end();
   }
-  KnownTask& kept =
-      known == tasks_.end() ? add_task(task.id(), task.node_id(), common_part(task, spec.spec())) : known->second;
+  KnownTask& kept = known == tasks_.end() ? add_task(task.id(), task.node_id(),
+                                                     common_part(task, spec.spec(), nodes_.at(task.node_id()).hostname))
+                                          : known->second;
   if (const auto service = services_.find(task.service_id()); service != services_.end())
     if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above) {
       of.canary_tasks.insert(task.id());

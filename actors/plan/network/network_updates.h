@@ -106,6 +106,7 @@ class NetworkUpdates {
   struct KnownNode {
     const IdKey* id = nullptr;
     std::string encoded;  // NetworkChanges with only this node; likewise below
+    std::string hostname;
     bool down = false;
     bool silent = false;  // its machine does not answer: its tasks get no new connections
     bool listens = false;

@@ -1,11 +1,12 @@
 #include "events/domain/spec/owned_volumes.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 
-#include "events/base/ascii.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/spec/template_fields.h"
 #include "events/domain/spec/volume_options.h"
 
 namespace skein::service {
@@ -18,13 +19,6 @@ bool mentions(const std::string& name, std::string_view field) {
   return open != std::string::npos && name.find(field, open) != std::string::npos;
 }
 
-// Without spaces, and without the dashes that remove the spaces around it.
-std::string action_of(std::string text) {
-  if (text.starts_with("- ")) text.erase(0, 1);
-  if (text.ends_with(" -")) text.pop_back();
-  return trimmed(text);
-}
-
 }  // namespace
 
 bool is_plain_local_volume(const Mount& mount) {
@@ -35,20 +29,10 @@ bool is_plain_local_volume(const Mount& mount) {
 }
 
 std::string volume_name(const std::string& name, const std::string& service, std::uint64_t slot) {
-  std::string out;
-  std::size_t at = 0;
-  for (std::size_t open = 0, close = 0;
-       (open = name.find("{{", at)) != std::string::npos && (close = name.find("}}", open)) != std::string::npos;
-       at = close + 2) {
-    const std::string action = action_of(name.substr(open + 2, close - open - 2));
-    out += name.substr(at, open - at);
-    if (action == kSlotField) {
-      out += std::to_string(slot);
-    } else {
-      out += action == ".Service.Name" ? service : name.substr(open, close + 2 - open);
-    }
-  }
-  out += name.substr(at);
+  const std::string out = with_template_fields(name, [&](std::string_view field) -> std::optional<std::string> {
+    if (field == kSlotField) return std::to_string(slot);
+    return field == ".Service.Name" ? std::optional{service} : std::nullopt;
+  });
   return mentions(out, kSlotField) ? out + "." + std::to_string(slot) : out;
 }
 

@@ -197,7 +197,7 @@ Result<PrepareRequest> StandaloneNetworking::attach(StandaloneSpec spec, const s
   if (const std::string owner = network_owner(task); !owner.empty()) return share(std::move(spec), owner);
   PrepareRequest request;
   if (has_sandbox(spec)) {
-    if (Result<void> joined = join_swarm(spec, attached_container(spec)); !joined) return joined.refusal();
+    if (Result<void> joined = join_swarm(spec, with_own_names(spec, container_id)); !joined) return joined.refusal();
     if (Result<void> joined = join_node(spec, container_id); !joined) return joined.refusal();
     const Result<SandboxSeen> sandbox = attach_sandbox(spec, container_id);
     if (!sandbox) return sandbox.refusal();

@@ -56,6 +56,14 @@ AttachedContainer attached_container(const StandaloneSpec& spec) {
   return attached;
 }
 
+AttachedContainer with_own_names(const StandaloneSpec& spec, const std::string& container_id) {
+  AttachedContainer attached = attached_container(spec);
+  for (TaskNetwork& network : *attached.mutable_networks())
+    for (const std::string& name : {container_id.substr(0, kShortId), spec.common.spec().container().hostname()})
+      if (!name.empty() && std::ranges::count(network.aliases(), name) == 0) network.add_aliases(name);
+  return attached;
+}
+
 AttachedContainer without_aliases(AttachedContainer container) {
   for (TaskNetwork& network : *container.mutable_networks()) network.clear_aliases();
   return container;
@@ -65,7 +73,7 @@ std::vector<AttachedContainer> attached_containers(const ContainerDirectory& con
   std::vector<AttachedContainer> all;
   for (const ContainerRecord& container : containers.list()) {
     if (!is_standalone(container)) continue;
-    AttachedContainer attached = attached_container(*container.standalone);
+    AttachedContainer attached = with_own_names(*container.standalone, container.id);
     if (!container.prepared) attached = without_aliases(std::move(attached));
     if (!attached.networks().empty()) all.push_back(std::move(attached));
   }

@@ -17,6 +17,8 @@ std::vector<WantedSandbox> standalone_sandboxes(const ContainerDirectory& contai
 
 // A container with its networks of the swarm, which may be none; and all containers that have some.
 AttachedContainer attached_container(const StandaloneSpec& spec);
+// As it is reported while it has a sandbox: its short id and its host name are aliases, too.
+AttachedContainer with_own_names(const StandaloneSpec& spec, const std::string& container_id);
 // As it is reported while it has no sandbox: running containers may have the same aliases.
 AttachedContainer without_aliases(AttachedContainer container);
 std::vector<AttachedContainer> attached_containers(const ContainerDirectory& containers);

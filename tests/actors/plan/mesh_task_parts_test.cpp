@@ -79,7 +79,7 @@ TEST_F(MeshTaskPartsTest, OfATask) {
       task.mutable_status()->set_container_id(rng.below(2) == 0 ? text() : hex(container).replace(63, 1, "G"));
     }
     add_networks(*task.mutable_networks(), expected);
-    expect_joined(expected, common_part(task, spec), own_part(task, spec));
+    expect_joined(expected, common_part(task, spec, ""), own_part(task, spec));
   }
 }
 

@@ -84,7 +84,8 @@ class OverlayTest(unittest.TestCase):
         one = self.one
         one.docker("network", "create", "-d", "overlay", "back")
         one.docker("network", "create", "-d", "overlay", "other")
-        one.create("web", "--replicas", "3", "--network", "back")
+        one.create("web", "--replicas", "3", "--network", "back", "--hostname",
+                   "{{.Service.Name}}-{{ .Task.Slot }}-{{.Node.Hostname}}")
         one.create("rr", "--replicas", "2", "--network", "back", "--endpoint-mode", "dnsrr")
         one.create("far", "--mode", "global", "--network", "other")
         one.wait_running("web", 3, 90)
@@ -96,6 +97,11 @@ class OverlayTest(unittest.TestCase):
             wait_until(lambda: self.resolve(asker, "tasks.web") == self.addresses("web", "back"), "tasks.web", 60)
             wait_until(lambda: self.resolve(asker, "rr") == self.addresses("rr", "back"), "rr", 60)
         self.who_answers(one.tasks("rr")[0], vip, 3)
+        for task in one.tasks("web"):
+            container = task["Status"]["ContainerStatus"]["ContainerID"]
+            hostname = one.docker("inspect", "-f", "{{.Config.Hostname}}", container)
+            address = task["NetworksAttachments"][0]["Addresses"][0].split("/")[0]
+            self.assertEqual(self.resolve(one.tasks("rr")[0], hostname), [address], hostname)
         stranger = one.tasks("far")[0]
         self.assertEqual(self.resolve(stranger, "web"), [])
         self.assertIsNone(self.inside(stranger, "curl", "-sS", "--max-time", "2", "http://%s/" % vip))
@@ -117,10 +123,11 @@ class OverlayTest(unittest.TestCase):
         two.docker("run", "--rm", "--network", "closed", shell_image.NAME, "true", status=125)
         self.assertIn("network closed not manually attachable", two.stderr)
 
-        two.docker("run", "-d", "--name", "db", "--network", "back", "--network-alias", "store", "skein/whoami:1")
+        db = two.docker("run", "-d", "--name", "db", "--network", "back", "--network-alias", "store", "--hostname",
+                        "db-host", "skein/whoami:1")
         two.docker("run", "-d", "--name", "late", "skein/whoami:1")
         two.docker("network", "connect", "back", "late")
-        for name in ("db", "store", "late"):
+        for name in ("db", "store", "db-host", db[:12], "late"):
             wait_until(lambda: len(self.resolve(task, name)) == 1, "%s is known to tasks" % name, 30)
         two.kill()
         two.start()
