@@ -103,10 +103,12 @@ DriverVolumes::Found DriverVolumes::search(const std::string& name) {
   run_in_parallel(names.size(), [&](std::size_t n) {
     answers[n] = drivers_.named(names[n]).get(wanted, DriverPatience::short_answer);
   });
-  for (Result<Volume>& answer : answers) {
-    if (answer) return record(*std::move(answer), Change::found);
-    if (const Refusal& why = answer.refusal(); why.code != Errc::not_found && why.code != Errc::unimplemented)
-      spdlog::warn("volumes: plugin skipped in the search for a volume volume={:?} error={:?}", name, why.text);
+  for (std::size_t n = 0; n < names.size(); ++n) {
+    if (answers[n]) return record(*std::move(answers[n]), Change::found);
+    const Refusal& why = answers[n].refusal();
+    if (why.code == Errc::not_found || why.code == Errc::unimplemented) continue;
+    if (names[n] == kBuiltInVolumeDriver) return why;  // an empty local volume would hide the swarm's for good
+    spdlog::warn("volumes: plugin skipped in the search for a volume volume={:?} error={:?}", name, why.text);
   }
   return std::optional<Volume>{};
 }

@@ -274,6 +274,22 @@ class FreezeTest(ClusterCase):
 
 
 class OneNodeTest(ClusterCase):
+    def test_a_locked_manager_creates_no_plain_volume_that_could_hide_one(self):
+        self.begin(workers=0)
+        node = self.manager
+        self.service("db", "--mount", mount("db", "copies=1", *OPTIONS))
+        self.inside("db", "db", "true")
+        node.docker("swarm", "update", "--autolock=true")
+        wait_until(lambda: os.path.getsize(node.data_root + "/swarm/data.key") == 60, "the key is locked")
+        self.assertEqual(node.stop(), 0)
+        node.start()
+        node.docker("run", "--rm", "-v", "unknown:/db", shell_image.NAME, "true", status=125)
+        self.assertIn("which is locked", node.stderr)
+        node.docker("volume", "create", "--driver", "local", "plain")
+        node.docker("run", "--rm", "-v", "plain:/db", "-v", "/anonymous", shell_image.NAME, "true")
+        node.docker("swarm", "leave", "--force")
+        node.docker("run", "--rm", "-v", "unknown:/db", shell_image.NAME, "true")
+
     def test_adoption_full_volume_reboot_and_leaving(self):
         self.begin(workers=0)
         node = self.manager
