@@ -46,7 +46,12 @@ NewStatus Liveness::left() {
   return {NodeStatus::DOWN, "node has left the swarm"};
 }
 
+// The longer time of a new leader is for nodes that try to connect.
 NewStatus Liveness::gone(std::string why, std::int64_t now_ns) {
+  if (phase_ == Phase::absent) {
+    missed_ns_ = std::min(missed_ns_, since_ns_ + rules_.silence_ns());
+    postponed_ns_ = 0;
+  }
   phase_ = now_ns < missed_ns_ ? Phase::early : Phase::down;
   why_ = std::move(why);
   return {NodeStatus::DOWN, why_, phase_ == Phase::early};

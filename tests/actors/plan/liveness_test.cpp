@@ -79,6 +79,16 @@ TEST(LivenessTest, AnEarlyVerdictBecomesFinalWhenTheHeartbeatsAreMissed) {
   EXPECT_EQ(liveness.look_at_ns(), 0);
 }
 
+TEST(LivenessTest, ANewLeaderWaitsNoLongerForASilentMachine) {
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
+  liveness.others_arrive(kSecondNs);
+  EXPECT_TRUE(liveness.gone("silent", 2 * kSecondNs).early);
+  const auto [verdict, at] = watch(liveness, 100 * kSecondNs);
+  ASSERT_TRUE(verdict);
+  EXPECT_FALSE(verdict->early);
+  EXPECT_EQ(at, 16 * kSecondNs);
+}
+
 TEST(LivenessTest, ANewLeaderEndsTheEarlyVerdictOfTheLastOne) {
   NodeStatus known = logged_as(NodeStatus::DOWN);
   known.set_early(true);
