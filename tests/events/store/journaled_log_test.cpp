@@ -14,7 +14,6 @@
 #include <random>
 #include <set>
 #include <thread>
-#include <utility>
 
 #include "events/store/chain.h"
 #include "tests/events/store/store_fixture.h"
@@ -114,29 +113,31 @@ TEST_F(JournaledPayloadTest, AllButTheFirstTakeOneWriteAndSurviveACrash) {
   EXPECT_EQ(open_lmdb(*after)->payload(first)->data(), "first");
 }
 
-// As a token is rotated: each record brings a payload, and the one before is erased after it.
-TEST_F(JournaledPayloadTest, ACopyHasThePayloadOfItsLastRecord) {
-  std::map<LogIndex, std::string> digests{{log->last(), first}};
+// Each record ends the need for one payload, which is then erased.
+TEST_F(JournaledPayloadTest, ACopyHasThePayloadsThatItsRecordsStillNeed) {
+  AppendGroup stored = group_of({maker.make()});
+  for (int n = 0; n < 2000; ++n) stored.payloads.push_back(payload_of("salt", std::to_string(n)));
+  ASSERT_TRUE(log->append(stored));
+  log->settle();
+  const std::uint64_t before = log->last().value();
   std::vector<std::unique_ptr<ScratchDirectory>> copies;
   std::atomic<bool> is_done{false};
-  std::thread rotating{[&] {
-    std::string last = first;
-    for (int n = 0; n < 100'000 && !is_done; ++n) {
-      const std::string newest = append_payload(*log, maker, std::to_string(n));
-      digests[maker.last().index] = newest;
-      EXPECT_TRUE(log->erase_payload(std::exchange(last, newest)));
+  std::thread erasing{[&] {
+    for (std::size_t n = 0; n + 1 < stored.payloads.size() && !is_done; ++n) {
+      EXPECT_TRUE(log->append(group_of({maker.make()})));
+      EXPECT_TRUE(log->erase_payload(stored.payloads[n].digest()));
     }
   }};
-  for (int n = 0; n < 100; ++n) {
+  for (int n = 0; n < 50; ++n) {
     copies.push_back(std::make_unique<ScratchDirectory>());
     EXPECT_TRUE(log->copy_to(copies.back()->path("log")));
   }
   is_done = true;
-  rotating.join();
+  erasing.join();
   for (const auto& copy : copies) {
     fs::copy(directory.path("data.key"), copy->path("data.key"));
     const auto opened = open_lmdb(*copy);
-    EXPECT_TRUE(opened->payload(digests.at(opened->last())));
+    EXPECT_TRUE(opened->payload(stored.payloads.at(opened->last().value() - before).digest()));
   }
 }
 
