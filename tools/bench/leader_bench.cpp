@@ -46,6 +46,8 @@ class Writer {
 void found(Writer& writer) {
   Event founded = event_for("cluster");
   *founded.mutable_cluster_founded()->mutable_spec() = cluster::default_spec();
+  // The nodes have no sessions, and must not be counted as down during the measurement.
+  founded.mutable_cluster_founded()->mutable_spec()->set_dispatcher_heartbeat_ns(3600 * kSecondNs);
   std::vector<Event> events{founded};
   for (int n = 0; n < kNodes; ++n) {
     events.push_back(event_for(id_of('n', n)));
@@ -128,7 +130,7 @@ void LeadSettledTasks(benchmark::State& state) {
     node.system->read([&](const View& view) { counted = view.task_count(); });
     state.PauseTiming();
     if (counted != static_cast<std::size_t>(tasks)) state.SkipWithError("the View has lost tasks");
-    std::this_thread::sleep_for(10 * kPassivateAfter);  // until all actors have dropped their tasks
+    std::this_thread::sleep_for(20 * kPassivateAfter);  // until all actors have dropped their tasks
     state.counters["bytes_per_task"] = static_cast<double>(memory_in_use() - before) / tasks;
     state.ResumeTiming();
   }
