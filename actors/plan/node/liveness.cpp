@@ -48,7 +48,7 @@ NewStatus Liveness::left() {
 
 // The longer time of a new leader is for nodes that try to connect.
 NewStatus Liveness::gone(std::string why, std::int64_t now_ns) {
-  if (phase_ == Phase::absent) {
+  if (phase_ == Phase::absent || phase_ == Phase::returning) {
     missed_ns_ = std::min(missed_ns_, since_ns_ + rules_.silence_ns());
     postponed_ns_ = 0;
   }

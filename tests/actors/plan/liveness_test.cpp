@@ -89,6 +89,13 @@ TEST(LivenessTest, ANewLeaderWaitsNoLongerForASilentMachine) {
   EXPECT_EQ(at, 16 * kSecondNs);
 }
 
+TEST(LivenessTest, ANewLeaderWaitsNoLongerForAManagerWhoseConnectionsBroke) {
+  Liveness liveness{{}, logged_as(NodeStatus::READY), 0};
+  liveness.closed(0);
+  EXPECT_TRUE(liveness.gone("silent", 2 * kSecondNs).early);
+  EXPECT_EQ(liveness.look_at_ns(), 16 * kSecondNs);
+}
+
 TEST(LivenessTest, ANewLeaderEndsTheEarlyVerdictOfTheLastOne) {
   NodeStatus known = logged_as(NodeStatus::DOWN);
   known.set_early(true);
