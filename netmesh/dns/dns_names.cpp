@@ -112,7 +112,9 @@ void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
     const bool is_standalone = task.task->service_id().empty();
     for (const std::string& name :
          is_standalone ? on_network(*task.task, overlay.network->id())->aliases() : task.task->names()) {
-      if (!name.empty()) called[lower_case(name)].addresses.push_back(task.address);
+      if (name.empty()) continue;
+      std::vector<Ipv4>& addresses = called[lower_case(name)].addresses;
+      if (addresses.empty() || addresses.back() != task.address) addresses.push_back(task.address);
     }
   }
   names.named.merge(called);

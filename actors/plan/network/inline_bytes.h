@@ -1,4 +1,4 @@
-// InlineBytes and InlineIdMap: short strings without an allocation of their own, for tables with an entry for each task.
+// InlineBytes and InlineIdMap: short strings without an allocation, for tables with an entry for each task.
 // An id is too long to be stored inside a std::string, which then takes 64 bytes for it.
 #pragma once
 #include <absl/container/inlined_vector.h>

@@ -1,5 +1,5 @@
-// An own part is the slot in decimal, if the task has one; for each network, a space and the addresses with commas between
-// them; and, if it has a container, a zero byte and the container's id in binary.
+// An own part is the slot in decimal, if the task has one; for each network, a space and the addresses with commas
+// between them; and, if it has a container, a zero byte and the container's id in binary.
 #include "actors/plan/network/mesh_task_parts.h"
 
 #include <algorithm>
@@ -20,6 +20,8 @@ using Networks = google::protobuf::RepeatedPtrField<TaskNetwork>;
 
 constexpr std::size_t kShortId = 12;
 constexpr std::size_t kContainerId = 64;
+constexpr std::size_t kHostnameTemplateMax = 1024;
+constexpr std::size_t kDnsNameMax = 253;
 constexpr std::size_t kUsualBytes = 320;  // of an encoded task
 
 bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
@@ -32,6 +34,8 @@ bool is_container_id(const std::string& text) {
 
 // Empty: it has none, or only its node can tell.
 std::string hostname_of(const Task& task, const ServiceSpec& spec, const std::string& node_hostname) {
+  const std::string& text = spec.task().container().hostname();
+  if (text.empty() || text.size() > kHostnameTemplateMax) return {};
   const std::string slot = task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
   const auto value_of = [&](std::string_view field) -> std::optional<std::string> {
     if (field == ".Service.ID") return task.service_id();
@@ -42,8 +46,8 @@ std::string hostname_of(const Task& task, const ServiceSpec& spec, const std::st
     if (field == ".Task.Name") return spec.name() + "." + slot + "." + task.id();
     return field == ".Task.Slot" ? std::optional{slot} : std::nullopt;
   };
-  std::string hostname = with_template_fields(spec.task().container().hostname(), value_of);
-  if (hostname.find("{{") != std::string::npos) hostname.clear();
+  std::string hostname = with_template_fields(text, value_of);
+  if (hostname.size() > kDnsNameMax || hostname.find("{{") != std::string::npos) hostname.clear();
   return hostname;
 }
 

@@ -1,5 +1,5 @@
-// A MeshTask (events/proto/mesh.proto) in two parts: what the tasks of a service have in common, and the rest. The leader
-// stores each common part once, and joins the parts when it tells a node of the task. Pure.
+// A MeshTask (events/proto/mesh.proto) in two parts: what the tasks of a service have in common, and the rest. The
+// leader stores each common part once, and joins the parts when it tells a node of the task. Pure.
 #pragma once
 #include <string>
 #include <string_view>

@@ -1,5 +1,5 @@
-// Replaces the plain fields of a Go template, such as {{.Task.Slot}}, for managers that must know what a node will make of
-// a name. They do not run the whole language (runtime/template). Pure.
+// Replaces the plain fields of a Go template, such as {{.Task.Slot}}, for managers that must know what a node will make
+// of a name. They do not run the whole language (runtime/template). Pure.
 #pragma once
 #include <cstddef>
 #include <string>

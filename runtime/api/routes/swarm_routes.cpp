@@ -111,7 +111,7 @@ Result<ClusterPtr> cluster_of(Gateway& gateway) {
   return cluster;
 }
 
-// nullopt: the token in force is missing or damaged. Only a rotation replaces it, and clients read the swarm before that.
+// nullopt: the token in force is missing or damaged. A rotation replaces it, and clients read the swarm before that.
 Result<std::optional<std::string>> token_of(Gateway& gateway, const std::string& payload) {
   Result<std::string> token = gateway.payload(payload);
   if (token) return std::optional{*std::move(token)};

@@ -66,7 +66,7 @@ TEST_F(MeshTaskPartsTest, OfATask) {
     const std::string place = spec.has_global() ? expected.node_id() : std::to_string(task.slot());
     expected.set_name(fmt::format("{}.{}.{}", spec.name(), place, expected.id()));
     if (rng.below(2) == 0) {
-      expected.add_names(text());
+      expected.add_names(text().substr(0, 253));
       spec.mutable_task()->mutable_container()->set_hostname(expected.names(0));
     }
     std::string container(32, '\0');
@@ -81,6 +81,17 @@ TEST_F(MeshTaskPartsTest, OfATask) {
     add_networks(*task.mutable_networks(), expected);
     expect_joined(expected, common_part(task, spec, ""), own_part(task, spec));
   }
+}
+
+TEST(MeshTaskParts, AHostNameThatCannotBeKnownOrResolvedIsLeftOut) {
+  const auto names_for = [](const std::string& hostname) {
+    ServiceSpec spec;
+    spec.mutable_task()->mutable_container()->set_hostname(hostname);
+    return common_part(Task{}, spec, std::string(200, 'n')).names;
+  };
+  EXPECT_EQ(names_for("a-{{- .Node.Hostname -}}"), std::vector{"a-" + std::string(200, 'n')});
+  EXPECT_TRUE(names_for("{{.Node.Hostname}}{{.Node.Hostname}}").empty());
+  EXPECT_TRUE(names_for("a-{{index .Service.Labels \"b\"}}").empty());
 }
 
 TEST_F(MeshTaskPartsTest, OfAContainerOfOneNode) {
