@@ -117,13 +117,14 @@ Result<LogCheckReport> check_all(const EventLog& log, const LmdbLog& store, cons
     if (const auto newest = log.snapshot_before(log.last()); !newest) return newest.refusal();
   }
   if (!order.deep) return report;
+  const Result<std::uint64_t> payloads = check_payloads(store, meter);  // after a failure, the state names the owner
+  if (!payloads && payloads.refusal().code != Errc::fault) return payloads.refusal();
   const Result<CheckedSnapshots> snapshots = check_snapshots(log, report.last, meter, read_now);
   if (!snapshots) return snapshots.refusal();
   read_now("payload", {});
   LostPayloads lost = lost_payloads(log, needed_payloads(snapshots->state));
   if (!order.stopped) lost.missing.clear();  // they may have been erased since; the daemon looks for them
   if (const Result<void> whole = report_lost(lost); !whole) return whole.refusal();
-  const Result<std::uint64_t> payloads = check_payloads(store, meter);
   if (!payloads) return payloads.refusal();
   report.payloads = *payloads;
   report.snapshots = snapshots->count;
