@@ -176,11 +176,14 @@ void NetworkUpdates::attached_are(const Node& node) {
     OwnTaskPart own = own_part(container);
     const auto known = tasks_.find(container.id());
     if (known != tasks_.end() && *known->second.common == common && known->second.own == own) continue;
-    forget_task(container.id());  // it may be on other networks now
-    KnownTask& added = add_task(container.id(), node.id(), std::move(common));
-    added.own = std::move(own);
-    added.serves = true;
-    note_task(added);
+    // A node that leaves a network and comes back gets all its tasks again.
+    const bool stays = known != tasks_.end() && known->second.common->networks == common.networks;
+    if (!stays) forget_task(container.id());
+    KnownTask& kept = stays ? known->second : add_task(container.id(), node.id(), common);
+    kept.common = shared(std::move(common));
+    kept.own = std::move(own);
+    kept.serves = true;
+    note_task(kept);
   }
   for (const std::string& id : gone) forget_task(id);
 }

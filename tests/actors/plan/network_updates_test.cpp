@@ -256,6 +256,26 @@ TEST_F(NetworkUpdatesTest, AContainerOfOneNodeIsKnownLikeATaskWithoutAService) {
   EXPECT_EQ(ids(whole(world, "3").tasks()), "w1") << "that one is on the ingress network, where all nodes are";
 }
 
+TEST_F(NetworkUpdatesTest, OtherAliasesOfAContainerDoNotRepeatItsNetwork) {
+  AttachedContainer& tool = *world.nodes["2"].add_attached();
+  tool.set_id("c1");
+  tool.add_networks()->set_network_id("back");
+  tool.mutable_networks(0)->add_addresses("10.0.1.9/24");
+  world.task("d1", "db", "1", TASK_RUNNING);
+  NetworkUpdates news;
+  world.tell(news);
+  news.listen("2");
+  NetworkState state;
+  take_changes(state, told_to(news, "2"));
+
+  tool.mutable_networks(0)->add_aliases("store");
+  news.node_is(world.nodes["2"]);
+  const NetworkChanges changes = told_to(news, "2");
+  EXPECT_EQ(ids(changes.tasks()), "c1");
+  take_changes(state, changes);
+  EXPECT_EQ(state.ShortDebugString(), whole(world, "2").ShortDebugString());
+}
+
 TEST_F(NetworkUpdatesTest, ANewLeaderSendsOnlyTheTasksOfNetworksThatHaveChanged) {
   world.task("w1", "web", "1", TASK_RUNNING);
   world.task("d1", "db", "1", TASK_RUNNING);
