@@ -148,7 +148,10 @@ FoundContainer CrunExecutor::Core::resume(Container container) {
   const ContainerRecord& record = container.record;
   if (record.set_aside.empty()) {
     const auto attempt = attempts().begin(container_subject(record.id), "resume");
-    if (!has_resumed_standalone_ && container.has_processes()) live_.recover_pause(container);
+    if (!has_resumed_standalone_ && container.has_processes()) {
+      live_.recover_pause(container);
+      checks_.end_abandoned(record.id, cgroups_of(record, cgroups_));
+    }
     table_.set_paused(record.task_id, cgroups_of(record, cgroups_).is_frozen(record.id));
     if (record.started.ns != 0) forwarders_.begin(container);
   }

@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
@@ -58,6 +59,12 @@ bool dies_with(const ProcessName& process, const ProcessName& init) {
   std::error_code ended;
   return std::filesystem::equivalent(proc_path(process, "ns/pid"), proc_path(init, "ns/pid"), ended) &&
          status_field(init, "NSpid").ends_with("\t1") && init.alive();
+}
+
+bool has_entered(const Cgroups& cgroups, const std::string& container_id, const ProcessName& process) {
+  const std::vector<pid_t> pids = read_processes(cgroups, container_id);
+  const auto is_inside = [&pids](std::int64_t pid) { return std::ranges::find(pids, pid) != pids.end(); };
+  return is_inside(process.pid) && !is_inside(std::strtoll(status_field(process, "PPid").c_str(), nullptr, 10));
 }
 
 // SIGKILL stays in the mask of pending signals during the exit.

@@ -21,6 +21,9 @@ bool kill_remaining(const Cgroups& cgroups, const std::string& container_id, std
 // Whether `init` is the first process of the PID namespace of `process`.
 bool dies_with(const ProcessName& process, const ProcessName& init);
 
+// Whether `process` is in the container, and its parent is not: the first process, and those of `crun exec`.
+bool has_entered(const Cgroups& cgroups, const std::string& container_id, const ProcessName& process);
+
 // Whether the process has got SIGKILL, or has ended.
 bool is_killed(const ProcessName& process);
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -14,6 +15,7 @@
 #include "events/base/unique_fd.h"
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/oci/oci_spec.h"
+#include "runtime/containers/processes/container_kill.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/input/json_text.h"
 
@@ -41,8 +43,9 @@ namespace {
 
 constexpr std::size_t kOutputMax = 4096;  // as Docker
 constexpr int kLookMs = 20;
-constexpr int kLooksMax = 500;       // ten seconds for crun to get going
-constexpr int kKilledLooksMax = 25;  // a check in a paused container ends only with the pause
+constexpr int kLooksMax = 500;                  // ten seconds for crun to get going
+constexpr int kKilledLooksMax = 25;             // a check in a paused container ends only with the pause
+constexpr const char* kFilePrefix = "health-";  // of a check's files in crun's folder
 const Refusal kClosed{Errc::unavailable, "the node is shutting down"};
 
 std::string seconds_text(std::int64_t ms) {
@@ -75,7 +78,7 @@ Result<void> write_process(const Container& container, const std::vector<std::st
 
 Result<HealthChecks::CheckPtr> HealthChecks::begin(const Container& container, const std::vector<std::string>& argv) {
   auto check = std::make_shared<Check>();
-  check->process_file = crun_.folder(container.record.id) + "/exec-" + random_hex(16) + ".json";
+  check->process_file = crun_.folder(container.record.id) + "/" + kFilePrefix + random_hex(16) + ".json";
   check->pid_file = check->process_file + ".pid";
   if (auto written = write_process(container, argv, check->process_file); !written) return written.refusal();
   check->output = unnamed_file();
@@ -151,6 +154,22 @@ void HealthChecks::ended(const CheckPtr& check, const Done& done) {
   const MutexLock lock{mutex_};
   running_.erase(check->crun.pid);
   none_left_.notify_all();
+}
+
+// A check may have ended since, and its pid may belong to another process.
+void HealthChecks::end_abandoned(const std::string& container_id, const Cgroups& cgroups) const {
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator{crun_.folder(container_id), ignored}) {
+    const std::filesystem::path& process_file = entry.path();
+    if (!process_file.filename().string().starts_with(kFilePrefix) || process_file.extension() != ".json") continue;
+    const std::string pid_file = process_file.string() + ".pid";
+    pid_t inside = 0;
+    if (std::ifstream{pid_file} >> inside)
+      if (const ProcessName process = name_process(inside); has_entered(cgroups, container_id, process))
+        signal_process(process, SIGKILL);
+    ::unlink(pid_file.c_str());
+    ::unlink(process_file.c_str());
+  }
 }
 
 void HealthChecks::close() {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "runtime/containers/container.h"
+#include "runtime/containers/processes/cgroups.h"
 #include "runtime/containers/processes/crun.h"
 #include "runtime/system/mutex.h"
 #include "runtime/system/watcher.h"
@@ -25,6 +26,8 @@ class HealthChecks {
   HealthChecks(const Crun& crun, Watcher& watcher) : crun_{crun}, watcher_{watcher} {}
 
   void run(const Container& container, const std::vector<std::string>& argv, std::int64_t timeout_ms, Done done);
+  // Ends the checks that a killed daemon has left in the container. REQUIRES that no run() for it has begun.
+  void end_abandoned(const std::string& container_id, const Cgroups& cgroups) const;
   // Ends what is under way and waits for it; later runs are refused. The watcher must still be open.
   void close();
 

@@ -1,4 +1,4 @@
-"""Pauses that overlap a health check or the end of the daemon."""
+"""Pauses, health checks and the end of the daemon, where they overlap."""
 import os
 import time
 import unittest
@@ -18,12 +18,18 @@ class PauseTest(OneNodeTest):
     def state(self, container):
         return self.node.get(f"/containers/{container}/json")["State"]
 
-    def pause_in_the_first_check(self, timeout):
+    def checks(self, container):
+        return [row for row in self.node.get(f"/containers/{container}/top")["Processes"] if row[-1] == "sleep 700"]
+
+    def start_the_first_check(self, timeout):
         """That check never ends by itself. Later ones succeed."""
         container = self.start("--health-cmd", "test -e /seen || { : >/seen; exec sleep 700; }",
                                "--health-interval", "200ms", "--health-timeout", timeout, "--health-retries", "1")
-        wait_until(lambda: any(row[-1] == "sleep 700"
-                               for row in self.node.get(f"/containers/{container}/top")["Processes"]), "a check runs")
+        wait_until(lambda: self.checks(container), "a check runs")
+        return container
+
+    def pause_in_the_first_check(self, timeout):
+        container = self.start_the_first_check(timeout)
         self.assertEqual(self.node.http("POST", f"/containers/{container}/pause"), (204, ""))
         return container
 
@@ -39,6 +45,13 @@ class PauseTest(OneNodeTest):
         self.assertEqual(self.node.stop(), 0)
         self.node.start()
         self.assertEqual(self.state(container)["Status"], "paused")
+
+    def test_the_next_daemon_ends_the_check_of_a_killed_one(self):
+        container = self.start_the_first_check("10m")
+        self.node.kill()
+        self.node.start()
+        wait_until(lambda: not self.checks(container), "the check has ended")
+        self.assertEqual(self.state(container)["Status"], "running")
 
     def test_a_commit_keeps_a_pause_without_a_cause(self):
         container = self.start()
