@@ -122,7 +122,8 @@ Result<LogCheckReport> check_all(const EventLog& log, const LmdbLog& store, cons
   const Result<CheckedSnapshots> snapshots = check_snapshots(log, report.last, meter, read_now);
   if (!snapshots) return snapshots.refusal();
   read_now("payload", {});
-  LostPayloads lost = lost_payloads(log, needed_payloads(snapshots->state));
+  LostPayloads lost;
+  if (order.stopped || !payloads) lost = lost_payloads(log, needed_payloads(snapshots->state));
   if (!order.stopped) lost.missing.clear();  // they may have been erased since; the daemon looks for them
   if (const Result<void> whole = report_lost(lost); !whole) return whole.refusal();
   if (!payloads) return payloads.refusal();

@@ -105,8 +105,8 @@ int run_restore_command(Session& session, RestoreFlags flags) {
     flags.file = file;
     return restore(session, flags, is_open);
   };
-  const int code = flags.file.empty() ? restore_from_repository(session, flags.from, restore_file)
-                                      : restore(session, flags, is_open);
+  const int code =
+      flags.file.empty() ? restore_from_repository(session, flags.from, restore_file) : restore_file(flags.file);
   const int checked = is_open ? check_restored_log(session) : kDone;
   return code != kDone ? code : checked;
 }
