@@ -10,16 +10,6 @@
 namespace skein::canary {
 namespace {
 
-// Would tasks of `before` run another program, or the same one in another way, than those of `after`?
-bool needs_other_tasks(const ServiceSpec& before, const ServiceSpec& after) {
-  SpecVersion born_with;
-  born_with.set_version(1);
-  *born_with.mutable_spec() = before;
-  Service now;
-  *now.mutable_spec() = after;
-  return tasks_dirty(born_with, now) && !only_placement_differs(born_with, now);
-}
-
 void add_canary_event(const Service& state, Canary canary, Decision& decision) {
   canary.clear_index();
   Event& event = decision.events.emplace_back(event_for(state.id()));
@@ -45,13 +35,32 @@ bool has_task(const Service& service, const Task& task) {
   return service.canary().active() && task.spec_version() > service.canary().baseline_version();
 }
 
-void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, Decision& decision) {
-  const bool is_active = state.canary().active();
+bool needs_other_tasks(const ServiceSpec& before, const ServiceSpec& after) {
+  SpecVersion born_with;
+  born_with.set_version(1);
+  *born_with.mutable_spec() = before;
+  Service now;
+  *now.mutable_spec() = after;
+  return tasks_dirty(born_with, now) && !only_placement_differs(born_with, now);
+}
+
+const ServiceSpec& baseline_spec(const Service& state) {
+  return state.canary().active() ? state.previous_spec() : state.spec();
+}
+
+bool is_needed(const Service& state, const ServiceSpec& wanted) {
+  return policy_of(wanted) && needs_other_tasks(baseline_spec(state), wanted);
+}
+
+void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, bool refreshes,
+                   Decision& decision) {
   const std::optional<Policy> policy = policy_of(wanted);
-  if (!policy || !needs_other_tasks(is_active ? state.previous_spec() : state.spec(), wanted)) return;
+  if (!policy || !is_needed(state, wanted)) return;
+  const bool is_active = state.canary().active();
+  const bool has_failed = is_active && state.canary().phase() == Canary::FAILED;
   Canary canary = state.canary();
   UpdateStatus status = state.update_status();
-  if (!is_active || canary.phase() == Canary::FAILED || needs_other_tasks(state.spec(), wanted)) {
+  if (!is_active || (needs_other_tasks(state.spec(), wanted) && !(has_failed && refreshes))) {
     canary.Clear();
     canary.set_active(true);
     canary.set_baseline_version(is_active ? state.previous_spec_version() : state.spec_version());
@@ -60,7 +69,7 @@ void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t
     status.set_state(UpdateStatus::UPDATING);
     status.set_started_at_ns(now_ns);
     status.set_message("update in progress");
-  } else if (const std::optional<Policy> before = policy_of(state.spec())) {
+  } else if (const std::optional<Policy> before = policy_of(state.spec()); before && !has_failed) {
     follow_changed_step(step_of(canary, *before), step_of(canary, *policy), canary);
   }
   add_canary_event(state, std::move(canary), decision);

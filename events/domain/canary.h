@@ -23,8 +23,17 @@ const Step& step_of(const Canary& canary, const Policy& policy);
 // Was the task created for the active canary, or for one that it has replaced?
 bool has_task(const Service& service, const Task& task);
 
-// Adds the events that follow the ServiceUpdated that sets `wanted`.
-void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, Decision& decision);
+// Would tasks of `before` run another program, or the same one in another way, than those of `after`?
+bool needs_other_tasks(const ServiceSpec& before, const ServiceSpec& after);
+// The spec of the tasks that a canary is, or would be, compared with.
+const ServiceSpec& baseline_spec(const Service& state);
+// Whether an update to `wanted` begins a canary, or keeps one.
+bool is_needed(const Service& state, const ServiceSpec& wanted);
+
+// Adds the events that follow the ServiceUpdated that sets `wanted`. A canary that has failed begins again only for
+// other tasks, and not for other contents of secrets and configs (`refreshes`).
+void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t now_ns, bool refreshes,
+                   Decision& decision);
 // Adds the event that follows an automatic ServiceRolledBack. `why`: the message of its status.
 void follow_rollback(const Service& state, const std::string& why, Decision& decision);
 

@@ -102,7 +102,7 @@ Result<Decision> update(const Service& state, const UpdateService& command, cons
   *event.mutable_service_updated()->mutable_endpoint() = endpoint;
   decision.events.push_back(std::move(event));
   if (continues_roll_out(state, wanted)) decision.events.push_back(progressed(state, state.update_status()));
-  if (!command.skips_canary()) canary::follow_update(state, wanted, context.now.ns, decision);
+  if (!command.skips_canary()) canary::follow_update(state, wanted, context.now.ns, false, decision);
   if (orphaned) erase_payload(dropped, decision);
   return decision;
 }
@@ -280,10 +280,13 @@ Result<Decision> refresh(const Service& state, const ServiceSpec& pinned) {
   *updated.mutable_endpoint() = state.endpoint();
   updated.set_keeps_run(is_job(pinned));
   updated.set_refreshes(true);
-  updated.set_keeps_previous(state.canary().active());
+  const UpdateStatus::State update = state.update_status().state();
+  // The present spec of an unfinished update may be the one that fails, so a rollback must not return to it.
+  updated.set_keeps_previous(state.canary().active() || update == UpdateStatus::UPDATING ||
+                             update == UpdateStatus::PAUSED);
   if (state.canary().active())  // it begins again, for which it needs a later time of its start
-    canary::follow_update(state, pinned, state.updated_at_ns() + 1, decision);
-  else if (auth_of(state.previous_spec()) != auth_of(pinned))
+    canary::follow_update(state, pinned, state.updated_at_ns() + 1, true, decision);
+  else if (!updated.keeps_previous() && auth_of(state.previous_spec()) != auth_of(pinned))
     erase_payload(auth_of(state.previous_spec()), decision);
   return decision;
 }
@@ -299,7 +302,8 @@ Result<Decision> run_on_schedule(const Service& state, std::int64_t due_at_ns) {
 }
 
 bool repeats_spec(const Service& state, const ServiceUpdated& updated) {
-  return updated.keeps_previous() && (!state.canary().active() || says_the_same(updated.spec(), state.spec()));
+  return updated.keeps_previous() && !updated.refreshes() &&
+         (!state.canary().active() || says_the_same(updated.spec(), state.spec()));
 }
 
 void evolve(Service& state, const Event& event, const RecordHead& head) {

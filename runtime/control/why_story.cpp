@@ -88,8 +88,9 @@ std::string omitted_words(const std::vector<NodePtr>& nodes) {
 
 std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
   const Service& service = *standing.service;
-  const std::string spec =
-      with_deed(narrator, ", with the spec that it got when ", service.spec_version(), service.id());
+  const char* has_spec = plan::is_rolling(service) ? ", and is being updated to the spec that it got when "
+                                                   : ", with the spec that it got when ";
+  const std::string spec = with_deed(narrator, has_spec, service.spec_version(), service.id());
   std::string cause;
   if (standing.lack != ServiceStanding::Lack::none) {
     cause = lack_clause(narrator, standing);

@@ -119,7 +119,7 @@ void RevertPlanner::add_service_command(const ServiceTarget& target, const Servi
   const std::string expected = stepped_.insert(name).second ? spec_hash(target.updated->spec()) : std::string{};
   UpdateService& update = *add_step(name, id, expected).mutable_command()->mutable_update_service();
   update.set_service_id(id);
-  update.set_skips_canary(true);
+  update.set_skips_canary(!target.is_canary);
   fill_service_command(update, spec, endpoint);
 }
 

@@ -27,6 +27,7 @@ struct RevertOptions {
   std::function<bool(const std::string&, const std::string&)> same_content = {};
   // Whether a node knows another image than `id` under this name. Empty: assume so.
   std::function<bool(const std::string& name, const std::string& id)> name_has_moved = {};
+  bool with_data = false;  // no task of the present spec may stay, so no canary comes back
 };
 
 // An image that a service has run, and must get again. The planner cannot see whether it is still there.

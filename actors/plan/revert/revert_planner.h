@@ -29,6 +29,7 @@ class RevertPlanner {
     ServicePtr past;
     ServicePtr updated;  // the present service; null: it is created
     ServiceSpec spec;    // portable
+    bool is_canary = false;
   };
 
   template <class Ptr>
@@ -49,6 +50,7 @@ class RevertPlanner {
 
   void plan_service(const std::string& name);
   ServiceSpec wanted_spec(const Service& past, const ServiceSpec& present) const;
+  bool returns_to_canary(const ServiceTarget& target) const;
   void choose_image(ServiceSpec& wanted, const ServiceSpec* present) const;
   bool may_start_other_image(const ServiceSpec& present, const ServiceSpec& wanted, const ExactImage& image) const;
   std::string why_replaced(const ServiceSpec& present, const ServiceSpec& wanted) const;

@@ -4,6 +4,7 @@
 
 #include "actors/plan/revert/revert_planner.h"
 #include "actors/plan/service/roll_out.h"
+#include "events/domain/canary.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/kept_contents.h"
@@ -16,8 +17,10 @@
 namespace skein::plan {
 namespace {
 
-TaskSpec task_without_pin(TaskSpec task) {
+// Another placement restarts only the tasks whose nodes it excludes.
+TaskSpec without_pin_and_placement(TaskSpec task) {
   task.mutable_container()->clear_pin();
+  task.clear_placement();
   return task;
 }
 
@@ -84,31 +87,39 @@ void RevertPlanner::find_older_contents(const Service& past) {
   });
 }
 
-// For a service whose task spec stays. Nodes pull the images of registries again, and what they get is not known here.
+// For a service whose containers stay. Nodes pull the images of registries again, and what they get is not known here.
 bool RevertPlanner::may_start_other_image(const ServiceSpec& present, const ServiceSpec& wanted,
                                           const ExactImage& image) const {
   if (service::is_job(wanted)) return false;
   if (!same(wanted.endpoint(), present.endpoint())) return true;  // all tasks are replaced
-  const bool grows = service::replicas_of(wanted) > service::replicas_of(present);
-  if (grows && !image.digest().empty()) return true;
+  const bool starts_tasks = service::replicas_of(wanted) > service::replicas_of(present) ||
+                            !same(wanted.task().placement(), present.task().placement());
+  if (starts_tasks && !image.digest().empty()) return true;
   const auto node = items_.lower_bound({Aggregate::node, {}});
   const bool changes_nodes = node != items_.end() && node->first.first == Aggregate::node;
   const bool is_settled = object_named(now_.runs, wanted.name()).is_up && !is_rolling(*now_.services.at(wanted.name()));
-  if (!grows && !changes_nodes && is_settled) return false;
+  if (!starts_tasks && !changes_nodes && is_settled) return false;
   return !options_.name_has_moved || options_.name_has_moved(wanted.task().container().image(), image.id());
 }
 
 // Another pin restarts the tasks, so a service whose tasks run the right image, and will, keeps its pin or has none.
 void RevertPlanner::choose_image(ServiceSpec& wanted, const ServiceSpec* present) const {
   const ServiceRun then = object_named(past_.runs, wanted.name());
-  const bool same_tasks =
-      present != nullptr && !task_specs_differ(task_without_pin(wanted.task()), task_without_pin(present->task()));
+  const bool same_tasks = present != nullptr && !task_specs_differ(without_pin_and_placement(wanted.task()),
+                                                                   without_pin_and_placement(present->task()));
   if (same_tasks && (options_.current_images || !then.image)) return copy_pin(*present, wanted);
   if (same_tasks && then.image_ids == object_named(now_.runs, wanted.name()).image_ids &&
       (image_pins::pinned(present->task()) != nullptr || !may_start_other_image(*present, wanted, *then.image)))
     return copy_pin(*present, wanted);
   if (options_.current_images) return wanted.mutable_task()->mutable_container()->clear_pin();
   if (then.image) image_pins::pin(wanted, *then.image);
+}
+
+// The spec was on trial at that moment, and the tasks that it was compared with are still those of the service.
+bool RevertPlanner::returns_to_canary(const ServiceTarget& target) const {
+  return target.past->canary().active() && target.updated && !options_.with_data &&
+         !canary::needs_other_tasks(past_.portable(target.past->previous_spec()),
+                                    now_.portable(canary::baseline_spec(*target.updated)));
 }
 
 // Empty if an update can do it. An update that only detached the service from an object would start tasks without it.
@@ -132,6 +143,9 @@ void RevertPlanner::add_service_notes(RevertItem& item, const ServiceTarget& tar
     item.add_notes("image " + spec.task().container().image() +
                    (image != nullptr ? " (" + image_pins::short_image_id(image->id()) + ")" : ""));
   }
+  if (target.past->canary().active())
+    item.add_notes(target.is_canary ? "this spec was a canary at that moment, and is one after the revert"
+                                    : "this spec was a canary that had not passed at that moment; all tasks get it");
   if (service::cron_of(spec))
     item.add_notes("the job runs at its next scheduled time");
   else if (service::is_job(spec))
@@ -170,6 +184,7 @@ void RevertPlanner::plan_service(const std::string& name) {
   ServiceTarget target{past, nullptr, wanted_spec(*past, present)};
   const std::string replaced = now ? why_replaced(present, target.spec) : std::string{};
   if (now && replaced.empty()) target.updated = now;
+  target.is_canary = returns_to_canary(target);
   choose_image(target.spec, target.updated ? &present : nullptr);
   // Without an update from the revert, the leader would give it the restored content.
   const auto is_restored = [this](const ObjectName& used) { return restored_.contains(used); };

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "actors/plan/route/route_weights.h"
+#include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/route_labels.h"
@@ -138,7 +139,7 @@ void RouteUpdates::add_targets(const RoutedService& known, EntryRoute& entry) co
     target->set_addr(address);
     target->set_port(old != nullptr ? old->port() : entry.spec().port());
     target->set_h2c(old != nullptr ? old->h2c() : entry.spec().h2c());
-    (old != nullptr ? old_ones : new_ones).push_back(target);
+    (canary::has_task(*known.service, task) ? new_ones : old_ones).push_back(target);
   }
   const Canary& canary = known.service->canary();
   const RouteWeights weights =
@@ -167,6 +168,15 @@ EntryRoute RouteUpdates::entry_route(const RoutedService& known, const RouteSpec
   entry.set_key(route::key_of(known.service->id(), route));
   *entry.mutable_spec() = route;
   add_targets(known, entry);
+  const auto lacks_ingress = [this](const auto& running) {
+    const auto& [task, version] = running.second;
+    return address_on(*task, settings_.network_id()).empty() && route::needs_ingress(version->spec());
+  };
+  if (!settings_.network_id().empty() && std::ranges::any_of(known.tasks, lacks_ingress))
+    problems_[entry.key()] =
+        "tasks that release 0.2 has created are not on the ingress network; replace them with "
+        "docker service update --force " +
+        spec.name();
   entry.set_counted(known.service->canary().active());
   entry.set_refuses(spec.has_replicated() && spec.replicated().replicas() == 0);
   for (const RouteFile& file : route_files(spec, route)) {

@@ -33,6 +33,7 @@ class CanaryStepper {
         watch_{watch},
         step_{step_of(canary_, policy)},
         has_routes_{route::has_routes(service.spec())},
+        old_tasks_serve_routes_{route::needs_ingress(service.previous_spec())},
         is_counted_{has_routes_ && canary_.percent() > 0},
         verdict_{is_counted_ ? judge_requests(watch.figures(), policy.max_errors) : CanaryVerdict::good} {}
 
@@ -108,17 +109,21 @@ class CanaryStepper {
                        figures());
   }
 
+  std::string share() const {
+    if (has_routes_ && !old_tasks_serve_routes_)
+      return "old tasks cannot serve the new route, so new tasks get all its requests";
+    if (!has_routes_ && step_.percent > 0) return "new tasks run beside the old ones";
+    return fmt::format("new tasks get {}% of the requests", step_.percent);
+  }
+
   Canary begin() const {
     Canary next = canary_;
     next.set_phase(Canary::OBSERVING);
     next.set_percent(step_.percent);
     next.clear_figures();
-    const std::string share = has_routes_ || step_.percent == 0
-                                  ? fmt::format("new tasks get {}% of the requests", step_.percent)
-                                  : "new tasks run beside the old ones";
     const std::string time =
         step_.time_ns == 0 ? "until \"skein service promote\"" : "for " + go_duration(step_.time_ns);
-    next.set_message(fmt::format("{}: {} {}", step_name(), share, time));
+    next.set_message(fmt::format("{}: {} {}", step_name(), share(), time));
     return next;
   }
 
@@ -159,6 +164,7 @@ class CanaryStepper {
   const CanaryWatch& watch_;
   const canary::Step& step_;
   const bool has_routes_;
+  const bool old_tasks_serve_routes_;
   const bool is_counted_;
   const CanaryVerdict verdict_;
 };

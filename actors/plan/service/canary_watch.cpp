@@ -58,7 +58,7 @@ void CanaryWatch::count(const Service& service, const TaskWithSpec& task, const 
     old_unanswered_[traffic.task_id()] = unanswered;
     figures_.set_old_requests(figures_.old_requests() + requests);
     figures_.set_old_failed(figures_.old_failed() + failed);
-  } else if (!tasks_dirty(*task.spec, service)) {
+  } else if (!tasks_dirty(*task.spec, service) || only_placement_differs(*task.spec, service)) {
     figures_.set_requests(figures_.requests() + requests);
     figures_.set_failed(figures_.failed() + failed);
     if (failed > 0) failed_at_ns_ = now_ns_;

@@ -124,6 +124,7 @@ Result<void> RevertPreparation::read_states(const Moment& moment) {
 
 plan::RevertOptions RevertPreparation::options() const {
   plan::RevertOptions options{request_.current_images(), request_.current_secrets()};
+  options.with_data = request_.with_data();
   if (!request_.show_values()) options.compare.hide = hiding(value_key(gateway_).value_or(""));
   options.same_content = [this](const std::string& one, const std::string& other) {
     const Result<std::string> first = gateway_.payload(one), second = gateway_.payload(other);

@@ -125,6 +125,44 @@ class CanaryTest(unittest.TestCase):
         self.assertEqual(waiting.wait(timeout=30), 0)
         self.assertEqual((self.versions(80), self.versions(8080)), ({"new": 40}, {"new": 40}))
 
+    def wait_for_canary(self, text: str) -> None:
+        wait_until(lambda: text in self.service()["UpdateStatus"]["Message"], lambda: json.dumps(self.service()))
+
+    def test_a_constraint_and_a_revert_do_not_promote_it(self) -> None:
+        node = self.node
+        self.create("0%:manual")
+        node.skein("service", "update", "-d", "--env-add", "FAIL_EVERY=1", "--env-add", "VERSION=new", "web")
+        self.wait_for_canary("new tasks get 0%")
+        node.skein("service", "update", "-d", "--constraint-add", "node.role==manager", "web")
+        self.assertEqual(self.versions(80), {"old": 40})
+        self.assertIn("is one after the revert", node.skein("revert", "--yes", "--service", "web"))
+        self.wait_for_canary("new tasks get 0%")
+        self.assertEqual(self.versions(80), {"old": 40})
+
+        node.skein("service", "update", "-d", "--constraint-add", "node.role==manager", "web")
+        node.skein("service", "update", "-d", "--label-add", "skein.canary=50%:manual", "web")
+        self.send_requests("web.example")
+        self.wait_for_canary("requests failed")
+
+    def test_scaling_does_not_revive_a_canary_whose_rollback_was_refused(self) -> None:
+        node = self.node
+        self.create("manual")
+        node.skein("service", "update", "-d", "--env-add", "VERSION=new", "--label-add", "skein.http.host=w", "web")
+        node.create("other", "--label=skein.http.host=web.example", "--label=skein.http.port=80")
+        node.skein("service", "promote", "--reject", "web")
+        self.wait_for_canary("cannot be rolled back")
+        node.skein("service", "scale", "-d", "web=2")
+        tasks = node.wait_running("web", 2)
+        self.assertEqual([task["Spec"]["ContainerSpec"]["Env"] for task in tasks], [["VERSION=old"]] * 2)
+        self.wait_for_canary("canary failed: rejected by a user")
+
+    def test_the_status_says_that_old_tasks_cannot_serve_a_first_route(self) -> None:
+        self.node.create("web", "--label=skein.canary=0%:manual")
+        self.node.wait_running("web", 1)
+        self.node.skein("service", "update", "-d", "--label-add=skein.http.host=w", "--label-add=skein.http.port=80",
+                        "web")
+        self.wait_for_canary("new tasks get all its requests")
+
     def test_too_little_traffic_is_said_and_a_revert_does_not_wait(self) -> None:
         node = self.node
         self.create("10%:1s")

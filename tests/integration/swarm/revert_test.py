@@ -102,7 +102,7 @@ class RevertTest(unittest.TestCase):
             self.assertIn("the chain is intact", host.skein("log", "verify", "--deep"))
             self.assertNotIn("swordfish", host.log())
 
-    def test_undoing_a_scale_keeps_the_tasks(self):
+    def test_undoing_a_scale_or_a_constraint_keeps_the_tasks(self):
         node = self.lab.daemon("scaled").start().swarm()
         node.docker("stack", "deploy", "--resolve-image", "never", "-c", "-", "blog",
                     typed="services: {web: {image: 'skein/whoami:1'}}")
@@ -111,7 +111,13 @@ class RevertTest(unittest.TestCase):
         both = {task["ID"] for task in node.wait_running("blog_web", 2)}
         self.assertIn(first["ID"], both)
         self.assertNotIn("restarts tasks", node.skein("revert", "--stack", "blog", "--yes"))
-        self.assertIn(node.wait_running("blog_web", 1)[0]["ID"], both)
+        kept = node.wait_running("blog_web", 1)[0]["ID"]
+        self.assertIn(kept, both)
+
+        node.docker("service", "update", "--detach", "--no-resolve-image", "--constraint-add", "node.role==manager",
+                    "blog_web")
+        node.skein("revert", "--service", "blog_web", "--yes", "--detach=false")
+        self.assertEqual([task["ID"] for task in node.wait_running("blog_web", 1)], [kept])
 
     def test_a_deployment_is_undone_unless_something_is_in_the_way(self):
         node = self.lab.daemon("node3", ["--hostname", "node3"])

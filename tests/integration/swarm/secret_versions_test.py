@@ -148,6 +148,20 @@ class SecretVersionsTest(unittest.TestCase):
         self.assertEqual(node.skein("secret", "update", "auto_pw", self.write("new", "p3")), "auto_pw: unchanged")
         node.docker("stack", "rm", "auto")
 
+    def test_a_new_version_during_an_update_keeps_the_way_back(self):
+        node = self.node
+        node.skein(*self.deployment("mid", "p1"))
+        self.addCleanup(node.docker, "stack", "rm", "mid")
+        self.wait_for_files("mid_app", "p1c1")
+        node.docker("service", "update", "--detach", "--no-resolve-image", "--update-monitor", "1h", "--env-add",
+                    "RELEASE=2", "mid_app")
+        wait_until(lambda: self.started("mid_app") == 2, node.log)
+        node.skein("secret", "update", "mid_pw", self.write("new", "p2"))
+        self.wait_for_files("mid_app", "p2c1")
+        self.assertIn("is being updated to the spec", node.skein("why", "mid_app"))
+        service = node.get("/v1.44/services/mid_app")
+        self.assertEqual(service["PreviousSpec"]["TaskTemplate"]["ContainerSpec"]["Env"], ["RELEASE=1"])
+
     def test_restored_secrets_are_told_apart_and_a_purge_keeps_their_content(self):
         node = self.node
         ids = [node.docker("secret", "create", "--label", "com.docker.stack.namespace=back", "back_pw",
