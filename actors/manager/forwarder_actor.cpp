@@ -9,6 +9,7 @@
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/manager/older_leader.h"
 
 namespace skein {
 namespace {
@@ -96,7 +97,8 @@ void take_forwarded(ForwarderSelf self, const Submit& submit) {
 void tell(ForwarderSelf self, const PendingCommand& command, const Outcome& outcome) {
   const Submit& submit = command.submit;
   if (!submit.reply) return;
-  if (outcome.code() != 0 || command.with == self->state.args.node_id) return submit.reply(outcome);
+  if (command.with == self->state.args.node_id) return submit.reply(outcome);
+  if (outcome.code() != 0) return submit.reply(with_release_named(*submit.command, outcome));
   self->send(
       self->state.args.view,
       WhenFolded{LogIndex{outcome.index()}, [reply = submit.reply, outcome](const Result<void>&) { reply(outcome); }});

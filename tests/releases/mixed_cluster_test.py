@@ -147,5 +147,43 @@ class NetworksTest(MixedCluster):
         wait_until(lambda: worker.curl(url)[0] == 7, "the port is closed")
 
 
+class NewFeaturesTest(MixedCluster):
+    ROUTE = ("--label=skein.http.host=web.example", "--label=skein.http.port=80")
+
+    def test_an_old_leader_gets_no_command_that_it_would_misunderstand(self) -> None:
+        old, new = self.form("old manager", "new manager")
+        for node in (old, new):
+            node.docker("load", "-i", binary("whoami.tar"))
+        new.create("web", "--label=skein.canary=manual")
+        new.docker("service", "scale", "--detach", "web=2")
+        for refused in (("service", "update", "-d", "--env-add", "A=1", "web"), ("volume", "create", "-d", "skein", "v"),
+                        ("service", "create", "-d", "--no-resolve-image", *self.ROUTE, "skein/whoami:1")):
+            self.assertIn("needs a newer version of skein", new.docker(*refused, status=1) + new.stderr)
+
+        old.create("routed", *self.ROUTE)
+        old.wait_running("routed", 1)
+        old.stop()
+        old.program = None
+        old.start()
+        wait_until(lambda: new.http("GET", "/v1.44/nodes")[0] == 200, new.log)
+        wait_until(lambda: "service update --force routed" in new.skein("route", "ls"), new.log)
+
+    def test_a_task_waits_while_the_owner_of_its_volume_has_gone_back(self) -> None:
+        manager, worker = self.form("new manager", "new worker")
+        manager.docker("load", "-i", binary("whoami.tar"))
+        manager.docker("volume", "create", "-d", "skein", "-o", "copies=1", "data")
+        manager.create("db", "--mount", "src=data,dst=/data", "--constraint", "node.role==worker")
+        (task,) = manager.wait_running("db", 1, 60)
+        worker.stop()
+        worker.program = unpacked("skeind", tempfile.mkdtemp(dir=worker.home))
+        worker.start()
+        wait_until(lambda: manager.docker("node", "inspect", "-f", "{{.Description.Engine.EngineVersion}}",
+                                          worker.name).startswith("0.2"), manager.nodes)
+        worker.docker("kill", task["Status"]["ContainerStatus"]["ContainerID"])
+        wait_until(lambda: "which runs an earlier release" in manager.docker("service", "ps", "--no-trunc", "db"),
+                   lambda: manager.docker("service", "ps", "--no-trunc", "db"))
+        self.assertEqual(worker.docker("volume", "ls", "-q"), "")
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -75,6 +75,11 @@ const VolumeMemory& VolumeFacts::remembered(const std::string& name) const {
   return found == memory.end() ? kNothing : found->second;
 }
 
+bool VolumeFacts::keeps_volumes(const std::string& node_id) const {
+  const auto node = nodes.find(node_id);
+  return node == nodes.end() || node->second.keeps;
+}
+
 bool VolumeFacts::is_ready(const std::string& node_id) const {
   const Node* node = placer.node(node_id);
   return node != nullptr && node->status().state() == NodeStatus::READY;

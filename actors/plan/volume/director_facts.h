@@ -102,7 +102,8 @@ struct VolumeFacts {
   const VolumeMemory& remembered(const std::string& name) const;
 
   bool is_ready(const std::string& node_id) const;
-  bool is_lost(const std::string& node_id) const;  // down or removed
+  bool keeps_volumes(const std::string& node_id) const;  // false: its session has shown that it runs release 0.2
+  bool is_lost(const std::string& node_id) const;        // down or removed
   std::string hostname(const std::string& node_id) const;
 
   std::vector<const KnownService*> services_of(const std::string& name) const;

@@ -126,7 +126,8 @@ class VolumeGate {
     const bool keeps = options.keep_hourly_ns + options.keep_daily_ns > 0;
     const bool is_own = std::ranges::count(own_, &volume) > 0;
     const bool can_take = (report == nullptr || report->epoch() == volume.epoch()) && !volume.has_opening() &&
-                          !volume.removing() && facts_.is_ready(volume.owner()) && keeps;
+                          !volume.removing() && facts_.is_ready(volume.owner()) &&
+                          facts_.keeps_volumes(volume.owner()) && keeps;
     const bool is_asked = std::ranges::any_of(volume.snapshots(), [&](const VolumeSnapshot& each) {
       return each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 &&
              (is_own || each.state_index() < task_.spec_version());
@@ -276,6 +277,7 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
     return fmt::format("{}, which is down; {}", where, successor ? "a copy takes over" : successor.refusal().text);
   }
   if (!facts.is_ready(volume.owner())) return where + ", which does not answer";
+  if (!facts.keeps_volumes(volume.owner())) return where + ", which runs an earlier release";
   if (volume.move().has_restores()) return fmt::format("volume {} is being restored", name);
   if (volume.move().phase() == VolumeMove::STOPPING) return why_being_moved(facts, name, &volume.move());
   const VolumeReport* report = facts.report(volume.owner(), volume);

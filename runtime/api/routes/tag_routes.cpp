@@ -31,13 +31,10 @@ Result<Tag> tag_of_moment(Gateway& gateway, std::uint64_t index) {
   return tag;
 }
 
-// A leader of release 0.2 sees an empty command.
 Result<void> submit_for_tag(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
   const Result<Outcome> outcome = submit(context, gateway, std::move(command), request);
   if (outcome) return {};
   Refusal why = outcome.refusal();
-  if (why.text.ends_with("the command is empty"))
-    return Refusal{Errc::failed_precondition, "this needs a newer version of skein on all managers; update them first"};
   constexpr std::string_view kAfterRpcWords = " desc = ";  // no script expects gRPC's words here
   if (const std::size_t at = why.text.find(kAfterRpcWords); at != std::string::npos)
     why.text.erase(0, at + kAfterRpcWords.size());
