@@ -223,6 +223,9 @@ Result<void> complete(RouteSpec& route) {
   if (route.port() == 0) return about(route, "port", " is missing: it names the port on which the tasks listen");
   if (route.https() == RouteSpec::OFF && !route.certificate().empty())
     return about(route, "certificate", ": HTTPS is off for this route");
+  const auto is_address = [](const std::string& host) { return host.find_first_not_of("0123456789.") == host.npos; };
+  if (route.https() == RouteSpec::REDIRECT && std::ranges::any_of(route.hosts(), is_address))
+    return about(route, "host", ": HTTPS needs a name; for an IP address, set " + label_of(route, "https") + "=off");
   if (route.paths().empty()) route.add_paths("");
   return {};
 }

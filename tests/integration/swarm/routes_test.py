@@ -249,6 +249,7 @@ class RoutesTest(unittest.TestCase):
         for flags, labels, text in (
                 ((), {"host": "shop.test."}, "route shop.test is already in use by service 'shop'"),
                 ((), {"host": "a.test\nbackend x{"}, "label skein.http.host: must be a name such as"),
+                ((), {"host": "192.0.2.1", "https": "redirect"}, "HTTPS needs a name"),
                 ((), {"hosts": "a.test"}, 'did you mean "host"'),
                 ((), {"host": "a.test", "passwords": "none"}, "label skein.http.passwords: secret none not found"),
                 ((), {"host": "a.test", "sticky": "off"}, "must be true, false or the name of a cookie"),
@@ -257,6 +258,17 @@ class RoutesTest(unittest.TestCase):
                 (("-p", "443:80"), {"host": "a.test"}, "the TCP ports 80 and 443 cannot be published")):
             create_site(self.manager, "refused", *flags, status=1, port=80, **labels)
             self.assertIn(text, self.manager.stderr)
+
+    def test_a_deployment_moves_a_host_and_a_port_to_any_other_service(self):
+        self.addCleanup(self.manager.docker, "stack", "rm", "move")
+        for holder in ("b", "a", "c"):
+            services = {name: {"image": "skein/whoami:1", "deploy": {"replicas": 0}} for name in "abc"}
+            services[holder]["deploy"]["labels"] = {"skein.http.host": "move.test", "skein.http.port": "80"}
+            services["b" if holder == "a" else "c"]["ports"] = ["8099:80"]
+            with open(self.manager.home + "/move.yml", "w", encoding="utf-8") as file:
+                json.dump({"services": services}, file)
+            self.manager.skein("stack", "deploy", "--detach", "-c", file.name, "move")
+            self.assertRegex(self.manager.skein("route", "ls"), "move.test.*move_" + holder)
 
     def test_other_tasks_cannot_bypass_the_proxy(self):
         self.manager.create("neighbour", "-p", "8080:80", "--constraint", "node.role==manager")

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "events/domain/settings.h"
 #include "events/domain/spec/dependency.h"
+#include "events/domain/spec/route_labels.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/compose/compose_service.h"
 
@@ -93,18 +95,49 @@ std::string change_between(ObjectVersions& then, ObjectVersions& now, const std:
   return was.first == is.first ? "changed" : "created";
 }
 
+// The routes and published ports that only one service can have.
+std::vector<std::string> exclusive_names(const ServiceSpec& spec) {
+  std::vector<std::string> names = route::places_of(spec);
+  for (const PortConfig& port : spec.endpoint().ports())
+    if (port.published_port() != 0)
+      names.push_back(fmt::format(":{}/{}", port.published_port(), static_cast<int>(port.protocol())));
+  return names;
+}
+
+// For each service of the file, the other services that have one of its routes or ports, and give it up.
+std::map<std::string, std::set<std::string>> earlier_holders(const StackParts& parts,
+                                                             const std::map<std::string, Service>& there) {
+  std::map<std::string, std::string> given_up;
+  for (const auto& [name, service] : there)
+    for (const std::string& held : exclusive_names(service.spec())) given_up[held] = name;
+  for (const StackService& each : parts.services)
+    for (const std::string& wanted : exclusive_names(each.spec))
+      if (const auto holder = given_up.find(wanted); holder != given_up.end() && holder->second == each.spec.name())
+        given_up.erase(holder);
+  std::map<std::string, std::set<std::string>> holders;
+  for (const StackService& each : parts.services)
+    for (const std::string& wanted : exclusive_names(each.spec))
+      if (const auto holder = given_up.find(wanted); holder != given_up.end())
+        holders[each.spec.name()].insert(holder->second);
+  return holders;
+}
+
 // A task does not wait for an optional service that does not exist yet, nor for an update that has not begun. So each
-// service comes after such dependencies; otherwise, and in a cycle, the order stays.
-std::vector<const StackService*> in_deployment_order(const StackParts& parts) {
+// service comes after such dependencies, and after earlier holders; otherwise, and in a cycle, the order stays.
+std::vector<const StackService*> in_deployment_order(const StackParts& parts,
+                                                     const std::map<std::string, Service>& there) {
+  std::map<std::string, std::set<std::string>> holders = earlier_holders(parts, there);
   std::vector<const StackService*> left, order;
   std::set<std::string> names_left;
   for (const StackService& each : parts.services) {
     left.push_back(&each);
     names_left.insert(each.spec.name());
   }
+  const auto is_left = [&](const std::string& name) { return names_left.contains(name); };
   const auto is_free = [&](const StackService* each) {
+    if (std::ranges::any_of(holders[each->spec.name()], is_left)) return false;
     return std::ranges::none_of(service::dependencies(each->spec), [&](const service::Dependency& other) {
-      return (other.optional || other.restart) && names_left.contains(parts.name + "_" + other.name);
+      return (other.optional || other.restart) && is_left(parts.name + "_" + other.name);
     });
   };
   while (!left.empty()) {
@@ -211,7 +244,7 @@ Result<void> StackDeployment::run() {
   std::map<std::string, Service> there;
   for (const Service& service : services->services())
     if (stack_of(service.spec().labels()) == parts_.name) there[service.spec().name()] = service;
-  for (const StackService* service : in_deployment_order(parts_))
+  for (const StackService* service : in_deployment_order(parts_, there))
     if (auto done = put_service(*service, there); !done) return done;
   return {};
 }
