@@ -29,7 +29,7 @@ constexpr std::int64_t kRollbackShown_ns = 86'400 * kSecondNs;
 bool counts_as_failure(const ServiceSpec& spec, const Task& task) {
   if (task.status().state() != TASK_COMPLETE) return ended_by_itself(task);
   return !service::is_job(spec) && spec.task().restart().condition() == RestartPolicy::ANY &&
-         restart_delay_ns(spec) < kWaitingGrace_ns && wanted(task);
+         restart_delay_ns(spec) < kWaitingGrace_ns;
 }
 
 // Others may be meant to run once, such as a migration.
@@ -161,6 +161,7 @@ class ServiceCheck {
     const bool has_streak = streak != nullptr && !is_mended;
     const bool is_failing = has_streak && check_streak(*streak, runs == nullptr ? &newest : nullptr);
     if (runs != nullptr && !is_failing) ++sound_;
+    if (coming != nullptr && runs == nullptr) check_predecessor(slot, *coming);
     if (coming != nullptr) check_start(*coming, runs != nullptr);
     return is_failing || (has_streak && now_ns_ < streak->last_ns + kStreakGap_ns);
   }
@@ -171,6 +172,13 @@ class ServiceCheck {
     if (is_job_ || !is_known_as_down(node)) return true;
     add("service-replicas", "", "node " + node->description().hostname() + " is down", node->down_since_ns(), &task);
     return false;
+  }
+
+  // A task that is held back waits for one that a node which is down may still run.
+  void check_predecessor(const Slot& slot, const Task& coming) {
+    if (coming.desired() != TASK_READY) return;
+    for (const TaskWithSpec& entry : slot.tasks)
+      if (entry.task->id() == coming.replaces() && !ended(*entry.task)) check_node(*entry.task);
   }
 
   // The restart policy allows no other task.

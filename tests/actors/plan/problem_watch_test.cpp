@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -27,7 +28,7 @@ class ProblemWatchTest : public testing::Test {
     commit();
   }
   // Replaces the last task.
-  void add_task() {
+  void add_task(TaskState desired = TASK_RUNNING) {
     const std::string before = task_;
     task_ = "task" + std::to_string(view.index().value());
     TaskCreated& created = *event(task_).mutable_task_created();
@@ -35,11 +36,12 @@ class ProblemWatchTest : public testing::Test {
     created.set_service_id("web");
     created.set_spec_version(service->spec_version());
     created.set_slot(1);
-    created.set_desired(service->spec().has_replicated_job() ? TASK_COMPLETE : TASK_RUNNING);
+    created.set_desired(service->spec().has_replicated_job() ? TASK_COMPLETE : desired);
     created.set_state(TASK_PENDING);
     created.set_job_iteration(service->job_status().iteration());
     created.set_replaces(before);
-    if (!before.empty()) event(before).mutable_task_reaped();  // as with a history limit of 0
+    if (!before.empty() && keeps_history) event(before).mutable_task_desired_state_set()->set_desired(TASK_SHUTDOWN);
+    if (!before.empty() && !keeps_history) event(before).mutable_task_reaped();
     commit();
   }
   void observe(TaskState state, const std::string& error = {}, int exit_code = 0) {
@@ -85,6 +87,9 @@ class ProblemWatchTest : public testing::Test {
     view = View::from_snapshot(view.to_snapshot());
     watch = ProblemWatch{view.problems(), now_ns};
     watch.follow(Change{Aggregate::service, "web", false, view.service("web")}, now_ns);
+    std::vector<TaskPtr> tasks = view.tasks();
+    std::ranges::sort(tasks, {}, [](const TaskPtr& task) { return task->created_at_ns(); });
+    for (const TaskPtr& task : tasks) watch.follow(Change{Aggregate::task, task->id(), false, task}, now_ns);
   }
   Event& event(const std::string& id) {
     Event& added = *record_.add_events();
@@ -105,6 +110,7 @@ class ProblemWatchTest : public testing::Test {
   ProblemWatch watch{{}, now_ns};
   std::vector<std::string> logged;
   std::size_t looks = 0, reads = 0;
+  bool keeps_history = false;
 
  private:
   Record record_;
@@ -205,6 +211,24 @@ TEST_F(ProblemWatchTest, ANewLeaderRepeatsNothingAndEndsWhatIsOver) {
   EXPECT_THAT(logged, ElementsAre("+service-unplaceable", "-service-unplaceable"));
 }
 
+TEST_F(ProblemWatchTest, ANewLeaderKnowsALoopOfExitsWithZero) {
+  const auto exit_again_and_again = [this] {
+    for (int run = 0; run < 5; ++run) {
+      add_task();
+      observe(TASK_RUNNING);
+      pass(20);
+      observe(TASK_COMPLETE);
+    }
+  };
+  keeps_history = true;
+  create();
+  exit_again_and_again();
+  ASSERT_THAT(logged, ElementsAre("+service-crash-loop"));
+  change_leader();
+  exit_again_and_again();
+  EXPECT_THAT(logged, ElementsAre("+service-crash-loop"));
+}
+
 TEST_F(ProblemWatchTest, LeadersThatChangeOftenStillLogAProblem) {
   create();
   add_task();
@@ -236,6 +260,12 @@ TEST_F(ProblemWatchTest, ATaskOnANodeThatIsDownDoesNotRun) {
   EXPECT_EQ(problem.severity(), Problem::CRITICAL);
   set_node(NodeStatus::READY);
   EXPECT_THAT(present(), IsEmpty());
+
+  set_node(NodeStatus::DOWN);
+  keeps_history = true;
+  add_task(TASK_READY);
+  pass(30);
+  EXPECT_THAT(present(), ElementsAre("node-down", "service-replicas")) << "its replacement is held back";
 }
 
 TEST_F(ProblemWatchTest, PowerCutsAreNoCrashLoop) {
