@@ -240,7 +240,12 @@ bool Reconciler::deserted(const Slot& slot) const {
 void Reconciler::renew(const Slot& slot, bool start_first) {
   if (is_new(slot.key)) return;  // its restart gets the new spec anyway
   const TaskWithSpec& old = *best_of(slot, true);
-  create(slot.key, start_first ? TASK_RUNNING : TASK_READY, 0, old.task, why_outdated(old));
+  const Grounds grounds = why_outdated(old);
+  create(slot.key, start_first ? TASK_RUNNING : TASK_READY, 0, old.task, grounds);
+  if (old.task->status().state() > TASK_PENDING || service::depends_on(spec_).empty()) return;
+  // The predecessor decides what a task waits for (restart_order.h), and this one has never started.
+  plan_.new_tasks.back().replaces = old.task->replaces();
+  desire(*old.task, TASK_SHUTDOWN, grounds);
 }
 
 void Reconciler::rebalance() {

@@ -28,9 +28,14 @@ class OwnLabelsTest(unittest.TestCase):
     def test_first_tasks_wait_until_what_they_depend_on_is_healthy(self):
         self.create("app", "--label", "skein.depends-on=db", command="exec sleep 1000")
         wait_until(lambda: "waits for service db, which does not exist" in self.shown("app"), lambda: self.shown("app"))
+        (first,) = self.one.tasks("app", running=False)
+        self.one.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "A=1", "app")
+        wait_until(lambda: any(task["ID"] != first["ID"] and "waits for service db" in task["Status"].get("Err", "")
+                               for task in self.one.tasks("app", running=False)), "an updated task waits, too")
         self.create("db", "--health-cmd", "test -e /well", "--health-interval", "100ms", "--health-start-period", "1m",
                     "--constraint", "node.hostname==node1", command="exec sleep 1000")
-        wait_until(lambda: self.shown("app").endswith('"waits for service db"'), lambda: self.shown("app"))
+        wait_until(lambda: self.shown("app").splitlines()[0].endswith('"waits for service db"'),
+                   lambda: self.shown("app"))
         container = wait_until(lambda: self.one.docker("ps", "-q", "--filter", r"name=^db\.1"), "db starts")
         self.one.docker("exec", container, "touch", "/well")
         self.one.wait_running("app", 1)
