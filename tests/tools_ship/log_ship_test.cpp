@@ -1,6 +1,7 @@
 // `skein log ship`: every event arrives, whatever happens on the way, and a second start goes on where the first ended.
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <fstream>
@@ -12,12 +13,14 @@
 #include "tests/runtime/control/control_fixture.h"
 #include "tests/runtime/event_stream/stream_asker.h"
 #include "tools/skein/ship/http_body.h"
+#include "tools/skein/ship/ship_cursor.h"
 
 namespace skein {
 namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::Not;
 using testing::SizeIs;
 using testing::StartsWith;
 
@@ -67,6 +70,81 @@ TEST_F(LogShip, AFileHasEachEventOnce) {
   const Ran ran = ship(file_);
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(positions_in(read_text(file_)), all_positions()) << "the torn line is gone";
+}
+
+TEST_F(LogShip, ANewCursorAddsTheEventsThatAFileLacks) {
+  world_.gateway->append(removal());
+  EXPECT_EQ(ship(file_, {"--filter", "type=ServiceRemoved"}).code, 0);
+  std::filesystem::remove(directory_.file("cursor"));
+  EXPECT_EQ(ship(file_, {"--from", "1"}).code, 0);
+  EXPECT_THAT(positions_in(read_text(file_)), testing::UnorderedElementsAreArray(all_positions()));
+}
+
+TEST_F(LogShip, ASharedFileHasEachEventOnceAfterACrash) {
+  EXPECT_EQ(ship(file_, {"--filter", "type=ServiceRemoved"}).code, 0);
+  const std::string before_crash = read_text(directory_.file("cursor"));
+  world_.gateway->append(removal());
+  EXPECT_EQ(ship(file_, {"--filter", "type=ServiceRemoved"}).code, 0);
+  std::ofstream{directory_.file("cursor")} << before_crash;
+  std::ofstream{file_, std::ios::app} << asker_.text("/skein/v2/log?to=1");  // of a shipper that is behind
+  std::vector<std::string> expected = positions_in(read_text(file_));
+  world_.gateway->append(removal());
+  expected.push_back(all_positions().back());
+  EXPECT_EQ(ship(file_, {"--filter", "type=ServiceRemoved"}).code, 0);
+  EXPECT_EQ(positions_in(read_text(file_)), expected);
+}
+
+TEST_F(LogShip, ATornLineIsCompletedBeforeRotation) {
+  EXPECT_EQ(ship(file_).code, 0);
+  const std::string whole = read_text(file_);
+  for (const std::size_t missing : {std::size_t{1}, std::size_t{50}}) {
+    std::filesystem::remove(directory_.file("cursor"));
+    std::filesystem::resize_file(file_, whole.size() - missing);
+    EXPECT_EQ(ship(file_, {"--rotate-size", "100"}).code, 0);
+    EXPECT_EQ(read_text(file_), whole);
+  }
+}
+
+TEST_F(LogShip, ForeignTextInAFileIsKept) {
+  for (const char* text : {"one\ntwo", R"({"mine":1})", "{\"data\":1,\"position\":2}\nend"}) {
+    std::filesystem::remove(directory_.file("cursor"));
+    std::ofstream{file_} << text;
+    EXPECT_EQ(ship(file_).code, 0);
+    const std::string start = std::string{text} + "\n";
+    ASSERT_THAT(read_text(file_), StartsWith(start));
+    EXPECT_EQ(positions_in(read_text(file_).substr(start.size())), all_positions());
+  }
+}
+
+TEST_F(LogShip, AnIgnoredFromIsReported) {
+  EXPECT_EQ(ship(file_, {"--from", "1"}).err, "");
+  const Ran ran = ship(file_, {"--from", "1", "--filter", "type=ServiceRemoved"});
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.err, HasSubstr("--from is ignored"));
+}
+
+TEST_F(LogShip, DefaultCursorsDifferAndHoldNoToken) {
+  const auto name = [](const std::string& destination, const std::vector<std::string>& filters = {}) {
+    cli::ShipFlags flags;
+    flags.sink.destination = destination;
+    flags.filters = filters;
+    return cli::default_cursor(flags);
+  };
+  EXPECT_NE(name("https://h/a/b"), name("https://h/a-b"));
+  EXPECT_NE(name("/a", {"type=A"}), name("/a", {"type=B"}));
+  EXPECT_EQ(name("/a", {"type=A", "type=B"}), name("/a", {"type=B", "type=A"}));
+  EXPECT_THAT(name("https://h/TOKEN?key=TOKEN"), Not(HasSubstr("TOKEN")));
+  EXPECT_EQ(cli::shared_default_cursor("https://h/a?b=c"), "/var/lib/skein-ship/https-h-a-b-c.json");
+}
+
+TEST_F(LogShip, EachCommandInheritsASharedCursor) {
+  std::ofstream{directory_.file("shared")} << R"({"position":"3.1","record":3,"digest":"ab"})";
+  for (const char* name : {"first", "second"}) {
+    EXPECT_TRUE(cli::ShipCursor::open(directory_.file(name))->inherit(directory_.file("shared")));
+    const auto cursor = cli::ShipCursor::open(directory_.file(name));
+    EXPECT_EQ(cursor->position(), "3.1");
+    EXPECT_EQ(cursor->mark().digest, "ab");
+  }
 }
 
 TEST_F(LogShip, AFileIsRotatedAndOldOnesGo) {
@@ -133,12 +211,17 @@ class ShipByHttp : public LogShip {
     const std::string body = *request.whole_body();
     if (refusals_ > 0) {
       --refusals_;
-      return plain_response(status_, "not yet");
+      return plain_response(status_, refusal_);
     }
     received_.push_back({body, request.header("Content-Type"), request.header("Authorization"),
                          request.header("webhook-id"), request.header("webhook-timestamp"),
                          request.header("webhook-signature")});
-    return plain_response(200, answer_);
+    return plain_response(200, bulk_item_.empty() ? answer_ : bulk_result(body));
+  }
+  std::string bulk_result(const std::string& body) const {
+    std::string items = bulk_item_;
+    for (auto lines = std::ranges::count(body, '\n'); lines > 2; lines -= 2) items += "," + bulk_item_;
+    return R"({"errors":true,"items":[)" + items + "]}";
   }
   std::string text() const {
     std::string out;
@@ -147,7 +230,8 @@ class ShipByHttp : public LogShip {
   }
   std::atomic<int> hand_overs_ = 0;  // ThreadSanitizer does not see the order that the socket gives
   int refusals_ = 0, status_ = 503;
-  std::string answer_ = "{}";
+  std::string answer_ = "{}", refusal_ = "not yet";
+  std::string bulk_item_;  // not empty: the answer has it for each event
   std::vector<Received> received_;
   HttpServer receiver_;
   const int fd_;
@@ -204,13 +288,52 @@ TEST_F(ShipByHttp, LokiGetsStreamsWithTimesInNanoseconds) {
 }
 
 TEST_F(ShipByHttp, ElasticsearchGetsDocumentsThatItTakesOnce) {
-  answer_ = R"({"errors":true,"items":[{"create":{"_id":"1.1","status":409}}]})";  // it has that one already
+  bulk_item_ = R"({"create":{"_id":"1.1","status":409}})";  // it has that one already
   EXPECT_EQ(ship("elasticsearch+" + url_).code, 0);
   EXPECT_THAT(text(), StartsWith("{\"create\":{\"_id\":\"1.1-"));
   EXPECT_THAT(text(), HasSubstr("\"}}\n{\"@timestamp\":\""));
   world_.gateway->append(removal());
-  answer_ = R"({"errors":true,"items":[{"create":{"_id":"9.1","status":400,"error":{"reason":"mapping"}}}]})";
+  bulk_item_ = R"({"create":{"_id":"9.1","status":400,"error":{"reason":"mapping"}}})";
   EXPECT_THAT(ship("elasticsearch+" + url_).err, HasSubstr("event 9.1: {\"reason\":\"mapping\"}"));
+}
+
+TEST_F(ShipByHttp, OnlyABulkResultCountsAsStored) {
+  for (const char* body : {"", "{}", "[]", R"({"errors":false,"items":[]})", R"({"items":[1]})",
+                           R"({"items":[{"create":{}}]})", R"({"items":[{"create":{"status":"201"}}]})"})
+    EXPECT_FALSE(cli::check_answer(cli::Receiver::elasticsearch, body, 1)) << body;
+  EXPECT_FALSE(cli::check_answer(cli::Receiver::loki, "<html>", 1));
+  EXPECT_FALSE(cli::check_answer(cli::Receiver::splunk, "<html>", 1));
+  refusals_ = 1;
+  status_ = 200;
+  refusal_ = "<html>login</html>";
+  bulk_item_ = R"({"create":{"status":201}})";
+  const Ran ran = ship("elasticsearch+" + url_);
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.err, HasSubstr("answered 200: the body is not a result of the Bulk API"));
+  EXPECT_THAT(text(), StartsWith("{\"create\":{\"_id\":\"1.1-"));
+}
+
+TEST_F(ShipByHttp, ARedirectIsNamedAndRetried) {
+  refusals_ = 1;
+  status_ = 302;
+  const Ran ran = ship(url_);
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.err, HasSubstr("answered 302: a redirect"));
+  EXPECT_EQ(positions_in(text()), all_positions());
+}
+
+TEST_F(ShipByHttp, ErrorsDoNotShowThePathOfAWebhook) {
+  refusals_ = 1;
+  status_ = 404;
+  refusal_ = R"(Cannot POST /in/SECRET-TOKEN {"path":"\/in\/SECRET-TOKEN"})";
+  for (const std::string& start : {url_, "x" + url_, "htp" + url_.substr(4), "http://a:b@" + url_.substr(7)}) {
+    const Ran ran = ship(start + "/SECRET-TOKEN");
+    EXPECT_NE(ran.code, 0);
+    EXPECT_THAT(ran.err, Not(HasSubstr("SECRET")));
+  }
+  refusals_ = 1;
+  refusal_ = std::string(std::size_t{9} << 20, 'x');  // an error of the HTTP client
+  EXPECT_THAT(ship(url_ + "/SECRET-TOKEN").err, testing::AllOf(HasSubstr("too large"), Not(HasSubstr("SECRET"))));
 }
 
 TEST_F(ShipByHttp, SplunkGetsEventsWithTheirTime) {

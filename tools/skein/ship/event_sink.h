@@ -21,8 +21,10 @@ class EventSink {
   // On return the destination has accepted all events. unavailable: try again; exhausted: the events, or one of them,
   // are too large for it; other refusals are final.
   virtual Result<void> send(const EventLines& events) = 0;
-  // The last event that it had when it was opened; nullopt: unknown.
-  virtual std::optional<EventLine> last_event() const { return {}; }
+  // Called once, before the first `send`, with the cursor's position (empty: none). A destination that can be read
+  // finds the later events that it has, and does not store them again. Returns the record of its last event if that is
+  // one of them.
+  virtual LogMark resume_after(const std::string& /*position*/) { return {}; }
 };
 
 struct SinkOptions {
@@ -36,6 +38,9 @@ struct SinkOptions {
 };
 // invalid: the destination or an option is not valid; the text lists the valid ones.
 Result<std::unique_ptr<EventSink>> open_sink(const SinkOptions& options);
+
+// The destination for messages and file names. A URL loses its user, path and query, because they may hold a token.
+std::string shown_destination(const std::string& destination);
 
 std::unique_ptr<EventSink> file_sink(const SinkOptions& options);
 Result<std::unique_ptr<EventSink>> syslog_sink(const SinkOptions& options);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <openssl/hmac.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 
@@ -70,6 +71,33 @@ ShipBody webhook_body(const EventLines& events) {
   return {body, "application/x-ndjson"};
 }
 
+bool is_bulk_item(const Json& item) {
+  return item.contains("create") && item["create"].contains("status") && item["create"]["status"].is_number_integer() &&
+         item["create"]["status"].get<long>() >= 200;
+}
+
+Result<void> check_bulk_result(const std::string& body, std::size_t events) {
+  const Json answer = ordered_json_or_null(body, kStoredJson);
+  const Json items = answer.contains("items") ? answer["items"] : Json{};
+  if (!items.is_array() || items.size() != events || !std::all_of(items.begin(), items.end(), is_bulk_item))
+    return Refusal{Errc::unavailable, "the body is not a result of the Bulk API with a status for each event"};
+  for (const Json& item : items) {
+    const Json& made = item["create"];
+    const long status = made["status"].get<long>();
+    if (status < 300 || status == 409) continue;  // 409: the event is stored already
+    const std::string error = dump(made.value("error", Json::object()));
+    const std::string id = made.contains("_id") && made["_id"].is_string() ? made["_id"].get<std::string>() : "";
+    return Refusal{refusal_code_of(Receiver::elasticsearch, status, error), fmt::format("event {}: {}", id, error)};
+  }
+  return {};
+}
+
+void hide_all(std::string& text, const std::string& secret) {
+  constexpr std::string_view kHidden = "***";
+  for (std::size_t at = 0; (at = text.find(secret, at)) != std::string::npos; at += kHidden.size())
+    text.replace(at, secret.size(), kHidden);
+}
+
 }  // namespace
 
 ShipBody body_for(Receiver receiver, const EventLines& events) {
@@ -93,25 +121,31 @@ std::string path_for(Receiver receiver) {
 
 // Loki limits the size of a line, and Elasticsearch that of one value in a document. Both answer 400.
 Errc refusal_code_of(Receiver receiver, long status, const std::string& text) {
-  if (status >= 500 || status == 429 || status == 408) return Errc::unavailable;
+  if (status < 400 || status >= 500 || status == 429 || status == 408) return Errc::unavailable;
   const auto says = [&text](const char* words) { return lower_case(text).find(words) != std::string::npos; };
   const bool too_large = status == 413 || (receiver == Receiver::loki && says("max entry size")) ||
                          (receiver == Receiver::elasticsearch && says(" immense "));
   return too_large ? Errc::exhausted : Errc::invalid;
 }
 
-Result<void> check_answer(Receiver receiver, const std::string& body) {
-  if (receiver != Receiver::elasticsearch) return {};
-  const Json answer = ordered_json_or_null(body, kStoredJson);
-  if (!answer.is_object() || !answer.value("errors", false)) return {};
-  for (const Json& item : answer.value("items", Json::array())) {
-    const Json made = item.value("create", Json::object());
-    const int status = made.value("status", 0);
-    if (status < 300 || status == 409) continue;  // 409: the event is stored already
-    const std::string error = dump(made.value("error", Json::object()));
-    return Refusal{refusal_code_of(receiver, status, error), fmt::format("event {}: {}", made.value("_id", ""), error)};
-  }
+Result<void> check_answer(Receiver receiver, const std::string& body, std::size_t events) {
+  if (receiver == Receiver::elasticsearch) return check_bulk_result(body, events);
+  if (receiver != Receiver::webhook && trimmed(body).starts_with('<'))
+    return Refusal{Errc::unavailable, "the body is a web page, not an answer of the API"};
   return {};
+}
+
+// Long parts are also hidden one by one, because the receiver may escape the characters between them.
+std::string without_url_secrets(std::string text, const std::string& url) {
+  constexpr std::size_t kTokenBytesMin = 8;
+  const std::string target = url.substr(std::min(url.size(), url.find_first_of("/?", url.find("://") + 3)));
+  for (const std::string& whole : {target, target.substr(0, target.find('?'))})
+    if (whole.size() > 1) hide_all(text, whole);
+  for (std::size_t begin = 0, end = 0; begin < target.size(); begin = end + 1) {
+    end = std::min(target.size(), target.find_first_of("/?&=", begin));
+    if (end - begin >= kTokenBytesMin) hide_all(text, target.substr(begin, end - begin));
+  }
+  return text;
 }
 
 std::string webhook_key(const std::string& secret) {

@@ -1,5 +1,5 @@
-// Sends events by HTTP to a webhook, Loki, Elasticsearch or Splunk. Redirects and certificates are handled by
-// runtime/system/http/http_fetch.h, which sends the Authorization header only to the destination's own host.
+// Sends events by HTTP to a webhook, Loki, Elasticsearch or Splunk. Redirects are not followed. Errors name the host,
+// not the path or the query, where services such as Slack keep their token.
 #include <fmt/format.h>
 
 #include <array>
@@ -62,12 +62,12 @@ Result<HttpTarget> read_target(const SinkOptions& options) {
   if (origin.empty() || host == std::string::npos ||
       url.substr(0, url.find('/', host + 3)).find('@') != std::string::npos)
     return Refusal{Errc::invalid,
-                   images::shown_url(url) +
-                       " is not a destination: use [loki+|elasticsearch+|splunk+]https://HOST[:PORT]/PATH, "
-                       "and names and passwords in --header-file"};
+                   "the URL is not a destination: use [loki+|elasticsearch+|splunk+]https://HOST[:PORT]/PATH, "
+                   "and names and passwords in --header-file"};
   if (!has_path(url)) url = url.substr(0, url.find('/', host + 3)) + path_for(target.receiver);
   target.request.url = url;
   target.request.method = "POST";
+  target.request.follows = false;
   target.request.certificates = options.certificates;
   target.request.allow_http = url.starts_with("http://");
   if (auto read = read_headers(options.header_file, target.request); !read) return read.refusal();
@@ -92,15 +92,37 @@ class HttpSink final : public EventSink {
     if (!target_.key.empty()) sign(request, events, body.text);
     request.body = std::move(body.text);
     const auto reply = fetch_.run(request);
-    if (!reply) return reply.refusal();
-    if (reply->status >= 200 && reply->status < 300) return check_answer(target_.receiver, reply->body);
-    return Refusal{refusal_code_of(target_.receiver, reply->status, reply->body),
-                   fmt::format("{} answered {}: {}", images::shown_url(request.url), reply->status,
-                               reply->body.substr(0, kShownBytes))};
+    if (!reply) return without_path(reply.refusal());
+    const Result<void> accepted = check(*reply, events.size());
+    if (accepted) return {};
+    return Refusal{accepted.refusal().code, fmt::format("{} answered {}: {}", shown_destination(request.url),
+                                                        reply->status, accepted.refusal().text)};
   }
 
  private:
   static constexpr std::size_t kShownBytes = 500;
+
+  Result<void> check(const images::HttpReply& reply, std::size_t events) const {
+    if (reply.status >= 200 && reply.status < 300) return check_answer(target_.receiver, reply.body, events);
+    const Errc code = refusal_code_of(target_.receiver, reply.status, reply.body);
+    if (reply.status >= 300 && reply.status < 400) return Refusal{code, redirect_text(reply.header("location"))};
+    const bool is_webhook = target_.receiver == Receiver::webhook;
+    const std::string text = is_webhook ? without_url_secrets(reply.body, target_.request.url) : reply.body;
+    return Refusal{code, text.substr(0, kShownBytes)};
+  }
+  std::string redirect_text(const std::string& location) const {
+    const std::string next = location.empty() ? "" : images::resolved_url(target_.request.url, location);
+    const std::string to = next.empty() ? "" : " to a page of " + shown_destination(next);
+    return "a redirect" + to + ", which is not followed; if the destination has moved, give its new URL";
+  }
+  // The errors of HttpFetch name the URL with its path. All of them are worth another attempt.
+  Refusal without_path(const Refusal& refusal) const {
+    std::string text = refusal.text;
+    const std::string url = images::shown_url(target_.request.url);
+    if (const std::size_t at = text.find(url); at != std::string::npos)
+      text.replace(at, url.size(), shown_destination(url));
+    return {Errc::unavailable, text};
+  }
 
   // A repeated request with the same events has the same id, so that the receiver can detect it.
   void sign(images::HttpRequest& request, const EventLines& events, const std::string& body) const {

@@ -35,6 +35,14 @@ std::string stream_path(const LogFollower::Options& options) {
   return options.after.empty() ? path : path + "&after=" + options.after;
 }
 
+// A stream that breaks off cannot carry its cause. If the records after `position` were dropped, a new request says so.
+Refusal cause_of_break(Session& session, const std::string& position, const Refusal& seen) {
+  if (seen.code != Errc::unavailable || position.empty()) return seen;
+  const auto again = read_lines(session, {.path = "/skein/v2/log?after=" + position},
+                                [](const std::vector<EventLine>&) { return false; });
+  return !again && again.refusal().code == Errc::not_found ? again.refusal() : seen;
+}
+
 }  // namespace
 
 std::optional<EventLine> parse_event_line(std::string text) {
@@ -74,7 +82,7 @@ bool is_served(Session& session) {
 Result<void> LogFollower::read_once(const Take& take) {
   if (auto same = check_same_log(session_, options_.mark); !same) return same;
   const EngineClient::Call call{.path = stream_path(options_), .as_reader = options_.as_reader};
-  return read_lines(session_, call, [&](const std::vector<EventLine>& lines) {
+  const auto done = read_lines(session_, call, [&](const std::vector<EventLine>& lines) {
     if (!take(lines)) return false;
     options_.after = lines.back().position;
     if (lines.back().mark.index != 0) options_.mark = lines.back().mark;
@@ -82,6 +90,8 @@ Result<void> LogFollower::read_once(const Take& take) {
     std::erase_if(options_.query, [](const auto& each) { return each.first == "last" || each.first == "from"; });
     return true;
   });
+  if (done) return {};
+  return cause_of_break(session_, options_.after, done.refusal());
 }
 
 Result<void> LogFollower::run(const Take& take) {

@@ -5,7 +5,6 @@
 #include <memory>
 #include <ostream>
 
-#include "runtime/event_stream/log_line.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/flags/log_filters.h"
 #include "tools/skein/format/text_format.h"
@@ -76,19 +75,21 @@ class Shipping {
   std::optional<Refusal> refusal_;
 };
 
-// A file is written before the cursor, so after a crash it may be ahead of the cursor.
-void continue_after_sink(const EventSink& sink, LogFollower::Options& options) {
-  const std::optional<EventLine> last = sink.last_event();
-  if (!last) return;
-  const auto shipped = parse_position(last->position), noted = parse_position(options.after);
-  if (!shipped || (noted && !(*noted < *shipped))) return;
-  options.after = last->position;
-  options.mark = last->mark;
+Result<ShipCursor> open_cursor(Session& session, const ShipFlags& flags) {
+  if (!flags.cursor.empty()) return ShipCursor::open(flags.cursor);
+  auto cursor = ShipCursor::open(default_cursor(flags));
+  if (!cursor || !cursor->position().empty()) return cursor;
+  if (auto done = cursor->inherit(shared_default_cursor(flags.sink.destination)); !done) return done.refusal();
+  if (!cursor->position().empty())
+    session.console.err << printable(
+        "Continuing after position {}, which release 0.2 stored for this destination. To begin elsewhere, give a new "
+        "--cursor.\n",
+        cursor->position());
+  return cursor;
 }
 
-// The first run begins at --from. Later ones continue after the cursor or the last event that the destination has.
-Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& flags, const ShipCursor& cursor,
-                                            const EventSink& sink) {
+// The first run begins at --from. Later ones continue after the cursor.
+Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& flags, const ShipCursor& cursor) {
   LogFollower::Options options{
       .query = {{"heartbeat", kHeartbeatSeconds}}, .after = cursor.position(), .as_reader = true};
   options.follow = !flags.once;
@@ -97,7 +98,9 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
   const auto filters = log_filters(flags.filters);
   if (!filters) return filters.refusal();
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
-  continue_after_sink(sink, options);
+  if (flags.from && !options.after.empty())
+    session.console.err << printable("--from is ignored: the cursor {} continues after position {}.\n", cursor.path(),
+                                     options.after);
   if (!options.after.empty() || !flags.from) return options;
   const auto moment = moment_for_stream(session, *flags.from, Bound::from);
   if (!moment) return moment.refusal();
@@ -119,10 +122,12 @@ int ship(Session& session, ShipFlags flags) {
   }
   const auto sink = open_sink(flags.sink);
   if (!sink) return session.refuse(sink.refusal());
-  auto cursor = ShipCursor::open(flags.cursor.empty() ? default_cursor(flags.sink.destination) : flags.cursor);
+  auto cursor = open_cursor(session, flags);
   if (!cursor) return session.complain("Error: " + cursor.refusal().text);
-  if (auto same = check_same_log(session, cursor->mark()); !same) return end_shipping(session, same.refusal());
-  auto begin = place_to_begin(session, flags, *cursor, **sink);
+  for (const LogMark& mark : {cursor->mark(), (*sink)->resume_after(cursor->position())})
+    if (auto same = check_same_log(session, mark); !same) return end_shipping(session, same.refusal());
+  auto begin = place_to_begin(session, flags, *cursor);
+  session.console.err.flush();
   if (!begin) return session.refuse(begin.refusal());
   Shipping shipping{session, **sink, *cursor};
   const auto done =
