@@ -156,7 +156,8 @@ class NewFeaturesTest(MixedCluster):
             node.docker("load", "-i", binary("whoami.tar"))
         new.create("web", "--label=skein.canary=manual")
         new.docker("service", "scale", "--detach", "web=2")
-        for refused in (("service", "update", "-d", "--env-add", "A=1", "web"), ("volume", "create", "-d", "skein", "v"),
+        for refused in (("service", "update", "-d", "--env-add", "A=1", "web"),
+                        ("volume", "create", "-d", "skein", "v"),
                         ("service", "create", "-d", "--no-resolve-image", *self.ROUTE, "skein/whoami:1")):
             self.assertIn("needs a newer version of skein", new.docker(*refused, status=1) + new.stderr)
 

@@ -301,6 +301,7 @@ TEST_F(ShipByHttp, OnlyABulkResultCountsAsStored) {
   for (const char* body : {"", "{}", "[]", R"({"errors":false,"items":[]})", R"({"items":[1]})",
                            R"({"items":[{"create":{}}]})", R"({"items":[{"create":{"status":"201"}}]})"})
     EXPECT_FALSE(cli::check_answer(cli::Receiver::elasticsearch, body, 1)) << body;
+  EXPECT_TRUE(cli::check_answer(cli::Receiver::elasticsearch, R"({"errors":false})", 1));
   EXPECT_FALSE(cli::check_answer(cli::Receiver::loki, "<html>", 1));
   EXPECT_FALSE(cli::check_answer(cli::Receiver::splunk, "<html>", 1));
   refusals_ = 1;

@@ -78,6 +78,7 @@ bool is_bulk_item(const Json& item) {
 
 Result<void> check_bulk_result(const std::string& body, std::size_t events) {
   const Json answer = ordered_json_or_null(body, kStoredJson);
+  if (answer.contains("errors") && answer["errors"] == false && !answer.contains("items")) return {};  // by filter_path
   const Json items = answer.contains("items") ? answer["items"] : Json{};
   if (!items.is_array() || items.size() != events || !std::all_of(items.begin(), items.end(), is_bulk_item))
     return Refusal{Errc::unavailable, "the body is not a result of the Bulk API with a status for each event"};
