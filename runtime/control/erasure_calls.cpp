@@ -1,6 +1,7 @@
 // ControlService: the calls that erase values from the log.
 #include <utility>
 
+#include "runtime/api/access_objects.h"
 #include "runtime/control/control_service.h"
 #include "runtime/control/erasure_plan.h"
 #include "runtime/grpc/status.h"
@@ -34,8 +35,14 @@ grpc::Status ControlService::Erase(grpc::ServerContext* context, const EraseRequ
   if (!ports_.audit) return no_log_to_erase();
   const std::shared_ptr<Gateway> gateway = ports_.gateway();
   if (!gateway) return to_status({Errc::unavailable, "This node is not a swarm manager."});
-  Result<EraseReport> report = log_erasure(*gateway, *request, *caller, gone(*context, gateway));
-  note_end(*caller, __func__, report ? Result<void>{} : report.refusal());
+  bool is_denied = false;  // then admit() has logged it
+  const auto may_erase = [&](const std::string& service_id) -> Result<void> {
+    const Result<Caller> again = admit(*context, "Erase", service_object(*gateway, service_id));
+    is_denied = !again;
+    return again ? Result<void>{} : again.refusal();
+  };
+  Result<EraseReport> report = log_erasure(*gateway, *request, *caller, gone(*context, gateway), may_erase);
+  if (!is_denied) note_end(*caller, __func__, report ? Result<void>{} : report.refusal());
   if (!report) return to_status(report.refusal());
   *reply = *std::move(report);
   return grpc::Status::OK;

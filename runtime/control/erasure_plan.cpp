@@ -296,9 +296,11 @@ Result<ErasurePlan> plan_erasure(Gateway& gateway, const EraseRequest& request, 
 }
 
 Result<EraseReport> log_erasure(Gateway& gateway, const EraseRequest& request, const Caller& caller,
-                                const std::function<bool()>& gone) {
+                                const std::function<bool()>& gone, const AdmitErasure& admit) {
   Result<ErasurePlan> plan = plan_erasure(gateway, request, gone);
   if (!plan) return plan.refusal();
+  for (const EraseValues& erase : plan->commands)
+    if (const Result<void> may = admit ? admit(erase.service_id()) : Result<void>{}; !may) return may.refusal();
   for (EraseValues& erase : plan->commands) {
     Command command;
     *command.mutable_erase_values() = std::move(erase);

@@ -6,6 +6,7 @@
 // Threads: one; calls block. Errors: as erasure_targets.h; conflict: a service has changed since `planned_at`.
 #pragma once
 #include <functional>
+#include <string>
 #include <vector>
 
 #include "actors/ports/gateway.h"
@@ -20,7 +21,9 @@ struct ErasurePlan {
 
 Result<ErasurePlan> plan_erasure(Gateway& gateway, const EraseRequest& request, const std::function<bool()>& gone = {});
 // Plans, and submits the commands. If one is refused, those before it stay in force, and the refusal says so.
+// `admit` is asked for each service first; nothing is erased if it refuses one.
+using AdmitErasure = std::function<Result<void>(const std::string& service_id)>;
 Result<EraseReport> log_erasure(Gateway& gateway, const EraseRequest& request, const Caller& caller,
-                                const std::function<bool()>& gone = {});
+                                const std::function<bool()>& gone = {}, const AdmitErasure& admit = {});
 
 }  // namespace skein

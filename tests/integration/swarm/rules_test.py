@@ -138,6 +138,15 @@ class RulesTest(unittest.TestCase):
                   ("network prune", "gone-overlay"), ("image prune", "gone:1"), ("network create", "gone")}
         wait_until(lambda: wanted <= {(each["action"], each.get("name")) for each in self.accesses()}, self.accesses)
 
+    def test_the_values_of_a_protected_service_are_not_erased(self):
+        node = self.node
+        node.create("pay", "--replicas", "0", "--env", "KEY=1", *PROD, image=shell_image.NAME)
+        self.addCleanup(node.docker, "service", "rm", "pay")
+        node.skein("service", "update", "--detach", "--env-add", "KEY=2", "pay")
+        self.set_rules({"deny": ["log erase"], "labels": ["tier=prod"]})
+        node.skein("log", "erase", "--service", "pay", "--yes", status=1)
+        self.assertIn('do "log erase" on what has the label tier=prod', node.stderr)
+
     def test_a_protected_volume_is_not_removed_with_its_container(self):
         node = self.node
         node.docker("create", "--name", "owner", "--mount", "type=volume,dst=/v,volume-label=tier=prod",
