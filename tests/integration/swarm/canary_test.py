@@ -162,6 +162,7 @@ class CanaryTest(unittest.TestCase):
         self.node.skein("service", "update", "-d", "--label-add=skein.http.host=w", "--label-add=skein.http.port=80",
                         "web")
         self.wait_for_canary("new tasks get all its requests")
+        self.assertEqual(self.node.skein("log", "report", "--object", "web").count("service update"), 1)
 
     def test_too_little_traffic_is_said_and_a_revert_does_not_wait(self) -> None:
         node = self.node

@@ -71,6 +71,7 @@ class ReportPrinter {
     for (const Record& record : records)
       for (const Event& event : record.events()) {
         if (repeats_network_command(record, event)) continue;
+        if (event.has_service_canary_progressed() && std::ranges::any_of(record.events(), changes_spec)) continue;
         const std::string& node = record.origin().node_id();
         const ReportContext context{names_.of(event), hostnames_.contains(node) ? hostnames_[node] : node,
                                     changes[{record.index(), event.id()}]};
