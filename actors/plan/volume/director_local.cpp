@@ -19,6 +19,22 @@ Event local_move_advanced(const VolumeFacts& facts, const VolumeMove& move, Volu
   return event;
 }
 
+// The tasks of such a service do not wait for a move, so it could never copy the volume at rest.
+std::string obstacle_by_replicas(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
+  for (const VolumeLedger::Use& use : facts.plain.uses_of(name))
+    if (!use.follows && live(*use.task) && use.task->node_id() == node_id)
+      return "a service with several replicas uses it on " + facts.hostname(node_id);
+  return {};
+}
+
+// What has changed since the move began, and would have prevented it.
+std::string later_obstacle(const VolumeFacts& facts, const VolumeMove& move) {
+  const Node* to = facts.placer.node(move.to());
+  if (to != nullptr && to->description().disk_trouble().empty() && !suits_volume(facts, move.volume(), true, *to))
+    return move.to_hostname() + " does not meet the constraints of the volume's services";
+  return obstacle_by_replicas(facts, move.volume(), move.from());
+}
+
 // Empty: nothing is to be logged yet.
 std::optional<Event> next_of_move(const VolumeFacts& facts, const VolumeMove& move) {
   const auto of = [&](const std::string& node_id) -> const MoveReport& {
@@ -38,6 +54,7 @@ std::optional<Event> next_of_move(const VolumeFacts& facts, const VolumeMove& mo
   if (facts.is_lost(move.to())) failure = move.to_hostname() + " is down";
   if (std::ranges::none_of(volume_homes::of_volume(*facts.cluster, move.volume()), is_home))
     failure = "it was released";
+  if (failure.empty() && move.phase() != VolumeMove::INSTALLING) failure = later_obstacle(facts, move);
   if (!failure.empty()) return local_move_ended(facts, move.volume(), failure);
   if (move.phase() == VolumeMove::COPYING && from.copied() && companions_are_copied(facts, move.volume(), move))
     return local_move_advanced(facts, move, VolumeMove::STOPPING);
@@ -101,10 +118,7 @@ std::string obstacle_to_leaving(const VolumeFacts& facts, const std::string& nam
   if (!facts.keeps_volumes(node_id)) return facts.hostname(node_id) + " runs an earlier release";
   if (name.find("{{") != std::string::npos) return "its name has a template other than the slot and the service's name";
   if (facts.plain.nodes_mounting(name).contains(node_id)) return "its data is not on that node, but mounted there";
-  for (const VolumeLedger::Use& use : facts.plain.uses_of(name))
-    if (!use.follows && live(*use.task) && use.task->node_id() == node_id)
-      return "a service with several replicas uses it on " + facts.hostname(node_id);
-  return {};
+  return obstacle_by_replicas(facts, name, node_id);
 }
 
 bool moves_with_drain(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {

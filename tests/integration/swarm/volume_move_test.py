@@ -172,6 +172,23 @@ class VolumeMoveTest(unittest.TestCase):
         self.has_every_row(self.other)
         self.has_no_leftovers()
 
+    def test_a_move_ends_when_something_gets_in_its_way(self):
+        self.start()
+        reader = ("create", "-d", "--no-resolve-image", "--name", "reader", "--replicas", "2", "--constraint",
+                  "node.hostname==" + self.home.name, "--mount", "src=%s,dst=/v,readonly" % VOLUMES[0],
+                  shell_image.NAME, "sleep", "999")
+        excluded = "node.hostname!=" + self.other.name
+        for change, undo, cause in ((("update", "-d", "--no-resolve-image", "--constraint-add", excluded, "db"),
+                                     ("rollback", "-d", "db"), "does not meet the constraints"),
+                                    (reader, ("rm", "reader"), "a service with several replicas uses it")):
+            moving = self.hold("hold", lambda: self.background.submit(self.move, self.other, status=1))
+            self.leader.docker("service", *change)
+            moving.result()
+            self.assertIn(cause, self.home.stderr)
+            self.release()
+            self.leader.docker("service", *undo)
+            self.has_every_row(self.home)
+
     def test_a_new_leader_completes_the_move(self):
         self.start()
         self.hold("hold-last", lambda: self.set_availability(self.home, "drain"))
