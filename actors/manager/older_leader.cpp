@@ -44,7 +44,7 @@ Result<void> check_leader_release(const Command& command, const View& state, con
   return {};
 }
 
-Outcome with_release_named(const Command& command, Outcome answer) {
+Outcome with_release_named(const Command& command, const Outcome& answer) {
   const bool is_unknown = command.body_case() != Command::BODY_NOT_SET && answer.text() == "the command is empty";
   return is_unknown ? refused(command.id(), needs_newer_managers()) : answer;
 }

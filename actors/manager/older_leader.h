@@ -15,6 +15,6 @@ bool has_new_labels(const Command& command);
 Result<void> check_leader_release(const Command& command, const View& state, const std::string& leader_id);
 
 // `answer` as the caller is to see it.
-Outcome with_release_named(const Command& command, Outcome answer);
+Outcome with_release_named(const Command& command, const Outcome& answer);
 
 }  // namespace skein
