@@ -117,9 +117,11 @@ void RevertPlanner::choose_image(ServiceSpec& wanted, const ServiceSpec* present
 
 // The spec was on trial at that moment, and the tasks that it was compared with are still those of the service.
 bool RevertPlanner::returns_to_canary(const ServiceTarget& target) const {
-  return target.past->canary().active() && target.updated && !options_.with_data &&
-         !canary::needs_other_tasks(past_.portable(target.past->previous_spec()),
-                                    now_.portable(canary::baseline_spec(*target.updated)));
+  if (!target.past->canary().active() || !target.updated || options_.with_data) return false;
+  const ServiceSpec then = past_.portable(target.past->previous_spec());
+  ServiceSpec present = now_.portable(canary::baseline_spec(*target.updated));
+  copy_pin(then, present);  // a revert to the old version has pinned its image
+  return !canary::needs_other_tasks(then, present);
 }
 
 // Empty if an update can do it. An update that only detached the service from an object would start tasks without it.

@@ -4,6 +4,7 @@
 
 #include "events/domain/service.h"
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
 
@@ -19,6 +20,9 @@ Dirty::Verdict Dirty::judge(const SpecVersion& spec) const {
 
 bool Dirty::operator()(const TaskWithSpec& entry) const {
   if (entry.spec->version() == service_.spec_version() || service::is_job(service_.spec())) return false;
+  if (entry.task->status().state() <= TASK_PENDING && live(*entry.task) &&
+      service::depends_on(entry.spec->spec()) != service::depends_on(service_.spec()))
+    return true;
   const Verdict verdict = judge(*entry.spec);
   if (verdict != Verdict::placement) return verdict == Verdict::dirty;
   const Node* node = entry.task->node_id().empty() ? nullptr : find_node_(entry.task->node_id());

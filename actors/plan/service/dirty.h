@@ -2,6 +2,7 @@
 //
 // As tasks_dirty() says (service_dirty.h), but a task whose node still meets the new placement constraints is spared if
 // nothing else differs. Each old version of the spec is compared once, whatever the number of its tasks.
+// A task that is not yet placed waits for the services that its own spec names, so it is dirty when these change.
 // A job's tasks are never replaced for this reason: its next run has the new spec.
 // Holds references to what it was made from. Source: swarmkit manager/orchestrator/task.go. One owner, no threads.
 #pragma once

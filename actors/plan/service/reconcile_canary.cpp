@@ -12,8 +12,10 @@
 #include "actors/plan/service/dirty.h"
 #include "actors/plan/service/failover.h"
 #include "actors/plan/service/roll_out.h"
+#include "actors/plan/service/start_order.h"
 #include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
 namespace {
@@ -145,8 +147,16 @@ class CanaryPlanner {
            std::ranges::any_of(new_, [](const TaskWithSpec& entry) { return wanted(*entry.task); });
   }
 
+  // A new task beside it would count as a replacement, and those do not wait for other services.
+  bool waits_for_start_order(const Task& old) const {
+    return old.replaces().empty() && old.status().state() <= TASK_PENDING &&
+           (old.status().error().empty() || waited_for_service(old)) && !service::depends_on(service_.spec()).empty();
+  }
+
   const char* why_pointless() const {
-    if (has_no_slots() && !has_begun()) return "there are no old tasks to compare with";
+    const auto waits = [this](const auto& slot) { return waits_for_start_order(*slot.second); };
+    if (filling_.empty() && std::ranges::all_of(slots_, waits) && !has_begun())
+      return "there are no old tasks to compare with";
     std::set<std::uint64_t> versions;
     for (const TaskWithSpec& entry : old_)
       if (live(*entry.task) && versions.insert(entry.spec->version()).second && !tasks_dirty(*entry.spec, service_))
@@ -205,6 +215,7 @@ class CanaryPlanner {
     std::size_t count = staying.size();
     for (const auto& [key, holder] : slots_) {
       if (count >= needed || staying.contains(key) || filling_.contains(key) || !is_open(key)) continue;
+      if (waits_for_start_order(*holder)) continue;
       plan_.new_tasks.push_back({key, TASK_RUNNING, 0, holder->id(), by_canary_});
       ++count;
     }

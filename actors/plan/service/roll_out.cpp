@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "events/domain/spec/skein_labels.h"
+
 namespace skein::plan {
 namespace {
 
@@ -24,6 +26,7 @@ struct SlotFacts {
   const Task* first_new = nullptr;
   bool gave_up = false;          // a new task ended by itself: what comes after it is a restart
   bool coming = false;           // its replacement is on its way up
+  bool starting = false;         // a task of the current spec is on its way up, also a first one
   bool old_running = false;      // a task of another spec serves there
   std::int64_t up_since = 0;     // of the new task, if it runs
   const Task* failed = nullptr;  // a new task that ended early
@@ -64,6 +67,7 @@ SlotFacts look_at(const Service& service, const Slot& slot, const IsDirty& is_di
     any_live = true;
     any_clean |= !dirty;
     facts.old_running |= dirty && running(task);
+    facts.starting |= !dirty && !running(task);
     facts.coming |= !dirty && !running(task) && !task.replaces().empty();
   }
   facts.coming &= !facts.gave_up;
@@ -143,8 +147,12 @@ void choose(std::vector<SlotFacts>& seen, const Service& service, std::int64_t n
 // Everything is of the new spec: is the update over, or does the monitor still run?
 void finish(const std::vector<SlotFacts>& seen, const Service& service, std::int64_t now_ns, RollOut& out) {
   std::int64_t last_start = service.update_status().started_at_ns();
+  // A task that takes the place of one that waited for other services is a first task again, and is monitored too.
+  const bool has_start_order = !service::depends_on(service.spec()).empty();
   for (const SlotFacts& facts : seen) {
-    if (facts.coming) return;
+    const bool is_monitored = has_start_order && facts.first_new != nullptr && !facts.gave_up;
+    if (facts.coming || (is_monitored && facts.starting)) return;
+    if (is_monitored) last_start = std::max(last_start, facts.up_since);
     last_start = std::max(last_start, done_at(facts));
   }
   const std::int64_t over = last_start + monitor_ns(policy_of(service));

@@ -144,6 +144,28 @@ class CanaryTest(unittest.TestCase):
         self.send_requests("web.example")
         self.wait_for_canary("requests failed")
 
+    def test_undoing_a_revert_does_not_promote_it(self) -> None:
+        node = self.node
+        self.create("0%:manual")
+        node.skein("service", "update", "-d", "--env-add", "VERSION=new", "web")
+        self.wait_for_canary("new tasks get 0%")
+        node.skein("revert", "--yes", "--service", "web")
+        self.assertIn("is one after the revert", node.skein("revert", "--yes", "--service", "web"))
+        self.wait_for_canary("new tasks get 0%")
+        self.assertEqual(self.versions(80), {"old": 40})
+
+    def test_it_does_not_start_before_the_services_that_it_depends_on(self) -> None:
+        node = self.node
+        node.create("web", "--label=skein.canary=manual", "--label=skein.depends-on=db", "--update-monitor=1ms")
+        node.skein("service", "update", "-d", "--env-add", "VERSION=new", "web")
+        wait_until(lambda: any(task["Spec"]["ContainerSpec"].get("Env") and "waits for" in task["Status"].get("Err", "")
+                               for task in node.tasks("web", running=False)), "the updated task waits")
+        self.assertEqual(self.service()["UpdateStatus"]["State"], "updating")
+        node.create("db")
+        self.wait_for_canary("update completed")
+        (task,) = node.wait_running("web", 1)
+        self.assertEqual(task["Spec"]["ContainerSpec"]["Env"], ["VERSION=new"])
+
     def test_scaling_does_not_revive_a_canary_whose_rollback_was_refused(self) -> None:
         node = self.node
         self.create("manual")

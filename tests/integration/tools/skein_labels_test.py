@@ -40,6 +40,14 @@ class OwnLabelsTest(unittest.TestCase):
         self.one.docker("exec", container, "touch", "/well")
         self.one.wait_running("app", 1)
 
+    def test_a_waiting_task_follows_a_corrected_label(self):
+        for name, change in (("typo", "--label-add=skein.depends-on=gone:optional"),
+                             ("freed", "--label-rm=skein.depends-on")):
+            self.create(name, "--label", "skein.depends-on=gone", command="exec sleep 1000")
+            wait_until(lambda name=name: "waits for service gone" in self.shown(name), "it waits")
+            self.one.docker("service", "update", "--detach", "--no-resolve-image", change, name)
+            self.one.wait_running(name, 1)
+
     def test_time_and_new_nodes_are_made_use_of(self):
         """Both take their time, so they do it together: a minute begins, and half a minute of calm passes."""
         self.create("night", "--mode", "replicated-job", "--label", "skein.cron=* * * * *", command="echo ran")
