@@ -87,6 +87,8 @@ class CrunExecutor final : public Executor {
   void cancel_prepares();
   // Calls cancel_prepares(), and removes the containers of all tasks and their kept output. Blocks.
   void remove_tasks();
+  // The daemon ends: stops the pulls of tasks, and leaves these tasks to the next daemon.
+  void suspend_pulls();
 
   // For standalone containers. lay_out() creates everything but processes, and so needs no network.
   void lay_out(PrepareRequest request, Done done);

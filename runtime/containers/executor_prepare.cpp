@@ -132,6 +132,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<Runti
 
 CrunExecutor::Core::~Core() {
   volumes_.drivers().stop();
+  pulls_.cancel_all();
   lanes_.wait_until_idle();
   checks_.close();
   port_checks_.close();

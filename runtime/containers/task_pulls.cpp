@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "runtime/attempts/caught.h"
 
@@ -10,10 +11,10 @@ namespace skein {
 void TaskPulls::join(const std::string& task, const std::string& key, Pull pull, Done done) {
   {
     const MutexLock lock{mutex_};
-    if (!cancelled_.contains(task)) {
+    if (!cancels_all_ && !cancelled_.contains(task)) {
       const auto [shared, is_first] = pulls_.try_emplace(key);
       shared->second.waiting.emplace(task, std::move(done));
-      if (is_first)
+      if (is_first && !is_suspended_)
         pullers_.post(
             [this, key, pull = std::move(pull), stop = shared->second.stop.get_token()] { run(key, pull, stop); });
       return;
@@ -30,7 +31,7 @@ void TaskPulls::run(const std::string& key, const Pull& pull, const std::stop_to
     const MutexLock lock{mutex_};
     const auto shared = pulls_.find(key);
     // After a cancellation, the key may belong to a later pull.
-    if (shared == pulls_.end() || shared->second.stop.get_token() != stop) return;
+    if (is_suspended_ || shared == pulls_.end() || shared->second.stop.get_token() != stop) return;
     waiting = std::move(shared->second.waiting);
     pulls_.erase(shared);
   }
@@ -51,6 +52,28 @@ void TaskPulls::begin_cancel(const std::string& task) {
   }
   unwanted.request_stop();
   done(std::nullopt);
+}
+
+void TaskPulls::suspend() {
+  std::vector<std::stop_source> stops;
+  {
+    const MutexLock lock{mutex_};
+    is_suspended_ = true;
+    for (const auto& [key, shared] : pulls_) stops.push_back(shared.stop);
+  }
+  for (std::stop_source& stop : stops) stop.request_stop();
+}
+
+void TaskPulls::cancel_all() {
+  suspend();
+  std::map<std::string, Shared> pulls;
+  {
+    const MutexLock lock{mutex_};
+    cancels_all_ = true;
+    pulls.swap(pulls_);
+  }
+  for (const auto& [key, shared] : pulls)
+    for (const auto& [task, done] : shared.waiting) done(std::nullopt);
 }
 
 void TaskPulls::end_cancel(const std::string& task) {

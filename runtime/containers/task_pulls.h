@@ -31,6 +31,10 @@ class TaskPulls {
   // Answers the task if it waits, and each of its join() calls until the matching end_cancel().
   void begin_cancel(const std::string& task);
   void end_cancel(const std::string& task);
+  // Stops all pulls and starts no more. Their tasks get no answer, so that none fails because the daemon ends.
+  void suspend();
+  // Calls suspend(), and answers the waiting tasks and all later ones as cancelled.
+  void cancel_all();
   // Waits for all pulls, including those that are cancelled.
   void close() { pullers_.close(); }
 
@@ -44,6 +48,8 @@ class TaskPulls {
   Mutex mutex_;
   std::map<std::string, Shared> pulls_ GUARDED_BY(mutex_);  // by key
   std::multiset<std::string> cancelled_ GUARDED_BY(mutex_);
+  bool is_suspended_ GUARDED_BY(mutex_) = false;
+  bool cancels_all_ GUARDED_BY(mutex_) = false;
   WorkPool pullers_;
 };
 

@@ -196,6 +196,8 @@ class ImageStore {
   virtual std::map<std::string, KeptImage> kept(WallTime /*now*/) const { return {}; }  // by id
   // For pulls and pushes that begin from now on.
   virtual void set_registries(RegistrySettings) {}
+  // The daemon ends: all requests to registries fail, also those in progress.
+  virtual void stop_transfers() {}
   virtual Result<Distribution> distribution(const PullRequest& request) = 0;
   // Tries credentials at a registry ("host:port", a URL, or Docker Hub's for ""). unauthenticated: they are wrong.
   virtual Result<void> login(const std::string& registry, const RegistryCredentials& credentials) = 0;

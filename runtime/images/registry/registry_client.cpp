@@ -101,7 +101,7 @@ Refusal RegistryClient::scrubbed(Refusal refusal) const {
 }
 
 Result<HttpReply> RegistryClient::exchange(HttpRequest request) {
-  if (access_.stop.stop_requested()) return Refusal{Errc::unavailable, "the pull is cancelled"};
+  if (access_.stop.stop_requested()) return Refusal{Errc::unavailable, "the transfer is cancelled"};
   if (access_.stop.stop_possible()) request.cancelled = [this] { return access_.stop.stop_requested(); };
   return fetch_.run(request);
 }

@@ -245,6 +245,7 @@ RegistryAccess LocalImageStore::access_to(Reference reference, const RegistryCre
   access.attempts = settings.download_attempts;
   access.retry_delay_s = settings.retry_delay_s;
   access.downloads_max = settings.downloads_max;
+  access.stop = ending_.get_token();
   return access;
 }
 
@@ -300,7 +301,11 @@ Result<std::string> LocalImageStore::pull(const PullRequest& request, const Prog
   const auto& own = request.credentials;
   const std::string key = to->reference.text() + '\0' + platform->text() + '\0' + own.username + '\0' + own.password +
                           '\0' + own.identity_token + '\0' + own.registry_token;
-  auto id = pulls_.run(key, progress, request.stop, [&](const Progress& shared, const std::stop_token& stop) {
+  std::stop_source unwanted;
+  const auto give_up = [&unwanted] { unwanted.request_stop(); };
+  const std::stop_callback by_caller{request.stop, give_up};
+  const std::stop_callback by_daemon{ending_.get_token(), give_up};
+  auto id = pulls_.run(key, progress, unwanted.get_token(), [&](const Progress& shared, const std::stop_token& stop) {
     to->stop = stop;
     return ask_sources<std::string>(*to, [&](const RegistryAccess& source) {
       return caught([&] { return ImagePull{*content_, {source, *platform}, shared}.run(); });

@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ class LocalImageStore final : public ImageStore {
   void set_retention(const PruneRules& retention) override;
   std::map<std::string, KeptImage> kept(WallTime now) const override;
   void set_registries(RegistrySettings settings) override;
+  void stop_transfers() override { ending_.request_stop(); }
   Result<Distribution> distribution(const PullRequest& request) override;
   Result<void> login(const std::string& registry, const RegistryCredentials& credentials) override;
   Result<std::vector<std::string>> layers(const std::string& image_id) const override;
@@ -69,6 +71,7 @@ class LocalImageStore final : public ImageStore {
   const Options options_;
   Published<RegistrySettings> registries_;
   std::unique_ptr<Content> content_;
+  std::stop_source ending_;
   SharedPulls pulls_;
   const KeptImages kept_{options_.root + "/kept"};
 };

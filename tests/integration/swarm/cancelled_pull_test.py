@@ -59,6 +59,24 @@ class CancelledPullTest(unittest.TestCase):
         self.replace_image("shop")
         self.expect_cancelled()
 
+    def test_a_daemon_stops_during_pulls_and_the_task_goes_on_afterwards(self):
+        self.manager.docker("tag", self.image, REGISTRY + "/other:1")
+        for image in (self.image, REGISTRY + "/other:1"):
+            self.manager.docker("push", image)
+        self.create("shop")
+        by_hand = subprocess.Popen(["docker", "-H", "unix://" + self.worker.socket, "pull", REGISTRY + "/other:1"],
+                                   stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.addCleanup(by_hand.communicate)
+        self.addCleanup(by_hand.kill)
+        self.assertIn(b"Pulling from", by_hand.stdout.readline())
+        self.worker.process.terminate()
+        wait_until(lambda: not self.worker.runs(), "the daemon ends")
+        self.assertEqual(by_hand.wait(timeout=30), 1)
+        self.limit("del")
+        self.worker.start()
+        self.manager.wait_running("shop", 1)
+        self.assertEqual(len(self.manager.tasks("shop", running=False)), 1)
+
     def test_a_pull_continues_for_another_task(self):
         self.manager.docker("push", self.image)
         self.create("shop")
