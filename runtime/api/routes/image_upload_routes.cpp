@@ -36,6 +36,12 @@ Result<std::vector<PullRequest>> each_wanted(ImageStore& images, const PullReque
   return out;
 }
 
+// The status 401 makes Docker's client ask for a password, also in a script, instead of showing the cause.
+Refusal as_failed_pull(Refusal why) {
+  if (why.code == Errc::unauthenticated) why.code = Errc::fault;
+  return why;
+}
+
 Result<Response> pull(const ApiContext& context, const Request& request) {
   const Query& query = request.target.query;
   auto credentials = parse_registry_auth(request.header("X-Registry-Auth"));
@@ -44,9 +50,9 @@ Result<Response> pull(const ApiContext& context, const Request& request) {
                            std::move(*credentials)};
   return progress_stream([&context, wanted](const Progress& progress) -> Result<void> {
     const auto all = each_wanted(context.images, wanted);
-    if (!all) return all.refusal();
+    if (!all) return as_failed_pull(all.refusal());
     for (const PullRequest& one : *all) {
-      if (auto pulled = context.images.pull(one, progress); !pulled) return pulled.refusal();
+      if (auto pulled = context.images.pull(one, progress); !pulled) return as_failed_pull(pulled.refusal());
       const std::string name = shown_reference(one.reference);
       context.tell_image(name, name.substr(0, name.find_first_of(":@", name.rfind('/') + 1)), "pull");
     }

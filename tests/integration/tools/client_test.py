@@ -138,9 +138,10 @@ class ClientTest(unittest.TestCase):
         self.start_registry()
         node = self.node
         image = REGISTRY + "/team/app:1"
-        # Not by the client: refused, it asks whoever sits there for a password.
         status, answer = node.http("POST", "/v1.44/images/create?fromImage=%s&tag=1" % image[:-2], timeout=90)
-        self.assertEqual((status, answer["message"].endswith("no basic auth credentials")), (401, True), answer)
+        self.assertEqual((status, answer["message"].endswith("no basic auth credentials")), (500, True), answer)
+        self.both("pull", image, status=1)
+        self.assertIn("no basic auth credentials", node.stderr)
         node.docker("login", "-u", "ann", "-p", "wrong", REGISTRY, status=1)
         self.assertIn("401 Unauthorized", node.stderr)
         self.assertIn("Login Succeeded", node.docker("login", "-u", "ann", "-p", "secret horse", REGISTRY))
