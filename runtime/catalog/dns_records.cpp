@@ -115,6 +115,9 @@ DnsRecord start_of_authority(const CatalogState& state) {
 
 DnsResult dns_records(const CatalogState& state, const AskedName& asked, DnsType type) {
   if (type == DnsType::axfr) return {Outcome::unsupported};
+  const bool needs_state = asked.kind == AskedName::Kind::service || asked.kind == AskedName::Kind::node ||
+                           asked.kind == AskedName::Kind::reverse;
+  if (needs_state && !state.is_known()) return {Outcome::failed};
   switch (asked.kind) {
     case AskedName::Kind::outside:
       return {Outcome::refused};

@@ -35,7 +35,7 @@ struct DnsAnswer {
   std::vector<DnsRecord> beside{};  // addresses of the name in `record`, for the additional section
 };
 struct DnsResult {
-  enum class Outcome : unsigned char { answered, no_such_name, refused, unsupported };
+  enum class Outcome : unsigned char { answered, no_such_name, refused, unsupported, failed };
   Outcome outcome = Outcome::answered;
   std::vector<DnsAnswer> answers{};  // empty: the name exists, but has no record of that type
 };

@@ -97,6 +97,8 @@ ldns_pkt_rcode code_of(DnsResult::Outcome outcome) {
       return LDNS_RCODE_NXDOMAIN;
     case DnsResult::Outcome::refused:
       return LDNS_RCODE_REFUSED;
+    case DnsResult::Outcome::failed:
+      return LDNS_RCODE_SERVFAIL;
     case DnsResult::Outcome::unsupported:
       break;
   }
@@ -107,7 +109,7 @@ Packet empty_reply(const ldns_pkt* asked, const ldns_rr* question, DnsResult::Ou
   Packet reply{ldns_pkt_new()};
   ldns_pkt_set_id(reply.get(), ldns_pkt_id(asked));
   ldns_pkt_set_qr(reply.get(), true);
-  ldns_pkt_set_aa(reply.get(), outcome != DnsResult::Outcome::refused);
+  ldns_pkt_set_aa(reply.get(), outcome != DnsResult::Outcome::refused && outcome != DnsResult::Outcome::failed);
   ldns_pkt_set_rd(reply.get(), ldns_pkt_rd(asked));
   ldns_pkt_set_rcode(reply.get(), static_cast<std::uint8_t>(code_of(outcome)));
   if (ldns_pkt_edns(asked)) ldns_pkt_set_edns_udp_size(reply.get(), kOwnRoom);

@@ -131,6 +131,15 @@ TEST_F(DnsReplyTest, WhatIsNotThereIsSaidSo) {
   EXPECT_EQ(dns_reply(state, "nonsense", false, random), "");
 }
 
+TEST_F(DnsReplyTest, ANodeWithoutACatalogDeniesNoName) {
+  state = {};
+  for (const char* const name : {"web.service.consul", "none.node.consul"}) {
+    const Answer unknown = ask(name, LDNS_RR_TYPE_A);
+    EXPECT_EQ(unknown.code, LDNS_RCODE_SERVFAIL) << name;
+    EXPECT_EQ(unknown.authority, 0U) << name;
+  }
+}
+
 TEST_F(DnsReplyTest, AnAnswerIsCutToWhatTheClientTakesAndSaysSo) {
   CatalogChanges more;
   more.set_index(200);
