@@ -159,7 +159,9 @@ class BackupPlanner::Pass {
     const std::int64_t due_ns = last.failure().empty()
                                     ? std::min(last.begun_at_ns(), run_.ended_at_ns) + every
                                     : std::min(last.ended_at_ns(), run_.ended_at_ns) + std::min(every, kRetryRunNs);
-    if (last.run() != 0 && !has_come(due_ns)) return;
+    // This run fails, and so reports the loss without waiting for the schedule.
+    const bool has_lost_secret = last.failure().empty() && !in_.secret && in_.secret.refusal().code == Errc::not_found;
+    if (last.run() != 0 && !has_lost_secret && !has_come(due_ns)) return;
     run_.next_is_due = true;
     out_.cluster_events = std::move(begun->events);
   }

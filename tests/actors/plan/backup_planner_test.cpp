@@ -44,7 +44,8 @@ class BackupPlannerTest : public testing::Test {
   }
 
   void step() {
-    BackupInput input{cluster_, {}, "leader", secret_, reports_, WallTime{now_}};
+    const Result<Payload> secret = has_secret_ ? Result<Payload>{secret_} : Refusal{Errc::not_found, "no secret s"};
+    BackupInput input{cluster_, {}, "leader", secret, reports_, WallTime{now_}};
     for (const auto& [name, state] : volumes_) input.volumes.push_back({&state, &held_[name], is_up_});
     last_ = planner_.plan(input);
     for (const Event& event : last_.cluster_events) backup::evolve(cluster_, event, {++index_, now_});
@@ -100,7 +101,7 @@ class BackupPlannerTest : public testing::Test {
   std::string done_, stored_ = "bbbbbbbb aaaaaaaa";
   std::uint64_t index_ = 10;
   std::int64_t now_ = 1'000'000 * kSecondNs, keep_ns_ = -1;
-  bool is_up_ = true;
+  bool is_up_ = true, has_secret_ = true;
 };
 
 TEST_F(BackupPlannerTest, StoresChangedVolumesAndThenTheCluster) {
@@ -136,6 +137,17 @@ TEST_F(BackupPlannerTest, RepeatsAFailedRunSooner) {
   EXPECT_EQ(after(899), "");
   EXPECT_EQ(after(1), "BEGIN db CLUSTER ");
   EXPECT_EQ(cluster_.backup().failure(), "");
+}
+
+TEST_F(BackupPlannerTest, ReportsARemovedSecretAtOnce) {
+  after(0);
+  has_secret_ = false;
+  const std::uint64_t before = index_;
+  EXPECT_EQ(after(1), "");
+  EXPECT_EQ(cluster_.backup().failure(), "backup.secret cannot be read: no secret s");
+  EXPECT_EQ(index_, before + 2);
+  has_secret_ = true;
+  EXPECT_EQ(after(900), "BEGIN CLUSTER ");
 }
 
 TEST_F(BackupPlannerTest, AFailedVolumeIsNamedAndNothingIsForgotten) {
