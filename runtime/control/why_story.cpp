@@ -90,7 +90,9 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
   const Service& service = *standing.service;
   const char* has_spec = plan::is_rolling(service) ? ", and is being updated to the spec that it got when "
                                                    : ", with the spec that it got when ";
-  const std::string spec = with_deed(narrator, has_spec, service.spec_version(), service.id());
+  const std::string lacks_spec = fmt::format(", but {} of them without the spec that it got when ", standing.outdated);
+  const std::string spec =
+      with_deed(narrator, standing.outdated > 0 ? lacks_spec.c_str() : has_spec, service.spec_version(), service.id());
   std::string cause;
   if (standing.lack != ServiceStanding::Lack::none) {
     cause = lack_clause(narrator, standing);

@@ -20,6 +20,7 @@ struct ServiceStanding {
   KnownTask witness = {};  // without a lack: a successor that waits, if there is one
   // Of a global service: nodes that meet its constraints, but have no task because they are not ready and active.
   std::vector<NodePtr> omitted = {};
+  std::size_t outdated = 0;  // tasks that run an older spec, although the update has ended
 };
 
 struct WhySubject {

@@ -54,6 +54,13 @@ class WhyTest(unittest.TestCase):
         self.leader.skein("why", "waits", "--at", status=125)
         self.leader.docker("service", "rm", "waits")
 
+    def test_old_tasks_that_outlast_an_update_are_counted(self) -> None:
+        self.leader.create("stays", "--update-failure-action=continue", "--update-monitor=1ms")
+        self.leader.wait_running("stays", 1)
+        self.leader.docker("service", "update", "--detach", "--no-resolve-image", "--image=127.0.0.1:1/none:1", "stays")
+        self.says("stays runs 1 of 1 tasks, but 1 of them without the spec that it got when root updated it", "stays")
+        self.leader.docker("service", "rm", "stays")
+
     def test_a_command_has_the_node_on_which_it_was_given(self) -> None:
         for node in (self.leader, self.follower):
             node.docker("config", "create", "from-" + node.name, "-", typed="x")
