@@ -70,7 +70,8 @@ Event progressed(const Service& state, const UpdateStatus& status) {
 
 // A roll-out that began again after a change of scale or labels would not see the failures of its starting tasks.
 bool continues_roll_out(const Service& state, const ServiceSpec& wanted) {
-  return state.update_status().state() == UpdateStatus::UPDATING && !state.canary().active() &&
+  const bool keeps_canary = state.canary().active() && canary::policy_of(wanted);  // it sets the status itself
+  return state.update_status().state() == UpdateStatus::UPDATING && !keeps_canary &&
          !tasks_differ(state.spec(), wanted);
 }
 

@@ -51,7 +51,8 @@ std::string progress_words(const ServiceStanding& standing) {
   const ServiceSpec& spec = standing.service->spec();
   const ServiceCounts& counts = standing.counts;
   if (!service::is_job(spec)) return fmt::format("{} runs {} of {} tasks", spec.name(), counts.running, counts.desired);
-  if (service::cron_of(spec) && standing.service->job_status().iteration() == 0)
+  if (service::cron_of(spec) && standing.service->job_status().iteration() == 0 &&
+      counts.running + counts.completed == 0 && standing.lack == ServiceStanding::Lack::none)
     return "job " + spec.name() + " waits for the first time of its schedule";
   const std::string of =
       spec.has_replicated_job() ? fmt::format(" of {}", spec.replicated_job().total_completions()) : "";

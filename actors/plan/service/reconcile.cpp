@@ -35,7 +35,8 @@ ReconcilePlan remove_all(const ReconcileInput& input, const Grounds& grounds) {
 
 ReconcilePlan Reconciler::run() {
   for (Slot& slot : slots_) mend(slot);
-  if ((cron_ && in_.service->job_status().iteration() == 0) || in_.service->job_status().skipped()) {
+  const bool has_slots = !slots_.empty() || (in_.left_out && in_.left_out->count > 0);  // from before it had a schedule
+  if ((cron_ && in_.service->job_status().iteration() == 0 && !has_slots) || in_.service->job_status().skipped()) {
     // Created, but not yet due; or a revert has set its spec.
   } else if (service::is_global(spec_)) {
     fit_nodes();

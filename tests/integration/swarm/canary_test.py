@@ -166,6 +166,17 @@ class CanaryTest(unittest.TestCase):
         (task,) = node.wait_running("web", 1)
         self.assertEqual(task["Spec"]["ContainerSpec"]["Env"], ["VERSION=new"])
 
+    def test_the_update_is_still_monitored_when_the_label_is_removed(self) -> None:
+        node = self.node
+        self.create("0%:manual")
+        node.skein("service", "update", "-d", "--env-add", "VERSION=new", "--update-monitor=1h",
+                   "--update-failure-action=rollback", "web")
+        self.wait_for_canary("new tasks get 0%")
+        node.skein("service", "update", "-d", "--label-rm", "skein.canary", "web")
+        task = next(task for task in node.tasks("web") if task["Spec"]["ContainerSpec"]["Env"] == ["VERSION=new"])
+        node.docker("kill", task["Status"]["ContainerStatus"]["ContainerID"])
+        self.wait_for_canary("rollback completed")
+
     def test_scaling_does_not_revive_a_canary_whose_rollback_was_refused(self) -> None:
         node = self.node
         self.create("manual")

@@ -48,6 +48,15 @@ class OwnLabelsTest(unittest.TestCase):
             self.one.docker("service", "update", "--detach", "--no-resolve-image", change, name)
             self.one.wait_running(name, 1)
 
+    def test_a_job_that_gets_a_schedule_completes_its_first_run(self):
+        self.create("steps", "--mode=replicated-job", "--replicas=2", "--max-concurrent=1",
+                    "--constraint=node.labels.go==1", command="true")
+        wait_until(lambda: "no suitable node" in self.shown("steps"), "the first task waits")
+        self.one.docker("service", "update", "--detach", "--no-resolve-image", "--label-add=skein.cron=@yearly",
+                        "steps")
+        self.one.docker("node", "update", "--label-add", "go=1", "node1")
+        wait_until(lambda: self.shown("steps").count("Complete") == 2, lambda: self.shown("steps"))
+
     def test_time_and_new_nodes_are_made_use_of(self):
         """Both take their time, so they do it together: a minute begins, and half a minute of calm passes."""
         self.create("night", "--mode", "replicated-job", "--label", "skein.cron=* * * * *", command="echo ran")
