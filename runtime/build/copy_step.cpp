@@ -121,7 +121,7 @@ Result<CopySource> ImageBuilder::remote_source(const Instruction& one, const std
   if (is_git_url(url)) return git_source(one, url, folder, open);
   if (!checksum.empty() && !images::is_sha256(checksum))
     return invalid("--checksum=" + checksum + " is not supported: use sha256: and 64 digits in lower case");
-  if (auto done = download(url, folder, "file"); !done) return done.refusal();
+  if (auto done = download(url, folder, "file", output_.gone); !done) return done.refusal();
   const auto digest = checksum.empty() ? checksum : content_digest(folder, "file");
   if (!digest) return digest.refusal();
   if (*digest != checksum) return invalid("digest mismatch: expected " + checksum + ", got " + *digest);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <stop_token>
 
 #include "runtime/build/build_stage.h"
 #include "runtime/images/config_changes.h"
@@ -76,6 +77,7 @@ Result<std::string> ImageBuilder::build_image(const Dockerfile& file) {
   for (const Instruction& one : plan_.preamble)
     if (auto told = announce(one.text); !told) return told.refusal();
   if (auto built = build_stages(); !built) return built.refusal();
+  if (output_.gone()) return Refusal{Errc::unavailable, "build cancelled"};  // or it would take the tag
   const std::string& image = finished_[plan_.target]->image;
   if (image.empty()) return invalid("No image was generated. Is your Dockerfile empty?");
   return image;
@@ -159,7 +161,13 @@ Result<Image> ImageBuilder::base_image(const std::string& name, const std::strin
   auto image = claimed_image(known.empty() ? name : known);
   const auto fits = [&] { return image && images::runs_on(platform_of(*image), *wanted); };
   if (known.empty() && (options_.pull || !fits())) {
-    const auto pulled = ports_.images.pull({name, platform, options_.credentials(name)}, output_.progress);
+    std::stop_source unwanted;
+    const Progress progress = [&](const nlohmann::json& line) {
+      output_.progress(line);
+      if (output_.gone()) unwanted.request_stop();
+    };
+    const auto pulled =
+        ports_.images.pull({name, platform, options_.credentials(name), unwanted.get_token()}, progress);
     if (pulled || options_.pull || !image) image = pulled ? claimed_image(*pulled) : pulled.refusal();
   }
   if (!image) return image;

@@ -225,7 +225,8 @@ std::string file_name_in(const std::string& url) {
   return name == "." || name == ".." ? "" : name;
 }
 
-Result<void> download(const std::string& url, const std::string& folder, const std::string& name) {
+Result<void> download(const std::string& url, const std::string& folder, const std::string& name,
+                      const std::function<bool()>& gone) {
   const UniqueFd above = open_in_root(folder, "/", O_PATH | O_DIRECTORY);
   const UniqueFd file{::openat(above.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
   if (!file) return images::disk_fault("open " + name, errno);
@@ -234,12 +235,13 @@ Result<void> download(const std::string& url, const std::string& folder, const s
   images::HttpRequest request;
   request.url = url;
   request.allow_http = url.starts_with("http://");
+  request.cancelled = gone;
   request.sink = [&](const images::HttpReply&, std::string_view bytes) {
     auto fits = limit.check(size_bytes += bytes.size());
     return fits ? images::write_all(file.get(), bytes, name) : fits;
   };
   const auto reply = images::HttpFetch{kSilenceSeconds}.run(request);
-  if (!reply) return reply.refusal();
+  if (!reply) return gone && gone() ? Refusal{Errc::unavailable, "build cancelled"} : reply.refusal();
   if (reply->status != 200)
     return invalid("failed to GET " + images::shown_url(url) + " with status " + std::to_string(reply->status));
   set_http_time(file.get(), reply->header("last-modified"));

@@ -19,8 +19,9 @@ bool is_git_url(const std::string& text);
 std::string with_hidden_logins(const std::string& text);
 // "https://host/a/b%20c.tar?x=1" -> "b c.tar"; empty: the URL names no file.
 std::string file_name_in(const std::string& url);
-// Creates the file `name` with the mode 0600 and the server's modification time.
-Result<void> download(const std::string& url, const std::string& folder, const std::string& name);
+// Creates the file `name` with the mode 0600 and the server's modification time. `gone`: true to give up.
+Result<void> download(const std::string& url, const std::string& folder, const std::string& name,
+                      const std::function<bool()>& gone = {});
 
 struct GitAddress {
   std::string repository;  // without the login

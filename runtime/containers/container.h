@@ -6,6 +6,7 @@
 // is flushed to disk, because its files are wanted after a power cut; a task's is not, because its service replaces it.
 // Both files are 0600: environments hold passwords.
 #pragma once
+#include <atomic>
 #include <future>
 #include <memory>
 #include <string>
@@ -41,6 +42,8 @@ struct Container {
   std::shared_ptr<const PrepareRequest> postponed;
   // Not saved. The calls of Executor::stop() that wait for its end; used only in its lane.
   std::shared_ptr<std::vector<Executor::Done>> stops = std::make_shared<std::vector<Executor::Done>>();
+  // Set before its first file is deleted. Copies of this struct share it.
+  std::shared_ptr<std::atomic<bool>> is_taken_down = std::make_shared<std::atomic<bool>>(false);
 
   ContainerInfo info() const;
   bool has_processes() const { return phase != Phase::ended && start_error.empty(); }

@@ -85,7 +85,7 @@ class CrunExecutor final : public Executor {
   // The agent that asked for containers has ended: those not made yet never will be, and those being made are in the
   // directory when this returns. Standalone ones are not affected. Waits for no pull.
   void cancel_prepares();
-  // Calls cancel_prepares(), and removes the containers of all tasks and their kept output. Blocks.
+  // Calls cancel_prepares(), stops the pulls of tasks, and removes their containers and kept output. Blocks.
   void remove_tasks();
   // The daemon ends: stops the pulls of tasks, and leaves these tasks to the next daemon.
   void suspend_pulls();

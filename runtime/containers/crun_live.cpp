@@ -180,13 +180,24 @@ Result<std::string> CrunLive::root(const std::string& container) const {
 }
 
 // One that is created and not started has its mounts already.
-Result<FileView> CrunLive::files(const std::string& container) const {
-  const auto found = table_.find(container);
+static Result<Container> whole_of(const ContainerTable& table, const std::string& typed) {
+  const auto found = table.find(typed);
   if (!found) return found.refusal();
-  const auto whole = table_.get(found->task_id);
-  if (!whole) return Refusal{Errc::not_found, "No such container: " + container};
+  std::optional<Container> whole = table.get(found->task_id);
+  if (!whole) return Refusal{Errc::not_found, "No such container: " + typed};
+  return *std::move(whole);
+}
+
+static Result<FileView> tied_to(const Container& container, Result<FileView> view) {
+  if (view) view->depends_on(container.is_taken_down);
+  return view;
+}
+
+Result<FileView> CrunLive::files(const std::string& container) const {
+  const auto whole = whole_of(table_, container);
+  if (!whole) return whole.refusal();
   if (whole->phase != Phase::ended && whole->start_error.empty())
-    if (auto view = FileView::of_process(whole->init)) return view;
+    if (auto view = FileView::of_process(whole->init)) return tied_to(*whole, std::move(view));
   if (auto mounted = remount_root(whole->dir); !mounted) return mounted.refusal();
   const auto user = std::make_shared<ViewUser>(volumes_);
   auto mounts = viewed_mounts(*whole, *user);
@@ -194,23 +205,22 @@ Result<FileView> CrunLive::files(const std::string& container) const {
   Result<FileView> view =
       FileView::of_root(whole->dir + "/merged", whole->record.task->spec().container().read_only(), std::move(*mounts));
   if (view) view->keep(user);
-  return view;
+  return tied_to(*whole, std::move(view));
 }
 
 Result<std::string> CrunLive::directory_of(const std::string& typed) const {
-  const auto found = table_.find(typed);
-  if (!found) return found.refusal();
-  const auto whole = table_.get(found->task_id);
-  if (!whole) return Refusal{Errc::not_found, "No such container: " + typed};
+  const auto whole = whole_of(table_, typed);
+  if (!whole) return whole.refusal();
   return whole->dir;
 }
 
 Result<FileView> CrunLive::root_files(const std::string& container) const {
-  const auto dir = directory_of(container);
-  if (!dir) return dir.refusal();
+  const auto whole = whole_of(table_, container);
+  if (!whole) return whole.refusal();
   // A directory of changes must not be in two mounts at a time.
-  const std::string merged = *dir + "/merged";
-  return is_mount_point(merged) ? FileView::of_root(merged, true, {}) : FileView::of_layers(*dir, true);
+  const std::string merged = whole->dir + "/merged";
+  return tied_to(*whole,
+                 is_mount_point(merged) ? FileView::of_root(merged, true, {}) : FileView::of_layers(whole->dir, true));
 }
 
 Result<std::vector<FileChange>> CrunLive::changes(const std::string& container) const {

@@ -166,6 +166,7 @@ void CrunExecutor::Core::remove(const std::string& task, AnonymousVolumes volume
 
 void CrunExecutor::Core::remove_tasks() {
   cancel_prepares();
+  pulls_.cancel_waiting();
   std::vector<ContainerRecord> containers = table_.list();
   std::erase_if(containers, is_standalone);
   const auto left = std::make_shared<std::latch>(static_cast<std::ptrdiff_t>(containers.size()));
@@ -212,6 +213,7 @@ void CrunExecutor::Core::wait_for_end(const Container& container) {
 }
 
 void CrunExecutor::Core::take_down(const Container& container) {
+  *container.is_taken_down = true;
   crun_.remove(container.record.id);
   cgroups_of(container.record, cgroups_).remove(container.record.id);
   copier_.forget(container.dir);

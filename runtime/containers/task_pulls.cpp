@@ -65,15 +65,23 @@ void TaskPulls::suspend() {
 }
 
 void TaskPulls::cancel_all() {
-  suspend();
-  std::map<std::string, Shared> pulls;
   {
     const MutexLock lock{mutex_};
     cancels_all_ = true;
+  }
+  cancel_waiting();
+}
+
+void TaskPulls::cancel_waiting() {
+  std::map<std::string, Shared> pulls;
+  {
+    const MutexLock lock{mutex_};
     pulls.swap(pulls_);
   }
-  for (const auto& [key, shared] : pulls)
+  for (auto& [key, shared] : pulls) {
+    shared.stop.request_stop();
     for (const auto& [task, done] : shared.waiting) done(std::nullopt);
+  }
 }
 
 void TaskPulls::end_cancel(const std::string& task) {

@@ -31,9 +31,11 @@ class TaskPulls {
   // Answers the task if it waits, and each of its join() calls until the matching end_cancel().
   void begin_cancel(const std::string& task);
   void end_cancel(const std::string& task);
+  // Stops all pulls, and answers the waiting tasks as cancelled.
+  void cancel_waiting();
   // Stops all pulls and starts no more. Their tasks get no answer, so that none fails because the daemon ends.
   void suspend();
-  // Calls suspend(), and answers the waiting tasks and all later ones as cancelled.
+  // As cancel_waiting(), also for all later tasks.
   void cancel_all();
   // Waits for all pulls, including those that are cancelled.
   void close() { pullers_.close(); }

@@ -90,6 +90,7 @@ struct PushRequest {
   std::string reference;  // "name", "name:tag"
   bool all_tags = false;  // of the name
   RegistryCredentials credentials;
+  std::stop_token stop = {};
 };
 
 // An image made from another one: its layers, perhaps one more, and a configuration of its own.

@@ -47,6 +47,7 @@ Result<Response> export_files(const ApiContext& context, const Request& request)
     const UniqueFd root = open_in_root(files->path(), "/", O_RDONLY | O_DIRECTORY);
     ArchivePacker packer{sink};
     if (auto added = packer.add_content(root.get()); !added) return added;
+    if (auto whole = files->check_whole(); !whole) return whole;
     return packer.finish();
   };
   return response;

@@ -63,7 +63,9 @@ Result<Response> read_archive(const ApiContext& context, const Request& request)
   if (request.method == "HEAD") return response;
   tell_copy(context, request, "archive-path");
   response.stream = [wanted = std::make_shared<const Asked>(std::move(*wanted))](OutStream& out) {
-    return read_files(wanted->files.path(), wanted->path, [&](std::string_view bytes) { return out.write(bytes); });
+    return read_files(
+        wanted->files.path(), wanted->path, [&](std::string_view bytes) { return out.write(bytes); },
+        [&] { return wanted->files.check_whole(); });
   };
   return response;
 }
@@ -88,8 +90,9 @@ Result<Response> write_archive(const ApiContext& context, const Request& request
   auto rules = rules_of(context, request, wanted->files.path());
   if (!rules) return rules.refusal();
   const auto source = [&](char* into, std::size_t size) { return request.body->read(into, size); };
-  if (auto done = write_files(wanted->files.path(), wanted->path, source, std::move(*rules)); !done)
-    return in_container(done.refusal(), request);
+  const Result<void> done = write_files(wanted->files.path(), wanted->path, source, std::move(*rules));
+  if (auto whole = wanted->files.check_whole(); !whole) return whole.refusal();
+  if (!done) return in_container(done.refusal(), request);
   tell_copy(context, request, "extract-to-dir");
   return plain_response(200);
 }

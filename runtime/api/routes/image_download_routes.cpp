@@ -62,11 +62,14 @@ Result<Response> push(const ApiContext& context, const Request& request) {
                            tag.empty() && name.find(':', name.rfind('/') + 1) == std::string::npos,
                            std::move(*credentials)};
   if (auto may = ask_about_images(context, request, {wanted.reference}); !may) return may.refusal();
-  return progress_stream([&context, wanted, name](const Progress& progress) -> Result<void> {
-    if (auto pushed = context.images.push(wanted, progress); !pushed) return pushed;
-    context.tell_image(shown_reference(wanted.reference), name, "push");
-    return {};
-  });
+  return progress_stream(
+      [&context, wanted, name](const Progress& progress, const std::stop_token& stop) -> Result<void> {
+        PushRequest stoppable = wanted;
+        stoppable.stop = stop;
+        if (auto pushed = context.images.push(stoppable, progress); !pushed) return pushed;
+        context.tell_image(shown_reference(wanted.reference), name, "push");
+        return {};
+      });
 }
 
 }  // namespace

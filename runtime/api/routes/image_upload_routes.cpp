@@ -48,10 +48,11 @@ Result<Response> pull(const ApiContext& context, const Request& request) {
   if (!credentials) return credentials.refusal();
   const PullRequest wanted{joined_reference(query.get("fromImage"), query.get("tag")), query.get("platform"),
                            std::move(*credentials)};
-  return progress_stream([&context, wanted](const Progress& progress) -> Result<void> {
-    const auto all = each_wanted(context.images, wanted);
+  return progress_stream([&context, wanted](const Progress& progress, const std::stop_token& stop) -> Result<void> {
+    auto all = each_wanted(context.images, wanted);
     if (!all) return as_failed_pull(all.refusal());
-    for (const PullRequest& one : *all) {
+    for (PullRequest& one : *all) {
+      one.stop = stop;
       if (auto pulled = context.images.pull(one, progress); !pulled) return as_failed_pull(pulled.refusal());
       const std::string name = shown_reference(one.reference);
       context.tell_image(name, name.substr(0, name.find_first_of(":@", name.rfind('/') + 1)), "pull");
@@ -70,13 +71,14 @@ Result<Response> import(const ApiContext& context, const Request& request) {
   if (auto platform = images::parse_platform(query.get("platform")); !platform) return platform.refusal();
   const ImageImport wanted{query.get("repo"), query.get("tag"), std::move(*changes), query.get("message"),
                            query.get("platform")};
-  return progress_stream([&context, wanted, body = request.body](const Progress& progress) -> Result<void> {
-    auto id = context.images.import(bytes_of(body), wanted);
-    if (!id) return id.refusal();
-    context.tell_image(*id, *id, "import");
-    progress({{"status", *id}});
-    return {};
-  });
+  return progress_stream(
+      [&context, wanted, body = request.body](const Progress& progress, const std::stop_token&) -> Result<void> {
+        auto id = context.images.import(bytes_of(body), wanted);
+        if (!id) return id.refusal();
+        context.tell_image(*id, *id, "import");
+        progress({{"status", *id}});
+        return {};
+      });
 }
 
 // "Loaded image: bb:1", "Loaded image ID: sha256:..."
@@ -101,17 +103,19 @@ Result<void> load_quietly(ImageStore& images, BodySource* body, const Progress& 
 
 Result<Response> load(const ApiContext& context, const Request& request) {
   const bool quiet = request.target.query.flag("quiet");
-  return progress_stream([&context, body = request.body, quiet](const Progress& progress) -> Result<void> {
-    const Progress telling = [&](const nlohmann::json& line) {
-      tell_loaded(context, line);
-      progress(line);
-    };
-    const auto loaded =
-        quiet ? load_quietly(context.images, body, telling) : context.images.load(bytes_of(body), telling);
-    // Docker's status is 200 whatever the archive is, and docker-py has a type of its own for this error.
-    if (!loaded) progress({{"errorDetail", {{"message", loaded.refusal().text}}}, {"error", loaded.refusal().text}});
-    return {};
-  });
+  return progress_stream(
+      [&context, body = request.body, quiet](const Progress& progress, const std::stop_token&) -> Result<void> {
+        const Progress telling = [&](const nlohmann::json& line) {
+          tell_loaded(context, line);
+          progress(line);
+        };
+        const auto loaded =
+            quiet ? load_quietly(context.images, body, telling) : context.images.load(bytes_of(body), telling);
+        // Docker's status is 200 whatever the archive is, and docker-py has a type of its own for this error.
+        if (!loaded)
+          progress({{"errorDetail", {{"message", loaded.refusal().text}}}, {"error", loaded.refusal().text}});
+        return {};
+      });
 }
 
 }  // namespace

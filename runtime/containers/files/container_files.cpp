@@ -60,7 +60,8 @@ Result<PathStat> stat_path(const std::string& root, const std::string& path) {
   return out;
 }
 
-Result<void> read_files(const std::string& root, const std::string& path, const ArchivePacker::Sink& sink) {
+Result<void> read_files(const std::string& root, const std::string& path, const ArchivePacker::Sink& sink,
+                        const std::function<Result<void>()>& check) {
   const auto name = last_part(path);
   const auto typed = fs::path{path}.filename();
   // "b/" and "b/." refer to the directory, even through symbolic links; "b" refers to the link itself.
@@ -70,6 +71,7 @@ Result<void> read_files(const std::string& root, const std::string& path, const 
   if (!folder) return not_there(path);
   ArchivePacker packer{sink, {.keeps_links = true}};
   if (auto added = packer.add(folder.get(), folder_itself ? "." : name, name); !added) return added;
+  if (auto whole = check ? check() : Result<void>{}; !whole) return whole;
   return packer.finish();
 }
 

@@ -27,9 +27,10 @@ struct PathStat {
 
 Result<PathStat> stat_path(const std::string& root, const std::string& path);
 // One entry named as the path's last part, with everything below it; of "dir/." only what is in the directory. `sink`
-// returns false when nobody reads any more.
+// returns false when nobody reads any more. If `check` refuses, the archive gets no end.
 Result<void> read_files(const std::string& root, const std::string& path,
-                        const std::function<bool(std::string_view)>& sink);
+                        const std::function<bool(std::string_view)>& sink,
+                        const std::function<Result<void>()>& check = {});
 // Into the directory at `path`. The archive may be compressed: gzip, bzip2, xz, zstd.
 Result<void> write_files(const std::string& root, const std::string& path, const ByteSource& archive,
                          images::OverRules rules = {});

@@ -86,6 +86,11 @@ Result<UniqueFd> mount_all(const std::string& root, bool read_only, const std::v
 FileView::FileView(UniqueFd space, UniqueFd root)
     : space_{std::move(space)}, root_{std::move(root)}, path_{path_of(root_)} {}
 
+Result<void> FileView::check_whole() const {
+  if (is_removed_ && *is_removed_) return Refusal{Errc::conflict, "the container was removed during the copy"};
+  return {};
+}
+
 Result<FileView> FileView::of_process(const ProcessName& process) {
   const std::string folder = "/proc/" + std::to_string(process.pid);
   UniqueFd space{::open((folder + "/ns/mnt").c_str(), O_RDONLY | O_CLOEXEC)};

@@ -2,9 +2,10 @@
 //
 // For a running container: the files that its processes see. For a stopped one: its root file system with its volumes
 // and binds, mounted in a mount namespace of its own (moby: daemon/containerfs_linux.go), without its tmpfs mounts.
-// Invariant: the files stay accessible when the container ends or is removed.
+// Invariant: the files stay accessible when the container ends. Its removal deletes them: see check_whole().
 // Threads: any. Errors: fault, naming the mount.
 #pragma once
+#include <atomic>
 #include <memory>
 #include <string>
 #include <utility>
@@ -35,11 +36,15 @@ class FileView {
   const std::string& path() const { return path_; }
   // `source` is released after the view's mounts have ended.
   void keep(std::shared_ptr<void> source) { source_ = std::move(source); }
+  void depends_on(std::shared_ptr<const std::atomic<bool>> is_removed) { is_removed_ = std::move(is_removed); }
+  // For the end of a copy. Refused: the container's removal has begun, so files may have been missed.
+  Result<void> check_whole() const;
 
  private:
   FileView(UniqueFd space, UniqueFd root);
 
   std::shared_ptr<void> source_;
+  std::shared_ptr<const std::atomic<bool>> is_removed_;
   UniqueFd space_, root_;
   std::string path_;
 };

@@ -101,9 +101,12 @@ Refusal RegistryClient::scrubbed(Refusal refusal) const {
 }
 
 Result<HttpReply> RegistryClient::exchange(HttpRequest request) {
-  if (access_.stop.stop_requested()) return Refusal{Errc::unavailable, "the transfer is cancelled"};
+  const Refusal cancelled{Errc::unavailable, "the transfer is cancelled"};
+  if (access_.stop.stop_requested()) return cancelled;
   if (access_.stop.stop_possible()) request.cancelled = [this] { return access_.stop.stop_requested(); };
-  return fetch_.run(request);
+  Result<HttpReply> reply = fetch_.run(request);
+  if (!reply && access_.stop.stop_requested()) return cancelled;
+  return reply;
 }
 
 Result<HttpReply> RegistryClient::ping(const std::string& base) {

@@ -22,6 +22,7 @@
 #include "runtime/images/registry/registry_trust.h"
 #include "runtime/images/registry/tag_list.h"
 #include "runtime/images/store/image_removal.h"
+#include "runtime/system/either_stop.h"
 
 namespace skein {
 namespace images {
@@ -301,11 +302,8 @@ Result<std::string> LocalImageStore::pull(const PullRequest& request, const Prog
   const auto& own = request.credentials;
   const std::string key = to->reference.text() + '\0' + platform->text() + '\0' + own.username + '\0' + own.password +
                           '\0' + own.identity_token + '\0' + own.registry_token;
-  std::stop_source unwanted;
-  const auto give_up = [&unwanted] { unwanted.request_stop(); };
-  const std::stop_callback by_caller{request.stop, give_up};
-  const std::stop_callback by_daemon{ending_.get_token(), give_up};
-  auto id = pulls_.run(key, progress, unwanted.get_token(), [&](const Progress& shared, const std::stop_token& stop) {
+  const EitherStop unwanted{request.stop, ending_.get_token()};
+  auto id = pulls_.run(key, progress, unwanted.token(), [&](const Progress& shared, const std::stop_token& stop) {
     to->stop = stop;
     return ask_sources<std::string>(*to, [&](const RegistryAccess& source) {
       return caught([&] { return ImagePull{*content_, {source, *platform}, shared}.run(); });
@@ -347,7 +345,10 @@ Result<void> LocalImageStore::push(const PushRequest& request, const Progress& p
   std::vector<std::string> ids;
   for (const auto& [tag, id] : *tags) ids.push_back(id);
   if (auto there = have_archives(ids, request.credentials); !there) return there;
-  return ImagePush{*content_, access_to(*reference, request.credentials), progress}.run(*tags);
+  const EitherStop unwanted{request.stop, ending_.get_token()};
+  RegistryAccess to = access_to(*reference, request.credentials);
+  to.stop = unwanted.token();
+  return ImagePush{*content_, std::move(to), progress}.run(*tags);
 }
 
 Result<void> LocalImageStore::save(const std::vector<std::string>& references,

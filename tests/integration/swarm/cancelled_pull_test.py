@@ -77,6 +77,27 @@ class CancelledPullTest(unittest.TestCase):
         self.manager.wait_running("shop", 1)
         self.assertEqual(len(self.manager.tasks("shop", running=False)), 1)
 
+    def test_leaving_cancels_a_pull(self):
+        self.manager.docker("push", self.image)
+        self.create("shop")
+        self.worker.docker("swarm", "leave")
+        self.expect_cancelled()
+
+    def test_a_client_that_ends_cancels_its_pull(self):
+        self.manager.docker("push", self.image)
+        docker = ["docker", "-H", "unix://" + self.worker.socket]
+        for words, typed in ((["pull", self.image], ""), (["build", "-t", "built", "-"], "FROM " + self.image)):
+            with subprocess.Popen(docker + words, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True,
+                                  stderr=subprocess.DEVNULL, env=dict(os.environ, DOCKER_BUILDKIT="0")) as client:
+                try:
+                    client.stdin.write(typed)
+                    client.stdin.close()
+                    wait_until(self.is_receiving, "the transfer")
+                finally:
+                    client.kill()
+            wait_until(lambda: not self.is_receiving(), "the end of the transfer")
+            self.assertNotRegex(self.worker.docker("images"), "large|built")
+
     def test_a_pull_continues_for_another_task(self):
         self.manager.docker("push", self.image)
         self.create("shop")
