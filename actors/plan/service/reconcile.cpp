@@ -289,7 +289,12 @@ const TaskWithSpec* Reconciler::best_of(const Slot& slot, bool dirty) const {
   const TaskWithSpec* best = nullptr;
   for (const TaskWithSpec& entry : slot.tasks) {
     if (!live(*entry.task) || astray(entry) || dirty_(entry) != dirty) continue;
-    if (best == nullptr || better(*entry.task, *best->task)) best = &entry;
+    // Of two outdated specs that both run, the later one is unproven: a canary that a revert has ended, for example.
+    const bool are_rivals = dirty && best != nullptr && running(*entry.task) && running(*best->task) &&
+                            entry.spec->version() != best->spec->version();
+    if (are_rivals ? entry.spec->version() < best->spec->version()
+                   : best == nullptr || better(*entry.task, *best->task))
+      best = &entry;
   }
   return best;
 }

@@ -144,12 +144,18 @@ class CanaryTest(unittest.TestCase):
         self.send_requests("web.example")
         self.wait_for_canary("requests failed")
 
-    def test_undoing_a_revert_does_not_promote_it(self) -> None:
+    def test_a_revert_and_its_undoing_do_not_promote_it(self) -> None:
         node = self.node
-        self.create("0%:manual")
+        self.create("0%:manual", "--replicas=2", "--update-delay=1h")
+        before = {task["ID"] for task in node.wait_running("web", 2)}
         node.skein("service", "update", "-d", "--env-add", "VERSION=new", "web")
         self.wait_for_canary("new tasks get 0%")
         node.skein("revert", "--yes", "--service", "web")
+
+        def running() -> list[tuple[bool, list[str]]]:
+            return sorted((task["ID"] in before, task["Spec"]["ContainerSpec"]["Env"]) for task in node.tasks("web"))
+        wait_until(lambda: running() == [(False, ["VERSION=old"]), (True, ["VERSION=old"])],
+                   lambda: "the slot that waits for its turn keeps the old task: %s" % running())
         self.assertIn("is one after the revert", node.skein("revert", "--yes", "--service", "web"))
         self.wait_for_canary("new tasks get 0%")
         self.assertEqual(self.versions(80), {"old": 40})
