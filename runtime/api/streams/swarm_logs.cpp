@@ -157,6 +157,11 @@ class SwarmFollower {
     }
     node.inflow.reset();
     if (std::exchange(node.is_first, false)) --first_orders_;
+    // The leader (leader_log_relay.cpp) knows of this node's demotion first. The other node is not silent.
+    if (lines->error() == "only managers may read logs") {
+      node.failures = 1;
+      return true;
+    }
     node.failures = lines->error().empty() ? 0 : node.failures + 1;
     if (node.failures == kSilentAfterOrders) merger_.node_is_silent(node.place.node_id, lines->error());
     return true;
