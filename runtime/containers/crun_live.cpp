@@ -188,7 +188,7 @@ static Result<Container> whole_of(const ContainerTable& table, const std::string
   return *std::move(whole);
 }
 
-static Result<FileView> tied_to(const Container& container, Result<FileView> view) {
+static Result<FileView> watching_removal(const Container& container, Result<FileView> view) {
   if (view) view->depends_on(container.is_taken_down);
   return view;
 }
@@ -197,7 +197,7 @@ Result<FileView> CrunLive::files(const std::string& container) const {
   const auto whole = whole_of(table_, container);
   if (!whole) return whole.refusal();
   if (whole->phase != Phase::ended && whole->start_error.empty())
-    if (auto view = FileView::of_process(whole->init)) return tied_to(*whole, std::move(view));
+    if (auto view = FileView::of_process(whole->init)) return watching_removal(*whole, std::move(view));
   if (auto mounted = remount_root(whole->dir); !mounted) return mounted.refusal();
   const auto user = std::make_shared<ViewUser>(volumes_);
   auto mounts = viewed_mounts(*whole, *user);
@@ -205,7 +205,7 @@ Result<FileView> CrunLive::files(const std::string& container) const {
   Result<FileView> view =
       FileView::of_root(whole->dir + "/merged", whole->record.task->spec().container().read_only(), std::move(*mounts));
   if (view) view->keep(user);
-  return tied_to(*whole, std::move(view));
+  return watching_removal(*whole, std::move(view));
 }
 
 Result<std::string> CrunLive::directory_of(const std::string& typed) const {
@@ -219,18 +219,34 @@ Result<FileView> CrunLive::root_files(const std::string& container) const {
   if (!whole) return whole.refusal();
   // A directory of changes must not be in two mounts at a time.
   const std::string merged = whole->dir + "/merged";
-  return tied_to(*whole,
-                 is_mount_point(merged) ? FileView::of_root(merged, true, {}) : FileView::of_layers(whole->dir, true));
+  return watching_removal(
+      *whole, is_mount_point(merged) ? FileView::of_root(merged, true, {}) : FileView::of_layers(whole->dir, true));
+}
+
+// For the end of a reading of the container's changes: its removal may have deleted some before they were read.
+static Refusal removed_meanwhile(const std::string& id) {
+  return {Errc::not_found, "No such container: " + id + ": it was removed while its files were read"};
 }
 
 Result<std::vector<FileChange>> CrunLive::changes(const std::string& container) const {
-  const auto dir = directory_of(container);
-  return dir ? changes_of(*dir) : dir.refusal();
+  const auto whole = whole_of(table_, container);
+  if (!whole) return whole.refusal();
+  Result<std::vector<FileChange>> found = changes_of(whole->dir);
+  if (*whole->is_taken_down) return removed_meanwhile(container);
+  return found;
 }
 
 Result<ByteSource> CrunLive::layer(const std::string& container) const {
-  const auto dir = directory_of(container);
-  return dir ? layer_of_changes(*dir) : dir.refusal();
+  const auto whole = whole_of(table_, container);
+  if (!whole) return whole.refusal();
+  Result<ByteSource> source = layer_of_changes(whole->dir);
+  if (!source) return source;
+  return ByteSource{[container, is_taken_down = whole->is_taken_down, source = *std::move(source)](
+                        char* into, std::size_t size_max) -> Result<std::size_t> {
+    Result<std::size_t> count = source(into, size_max);
+    if (*is_taken_down) return removed_meanwhile(container);
+    return count;
+  }};
 }
 
 std::string CrunLive::layer_files(const std::string& container) const {

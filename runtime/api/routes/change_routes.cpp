@@ -17,17 +17,10 @@
 namespace skein {
 namespace {
 
-// Reading all files takes too long for a turn. A removal meanwhile has deleted some of them, and ends before this turn.
-Result<void> check_not_removed(const ApiContext& context, const std::string& id) {
-  const Result<ContainerTurn> turn = container_in_turn(context, id);
-  return turn ? Result<void>{} : turn.refusal();
-}
-
 Result<Response> diff(const ApiContext& context, const Request& request) {
   const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
   const auto changes = context.live.changes(container->id);
-  if (auto there = check_not_removed(context, container->id); !there) return there.refusal();
   if (!changes) return changes.refusal();
   Json out = changes->empty() ? Json(nullptr) : Json::array();
   for (const FileChange& each : *changes)
@@ -115,13 +108,8 @@ Result<Response> commit(const ApiContext& context, const Request& request) {
   const Pause pause{context.live, *container, !query.has("pause") || query.flag("pause")};
   auto layer = context.live.layer(container->id);
   if (!layer) return layer.refusal();
-  container->turn.reset();
-  wanted->layer = [&, source = *std::move(layer)](char* into, std::size_t size_max) -> Result<std::size_t> {
-    Result<std::size_t> count = source(into, size_max);
-    if (count && *count > 0) return count;
-    const Result<void> there = check_not_removed(context, container->id);
-    return there ? count : there.refusal();
-  };
+  container->turn.reset();  // reading all files takes too long for a turn
+  wanted->layer = *std::move(layer);
   const auto id = context.images.derive(*wanted);
   if (!id) return id.refusal();
   context.tell(*container, "commit",
