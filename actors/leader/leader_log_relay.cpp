@@ -27,7 +27,7 @@ bool LeaderLogRelay::is_paced_by_reader(const wire::FromAgent& message) const {
 
 void LeaderLogRelay::ask(const wire::LogOrder& order, const Node& who, const LogLinesTaker& self,
                          const ToAgentSink& to_agent) {
-  if (who.role() != MANAGER) return lines_for_agent(ended(order.id(), "only managers may read logs"), to_agent);
+  if (who.role() != MANAGER) return lines_for_agent(ended(order.id(), kReaderIsNoManager), to_agent);
   asked_[order.id()] = order.node_id();
   caf::anon_send(router_, ReadLogsOf{order, self});
 }

@@ -1,13 +1,12 @@
 #include "events/views/ran_images.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "events/domain/image_pins.h"
 #include "events/domain/image_runs.h"
-#include "events/domain/service_dirty.h"
 #include "events/domain/task_state.h"
+#include "events/views/spec_followers.h"
 
 namespace skein {
 namespace {
@@ -16,19 +15,11 @@ bool runs_as_wanted(const Task& task) {
   return task.status().state() == TASK_RUNNING && is_runnable_desired(task.desired());
 }
 
-// Placement does not count: tasks that still fit are not replaced when it changes.
-bool follows_spec(const SpecVersion& born_with, const Service& service) {
-  return !tasks_dirty(born_with, service) || only_placement_differs(born_with, service);
-}
-
 std::set<const ImageRun*> current_runs(const View& view, const Service& service, const ServiceImages& images) {
   std::set<const ImageRun*> runs;
-  std::map<std::uint64_t, bool> follows;  // by spec version
+  SpecFollowers followers{view, service};
   for (const TaskPtr& task : view.tasks_of_service(service.id())) {
-    if (!runs_as_wanted(*task)) continue;
-    const auto [known, is_new] = follows.try_emplace(task->spec_version());
-    if (is_new) known->second = follows_spec(*view.spec_of(*task), service);
-    if (!known->second) continue;
+    if (!runs_as_wanted(*task) || !followers.includes(*task)) continue;
     for (const ImageRun* run : image_runs::runs_of(images, *task)) runs.insert(run);
   }
   return runs;

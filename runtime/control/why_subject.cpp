@@ -2,14 +2,13 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 #include <utility>
 
 #include "actors/plan/placement/constraint.h"
 #include "actors/plan/service/slots.h"
 #include "events/domain/service.h"
-#include "events/domain/service_dirty.h"
 #include "events/views/event_targets.h"
+#include "events/views/spec_followers.h"
 
 namespace skein {
 namespace {
@@ -69,16 +68,9 @@ std::vector<NodePtr> omitted_nodes(const View& view, const ServiceSpec& spec, co
 std::size_t count_outdated(const View& view, const Service& service) {
   const UpdateStatus::State update = service.update_status().state();
   if (update != UpdateStatus::COMPLETED && update != UpdateStatus::ROLLBACK_COMPLETED) return 0;
-  std::map<std::uint64_t, bool> is_outdated;  // by spec version
-  std::size_t count = 0;
-  for (const TaskPtr& task : view.tasks_of_service(service.id())) {
-    if (!plan::running(*task)) continue;
-    const auto [known, is_new] = is_outdated.try_emplace(task->spec_version());
-    if (const auto spec = is_new ? view.spec_of(*task) : nullptr)
-      known->second = tasks_dirty(*spec, service) && !only_placement_differs(*spec, service);
-    count += known->second ? 1 : 0;
-  }
-  return count;
+  SpecFollowers followers{view, service};
+  const auto is_outdated = [&](const TaskPtr& task) { return plan::running(*task) && !followers.includes(*task); };
+  return static_cast<std::size_t>(std::ranges::count_if(view.tasks_of_service(service.id()), is_outdated));
 }
 
 ServiceStanding standing_of(const View& view, const ServicePtr& service) {

@@ -290,10 +290,10 @@ const TaskWithSpec* Reconciler::best_of(const Slot& slot, bool dirty) const {
   for (const TaskWithSpec& entry : slot.tasks) {
     if (!live(*entry.task) || astray(entry) || dirty_(entry) != dirty) continue;
     // Of two outdated specs that both run, the later one is unproven: a canary that a revert has ended, for example.
-    const bool are_rivals = dirty && best != nullptr && running(*entry.task) && running(*best->task) &&
-                            entry.spec->version() != best->spec->version();
-    if (are_rivals ? entry.spec->version() < best->spec->version()
-                   : best == nullptr || better(*entry.task, *best->task))
+    const bool run_other_specs = dirty && best != nullptr && running(*entry.task) && running(*best->task) &&
+                                 entry.spec->version() != best->spec->version();
+    if (run_other_specs ? entry.spec->version() < best->spec->version()
+                        : best == nullptr || better(*entry.task, *best->task))
       best = &entry;
   }
   return best;

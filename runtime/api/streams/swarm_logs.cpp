@@ -157,8 +157,8 @@ class SwarmFollower {
     }
     node.inflow.reset();
     if (std::exchange(node.is_first, false)) --first_orders_;
-    // The leader (leader_log_relay.cpp) knows of this node's demotion first. The other node is not silent.
-    if (lines->error() == "only managers may read logs") {
+    // The leader knows of this node's demotion first. The other node is not silent.
+    if (lines->error() == kReaderIsNoManager) {
       node.failures = 1;
       return true;
     }
