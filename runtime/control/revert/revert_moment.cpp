@@ -60,6 +60,48 @@ Result<void> add_objects_of(Gateway& gateway, const Record& record, std::set<pla
   });
 }
 
+// The objects that were changed while a revert ran.
+struct ChangesDuringRevert {
+  std::set<plan::ObjectName> by_steps, by_others;
+};
+
+// `range`: from the record that begins the revert.
+Result<ChangesDuringRevert> changes_during_revert(Gateway& gateway, const plan::RevertScope& scope, LogRange range) {
+  ChangesDuringRevert changes;
+  const auto note = [&](const Origin& origin, const plan::ObjectName& object) {
+    (origin.revert_index() == range.first.value() ? changes.by_steps : changes.by_others).insert(object);
+  };
+  const auto commands = commands_within(gateway, scope, range);
+  if (!commands) return commands.refusal();
+  for (const plan::UserCommand& command : *commands)
+    if (command.has_effect) note(command.origin, command.object);
+  const auto note_nodes = [&](const Record& record) {
+    for (const Event& event : record.events())
+      if (const plan::ObjectName node{Aggregate::node, event.id()};
+          event.has_node_spec_changed() && scope.has(node, {}))
+        note(record.origin(), node);
+    return false;
+  };
+  const TermQuery terms{{type_term(Event::kNodeSpecChanged)}};
+  const Result<RecordPtr> read = first_record_with(gateway, terms, range, kSearchedSegmentsMax, note_nodes);
+  if (!read) return read.refusal();
+  return changes;
+}
+
+// What only others have changed is not undone with the revert. What both have changed cannot be undone.
+Result<void> separate_other_changes(Gateway& gateway, UndoneCommands& revert) {
+  const auto changes = changes_during_revert(gateway, {.objects = revert.objects},
+                                             {LogIndex{revert.before + 1}, LogIndex{revert.after}});
+  if (!changes) return changes.refusal();
+  for (const plan::ObjectName& object : changes->by_others) {
+    if (changes->by_steps.contains(object))
+      revert.overwritten.insert(object);
+    else
+      revert.objects.erase(object);
+  }
+  return revert.objects.empty() ? invalid(revert.text + " has changed nothing") : Result<void>{};
+}
+
 // Why a moment is not a good one.
 struct BadMoment {
   std::string text;
@@ -197,7 +239,12 @@ Result<UndoneCommands> last_own_burst(Gateway& gateway, const plan::RevertScope&
   for (auto burst = bursts.rbegin(); burst != bursts.rend(); ++burst) {
     if (std::ranges::none_of(*burst, &plan::UserCommand::has_effect)) continue;
     const std::uint64_t begun = burst->front().origin.revert_index();
-    return UndoneCommands{(begun != 0 ? begun : burst->front().index) - 1, burst->back().index, burst_text(*burst)};
+    UndoneCommands undone{(begun != 0 ? begun : burst->front().index) - 1, burst->back().index, burst_text(*burst)};
+    if (begun == 0) return undone;
+    const auto changes = changes_during_revert(gateway, scope, {LogIndex{begun}, LogIndex{undone.after}});
+    if (!changes) return changes.refusal();
+    if (!changes->by_others.empty()) undone.text += ", and the other commands that were given while it ran";
+    return undone;
   }
   return Refusal{Errc::not_found,
                  fmt::format("found no change of {} in the log; check the name, or give a moment with --to",
@@ -240,6 +287,7 @@ Result<UndoneCommands> command_to_undo(Gateway& gateway, const std::string& type
     undone.after = (*end)->index();
     for (const RevertPart& part : begun->revert_begun().intent().parts())
       undone.objects.insert(plan::name_of_part(part));
+    if (const Result<void> separated = separate_other_changes(gateway, undone); !separated) return separated.refusal();
   } else if (const Result<void> added = add_objects_of(gateway, record, undone.objects); !added) {
     return added.refusal();
   }

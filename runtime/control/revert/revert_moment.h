@@ -18,7 +18,8 @@ struct UndoneCommands {
   std::uint64_t after = 0;   // of the last
   std::string text;          // for people
   std::string command_id = {};
-  std::set<plan::ObjectName> objects = {};  // that they have changed; only of command_to_undo()
+  std::set<plan::ObjectName> objects = {};      // that they have changed; only of command_to_undo()
+  std::set<plan::ObjectName> overwritten = {};  // those that another command has changed while this revert ran
 };
 
 // The last burst (change_bursts.h) up to `last` that had an effect. not_found: the search has found none.

@@ -149,7 +149,7 @@ Result<void> RevertPreparation::check_unchanged_since(const plan::RevertDraft& d
   if (Result<void> read = gateway_.read_specs_at(LogIndex{undone_->after}, reader); !read) return read;
   plan::RevertOptions only_specs = options();
   only_specs.current_images = true;
-  std::set<plan::ObjectName> changed;
+  std::set<plan::ObjectName> changed = undone_->overwritten;
   for (const RevertItem& item : plan::plan_revert(after, now_, scope_, only_specs).items)
     changed.insert(plan::name_of_part(item.part()));
   for (const RevertItem& item : draft.items)

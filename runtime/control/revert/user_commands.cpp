@@ -1,6 +1,7 @@
 #include "runtime/control/revert/user_commands.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -216,6 +217,19 @@ Result<std::vector<plan::UserCommand>> commands_until(Gateway& gateway, const pl
 Result<std::vector<plan::UserCommand>> commands_after(Gateway& gateway, const plan::RevertScope& scope,
                                                       std::uint64_t index, std::int64_t at_ns, std::uint64_t last) {
   return collect_commands(gateway, scope, {LogIndex{index + 1}, LogIndex{last}}, at_ns, false);
+}
+
+Result<std::vector<plan::UserCommand>> commands_within(Gateway& gateway, const plan::RevertScope& scope,
+                                                       LogRange range) {
+  const Result<std::vector<LogRange>> parts = parts_to_search(gateway, terms_of_commands(scope), range);
+  if (!parts) return parts.refusal();
+  std::vector<plan::UserCommand> all;
+  for (const LogRange& part : *parts) {
+    Result<std::vector<plan::UserCommand>> commands = PartCommands{gateway, scope, part}.read();
+    if (!commands) return commands;
+    std::ranges::move(*commands, std::back_inserter(all));
+  }
+  return all;
 }
 
 Result<RecordPtr> first_record_with(Gateway& gateway, const TermQuery& terms, LogRange range, std::size_t segments_max,

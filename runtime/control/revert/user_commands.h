@@ -27,6 +27,10 @@ Result<std::vector<plan::UserCommand>> commands_until(Gateway& gateway, const pl
 Result<std::vector<plan::UserCommand>> commands_after(Gateway& gateway, const plan::RevertScope& scope,
                                                       std::uint64_t index, std::int64_t at_ns, std::uint64_t last);
 
+// All commands in `range`, however many segments it has.
+Result<std::vector<plan::UserCommand>> commands_within(Gateway& gateway, const plan::RevertScope& scope,
+                                                       LogRange range);
+
 // The first record in `range` that has these terms and is accepted; nullptr if there is none.
 Result<RecordPtr> first_record_with(Gateway& gateway, const TermQuery& terms, LogRange range, std::size_t segments_max,
                                     const std::function<bool(const Record&)>& accepts);

@@ -119,6 +119,58 @@ class RevertTest(unittest.TestCase):
         node.skein("revert", "--service", "blog_web", "--yes", "--detach=false")
         self.assertEqual([task["ID"] for task in node.wait_running("blog_web", 1)], [kept])
 
+    def test_undoing_a_revert_keeps_what_was_changed_while_it_waited(self):
+        node = self.lab.daemon("waited").start().swarm()
+
+        def set_variable(service, value):
+            node.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "V=" + value, service)
+
+        def variable(service):
+            return node.get("/services/" + service)["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"]
+
+        def change_stack(stack, *names):
+            """-> the index before the change, and the label of the stack"""
+            label = ["--label", "com.docker.stack.namespace=" + stack]
+            for name in names:
+                node.create(name, *label, "--replicas", "0", "--env", "V=1")
+            index = json.loads(node.skein("log", "tail", "--last", "1", "--format", "json"))["index"]
+            for name in names:
+                set_variable(name, "2")
+            return str(index), label
+
+        def revert_with_hotfix(stack, index, flags, service):
+            """The hotfix comes while the revert waits for the task of STACK_m. -> the id of the revert"""
+            node.create(stack + "_m", *flags, "--stop-signal", "SIGWINCH", "--stop-grace-period", "1h")
+            container = node.wait_running(stack + "_m", 1)[0]["Status"]["ContainerStatus"]
+            words = ["revert", "--stack", stack, "--to", index, "--yes", "--format", "json"]
+            with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, *words],
+                                  stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as revert:
+                try:
+                    wait_until(lambda: stack + "_m" not in node.docker("service", "ls"), "the removal")
+                    if stack == "two":
+                        wait_until(lambda: variable(service) == ["V=1"], "its step")
+                    set_variable(service, "hotfix")
+                finally:
+                    os.kill(container["PID"], signal.SIGKILL)
+                return json.loads(revert.communicate(timeout=60)[0])["revert"]
+
+        # A service whose mode differs is removed before all updates, so the step for one_z fails.
+        index, label = change_stack("one", "one_a", "one_m", "one_z")
+        node.docker("service", "rm", "one_m")
+        stopped = revert_with_hotfix("one", index, [*label, "--mode", "global"], "one_z")
+        self.assertEqual(variable("one_a"), ["V=1"])
+        node.skein("revert", "--yes", "--command", stopped)
+        self.assertEqual((variable("one_a"), variable("one_z")), (["V=2"], ["V=hotfix"]))
+
+        # A network is removed after all updates.
+        index, label = change_stack("two", "two_a")
+        node.docker("network", "create", "--driver", "overlay", *label, "two_net")
+        done = revert_with_hotfix("two", index, [*label, "--network", "two_net"], "two_a")
+        node.skein("revert", "--yes", "--command", done, status=1)
+        self.assertIn("service two_a has changed since that command", node.stderr)
+        self.assertEqual(variable("two_a"), ["V=hotfix"])
+        self.assertIn("commands that were given while it ran", node.skein("revert", "--stack", "two", "--plan"))
+
     def test_a_deployment_is_undone_unless_something_is_in_the_way(self):
         node = self.lab.daemon("node3", ["--hostname", "node3"])
         node.flags += ["--access-rules", self.write(node, "rules.json", '{"rules": []}')]
