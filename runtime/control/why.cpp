@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "events/views/event_targets.h"
 #include "runtime/control/last_seen.h"
 #include "runtime/control/why_story.h"
 
@@ -31,6 +32,28 @@ Result<WhySubject> find_subject(Gateway& gateway, std::optional<Moment> at, cons
 
 bool may_be_removed(const Result<WhySubject>& subject, LogIndex index) {
   return !subject && subject.refusal().code == Errc::not_found && index != LogIndex{};
+}
+
+// Such a text is more likely the name of a removed object. Tasks have no names, and host names may be ambiguous.
+bool is_short_id(control::Kind kind, const std::string& typed, const Result<WhySubject>& subject) {
+  if (kind == control::TASKS || typed.size() >= kPrintedIdSize) return false;
+  return subject ? subject->name != typed : subject.refusal().code == Errc::invalid && kind != control::NODES;
+}
+
+// As it was before its removal; nullopt if none was removed up to `index`.
+Result<std::optional<WhySubject>> removed_subject(Gateway& gateway, control::Kind kind, const std::string& typed,
+                                                  LogIndex index, const std::function<bool()>& gone) {
+  const Result<LogIndex> removal = removal_of(gateway, kind, typed, index, gone);
+  if (!removal) return removal.refusal();
+  if (removal->value() == 0) return std::optional<WhySubject>{};
+  LogIndex before;
+  Result<WhySubject> subject = find_subject(
+      gateway, Moment{prev(*removal)}, [&](const View& view) { return subject_in(view, kind, typed); }, before);
+  if (!subject) return subject.refusal();
+  subject->index = index.value();
+  subject->last = removal->value();
+  subject->removals = {removal->value()};
+  return std::optional{*std::move(subject)};
 }
 
 WhyLife life_of_task(LogFacts& facts, const WhySubject& subject, std::uint64_t created) {
@@ -138,18 +161,15 @@ Result<Reasons> explain_subject(Gateway& gateway, const WhySubject& subject, con
 
 Result<Reasons> why(Gateway& gateway, control::Kind kind, const std::string& typed, std::optional<Moment> at,
                     const std::function<bool()>& gone) {
-  const FindSubject find = [&](const View& view) { return subject_in(view, kind, typed); };
-  LogIndex index, before;
-  Result<WhySubject> subject = find_subject(gateway, at, find, index);
-  if (may_be_removed(subject, index)) {
-    const Result<LogIndex> removal = removal_of(gateway, kind, typed, index, gone);
-    if (!removal) return removal.refusal();
-    if (removal->value() == 0) return subject.refusal();
-    subject = find_subject(gateway, Moment{prev(*removal)}, find, before);
-    if (!subject) return subject.refusal();
-    subject->index = index.value();
-    subject->last = removal->value();
-    subject->removals = {removal->value()};
+  LogIndex index;
+  Result<WhySubject> subject = find_subject(
+      gateway, at, [&](const View& view) { return subject_in(view, kind, typed); }, index);
+  const bool is_missing = may_be_removed(subject, index);
+  if (is_missing || (index != LogIndex{} && is_short_id(kind, typed, subject))) {
+    auto removed = removed_subject(gateway, kind, typed, index, gone);
+    if (!removed) return removed.refusal();
+    if (std::optional<WhySubject>& found = *removed; found && (is_missing || found->name == typed))
+      subject = *std::move(found);
   }
   if (!subject) return subject.refusal();
   return explain_subject(gateway, *subject, gone);

@@ -34,9 +34,13 @@ std::optional<std::vector<TaskPtr>> tasks_by_place(const View& view, std::string
   const auto [end, error] = std::from_chars(place.begin(), place.end(), slot);
   if (error == std::errc{} && end == place.end()) return view.tasks_in_slot(service->id(), slot);
   const Result<NodePtr> node = view.find_node(place);
-  if (!node) return std::nullopt;
-  std::vector<TaskPtr> tasks = view.tasks_on_node((*node)->id());
-  std::erase_if(tasks, [&](const TaskPtr& task) { return task->service_id() != service->id(); });
+  if (!node && node.refusal().code == Errc::not_found) return std::nullopt;
+  std::vector<TaskPtr> tasks = node ? view.tasks_on_node((*node)->id()) : view.tasks_of_service(service->id());
+  const auto is_there = [&](const Task& task) {  // a host that has joined again is several nodes
+    const NodePtr host = view.node(task.node_id());
+    return node || (host && host->description().hostname() == place);
+  };
+  std::erase_if(tasks, [&](const TaskPtr& task) { return task->service_id() != service->id() || !is_there(*task); });
   return tasks;
 }
 

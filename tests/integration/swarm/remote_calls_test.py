@@ -52,6 +52,18 @@ class RemoteCallsTest(unittest.TestCase):
         (task,) = [task for task in self.manager.wait_running(service, 2) if task["Slot"] == slot]
         return task["Status"]["ContainerStatus"]["ContainerID"], "%s.%d.%s" % (service, slot, task["ID"])
 
+    def test_a_service_comes_before_the_beginning_of_an_id(self):
+        local = self.container("near", 1)[0]
+        name = local[:3]
+        self.assertEqual(self.manager.skein("exec", local[:8], "hostname"), local[:12])
+        self.manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--hostname", "meant",
+                            "--constraint", "node.role==worker", "--stop-grace-period", "0s", shell_image.NAME,
+                            "sleep", "1000")
+        self.addCleanup(self.manager.docker, "service", "rm", name)
+        self.manager.wait_running(name, 1)
+        self.assertEqual(self.manager.skein("exec", name, "hostname"), "meant")
+        self.assertEqual(self.manager.skein("container", "inspect", "--format", "{{.Config.Hostname}}", name), "meant")
+
     def configure(self, node, name, content):
         self.write(node, name, content)
         before = node.log().count("Reloaded configuration")

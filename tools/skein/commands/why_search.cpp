@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "events/base/ids.h"
+#include "events/views/event_targets.h"
 #include "tools/skein/format/rows.h"
 
 namespace skein::cli {
@@ -103,9 +104,8 @@ Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::
   return true;
 }
 
-}  // namespace
-
-Result<WhyReport> ask_why(Session& session, control::WhyRequest request, std::optional<control::Kind> wanted) {
+Result<WhyReport> explain_first_match(Session& session, control::WhyRequest request,
+                                      std::optional<control::Kind> wanted) {
   if (wanted && wanted != control::TASKS) {  // no other names to look for
     Result<WhyReport> report = explain_as(session, request, *wanted);
     if (report || report.refusal().text != kRefusedBefore03) return report;
@@ -126,6 +126,34 @@ Result<WhyReport> ask_why(Session& session, control::WhyRequest request, std::op
     if (report || report.refusal().code != Errc::not_found) return report;
   }
   return wanted ? report : Refusal{Errc::not_found, "no such task, service or node: " + request.typed()};
+}
+
+// The object that has exactly this name; one that exists comes before one that was removed.
+std::optional<WhyReport> explain_by_name(Session& session, const control::WhyRequest& request) {
+  std::optional<WhyReport> removed;
+  for (const control::Kind kind : kSearchedInLog) {
+    Result<WhyReport> report = kind == control::TASKS ? Refusal{} : explain_as(session, request, kind);
+    if (!report || report->name != request.typed()) continue;
+    control::WhyRequest by_id = request;
+    by_id.set_typed(report->id);
+    const Result<bool> exists = kind == kWhyOfStack ? Result<bool>{false} : is_listed(session, by_id, kind);
+    if (exists && *exists) return *std::move(report);
+    if (!removed) removed = *std::move(report);
+  }
+  return removed;
+}
+
+}  // namespace
+
+Result<WhyReport> ask_why(Session& session, const control::WhyRequest& request, std::optional<control::Kind> wanted) {
+  Result<WhyReport> report = explain_first_match(session, request, wanted);
+  const std::string& typed = request.typed();
+  // Among many tasks, some ids begin with any short name.
+  const bool is_id_prefix =
+      report ? report->name != typed && report->id.starts_with(typed) : report.refusal().code == Errc::invalid;
+  if (wanted || typed.size() >= kPrintedIdSize || !is_id_prefix) return report;
+  std::optional<WhyReport> named = explain_by_name(session, request);
+  return named ? Result<WhyReport>{*std::move(named)} : report;
 }
 
 }  // namespace skein::cli

@@ -12,6 +12,6 @@ inline constexpr control::Kind kWhyOfStack = control::CLUSTER;
 
 // `wanted`: nullopt for any kind with this name. Existing objects are found at once, removed
 // ones by searching the log.
-Result<WhyReport> ask_why(Session& session, control::WhyRequest request, std::optional<control::Kind> wanted);
+Result<WhyReport> ask_why(Session& session, const control::WhyRequest& request, std::optional<control::Kind> wanted);
 
 }  // namespace skein::cli

@@ -81,8 +81,10 @@ int inspect_by_engine(Session& session, const InspectFlags& flags, const std::ve
   std::vector<Json> objects;
   std::vector<Refusal> refusals;
   for (const std::string& name : flags.names) {
-    auto found = find_object(engine, name, paths);
-    if (!found && paths.front().kind() == "containers")
+    const bool has_containers = paths.front().kind() == "containers",
+               is_container = has_containers && paths.size() == 1;
+    auto found = is_container ? inspect_container(session, name) : find_object(engine, name, paths);
+    if (!found && has_containers && !is_container)
       if (Result<Json> of_task = inspect_container(session, name)) found = std::move(of_task);
     if (found)
       objects.push_back(std::move(*found));
