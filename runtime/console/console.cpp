@@ -101,7 +101,8 @@ Result<Json> object(const PageRequest& page) {
   Result<Json> out = Refusal{Errc::not_found, kind + " " + id + " did not exist at that moment"};
   const Result<void> read = page.read([&](const View& view) {
     if (const auto found = kind == "service" ? view.service(id) : nullptr) out = service_json_for(*found, key);
-    if (const auto found = kind == "node" ? view.node(id) : nullptr) out = node_to_json(*found, leader);
+    if (const auto found = kind == "node" ? view.node(id) : nullptr)
+      out = page.at ? past_node_to_json(*found) : node_to_json(*found, leader);
     if (const auto found = kind == "network" ? view.network(id) : nullptr) out = network_to_json(*found);
     if (const auto found = kind == "task" ? view.task(id) : nullptr) out = task_json_for(view, found, key);
   });

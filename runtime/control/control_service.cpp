@@ -222,6 +222,7 @@ Result<void> ControlService::answer(Gateway& gateway, const control::Question& q
   first.set_index(result->index.value());
   first.set_at_ns(result->time.ns);
   first.set_node_id(gateway.node_id());
+  first.set_is_past(question.has_at());
   if (!question.has_at()) first.set_leader_id(gateway.leader_id());
   AnswerPages pages{std::move(first), [&](const control::Answer& page) { return out.Write(page); }};
   pages.write(*result);

@@ -73,6 +73,12 @@ Json node_to_json(const Node& node, const std::string& leader_id) {
   return out;
 }
 
+Json past_node_to_json(const Node& node) {
+  Json out = node_to_json(node, {});
+  if (node.has_manager()) out["ManagerStatus"]["Reachability"] = "unknown";
+  return out;
+}
+
 NodeSpec node_spec_from_json(const JsonReader& from) {
   NodeSpec spec;
   spec.set_name(from.text("Name"));

@@ -1,6 +1,7 @@
 """`skein why` on real daemons: the true cause in one sentence, and the node on which a command was given."""
 import json
 import os
+import statistics
 import tempfile
 import unittest
 
@@ -47,6 +48,32 @@ class WhyTest(unittest.TestCase):
         node.docker("service", "rm", "moved")
         node.docker("node", "update", "--availability", "active", other.name)
         self.says("service moved does not exist because root removed it", "moved")
+
+    def test_a_name_comes_before_the_beginning_of_an_id(self) -> None:
+        node = self.leader
+        node.create("other", "--constraint", "node.labels.no==such", "--replicas", "80")
+        self.addCleanup(node.docker, "service", "rm", "other")
+        wait_until(lambda: len(node.tasks("other", running=False)) == 80, "its tasks")
+        ids = [task["ID"] for task in node.tasks("other", running=False)]
+        shared = statistics.mode(each[0] for each in ids)
+        for name in (shared, ids[0][:5]):
+            node.docker("secret", "create", name, "-", typed="x")
+            self.assertIn("secret %s exists because" % name, node.skein("why", name))
+            node.docker("secret", "rm", name)
+        self.assertRegex(node.skein("why", ids[1][:8]), r"^other\.\d+ ")
+        name = node.get("/services/other")["ID"][:3]
+        node.create(name, "--replicas", "0")
+        node.docker("service", "rm", name)
+        for words in ([name], ["service", name]):
+            self.assertIn("service %s does not exist because" % name, node.skein("why", *words))
+
+    def test_the_past_does_not_say_which_managers_were_reachable(self) -> None:
+        at = ["--at", str(json.loads(self.leader.skein("log", "tail", "--last", "1", "--format", "json"))["index"])]
+        listing = ["node", "ls", "--format", "{{.ManagerStatus}}"]
+        self.assertEqual(self.leader.skein(*listing, *at).split(), ["Unknown"] * 2)
+        self.assertEqual(sorted(self.leader.skein(*listing).split()), ["Leader", "Reachable"])
+        (shown,) = json.loads(self.leader.skein("node", "inspect", *at, self.follower.name))
+        self.assertEqual(shown["ManagerStatus"]["Reachability"], "unknown")
 
     def test_a_service_without_its_task_gives_the_reason(self) -> None:
         self.leader.create("waits", "--constraint", "node.labels.no==such")

@@ -28,7 +28,8 @@ std::vector<Json> task_json(const control::Answer& answer) {
 
 std::vector<Json> node_json(const control::Answer& answer) {
   std::vector<Json> out;
-  for (const Node& node : answer.nodes()) out.push_back(node_to_json(node, answer.leader_id()));
+  for (const Node& node : answer.nodes())
+    out.push_back(answer.is_past() ? past_node_to_json(node) : node_to_json(node, answer.leader_id()));
   return out;
 }
 

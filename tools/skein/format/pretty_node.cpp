@@ -16,10 +16,13 @@ Printable pretty_labels(const google::protobuf::RepeatedPtrField<Label>& labels)
   return labels.empty() ? Printable{} : out;
 }
 
-Printable manager_text(const Node& node, const std::string& leader_id) {
+Printable manager_section(const Node& node, const control::Answer& answer) {
   if (!node.has_manager()) return "";
+  const char* status = node.manager().reachable() ? "Reachable" : "Unreachable";
+  const char* leads = node.id() == answer.leader_id() ? "Yes" : "No";
+  if (answer.is_past()) status = leads = "Unknown";
   return printable("Manager Status:\n Address:\t\t{}\n Raft Status:\t\t{}\n Leader:\t\t{}\n", node.manager().addr(),
-                   node.manager().reachable() ? "Reachable" : "Unreachable", node.id() == leader_id ? "Yes" : "No");
+                   status, leads);
 }
 
 Printable resources_text(const Resources& resources) {
@@ -53,14 +56,14 @@ Printable status_text(const Node& node) {
                          capitalised(name_of(node.spec().availability())), node.status().addr());
 }
 
-Printable pretty_node(const Node& node, const std::string& leader_id) {
+Printable pretty_node(const Node& node, const control::Answer& answer) {
   const NodeDescription& description = node.description();
   Printable out = printable("ID:\t\t\t{}\n", node.id());
   if (!node.spec().name().empty()) out += printable("Name:\t\t\t{}\n", node.spec().name());
   out += pretty_labels(node.spec().labels());
   out += printable("Hostname:              \t{}\nJoined at:             \t{}\n", description.hostname(),
                    go_time(node.created_at_ns()));
-  out += status_text(node) + manager_text(node, leader_id);
+  out += status_text(node) + manager_section(node, answer);
   out += printable("Platform:\n Operating System:\t{}\n Architecture:\t\t{}\n", description.platform().os(),
                    description.platform().architecture());
   out += resources_text(description.resources()) + plugins_text(description);
@@ -76,7 +79,7 @@ Printable pretty_node(const Node& node, const std::string& leader_id) {
 
 Printable pretty_nodes(const control::Answer& answer) {
   Printable out;
-  for (const Node& node : answer.nodes()) out += (out.empty() ? "" : "\n") + pretty_node(node, answer.leader_id());
+  for (const Node& node : answer.nodes()) out += (out.empty() ? "" : "\n") + pretty_node(node, answer);
   return out;
 }
 

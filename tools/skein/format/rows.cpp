@@ -44,6 +44,7 @@ Style style_of(NodeStatus::State state) {
 
 std::string manager_text(const Node& node, const control::Answer& answer) {
   if (!node.has_manager()) return "";
+  if (answer.is_past()) return "Unknown";
   if (node.id() == answer.leader_id()) return "Leader";
   return node.manager().reachable() ? "Reachable" : "Unreachable";
 }
