@@ -47,6 +47,11 @@ class RehearsalTest(unittest.TestCase):
                 self.assertIn("web: 3 tasks start, 0 stop", told)
                 self.assertEqual(self.replicas(), "1/1")
 
+    def test_the_tasks_of_a_job_are_counted(self):
+        told = self.rehearse("docker", "service", "create", "--detach", "--no-resolve-image", "--name", "migrate",
+                             "--mode", "replicated-job", "--replicas", "3", "skein/whoami:1")
+        self.assertIn("migrate: 3 tasks start, 0 stop", told)
+
     def test_the_index_is_one_of_the_real_log(self):
         self.assertIn("Rehearsed on a copy as of index 5;", self.rehearse("--at", "5", "true"))
 

@@ -5,11 +5,13 @@
 #include <utility>
 
 #include "actors/rehearsal/rehearsal.h"
-#include "events/domain/service_dirty.h"
+#include "events/domain/service.h"
 #include "events/domain/spec/canary_labels.h"
 #include "events/domain/spec/route_labels.h"
+#include "events/domain/spec/skein_labels.h"
 #include "events/domain/task_state.h"
 #include "events/domain/volume_homes.h"
+#include "events/views/spec_followers.h"
 
 namespace skein::cli {
 namespace {
@@ -20,14 +22,18 @@ constexpr int kPicturesMax = 300;
 void count_outdated(const View& view, const Service& service, RehearsalPicture& picture) {
   const UpdateStatus::State state = service.update_status().state();
   if (state != UpdateStatus::UPDATING && state != UpdateStatus::ROLLBACK_STARTED) return;
-  std::map<std::uint64_t, std::size_t> running;  // by the version of their spec
+  SpecFollowers followers{view, service};
   for (const TaskPtr& task : view.tasks_of_service(service.id()))
-    if (is_runnable_desired(task->desired()) && task->status().state() == TASK_RUNNING) ++running[task->spec_version()];
-  for (const auto& [version, tasks] : running) {
-    const SpecPtr spec = view.spec(service.id(), version);
-    if (tasks_dirty(*spec, service) && !only_placement_differs(*spec, service))
-      picture.outdated[service.spec().name()] += tasks;
-  }
+    if (is_runnable_desired(task->desired()) && task->status().state() == TASK_RUNNING && !followers.includes(*task))
+      ++picture.outdated[service.spec().name()];
+}
+
+// The simulated nodes complete a job's task at once. Those of a cron job follow the clock, and not the command.
+void note_completed(const View& view, const Service& service, RehearsalPicture& picture) {
+  if (!service::is_job(service.spec())) return;
+  for (const TaskPtr& task : view.tasks_of_service(service.id()))
+    if (task->status().state() == TASK_COMPLETE && !service::cron_of(view.spec_of(*task)->spec()))
+      picture.completed[service.spec().name()].emplace(task->id());
 }
 
 void note_routes(const ServiceSpec& spec, RehearsalPicture& picture) {
@@ -80,6 +86,7 @@ RehearsalPicture take_picture(const ReadCopy& read) {
     }
     for (const ServicePtr& service : view.services()) {
       count_outdated(view, *service, picture);
+      note_completed(view, *service, picture);
       note_routes(service->spec(), picture);
       if (has_skipped_canary(*service)) picture.with_canary[service->spec().name()] = service->spec_version();
     }
@@ -121,6 +128,8 @@ RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after
                                         after.with_canary[name] > before.index.value()};
     if (tasks.start + tasks.stop > 0 || tasks.later > before.outdated[name]) effects.tasks[name] = tasks;
   }
+  for (const auto& [name, tasks] : after.completed)
+    if (const std::size_t ran = count_lacking(tasks, before.completed[name]); ran > 0) effects.tasks[name].start += ran;
   effects.waiting = std::move(after.waiting);
   compare_routes(before, after, effects);
   for (const VolumeHome& was : before.cluster->volumes()) {

@@ -20,6 +20,7 @@ struct RehearsalPicture {
   ClusterPtr cluster;
   std::map<std::string, StatePtr<ClusterVolume>> volumes;      // by id
   std::map<std::string, std::set<std::string>> running;        // task ids
+  std::map<std::string, std::set<std::string>> completed;      // the same of jobs, but not of cron jobs
   std::map<std::string, std::map<std::string, int>> waiting;   // how many for each reason
   std::map<std::string, std::size_t> outdated;                 // running tasks that a rollout has yet to replace
   std::map<std::string, std::string> routes;                   // the service of each host and path
