@@ -81,6 +81,16 @@ class StackTest(unittest.TestCase):
         self.assertEqual(self.specs(), by_docker)
         self.node.docker("stack", "rm", "demo")
 
+    def test_an_empty_name_is_refused(self):
+        before = self.objects()
+        for verb in ("rm", "ps", "services", "logs"):
+            self.node.skein("stack", verb, "", status=1)
+            self.assertIn('invalid stack name: ""', self.node.stderr)
+        for words in ("logs", "top", "port", "rm", "container inspect", "image inspect", "volume inspect"):
+            self.node.skein(*words.split(), "", status=1)
+            self.assertIn("value is empty", self.node.stderr)
+        self.assertEqual(self.objects(), before)
+
     def test_a_deployment_that_was_rolled_back_has_failed(self):
         text = ("services: {a: {image: 'skein/whoami:1', %s deploy: {update_config: "
                 "{order: start-first, failure_action: rollback, monitor: 2s}}}}")

@@ -151,6 +151,10 @@ Result<void> EngineClient::stream(const Call& call, const Take& take) {
 }
 
 Result<void> EngineClient::perform(const Call& call, const Take& take, const std::function<void(void*)>& look) {
+  // The daemon would take "/containers//json" for the list of containers.
+  if (const std::string route = call.path.substr(0, call.path.find('?'));
+      route.ends_with('/') || route.find("//") != route.npos)
+    return invalid("invalid name or ID: value is empty");
   const Curl curl{::curl_easy_init()};
   Exchange exchange{take, call.upload, curl.get(), {}};
   prepare(curl.get(), call, socket_, exchange);

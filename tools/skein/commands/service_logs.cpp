@@ -12,6 +12,7 @@
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/commands/stack_logs.h"
+#include "tools/skein/compose/stack_name.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
@@ -132,6 +133,7 @@ Result<void> put_subject(Session& session, const LogFlags& flags, control::LogsR
       return Refusal{Errc::unimplemented, "--grep and the logs of a stack need a manager with Skein 0.3 or later"};
   }
   if (flags.is_stack) {
+    if (Result<void> valid = check_stack_name(flags.typed); !valid) return valid;
     request.set_stack(flags.typed);
     return {};
   }

@@ -19,6 +19,7 @@
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/compose/stack_clone.h"
 #include "tools/skein/compose/stack_deployment.h"
+#include "tools/skein/compose/stack_name.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/rehearsal/cluster_copy.h"
 
@@ -265,8 +266,7 @@ int CloneRun::await_services() {
 
 int clone_stack(Session& session, const CloneFlags& flags) {
   for (const std::string* name : {&flags.stack, &flags.copy})
-    if (name->find_first_not_of(" \t\n\"'") == std::string::npos)
-      return session.misuse("invalid stack name: " + in_quotes(*name));
+    if (const auto valid = check_stack_name(*name); !valid) return session.misuse(valid.refusal().text);
   const auto refuse = [&session](const Refusal& why) {
     return why.code == Errc::invalid || why.code == Errc::not_found ? session.complain(why.text) : session.fail(why);
   };

@@ -22,6 +22,7 @@
 #include "tools/skein/compose/compose_service.h"
 #include "tools/skein/compose/compose_variables.h"
 #include "tools/skein/compose/stack_deployment.h"
+#include "tools/skein/compose/stack_name.h"
 #include "tools/skein/compose/stack_parts.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/flags/environment.h"
@@ -135,8 +136,7 @@ Result<ComposeFile> load(Session& session, const std::vector<std::string>& files
 }
 
 int deploy(Session& session, DeployFlags flags) {
-  if (flags.name.find_first_not_of(" \t\n\"'") == std::string::npos)
-    return session.complain("invalid stack name: " + in_quotes(flags.name));
+  if (const auto valid = check_stack_name(flags.name); !valid) return session.complain(valid.refusal().text);
   if (flags.resolve_image != "always" && flags.resolve_image != "changed" && flags.resolve_image != "never")
     return session.complain("Invalid option " + flags.resolve_image + " for flag --resolve-image");
   if (!flags.plan && (flags.show_values || !flags.format.empty()))
@@ -244,6 +244,8 @@ void add_remove_stack(CLI::App& stack, Session& session) {
   command->add_option("stacks", *names)->required();
   command->callback([=, &session] {
     session.action = [=, &session] {
+      for (const std::string& name : *names)
+        if (const auto valid = check_stack_name(name); !valid) return session.complain(valid.refusal().text);
       int code = kDone;
       for (const std::string& name : *names) code = std::max(code, remove_stack(session, name));
       return code;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "events/views/event_targets.h"
+#include "tools/skein/compose/stack_name.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 
@@ -41,6 +42,7 @@ struct StackListFlags {
 };
 
 int list_in_stack(Session& session, const StackListFlags& flags, control::Kind kind) {
+  if (const auto valid = check_stack_name(flags.name); !valid) return session.complain(valid.refusal().text);
   const auto options = flags.read.listing();
   if (!options) return session.complain(options.refusal().text);
   control::Question question;
