@@ -175,11 +175,13 @@ Result<void> ImagePush::push_manifest(const std::string& tag, const ImageDocumen
   }
   if (auto r = upload_.put_manifest(tag, media_type, text); !r) return r;
   const std::string digest = sha256_of(text);
-  Lease lease{content_};
-  lease.add(digest);
-  if (auto r = content_.blobs().put(text); !r) return r.refusal();
-  if (auto r = content_.add({config, digest, {}, {access_.reference.name() + "@" + digest}, ""}); !r)
-    return r.refusal();
+  if (content_.index()->documents.contains(image.image.id)) {  // a removal during the push stands
+    Lease lease{content_};
+    lease.add(digest);
+    if (auto r = content_.blobs().put(text); !r) return r.refusal();
+    if (auto r = content_.add({config, digest, {}, {access_.reference.name() + "@" + digest}, ""}); !r)
+      return r.refusal();
+  }
   tell_status(progress_, tag + ": digest: " + digest + " size: " + std::to_string(text.size()));
   progress_({{"progressDetail", json::object()}, {"aux", {{"Tag", tag}, {"Digest", digest}, {"Size", text.size()}}}});
   return {};

@@ -344,11 +344,13 @@ Result<void> LocalImageStore::push(const PushRequest& request, const Progress& p
   if (!tags) return tags.refusal();
   std::vector<std::string> ids;
   for (const auto& [tag, id] : *tags) ids.push_back(id);
-  if (auto there = have_archives(ids, request.credentials); !there) return there;
-  const EitherStop unwanted{request.stop, ending_.get_token()};
-  RegistryAccess to = access_to(*reference, request.credentials);
-  to.stop = unwanted.token();
-  return ImagePush{*content_, std::move(to), progress}.run(*tags);
+  return while_kept(*content_, ids, [&]() -> Result<void> {
+    if (auto there = have_archives(ids, request.credentials); !there) return there;
+    const EitherStop unwanted{request.stop, ending_.get_token()};
+    RegistryAccess to = access_to(*reference, request.credentials);
+    to.stop = unwanted.token();
+    return ImagePush{*content_, std::move(to), progress}.run(*tags);
+  });
 }
 
 Result<void> LocalImageStore::save(const std::vector<std::string>& references,
@@ -372,23 +374,14 @@ std::vector<std::string> LocalImageStore::layers_here() const {
 }
 
 Result<void> LocalImageStore::write_archive(const std::vector<std::string>& references, ArchiveSaver saver) {
-  const auto index = content_->index();
-  auto chosen = saved_images(*index, references);
+  auto chosen = saved_images(*content_->index(), references);
   if (!chosen) return chosen.refusal();
   std::vector<std::string> ids;
-  std::optional<Lease> lease{*content_};  // an image may be removed while it is written
-  for (const auto& [id, names] : *chosen) {
-    ids.push_back(id);
-    lease->add(id);
-    if (const auto document = index->documents.find(id); document != index->documents.end())
-      for (const std::string& chain : document->second->chains) lease->add(chain);
-  }
-  Result<void> saved = have_archives(ids, {});
-  if (saved) saved = saver.save(*chosen);
-  lease.reset();
-  const auto is_removed = [now = content_->index()](const std::string& id) { return !now->documents.contains(id); };
-  if (std::ranges::any_of(ids, is_removed)) content_->collect();
-  return saved;
+  for (const auto& [id, names] : *chosen) ids.push_back(id);
+  return while_kept(*content_, ids, [&] {
+    const Result<void> there = have_archives(ids, {});
+    return there ? saver.save(*chosen) : there;
+  });
 }
 
 Result<void> LocalImageStore::load_as(const std::string& reference, const std::string& id, const ByteSource& archive,

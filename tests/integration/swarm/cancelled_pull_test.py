@@ -8,6 +8,7 @@ import shell_image
 from lab import Lab, binary, wait_until
 
 REGISTRY = "10.77.0.1:5055"
+SLOW = ("tbf", "rate", "1mbit", "burst", "64k", "latency", "100ms")
 CANCELLED = "pull cancelled"
 
 
@@ -25,7 +26,7 @@ class CancelledPullTest(unittest.TestCase):
         shell_image.load(self.manager)
         self.manager.docker("run", "--name", "made", shell_image.NAME, "sh", "-c", "head -c 20000000 /dev/urandom >/f")
         self.manager.docker("commit", "--change", 'CMD ["sleep", "999"]', "made", self.image)
-        self.limit("add", "tbf", "rate", "1mbit", "burst", "64k", "latency", "100ms")
+        self.limit("add", *SLOW)
 
     def limit(self, verb, *words):
         subprocess.run(["tc", "-n", self.manager.netns, "qdisc", verb, "dev", "eth0", "root", *words], check=True)
@@ -97,6 +98,39 @@ class CancelledPullTest(unittest.TestCase):
                     client.kill()
             wait_until(lambda: not self.is_receiving(), "the end of the transfer")
             self.assertNotRegex(self.worker.docker("images"), "large|built")
+
+    def push_slowly(self):
+        """From the worker. -> the client, while it sends the large layer"""
+        self.limit("del")
+        self.manager.docker("save", "-o", self.manager.home + "/large.tar", self.image)
+        self.worker.docker("load", "-i", self.manager.home + "/large.tar")
+        subprocess.run(["tc", "-n", self.worker.netns, "qdisc", "add", "dev", "eth0", "root", *SLOW], check=True)
+        client = subprocess.Popen(["docker", "-H", "unix://" + self.worker.socket, "push", self.image], text=True,
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.addCleanup(client.__exit__, None, None, None)
+        self.addCleanup(client.kill)
+        wait_until(self.is_sending, "the transfer")
+        return client
+
+    def is_sending(self):
+        queues = subprocess.run(["ss", "-N", self.worker.netns, "-Htn", "state", "established", "dst", REGISTRY],
+                                capture_output=True, text=True, check=True).stdout
+        return any(int(line.split()[1]) > 10000 for line in queues.splitlines())
+
+    def test_a_client_that_ends_cancels_its_push(self):
+        self.push_slowly().kill()
+        wait_until(lambda: not self.is_sending(), "the end of the transfer")
+        self.worker.docker("pull", self.image, status=1)
+
+    def test_a_push_completes_although_its_image_is_removed(self):
+        client = self.push_slowly()
+        self.worker.docker("rmi", self.image)
+        subprocess.run(["tc", "-n", self.worker.netns, "qdisc", "del", "dev", "eth0", "root"], check=True)
+        self.assertIn("digest: sha256:", client.communicate(timeout=60)[0])
+        self.assertNotIn("large", self.worker.docker("images", "--all", "--digests"))
+        self.worker.docker("pull", self.image)
+        size = self.worker.docker("run", "--rm", "--network", "none", self.image, "stat", "-c", "%s", "/f")
+        self.assertEqual(size, "20000000")
 
     def test_a_pull_continues_for_another_task(self):
         self.manager.docker("push", self.image)
