@@ -35,13 +35,27 @@ bool is_wanted_attribute(std::string_view name) {
   return name == "security.capability" || name.starts_with("system.posix_acl_");
 }
 
+constexpr const char* kDefaultAcl = "system.posix_acl_default";
+
+// Empty: it has none.
+std::string default_acl_of(struct archive_entry* entry) {
+  archive_entry_xattr_reset(entry);
+  const char* name = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  while (archive_entry_xattr_next(entry, &name, &value, &size) == ARCHIVE_OK)
+    if (name != nullptr && std::string_view{name} == kDefaultAcl) return {static_cast<const char*>(value), size};
+  return {};
+}
+
+// All but the default ACL, which finish() sets.
 Result<void> set_attributes(int fd, const std::string& path, struct archive_entry* entry) {
   archive_entry_xattr_reset(entry);
   const char* name = nullptr;
   const void* value = nullptr;
   std::size_t size = 0;
   while (archive_entry_xattr_next(entry, &name, &value, &size) == ARCHIVE_OK) {
-    if (!name || !is_wanted_attribute(name)) continue;
+    if (!name || !is_wanted_attribute(name) || std::string_view{name} == kDefaultAcl) continue;
     if (::fsetxattr(fd, name, value, size, 0) == 0 || errno == ENOTSUP) continue;
     return disk_fault(std::string{"set attribute "} + name + " of " + path, errno);
   }
@@ -166,7 +180,7 @@ Result<void> LayerWriter::write(struct archive_entry* entry, TarReader& content)
   if (path->name.empty()) {
     if (archive_entry_filetype(entry) != AE_IFDIR) return malformed(*path, "the root must be a directory");
     if (over_) return {};  // it has an owner and a mode
-    folder_times_.emplace_back("", mtime_of(entry));
+    folders_.push_back({"", mtime_of(entry), default_acl_of(entry)});
     return set_metadata(tree_.root(), "/", entry, owner_of(entry));
   }
   auto folder = tree_.folder(path->folder);
@@ -223,7 +237,7 @@ Result<void> LayerWriter::add_folder(int folder, const LayerPath& path, struct a
   if (hides) {
     if (auto r = make_opaque(made.get(), path.text()); !r) return r;
   }
-  folder_times_.emplace_back(path.text(), mtime_of(entry));
+  folders_.push_back({path.text(), mtime_of(entry), default_acl_of(entry)});
   return set_metadata(made.get(), path.text(), entry, owner_of(entry));
 }
 
@@ -311,11 +325,14 @@ Result<void> LayerWriter::add_node(int folder, const LayerPath& path, struct arc
 }
 
 Result<void> LayerWriter::finish() {
-  for (auto at = folder_times_.rbegin(); at != folder_times_.rend(); ++at) {
-    const auto fd = tree_.open(at->first, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+  for (auto at = folders_.rbegin(); at != folders_.rend(); ++at) {
+    const auto fd = tree_.open(at->path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
     if (!fd) continue;  // a later entry took its place
-    const timespec times[2] = {at->second, at->second};
-    if (::futimens(fd->get(), times) != 0) return disk_fault("utime " + at->first, errno);
+    const std::string& acl = at->default_acl;
+    if (!acl.empty() && ::fsetxattr(fd->get(), kDefaultAcl, acl.data(), acl.size(), 0) != 0 && errno != ENOTSUP)
+      return disk_fault("set the default ACL of " + at->path, errno);
+    const timespec times[2] = {at->mtime, at->mtime};
+    if (::futimens(fd->get(), times) != 0) return disk_fault("utime " + at->path, errno);
   }
   return over_ ? Result<void>{} : sync_tree(tree_.root());
 }

@@ -61,11 +61,18 @@ class LayerWriter {
   Result<void> add_symbolic_link(int folder, const LayerPath& path, struct archive_entry* entry);
   Result<void> add_node(int folder, const LayerPath& path, struct archive_entry* entry);
 
+  // Set last: adding entries changes a folder's time, and they would inherit its default ACL.
+  struct FolderEnding {
+    std::string path;
+    timespec mtime;
+    std::string default_acl;
+  };
+
   LayerTree tree_;
   std::optional<OverRules> over_;  // unset: a layer
   std::optional<LayerTree> files_;
   std::uint64_t size_bytes_ = 0;
-  std::vector<std::pair<std::string, timespec>> folder_times_;  // set last: adding entries changes them
+  std::vector<FolderEnding> folders_;
 };
 
 }  // namespace skein::images
