@@ -43,7 +43,9 @@ Result<std::string> open_repository_to_nodes(const Restic& restic, const BackupO
   if (!done && begins && done.refusal().code == Errc::not_found) done = restic.call({.words = {"init"}});
   if (!done) return done;
   const Restic as_node = restic.with_password(order.node_password());
-  done = as_node.call({.words = {"key", "list", "--json", "--no-lock"}});
+  // `key list` takes a lock despite the flag. A restore must not wait for the lock of a manager that died in a prune.
+  done = begins ? as_node.call({.words = {"key", "list", "--json", "--no-lock"}})
+                : as_node.call({.words = {"cat", "config", "--no-lock"}});
   if (done && begins) remove_older_node_keys(as_node, *done);
   if (!done && done.refusal().code == Errc::forbidden)
     done = restic.call(
@@ -164,6 +166,10 @@ Result<void> restore_volume_backup(const std::vector<std::string>& repository, c
   const Restic restic{repository, scratch, [&gate] { return gate.is_closed(); }};
   if (const auto answers = restic.call({.words = {"cat", "config", "--no-lock"}}); !answers) return answers.refusal();
   const auto restored = restic.call({.words = {"restore", "--no-lock", "--target", folder, id}, .is_long = true});
+  if (!restored && restored.refusal().text.find("no space left on device") != std::string::npos)
+    return Refusal{Errc::fault,
+                   "no space left on device: the backup needs a larger `size` of the volume, or more room on its node. "
+                   "Sparse files need their full size"};
   if (!restored) return restored.refusal();
   std::error_code ignored;
   if (!std::filesystem::is_directory(std::filesystem::symlink_status(folder + "/_data", ignored)))

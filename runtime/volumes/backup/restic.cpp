@@ -116,13 +116,15 @@ Refusal restic_refusal(int code, const std::string& errors, const std::vector<st
   std::istringstream lines{without_repository_secrets(errors, environment)};
   std::string text;
   for (std::string line; text.size() < kResticErrorBytesShown && std::getline(lines, line);) {
-    if (line.starts_with("Is there a repository")) break;
+    if (line.starts_with("Is there a repository") || line.starts_with("the `unlock` command")) break;
     line = trimmed(line.starts_with("Fatal: ") ? line.substr(7) : line);
     if (!line.empty()) text += (text.empty() ? "" : "; ") + line;
   }
   if (text.empty()) text = "exit status " + std::to_string(code);
   text = bounded_text(text, kResticErrorBytesShown);
   if (is_missing) return {Errc::not_found, "there is no repository at RESTIC_REPOSITORY: " + text};
+  if (says("repository is already locked"))
+    text += "; the lock ends 30 minutes after its holder. If that host is off, type `restic unlock --remove-all`";
   return {Errc::fault, "restic: " + text};
 }
 

@@ -17,6 +17,16 @@ class VolumeBackupTest(unittest.TestCase):
     def stored(self, tag):
         return json.loads(self.restic("snapshots", "--json", "--tag", tag))
 
+    def leave_a_lock(self):
+        """An exclusive one, as another host leaves it that fails in a prune. This restic waits for its input."""
+        environment = dict(os.environ, RESTIC_REPOSITORY=self.folder, RESTIC_PASSWORD=PASSWORD)
+        script = "hostname lost; exec restic --no-cache key passwd --new-password-file /dev/stdin"
+        with subprocess.Popen(["unshare", "--uts", "sh", "-c", script], env=environment, stdin=subprocess.PIPE) as holder:
+            try:
+                wait_until(lambda: [name for name in os.listdir(self.folder + "/locks") if len(name) == 64], "the lock")
+            finally:
+                holder.kill()
+
     def test_backup_failure_and_rebuild(self):
         lab = Lab()
         self.addCleanup(lab.clean)
@@ -82,4 +92,7 @@ class VolumeBackupTest(unittest.TestCase):
         empty = lab.host().start()
         empty.skein("restore", "--repository", wrong, status=1)
         self.assertIn("wrong password", empty.stderr)
+        self.leave_a_lock()
         check_rebuild(self, empty, file)
+        empty.skein("backup", "--now", status=1)
+        self.assertRegex(empty.stderr, "locked exclusively .* on lost .*restic unlock --remove-all")
