@@ -106,6 +106,7 @@ class StreamTest(unittest.TestCase):
         for path in (home + "/0.out", home + "/1.out", home + "/all.json"):
             self.end_at(path, "lost")
         self.node.docker("swarm", "leave", "--force")
+        wait_until(lambda: "only managers have the log" in text_of(home + "/2.out"), lambda: text_of(home + "/2.out"))
         self.node.skein("restore", "--advertise-addr", "127.0.0.1", backup)
         for process, out in zip(processes, followers):
             self.assertEqual(process.wait(timeout=30), 1, text_of(out))

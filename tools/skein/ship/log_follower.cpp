@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <utility>
+
 #include "events/base/text_encoding.h"
 
 namespace skein::cli {
@@ -96,17 +98,19 @@ Result<void> LogFollower::read_once(const Take& take) {
 
 Result<void> LogFollower::run(const Take& take) {
   bool waits = options_.follow && is_served(session_);
-  bool goes_on = true, told = false;
+  bool goes_on = true;
+  std::set<std::string> told;  // the causes since the last line; the first one may be only that the stream has ended
   const Take noted = [&](const std::vector<EventLine>& lines) {
     waits = true;
-    told = false;
+    told.clear();
     return goes_on = take(lines);
   };
   for (;;) {
     auto done = read_once(noted);
     if (!goes_on || (done && !options_.follow)) return {};
     if (!done && (!options_.follow || !waits || done.refusal().code != Errc::unavailable)) return done;
-    if (!done && !std::exchange(told, true)) session_.console.err << done.refusal().text << "\nWaiting to go on.\n";
+    if (!done && told.insert(done.refusal().text).second)
+      session_.console.err << done.refusal().text << "\nWaiting to go on.\n";
     session_.console.pause(kConnectAgainAfter);
   }
 }
