@@ -40,7 +40,7 @@ class MachineLab:
 
     def docker(self, machine: str, *arguments: str, **options: Any) -> str:
         """The stock client, by TLS."""
-        typed = 'eval "$(skein machine env --shell sh %s)" && exec docker "$@"' % machine
+        typed = 'variables=$(skein machine env --shell sh %s) && eval "$variables" && exec docker "$@"' % machine
         return self.run("sh", "-c", typed, "sh", *arguments, **options)
 
     def clean(self) -> None:

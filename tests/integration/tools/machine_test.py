@@ -311,9 +311,13 @@ class ContinuedCreateTest(unittest.TestCase):
             self.assertIn("no-such-flag", lab.stderr)
             self.assertTrue(re.search("host .* Running .* not finished", lab.machine("ls")))
             address = lab.machine("ip", "host")
+            lab.machine("kill", "host")
             said = lab.machine("create", "host")
             self.assertNotIn("Creating machine", said)
             self.assertEqual(lab.machine("ip", "host"), address)
+            os.truncate(lab.store + "/machines/host/ready", 0)  # as after a start that was killed
+            self.assertEqual(lab.machine("status", "host"), "Stopped")
+            lab.machine("start", "host")
             self.assertEqual(lab.docker("host", "info", "--format", "{{.Name}}"), "host")
 
 

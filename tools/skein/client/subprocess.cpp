@@ -164,6 +164,11 @@ Result<int> run_on_terminal(const Subprocess& program) {
   return wait_for(*child);
 }
 
+std::string Ended::cause() const {
+  if (std::string said = last_line(err); !said.empty()) return said;
+  return code == 128 + SIGINT ? "it was interrupted" : "it ended with status " + std::to_string(code);
+}
+
 std::string last_line(const std::string& text) {
   const std::size_t end = text.find_last_not_of(" \r\n\t");
   if (end == std::string::npos) return {};

@@ -35,6 +35,8 @@ struct Ended {
   int code = 0;  // 128 + the signal that ended it
   bool in_time = true;
   std::string out, err;
+
+  std::string cause() const;  // of a failure: the last line of `err`, or else how it ended
 };
 
 // Starts a program that PATH finds, with exactly this environment; the caller waits for it (runtime/system/process.h).

@@ -72,7 +72,7 @@ Result<std::string> MachineWork::public_key() {
     const auto made = run(
         {.words = {"ssh-keygen", "-q", "-t", "rsa", "-b", "2048", "-m", "PEM", "-N", "", "-C", name(), "-f", path}});
     if (!made) return made.refusal();
-    if (made->code != 0) return Refusal{Errc::fault, "cannot make an SSH key: " + last_line(made->err)};
+    if (made->code != 0) return Refusal{Errc::fault, "cannot make an SSH key: " + made->cause()};
   }
   return read_text(path + ".pub");
 }

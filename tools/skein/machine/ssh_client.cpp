@@ -34,8 +34,8 @@ std::string reason_of_script(const std::string& err) {
 }
 
 std::string end_of_output(const Ended& ended) {
-  const std::string said = last_line(ended.err.empty() ? ended.out : ended.err);
-  return said.empty() ? "it ended with status " + std::to_string(ended.code) : said;
+  const std::string said = ended.err.empty() ? last_line(ended.out) : "";
+  return said.empty() ? ended.cause() : said;
 }
 
 }  // namespace

@@ -47,6 +47,7 @@ class Creation {
 
  private:
   Result<void> prepare(KnownMachine& machine, bool is_new);
+  Result<void> start_if_stopped(MachineWork& work) const;
   Result<void> make(KnownMachine& machine) const;
 
   MachineRun& run_;
@@ -66,9 +67,19 @@ Result<void> Creation::prepare(KnownMachine& machine, bool is_new) {
   return driver_.check(machine.work);
 }
 
+// A host that its driver cannot start may be booting, so provisioning waits for it.
+Result<void> Creation::start_if_stopped(MachineWork& work) const {
+  const Result<MachineState> state = driver_.state(work);
+  if (!state || *state != MachineState::stopped) return {};
+  const Result<void> started = driver_.start(work);
+  return started || started.refusal().code == Errc::unimplemented ? Result<void>{} : started;
+}
+
 Result<void> Creation::make(KnownMachine& machine) const {
   MachineWork& work = machine.work;
   if (auto saved = work.save(); !saved) return saved;
+  if (machine.record.has_done("create"))
+    if (auto started = start_if_stopped(work); !started) return started;
   if (auto done = work.step("create", "Creating machine", [&] { return driver_.create(work); }); !done) return done;
   if (driver_.has_ssh())
     if (auto done = Provisioner{work, driver_, run_.certs()}.run(); !done) return done;

@@ -16,7 +16,7 @@ Result<std::string> public_half(const std::string& path, const std::string& copy
   if (const auto beside = read_text_file(path + ".pub")) return *beside;
   const auto made = run({.words = {"ssh-keygen", "-y", "-P", "", "-f", copy}});
   if (!made) return made.refusal();
-  if (made->code != 0) return invalid("cannot use the SSH key " + path + ": " + last_line(made->err));
+  if (made->code != 0) return invalid("cannot use the SSH key " + path + ": " + made->cause());
   return made->out;
 }
 

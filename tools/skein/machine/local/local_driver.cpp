@@ -32,7 +32,7 @@ Result<std::string> control(MachineWork& work, const char* verb) {
        .limit = kHostVerbMax});
   if (!ended) return ended.refusal();
   if (!ended->in_time) return Refusal{Errc::fault, std::string{"the host did not "} + verb + " in time"};
-  if (ended->code != 0) return Refusal{Errc::fault, last_line(ended->err)};
+  if (ended->code != 0) return Refusal{Errc::fault, ended->cause()};
   return last_line(ended->out);
 }
 

@@ -144,6 +144,8 @@ first_process() { # prints its id while it lives
   [ "${22}" != "$began" ] || [ "$3" = Z ] || echo "$pid"
 }
 
+is_running() { [ -n "$(first_process)" ] && [ -s ready ]; }
+
 wait_for_end() { # $1: a process; $2: tenths of a second
   tries=0
   while [ -n "$(first_process)" ] && [ $tries -lt "$2" ]; do
@@ -153,7 +155,9 @@ wait_for_end() { # $1: a process; $2: tenths of a second
 }
 
 start() {
-  [ -z "$(first_process)" ] || return 0
+  trap '' INT  # the host would go on, and never get its network
+  if is_running; then return 0; fi
+  [ -z "$(first_process)" ] || kill_host  # an earlier start was killed
   rm -f process ready
   take_address
   make_groups
@@ -340,7 +344,7 @@ serve_containers() {
 power_off() {
   kill -TERM -1
   tries=0
-  while [ "$(find /proc -maxdepth 1 -name '[0-9]*' | wc -l)" -gt 3 ] && [ $tries -lt 100 ]; do  # this shell, find, wc
+  while set -- /proc/[0-9]* && [ $# -gt 1 ] && [ $tries -lt 100 ]; do  # one is this shell
     tries=$((tries + 1))
     sleep 0.1
   done
@@ -384,5 +388,5 @@ case $verb in
   reserve | start | remove | boot | inside) $verb ;;
   stop) stop_host ;;
   kill) kill_host ;;
-  state) [ -z "$(first_process)" ] || echo running ;;
+  state) ! is_running || echo running ;;
 esac

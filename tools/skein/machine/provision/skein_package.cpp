@@ -31,7 +31,7 @@ Result<std::string> packed_again(const std::string& cache, const std::string& pr
   const auto ended = run({.words = {"sh", "-s", cache, program}, .input = pack_installed_script(), .limit = kPackMax});
   if (!ended) return ended.refusal();
   if (ended->code == 0) return last_line(ended->out);
-  return Refusal{Errc::fault, "cannot make a package of the Skein that is installed here: " + last_line(ended->err) +
+  return Refusal{Errc::fault, "cannot make a package of the Skein that is installed here: " + ended->cause() +
                                   "; name one by --engine-package"};
 }
 
