@@ -78,8 +78,55 @@ TEST_F(MigrationPlanTest, VolumesAreFilledUnlessTheirContentIsHere) {
   EXPECT_THAT(told(), ElementsAre("volume cloud: not possible (its driver \"rexray\" is a plugin that does not list it "
                                   "here)",
                                   "volume data: to take over", "volume half: to take over",
-                                  "volume kept: there already", "volume made-by-a-task: to take over",
+                                  "volume kept: there already (the one here has 4B, and is not replaced)",
+                                  "volume made-by-a-task: to take over",
                                   "volume share: to take over (its content stays where it is: :/srv)"));
+}
+
+TEST_F(MigrationPlanTest, AMarkIsForTheVolumeThatItWasMadeFor) {
+  from.volumes = list_of(R"([{"Name":"half","Driver":"local","UsageData":{"Size":9}},
+    {"Name":"skein-migrate.own","Driver":"local","Labels":{"skein.migrate.volume":"own"}}])");
+  to.volumes = list_of(R"([{"Name":"half","CreatedAt":"then","UsageData":{"Size":9}},
+    {"Name":"skein-migrate.half","Labels":{"skein.migrate.volume":"half","skein.migrate.volume-created":"then"}}])");
+  EXPECT_THAT(told(), ElementsAre("volume half: to take over"));
+  to.volumes[0]["CreatedAt"] = "later";
+  EXPECT_THAT(told(), ElementsAre("volume half: there already"));
+}
+
+TEST_F(MigrationPlanTest, WhatNeedsAnImpossibleObjectIsHeldBack) {
+  from.networks = list_of(R"([{"Name":"back","Driver":"bridge","Internal":true}])");
+  to.networks = list_of(R"([{"Name":"back","Driver":"bridge","Internal":false}])");
+  from.configs = list_of(R"([{"Spec":{"Name":"site","Data":"eA=="}}])");
+  to.configs = list_of(R"([{"Spec":{"Name":"site","Data":"eQ=="}}])");
+  from.containers =
+      list_of(R"([{"Id":"ee","Name":"/db","Image":"sha256:a","NetworkSettings":{"Networks":{"back":{}}}}])");
+  from.services =
+      list_of(R"([{"Spec":{"Name":"api","TaskTemplate":{"ContainerSpec":{"Configs":[{"ConfigName":"site"}]}}}},
+    {"Spec":{"Name":"free"}}])");
+  std::vector<MigrationStep> steps = plan();
+  ASSERT_EQ(steps.size(), 5U);
+  for (MigrationStep& step : steps) hold_back_if_lacking(step, steps);
+  EXPECT_THAT(steps[2].note, HasSubstr("needs the network back"));
+  EXPECT_THAT(steps[3].note, HasSubstr("needs the config site"));
+  EXPECT_EQ(migration_summary(steps), "1 to take over, 4 not possible");
+}
+
+TEST_F(MigrationPlanTest, AServiceThatGetsAnotherImageSaysSo) {
+  from.images = list_of(R"([{"Id":"sha256:d","RepoTags":["app:latest"],"Created":5}])");
+  to.images = list_of(R"([{"Id":"sha256:y","RepoTags":["app:latest"],"Created":7}])");
+  from.services = list_of(R"([{"Spec":{"Name":"api","TaskTemplate":{"ContainerSpec":{"Image":"app"}}}}])");
+  EXPECT_EQ(told().back(), "service api: to take over (runs the newer app:latest that is here)");
+}
+
+TEST_F(MigrationPlanTest, AnonymousMountsLinksAndShortIdsComeAlong) {
+  from.containers = list_of(R"([{"Id":"aaaabbbbccccdddd","Name":"/db"},
+    {"Id":"eeee","Name":"/app","HostConfig":{"IpcMode":"container:aaaabbbbcccc","Mounts":[{"Type":"volume","Target":"/an"}]},
+     "Mounts":[{"Type":"volume","Name":"anonymous","Destination":"/an","RW":true}],
+     "NetworkSettings":{"Networks":{"shop":{"Links":["db:base"],"GwPriority":5}}}}])");
+  const Json body = plan().back().body;
+  EXPECT_EQ(dump(body["HostConfig"]["Mounts"]), R"([{"Type":"volume","Target":"/an","Source":"anonymous"}])");
+  EXPECT_EQ(body["HostConfig"]["IpcMode"], "container:db");
+  EXPECT_EQ(dump(body["NetworkingConfig"]["EndpointsConfig"]["shop"]), R"({"GwPriority":5,"Links":["db:base"]})");
 }
 
 TEST_F(MigrationPlanTest, AContainerIsMadeAsItWasTyped) {

@@ -57,7 +57,9 @@ Result<void> prepare(Session& session, const MigrateFlags& flags, SecretValues& 
   secrets.read_steps(steps);
   if (flags.secrets_from_tasks) secrets.read_tasks(steps);
   secrets.check(steps, asks(session, flags));
-  return try_on_copy(session, secrets, steps);
+  if (auto tried = try_on_copy(session, secrets, steps); !tried) return tried;
+  for (MigrationStep& step : steps) hold_back_if_lacking(step, steps);
+  return {};
 }
 
 int finish(Session& session, const MigrateFlags& flags, const std::vector<MigrationStep>& steps) {

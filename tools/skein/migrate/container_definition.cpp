@@ -55,10 +55,13 @@ class Defining {
     need(ObjectKind::image, id);
   }
 
-  std::string name_of(const std::string& id) const {
-    for (const Json& each : from_.containers)
-      if (text_part(each, "Id") == id) return container_name(each);
-    return id;
+  // `typed`: a name, an id or its beginning.
+  std::string name_of(const std::string& typed) const {
+    const auto& all = from_.containers;
+    if (std::ranges::find(all, typed, container_name) != all.end()) return typed;
+    const auto found =
+        std::ranges::find_if(all, [&](const Json& each) { return text_part(each, "Id").starts_with(typed); });
+    return found == all.end() ? typed : container_name(*found);
   }
 
   // "container:ID" -> "container:db"; "/db:/web/alias" -> "db:alias"
@@ -90,6 +93,12 @@ class Defining {
     return out;
   }
 
+  void name_anonymous_mount(const std::string& target, const std::string& volume) {
+    if (!part(host(), "Mounts").is_array()) return;
+    for (Json& mount : host()["Mounts"])
+      if (text_part(mount, "Target") == target && text_part(mount, "Source").empty()) mount["Source"] = volume;
+  }
+
   // Anonymous volumes, and volumes of other containers (--volumes-from), are given by their names.
   void name_volumes() {
     const std::set<std::string> typed = typed_targets();
@@ -99,6 +108,7 @@ class Defining {
       const std::string source = text_part(mount, is_volume ? "Name" : "Source");
       if (is_volume) need(ObjectKind::volume, source);
       const std::string target = text_part(mount, "Destination");
+      if (is_volume) name_anonymous_mount(target, source);
       if (source.empty() || typed.contains(target)) continue;
       if (!host()["Binds"].is_array()) host()["Binds"] = Json::array();
       host()["Binds"].push_back(source + ":" + target + (part(mount, "RW") == Json(false) ? ":ro" : ""));
@@ -131,6 +141,8 @@ class Defining {
     for (const Json& alias : part(endpoint, "Aliases"))
       if (!text_part(container_, "Id").starts_with(alias.get<std::string>())) out["Aliases"].push_back(alias);
     if (part(endpoint, "DriverOpts").is_object()) out["DriverOpts"] = endpoint["DriverOpts"];
+    if (number_part(endpoint, "GwPriority") != 0) out["GwPriority"] = endpoint["GwPriority"];
+    if (!part(endpoint, "Links").empty()) out["Links"] = endpoint["Links"];
     return out;
   }
 

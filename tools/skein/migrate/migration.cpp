@@ -7,6 +7,7 @@
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/migrate/container_definition.h"
 #include "tools/skein/migrate/image_copy.h"
+#include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_table.h"
 
 namespace skein::cli {
@@ -29,6 +30,11 @@ void Migration::run(std::vector<MigrationStep>& steps) {
   for (MigrationStep& step : steps) {
     if (step.state != MigrationStep::State::wanted) continue;
     if (interrupt_.came()) break;
+    hold_back_if_lacking(step, steps);
+    if (step.state != MigrationStep::State::wanted) {
+      tell(step);
+      continue;
+    }
     progress_of(step)(0);
     const auto done = carry_out(step);
     if (!done && is_interrupted(done.refusal())) break;

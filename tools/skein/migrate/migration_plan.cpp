@@ -1,16 +1,21 @@
 #include "tools/skein/migrate/migration_plan.h"
 
+#include <fmt/format.h>
 #include <fnmatch.h>
 
 #include <algorithm>
 
 #include "tools/skein/format/text_format.h"
+#include "tools/skein/migrate/migration_table.h"
 #include "tools/skein/migrate/plan_parts.h"
 
 namespace skein::cli {
 namespace {
 
 using State = MigrationStep::State;
+
+constexpr const char* kNeedsManager =
+    "this node is no manager of a cluster: skein swarm init, or repeat this on a manager";
 
 bool fits(const std::string& pattern, const std::string& name) {
   return ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
@@ -22,6 +27,12 @@ std::string image_name(const std::string& typed) {
   if (typed.starts_with("sha256:")) return typed;
   if (digest != std::string::npos) return typed.substr(0, std::min(colon, digest)) + typed.substr(digest);
   return colon == std::string::npos ? typed + ":latest" : typed;
+}
+
+bool is_needed(const MigrationStep& step, const ObjectName& need) {
+  const std::string name = need.kind == ObjectKind::image ? image_name(need.name) : need.name;
+  return step.kind == need.kind &&
+         (step.name == name || std::ranges::find(step.other_names, name) != step.other_names.end());
 }
 
 class Choosing {
@@ -63,12 +74,6 @@ class Choosing {
         if (is_needed(steps_[i], need) && is_asked(steps_[i])) choose(i);
   }
 
-  static bool is_needed(const MigrationStep& step, const ObjectName& need) {
-    const std::string name = need.kind == ObjectKind::image ? image_name(need.name) : need.name;
-    return step.kind == need.kind &&
-           (step.name == name || std::ranges::find(step.other_names, name) != step.other_names.end());
-  }
-
   // Keeps steps with a note, so that the user learns that an image here has the name of an older one there.
   void drop_others() {
     MigrationSteps kept;
@@ -97,11 +102,37 @@ void refuse_for_cluster(MigrationSteps& steps) {
   for (MigrationStep& step : steps) {
     if (!step.of_cluster || step.state != State::wanted) continue;
     step.state = State::impossible;
-    step.note = "this node is no manager of a cluster: skein swarm init, or repeat this on a manager";
+    step.note = kNeedsManager;
+  }
+}
+
+// A service names its image by a tag, which keeps meaning a newer image here.
+void note_newer_images(MigrationSteps& steps) {
+  for (MigrationStep& step : steps) {
+    if (step.kind != ObjectKind::service || step.state != State::wanted || !step.note.empty()) continue;
+    for (const ObjectName& need : step.needs) {
+      const auto is_older = [&, note = newer_image_note(image_name(need.name))](const MigrationStep& image) {
+        return image.note == note;
+      };
+      if (need.kind == ObjectKind::image && std::ranges::any_of(steps, is_older))
+        step.note = "runs the newer " + image_name(need.name) + " that is here";
+    }
   }
 }
 
 }  // namespace
+
+void hold_back_if_lacking(MigrationStep& step, const std::vector<MigrationStep>& steps) {
+  if (step.state != State::wanted) return;
+  for (const MigrationStep& other : steps) {
+    if (other.state != State::impossible || other.note == kNeedsManager) continue;  // the cluster may have that one
+    if (std::ranges::none_of(step.needs, [&](const ObjectName& need) { return is_needed(other, need); })) continue;
+    step.state = State::impossible;
+    step.note = fmt::format("needs the {} {}; --only {}s takes it over without that", kind_name(other.kind), other.name,
+                            kind_name(step.kind));
+    return;
+  }
+}
 
 Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, const EngineListing& to,
                                                   const MigrationChoice& choice) {
@@ -116,6 +147,7 @@ Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, con
   plan_containers(engines, choice.start, steps);
   plan_services(engines, choice.start, steps);
   if (!choice.keeps_traefik) plan_routes(engines, choice, steps);
+  note_newer_images(steps);
   std::ranges::stable_sort(steps, comes_before);
   if (auto chosen = Choosing{steps, choice}.run(); !chosen) return chosen.refusal();
   if (!to.is_manager) refuse_for_cluster(steps);

@@ -4,6 +4,7 @@
 
 #include "runtime/api/json/containers/standalone_json.h"
 #include "tools/skein/format/json_part.h"
+#include "tools/skein/format/text_format.h"
 #include "tools/skein/migrate/container_definition.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/plan_parts.h"
@@ -21,12 +22,18 @@ std::string unfinished_volume(const Json& container) {
   return text_part(part(container, "Config", "Labels"), kCopyLabel);
 }
 
+std::string marked_volume(const Json& mark) { return text_part(part(mark, "Labels"), kCopyLabel); }
+
 std::int64_t content_size(const Json& volume) { return number_part(part(volume, "UsageData"), "Size"); }
 
 // True: the volume here is empty, as a service created it before the copy, or an earlier copy was interrupted.
 bool lacks_content(const Json& volume, const Json& here, const EngineListing& to) {
   const std::string name = text_part(volume, "Name");
-  return (content_size(here) == 0 && content_size(volume) > 0) ||
+  const auto is_its_mark = [&](const Json& each) {
+    return marked_volume(each) == name &&
+           text_part(part(each, "Labels"), kCopiedIntoLabel) == text_part(here, "CreatedAt");
+  };
+  return (content_size(here) == 0 && content_size(volume) > 0) || std::ranges::any_of(to.volumes, is_its_mark) ||
          std::ranges::any_of(to.containers, [&](const Json& each) { return unfinished_volume(each) == name; });
 }
 
@@ -46,6 +53,8 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to) {
   const Json* here = find_named(to.volumes, name);
   if (here != nullptr && !(options.empty() && lacks_content(volume, *here, to))) {
     step.state = State::there;
+    if (step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
+      step.note = "the one here has " + decimal_size(content_size(*here), 3) + ", and is not replaced";
   } else if (driver != "local") {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin that does not list it here";
@@ -78,8 +87,10 @@ MigrationStep network_step(const Json& network, const EngineListing& to) {
   step.of_cluster = text_part(network, "Scope") == "swarm";
   if (const std::string config = text_part(part(network, "ConfigFrom"), "Network"); !config.empty())
     step.needs.push_back({ObjectKind::network, config});
-  if (find_named(to.networks, step.name) != nullptr) {
-    step.state = State::there;
+  if (const Json* here = find_named(to.networks, step.name)) {
+    const bool is_exposed = part(network, "Internal") == Json(true) && part(*here, "Internal") != Json(true);
+    step.state = is_exposed ? State::impossible : State::there;
+    if (is_exposed) step.note = "the one here is not internal: give one of them another name";
   } else if (!is_config_only(network) && std::ranges::find(kNetworkDrivers, driver) == kNetworkDrivers.end()) {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin, and there are none here";
@@ -124,7 +135,8 @@ const Json* find_named(const std::vector<Json>& list, const std::string& name, c
 }
 
 void plan_volumes(const BothEngines& engines, MigrationSteps& into) {
-  for (const Json& volume : engines.from.volumes) into.push_back(volume_step(volume, engines.to));
+  for (const Json& volume : engines.from.volumes)
+    if (marked_volume(volume).empty()) into.push_back(volume_step(volume, engines.to));
 }
 
 void plan_networks(const BothEngines& engines, MigrationSteps& into) {

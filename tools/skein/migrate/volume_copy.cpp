@@ -15,11 +15,15 @@ namespace {
 
 constexpr const char* kImage = "skein-migrate:empty";
 constexpr const char* kTarget = "/volume";
+constexpr std::size_t kMarkedNameBytesMax = 240;  // a name has at most 255
 constexpr std::size_t kEmptyArchiveBytes = 1024;  // a tar file ends with two blocks of zeros
 
 std::string archive_path(const std::string& container, const char* path) {
   return fmt::format("/containers/{}/archive?path={}", container, percent_encode(path));
 }
+
+// The name of the volume that marks `volume` as unfinished.
+std::string mark_of(const std::string& volume) { return "skein-migrate." + volume.substr(0, kMarkedNameBytesMax); }
 
 // Like an archive from the engine, but with all attributes.
 ArchiveSource archive_of(int folder) {
@@ -67,7 +71,23 @@ Result<std::string> VolumeHolders::hold(const Json& volume, bool make) {
                                       {"Cmd", Json::array({"never started"})},
                                       {"Labels", Json{{kCopyLabel, text_part(volume, "Name")}}},
                                       {"HostConfig", Json{{"NetworkMode", "none"}, {"Mounts", Json::array({mount})}}}});
-  return made ? Result<std::string>{text_part(*made, "Id")} : made.refusal();
+  if (!made) return made.refusal();
+  if (auto marked = make ? mark(text_part(volume, "Name")) : Result<void>{}; !marked) return marked.refusal();
+  return text_part(*made, "Id");
+}
+
+Result<void> VolumeHolders::mark(const std::string& volume) {
+  const auto unfinished = engine_.get("/volumes/" + volume);
+  if (!unfinished) return unfinished.refusal();
+  const Json labels{{kCopyLabel, volume}, {kCopiedIntoLabel, text_part(*unfinished, "CreatedAt")}};
+  const auto made =
+      engine_.post("/volumes/create", Json{{"Name", mark_of(volume)}, {"Driver", "local"}, {"Labels", labels}});
+  return made ? Result<void>{} : made.refusal();
+}
+
+Result<void> VolumeHolders::unmark(const std::string& volume) {
+  const auto gone = engine_.ask({.method = "DELETE", .path = "/volumes/" + mark_of(volume)});
+  return gone || gone.refusal().code == Errc::not_found ? Result<void>{} : gone.refusal();
 }
 
 Result<void> VolumeHolders::release(const std::string& id) {
@@ -82,10 +102,11 @@ Result<void> VolumeHolders::clear(const std::string& volume, bool with_volume) {
   if (!left) return left.refusal();
   for (const Json& each : *left)
     if (auto gone = release(text_part(each, "Id")); !gone) return gone;
-  if (!with_volume || left->empty()) return {};
+  if (!with_volume || (left->empty() && !engine_.get("/volumes/" + mark_of(volume)))) return {};
   const auto gone = engine_.ask({.method = "DELETE", .path = "/volumes/" + volume});
-  const bool in_use = !gone && gone.refusal().code == Errc::conflict;  // its content is then overwritten
-  return gone || in_use ? Result<void>{} : gone.refusal();
+  if (gone || gone.refusal().code == Errc::not_found) return unmark(volume);
+  const bool in_use = gone.refusal().code == Errc::conflict;  // its content is then overwritten
+  return in_use ? Result<void>{} : gone.refusal();
 }
 
 Result<void> VolumeCopy::copy(const MigrationStep& step, const Transferred& told) {
@@ -114,10 +135,12 @@ Result<void> VolumeCopy::copy_from(const std::string& source, const Json& volume
   const auto target = here_.hold(volume, true);
   if (!target) return target.refusal();
   const UniqueFd folder = open_volume(from_, socket_, source);
-  const auto copied =
+  auto copied =
       transfer(folder ? archive_of(folder.get()) : download_of(from_, {.path = archive_path(source, kTarget)}), to_,
                {.method = "PUT", .path = archive_path(*target, "/"), .content_type = "application/x-tar"}, told);
-  return copied ? here_.release(*target) : copied;
+  if (!copied) return copied;
+  const Result<void> unmarked = here_.unmark(text_part(volume, "Name"));
+  return unmarked ? here_.release(*target) : unmarked;
 }
 
 }  // namespace skein::cli

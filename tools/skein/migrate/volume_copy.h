@@ -22,14 +22,16 @@ class VolumeHolders {
   VolumeHolders(const VolumeHolders&) = delete;
   VolumeHolders& operator=(const VolumeHolders&) = delete;
 
-  // Returns the container's id. `volume`: as for POST /volumes/create. `make`: creates the volume, which is writable.
+  // Returns the container's id. `volume`: as for POST /volumes/create. `make`: creates the volume, which is writable, and marks it as unfinished (migration_plan.h).
   Result<std::string> hold(const Json& volume, bool make);
   Result<void> release(const std::string& id);
+  Result<void> unmark(const std::string& volume);
   // Removes what an interrupted copy of this volume has left; with `with_volume` also the volume.
   Result<void> clear(const std::string& volume, bool with_volume);
 
  private:
   Result<void> have_image();
+  Result<void> mark(const std::string& volume);
   EngineClient& engine_;
   bool has_image_ = false;
 };
