@@ -122,6 +122,25 @@ std::optional<std::uint64_t> expected_revision(const View& view, const RevertSte
   }
 }
 
+// A secret or config of the step's service that another command has replaced since the revert began, as "secret NAME".
+// The step would take the service back to the content before. Empty: there is none.
+std::string replaced_file(const View& view, const RevertSteps& steps, const Command& command) {
+  const ServiceSpec& spec =
+      command.has_create_service() ? command.create_service().spec() : command.update_service().spec();
+  std::string replaced;
+  file_versions::each_reference(spec, [&](const FileReference& reference, bool secret) {
+    const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
+    const FilePtr file = secret ? view.secret_named(reference.name()) : view.config_named(reference.name());
+    if (!file || file->versions().since_index() <= view.cluster()->revert().index()) return;
+    const auto is_its_step = [&](const RevertStep& step) {
+      return step.name() == reference.name() && aggregate_of(step.command()) == kind;
+    };
+    if (std::ranges::none_of(steps.steps(), is_its_step))
+      replaced = fmt::format("{} {}", aggregate_name(kind), reference.name());
+  });
+  return replaced;
+}
+
 Command completed(const View& view, Command command, std::uint64_t revision) {
   if (command.has_create_service()) set_ids_from(view, *command.mutable_create_service()->mutable_spec());
   if (command.has_update_service()) {
@@ -146,6 +165,12 @@ RevertMove next_revert_move(const View& view, const RevertSteps& steps, std::opt
   if (!revision)
     return {
         RevertMove::Kind::end, position, {}, step_failure(steps, position, "it has changed since the revert began")};
+  if (const std::string file = view.cluster()->has_revert() ? replaced_file(view, steps, step.command()) : "";
+      !file.empty())
+    return {RevertMove::Kind::end,
+            position,
+            {},
+            step_failure(steps, position, file + " has changed since the revert began")};
   return {RevertMove::Kind::submit, position, completed(view, step.command(), *revision)};
 }
 

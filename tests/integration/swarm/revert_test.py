@@ -171,6 +171,28 @@ class RevertTest(unittest.TestCase):
         self.assertEqual(variable("two_a"), ["V=hotfix"])
         self.assertIn("commands that were given while it ran", node.skein("revert", "--stack", "two", "--plan"))
 
+    def test_a_revert_stops_before_it_undoes_a_new_secret(self):
+        node = self.lab.daemon("rotated").start().swarm()
+        label = ["--label", "com.docker.stack.namespace=shop"]
+        node.docker("secret", "create", "key", "-", typed="old")
+        node.create("shop_a", *label, "--replicas", "0", "--secret", "key")
+        node.create("shop_m", *label, "--replicas", "0")
+        node.skein("tag", "good")
+        node.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "V=2", "shop_a")
+        node.docker("service", "rm", "shop_m")
+        node.create("shop_m", *label, "--mode", "global", "--stop-signal", "SIGWINCH", "--stop-grace-period", "1h")
+        container = node.wait_running("shop_m", 1)[0]["Status"]["ContainerStatus"]
+        with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, "revert", "--stack",
+                               "shop", "--to", "good", "--yes", "--format", "json"], stdout=subprocess.PIPE,
+                              stderr=subprocess.DEVNULL, text=True) as revert:
+            try:
+                wait_until(lambda: "shop_m" not in node.docker("service", "ls"), "the removal")
+                node.skein("secret", "update", "key", self.write(node, "key", "new"))
+            finally:
+                os.kill(container["PID"], signal.SIGKILL)
+            failure = json.loads(revert.communicate(timeout=60)[0])["failure"]
+        self.assertIn("secret key has changed since the revert began", failure)
+
     def test_a_deployment_is_undone_unless_something_is_in_the_way(self):
         node = self.lab.daemon("node3", ["--hostname", "node3"])
         node.flags += ["--access-rules", self.write(node, "rules.json", '{"rules": []}')]
