@@ -83,6 +83,24 @@ TEST_F(MigrationPlanTest, VolumesAreFilledUnlessTheirContentIsHere) {
                                   "volume share: to take over (its content stays where it is: :/srv)"));
 }
 
+TEST_F(MigrationPlanTest, OnlyAPlainVolumeIsFilled) {
+  from.volumes = list_of(R"([{"Name":"cluster","Driver":"local","UsageData":{"Size":9}},
+    {"Name":"share","Driver":"local","UsageData":{"Size":9}}])");
+  to.volumes = list_of(R"([{"Name":"cluster","Driver":"skein"},
+    {"Name":"share","Driver":"local","Options":{"device":":/srv"},"UsageData":{"Size":0}}])");
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("cluster: there already (its content is not copied"),
+                                  HasSubstr("share: there already (its content is not copied")));
+}
+
+TEST_F(MigrationPlanTest, TheVolumesOfAServiceAreFoundByItsName) {
+  from.volumes = list_of(R"([{"Name":"rows","Driver":"local"},{"Name":"other","Driver":"local"}])");
+  from.services = list_of(R"([{"Spec":{"Name":"db","TaskTemplate":{"ContainerSpec":{
+    "Mounts":[{"Type":"volume","Source":"rows"}]}}}}])");
+  choice.names = {"db"};
+  choice.kinds = {ObjectKind::volume};
+  EXPECT_THAT(told(), ElementsAre("volume rows: to take over"));
+}
+
 TEST_F(MigrationPlanTest, AMarkIsForTheVolumeThatItWasMadeFor) {
   from.volumes = list_of(R"([{"Name":"half","Driver":"local","UsageData":{"Size":9}},
     {"Name":"skein-migrate.own","Driver":"local","Labels":{"skein.migrate.volume":"own"}}])");

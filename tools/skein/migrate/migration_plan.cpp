@@ -61,6 +61,7 @@ class Choosing {
                             (step.kind == ObjectKind::image && fits_it(step.name.substr(0, step.name.rfind(':'))));
       found = found || is_named;
       if (is_named && is_asked(step)) choose(i);
+      if (is_named && !is_asked(step)) choose_needs_of(step);  // --only volumes SERVICE
     }
     return found;
   }
@@ -69,7 +70,11 @@ class Choosing {
     if (chosen_[index]) return;
     chosen_[index] = true;
     if (steps_[index].state != State::wanted && steps_[index].state != State::there) return;
-    for (const ObjectName& need : steps_[index].needs)
+    choose_needs_of(steps_[index]);
+  }
+
+  void choose_needs_of(const MigrationStep& step) {
+    for (const ObjectName& need : step.needs)
       for (std::size_t i = 0; i < steps_.size(); ++i)
         if (is_needed(steps_[i], need) && is_asked(steps_[i])) choose(i);
   }
@@ -128,8 +133,7 @@ void hold_back_if_lacking(MigrationStep& step, const std::vector<MigrationStep>&
     if (other.state != State::impossible || other.note == kNeedsManager) continue;  // the cluster may have that one
     if (std::ranges::none_of(step.needs, [&](const ObjectName& need) { return is_needed(other, need); })) continue;
     step.state = State::impossible;
-    step.note = fmt::format("needs the {} {}; --only {}s takes it over without that", kind_name(other.kind), other.name,
-                            kind_name(step.kind));
+    step.note = fmt::format("needs the {} {}, which is not possible", kind_name(other.kind), other.name);
     return;
   }
 }

@@ -26,9 +26,16 @@ std::string marked_volume(const Json& mark) { return text_part(part(mark, "Label
 
 std::int64_t content_size(const Json& volume) { return number_part(part(volume, "UsageData"), "Size"); }
 
+// Its content is a folder of the engine.
+bool is_plain(const Json& volume) {
+  const std::string driver = text_part(volume, "Driver");
+  return (driver.empty() || driver == "local") && part(volume, "Options").empty();
+}
+
 // True: the volume here is empty, as a service created it before the copy, or an earlier copy was interrupted.
 bool lacks_content(const Json& volume, const Json& here, const EngineListing& to) {
   const std::string name = text_part(volume, "Name");
+  if (!is_plain(here)) return false;  // its size is not known
   const auto is_its_mark = [&](const Json& each) {
     return marked_volume(each) == name &&
            text_part(part(each, "Labels"), kCopiedIntoLabel) == text_part(here, "CreatedAt");
@@ -40,7 +47,8 @@ bool lacks_content(const Json& volume, const Json& here, const EngineListing& to
 // If the options name a device, that is where the content is, and another machine can mount the same device.
 std::string remark_on(const Json& options) {
   if (text_part(options, "type") == "tmpfs") return "in memory: its content stays";
-  return options.empty() ? "" : "its content stays where it is: " + text_part(options, "device");
+  const std::string device = text_part(options, "device");
+  return device.empty() ? "" : "its content stays where it is: " + device;
 }
 
 MigrationStep volume_step(const Json& volume, const EngineListing& to) {
@@ -51,10 +59,15 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to) {
   step.if_needed = name.size() == kAnonymousLength && name.find_first_not_of("0123456789abcdef") == std::string::npos;
   step.body = Json{{"Name", name}, {"Driver", "local"}, {"DriverOpts", options}, {"Labels", part(volume, "Labels")}};
   const Json* here = find_named(to.volumes, name);
-  if (here != nullptr && !(options.empty() && lacks_content(volume, *here, to))) {
+  if (here != nullptr && !(is_plain(volume) && lacks_content(volume, *here, to))) {
     step.state = State::there;
-    if (step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
+    if (driver == "skein" || (is_plain(volume) && !is_plain(*here)))
+      step.note = "its content is not copied, because one of the two is no plain volume";
+    else if (is_plain(volume) && step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
       step.note = "the one here has " + decimal_size(content_size(*here), 3) + ", and is not replaced";
+  } else if (driver == "skein") {
+    step.state = State::impossible;
+    step.note = "volumes of the driver skein are not copied: restore it from a backup";
   } else if (driver != "local") {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin that does not list it here";
