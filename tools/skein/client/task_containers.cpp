@@ -3,20 +3,28 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
-#include "events/views/event_targets.h"
 #include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
+
+namespace {
+
+// Digits of an id. A longer name is hardly the beginning of one by chance, so it is used without asking the leader.
+constexpr std::size_t kLikelyPrefixMax = 4;
+
+}  // namespace
 
 Result<Json> inspect_container(const Session& session, const std::string& typed) {
   EngineClient engine = session.engine();
   Result<Json> named = engine.get("/containers/" + percent_encode(typed) + "/json");
   // "db" is the name of a service rather than the beginning of a container's id.
-  const bool is_id_prefix = !typed.empty() && typed.size() < kPrintedIdSize &&
+  const bool is_id_prefix = !typed.empty() && typed.size() <= kLikelyPrefixMax &&
                             (named ? text_part(*named, "Name") != "/" + typed : named.refusal().code == Errc::invalid);
   if (!is_id_prefix && (named || named.refusal().code != Errc::not_found)) return named;
   Result<Json> of_task = engine.get("/containers/task:" + percent_encode(typed) + "/json");
-  if (is_id_prefix && !of_task && of_task.refusal().code != Errc::not_found) return named;  // without a leader, too
+  if (is_id_prefix && !of_task && of_task.refusal().code == Errc::unavailable)
+    return Refusal{Errc::unavailable,
+                   of_task.refusal().text + " For a container of this node, type more digits of its id."};
   return !of_task && of_task.refusal().text.starts_with("No such container: task:") ? named : of_task;
 }
 
