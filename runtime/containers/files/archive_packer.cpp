@@ -4,9 +4,11 @@
 #include <archive_entry.h>
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <locale.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <sys/xattr.h>
 
 #include <array>
@@ -21,6 +23,12 @@ namespace {
 constexpr std::size_t kBlockBytes = 64 * 1024;
 constexpr const char* kCapability = "security.capability";
 constexpr const char* kOpaqueName = ".wh..opq";  // after ".wh.": marks a folder that hides the one in lower layers
+
+// /proc and /sys of a running container. They are not its files, and some of them cannot be read.
+bool is_of_kernel(int folder) {
+  struct statfs system = {};
+  return ::fstatfs(folder, &system) == 0 && (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC);
+}
 
 bool is_opaque(int folder) {
   char value = 0;
@@ -153,6 +161,8 @@ Result<void> ArchivePacker::add_one(int folder, const std::string& name, const s
   if (!is_folder) return has_content ? copy(file.get(), shown) : Result<void>{};
   if (rules_.as_layer && is_opaque(file.get()))
     if (auto marked = write_whiteout(shown + "/" + kOpaqueName); !marked) return marked;
+  const bool may_be_mount = (shown.ends_with("proc") || shown.ends_with("sys")) && !open_.empty();
+  if (may_be_mount && is_of_kernel(file.get())) return {};
   auto opened = std::make_unique<OpenFolder>(::fcntl(file.get(), F_DUPFD_CLOEXEC, 3), shown);
   if (opened->entries == nullptr) return broken("open " + shown + ": " + ::strerror(errno));
   open_.push_back(std::move(opened));

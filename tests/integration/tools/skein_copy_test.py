@@ -62,6 +62,24 @@ class SkeinCopyTest(OneNodeTest):
                     trees.append(self.tree(folder))
                 self.assertEqual(*trees)
 
+    def test_links_are_followed_as_docker_follows_them(self):
+        for words in (["-L", "box:/d/link", "there"], ["box:/d/a", "to-file"], ["box:/d/a", "to-nothing"]):
+            with self.subTest(words=words):
+                trees = []
+                for client in ("docker", "skein"):
+                    folder = self.folder("out-" + client)
+                    os.symlink("file", folder + "/to-file")
+                    os.symlink("there/new", folder + "/to-nothing")
+                    self.run_client(client, *words, folder=folder)
+                    trees.append(self.tree(folder))
+                self.assertEqual(*trees)
+
+    def test_the_root_of_a_running_container_comes_without_proc_and_sys(self):
+        folder = self.folder("root")
+        self.run_client("docker", "box:/", "all", folder=folder)
+        self.assertEqual([sorted(os.listdir(folder + "/all/" + name)) for name in ("d", "proc", "sys")],
+                         [["a", "link", "sub"], [], []])
+
     def test_what_goes_in_is_what_docker_puts_there(self):
         folder = self.folder("in")
         os.makedirs(os.path.join(folder, "there", "\u00fc"))

@@ -58,6 +58,14 @@ CopyEnd local_end(const std::string& path) {
   return {path, fs::exists(status), fs::is_directory(status)};
 }
 
+// The file that a local link leads to, which need not exist; any other path as it is.
+std::string behind_link(const std::string& path) {
+  std::error_code error;
+  if (!fs::is_symlink(path, error)) return path;
+  const fs::path target = fs::weakly_canonical(fs::path{path}.parent_path() / fs::read_symlink(path, error), error);
+  return error ? path : target.string();
+}
+
 // "old/x" -> "name/x"
 void rename_top(struct archive_entry* entry, const std::string& name) {
   const auto renamed = [&](const std::string& path) {
@@ -126,8 +134,9 @@ Result<std::int64_t> copy_out(Session& session, const ContainerPath& from, const
     const auto done = session.engine().stream(call, print);
     return done ? Result<std::int64_t>{0} : done.refusal();
   }
-  const auto plan = plan_copy(source->end, local_end(local));
+  auto plan = plan_copy(source->end, local_end(behind_link(local)));
   if (!plan) return plan.refusal();
+  if (plan->name.empty() && source->end.path != from.path) plan->name = split_path(from.path).name;  // the link's
   ByteQueue queue;
   auto downloaded = std::async(std::launch::async, [&] {
     auto done = session.engine().stream(call, [&](std::string_view bytes) { return queue.write(bytes); });
