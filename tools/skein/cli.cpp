@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <ostream>
+#include <system_error>
 
 #include "tools/skein/archive/archive_option.h"
 #include "tools/skein/client/daemon_relay.h"
@@ -15,6 +16,7 @@
 #include "tools/skein/completion.h"
 #include "tools/skein/docker_client.h"
 #include "tools/skein/flags/credentials.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 #include "tools/skein/rehearsal/rehearsal_space.h"
 #include "tools/skein/rehearsal/rehearsed_command.h"
@@ -30,15 +32,17 @@ std::string check_reason(const std::string& text) {
   return is_line ? "" : "must be one line";
 }
 
-// As in docker, the last one counts if a flag with one value is repeated.
-void allow_repeated_flags(CLI::App& app) {
+// The last one counts if a flag with one value is repeated, and a number is not empty.
+void read_flags_as_docker(CLI::App& app) {
   for (std::vector<CLI::App*> left{&app}; !left.empty();) {
     CLI::App* command = left.back();
     left.pop_back();
-    for (CLI::Option* option : command->get_options())
+    for (CLI::Option* option : command->get_options()) {
+      check_numbers_of(*option);
       if (option->nonpositional() && option->get_expected_max() == 1 &&
           option->get_multi_option_policy() == CLI::MultiOptionPolicy::Throw)
         option->take_last();
+    }
     for (CLI::App* inner : command->get_subcommands({})) left.push_back(inner);
   }
 }
@@ -103,7 +107,7 @@ void describe(CLI::App& app, Session& session, AddressFlags& address) {
   add_machine_commands(app, session);
   add_completion_command(app, session);
   add_help_command(app, session);
-  allow_repeated_flags(app);
+  read_flags_as_docker(app);
 }
 
 // Inside a rehearsal, whatever was typed or set: the copy alone.
@@ -152,7 +156,12 @@ int run_action(CLI::App& app, Session& session, const ArchiveOption& archive, co
   if (!client) return session.fail(client.refusal());
   session.client = std::move(*client);
   session.client->reason_is(session.reason);
-  const int code = session.action();
+  int code = kFailed;
+  try {
+    code = session.action();
+  } catch (const std::system_error& error) {  // of the standard library: a folder was named as a file, for example
+    session.complain("Error: " + std::string{error.what()});
+  }
   session.console.out.flush();
   return code;
 }
@@ -184,8 +193,10 @@ int run(const std::vector<std::string>& arguments, Terminal& console, ProgramNam
     if (needs_docker && code != kDone) console.err << docker_client_advice(arguments);
     return code;
   };
+  const Result<std::vector<std::string>> words = words_for_parser(app, arguments);
+  if (!words) return session.misuse(words.refusal().text);
   try {
-    app.parse(std::vector<std::string>{arguments.rbegin(), arguments.rend()});  // CLI11 takes them from the back
+    app.parse(std::vector<std::string>{words->rbegin(), words->rend()});  // CLI11 takes them from the back
   } catch (const CLI::ParseError& error) {
     try_docker_client();
     return with_advice(report(app, error, console));

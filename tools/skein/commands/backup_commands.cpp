@@ -6,6 +6,7 @@
 
 #include "events/base/text_encoding.h"
 #include "tools/skein/commands/repository_commands.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/log_progress.h"
 #include "tools/skein/session.h"
 
@@ -131,7 +132,8 @@ void add_backup_commands(CLI::App& app, Session& session) {
   CLI::Option* repository =
       in->add_option("--repository", flags->from.repository, "Restore from the repository that this file describes");
   in->add_option("--backup", flags->from.backup, "ID of the cluster's backup in the repository (default: the newest)")
-      ->needs(repository);
+      ->needs(repository)
+      ->check(check_not_empty);
   in->add_flag("--with-data", flags->from.with_data, "Also restore the volumes from the repository")->needs(repository);
   in->add_option("file", flags->file)->excludes(repository);
   in->callback([=, &session] { session.action = [=, &session] { return run_restore_command(session, *flags); }; });

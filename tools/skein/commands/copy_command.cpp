@@ -6,6 +6,7 @@
 
 #include "tools/skein/client/container_copy.h"
 #include "tools/skein/client/task_containers.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 #include "tools/skein/usage.h"
@@ -53,9 +54,11 @@ void add_copy_command(CLI::App& parent, Session& session) {
   command->add_flag("-L,--follow-link", flags->options.follow_links, "Follow symbolic links in SOURCE");
   command->add_flag("-q,--quiet", flags->quiet, "Suppress the output");
   command->add_option("source", flags->source, "CONTAINER:PATH, a path of this machine, or - for a tar archive")
-      ->required();
+      ->required()
+      ->check(check_not_empty);
   command->add_option("target", flags->target, "CONTAINER:PATH, a path of this machine, or - for a tar archive")
-      ->required();
+      ->required()
+      ->check(check_not_empty);
   command->callback([=, &session] { session.action = [=, &session] { return copy(session, *flags, *command); }; });
 }
 

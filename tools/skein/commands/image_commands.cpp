@@ -13,6 +13,7 @@
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/commands/tag_commands.h"
 #include "tools/skein/flags/credentials.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/filters_json.h"
 #include "tools/skein/format/inspect.h"
 #include "tools/skein/format/text_format.h"
@@ -137,7 +138,7 @@ void add_import(CLI::App& parent, Session& session) {
   command->add_option("-c,--change", flags->changes, "Apply Dockerfile instruction to the created image")
       ->allow_extra_args(false);
   command->add_option("-m,--message", flags->message, "Set commit message for imported image");
-  command->add_option("file", flags->file)->required();
+  command->add_option("file", flags->file)->required()->check(check_not_empty);
   command->add_option("repository", flags->reference);
   command->callback([=, &session] {
     session.action = [=, &session] {

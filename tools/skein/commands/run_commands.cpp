@@ -4,7 +4,9 @@
 
 #include <CLI/CLI.hpp>
 #include <array>
+#include <filesystem>
 #include <memory>
+#include <optional>
 #include <ostream>
 
 #include "events/base/text_encoding.h"
@@ -21,8 +23,9 @@ namespace skein::cli {
 namespace {
 
 struct RunFlags {
-  std::string name, entrypoint, memory, cpus;
-  std::vector<std::string> env, env_files, labels, publish;
+  std::string name, memory, cpus;
+  std::optional<std::string> entrypoint;
+  std::vector<std::string> env, env_files, labels, publish, networks, volumes, hosts;
   bool in = false, tty = false, detach = false, remove = false;
   Json config = Json::object(), host = Json::object();
 };
@@ -38,12 +41,9 @@ struct Passed {
 };
 constexpr std::array kTexts{Passed{"-w,--workdir", "Working directory inside the container", "WorkingDir", false},
                             Passed{"-u,--user", "Username or UID", "User", false},
-                            Passed{"--hostname", "Container host name", "Hostname", false},
-                            Passed{"--stop-signal", "Signal to stop the container", "StopSignal", false},
-                            Passed{"--network", "bridge, host or none", "NetworkMode", true}};
-constexpr std::array kLists{Passed{"-v,--volume", "Bind mount a volume", "Binds", true},
-                            Passed{"--add-host", "Add a custom host-to-IP mapping (host:ip)", "ExtraHosts", true},
-                            Passed{"--cap-add", "Add Linux capabilities", "CapAdd", true},
+                            Passed{"-h,--hostname", "Container host name", "Hostname", false},
+                            Passed{"--stop-signal", "Signal to stop the container", "StopSignal", false}};
+constexpr std::array kLists{Passed{"--cap-add", "Add Linux capabilities", "CapAdd", true},
                             Passed{"--cap-drop", "Drop Linux capabilities", "CapDrop", true},
                             Passed{"--dns", "Set custom DNS servers", "Dns", true}};
 constexpr std::array kSwitches{
@@ -52,6 +52,7 @@ constexpr std::array kSwitches{
     Passed{"-P,--publish-all", "Publish all exposed ports to random ports", "PublishAllPorts", true}};
 
 void add_flags(CLI::App& command, RunFlags& flags) {
+  command.set_help_flag("--help", "Print this help message and exit");
   const auto into = [&flags](const Passed& each) { return each.host ? &flags.host : &flags.config; };
   for (const Passed& each : kTexts)
     command.add_option_function<std::string>(
@@ -65,7 +66,11 @@ void add_flags(CLI::App& command, RunFlags& flags) {
     command.add_flag_callback(
         each.flag, [json = into(each), key = each.key] { (*json)[key] = true; }, each.help);
   command.add_option("--name", flags.name, "Assign a name to the container");
-  command.add_option("--entrypoint", flags.entrypoint, "Overwrite the default ENTRYPOINT of the image");
+  command.add_option("--network", flags.networks, "Connect to a network: bridge, host, none or a name")
+      ->allow_extra_args(false);
+  command.add_option("-v,--volume", flags.volumes, "Bind mount a volume")->allow_extra_args(false);
+  command.add_option("--add-host", flags.hosts, "Add a custom host-to-IP mapping (host:ip)")->allow_extra_args(false);
+  add_text_option(command, "--entrypoint", flags.entrypoint, "Overwrite the default ENTRYPOINT of the image");
   command.add_option("-m,--memory", flags.memory, "Memory limit");
   command.add_option("--cpus", flags.cpus, "Number of CPUs");
   command.add_option("-e,--env", flags.env, "Set environment variables")->allow_extra_args(false);
@@ -106,6 +111,34 @@ Result<void> put_ports(const RunFlags& flags, Json& host) {
   return {};
 }
 
+Result<void> put_networks(const RunFlags& flags, Json& body, Json& host) {
+  for (const std::string& typed : flags.networks) {
+    ServiceSpec spec;
+    if (auto put = set_spec_flag(spec, "--network", typed); !put) return put;
+    const NetworkAttachmentConfig& network = spec.task().networks(0);
+    if (!host.contains("NetworkMode")) host["NetworkMode"] = network.target();
+    if (flags.networks.size() == 1 && typed == network.target()) break;
+    Json& endpoint = body["NetworkingConfig"]["EndpointsConfig"][network.target()] = Json::object();
+    for (const std::string& alias : network.aliases()) endpoint["Aliases"].push_back(alias);
+    for (const Label& option : network.driver_opts()) endpoint["DriverOpts"][option.key()] = option.value();
+  }
+  return {};
+}
+
+// "/data" is an anonymous volume, and "./data:/data" is relative to the client's folder.
+void put_volumes(const RunFlags& flags, Json& body, Json& host) {
+  for (const std::string& typed : flags.volumes) {
+    const std::size_t colon = typed.find(':');
+    if (colon == std::string::npos)
+      body["Volumes"][typed] = Json::object();
+    else if (typed.starts_with('.'))
+      host["Binds"].push_back(std::filesystem::absolute(typed.substr(0, colon)).lexically_normal().string() +
+                              typed.substr(colon));
+    else
+      host["Binds"].push_back(typed);
+  }
+}
+
 Result<Json> body_of(const RunFlags& flags, const Names& words, const Environment& environment) {
   Json body = flags.config;
   Json host = flags.host;
@@ -122,6 +155,13 @@ Result<Json> body_of(const RunFlags& flags, const Names& words, const Environmen
   }
   if (auto put = put_limits(flags, host); !put) return put.refusal();
   if (auto put = put_ports(flags, host); !put) return put.refusal();
+  if (auto put = put_networks(flags, body, host); !put) return put.refusal();
+  put_volumes(flags, body, host);
+  for (const std::string& typed : flags.hosts) {
+    const auto extra = parse_extra_host(typed);
+    if (!extra) return extra.refusal();
+    host["ExtraHosts"].push_back(extra->name + ":" + extra->address);
+  }
   for (const std::string& label : flags.labels) {
     const auto at = label.find('=');
     body["Labels"][label.substr(0, at)] = at == std::string::npos ? "" : label.substr(at + 1);
@@ -131,7 +171,7 @@ Result<Json> body_of(const RunFlags& flags, const Names& words, const Environmen
   body["Env"] = std::move(env);
   body["Tty"] = flags.tty;
   body["OpenStdin"] = flags.in;
-  if (!flags.entrypoint.empty()) body["Entrypoint"] = Json::array({flags.entrypoint});
+  if (flags.entrypoint) body["Entrypoint"] = Json::array({*flags.entrypoint});
   host["AutoRemove"] = flags.remove && flags.detach;  // else this client does it, once it knows the exit code
   body["HostConfig"] = std::move(host);
   return body;

@@ -2,8 +2,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
 #include <ostream>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -94,13 +96,39 @@ int submit_update(Session& session, Command command, const ChangeFlags& flags, c
   return wait(session, flags, service_id, flags.service);
 }
 
+// A spec has the ids of its networks, and --network-rm may have names.
+Result<void> remove_networks(Session& session, const std::vector<std::string>& typed, ServiceSpec& spec) {
+  if (typed.empty()) return {};
+  ServiceSpec named;
+  for (const std::string& each : typed) named.mutable_task()->add_networks()->set_target(each);
+  if (auto resolved = resolve(session, named); !resolved) return resolved;
+  auto& networks = *spec.mutable_task()->mutable_networks();
+  if (networks.empty()) networks.Swap(spec.mutable_networks());  // where old clients put them
+  for (const NetworkAttachmentConfig& gone : named.task().networks()) {
+    const auto is_it = [&](const NetworkAttachmentConfig& each) { return each.target() == gone.target(); };
+    networks.erase(std::remove_if(networks.begin(), networks.end(), is_it), networks.end());
+  }
+  return {};
+}
+
+// Of several attachments to one network, the last one stays.
+void drop_repeated_networks(ServiceSpec& spec) {
+  auto& networks = *spec.mutable_task()->mutable_networks();
+  std::set<std::string> later;
+  for (int at = networks.size() - 1; at >= 0; --at)
+    if (!later.insert(networks[at].target()).second) networks.DeleteSubrange(at, 1);
+}
+
 int update(Session& session, const SpecFlags& spec_flags, const ChangeFlags& flags) {
   if (flags.rollback && !spec_flags.empty()) return session.complain("other flags may not be combined with --rollback");
   const auto service = find_service(session, flags.service);
   if (!service) return session.fail(service.refusal());
   ServiceSpec spec = service->spec();
+  if (auto removed = remove_networks(session, spec_flags.values_of("--network-rm"), spec); !removed)
+    return session.complain(removed.refusal().text);
   if (auto applied = spec_flags.apply(spec); !applied) return refuse(session, applied.refusal());
   if (auto resolved = resolve(session, spec); !resolved) return session.complain(resolved.refusal().text);
+  if (!spec_flags.values_of("--network-add").empty()) drop_repeated_networks(spec);
   const std::string image = spec.task().container().image();
   if (image != service->spec().task().container().image()) session.console.err << pin(session, flags, spec);
   Command command = update_of(*service, std::move(spec));

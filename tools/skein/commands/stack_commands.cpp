@@ -26,6 +26,7 @@
 #include "tools/skein/compose/stack_parts.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/flags/environment.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/rehearsal/cluster_copy.h"
@@ -170,7 +171,8 @@ void add_deploy(CLI::App& stack, Session& session) {
   CLI::App* command = stack.add_subcommand("deploy", "Deploy a new stack or update an existing stack")->alias("up");
   const auto flags = std::make_shared<DeployFlags>();
   command->add_option("-c,--compose-file", flags->files, "Path to a Compose file, or \"-\" to read from stdin")
-      ->allow_extra_args(false);
+      ->allow_extra_args(false)
+      ->check(check_not_empty);
   command->add_flag("--build", flags->build, "Build the images of services with the key \"build\" first");
   command->add_flag("--prune", flags->prune, "Prune services that are no longer referenced");
   command->add_flag("--with-registry-auth", flags->registry_auth,
@@ -258,7 +260,8 @@ void add_config(CLI::App& stack, Session& session) {
   const auto files = std::make_shared<std::vector<std::string>>();
   const auto as_written = std::make_shared<bool>(false);
   command->add_option("-c,--compose-file", *files, "Path to a Compose file, or \"-\" to read from stdin")
-      ->allow_extra_args(false);
+      ->allow_extra_args(false)
+      ->check(check_not_empty);
   command->add_flag("--skip-interpolation", *as_written, "Skip interpolation and output only merged config");
   command->callback([=, &session] {
     session.action = [=, &session] {

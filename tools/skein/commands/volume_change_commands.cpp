@@ -11,6 +11,7 @@
 #include "runtime/api/json/volume_words.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/volume_requests.h"
+#include "tools/skein/flags/typed_words.h"
 
 namespace skein::cli {
 namespace {
@@ -154,12 +155,13 @@ void add_volume_change_commands(CLI::App& parent, Session& session) {
     return command;
   };
   CLI::App* move = add("move", "Move a volume and its tasks to another node", move_any_volume);
-  move->add_option("node", flags->node);
-  move->add_option("--service", flags->service, "Move the plain volume of this service");
+  move->add_option("node", flags->node)->check(check_not_empty);
+  move->add_option("--service", flags->service, "Move the plain volume of this service")->check(check_not_empty);
   move->add_flag("--cancel", flags->cancel, "End the move that is under way");
   move->add_flag("-d,--detach", flags->detach, "Do not wait for the end");
   CLI::App* failover = add("failover", "Continue with a copy of a volume whose owner is lost", fail_volume_over);
-  failover->add_option("--node", flags->node, "Use the copy on this node (default: the newest)");
+  failover->add_option("--node", flags->node, "Use the copy on this node (default: the newest)")
+      ->check(check_not_empty);
   failover->add_flag("-y,--yes", flags->yes, "Do not ask for confirmation");
   failover->add_flag("-d,--detach", flags->detach, "Do not wait for the end");
   CLI::App* update = add("update", "Update a volume of the driver skein", update_volume_spec);

@@ -5,6 +5,7 @@
 
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/volume_requests.h"
+#include "tools/skein/flags/typed_words.h"
 
 namespace skein::cli {
 namespace {
@@ -53,8 +54,9 @@ void add_volume_owner_commands(CLI::App& volume, Session& session) {
                       list_owners);
   CLI::App* release = volume.add_subcommand("release", "Let tasks start without the data that a node has of a volume");
   const auto flags = std::make_shared<ReleaseFlags>();
-  release->add_option("--node", flags->node, "Start them on this node, to which you have copied the data");
-  release->add_option("--service", flags->service, "Only the volume of this service");
+  release->add_option("--node", flags->node, "Start them on this node, to which you have copied the data")
+      ->check(check_not_empty);
+  release->add_option("--service", flags->service, "Only the volume of this service")->check(check_not_empty);
   release->add_option("volumes", flags->volumes)->required();
   release->callback([=, &session] { session.action = [=, &session] { return release_volumes(session, *flags); }; });
 }

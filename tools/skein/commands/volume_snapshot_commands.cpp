@@ -10,6 +10,7 @@
 #include "events/domain/volume.h"
 #include "runtime/api/json/volume_words.h"
 #include "tools/skein/commands/volume_requests.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -167,7 +168,8 @@ void add_volume_snapshot_commands(CLI::App& parent, Session& session) {
       add(parent, "restore", "Return a volume to a snapshot (VOLUME@NUMBER) or a backup", restore_volume_data);
   restore->add_option("volume", flags->name)->required();
   restore->add_flag("--from-backup", flags->from_backup, "Take the data from the repository");
-  restore->add_option("--backup", flags->backup_id, "ID of restic's snapshot (default: the volume's last backup)");
+  restore->add_option("--backup", flags->backup_id, "ID of restic's snapshot (default: the volume's last backup)")
+      ->check(check_not_empty);
   restore->add_flag("--owner-is-lost", flags->owner_is_lost, "Do not wait for the owner, and choose another node");
   restore->add_flag("-y,--yes", flags->yes, "Do not ask for confirmation");
   restore->add_flag("-d,--detach", flags->detach, "Do not wait for the end");

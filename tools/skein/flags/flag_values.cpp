@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "events/base/text_file.h"
+#include "events/domain/ip_prefix.h"
 #include "tools/skein/flags/csv_fields.h"
 #include "tools/skein/flags/port_spec.h"
 #include "tools/skein/format/text_format.h"
@@ -191,9 +192,10 @@ Result<void> put_file_field(FileReference& file, const CsvField& field) {
 }  // namespace
 
 Result<NodeSpec::Availability> parse_availability(const std::string& text) {
-  if (text.empty() || text == "active") return NodeSpec::ACTIVE;
-  if (text == "pause") return NodeSpec::PAUSE;
-  if (text == "drain") return NodeSpec::DRAIN;
+  const std::string word = lower(text);
+  if (word.empty() || word == "active") return NodeSpec::ACTIVE;
+  if (word == "pause") return NodeSpec::PAUSE;
+  if (word == "drain") return NodeSpec::DRAIN;
   return Refusal{Errc::invalid, "invalid Availability: \"" + text + "\""};
 }
 
@@ -272,6 +274,18 @@ Result<FileReference> parse_file_reference(const std::string& text, bool secret)
   // A secret's file is named relative to /run/secrets, a config's to the root.
   if (file.file_name().empty()) file.set_file_name(secret ? file.name() : "/" + file.name());
   return file;
+}
+
+Result<ExtraHost> parse_extra_host(const std::string& text) {
+  const std::size_t at = text.find('=') != std::string::npos ? text.find('=') : text.find(':');
+  if (at == std::string::npos || at == 0 || at + 1 == text.size())
+    return invalid("bad format for add-host: " + in_quotes(text));
+  ExtraHost host{text.substr(0, at), text.substr(at + 1)};
+  if (host.address.starts_with('[') && host.address.ends_with(']'))
+    host.address = host.address.substr(1, host.address.size() - 2);
+  if (host.address != "host-gateway" && !IpPrefix::parse_address(host.address))
+    return invalid("invalid IP address in add-host: " + in_quotes(host.address));
+  return host;
 }
 
 Result<Ulimit> parse_ulimit(const std::string& text) {

@@ -23,6 +23,11 @@ Result<std::vector<PortConfig>> parse_ports(const std::string& text);
 Result<Mount> parse_mount(const std::string& text);
 // "name", "source=name,target=file,uid=0,gid=0,mode=0400". The id is for the caller to find.
 Result<FileReference> parse_file_reference(const std::string& text, bool secret);
+struct ExtraHost {
+  std::string name, address;
+};
+// "name:address" or "name=address"; the address may be in brackets, or "host-gateway".
+Result<ExtraHost> parse_extra_host(const std::string& text);
 // "name=limit" or "name=soft:hard"
 Result<Ulimit> parse_ulimit(const std::string& text);
 

@@ -57,14 +57,32 @@ Set put_publish(Spec& spec, const Text& text) {
   for (const PortConfig& port : *ports) *spec.mutable_endpoint()->add_ports() = port;
   return {};
 }
-// By target port, as docker.
-Set drop_publish(Spec& spec, const Text& text) {
+bool has_target_of(const PortConfig& port, const PortConfig& other) {
+  return port.target_port() == other.target_port() && port.protocol() == other.protocol();
+}
+Set update_publish(Spec& spec, const Text& text) {
   const auto ports = parse_ports(text);
   if (!ports) return ports.refusal();
   for (const PortConfig& port : *ports)
     erase_where(*spec.mutable_endpoint()->mutable_ports(), [&](const PortConfig& each) {
-      return each.target_port() == port.target_port() && each.protocol() == port.protocol();
+      return has_target_of(each, port) && each.publish_mode() == port.publish_mode() &&
+             each.published_port() == port.published_port();
     });
+  return put_publish(spec, text);
+}
+// By target port and mode, as docker. Ports of the other mode go only if there is none of this one.
+Set drop_publish(Spec& spec, const Text& text) {
+  const auto ports = parse_ports(text);
+  if (!ports) return ports.refusal();
+  auto& published = *spec.mutable_endpoint()->mutable_ports();
+  for (const PortConfig& port : *ports) {
+    const auto is_named = [&](const PortConfig& each) {
+      return has_target_of(each, port) && each.publish_mode() == port.publish_mode();
+    };
+    const bool has_mode = std::ranges::any_of(published, is_named);
+    erase_where(published,
+                [&](const PortConfig& each) { return has_mode ? is_named(each) : has_target_of(each, port); });
+  }
   return {};
 }
 
@@ -81,6 +99,11 @@ Set put_mount(Spec& spec, const Text& text) {
 Set drop_mount(Spec& spec, const Text& text) {
   erase_where(*container_of(spec).mutable_mounts(), [&](const Mount& each) { return each.target() == text; });
   return {};
+}
+
+Set update_mount(Spec& spec, const Text& text) {
+  if (const auto mount = parse_mount(text)) static_cast<void>(drop_mount(spec, mount->target()));
+  return put_mount(spec, text);
 }
 
 Set put_spread(Spec& spec, const Text& text) {
@@ -131,16 +154,14 @@ Set drop_file(google::protobuf::RepeatedPtrField<FileReference>& from, const Tex
 
 // Docker writes "name:ip", a spec holds "ip name".
 Set put_host(Spec& spec, const Text& text) {
-  const std::size_t colon = text.find(':');
-  if (colon == std::string::npos || colon == 0 || colon + 1 == text.size())
-    return Refusal{Errc::invalid, "bad format for add-host: " + in_quotes(text)};
-  container_of(spec).add_hosts(text.substr(colon + 1) + " " + text.substr(0, colon));
-  return {};
+  const auto host = parse_extra_host(text);
+  return host ? append(*container_of(spec).mutable_hosts(), host->address + " " + host->name) : host.refusal();
 }
 
 Set put_ulimit(Spec& spec, const Text& text) {
   auto ulimit = parse_ulimit(text);
   if (!ulimit) return ulimit.refusal();
+  erase_where(*container_of(spec).mutable_ulimits(), [&](const Ulimit& each) { return each.name() == ulimit->name(); });
   *container_of(spec).add_ulimits() = std::move(*ulimit);
   return {};
 }
@@ -175,6 +196,8 @@ Set drop_dns_option(Spec& s, const Text& t) { return drop(*container_of(s).mutab
 Set drop_group(Spec& s, const Text& t) { return drop(*container_of(s).mutable_groups(), t); }
 Set drop_sysctl(Spec& s, const Text& t) { return drop_label(*container_of(s).mutable_sysctls(), t); }
 Set drop_host(Spec& s, const Text& t) {  // "name" or "name:ip"; kept as "ip name"
+  if (const auto host = parse_extra_host(t))
+    return drop(*container_of(s).mutable_hosts(), host->address + " " + host->name);
   const Text name = t.substr(0, t.find(':'));
   erase_where(*container_of(s).mutable_hosts(), [&](const std::string& each) { return each.ends_with(" " + name); });
   return {};
@@ -182,6 +205,29 @@ Set drop_host(Spec& s, const Text& t) {  // "name" or "name:ip"; kept as "ip nam
 Set drop_ulimit(Spec& s, const Text& t) {
   erase_where(*container_of(s).mutable_ulimits(), [&](const Ulimit& each) { return each.name() == t; });
   return {};
+}
+
+// "CAP_NET_ADMIN" and "net_admin" are the same.
+Text capability_key(const Text& typed) {
+  const Text name = lower(typed);
+  return name.starts_with("cap_") ? name.substr(4) : name;
+}
+// In an update, a capability that is in the opposite list only leaves that list, and RESET empties a list.
+Set change_cap(Texts& list, Texts& opposite, const Text& text) {
+  const auto is_it = [key = capability_key(text)](const Text& each) { return capability_key(each) == key; };
+  if (is_it("RESET"))
+    list.Clear();
+  else if (std::ranges::any_of(opposite, is_it))
+    erase_where(opposite, is_it);
+  else if (std::ranges::none_of(list, is_it))
+    *list.Add() = text;
+  return {};
+}
+Set update_cap_add(Spec& s, const Text& t) {
+  return change_cap(*container_of(s).mutable_cap_add(), *container_of(s).mutable_cap_drop(), t);
+}
+Set update_cap_drop(Spec& s, const Text& t) {
+  return change_cap(*container_of(s).mutable_cap_drop(), *container_of(s).mutable_cap_add(), t);
 }
 
 Set env_file(Spec& spec, const Text& path) {
@@ -254,9 +300,9 @@ constexpr std::array kUpdate{
              }},
     SpecFlag{"--placement-pref-add", "Add a placement preference", put_spread},
     SpecFlag{"--publish-rm", "Remove a published port by its target port", drop_publish},
-    SpecFlag{"--publish-add", "Add or update a published port", put_publish},
+    SpecFlag{"--publish-add", "Add or update a published port", update_publish},
     SpecFlag{"--mount-rm", "Remove a mount by its target path", drop_mount},
-    SpecFlag{"--mount-add", "Add or update a mount on a service", put_mount},
+    SpecFlag{"--mount-add", "Add or update a mount on a service", update_mount},
     SpecFlag{"--network-rm", "Remove a network", drop_network},
     SpecFlag{"--network-add", "Add a network", put_network},
     SpecFlag{"--secret-rm", "Remove a secret",
@@ -281,8 +327,8 @@ constexpr std::array kUpdate{
     SpecFlag{"--ulimit-rm", "Remove a ulimit option", drop_ulimit},
     SpecFlag{"--ulimit-add", "Add or update a ulimit option", put_ulimit},
     SpecFlag{"--host-add", "Add a custom host-to-IP mapping (host:ip)", put_host},
-    SpecFlag{"--cap-add", "Add Linux capabilities", add_cap},
-    SpecFlag{"--cap-drop", "Drop Linux capabilities", drop_cap},
+    SpecFlag{"--cap-drop", "Drop Linux capabilities", update_cap_drop},
+    SpecFlag{"--cap-add", "Add Linux capabilities", update_cap_add},
     SpecFlag{"--log-opt", "Logging driver options", add_log_opt},
 };
 

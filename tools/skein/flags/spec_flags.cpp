@@ -20,7 +20,13 @@ ContainerSpec& container(Spec& spec) { return *spec.mutable_task()->mutable_cont
 Resources& limits(Spec& spec) { return *spec.mutable_task()->mutable_resources()->mutable_limits(); }
 Resources& reservations(Spec& spec) { return *spec.mutable_task()->mutable_resources()->mutable_reservations(); }
 RestartPolicy& restart(Spec& spec) { return *spec.mutable_task()->mutable_restart(); }
-HealthConfig& health(Spec& spec) { return *container(spec).mutable_healthcheck(); }
+
+// Any setting of the check ends an earlier --no-healthcheck.
+HealthConfig& health(Spec& spec) {
+  HealthConfig& check = *container(spec).mutable_healthcheck();
+  if (check.test_size() > 0 && check.test(0) == "NONE") check.clear_test();
+  return check;
+}
 
 // A block that is asked for begins with docker's defaults.
 UpdateConfig& begun(UpdateConfig& config, bool fresh) {
@@ -160,8 +166,16 @@ Set endpoint_mode(Spec& spec, const Text& text) {
 
 Set health_cmd(Spec& spec, const Text& text) {
   health(spec).clear_test();
+  if (text.empty()) return {};
   health(spec).add_test("CMD-SHELL");
   health(spec).add_test(text);
+  return {};
+}
+// The options of one driver mean nothing to another.
+Set log_driver(Spec& spec, const Text& text) {
+  auto& driver = *spec.mutable_task()->mutable_log_driver();
+  if (driver.name() != text) driver.clear_options();
+  driver.set_name(text);
   return {};
 }
 Set oom_score(Spec& spec, const Text& text) {
@@ -259,8 +273,7 @@ constexpr std::array kCommon{
     SpecFlag{"--rollback-order", "Rollback order (start-first, stop-first)",
              [](Spec& s, const Text& t) { return order(rollback(s), t); }},
     SpecFlag{"--endpoint-mode", "Endpoint mode (vip or dnsrr)", endpoint_mode},
-    SpecFlag{"--log-driver", "Logging driver for service",
-             [](Spec& s, const Text& t) { return s.mutable_task()->mutable_log_driver()->set_name(t), Set{}; }},
+    SpecFlag{"--log-driver", "Logging driver for service", log_driver},
     SpecFlag{"--health-cmd", "Command to run to check health", health_cmd},
     SpecFlag{"--health-interval", "Time between running the check",
              [](Spec& s, const Text& t) { return put_duration(t, [&](auto n) { health(s).set_interval_ns(n); }); }},
@@ -347,6 +360,12 @@ Result<void> SpecFlags::apply(ServiceSpec& spec) const {
       return Refusal{Errc::invalid, "invalid argument " + in_quotes(value) + " for " +
                                         in_quotes(names.substr(names.find("--"))) + " flag: " + set.refusal().text};
     }
+  return {};
+}
+
+std::vector<std::string> SpecFlags::values_of(std::string_view flag) const {
+  for (const auto& typed : typed_)
+    if (typed->flag->name == flag) return typed->values;
   return {};
 }
 

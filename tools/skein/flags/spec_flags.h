@@ -43,6 +43,7 @@ class SpecFlags {
   static std::shared_ptr<SpecFlags> for_create(CLI::App& command);
   static std::shared_ptr<SpecFlags> for_update(CLI::App& command);
   Result<void> apply(ServiceSpec& spec) const;
+  std::vector<std::string> values_of(std::string_view flag) const;
   bool empty() const;
 
  private:

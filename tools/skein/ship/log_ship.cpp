@@ -120,6 +120,7 @@ int ship(Session& session, ShipFlags flags) {
     if (!size) return session.misuse(size.refusal().text);
     flags.sink.rotate_size = *size;
   }
+  if (flags.cursor == flags.sink.destination) return session.misuse("--cursor needs a file of its own");
   const auto sink = open_sink(flags.sink);
   if (!sink) return session.refuse(sink.refusal());
   auto cursor = open_cursor(session, flags);

@@ -1,0 +1,79 @@
+"""Flags mean to `skein` what they mean to the stock `docker` client."""
+import json
+import unittest
+
+import shell_image
+from one_node import OneNodeTest
+
+SERVICE = ("--replicas 0 --network front --network back --cap-add NET_ADMIN --cap-drop CHOWN --user me --host db:10.0.0.1 "
+           "--host db:10.0.0.2 --publish 8080:80 --publish target=80,published=8081,mode=host --ulimit nofile=10 "
+           "--mount src=old,dst=/data --log-driver json-file --log-opt max-size=1m --health-cmd true")
+UPDATES = ("--network-rm front", "--network-rm back --network-add name=back,alias=other", "--cap-drop net_admin",
+           "--cap-add CAP_CHOWN", "--cap-add RESET", "--cap-drop RESET", "--cap-drop KILL", "--host-rm db:10.0.0.1",
+           "--host-rm db:10.0.0.9", "--host-rm db", "--publish-rm 80", "--publish-rm target=80,mode=host",
+           "--publish-add 8080:80", "--mount-add src=new,dst=/data", "--ulimit-add nofile=20", "--log-driver local",
+           "--health-cmd=", "--user=", "-w=/there")
+CREATIONS = ("--entrypoint=", "--network one --network two", "--network name=one,alias=other", "--add-host a=10.0.0.1",
+             "--add-host b:[::1]", "-h named", "-v /anonymous", "-v ./here:/there", "-e=A=b")
+
+
+def comparable(value):
+    """Without the order of lists, empty values, and the spelling of capabilities."""
+    if isinstance(value, dict):
+        return {key: each for key, each in ((key, comparable(each)) for key, each in value.items()) if each}
+    if isinstance(value, list):
+        return sorted(map(comparable, value), key=lambda each: json.dumps(each, sort_keys=True))
+    return value.removeprefix("CAP_") if isinstance(value, str) else value
+
+
+class SameFlagsTest(OneNodeTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        for name, driver in (("front", "overlay"), ("back", "overlay"), ("one", "bridge"), ("two", "bridge")):
+            cls.node.docker("network", "create", "--driver", driver, name)
+
+    def updated(self, client, flags):
+        self.node.create("web", *SERVICE.split(), image=shell_image.NAME)
+        try:
+            client("service", "update", "--detach", "--no-resolve-image", *flags.split(), "web")
+            spec = self.node.get("/services/web")["Spec"]
+            return comparable([spec["TaskTemplate"], spec["EndpointSpec"]])
+        finally:
+            self.node.docker("service", "rm", "web")
+
+    def created(self, client, flags):
+        shown = self.node.get("/containers/%s/json" % client("create", *flags.split(), shell_image.NAME, "echo", "--x="))
+        config, host = shown["Config"], shown["HostConfig"]
+        networks = {name: [each["Aliases"]] for name, each in shown["NetworkSettings"]["Networks"].items()}
+        return comparable([[config[key] for key in ("Entrypoint", "Cmd", "Env", "Volumes")], config["Hostname"] == "named",
+                           host["Binds"], host["ExtraHosts"], networks])
+
+    def test_service_update(self):
+        for flags in UPDATES:
+            with self.subTest(flags=flags):
+                self.assertEqual(self.updated(self.node.skein, flags), self.updated(self.node.docker, flags))
+
+    def test_create(self):
+        for flags in CREATIONS:
+            with self.subTest(flags=flags):
+                self.assertEqual(self.created(self.node.skein, flags), self.created(self.node.docker, flags))
+
+    def test_what_an_unset_variable_leaves_is_refused(self):
+        for words in (["swarm", "leave", "--force="], ["volume", "prune", "-f", "--all="], ["stop", "-t", "", "box"],
+                      ["swarm", "update", "--task-history-limit", ""], ["swarm", "update", "--task-history-limit="]):
+            for client in (self.node.docker, self.node.skein):
+                client(*words, status=125)
+        file = self.node.home + "/shipped"
+        for words in (["log", "ship", file, "--keep", ""], ["log", "ship", file, "--keep", "-1"], ["cp", "box:/f", ""],
+                      ["log", "ship", file, "--cursor", file], ["volume", "release", "--service", "", "rows"],
+                      ["volume", "restore", "--from-backup", "--backup", "", "rows"], ["import", "", "app:1"],
+                      ["stack", "config", "-c", ""]):
+            self.node.skein(*words, status=125)
+        self.node.skein("secret", "create", "key", self.node.home, status=1)
+        self.assertIn("Is a directory", self.node.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
