@@ -52,6 +52,7 @@ Result<void> check_cluster_volume_mounts(const ApiContext& context, const Contai
     const ClusterVolumePtr meant =
         mount.type() == Mount::VOLUME && !name.empty() ? cluster_volume_meant(context, name) : nullptr;
     if (!meant || meant->spec().name() != name || context.volumes.find(name)) continue;
+    if (const auto gateway = context.gateway(); gateway && gateway->node_id() == meant->owner()) continue;
     const std::string where = meant->owner().empty() ? "has no node yet" : "is on node " + meant->owner_hostname();
     return Refusal{Errc::conflict,
                    "volume " + name + " " + where + "; \"skein volume move " + name + " NODE\" brings it to another"};

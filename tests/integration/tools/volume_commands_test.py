@@ -53,6 +53,15 @@ class VolumeCommandsTest(unittest.TestCase):
         self.assertEqual(node.skein("volume", "ls", "-q", "--at", index, "--filter", "name=unused"), "unused")
         self.assertEqual(node.skein("inspect", "--at", index, "-f", "{{.Driver}}", "unused"), "skein")
 
+    def test_a_container_uses_a_volume_that_was_placed_on_its_manager(self):
+        node = self.node
+        node.docker("volume", "create", "-d", "skein", "-o", "size=256M", "placed")
+        self.addCleanup(node.docker, "volume", "rm", "placed")
+        node.skein("volume", "move", "placed", node.docker("node", "ls", "-q"))
+        made = node.docker("run", "-d", "-v", "placed:/data", "skein/whoami:1")
+        self.addCleanup(node.docker, "rm", "-f", made)
+        self.assertEqual(node.docker("inspect", "--format", "{{(index .Mounts 0).Driver}}", made), "skein")
+
     def test_plain_volumes_stay_apart(self):
         node = self.node
         node.docker("volume", "create", "plain")
