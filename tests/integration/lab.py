@@ -138,13 +138,13 @@ class Daemon:
                 " ".join(arguments), done.returncode, done.stdout, done.stderr, self.log()[-4000:]))
         return done.stdout.strip()
 
-    def skein(self, *arguments, status=0):
+    def skein(self, *arguments, status=0, typed=None):
         """Runs our own CLI. -> stdout."""
         environment = dict(os.environ, SKEIN_HOST="unix://%s/control.sock" % self.exec_root, DOCKER_CONFIG=self.home)
         # These two connect to other hosts of the lab, whose addresses lead elsewhere outside of it.
         inside = ["nsenter", "--net=/run/netns/" + self.netns] if {"doctor", "restore"} & set(arguments) else []
         done = subprocess.run(inside + [binary("skein")] + list(arguments), env=environment, capture_output=True,
-                              text=True, timeout=60, check=False)
+                              text=True, timeout=60, check=False, input=typed)
         self.stderr = done.stderr
         if status is not None and done.returncode != status:
             raise AssertionError("skein %s: status %d\n%s%s" % (" ".join(arguments), done.returncode, done.stdout,

@@ -138,7 +138,8 @@ TEST_F(MigrationPlanTest, AServiceThatGetsAnotherImageSaysSo) {
 
 TEST_F(MigrationPlanTest, AnonymousMountsLinksAndShortIdsComeAlong) {
   from.containers = list_of(R"([{"Id":"aaaabbbbccccdddd","Name":"/db"},
-    {"Id":"eeee","Name":"/app","HostConfig":{"IpcMode":"container:aaaabbbbcccc","Mounts":[{"Type":"volume","Target":"/an"}]},
+    {"Id":"eeee","Name":"/app",
+     "HostConfig":{"IpcMode":"container:aaaabbbbcccc","Mounts":[{"Type":"volume","Target":"/an"}]},
      "Mounts":[{"Type":"volume","Name":"anonymous","Destination":"/an","RW":true}],
      "NetworkSettings":{"Networks":{"shop":{"Links":["db:base"],"GwPriority":5}}}}])");
   const Json body = plan().back().body;

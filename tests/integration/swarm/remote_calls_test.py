@@ -56,9 +56,9 @@ class RemoteCallsTest(unittest.TestCase):
         local = self.container("near", 1)[0]
         name = local[:3]
         self.assertEqual(self.manager.skein("exec", local[:8], "hostname"), local[:12])
-        self.manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--hostname", "meant",
-                            "--constraint", "node.role==worker", "--stop-grace-period", "0s", shell_image.NAME,
-                            "sleep", "1000")
+        self.manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--hostname",
+                            "meant", "--constraint", "node.role==worker", "--stop-grace-period", "0s",
+                            shell_image.NAME, "sleep", "1000")
         self.addCleanup(self.manager.docker, "service", "rm", name)
         self.manager.wait_running(name, 1)
         self.assertEqual(self.manager.skein("exec", name, "hostname"), "meant")

@@ -21,7 +21,8 @@ class VolumeBackupTest(unittest.TestCase):
         """An exclusive one, as another host leaves it that fails in a prune. This restic waits for its input."""
         environment = dict(os.environ, RESTIC_REPOSITORY=self.folder, RESTIC_PASSWORD=PASSWORD)
         script = "hostname lost; exec restic --no-cache key passwd --new-password-file /dev/stdin"
-        with subprocess.Popen(["unshare", "--uts", "sh", "-c", script], env=environment, stdin=subprocess.PIPE) as holder:
+        with subprocess.Popen(["unshare", "--uts", "sh", "-c", script], env=environment,
+                              stdin=subprocess.PIPE) as holder:
             try:
                 wait_until(lambda: [name for name in os.listdir(self.folder + "/locks") if len(name) == 64], "the lock")
             finally:

@@ -2,19 +2,22 @@
 import json
 import unittest
 
+import registry
 import shell_image
+from lab import Lab, wait_until
 from one_node import OneNodeTest
 
-SERVICE = ("--replicas 0 --network front --network back --cap-add NET_ADMIN --cap-drop CHOWN --user me --host db:10.0.0.1 "
-           "--host db:10.0.0.2 --publish 8080:80 --publish target=80,published=8081,mode=host --ulimit nofile=10 "
-           "--mount src=old,dst=/data --log-driver json-file --log-opt max-size=1m --health-cmd true")
+SERVICE = ("--replicas 0 --network front --network back --cap-add NET_ADMIN --cap-drop CHOWN --user me "
+           "--host db:10.0.0.1 --host db:10.0.0.2 --publish 8080:80 --publish target=80,published=8081,mode=host "
+           "--ulimit nofile=10 --mount src=old,dst=/data --log-driver json-file --log-opt max-size=1m "
+           "--health-cmd true")
 UPDATES = ("--network-rm front", "--network-rm back --network-add name=back,alias=other", "--cap-drop net_admin",
            "--cap-add CAP_CHOWN", "--cap-add RESET", "--cap-drop RESET", "--cap-drop KILL", "--host-rm db:10.0.0.1",
            "--host-rm db:10.0.0.9", "--host-rm db", "--publish-rm 80", "--publish-rm target=80,mode=host",
            "--publish-add 8080:80", "--mount-add src=new,dst=/data", "--ulimit-add nofile=20", "--log-driver local",
            "--health-cmd=", "--user=", "-w=/there")
 CREATIONS = ("--entrypoint=", "--network one --network two", "--network name=one,alias=other", "--add-host a=10.0.0.1",
-             "--add-host b:[::1]", "-h named", "-v /anonymous", "-v ./here:/there", "-e=A=b")
+             "--add-host b:[::1]", "-h named", "-v /anonymous", "-v .:/there", "-e=A=b", "-i", "-it=false", "--")
 
 
 def comparable(value):
@@ -44,11 +47,13 @@ class SameFlagsTest(OneNodeTest):
             self.node.docker("service", "rm", "web")
 
     def created(self, client, flags):
-        shown = self.node.get("/containers/%s/json" % client("create", *flags.split(), shell_image.NAME, "echo", "--x="))
+        made = client("create", *flags.split(), shell_image.NAME, "echo", "--x=")
+        shown = self.node.get("/containers/%s/json" % made)
         config, host = shown["Config"], shown["HostConfig"]
         networks = {name: [each["Aliases"]] for name, each in shown["NetworkSettings"]["Networks"].items()}
-        return comparable([[config[key] for key in ("Entrypoint", "Cmd", "Env", "Volumes")], config["Hostname"] == "named",
-                           host["Binds"], host["ExtraHosts"], networks])
+        keys = ("Entrypoint", "Cmd", "Env", "Volumes", "OpenStdin", "StdinOnce", "Tty")
+        return comparable([{key: config[key] for key in keys}, config["Hostname"] == "named", host["Binds"],
+                           host["ExtraHosts"], networks])
 
     def test_service_update(self):
         for flags in UPDATES:
@@ -59,6 +64,38 @@ class SameFlagsTest(OneNodeTest):
         for flags in CREATIONS:
             with self.subTest(flags=flags):
                 self.assertEqual(self.created(self.node.skein, flags), self.created(self.node.docker, flags))
+
+    def test_run_ends_with_its_input_and_removes_its_volumes(self):
+        before = self.node.docker("volume", "ls", "-q")
+        words = ["run", "--rm", "-i", "-v", "/anonymous", "--", shell_image.NAME, "wc", "-c"]
+        self.assertEqual(self.node.skein(*words, typed="four"), "4")
+        self.assertEqual(self.node.docker("volume", "ls", "-q"), before)
+
+    def test_stop_waits_as_long_as_the_container_says(self):
+        slow = "trap 'sleep 3; exit 0' TERM; echo ready; while :; do sleep 0.1; done"
+        self.node.docker("run", "-d", "--name", "slow", "--stop-timeout", "0", shell_image.NAME, "sh", "-c", slow)
+        wait_until(lambda: self.node.docker("logs", "slow"), "its trap")
+        self.node.skein("stop", "slow")
+        self.assertEqual(self.node.skein("wait", "slow"), "137")
+
+    def test_a_forced_removal_of_nothing_succeeds(self):
+        for client in (self.node.docker, self.node.skein):
+            for verb in ("rm", "rmi"):
+                client(verb, "-f", "missing")
+                client(verb, "missing", status=1)
+
+    def test_a_login_is_stored_under_its_host(self):
+        registry.start(self, self.node)
+        self.node.skein("login", "-u", "me", "-p", "word", "http://%s/v2/" % registry.ADDRESS)
+        self.assertIn("Removing login credentials", self.node.skein("logout", registry.ADDRESS))
+
+    def test_the_printed_command_joins_a_node(self):
+        with Lab() as lab:
+            manager, worker = lab.host().start(), lab.host().start()
+            said = manager.skein("swarm", "init", "--advertise-addr", manager.address, "--default-addr-pool",
+                                 "10.20.0.0/16,10.30.0.0/16")
+            (line,) = [line for line in said.splitlines() if "--token" in line]
+            self.assertIn("joined a swarm as a worker", worker.skein(*line.split()[1:]))
 
     def test_what_an_unset_variable_leaves_is_refused(self):
         for words in (["swarm", "leave", "--force="], ["volume", "prune", "-f", "--all="], ["stop", "-t", "", "box"],

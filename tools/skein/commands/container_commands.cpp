@@ -143,12 +143,14 @@ void add_port(CLI::App& parent, Session& session) {
 
 // `run` for each name by itself; the names that worked are printed, as docker does.
 int each(Session& session, const Names& names,
-         const std::function<Result<Json>(EngineClient&, const std::string&)>& run) {
+         const std::function<Result<Json>(EngineClient&, const std::string&)>& run, bool may_be_missing) {
   int code = kDone;
   auto engine = session.engine();
   for (const std::string& name : names) {
     const auto done = run(engine, "/containers/" + name);
-    if (!done)
+    if (!done && may_be_missing && done.refusal().code == Errc::not_found)
+      session.fail(done.refusal());
+    else if (!done)
       code = session.fail(done.refusal());
     else
       session.console.out << (done->is_object() && done->contains("StatusCode") ? dump(done->at("StatusCode")) : name)
@@ -160,7 +162,23 @@ int each(Session& session, const Names& names,
 void add_each(CLI::App* command, Session& session, std::function<Result<Json>(EngineClient&, const std::string&)> run) {
   const auto names = std::make_shared<Names>();
   command->add_option("containers", *names)->required();
-  command->callback([=, &session] { session.action = [=, &session] { return each(session, *names, run); }; });
+  command->callback([=, &session] {
+    session.action = [=, &session] {
+      const CLI::Option* force = command->get_option_no_throw("--force");
+      return each(session, *names, run, force != nullptr && force->as<bool>());
+    };
+  });
+}
+
+// stop and restart. Without a time, the container's own applies.
+void add_stopping(CLI::App* command, Session& session) {
+  const auto query = std::make_shared<std::string>();
+  command->add_option_function<int>(
+      "-t,--time,--timeout", [query](int seconds) { *query = fmt::format("?t={}", seconds); },
+      "Seconds to wait before killing the container");
+  add_each(command, session, [query, verb = command->get_name()](EngineClient& engine, const std::string& path) {
+    return engine.post(path + "/" + verb + *query);
+  });
 }
 
 void add_endings(CLI::App& parent, Session& session) {
@@ -170,20 +188,10 @@ void add_endings(CLI::App& parent, Session& session) {
   add_each(kill, session, [signal](EngineClient& engine, const std::string& path) {
     return engine.post(path + "/kill?signal=" + percent_encode(*signal));
   });
-  const auto grace = std::make_shared<int>(10);
-  CLI::App* stop = parent.add_subcommand("stop", "Stop one or more running containers");
-  stop->add_option("-t,--time", *grace, "Seconds to wait before killing the container");
-  add_each(stop, session, [grace](EngineClient& engine, const std::string& path) {
-    return engine.post(fmt::format("{}/stop?t={}", path, *grace));
-  });
+  add_stopping(parent.add_subcommand("stop", "Stop one or more running containers"), session);
   add_each(parent.add_subcommand("start", "Start one or more stopped containers"), session,
            [](EngineClient& engine, const std::string& path) { return engine.post(path + "/start"); });
-  CLI::App* restart = parent.add_subcommand("restart", "Restart one or more containers");
-  const auto pause = std::make_shared<int>(10);
-  restart->add_option("-t,--time", *pause, "Seconds to wait before killing the container");
-  add_each(restart, session, [pause](EngineClient& engine, const std::string& path) {
-    return engine.post(fmt::format("{}/restart?t={}", path, *pause));
-  });
+  add_stopping(parent.add_subcommand("restart", "Restart one or more containers"), session);
   const auto force = std::make_shared<bool>(false);
   CLI::App* remove = parent.add_subcommand("rm", "Remove one or more containers");
   remove->add_flag("-f,--force", *force, "Force the removal of a running container (uses SIGKILL)");

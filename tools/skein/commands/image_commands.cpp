@@ -173,7 +173,8 @@ int remove(Session& session, const std::vector<std::string>& names, bool force) 
     const auto gone =
         session.engine().ask({.method = "DELETE", .path = fmt::format("/images/{}?force={}", name, force)});
     if (!gone) {
-      code = session.fail(gone.refusal());
+      session.fail(gone.refusal());
+      if (!force || gone.refusal().code != Errc::not_found) code = kFailed;
       continue;
     }
     for (const Json& each : *gone)

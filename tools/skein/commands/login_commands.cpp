@@ -17,7 +17,13 @@ struct LoginFlags {
   bool password_from_input = false;
 };
 
-std::string server_of(const std::string& typed) { return typed.empty() ? registry_of("x") : typed; }
+// The name under which pulls look for the login: "https://host:5000/v2/" -> "host:5000".
+std::string server_of(const std::string& typed) {
+  const std::size_t scheme = typed.find("://");
+  const std::string address = scheme == std::string::npos ? typed : typed.substr(scheme + 3);
+  const std::string host = address.substr(0, address.find('/'));
+  return host.empty() || host == "docker.io" || host == "index.docker.io" ? registry_of("x") : host;
+}
 
 int login(Session& session, LoginFlags flags) {
   if (flags.password_from_input) {
@@ -33,8 +39,10 @@ int login(Session& session, LoginFlags flags) {
   if (flags.user.empty() || flags.password.empty())
     return session.complain("Error: username and password are required");
   const std::string server = server_of(flags.registry);
-  const auto answer = session.engine().post(
-      "/auth", Json{{"username", flags.user}, {"password", flags.password}, {"serveraddress", server}});
+  const auto answer =
+      session.engine().post("/auth", Json{{"username", flags.user},
+                                          {"password", flags.password},
+                                          {"serveraddress", flags.registry.empty() ? server : flags.registry}});
   if (!answer) return session.fail(answer.refusal());
   if (auto kept = keep_login(session.console, server, flags.user, flags.password); !kept)
     return session.complain(kept.refusal().text);
@@ -44,7 +52,9 @@ int login(Session& session, LoginFlags flags) {
 
 int logout(Session& session, const std::string& typed) {
   const std::string server = server_of(typed);
-  const auto forgotten = forget_login(session.console, server);
+  auto forgotten = forget_login(session.console, server);
+  if (const auto as_typed = forget_login(session.console, typed); !as_typed || *as_typed)
+    forgotten = as_typed;  // as earlier releases stored it
   if (!forgotten) return session.complain(forgotten.refusal().text);
   session.console.out << (*forgotten ? "Removing login credentials for " : "Not logged in to ") << server << '\n';
   return kDone;

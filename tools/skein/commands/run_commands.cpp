@@ -26,7 +26,7 @@ struct RunFlags {
   std::string name, memory, cpus;
   std::optional<std::string> entrypoint;
   std::vector<std::string> env, env_files, labels, publish, networks, volumes, hosts;
-  bool in = false, tty = false, detach = false, remove = false;
+  bool in = false, tty = false, detach = false, remove = false, only_creates = false;
   Json config = Json::object(), host = Json::object();
 };
 
@@ -66,7 +66,7 @@ void add_flags(CLI::App& command, RunFlags& flags) {
     command.add_flag_callback(
         each.flag, [json = into(each), key = each.key] { (*json)[key] = true; }, each.help);
   command.add_option("--name", flags.name, "Assign a name to the container");
-  command.add_option("--network", flags.networks, "Connect to a network: bridge, host, none or a name")
+  command.add_option("--network,--net", flags.networks, "Connect to a network: bridge, host, none or a name")
       ->allow_extra_args(false);
   command.add_option("-v,--volume", flags.volumes, "Bind mount a volume")->allow_extra_args(false);
   command.add_option("--add-host", flags.hosts, "Add a custom host-to-IP mapping (host:ip)")->allow_extra_args(false);
@@ -125,6 +125,10 @@ Result<void> put_networks(const RunFlags& flags, Json& body, Json& host) {
   return {};
 }
 
+std::string absolute_folder(const std::string& relative) {
+  return (std::filesystem::absolute(relative) / "").lexically_normal().parent_path().string();
+}
+
 // "/data" is an anonymous volume, and "./data:/data" is relative to the client's folder.
 void put_volumes(const RunFlags& flags, Json& body, Json& host) {
   for (const std::string& typed : flags.volumes) {
@@ -132,8 +136,7 @@ void put_volumes(const RunFlags& flags, Json& body, Json& host) {
     if (colon == std::string::npos)
       body["Volumes"][typed] = Json::object();
     else if (typed.starts_with('.'))
-      host["Binds"].push_back(std::filesystem::absolute(typed.substr(0, colon)).lexically_normal().string() +
-                              typed.substr(colon));
+      host["Binds"].push_back(absolute_folder(typed.substr(0, colon)) + typed.substr(colon));
     else
       host["Binds"].push_back(typed);
   }
@@ -171,6 +174,8 @@ Result<Json> body_of(const RunFlags& flags, const Names& words, const Environmen
   body["Env"] = std::move(env);
   body["Tty"] = flags.tty;
   body["OpenStdin"] = flags.in;
+  body["AttachStdin"] = body["StdinOnce"] =
+      flags.in && (!flags.detach || flags.only_creates);  // its end closes the container's
   if (flags.entrypoint) body["Entrypoint"] = Json::array({*flags.entrypoint});
   host["AutoRemove"] = flags.remove && flags.detach;  // else this client does it, once it knows the exit code
   body["HostConfig"] = std::move(host);
@@ -218,7 +223,7 @@ int run_attached(Session& session, const RunFlags& flags, const std::string& id)
     const auto ended = session.engine().post(path + "/wait");
     code = ended ? ended->value("StatusCode", 0) : session.fail(ended.refusal());
   }
-  if (flags.remove) (void)session.engine().ask({.method = "DELETE", .path = path + "?force=1"});
+  if (flags.remove) (void)session.engine().ask({.method = "DELETE", .path = path + "?force=1&v=1"});
   return code;
 }
 
@@ -259,7 +264,7 @@ void add_run_commands(CLI::App& parent, Session& session) {
   command->add_flag("-d,--detach", flags->detach, "Run container in background and print container ID");
   add_making(command, session, flags, run);
   const auto made = std::make_shared<RunFlags>();
-  made->detach = true;
+  made->detach = made->only_creates = true;
   add_making(parent.add_subcommand("create", "Create a new container"), session, made, create);
 }
 

@@ -7,6 +7,7 @@
 #include <ostream>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/cluster.h"
 #include "tools/skein/client/swarm_update.h"
@@ -112,6 +113,7 @@ void add_init(CLI::App& swarm, Session& session) {
   command
       ->add_option_function<std::vector<std::string>>("--default-addr-pool", put_pools,
                                                       "Default address pool in CIDR format")
+      ->delimiter(',')
       ->allow_extra_args(false);
   command->add_option_function<std::uint32_t>(
       "--default-addr-pool-mask-length", [flags](std::uint32_t size) { flags->request.set_subnet_size(size); },
@@ -127,7 +129,8 @@ void add_init(CLI::App& swarm, Session& session) {
 }
 
 struct JoinFlags {
-  std::string token, remote, listen_addr, advertise_addr, data_path_addr, availability;
+  std::string token, remote, advertise_addr, data_path_addr, availability;
+  std::string listen_addr = "0.0.0.0:2377";  // the route needs one
 };
 
 int join(Session& session, const JoinFlags& flags) {
@@ -257,7 +260,7 @@ int unlock(Session& session) {
   std::string key;
   if (session.console.terminal) session.console.out << "Please enter unlock key: " << std::flush;
   std::getline(session.console.in, key);
-  const auto done = engine.post("/swarm/unlock", Json{{"UnlockKey", key}});
+  const auto done = engine.post("/swarm/unlock", Json{{"UnlockKey", trimmed(key)}});
   return done ? kDone : session.fail(done.refusal());
 }
 

@@ -14,7 +14,10 @@ class WordsForParser {
     for (bool is_ours = true; is_ours && next_ < typed_.size();) {
       const std::string& word = typed_[next_++];
       out_.push_back(word);
-      if (word == "--") break;
+      if (word == "--") {
+        end_flags();
+        break;
+      }
       if (word.starts_with("--")) {
         if (const Result<void> read = read_long_flag(word); !read) return read.refusal();
       } else if (word.starts_with('-') && word.size() > 1) {
@@ -55,14 +58,22 @@ class WordsForParser {
     return {};
   }
 
-  // The first one that takes a value gets the rest of the word, or the next word.
+  // The first one that takes a value gets the rest of the word, or the next word. A switch can have one after "=".
   void read_short_flags(const std::string& word) {
     std::size_t at = 1;
-    while (at < word.size() && !takes_value(find_flag({'-', word[at]}))) ++at;
+    while (at < word.size() && !takes_value(find_flag({'-', word[at]})) && word[at + 1] != '=') ++at;
     if (at + 1 == word.size()) pass_on();
-    if (at + 1 >= word.size() || word[at + 1] != '=') return;
-    out_.back() = word.substr(0, at + 1);
-    out_.push_back(word.substr(at + 2));
+    if (at + 2 >= word.size() || word[at + 1] != '=') return;
+    const CLI::Option* option = find_flag({'-', word[at]});
+    if (option == nullptr || option->get_lnames().empty()) return;
+    out_.pop_back();
+    if (at > 1) out_.push_back(word.substr(0, at));
+    out_.push_back("--" + option->get_lnames().front() + word.substr(at + 1));
+  }
+
+  // CLI11 gives the words after "--" to the parent of a command that passes words on. Any word ends its flags.
+  void end_flags() {
+    if (command_->get_prefix_command() && next_ < typed_.size() && !typed_[next_].starts_with('-')) out_.pop_back();
   }
 
   bool enter_command(const std::string& word) {

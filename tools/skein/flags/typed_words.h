@@ -1,4 +1,4 @@
-// Makes the parser read empty values of flags as Docker's client does. Scripts type them when a variable is not set.
+// Makes the parser read flags as Docker's client does; above all empty values, which an unset variable leaves.
 //
 // CLI11 alone takes "--force=" for "--force", the word after "--user=" for its value, and "" for the number 0.
 #pragma once
@@ -14,7 +14,7 @@ class Option;
 
 namespace skein::cli {
 
-// "--user=" becomes "--user" and "", and "-w=/x" becomes "-w" and "/x". Words for another program stay as they are.
+// "--user=" becomes "--user" and "", and "-w=/x" becomes "--workdir=/x". Words for another program stay as they are.
 // invalid: a switch has an empty value.
 Result<std::vector<std::string>> words_for_parser(const CLI::App& app, const std::vector<std::string>& typed);
 

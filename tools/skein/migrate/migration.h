@@ -1,7 +1,7 @@
 // Migration: carries out the steps of a plan in order, and stores the result in each step.
 //
-// If a step fails, those that do not need it are still carried out. After Ctrl-C the current step is undone, and the others stay
-// `wanted` for the next migration. Prints its progress to the console's error stream. Threads: one.
+// If a step fails, those that do not need it are still carried out. After Ctrl-C the current step is undone, and the
+// others stay `wanted` for the next migration. Prints its progress to the console's error stream. Threads: one.
 #pragma once
 #include <vector>
 

@@ -22,7 +22,8 @@ class VolumeHolders {
   VolumeHolders(const VolumeHolders&) = delete;
   VolumeHolders& operator=(const VolumeHolders&) = delete;
 
-  // Returns the container's id. `volume`: as for POST /volumes/create. `make`: creates the volume, which is writable, and marks it as unfinished (migration_plan.h).
+  // Returns the container's id. `volume`: as for POST /volumes/create. `make`: creates the volume, which is writable,
+  // and marks it as unfinished (migration_plan.h).
   Result<std::string> hold(const Json& volume, bool make);
   Result<void> release(const std::string& id);
   Result<void> unmark(const std::string& volume);
