@@ -84,6 +84,32 @@ class SameFlagsTest(OneNodeTest):
                 client(verb, "-f", "missing")
                 client(verb, "missing", status=1)
 
+    def test_pruning_everything_keeps_named_volumes(self):
+        self.node.docker("volume", "create", "--label", "prune=me", "named")
+        self.node.skein("system", "prune", "--all", "--volumes", "--force", "--filter", "label=prune=me")
+        self.assertIn("named", self.node.docker("volume", "ls", "-q").split())
+
+    def test_attach_returns_the_status_of_the_container(self):
+        self.node.docker("create", "-i", "--name", "reader", shell_image.NAME, "sh", "-c", "read line; sleep 1; exit 4")
+        self.node.skein("attach", "reader", status=1)
+        self.assertIn("cannot attach to a stopped container", self.node.stderr)
+        self.node.docker("start", "reader")
+        self.node.skein("attach", "reader", typed="a line\n", status=4)
+
+    def test_a_job_completes_as_many_tasks_as_run_at_once(self):
+        self.node.skein("service", "create", "--detach", "--no-resolve-image", "--name", "job", "--mode",
+                        "replicated-job", "--max-concurrent", "2", shell_image.NAME, "true")
+        self.addCleanup(self.node.docker, "service", "rm", "job")
+        self.assertEqual(self.node.get("/services/job")["Spec"]["Mode"]["ReplicatedJob"]["TotalCompletions"], 2)
+
+    def test_networks_and_shared_layers_are_shown_alike(self):
+        self.node.docker("network", "create", "--label", "team=shop", "shown")
+        self.node.docker("run", "-d", "--name", "member", "--network", "shown", shell_image.NAME, "sleep", "1000")
+        self.node.docker("commit", "member", "child:1")
+        for words in (["network", "inspect", "--format", "{{.Labels.team}} {{len .Containers}}", "shown"],
+                      ["system", "df", "--format", "{{.Size}}"]):
+            self.assertEqual(self.node.skein(*words).splitlines()[0], self.node.docker(*words).splitlines()[0])
+
     def test_a_login_is_stored_under_its_host(self):
         registry.start(self, self.node)
         self.node.skein("login", "-u", "me", "-p", "word", "http://%s/v2/" % registry.ADDRESS)

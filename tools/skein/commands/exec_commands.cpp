@@ -94,6 +94,8 @@ void add_exec(CLI::App& parent, Session& session) {
 int attach(Session& session, const std::string& name, bool without_input) {
   const auto container = session.engine().get("/containers/" + name + "/json");
   if (!container) return session.fail(container.refusal());
+  if (!container->at("State").value("Running", false))
+    return session.complain("You cannot attach to a stopped container, start it first");
   const bool tty = container->at("Config").value("Tty", false);
   const bool in = !without_input && container->at("Config").value("OpenStdin", false);
   const std::string path = "/containers/" + container->at("Id").get<std::string>();
@@ -101,6 +103,10 @@ int attach(Session& session, const std::string& name, bool without_input) {
       copy_streams(session, path + "/attach?stream=1&stdout=1&stderr=1&stdin=" + (in ? "1" : "0"), Json::object(),
                    {in, tty, tty ? path + "/resize" : "", {}, tty ? "" : path + "/kill?signal="});
   if (!copied) return session.fail(copied.refusal());
+  if (in && !tty) {  // the stream may end with the input, before the container does
+    const auto waited = session.engine().post(path + "/wait");
+    return waited ? waited->value("StatusCode", 0) : kDone;
+  }
   const auto ended = session.engine().get(path + "/json");
   return ended ? ended->at("State").value("ExitCode", 0) : kDone;
 }

@@ -92,7 +92,9 @@ int prune_all(Session& session, std::string_view path, const PruneFlags& flags) 
   for (const Prunable& each : kPrunable) {
     if (!everything && each.path != path) continue;
     if (everything && each.path == "volumes" && !flags.volumes) continue;
-    const auto bytes = prune(session, each, flags);
+    PruneFlags own = flags;
+    if (everything && each.path == "volumes") own.all = false;  // there it is about images only
+    const auto bytes = prune(session, each, own);
     if (!bytes) return session.fail(bytes.refusal());
     freed += *bytes;
   }

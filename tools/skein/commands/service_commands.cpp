@@ -60,6 +60,8 @@ int create(Session& session, const SpecFlags& spec_flags, const ChangeFlags& fla
   ServiceSpec spec;
   if (auto applied = spec_flags.apply(spec); !applied) return refuse(session, applied.refusal());
   if (spec.mode_case() == ServiceSpec::MODE_NOT_SET) spec.mutable_replicated()->set_replicas(1);
+  if (spec.has_replicated_job() && spec_flags.values_of("--replicas").empty())
+    spec.mutable_replicated_job()->set_total_completions(spec.replicated_job().max_concurrent());
   ContainerSpec& container = *spec.mutable_task()->mutable_container();
   container.set_image(rest.front());
   for (std::size_t i = 1; i < rest.size(); ++i) container.add_args(rest[i]);

@@ -124,8 +124,14 @@ int disk_usage(Session& session, const std::string& format) {
   const auto usage = session.engine().get("/system/df");
   if (!usage) return session.fail(usage.refusal());
   DiskLine images, containers, volumes;
-  for (const Json& image : (*usage)["Images"])
-    images.add(image.value("Size", std::int64_t{0}), image.value("Containers", 0) > 0);
+  for (const Json& image : (*usage)["Images"]) {
+    const std::int64_t shared = std::max<std::int64_t>(image.value("SharedSize", std::int64_t{0}), 0);
+    images.add(image.value("Size", std::int64_t{0}) - shared, image.value("Containers", 0) > 0);
+  }
+  const std::int64_t shared_layers =
+      std::max<std::int64_t>(usage->value("LayersSize", std::int64_t{0}) - images.size, 0);
+  images.size += shared_layers;
+  images.reclaimable += shared_layers;  // as docker counts them
   for (const Json& container : (*usage)["Containers"])
     containers.add(container.value("SizeRw", std::int64_t{0}), container.value("State", std::string{}) == "running");
   for (const Json& volume : (*usage)["Volumes"]) {

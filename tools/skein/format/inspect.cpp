@@ -53,10 +53,16 @@ int inspect(Session& session, const InspectFlags& flags, const Inspector& inspec
   if (!answer) return session.fail(answer.refusal());
   warn_of_lost_data(session, inspector, *answer);
   int code = kDone;
-  if (flags.pretty && inspector.pretty)
+  if (flags.pretty && inspector.pretty) {
     session.console.out << inspector.pretty(*answer);
-  else
-    code = print_objects(session, inspector.json(*answer), flags.read.format);
+  } else {
+    std::vector<Json> objects = inspector.json(*answer);
+    if (inspector.kind == control::NETWORKS && !question.has_at())
+      for (Json& network : objects)  // only the Engine API has what this node knows of it: containers, peers, options
+        if (Result<Json> whole = session.engine().get("/networks/" + network.value("Id", std::string{})))
+          network = *std::move(whole);
+    code = print_objects(session, objects, flags.read.format);
+  }
   if (inspector.kind != control::SERVICES) return report_missing(session, *answer) ? kFailed : code;
   for (const control::Missing& missing : answer->missing())
     code = session.complain("Error: no such service: " + missing.typed());
