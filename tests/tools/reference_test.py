@@ -21,7 +21,7 @@ def help_of(program, *words):
 def entries(text, wanted):
     """What a help text lists under the headings that are `wanted`: [(names and type, meaning)]."""
     listed, heading = [], ""
-    column = len(re.search(r"^ +-h,--help +", text, re.MULTILINE).group(0))  # where meanings begin
+    column = len(re.search(r"^ +(-h,)?--help +", text, re.MULTILINE).group(0))  # where meanings begin
     for line in text.replace("\n" + " " * column, "\t").splitlines():  # long names have theirs on the next line
         if line[:1].strip():
             heading = line.rstrip(":")
