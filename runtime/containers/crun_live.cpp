@@ -223,7 +223,7 @@ Result<FileView> CrunLive::root_files(const std::string& container) const {
       *whole, is_mount_point(merged) ? FileView::of_root(merged, true, {}) : FileView::of_layers(whole->dir, true));
 }
 
-// For the end of a reading of the container's changes: its removal may have deleted some before they were read.
+// A removal may delete files before they are read, so the result would be incomplete.
 static Refusal removed_meanwhile(const std::string& id) {
   return {Errc::not_found, "No such container: " + id + ": it was removed while its files were read"};
 }

@@ -34,13 +34,13 @@ bool may_be_removed(const Result<WhySubject>& subject, LogIndex index) {
   return !subject && subject.refusal().code == Errc::not_found && index != LogIndex{};
 }
 
-// Such a text is more likely the name of a removed object. Tasks have no names, and host names may be ambiguous.
+// Whether `typed` matched only as a short id prefix. Tasks have no names, and nodes can share a host name.
 bool is_short_id(control::Kind kind, const std::string& typed, const Result<WhySubject>& subject) {
   if (kind == control::TASKS || typed.size() >= kPrintedIdSize) return false;
   return subject ? subject->name != typed : subject.refusal().code == Errc::invalid && kind != control::NODES;
 }
 
-// As it was before its removal; nullopt if none was removed up to `index`.
+// The removed object in its last state; nullopt if none was removed up to `index`.
 Result<std::optional<WhySubject>> removed_subject(Gateway& gateway, control::Kind kind, const std::string& typed,
                                                   LogIndex index, const std::function<bool()>& gone) {
   const Result<LogIndex> removal = removal_of(gateway, kind, typed, index, gone);

@@ -88,7 +88,7 @@ Result<ChangesDuringRevert> changes_during_revert(Gateway& gateway, const plan::
   return changes;
 }
 
-// What only others have changed is not undone with the revert. What both have changed cannot be undone.
+// Leaves out the objects that only other commands changed, and notes those that a step changed, too.
 Result<void> separate_other_changes(Gateway& gateway, UndoneCommands& revert) {
   const auto changes = changes_during_revert(gateway, {.objects = revert.objects},
                                              {LogIndex{revert.before + 1}, LogIndex{revert.after}});

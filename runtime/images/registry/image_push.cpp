@@ -175,7 +175,7 @@ Result<void> ImagePush::push_manifest(const std::string& tag, const ImageDocumen
   }
   if (auto r = upload_.put_manifest(tag, media_type, text); !r) return r;
   const std::string digest = sha256_of(text);
-  if (content_.index()->documents.contains(image.image.id)) {  // a removal during the push stands
+  if (content_.index()->documents.contains(image.image.id)) {  // otherwise this would restore a removed image
     Lease lease{content_};
     lease.add(digest);
     if (auto r = content_.blobs().put(text); !r) return r.refusal();

@@ -9,7 +9,7 @@ namespace skein::cli {
 
 namespace {
 
-// Digits of an id. A longer name is hardly the beginning of one by chance, so it is used without asking the leader.
+// In characters. A longer text rarely matches an id by chance, so such a match is used without asking the leader.
 constexpr std::size_t kLikelyPrefixMax = 4;
 
 }  // namespace

@@ -170,7 +170,7 @@ void add_each(CLI::App* command, Session& session, std::function<Result<Json>(En
   });
 }
 
-// stop and restart. Without a time, the container's own applies.
+// stop and restart. Without --time, the container's stop timeout applies.
 void add_stopping(CLI::App* command, Session& session) {
   const auto query = std::make_shared<std::string>();
   command->add_option_function<int>(

@@ -54,7 +54,7 @@ int logout(Session& session, const std::string& typed) {
   const std::string server = server_of(typed);
   auto forgotten = forget_login(session.console, server);
   if (const auto as_typed = forget_login(session.console, typed); !as_typed || *as_typed)
-    forgotten = as_typed;  // as earlier releases stored it
+    forgotten = as_typed;  // release 0.2 stores a login under the typed URL
   if (!forgotten) return session.complain(forgotten.refusal().text);
   session.console.out << (*forgotten ? "Removing login credentials for " : "Not logged in to ") << server << '\n';
   return kDone;

@@ -93,7 +93,7 @@ int prune_all(Session& session, std::string_view path, const PruneFlags& flags) 
     if (!everything && each.path != path) continue;
     if (everything && each.path == "volumes" && !flags.volumes) continue;
     PruneFlags own = flags;
-    if (everything && each.path == "volumes") own.all = false;  // there it is about images only
+    if (everything && each.path == "volumes") own.all = false;  // --all of system prune is for images only
     const auto bytes = prune(session, each, own);
     if (!bytes) return session.fail(bytes.refusal());
     freed += *bytes;

@@ -175,7 +175,7 @@ Result<Json> body_of(const RunFlags& flags, const Names& words, const Environmen
   body["Tty"] = flags.tty;
   body["OpenStdin"] = flags.in;
   body["AttachStdin"] = body["StdinOnce"] =
-      flags.in && (!flags.detach || flags.only_creates);  // its end closes the container's
+      flags.in && (!flags.detach || flags.only_creates);  // the end of the input closes the container's stdin
   if (flags.entrypoint) body["Entrypoint"] = Json::array({*flags.entrypoint});
   host["AutoRemove"] = flags.remove && flags.detach;  // else this client does it, once it knows the exit code
   body["HostConfig"] = std::move(host);

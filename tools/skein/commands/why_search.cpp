@@ -148,7 +148,7 @@ std::optional<WhyReport> explain_by_name(Session& session, const control::WhyReq
 Result<WhyReport> ask_why(Session& session, const control::WhyRequest& request, std::optional<control::Kind> wanted) {
   Result<WhyReport> report = explain_first_match(session, request, wanted);
   const std::string& typed = request.typed();
-  // Among many tasks, some ids begin with any short name.
+  // With many tasks, a short name is often also a prefix of a task's id.
   const bool is_id_prefix =
       report ? report->name != typed && report->id.starts_with(typed) : report.refusal().code == Errc::invalid;
   if (wanted || typed.size() >= kPrintedIdSize || !is_id_prefix) return report;

@@ -70,7 +70,7 @@ Set update_publish(Spec& spec, const Text& text) {
     });
   return put_publish(spec, text);
 }
-// By target port and mode, as docker. Ports of the other mode go only if there is none of this one.
+// By target port and mode, as docker. If no port has that mode, ports of the other mode are removed.
 Set drop_publish(Spec& spec, const Text& text) {
   const auto ports = parse_ports(text);
   if (!ports) return ports.refusal();

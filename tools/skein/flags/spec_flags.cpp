@@ -21,7 +21,7 @@ Resources& limits(Spec& spec) { return *spec.mutable_task()->mutable_resources()
 Resources& reservations(Spec& spec) { return *spec.mutable_task()->mutable_resources()->mutable_reservations(); }
 RestartPolicy& restart(Spec& spec) { return *spec.mutable_task()->mutable_restart(); }
 
-// Any setting of the check ends an earlier --no-healthcheck.
+// Any --health-* flag cancels an earlier --no-healthcheck.
 HealthConfig& health(Spec& spec) {
   HealthConfig& check = *container(spec).mutable_healthcheck();
   if (check.test_size() > 0 && check.test(0) == "NONE") check.clear_test();
@@ -171,7 +171,7 @@ Set health_cmd(Spec& spec, const Text& text) {
   health(spec).add_test(text);
   return {};
 }
-// The options of one driver mean nothing to another.
+// Options are specific to a driver, so a change of the driver clears them.
 Set log_driver(Spec& spec, const Text& text) {
   auto& driver = *spec.mutable_task()->mutable_log_driver();
   if (driver.name() != text) driver.clear_options();

@@ -71,7 +71,7 @@ class WordsForParser {
     out_.push_back("--" + option->get_lnames().front() + word.substr(at + 1));
   }
 
-  // CLI11 gives the words after "--" to the parent of a command that passes words on. Any word ends its flags.
+  // Drops "--" in a prefix command: CLI11 would give the rest to its parent. The first argument ends the flags anyway.
   void end_flags() {
     if (command_->get_prefix_command() && next_ < typed_.size() && !typed_[next_].starts_with('-')) out_.pop_back();
   }

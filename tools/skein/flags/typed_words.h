@@ -1,4 +1,4 @@
-// Makes the parser read flags as Docker's client does; above all empty values, which an unset variable leaves.
+// Makes CLI11 parse flags as Docker's client does, including the empty values that unset shell variables produce.
 //
 // CLI11 alone takes "--force=" for "--force", the word after "--user=" for its value, and "" for the number 0.
 #pragma once
@@ -18,7 +18,7 @@ namespace skein::cli {
 // invalid: a switch has an empty value.
 Result<std::vector<std::string>> words_for_parser(const CLI::App& app, const std::vector<std::string>& typed);
 
-// If `option` takes a number: refuses an empty value, and a negative one if it has no sign.
+// If `option` takes a number: refuses an empty value, and a negative one if its type is unsigned.
 void check_numbers_of(CLI::Option& option);
 
 // For Option::check(), where an empty value would mean "any" or "here".

@@ -111,7 +111,7 @@ void refuse_for_cluster(MigrationSteps& steps) {
   }
 }
 
-// A service names its image by a tag, which keeps meaning a newer image here.
+// Adds a note to each service whose tag refers to a newer image on this node.
 void note_newer_images(MigrationSteps& steps) {
   for (MigrationStep& step : steps) {
     if (step.kind != ObjectKind::service || step.state != State::wanted || !step.note.empty()) continue;

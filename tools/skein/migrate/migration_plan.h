@@ -28,12 +28,12 @@ struct MigrationChoice {
 Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, const EngineListing& to,
                                                   const MigrationChoice& choice);
 
-// Makes `step` impossible if something that it needs is: it would start without its data, or with other content.
+// Marks `step` as impossible if it needs an impossible step: it would start without its data, or with wrong data.
 void hold_back_if_lacking(MigrationStep& step, const std::vector<MigrationStep>& steps);
 
 // While a volume is copied, a container with this label holds it; the label's value is the name of the volume. If such
-// a container is left, the copy was interrupted. A prune removes the container, so an empty volume with this label says
-// the same. Its kCopiedIntoLabel is the CreatedAt of the unfinished volume: a later one with that name is not meant.
+// a container is left, the copy was interrupted. An empty volume with this label is a second marker, which survives a
+// prune of containers. Its kCopiedIntoLabel is the CreatedAt of the unfinished volume, to tell that from a later one.
 inline constexpr const char* kCopyLabel = "skein.migrate.volume";
 inline constexpr const char* kCopiedIntoLabel = "skein.migrate.volume-created";
 // The length of the names that engines give to anonymous volumes.

@@ -4,7 +4,8 @@
 // transferred. The old engine makes the archive, or this process does, if the files are on this machine
 // (volume_folder.h). So the old engine is not disturbed, even if the volume is in use, and nothing is left on it: the
 // container and its empty image are removed afterwards. The container here is created together with the volume, and
-// removed when the copy is complete. If it is still there, the copy was interrupted, and the next one starts again.
+// removed when the copy is complete. So is a marker volume (migration_plan.h). If either is still there, the copy was
+// interrupted, and the next one starts again.
 // Threads: one. Errors: those of both engines.
 #pragma once
 #include <string>

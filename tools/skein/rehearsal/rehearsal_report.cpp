@@ -28,7 +28,7 @@ void count_outdated(const View& view, const Service& service, RehearsalPicture& 
       ++picture.outdated[service.spec().name()];
 }
 
-// The simulated nodes complete a job's task at once. Those of a cron job follow the clock, and not the command.
+// The simulated nodes complete a job's task at once. Cron jobs are left out: their schedule starts them.
 void note_completed(const View& view, const Service& service, RehearsalPicture& picture) {
   if (!service::is_job(service.spec())) return;
   for (const TaskPtr& task : view.tasks_of_service(service.id()))

@@ -155,7 +155,7 @@ wait_for_end() { # $1: a process; $2: tenths of a second
 }
 
 start() {
-  trap '' INT  # the host would go on, and never get its network
+  trap '' INT  # an interrupted start would leave the host running without a network
   if is_running; then return 0; fi
   [ -z "$(first_process)" ] || kill_host  # an earlier start was killed
   rm -f process ready
