@@ -165,6 +165,7 @@ void start(Self self, const NodeArgs& args) {
   state.assigned->set_default_log(args.facts->default_log);
   state.logs.emplace(args.router);
   state.args.tasks.clear();
+  state.args.tasks.shrink_to_fit();
   state.status = args.node->status();
   state.liveness.emplace(rules_of(args), args.node->status(), steady_ns(self));
   if (args.hung_up) state.liveness->closed(steady_ns(self));

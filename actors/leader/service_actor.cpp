@@ -442,6 +442,7 @@ void start(ServiceSelf self, const ServiceArgs& args) {
   if (args.is_new) state.memory.service_changed(nullptr, service->revision());
   for (const auto& [task, spec] : args.tasks) state.tasks[task->id()] = {task, spec};
   state.args.tasks.clear();
+  state.args.tasks.shrink_to_fit();
   queue_reconcile(self);
 }
 

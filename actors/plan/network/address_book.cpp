@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstring>
 
+#include "actors/plan/network/packed_values.h"
 #include "events/base/check.h"
 #include "events/domain/network.h"
 
@@ -12,12 +12,6 @@ namespace skein::plan {
 namespace {
 
 bool is_v4(const std::string& cidr) { return cidr.find(':') == std::string::npos; }
-
-struct [[gnu::packed]] PackedHead {
-  std::uint32_t network;
-  bool logged;
-  std::uint8_t size;  // of the address
-};
 
 }  // namespace
 
@@ -40,11 +34,10 @@ std::vector<AddressBook::Held> AddressBook::held_by(const std::string& holder) c
   const auto packed = holders_.find(holder);
   if (packed == holders_.end()) return held;
   for (std::string_view rest = packed->second; !rest.empty();) {
-    PackedHead head{};
-    std::memcpy(&head, rest.data(), sizeof head);
-    if (const auto id = network_ids_.find(std::uint32_t{head.network}); id != network_ids_.end())
-      held.push_back({{id->second, std::string{rest.substr(sizeof head, head.size)}}, head.logged});
-    rest.remove_prefix(sizeof head + head.size);
+    const auto id = network_ids_.find(static_cast<std::uint32_t>(take_packed_number(rest)));
+    const bool logged = is_marked_address(rest);
+    std::string cidr = take_packed_address(rest);
+    if (id != network_ids_.end()) held.push_back({{id->second, std::move(cidr)}, logged});
   }
   return held;
 }
@@ -54,8 +47,8 @@ void AddressBook::set_held(const std::string& holder, const std::vector<Held>& h
   for (const Held& one : held) {
     const auto network = networks_.find(one.address.network_id);
     if (network == networks_.end()) continue;
-    const PackedHead head{network->second.number, one.logged, static_cast<std::uint8_t>(one.address.cidr.size())};
-    packed.append(reinterpret_cast<const char*>(&head), sizeof head).append(one.address.cidr, 0, head.size);
+    append_packed_number(network->second.number, packed);
+    append_packed_address(one.address.cidr, one.logged, packed);
   }
   if (packed.empty())
     holders_.erase(InlineId{holder});

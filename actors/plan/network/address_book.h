@@ -68,7 +68,7 @@ class AddressBook {
     Address address;
     bool logged = false;
   };
-  using PackedHeld = InlineBytes<24>;  // for each address, a PackedHead and the text; one of IPv4 is inline
+  using PackedHeld = InlineBytes<30>;  // Overlay::number and address, marked if logged; four of IPv4 are inline
   struct Resting {
     Address address;
     std::uint64_t index = 0;  // the record that let it go

@@ -58,29 +58,22 @@ std::optional<std::string> AddressPool::as_given(const std::string& address) con
 
 bool AddressPool::claim(const std::string& cidr) {
   const std::uint64_t offset = *offset_of(cidr);
-  return taken_beside(offset).try_emplace(offset, 1).second;
+  return !taken_beside(offset).contains(offset) && taken_beside(offset).add(offset);
 }
 
 std::optional<std::string> AddressPool::give() {
   if (last_ < first_ || taken_.size() > last_ - first_) return std::nullopt;
-  if (next_ > last_) next_ = first_;
-  for (auto at = taken_.lower_bound(next_); at != taken_.end() && at->first == next_; ++at) ++next_;
-  if (next_ > last_) {
-    next_ = first_;
-    for (const auto& [offset, times] : taken_) {
-      if (offset != next_) break;
-      ++next_;
-    }
-  }
+  next_ = taken_.first_free_from(next_);
+  if (next_ > last_) next_ = taken_.first_free_from(first_);
   const std::uint64_t given = next_++;
-  taken_[given] = 1;
+  taken_.add(given);
   return subnet_.address(given).address_text() + "/" + std::to_string(subnet_.length());
 }
 
 void AddressPool::take(const std::string& cidr) {
   const auto offset = offset_of(cidr);
   if (!offset) return;
-  const bool was_free = ++taken_beside(*offset)[*offset] == 1;
+  const bool was_free = taken_beside(*offset).add(*offset);
   if (was_free && is_in_range(*offset)) next_ = *offset + 1;  // held since before we began: go on behind it
 }
 
@@ -91,11 +84,7 @@ void AddressPool::leave_gap() {
 }
 
 void AddressPool::let_go(const std::string& cidr) {
-  const auto offset = offset_of(cidr);
-  if (!offset) return;
-  Taken& all = taken_beside(*offset);
-  const auto taken = all.find(*offset);
-  if (taken != all.end() && --taken->second == 0) all.erase(taken);
+  if (const auto offset = offset_of(cidr)) taken_beside(*offset).remove(*offset);
 }
 
 }  // namespace skein::plan

@@ -6,12 +6,11 @@
 // the quarantine of an earlier one); it is free when all let go. Source: swarm-features section 17. One owner, no
 // threads.
 #pragma once
-#include <absl/container/btree_map.h>
-
 #include <cstdint>
 #include <optional>
 #include <string>
 
+#include "actors/plan/network/taken_offsets.h"
 #include "events/domain/ip_prefix.h"
 #include "events/proto/types.pb.h"
 
@@ -32,18 +31,17 @@ class AddressPool {
   void leave_gap();                      // if any was taken: the next ones are given far behind them
 
  private:
-  using Taken = absl::btree_map<std::uint64_t, unsigned>;  // how often
   std::optional<std::uint64_t> offset_of(const std::string& cidr) const;
   bool is_in_range(std::uint64_t offset) const { return offset >= first_ && offset <= last_; }
-  Taken& taken_beside(std::uint64_t offset) { return is_in_range(offset) ? taken_ : outside_; }
+  TakenOffsets& taken_beside(std::uint64_t offset) { return is_in_range(offset) ? taken_ : outside_; }
   void reserve(const std::string& address);
 
   IpPrefix subnet_;
   std::uint64_t end_ = 0;               // behind the last host's address
   std::uint64_t first_ = 0, last_ = 0;  // what may be given
   std::uint64_t next_ = 0;              // where the search goes on
-  Taken taken_;                         // all of them between first_ and last_
-  Taken outside_;                       // the others
+  TakenOffsets taken_;                  // all of them between first_ and last_
+  TakenOffsets outside_;                // the others
 };
 
 }  // namespace skein::plan

@@ -1,30 +1,67 @@
 // InlineBytes and InlineIdMap: short strings without an allocation, for tables with an entry for each task.
 // An id is too long to be stored inside a std::string, which then takes 64 bytes for it.
 #pragma once
-#include <absl/container/inlined_vector.h>
-
+#include <array>
+#include <climits>
 #include <cstddef>
+#include <cstring>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 
 namespace skein::plan {
 
-// Takes 8 + kInline bytes. Longer contents are on the heap.
-template <std::size_t kInline>
+// Takes kBytes, without padding; absl::InlinedVector would add 8. Contents of kBytes or more are on the heap.
+template <std::size_t kBytes>
 class InlineBytes {
  public:
   InlineBytes() = default;
-  explicit InlineBytes(std::string_view bytes) : bytes_{bytes.begin(), bytes.end()} {}
+  explicit InlineBytes(std::string_view bytes) {
+    if (bytes.size() < kBytes) {
+      bytes.copy(bytes_.data(), bytes.size());
+      size_ = static_cast<unsigned char>(bytes.size());
+      return;
+    }
+    const Long outside{new std::string{bytes}};
+    std::memcpy(bytes_.data(), &outside, sizeof outside);
+    size_ = kOnHeap;
+  }
+  InlineBytes(const InlineBytes& other) : InlineBytes{std::string_view{other}} {}
+  InlineBytes(InlineBytes&& other) noexcept : bytes_{other.bytes_}, size_{std::exchange(other.size_, 0)} {}
+  InlineBytes& operator=(InlineBytes other) noexcept {
+    std::swap(bytes_, other.bytes_);
+    std::swap(size_, other.size_);
+    return *this;
+  }
+  ~InlineBytes() {
+    if (size_ == kOnHeap) delete on_heap();
+  }
 
-  operator std::string_view() const { return {bytes_.data(), bytes_.size()}; }
-  bool operator==(const InlineBytes&) const = default;
+  operator std::string_view() const {
+    return size_ == kOnHeap ? std::string_view{*on_heap()} : std::string_view{bytes_.data(), size_};
+  }
+  bool operator==(const InlineBytes& other) const { return std::string_view{*this} == std::string_view{other}; }
 
  private:
-  absl::InlinedVector<char, kInline> bytes_;
+  struct Long {
+    const std::string* text;
+  };
+  static constexpr unsigned char kOnHeap = UCHAR_MAX;
+  static_assert(sizeof(Long) < kBytes && kBytes <= kOnHeap);
+
+  const std::string* on_heap() const {
+    Long outside{};
+    std::memcpy(&outside, bytes_.data(), sizeof outside);
+    return outside.text;
+  }
+
+  std::array<char, kBytes - 1> bytes_{};
+  unsigned char size_ = 0;
 };
 
-using InlineId = InlineBytes<32>;
+using InlineId = InlineBytes<26>;  // the ids of the cluster have 25 characters
 
 struct InlineIdHash {
   using is_transparent = void;

@@ -1,5 +1,5 @@
-// An own part is the slot in decimal, if the task has one; for each network, a space and the addresses with commas
-// between them; and, if it has a container, a zero byte and the container's id in binary.
+// An own part is a byte that says which of the next two it has; the slot; the container's id in binary; and the
+// addresses, of which the first of each network is marked (packed_values.h).
 #include "actors/plan/network/mesh_task_parts.h"
 
 #include <algorithm>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/plan/network/packed_values.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/template_fields.h"
@@ -22,6 +23,7 @@ constexpr std::size_t kShortId = 12;
 constexpr std::size_t kContainerId = 64;
 constexpr std::size_t kHostnameTemplateMax = 1024;
 constexpr std::size_t kDnsNameMax = 253;
+constexpr char kOwnHasSlot = 1, kOwnHasContainer = 2;
 constexpr std::size_t kUsualBytes = 320;  // of an encoded task
 
 bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
@@ -62,17 +64,8 @@ void add_networks(const Networks& networks, CommonTaskPart& common) {
 
 void append_addresses(const Networks& networks, std::string& own) {
   for (const TaskNetwork& network : networks)
-    for (const std::string& address : network.addresses()) {
-      own += &address == &network.addresses(0) ? ' ' : ',';
-      own += address;
-    }
-}
-
-// Returns what is before the first `separator`, and leaves what is after it.
-std::string_view take_until(char separator, std::string_view& rest) {
-  const std::string_view taken = rest.substr(0, rest.find(separator));
-  rest.remove_prefix(std::min(rest.size(), taken.size() + 1));
-  return taken;
+    for (const std::string& address : network.addresses())
+      append_packed_address(address, &address == &network.addresses(0), own);
 }
 
 // A field whose contents `append` adds to `out`.
@@ -87,16 +80,17 @@ void append_nested(int number, std::string& out, const Append& append) {
 
 void append_fields(const MeshTaskParts& task, std::string& out) {
   const CommonTaskPart& common = task.common;
-  std::string_view container = task.own;
-  std::string_view networks = take_until('\0', container);
-  const std::string_view slot = take_until(' ', networks);
+  std::string_view rest = task.own.substr(1);
+  const std::string slot = (task.own.front() & kOwnHasSlot) != 0 ? std::to_string(take_packed_number(rest)) : "";
+  const std::string_view container = rest.substr(0, (task.own.front() & kOwnHasContainer) != 0 ? kContainerId / 2 : 0);
+  rest.remove_prefix(container.size());
   append_field(MeshTask::kIdFieldNumber, task.id, out);
   if (!common.service_id.empty()) append_field(MeshTask::kServiceIdFieldNumber, common.service_id, out);
   append_field(MeshTask::kNodeIdFieldNumber, task.node_id, out);
   append_nested(MeshTask::kNameFieldNumber, out, [&] {
     out += common.name;
     if (!common.service_id.empty())
-      out.append(".").append(slot.empty() ? task.node_id : slot).append(".").append(task.id);
+      out.append(".").append(slot.empty() ? task.node_id : std::string_view{slot}).append(".").append(task.id);
   });
   for (const std::string& name : common.names) append_field(MeshTask::kNamesFieldNumber, name, out);
   if (!container.empty()) {
@@ -107,8 +101,8 @@ void append_fields(const MeshTaskParts& task, std::string& out) {
   for (std::size_t at = 0; at < common.networks.size(); ++at)
     append_nested(MeshTask::kNetworksFieldNumber, out, [&] {
       append_field(TaskNetwork::kNetworkIdFieldNumber, common.networks[at], out);
-      for (std::string_view addresses = take_until(' ', networks); !addresses.empty();)
-        append_field(TaskNetwork::kAddressesFieldNumber, take_until(',', addresses), out);
+      for (bool is_first = true; !rest.empty() && is_marked_address(rest) == is_first; is_first = false)
+        append_field(TaskNetwork::kAddressesFieldNumber, take_packed_address(rest), out);
       out += common.aliases[at];
     });
   if (task.serving) out += {MeshTask::kServingFieldNumber << 3, 1};
@@ -136,19 +130,23 @@ CommonTaskPart common_part(const AttachedContainer& container) {
 }
 
 OwnTaskPart own_part(const Task& task, const ServiceSpec& spec) {
-  std::string own = service::is_replicated(spec) ? std::to_string(task.slot()) : std::string{};
+  std::string own(1, '\0');
   own.reserve(sizeof(OwnTaskPart));
-  append_addresses(task.networks(), own);
+  if (service::is_replicated(spec)) {
+    own.front() |= kOwnHasSlot;
+    append_packed_number(task.slot(), own);
+  }
   if (const std::string& id = task.status().container_id(); is_container_id(id)) {
-    own += '\0';
+    own.front() |= kOwnHasContainer;
     for (std::size_t at = 0; at < id.size(); at += 2)
       own += static_cast<char>(value_of_digit(id[at]) << 4 | value_of_digit(id[at + 1]));
   }
+  append_addresses(task.networks(), own);
   return OwnTaskPart{own};
 }
 
 OwnTaskPart own_part(const AttachedContainer& container) {
-  std::string own;
+  std::string own(1, '\0');
   append_addresses(container.networks(), own);
   return OwnTaskPart{own};
 }

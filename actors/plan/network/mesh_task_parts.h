@@ -19,8 +19,8 @@ struct CommonTaskPart {
   bool operator==(const CommonTaskPart&) const = default;
 };
 
-// Its slot, its addresses and its container's id. With one IPv4 address, it is inline.
-using OwnTaskPart = InlineBytes<56>;
+// Its slot, its addresses and its container's id. With two IPv4 addresses, it is inline.
+using OwnTaskPart = InlineBytes<48>;
 
 CommonTaskPart common_part(const Task& task, const ServiceSpec& spec, const std::string& node_hostname);
 CommonTaskPart common_part(const AttachedContainer& container);

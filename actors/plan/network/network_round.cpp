@@ -215,7 +215,7 @@ class NetworkUpdates::Round {
     const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
     if (known == updates_.networks_.end()) return list->second;
     std::vector<Entry> all = entries(known->first, true, known->second.services);
-    for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->node->down});
+    for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->second.node->down});
     return list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
   }
 
@@ -249,15 +249,16 @@ class NetworkUpdates::Round {
   }
 
   Item& task_item(const std::string& id) {
-    if (const auto task = updates_.tasks_.find(id); task != updates_.tasks_.end()) return task_item(task->second);
+    if (const auto task = updates_.tasks_.find(id); task != updates_.tasks_.end()) return task_item(*task);
     return gone_tasks_.try_emplace(id, Item{id, NetworkChanges::kTasksGoneFieldNumber}).first->second;
   }
 
-  Item& task_item(const KnownTask& task) {
-    const auto [at, is_new] = tasks_.try_emplace(&task, Item{*task.id, NetworkChanges::kTasksGoneFieldNumber});
+  Item& task_item(const TaskEntry& entry) {
+    const auto& [id, task] = entry;
+    const auto [at, is_new] = tasks_.try_emplace(&task, Item{id, NetworkChanges::kTasksGoneFieldNumber});
     if (!is_new || task.node->down) return at->second;
     at->second.networks = task.common->networks;
-    at->second.there = &encoded_.emplace_back(task.encoded());
+    at->second.there = &encoded_.emplace_back(task.encoded(id));
     return at->second;
   }
 

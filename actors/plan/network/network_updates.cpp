@@ -53,23 +53,26 @@ std::shared_ptr<const CommonTaskPart> NetworkUpdates::shared(CommonTaskPart comm
   return newest;
 }
 
-bool NetworkUpdates::is_withheld(const KnownTask& task) const {
+bool NetworkUpdates::is_withheld(const TaskEntry& entry) const {
+  const auto& [id, task] = entry;
   if (task.node->silent) return true;
   const auto service = task.was_canary ? services_.find(task.common->service_id) : services_.end();
   return service != services_.end() && service->second.withholds_canary &&
-         service->second.canary_tasks.contains(std::string_view{*task.id});
+         service->second.canary_tasks.contains(std::string_view{id});
 }
 
-void NetworkUpdates::note_task(KnownTask& task) {
-  task.is_withheld = is_withheld(task);
-  if (task.node->down) return set_digest(task, 0);
-  const std::string encoded = task.encoded();
-  set_digest(task, XXH3_64bits(encoded.data(), encoded.size()));
+void NetworkUpdates::note_task(TaskEntry& entry) {
+  auto& [id, task] = entry;
+  task.is_withheld = is_withheld(entry);
+  if (task.node->down) return set_digest(entry, 0);
+  const std::string encoded = task.encoded(id);
+  set_digest(entry, XXH3_64bits(encoded.data(), encoded.size()));
 }
 
-void NetworkUpdates::set_digest(KnownTask& task, std::uint64_t digest) {
+void NetworkUpdates::set_digest(TaskEntry& entry, std::uint64_t digest) {
+  KnownTask& task = entry.second;
   const std::uint64_t before = std::exchange(task.digest, digest);
-  const IdKey id{std::string{*task.id}};
+  const IdKey id{std::string{entry.first}};
   for (const std::string& network_id : task.common->networks) {
     KnownNetwork& network = networks_.find(network_id)->second;
     network.digest += digest - before;
@@ -179,11 +182,12 @@ void NetworkUpdates::attached_are(const Node& node) {
     // A node that leaves a network and comes back gets all its tasks again.
     const bool stays = known != tasks_.end() && known->second.common->networks == common.networks;
     if (!stays) forget_task(container.id());
-    KnownTask& kept = stays ? known->second : add_task(container.id(), node.id(), common);
+    TaskEntry& entry = stays ? *known : add_task(container.id(), node.id(), common);
+    KnownTask& kept = entry.second;
     kept.common = shared(std::move(common));
     kept.own = std::move(own);
     kept.serves = true;
-    note_task(kept);
+    note_task(entry);
   }
   for (const std::string& id : gone) forget_task(id);
 }
@@ -191,7 +195,7 @@ void NetworkUpdates::attached_are(const Node& node) {
 void NetworkUpdates::node_gone(const std::string& id) {
   const auto node = nodes_.find(id);
   if (node == nodes_.end()) return;
-  for (const auto& [number, task] : Tasks{node->second.tasks}) forget_task(*task->id);
+  for (const auto& [number, task] : Tasks{node->second.tasks}) forget_task(task->first);
   nodes_.erase(id);
   restless_nodes_.erase(id);
   new_nodes_.insert(id);
@@ -223,7 +227,7 @@ void NetworkUpdates::canary_is(const Service& service, KnownService& known) {
   const bool withholds = canary.active() && (canary.percent() == 0 || route::has_routes(service.spec()));
   if (std::exchange(known.withholds_canary, withholds) != withholds)
     for (const std::string& id : known.canary_tasks)
-      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(task->second);
+      if (const auto task = tasks_.find(id); task != tasks_.end()) note_task(*task);
   known.canary_above = canary.active() ? canary.baseline_version() : 0;
   if (!canary.active()) known.canary_tasks.clear();
 }
@@ -271,9 +275,11 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
     forget_task(task.id());
     known = tasks_.end();
   }
-  KnownTask& kept = known == tasks_.end() ? add_task(task.id(), task.node_id(),
-                                                     common_part(task, spec.spec(), nodes_.at(task.node_id()).hostname))
-                                          : known->second;
+  TaskEntry& entry =
+      known == tasks_.end()
+          ? add_task(task.id(), task.node_id(), common_part(task, spec.spec(), nodes_.at(task.node_id()).hostname))
+          : *known;
+  KnownTask& kept = entry.second;
   if (const auto service = services_.find(task.service_id()); service != services_.end())
     if (KnownService& of = service->second; of.canary_above != 0 && task.spec_version() > of.canary_above) {
       of.canary_tasks.insert(task.id());
@@ -284,32 +290,32 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   if (kept.own == own && kept.serves == serves) return;
   kept.own = std::move(own);
   kept.serves = serves;
-  note_task(kept);
+  note_task(entry);
 }
 
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
 // A task's node, networks and spec never change: it joins once, and leaves once. The caller sets `own` and `serves`,
 // and calls note_task().
-NetworkUpdates::KnownTask& NetworkUpdates::add_task(const std::string& id, const std::string& node_id,
+NetworkUpdates::TaskEntry& NetworkUpdates::add_task(const std::string& id, const std::string& node_id,
                                                     CommonTaskPart common) {
   KnownNode& node = nodes_.at(node_id);
-  auto& [key, task] = *tasks_.try_emplace(InlineId{id}).first;
+  TaskEntry& entry = *tasks_.try_emplace(InlineId{id}).first;
+  KnownTask& task = entry.second;
   const std::uint64_t number = ++tasks_added_;
   task.common = shared(std::move(common));
-  task.id = &key;
   task.node = &node;
   task.number = number % (std::uint64_t{1} << kNumberBits);
-  node.tasks.emplace_hint(node.tasks.end(), number, &task);
+  node.tasks.emplace_hint(node.tasks.end(), number, &entry);
   if (joined_nodes_.contains(node_id)) new_nodes_.insert(node_id);
   for (const std::string& network_id : task.common->networks) {
     auto& [network_key, network] = *networks_.try_emplace(network_id).first;
-    network.tasks.emplace_hint(network.tasks.end(), number, &task);
+    network.tasks.emplace_hint(network.tasks.end(), number, &entry);
     if (network_id == ingress_id_ || ++node.interest.on[&network_key] > 1) continue;
     network.nodes.push_back(&node);
     turn(node, network_id);
   }
-  return task;
+  return entry;
 }
 
 void NetworkUpdates::leave(const KnownTask& task) {
@@ -330,7 +336,7 @@ void NetworkUpdates::leave(const KnownTask& task) {
 void NetworkUpdates::forget_task(std::string_view id) {
   const auto known = tasks_.find(id);
   if (known == tasks_.end()) return;
-  set_digest(known->second, 0);
+  set_digest(*known, 0);
   leave(known->second);
   tasks_.erase(known);
 }

@@ -82,7 +82,8 @@ class NetworkUpdates {
  private:
   class Round;
   struct KnownTask;
-  using Tasks = absl::btree_map<std::uint64_t, KnownTask*>;  // by KnownTask::number
+  using TaskEntry = std::pair<const InlineId, KnownTask>;    // of tasks_
+  using Tasks = absl::btree_map<std::uint64_t, TaskEntry*>;  // by KnownTask::number
   // Orders pointers to keys of networks_ like the ids.
   struct NetworkOrder {
     using is_transparent = void;
@@ -132,29 +133,31 @@ class NetworkUpdates {
     std::shared_ptr<const CommonTaskPart> common;  // of its newest task
   };
   static constexpr unsigned kNumberBits = 61;  // leaves room for the flags
+  // With its id and the link of its table it takes 128 bytes, which is a size class of the allocator.
   struct KnownTask {
     OwnTaskPart own;
     std::shared_ptr<const CommonTaskPart> common;
-    const InlineId* id = nullptr;
     KnownNode* node = nullptr;
     std::uint64_t digest = 0;                // of what nodes are told; 0: they are told that it is gone
     std::uint64_t number : kNumberBits = 0;  // in the order in which they were added
     bool serves : 1 = false;                 // as far as the task itself goes
     bool is_withheld : 1 = false;            // nodes are told that it does not serve
     bool was_canary : 1 = false;             // else it is in no KnownService::canary_tasks
-    std::string encoded() const { return encoded_task({*id, *node->id, *common, own, serves && !is_withheld}); }
+    std::string encoded(std::string_view id) const {
+      return encoded_task({id, *node->id, *common, own, serves && !is_withheld});
+    }
   };
 
   Names* news_on(const std::string& network_id);  // null: no such network
   std::shared_ptr<const CommonTaskPart> shared(CommonTaskPart common);
-  bool is_withheld(const KnownTask& task) const;
-  void note_task(KnownTask& task);  // after each change of what nodes are to know of it
-  void set_digest(KnownTask& task, std::uint64_t digest);
+  bool is_withheld(const TaskEntry& entry) const;
+  void note_task(TaskEntry& entry);  // after each change of what nodes are to know of it
+  void set_digest(TaskEntry& entry, std::uint64_t digest);
   void tell_whole(KnownNode& node);
   void turn(KnownNode& node, const std::string& network_id);
   void canary_is(const Service& service, KnownService& known);
   void attached_are(const Node& node);
-  KnownTask& add_task(const std::string& id, const std::string& node_id, CommonTaskPart common);
+  TaskEntry& add_task(const std::string& id, const std::string& node_id, CommonTaskPart common);
   void leave(const KnownTask& task);
   void forget_task(std::string_view id);
   bool is_encrypted(const std::string& network_id) const;
