@@ -7,7 +7,10 @@
 #include "actors/plan/service/assignment.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/image_pins.h"
+#include "events/domain/spec/owned_volumes.h"
+#include "events/domain/spec/skein_labels.h"
 #include "events/domain/task_state.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein {
 namespace {
@@ -41,6 +44,20 @@ void add_credentials(const World& world, AssignedTask& assigned) {
 
 }  // namespace
 
+// The home of any service counts, because the node has one volume of that name.
+TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
+  const ServiceSpec& spec = item.spec->spec();
+  if (!cluster || cluster->volumes().empty() || service::has_disposable_volumes(spec)) return item;
+  for (const service::LocalVolume& volume : service::local_volumes(spec, item.task->slot())) {
+    AssignedVolumeHome here;
+    for (const VolumeHome* home : volume_homes::of_volume(*cluster, volume.name))
+      if (home->node_id() == item.task->node_id()) here.set_index(std::max(here.index(), home->index()));
+    here.set_volume(volume.name);
+    if (here.index() != 0) item.volume_homes.push_back(std::move(here));
+  }
+  return item;
+}
+
 bool is_serving(const Task& task) { return !task.networks().empty() && task.status().state() == TASK_RUNNING; }
 
 AssignmentSet::AssignmentSet(WorldPtr world, const std::vector<TaskForNode>& tasks) : world_{std::move(world)} {
@@ -50,7 +67,7 @@ AssignmentSet::AssignmentSet(WorldPtr world, const std::vector<TaskForNode>& tas
 
 void AssignmentSet::let_go() {
   for (const auto& [id, item] : tasks_) heard_to_ = std::max(heard_to_, item.task->revision());
-  tasks_.clear();
+  tasks_ = StringMap<TaskForNode>{};  // clear() would keep the buckets
 }
 
 void AssignmentSet::restore(std::vector<TaskForNode> tasks) {
@@ -94,6 +111,7 @@ AssignedTask AssignmentSet::assigned(const TaskForNode& item) const {
     assigned.mutable_spec()->mutable_container()->set_image(pinned->id());
   for (const NetworkPtr& network : item.node_networks) *assigned.add_node_networks() = *network;
   if (!is_runnable_desired(item.task->desired()) || is_terminal(item.task->status().state())) return assigned;
+  assigned.mutable_volume_homes()->Assign(item.volume_homes.begin(), item.volume_homes.end());
   add_files(*world_, item, assigned);
   add_credentials(*world_, assigned);
   return assigned;

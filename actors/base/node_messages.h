@@ -22,6 +22,7 @@ struct TaskForNode {
   bool removed = false;
   std::vector<std::pair<FilePtr, bool>> files;  // secrets (true) and configs that the spec refers to
   std::vector<NetworkPtr> node_networks{};      // its networks that are not overlays
+  std::vector<AssignedVolumeHome> volume_homes{};
 };
 struct FlushAssignments {};
 struct MakeRoom {};

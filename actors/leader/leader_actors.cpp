@@ -157,6 +157,7 @@ TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, boo
   TaskForNode item = with_files(
       task, spec, [&](const std::string& id) { return admission_.file(Aggregate::secret, id); },
       [&](const std::string& id) { return admission_.file(Aggregate::config, id); });
+  item = with_volume_homes(std::move(item), admission_.cluster());
   return with_node_networks(std::move(item), [&](const std::string& id) { return admission_.network(id); });
 }
 

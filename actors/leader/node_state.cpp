@@ -29,6 +29,7 @@ static std::vector<TaskForNode> tasks_for(const View& view, const std::string& n
     TaskForNode item = with_files(
         task, view.spec_of(*task), [&](const std::string& id) { return view.secret(id); },
         [&](const std::string& id) { return view.config(id); });
+    item = with_volume_homes(std::move(item), view.cluster());
     items.push_back(with_node_networks(std::move(item), [&](const std::string& id) { return view.network(id); }));
   }
   return items;

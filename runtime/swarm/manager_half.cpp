@@ -11,6 +11,7 @@
 #include "actors/manager/restored_manager.h"
 #include "events/raft/membership.h"
 #include "events/store/position_file.h"
+#include "runtime/containers/files/volumes.h"
 #include "runtime/swarm/swarm_log.h"
 #include "runtime/wire/enroll/swarm_enroller.h"
 
@@ -18,6 +19,13 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kLogReleaseTime{5};
+
+void note_restored_volumes(const Volumes& volumes, const std::string& node_id, LogIndex last) {
+  std::vector<std::string> present;
+  for (const Volume& volume : volumes.list())
+    if (!volume.anonymous) present.push_back(volume.name);
+  volumes.absences().note_restore(node_id, last.value(), present);
+}
 
 // The log may know managers that node.json of the backup does not list yet.
 void add_former_managers(const EventLog& log, const NodeFile& own, std::vector<wire::ManagerAddress>& former) {
@@ -136,6 +144,7 @@ Result<void> ManagerHalf::listen(const NodeFile& file) {
 
 Result<std::optional<RestoreNote>> ManagerHalf::prepare_restored(const NodeFile& file) {
   RestoreNote note = *file.restore;
+  if (file.restored) note_restored_volumes(parts_.executor.volumes(), file.node_id, log_->last());
   if (note.status.mode == plan::RestoreMode::replace) {
     if (Result<void> prepared = prepare_replacement(*log_, note.former, parts_.clock.now()); !prepared)
       return prepared.refusal();

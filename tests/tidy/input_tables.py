@@ -91,6 +91,8 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
         "make_dir count_links mount_links link_layers mount_layers": CONTAINER_FOLDER,
         "open_in_root": "the root itself"},
     "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
+    "runtime/containers/files/volume_absences.cpp": {
+        "write forget note_restore is_from_backup check": VOLUME_FOLDER},
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
     "runtime/containers/files/volumes.cpp": {
         "write_volume make find_local list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,

@@ -81,16 +81,19 @@ VolumeEvents decide_failover(const VolumeFacts& facts, const ClusterVolume& volu
   const VolumeReport* own = facts.report(volume.owner(), volume);
   const bool is_broken = own != nullptr && !own->mountable() &&
                          (!own->error().empty() || (own->known() && own->live_epoch() == 0 && !volume.has_opening()));
-  if (volume.owner().empty()) return not_now("volume " + name + " has no data yet");
-  if (!facts.is_lost(volume.owner()) && !is_broken)
+  const bool is_outdated = !facts.later_owner(volume).empty() || (own != nullptr && own->epoch() > volume.epoch());
+  if (volume.owner().empty() && !is_outdated) return not_now("volume " + name + " has no data yet");
+  if (!facts.is_lost(volume.owner()) && !is_broken && !is_outdated)
     return not_now(fmt::format("{} has volume {} and is not down; to lose nothing: skein volume move {}",
                                volume.owner_hostname(), name, name));
   std::optional<std::tuple<std::uint64_t, std::int64_t, std::string>> best;
   for (const auto& [node_id, node] : facts.nodes) {
     const VolumeReport* report = facts.report(node_id, volume);
     if (report == nullptr || !facts.is_ready(node_id) || report->pool_bytes() == 0) continue;
+    // After a restore of the cluster, the log does not know the nodes of later epochs.
     const bool is_copy = volume::find_copy(volume, node_id) != nullptr;
-    if (command.node_id().empty() ? !is_copy : node_id != command.node_id()) continue;
+    const bool is_holder = is_copy || report->epoch() > volume.epoch();
+    if (command.node_id().empty() ? !is_holder : node_id != command.node_id()) continue;
     const VolumeCopyStatus* seen = status_of_copy(own, node_id);  // a copy that is still greeted reports no time
     const std::int64_t data_at_ns = std::max(report->data_at_ns(), seen != nullptr ? seen->data_at_ns() : 0);
     const bool is_greeted = is_copy && is_broken && report->data_at_ns() == 0;

@@ -62,6 +62,20 @@ const VolumeReport* VolumeFacts::owner_report(const ClusterVolume& volume) const
   return found != nullptr && found->epoch() == volume.epoch() ? found : nullptr;
 }
 
+std::string VolumeFacts::later_owner(const ClusterVolume& volume) const {
+  std::string found;
+  std::uint64_t epoch = volume.epoch();
+  for (const auto& [node_id, node] : nodes) {
+    const VolumeReport* said = report(node_id, volume);
+    if (said == nullptr || said->live_epoch() <= epoch || said->live_epoch() > said->epoch() ||
+        said->epoch() >= UINT32_MAX)
+      continue;  // owner_change() would not exceed the epoch of such a report
+    found = node_id;
+    epoch = said->live_epoch();
+  }
+  return found;
+}
+
 const MoveReport* VolumeFacts::local_report(const std::string& node_id, const VolumeMove& move) const {
   const auto node = nodes.find(node_id);
   if (node == nodes.end()) return nullptr;

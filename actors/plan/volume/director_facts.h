@@ -98,6 +98,8 @@ struct VolumeFacts {
   const ClusterVolume* volume(const std::string& name) const;  // nullptr: none; likewise below
   const VolumeReport* report(const std::string& node_id, const ClusterVolume& volume) const;
   const VolumeReport* owner_report(const ClusterVolume& volume) const;  // only of the current epoch
+  // The node with the newest writable data of an epoch that the log does not know, as after a restore; empty: none.
+  std::string later_owner(const ClusterVolume& volume) const;
   const MoveReport* local_report(const std::string& node_id, const VolumeMove& move) const;
   const VolumeMemory& remembered(const std::string& name) const;
 

@@ -208,7 +208,7 @@ class VolumeGate {
     });
     for (const ClusterVolume* volume : own_) {
       const std::string& name = volume->spec().name();
-      if (volume->owner().empty() && !volume->removing()) {
+      if (volume->owner().empty() && !volume->removing() && facts_.later_owner(*volume).empty()) {
         place_first(*volume);
         continue;
       }
@@ -271,6 +271,11 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
   const std::string where = fmt::format("volume {} is on {}", name, volume.owner_hostname());
   if (volume.removing()) return fmt::format("volume {} is being removed", name);
   if (volume.spec().availability() != VolumeSpec::ACTIVE) return fmt::format("volume {} is paused or drained", name);
+  if (const std::string later = facts.later_owner(volume); !later.empty())
+    return fmt::format(
+        "volume {0} has newer data on {1} than the log knows, as after a restore of the cluster; to go "
+        "on with that data: skein volume failover {0}",
+        name, facts.hostname(later));
   if (volume.owner().empty()) return {};
   if (facts.is_lost(volume.owner())) {
     const Result<std::string> successor = successor_of(facts, volume, now_ns);
@@ -282,6 +287,11 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
   if (volume.move().phase() == VolumeMove::STOPPING) return why_being_moved(facts, name, &volume.move());
   const VolumeReport* report = facts.report(volume.owner(), volume);
   if (report != nullptr && report->epoch() == volume.epoch() && report->mountable() && !volume.has_opening()) return {};
+  if (report != nullptr && report->epoch() > volume.epoch())
+    return fmt::format(
+        "volume {0} has had a later owner than the log knows, as after a restore of the cluster; wait "
+        "for that node, or go on with a copy: skein volume failover {0}",
+        name);
   if (report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening())
     return fmt::format("{}, which has lost its data; see skein volume failover and skein volume restore", where);
   if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();

@@ -106,7 +106,8 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
                            stopped->live_epoch() == 0);
   order.set_discard(volume.removing());
   std::map<std::string, VolumeOrder> orders;
-  for (const std::string& node_id : holders) orders[node_id] = order;
+  for (const std::string& node_id : holders)
+    if (!may_have_unlisted_data(facts, volume, node_id)) orders[node_id] = order;
   for (const auto& [node_id, node] : facts.nodes) {
     const auto report = node.volumes.find(volume.id());
     if (report == node.volumes.end() || holders.contains(node_id)) continue;

@@ -38,6 +38,7 @@ class VolumeSteps {
       return std::move(out_);
     }
     stop_tasks();
+    decide_unlisted_data(facts_, volume_, out_);
     for (const auto step : {&VolumeSteps::follow_owner, &VolumeSteps::follow_move, &VolumeSteps::follow_copies,
                             &VolumeSteps::follow_snapshots, &VolumeSteps::begin_move, &VolumeSteps::follow_options})
       if (out_.events.empty()) (this->*step)();
@@ -251,7 +252,7 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
   VolumeOwnerChanged& changed = *events.front().mutable_volume_owner_changed();
   changed.set_node_id(to);
   changed.set_hostname(facts.hostname(to));
-  changed.set_epoch(epoch + 1);
+  changed.set_epoch(epoch_after(volume, epoch));
   *changed.mutable_opening() = opening;
   if (keeps_former && facts.placer.node(volume.owner()) != nullptr)
     events.push_back(snapshot_request(volume, *keeps_former, volume.move().state_index()));
@@ -259,13 +260,7 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
     const VolumeReport* report = facts.report(node_id, volume);
     if (report == nullptr || report->live_epoch() <= volume.epoch() || report->live_epoch() > epoch || node_id == to)
       continue;
-    const std::uint64_t number = volume.last_snapshot() + events.size();
-    events.push_back(snapshot_request(volume, VolumeSnapshot::LEFT_BEHIND, 0));
-    VolumeSnapshot& kept = *events.back().mutable_volume_snapshot_requested()->mutable_snapshot();
-    kept.set_number(number);
-    kept.set_node_id(node_id);
-    kept.set_hostname(facts.hostname(node_id));
-    kept.set_epoch(report->live_epoch());
+    events.push_back(left_behind_request(facts, volume, node_id, volume.last_snapshot() + events.size()));
   }
   for (const VolumeSnapshot& asked : volume.snapshots())  // withdrawn, so that the new owner is asked
     if (asked.kind() == VolumeSnapshot::UPDATE && asked.at_ns() == 0)

@@ -66,6 +66,15 @@ Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& 
 bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so that its move or restore may end
 VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 
+// ---- director_restored.cpp ----
+std::uint64_t epoch_after(const ClusterVolume& volume, std::uint64_t highest_reported);
+// Such a node gets no order, with which it would give its data up, until the log has a snapshot for that.
+bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id);
+// Of the writable data that the node has reported.
+Event left_behind_request(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id,
+                          std::uint64_t number);
+void decide_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision);
+
 // ---- director_local.cpp ----
 // Why the plain volume cannot leave that node; empty: it can.
 std::string obstacle_to_leaving(const VolumeFacts& facts, const std::string& name, const std::string& node_id);

@@ -134,7 +134,9 @@ Result<Volume> Volumes::create(Volume wanted) {
   if (auto there = find_local(wanted.name); there && !there->options.empty() && !is_other_driver(wanted.driver))
     return there;
   const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
-  return find_or_make(std::move(wanted));
+  Result<Volume> volume = find_or_make(std::move(wanted));
+  if (volume && is_name(volume->name)) absences_.forget(volume->name);
+  return volume;
 }
 
 // A volume of the cluster may come to a node that has a local one of the same name.
@@ -233,6 +235,12 @@ std::uint64_t Volumes::size_bytes(const std::string& name) const {
   return is_mounted(name) ? 0 : file_bytes_below(dir(name) + "/_data");
 }
 
+Result<void> Volumes::check_home(const VolumeOnNode& home) const {
+  if (!is_name(home.name)) return {};
+  const Result<Volume> volume = find(home.name);  // the record of a built-in one can outlast the cluster's volume
+  return absences_.check(home, volume && volume->driver != kBuiltInVolumeDriver);
+}
+
 Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
   Volume wanted{.name = mount.source(), .mountpoint = {}, .options = {}, .labels = {}};
   wanted.driver = mount.volume_driver();
@@ -265,6 +273,12 @@ Result<bool> Volumes::is_built_in(const std::string& name) const {
   const Result<Volume> volume = driver.get({.name = name, .options = {}}, VolumeDriver::Patience::start);
   if (volume || volume.refusal().code == Errc::not_found) return static_cast<bool>(volume);
   return volume.refusal();
+}
+
+bool Volumes::is_local_and_built_in(const std::string& name) const {
+  BuiltInDriver& driver = drivers().built_in();
+  return driver.may_have_volumes() && find_local(name) &&
+         driver.get({.name = name, .options = {}}, VolumeDriver::Patience::answer);
 }
 
 void Volumes::forget_built_in(const std::string& name) {
@@ -368,6 +382,7 @@ Result<void> Volumes::give_name(const std::string& folder, const std::string& na
   const UniqueFd root{::open(root_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!root || ::rename(folder.c_str(), dir(name).c_str()) != 0 || ::fsync(root.get()) != 0)
     return Refusal{Errc::fault, "cannot rename " + folder + " to " + name + ": " + std::strerror(errno)};
+  absences_.forget(name);
   if (const Result<Volume> volume = find_local(name)) on_change_(*volume, true);
   return {};
 }

@@ -21,6 +21,7 @@
 #include "events/base/result.h"
 #include "events/proto/types.pb.h"
 #include "runtime/containers/drivers/volume_driver.h"
+#include "runtime/containers/files/volume_absences.h"
 #include "runtime/plugins/plugin_address.h"
 #include "runtime/system/callback_slot.h"
 #include "runtime/system/mutex.h"
@@ -40,6 +41,7 @@ class Volumes {
   Volumes& operator=(const Volumes&) = delete;
 
   VolumeDrivers& drivers() const;
+  const VolumeAbsences& absences() const { return absences_; }
 
   // What is there stays as it is. Refused: a bad name or option, or another driver has a volume of this name.
   Result<Volume> create(Volume wanted);
@@ -79,6 +81,8 @@ class Volumes {
   using OnChange = std::function<void(const Volume& volume, bool made)>;
   void on_change(OnChange told);
 
+  // Call before ensure() for a task. Refused: the data of its home is elsewhere; create() ends that.
+  Result<void> check_home(const VolumeOnNode& home) const;
   // Makes the volume if there is none, and mounts it if it is a local mount. `mount.source` is its name. `anonymous`:
   // nobody has chosen that name, so that a prune may take the volume.
   Result<Volume> ensure(const Mount& mount, bool anonymous = false);
@@ -94,6 +98,8 @@ class Volumes {
   std::set<std::string> mounters_of(const std::string& name) const;  // by a driver, or about to; does not wait
   // Whether the name is that of a volume of the driver `skein` in which this node has a part.
   Result<bool> is_built_in(const std::string& name) const;
+  // Whether the name is that of a local volume, too. False while the swarm is locked or has not started.
+  bool is_local_and_built_in(const std::string& name) const;
   void forget_built_in(const std::string& name);  // the node's record of one that is gone
   void release_driver_mounts(const std::string& user);
   void release_driver_mounts_but(const std::set<std::string>& users);  // at the daemon's start; does not wait
@@ -111,6 +117,7 @@ class Volumes {
   void unmount(const std::string& name) const;
 
   const std::string root_;
+  const VolumeAbsences absences_{root_ + "/.absences"};
   ClaimRegistry& claims_;
   CallbackSlot<const Volume&, bool> on_change_;
   mutable Mutex mutex_;

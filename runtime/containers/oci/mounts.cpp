@@ -182,6 +182,13 @@ class Planner {
     return {};
   }
 
+  Result<void> check_home(const Mount& mount) const {
+    const AssignedTask& task = *input_.request.task;
+    const auto home = std::ranges::find(task.volume_homes(), mount.source(), &AssignedVolumeHome::volume);
+    if (home == task.volume_homes().end() || is_other_driver(mount.volume_driver())) return {};
+    return volumes_.check_home({mount.source(), task.node_id(), home->index()});
+  }
+
   Result<void> add_volume(Mount mount) {
     const auto earlier = std::ranges::find(input_.earlier, mount.target(), &Mount::target);
     if (earlier != input_.earlier.end() && earlier->type() == Mount::VOLUME) {
@@ -193,6 +200,7 @@ class Planner {
       if (!is_built_in) return is_built_in.refusal();
       if (*is_built_in) mount.set_volume_driver(kBuiltInVolumeDriver);
     }
+    if (auto fine = check_home(mount); !fine) return fine;
     const bool anonymous = mount.source().empty();
     if (anonymous) mount.set_source(random_hex(64));
     volumes_.use(mount.source(), input_.container_id);

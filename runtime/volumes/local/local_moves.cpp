@@ -205,6 +205,7 @@ Result<void> LocalMoves::set_aside(const VolumeMove& move) {
   if (const Result<Volume> earlier = options_.volumes.find(aside); earlier && check_plain(*earlier, {}))
     (void)options_.volumes.remove(aside);
   (void)replace_file(marker, inode);  // a full disk is a reason to move, and must not prevent it
+  options_.volumes.absences().note_move({move.volume(), move.from(), move.index()}, move.to_hostname());
   return options_.volumes.rename(move.volume(), free_name(aside), is_unused);
 }
 

@@ -147,6 +147,7 @@ Result<void> PoolSet::activate_first(pools::Pool& pool, std::uint64_t epoch) {
     if (!renamed)
       return Refusal{renamed.refusal().code,
                      "cannot take the files of the plain volume " + name + ": " + renamed.refusal().text};
+    volumes.absences().note_adoption(name, aside);
     spdlog::info("volumes: plain volume copied and renamed volume={:?} new_name={:?}", name, aside);
   }
   if (const Result<bool> adopted = pool.finish_adoption(epoch); !adopted || *adopted) return without_value(adopted);

@@ -73,9 +73,10 @@ std::string failover_consequence(const ClusterVolume& state, const VolumeStatusL
       if ((node_id.empty() || copy.node_id() == node_id) && copy.data_at_ns() != 0 &&
           (newest == nullptr || copy.data_at_ns() > newest->data_at_ns()))
         newest = &copy;
-  const std::string kept = fmt::format("If {} returns, its data is kept as a snapshot.", state.owner_hostname());
-  if (newest == nullptr) return "The age of the copy is not known: all that it lacks will be missing. " + kept;
-  return fmt::format("{} has the data of {} ({} ago): what was written later will be missing. {}", newest->hostname(),
+  const std::string kept =
+      state.owner().empty() ? "" : fmt::format(" What {} has is kept as a snapshot.", state.owner_hostname());
+  if (newest == nullptr) return "The age of the copy is not known: all that it lacks will be missing." + kept;
+  return fmt::format("{} has the data of {} ({} ago): what was written later will be missing.{}", newest->hostname(),
                      rfc3339(WallTime{newest->data_at_ns()}), whole_seconds(list.now_ns() - newest->data_at_ns()),
                      kept);
 }
@@ -85,7 +86,6 @@ int fail_volume_over(Session& session, const VolumeChangeFlags& flags) {
   if (!node_id) return session.fail(node_id.refusal());
   const Result<ClusterVolume> state = ask_cluster_volume(session, flags.name);
   if (!state) return session.fail(state.refusal());
-  if (state->owner().empty()) return session.complain("volume " + flags.name + " has no owner yet");
   const std::string consequence = failover_consequence(*state, ask_volume_status(session), *node_id);
   if (const auto status = confirm_volume_change(session, consequence, flags.yes)) return *status;
   Command command;

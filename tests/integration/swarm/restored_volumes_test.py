@@ -1,0 +1,174 @@
+"""A restored backup places volumes on nodes that do not have them. No task starts with an empty one unless asked to."""
+import glob
+import os
+import subprocess
+import unittest
+
+import shell_image
+from lab import Lab, wait_until
+
+OF_CLUSTER = ",dst=/data,volume-driver=skein,volume-opt=size=256M,volume-opt=interval=1s,volume-opt=copies=1"
+MOUNTS = {"plain": "src=plain,dst=/data",
+          "copied": "src=copied" + OF_CLUSTER}
+
+
+def has_newest(host, snapshots):
+    files = glob.glob("%s/pools/*/snapshots/%s/_data/rows" % (host.data_root, snapshots))
+    return files and subprocess.run(["grep", "-qs", "newest", *files], check=False).returncode == 0
+
+
+class RestoredVolumesTest(unittest.TestCase):
+    def begin(self, workers):
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+        hosts = self.lab.swarm(workers=workers)
+        self.manager = hosts[0]
+        self.backup = os.path.join(self.manager.home, "backup")
+        for host in hosts:
+            shell_image.load(host)
+        return hosts
+
+    def create(self, name, *flags, mount=None):
+        self.manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--restart-delay",
+                            "200ms", "--stop-grace-period", "0s", "--mount", mount or MOUNTS[name], *flags,
+                            shell_image.NAME, "sleep", "1000")
+
+    def errors(self, name):
+        return self.manager.docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name, status=None)
+
+    def says(self, name, text):
+        wait_until(lambda: text in self.errors(name), lambda: self.errors(name), 60)
+
+    def inside(self, host, name, script):
+        words = ("ps", "-q", "-f", r"name=^%s\." % name, "-f", "status=running")
+        container = wait_until(lambda: host.docker(*words), lambda: self.errors(name), 60)
+        return host.docker("exec", container, "sh", "-c", script)
+
+    def has_copy(self, name):
+        wait_until(lambda: any(copy["Standby"] for copy in self.manager.get("/volumes/" + name)["Status"]["Copies"]),
+                   lambda: self.manager.skein("volume", "ls"))
+
+    def restore_elsewhere(self, *workers):
+        self.manager.power_off()
+        self.manager = self.lab.host().start()
+        self.manager.skein("restore", "--replace", "--advertise-addr", self.manager.address, self.backup)
+        for host in workers:
+            wait_until(lambda h=host: h.skein("swarm", "reconnect", self.manager.address, status=None), "it returns")
+
+    def test_volumes_whose_later_epochs_the_log_does_not_know(self):
+        manager, worker = self.begin(workers=1)
+        manager.docker("node", "update", "--availability", "pause", manager.name)
+        self.create("back", mount="src=back" + OF_CLUSTER)
+        self.create("copy", mount="src=copy" + OF_CLUSTER.replace("copies=1", "copies=2"))
+        self.create("plain")
+        manager.docker("volume", "create", "-d", "skein", "-o", "copies=1", "-o", "size=256M", "unused")
+        self.create("unused", "--replicas", "0", mount="src=unused" + OF_CLUSTER)
+        for name in ("back", "copy", "plain"):
+            self.inside(worker, name, "echo kept >/data/rows")
+        wait_until(lambda: worker.name in manager.skein("volume", "owners"), "the home is logged")
+        manager.skein("backup", self.backup)
+        manager.docker("service", "scale", "--detach", "unused=1")
+        self.inside(worker, "unused", "echo kept >/data/rows")
+        manager.docker("service", "update", "--detach", "--no-resolve-image", "--mount-add", "src=plain" + OF_CLUSTER,
+                       "plain")
+        wait_until(lambda: "plain.before-skein" in worker.docker("volume", "ls", "-q"), lambda: self.errors("plain"))
+        manager.docker("node", "update", "--availability", "active", manager.name)
+        for name, host in (("back", manager), ("back", worker), ("copy", manager)):
+            manager.skein("volume", "move", name, host.name)
+        self.has_copy("copy")
+        self.restore_elsewhere(worker)
+        self.manager.docker("node", "update", "--availability", "pause", self.manager.name)
+
+        self.says("plain", "its files of that time are in the volume plain.before-skein")
+        self.says("back", "has newer data on " + worker.name)
+        self.manager.docker("service", "scale", "--detach", "unused=1")
+        self.says("unused", "has newer data on " + worker.name)
+        for name in ("back", "unused", "copy"):
+            wait_until(lambda n=name: self.manager.skein("volume", "failover", "--yes", n, status=None),
+                       lambda: self.manager.stderr)
+            self.assertEqual(self.inside(worker, name, "cat /data/rows"), "kept")
+
+    def test_an_owner_that_returns_after_the_failover_keeps_its_last_writes(self):
+        manager, first, last = self.begin(workers=2)
+        manager.docker("node", "update", "--availability", "pause", last.name)
+        self.create("db", "--constraint", "node.role==worker",
+                    mount="src=db" + OF_CLUSTER.replace("copies=1", "copies=2"))
+        self.inside(first, "db", "echo kept >/data/rows")
+        manager.docker("node", "update", "--availability", "active", last.name)
+        self.has_copy("db")
+        manager.skein("backup", self.backup)
+        manager.skein("volume", "move", "db", last.name)
+        self.has_copy("db")
+        first.power_off()
+        self.inside(last, "db", "echo newest >>/data/rows; sync")
+        wait_until(lambda: has_newest(last, "r*"), "a round has the row, so the node could take its data for saved")
+        last.power_off()
+        self.restore_elsewhere(first.start())
+        self.says("db", "has had a later owner than the log knows")
+        wait_until(lambda: self.manager.skein("volume", "failover", "--yes", "db", status=None),
+                   lambda: self.manager.stderr)
+        self.assertEqual(self.inside(first, "db", "cat /data/rows"), "kept")
+
+        last.start()
+        wait_until(lambda: last.skein("swarm", "reconnect", self.manager.address, status=None), "it returns")
+        wait_until(lambda: has_newest(last, "s*"), lambda: self.manager.skein("volume", "snapshot", "ls"))
+        self.assertRegex(self.manager.skein("volume", "snapshot", "ls"), "left-behind.*" + last.name)
+        self.has_copy("db")
+
+    def test_volumes_that_have_moved_since_the_backup(self):
+        manager, first, second, third = self.begin(workers=3)
+        for host in (second, third):
+            manager.docker("node", "update", "--availability", "pause", host.name)
+        for name in MOUNTS:
+            self.create(name, "--constraint", "node.role==worker")
+            self.inside(first, name, "echo kept >/data/rows")
+        for host in (second, third):
+            manager.docker("node", "update", "--availability", "active", host.name)
+        wait_until(lambda: first.name in manager.skein("volume", "owners"), "the home is logged")
+        manager.skein("backup", self.backup)
+        for host in (second, third):
+            for name in MOUNTS:
+                manager.skein("volume", "move", name, host.name)
+                self.inside(host, name, "echo %s >>/data/rows" % host.name)
+        wait_until(lambda: "plain" not in second.docker("volume", "ls", "-q").split(), "it is set aside")
+        first.docker("run", "--rm", "-v", "plain:/data", shell_image.NAME, "true")
+        self.restore_elsewhere(first, second, third)
+
+        for target in (second, third):
+            self.says("plain", "skein volume release --node %s plain" % target.name)
+            self.manager.skein("volume", "release", "--node", target.name, "plain")
+        self.says("copied", "has newer data on %s than the log knows" % third.name)
+        self.manager.skein("volume", "failover", "--yes", "copied")
+        for name in MOUNTS:
+            self.assertEqual(self.inside(third, name, "cat /data/rows").split(), ["kept", second.name, third.name])
+
+    def test_a_manager_on_another_machine_lacks_its_plain_volumes(self):
+        (old,) = self.begin(workers=0)
+        self.create("plain")
+        self.inside(old, "plain", "echo kept >/data/rows")
+        wait_until(lambda: old.name in old.skein("volume", "owners"), "the home is logged")
+        old.skein("backup", self.backup)
+        old.docker("swarm", "leave", "--force")
+        old.skein("restore", "--replace", self.backup)
+        self.assertEqual(self.inside(old, "plain", "cat /data/rows"), "kept")
+        self.starts_anew_after_its_removal(old)
+        old.power_off()
+
+        self.manager = new = self.lab.host().start()
+        shell_image.load(new)
+        new.skein("restore", "--replace", "--advertise-addr", new.address, self.backup)
+        self.says("plain", "restored from a backup without plain volumes")
+        self.assertEqual(new.docker("volume", "ls", "-q"), "")
+        new.docker("volume", "create", "plain")
+        self.inside(new, "plain", "echo new >/data/rows")
+        self.starts_anew_after_its_removal(new)
+
+    def starts_anew_after_its_removal(self, host):
+        host.docker("service", "rm", "plain")
+        wait_until(lambda: host.docker("volume", "rm", "plain", status=None), "its containers are gone")
+        self.create("plain")
+        self.assertNotIn("rows", self.inside(host, "plain", "ls /data"))
+
+
+if __name__ == "__main__":
+    unittest.main()
