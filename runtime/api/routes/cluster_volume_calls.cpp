@@ -36,6 +36,16 @@ Result<void> check_adoption(const ApiContext& context, Gateway& gateway, const s
                                      "; remove it, or choose another name"};
 }
 
+// Until the cluster's volume has its first owner, a plain one of its name may be its future content.
+bool has_both_kinds(const ApiContext& context, const std::string& name) {
+  const Result<Volume> own = context.volumes.find(name);
+  if (!own || is_other_driver(own->driver)) return false;
+  const std::shared_ptr<Gateway> gateway = context.gateway();
+  if (!gateway) return context.volumes.is_local_and_built_in(name);
+  const ClusterVolumePtr found = cluster_volume_at(*gateway, name);
+  return found && found->spec().name() == name && !found->owner().empty() && !found->removing();
+}
+
 }  // namespace
 
 ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::string& typed) {
@@ -49,8 +59,12 @@ ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::stri
 Result<void> check_cluster_volume_mounts(const ApiContext& context, const ContainerSpec& container) {
   for (const Mount& mount : container.mounts()) {
     const std::string& name = mount.source();
-    const ClusterVolumePtr meant =
-        mount.type() == Mount::VOLUME && !name.empty() ? cluster_volume_meant(context, name) : nullptr;
+    if (mount.type() != Mount::VOLUME || name.empty()) continue;
+    if (mount.volume_driver().empty() && has_both_kinds(context, name))
+      return Refusal{Errc::conflict, "this node has a plain volume " + name +
+                                         ", and the cluster has one of the driver skein; choose one with "
+                                         "--volume-driver local or skein, or with volume-driver in --mount"};
+    const ClusterVolumePtr meant = cluster_volume_meant(context, name);
     if (!meant || meant->spec().name() != name || context.volumes.find(name)) continue;
     if (const auto gateway = context.gateway(); gateway && gateway->node_id() == meant->owner()) continue;
     const std::string where = meant->owner().empty() ? "has no node yet" : "is on node " + meant->owner_hostname();

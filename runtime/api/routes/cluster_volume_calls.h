@@ -11,7 +11,8 @@ namespace skein {
 // another driver with this name, which comes first as in Docker.
 ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::string& typed);
 
-// Refused: the container would get a new, empty volume in place of the cluster's, which is on other nodes.
+// Refused: the container would get a new, empty volume in place of the cluster's, which is on other nodes; or a
+// mount without a driver could mean either the cluster's or a plain one.
 Result<void> check_cluster_volume_mounts(const ApiContext& context, const ContainerSpec& container);
 
 Result<Response> show_cluster_volume(const ApiContext& context, const std::string& typed, int status = 200);

@@ -85,8 +85,8 @@ Result<void> complete(const ApiContext& context, const Image& image, StandaloneW
   add_of_image(image.config, wanted);
   for (const std::string& target : image.config.volumes)
     wanted.spec.options["Volumes"][target] = nlohmann::json::object();
-  if (auto added = add_volumes_from(context.containers, wanted.volumes_from, spec); !added) return added;
   if (auto fine = check_cluster_volume_mounts(context, spec); !fine) return fine;
+  if (auto added = add_volumes_from(context.containers, wanted.volumes_from, spec); !added) return added;
   if (auto fine = check_links(context.containers, wanted.links); !fine) return fine;
   if (auto fine = check_lenders(context.containers, wanted.spec.options); !fine) return fine;
   expose_ports(image.config.exposed_ports, wanted);

@@ -328,6 +328,25 @@ class OneNodeTest(ClusterCase):
         self.assertEqual(node.docker("run", "--rm", "-v", "db:/db", shell_image.NAME, "ls", "/db"), "")
 
 
+class SameNameTest(ClusterCase):
+    def test_a_name_of_two_volumes_needs_a_driver(self):
+        self.begin(workers=1)
+        worker = self.hosts[1]
+        worker.docker("run", "--rm", "-v", "db:/db", shell_image.NAME, "sh", "-c", "echo plain >/db/rows")
+        self.service("db", "--constraint", "node.role==manager", "--mount", mount("db", "copies=1", *OPTIONS))
+        self.inside("db", "db", "echo cluster >/db/rows")
+        self.manager.docker("service", "scale", "--detach", "db=0")
+        self.manager.docker("service", "update", "--detach", "--constraint-rm", "node.role==manager", "db")
+        self.manager.skein("volume", "move", "db", worker.name)
+        read = (shell_image.NAME, "cat", "/db/rows")
+        worker.docker("run", "--rm", "-v", "db:/db", *read, status=125)
+        self.assertIn("choose one with --volume-driver", worker.stderr)
+        for driver, rows in (("skein", "cluster"), ("local", "plain")):
+            self.assertEqual(worker.docker("run", "--rm", "--volume-driver", driver, "-v", "db:/db", *read), rows)
+        worker.docker("create", "--name", "lender", "--mount", "src=db,dst=/db,volume-driver=local", *read)
+        self.assertEqual(worker.docker("run", "--rm", "--volumes-from", "lender", *read), "plain")
+
+
 class UnfitNodeTest(ClusterCase):
     def is_named_by_a_waiting_task(self, hide):
         """`hide` runs in the daemon's own mount namespace, with its folder as $0."""
