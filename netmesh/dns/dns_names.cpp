@@ -102,22 +102,25 @@ void DnsNames::add_container(const WantedSandbox& sandbox, const TaskNetwork& at
   }
 }
 
-// A service's name wins over what tasks are called.
+// A service's name wins over what tasks are called. Containers of different nodes may have one name. One without
+// aliases is stopped, or on a node of release 0.2, and counts only if nothing else has its name.
 void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
-  std::map<std::string, Named> called;
+  std::map<std::string, Named> called, stopped;
   for (const OverlayTask& task : overlay.tasks) {
     names.names[task.address] = task.task->name();
-    called[lower_case(task.task->name())] = {{task.address}};
     // The `names` of a standalone container are its aliases of all networks together.
     const bool is_standalone = task.task->service_id().empty();
-    for (const std::string& name :
-         is_standalone ? on_network(*task.task, overlay.network->id())->aliases() : task.task->names()) {
+    const auto& aliases = is_standalone ? on_network(*task.task, overlay.network->id())->aliases() : task.task->names();
+    (is_standalone && aliases.empty() ? stopped : called)[lower_case(task.task->name())].addresses.push_back(
+        task.address);
+    for (const std::string& name : aliases) {
       if (name.empty()) continue;
       std::vector<Ipv4>& addresses = called[lower_case(name)].addresses;
       if (addresses.empty() || addresses.back() != task.address) addresses.push_back(task.address);
     }
   }
   names.named.merge(called);
+  names.named.merge(stopped);
 }
 
 // Services may share an alias, also with another's name: it stands for all of them.

@@ -52,6 +52,15 @@ class AttachedContainersTest(unittest.TestCase):
         worker.docker("start", "db101")
         self.wait_for_addresses("db", 101, 102, 103)
 
+    def test_a_name_on_two_nodes_leads_to_running_containers(self):
+        self.run_on(self.worker, "db", 101)
+        self.run_on(self.manager, "db", 102)
+        self.wait_for_addresses("db", 101, 102)
+        for stopped, number in ((self.worker, 102), (self.manager, 101)):
+            stopped.docker("kill", "db")
+            self.wait_for_addresses("db", number)
+            stopped.docker("start", "db")
+
     def test_its_own_node_knows_an_alias_without_a_leader(self):
         worker = self.worker
         shell_image.load(worker)
