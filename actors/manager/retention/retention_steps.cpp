@@ -5,6 +5,7 @@
 
 #include "actors/manager/past/time_search.h"
 #include "actors/manager/retention/archived_state.h"
+#include "actors/plan/node/restore_rules.h"
 #include "events/domain/log_retention.h"
 #include "events/domain/settings.h"
 #include "events/proto/history.pb.h"
@@ -36,7 +37,10 @@ Result<DropPlan> plan_for(const RetentionParts& parts, const RetentionFacts& fac
   const Result<LogIndex> aged = limits.age_ns > 0 ? last_older_than(limits.age_ns, parts, facts) : LogIndex{};
   if (!aged) return aged.refusal();
   const std::uint64_t used = limits.bytes > 0 ? usage_in(parts).used_bytes : 0;
-  return plan_drop(*facts.cluster, {facts.committed.value(), aged->value(), used}, parts.rules);
+  const DropPlan plan = plan_drop(*facts.cluster, {facts.committed.value(), aged->value(), used}, parts.rules);
+  const std::uint64_t dropped = facts.cluster->dropped().last_index();
+  if (plan.last == dropped || limits.archive.empty() || !plan::is_term_of_restore(parts.log->last_term())) return plan;
+  return DropPlan{dropped, plan.setting, "a drill or an unconfirmed restore, which must not write to the archive"};
 }
 
 // Archives the spans of the log one after the other, if there is an archive, and collects their roots.

@@ -246,9 +246,11 @@ Result<UndoneCommands> last_own_burst(Gateway& gateway, const plan::RevertScope&
     if (!changes->by_others.empty()) undone.text += ", and the other commands that were given while it ran";
     return undone;
   }
+  const std::uint64_t first = gateway.first_index().value();
   return Refusal{Errc::not_found,
-                 fmt::format("found no change of {} in the log; check the name, or give a moment with --to",
-                             scope.stack.empty() ? "service " + scope.service : "stack " + scope.stack)};
+                 fmt::format("found no change of {} in the log{}; check the name, or give a moment with --to",
+                             scope.stack.empty() ? "service " + scope.service : "stack " + scope.stack,
+                             first > 1 ? fmt::format(", whose records before {} were dropped", first) : "")};
 }
 
 }  // namespace

@@ -170,6 +170,12 @@ class RetentionTest(unittest.TestCase):
                 self.assertEqual(status, 404)
                 self.assertRegex(str(body), refusal)
 
+    def test_an_object_whose_records_are_dropped_has_no_claim_and_nothing_to_revert(self):
+        self.first.skein("log", "prove", "db", status=1)
+        self.assertIn("an archive may have them", self.first.stderr)
+        self.first.skein("revert", "--service", "db", "--plan", status=1)
+        self.assertIn("records before %d were dropped" % (DROPPED + 1), self.first.stderr)
+
     def test_an_erasure_says_that_dropped_records_were_not_searched(self):
         self.first.skein("log", "erase", "--service", "db", "--dry-run", status=None)
         self.assertIn("the records before %d were dropped, and were not searched" % (DROPPED + 1), self.first.stderr)
@@ -227,6 +233,10 @@ class RetentionTest(unittest.TestCase):
         claim = json.loads(restored.skein("log", "prove", str(DROPPED + 1), "--head", self.old_head))
         with open(self.old_head, encoding="utf-8") as file:
             self.assertIn(int(file.read().split("\n")[1]), [int(head["size"]) for head in claim["older_heads"]])
+
+        for number in range(DROPPED + 4096 + 10000 - RECORDS):  # until a further drop is due
+            self.assertEqual(restored.http("POST", "/configs/create", {"Name": "c%d" % number, "Data": "eA=="})[0], 201)
+        wait_until(lambda: "must not write to the archive" in restored.skein("info", status=None), restored.log)
 
 
 if __name__ == "__main__":

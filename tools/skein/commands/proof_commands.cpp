@@ -72,7 +72,8 @@ Result<void> put_records(Session& session, const std::string& typed, control::Pr
   const Result<WhyReport> report = ask_why(session, question, std::nullopt);
   if (!report) return report.refusal();
   for (const control::WhyStep& step : report->steps) request.add_index(step.record().index());
-  return {};
+  if (!request.index().empty()) return {};
+  return Refusal{Errc::not_found, "the log has no records about " + typed + " any more; an archive may have them"};
 }
 
 int prove(Session& session, const std::string& typed, const Files& files) {

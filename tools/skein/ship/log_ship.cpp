@@ -99,8 +99,9 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
   if (!filters) return filters.refusal();
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
   if (flags.from && !options.after.empty())
-    session.console.err << printable("--from is ignored: the cursor {} continues after position {}.\n", cursor.path(),
-                                     options.after);
+    session.console.err << printable(
+        "--from is ignored: the cursor {} continues after position {}. To begin elsewhere, remove it.\n", cursor.path(),
+        options.after);
   if (!options.after.empty() || !flags.from) return options;
   const auto moment = moment_for_stream(session, *flags.from, Bound::from);
   if (!moment) return moment.refusal();
