@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "runtime/access/access_subject.h"
+#include "runtime/api/access_objects.h"
 #include "runtime/api/api_context.h"
 #include "runtime/control/control_operations.h"
 #include "runtime/input/json_text.h"
@@ -192,6 +193,13 @@ Result<void> AccessGuard::check_command(const Caller& caller, const Command& com
   Result<void> may = check(caller, action_of(command), [&] {
     return read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
   });
+  if (may && command.has_update_service())  // the labels that it gets may have other values than those that it has
+    may = check(caller, action_of(command), [&] {
+      const UpdateService& update = command.update_service();
+      if (!update.rollback()) return label_map(update.spec().labels());
+      const ServicePtr service = read(gateway, [&](const View& view) { return view.service(update.service_id()); });
+      return service ? label_map(service->previous_spec().labels()) : LabelMap{};
+    });
   if (may && command.has_create_volume())
     if (const auto source = read(gateway, [&](const View& view) { return labels_of_source_volume(command, view); }))
       may = check(caller, action_of(command), [&] { return *source; });

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <grp.h>
 #include <pwd.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <array>
@@ -41,6 +42,28 @@ std::string known_words(AccessRules::Words words) {
   std::string all;
   for (const std::string_view action : words) all += (all.empty() ? "" : ", ") + std::string{action};
   return all;
+}
+
+bool has_group(const std::string& name) {
+  std::array<char, 16384> room;
+  ::group entry{};
+  ::group* found = nullptr;
+  return ::getgrnam_r(name.c_str(), &entry, room.data(), room.size(), &found) != 0 || found != nullptr;
+}
+
+// Such a rule stays valid: a group may be created later, and a label may have any text.
+void warn_of_slips(std::size_t number, const std::vector<std::string>& users, const std::vector<std::string>& labels) {
+  const auto warn = [number](std::string_view why, const std::string& text) {
+    spdlog::warn("access: a rule may never apply rule={} reason={:?} text={:?}", number, why, text);
+  };
+  for (const std::string& user : users) {
+    if (user.empty()) warn("a user has no name", user);
+    if (user.starts_with('%') && !has_group(user.substr(1))) warn("this machine has no such group", user);
+  }
+  for (const std::string& label : labels)
+    if (label.empty() || label.find('*') != std::string::npos || label.substr(0, label.find('=')).ends_with(' ') ||
+        label.find("= ") != std::string::npos)
+      warn("labels are compared as they are written: KEY or KEY=VALUE", label);
 }
 
 }  // namespace
@@ -93,6 +116,8 @@ Result<AccessRules> AccessRules::read(const std::string& path, Words words) {
   if (!text) return invalid("--access-rules: " + text.refusal().text);
   Result<AccessRules> rules = parse(*text, words);
   if (!rules) return Refusal{Errc::invalid, fmt::format("--access-rules {}: {}", path, rules.refusal().text)};
+  for (std::size_t at = 0; at < rules->rules_.size(); ++at)
+    warn_of_slips(at + 1, rules->rules_[at].users, rules->rules_[at].labels);
   return rules;
 }
 
@@ -101,7 +126,7 @@ bool AccessRules::concerns(const Rule& rule, const std::string& who, const std::
                            const InGroup& in_group) {
   const std::string user = who.substr(0, who.find(" ("));
   const auto is_user = [&](const std::string& typed) {
-    return typed == "*" || typed == user || (typed.starts_with('%') && in_group(user, typed.substr(1)));
+    return typed == "*" || typed == user || typed == who || (typed.starts_with('%') && in_group(user, typed.substr(1)));
   };
   const auto is_excepted = [&](const std::string& typed) {
     return who.ends_with(" (token)") ? typed == "*" || typed == who : is_user(typed);

@@ -352,10 +352,14 @@ class Lab:
         _ip(self.switch, "link set %s up" % daemon.port_on_switch)
 
     def clean(self):
+        # spdlog prints this in place of a line whose format does not fit its arguments.
+        lost = [daemon.name for daemon in self.daemons
+                if daemon.program is None and os.path.exists(daemon.log_path) and "*** LOG ERROR" in daemon.log()]
         for daemon in self.daemons:
             daemon.clean()
         for netns in self.namespaces:
             subprocess.run(["ip", "netns", "del", netns], check=False)
+        assert not lost, "a line of the log of %s has a wrong format" % lost
 
     def _namespace(self):
         netns = "skt-%08x" % random.getrandbits(32)

@@ -71,6 +71,24 @@ class RulesTest(unittest.TestCase):
                 texts.append(None if method == "HEAD" else answer["message"])
         return texts
 
+    def test_no_update_or_rollback_gives_a_service_a_protected_label(self):
+        node = self.node
+        node.create("demoted", "--replicas", "0", *PROD, image=shell_image.NAME)
+        update = ("service", "update", "--detach", "--no-resolve-image", "demoted", "--label-add")
+        node.docker(*update, "tier=test")
+        self.set_rules({"deny": ["service *"], "labels": ["tier=prod"]})
+        for client in (node.docker, node.skein):
+            for words in ((*update, "tier=prod"), ("service", "rollback", "--detach", "demoted")):
+                client(*words, status=1)
+                self.assertIn("has the label tier=prod", node.stderr)
+        node.docker("service", "rm", "demoted")
+
+    def test_a_rule_that_may_never_apply_gets_a_warning(self):
+        start = len(self.node.log())
+        self.set_rules({"deny": ["node rm"], "users": ["%root", "%no-such-group"], "labels": ["a=b c", "tier=*"]})
+        warned = {line.split("text=")[1] for line in self.node.log()[start:].splitlines() if "may never apply" in line}
+        self.assertEqual(warned, {'"%no-such-group"', '"tier=*"'})
+
     def test_each_word_stops_each_of_its_operations_and_the_log_says_so(self):
         by_word = collections.defaultdict(list)
         for operation in filter(operations.has_rules, operations.all_operations()):

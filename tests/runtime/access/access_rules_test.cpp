@@ -48,6 +48,13 @@ TEST(AccessRulesTest, DenyWhomWhatAndWhere) {
   EXPECT_EQ(asked("bob (TLS certificate)", "node rm"), "a rule of this node does not let bob do \"node rm\"");
 }
 
+TEST(AccessRulesTest, AUserMayBeWrittenAsTheLogShowsIt) {
+  const auto rules = AccessRules::parse(R"json({"rules": [{"users": "bob (uid 7)", "deny": "node rm"}]})json", kWords);
+  ASSERT_TRUE(rules);
+  EXPECT_FALSE(rules->check("bob (uid 7)", "node rm", {}, {}));
+  EXPECT_TRUE(rules->check("bob (token)", "node rm", {}, {}));
+}
+
 TEST(AccessRulesTest, LabelsAreOnlyLookedForIfARuleNeedsThem) {
   const auto rules = AccessRules::parse(kRules, kWords);
   ASSERT_TRUE(rules);
