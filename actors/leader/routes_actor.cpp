@@ -179,7 +179,8 @@ void answer_route_status(const RoutesState& state, const Submit& submit) {
   RouteStatus& status = *outcome.mutable_route_status();
   if (state.updates->has_routes())
     for (EntryStatus& entry : state.entries.status()) *status.add_entries() = std::move(entry);
-  for (RouteProblem& problem : state.updates->problems(state.entries.closed_ports()))
+  for (RouteProblem& problem : state.entries.has_entry_node() ? state.updates->problems(state.entries.closed_ports())
+                                                              : state.updates->problems_without_entry_node())
     *status.add_problems() = std::move(problem);
   submit.reply(outcome);
 }

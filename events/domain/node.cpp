@@ -1,10 +1,13 @@
 #include "events/domain/node.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "events/domain/sequence.h"
 #include "events/domain/spec/object_limits.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 
 namespace skein::node {
@@ -27,6 +30,17 @@ Result<void> validate(const NodeSpec& spec) {
   if (!NodeSpec::Availability_IsValid(spec.availability()))
     return Refusal{Errc::invalid, "invalid Availability: must be active, pause or drain"};
   return check_labels(spec.labels());
+}
+
+// A slip could close the ports of all other nodes. A value that the node has already stays valid.
+Result<void> check_entry_label(const NodeSpec& before, const NodeSpec& spec) {
+  const std::set<std::string> words{"true", "yes", "on", "1", "false", "no", "off", "0"};
+  for (const Label& label : spec.labels()) {
+    if (label.key() != route::kEntryLabel || words.contains(lower_case(label.value()))) continue;
+    if (std::ranges::none_of(before.labels(), [&](const Label& had) { return same(had, label); }))
+      return Refusal{Errc::invalid, "the label skein.entry must be true or false"};
+  }
+  return {};
 }
 
 Result<void> check_demotion(const NodeFacts& facts) {
@@ -118,6 +132,7 @@ Result<Decision> decide(const Node& state, const ReadmitNode& command, const Dec
 Result<Decision> decide(const Node& state, const UpdateNode& command, const NodeFacts& facts, const DecideContext&) {
   if (auto valid = validate(command.spec()); !valid) return valid.refusal();
   if (state.revision() == 0) return not_found(state, command.node_id());
+  if (auto valid = check_entry_label(state.spec(), command.spec()); !valid) return valid.refusal();
   if (state.spec().role() == MANAGER && command.spec().role() == WORKER)
     if (auto allowed = check_demotion(facts); !allowed) return allowed.refusal();
   if (auto in_sequence = check_sequence(command.expected_revision(), state.user_revision(), state.revision());

@@ -123,6 +123,10 @@ std::string EntryNodes::hostname(const std::string& node_id) const {
   return nodes_.at(node_id).node->description().hostname();
 }
 
+bool EntryNodes::has_entry_node() const {
+  return std::ranges::any_of(nodes_, [this](const auto& each) { return is_entry(each.second); });
+}
+
 std::vector<EntryStatus> EntryNodes::status() const {
   std::vector<EntryStatus> all;
   for (const auto& [id, entry] : nodes_) {

@@ -37,6 +37,7 @@ class EntryNodes {
   std::string own_address(const std::string& node_id) const;
   std::string hostname(const std::string& node_id) const;  // REQUIRES has_routes()
   std::vector<EntryStatus> status() const;
+  bool has_entry_node() const;                                        // by the labels, in whatever state
   std::uint64_t unanswered_by(const std::string& task_id) const;      // requests of all entry nodes
   std::map<std::string, std::set<std::string>> closed_ports() const;  // tasks that refuse connections, by route
 

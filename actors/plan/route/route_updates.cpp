@@ -289,6 +289,15 @@ std::vector<RouteProblem> RouteUpdates::problems(const std::map<std::string, std
   return all;
 }
 
+std::vector<RouteProblem> RouteUpdates::problems_without_entry_node() const {
+  std::vector<RouteProblem> all;
+  for (const auto& [key, route] : told_) {
+    all.emplace_back().set_key(key);
+    all.back().set_problem("entry nodes: there is none, because the label skein.entry leaves out every node");
+  }
+  return all;
+}
+
 bool has_news(const RouteChanges& changes) { return changes.ByteSizeLong() > 0; }
 
 std::vector<RouteChanges> in_parts(RouteChanges changes, std::size_t bytes) {

@@ -34,6 +34,7 @@ class RouteUpdates {
   bool has_routes() const { return !told_.empty(); }
   // `closed`: tasks that refuse connections, by the key of the route.
   std::vector<RouteProblem> problems(const std::map<std::string, std::set<std::string>>& closed = {}) const;
+  std::vector<RouteProblem> problems_without_entry_node() const;  // one for each route
 
   // For how long requests in progress may delay the stop of this task. 0: it has had none from an entry node.
   std::int64_t drain_limit_ns(const std::string& task_id) const;

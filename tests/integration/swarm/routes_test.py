@@ -301,6 +301,26 @@ class RoutesTest(unittest.TestCase):
             self.assertIn("Entry node %s: cannot listen" % self.worker.name, self.manager.stderr)
         self.client.wait_for(self.worker, "shop.test")
 
+    def test_a_slip_in_the_entry_label_is_refused_and_no_entry_node_is_a_problem(self):
+        for value in ("", "flase"):
+            self.manager.docker("node", "update", "--label-add", "skein.entry=" + value, self.worker.name, status=1)
+            self.assertIn("must be true or false", self.manager.stderr)
+        self.addCleanup(self.client.wait_for, self.worker, "shop.test")
+        self.addCleanup(self.wait_for_nodes)
+        for host in (self.manager, self.worker):
+            self.manager.docker("node", "update", "--label-add", "skein.entry=false", host.name)
+            self.addCleanup(self.manager.docker, "node", "update", "--label-rm", "skein.entry", host.name)
+        for words in (["status"], ["route", "ls"]):
+            wait_until(lambda w=words: "leaves out every node" in self.manager.skein(*w, status=None), words[0])
+
+    def test_a_clone_gets_no_route(self):
+        self.create("store_web", "--label", "com.docker.stack.namespace=store", "--replicas", "0", host="store.test",
+                    port=80)
+        self.addCleanup(self.manager.docker, "service", "rm", "store_web")
+        self.manager.skein("stack", "clone", "store", "try")
+        self.addCleanup(self.manager.docker, "stack", "rm", "try")
+        self.assertNotIn("skein.http.host", self.manager.get("/services/try_web")["Spec"]["Labels"])
+
     def test_the_proxy_has_no_privileges_and_no_key_is_in_a_file(self):
         self.client.wait_for(self.worker, "shop.test", tls=True)
         self.wait_for_nodes()

@@ -12,6 +12,7 @@
 #include "events/domain/network.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/dependency.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/volume_snapshots.h"
 #include "tools/skein/compose/compose_service.h"
 #include "tools/skein/compose/stack_deployment.h"
@@ -127,7 +128,8 @@ void StackCloner::put_labels(const ServiceSpec& original, ServiceSpec& spec) {
   const auto own_labels = [&](const LabelList& labels) {
     std::map<std::string, std::string> own{{kStackLabel, copy_}, {"SERVICE_IGNORE", "true"}};
     for (const Label& label : labels) {
-      if (label.key().starts_with("skein.") || label.key().starts_with("com.docker.stack."))
+      const bool is_kept = label.key().starts_with("skein.") || label.key().starts_with("com.docker.stack.");
+      if (is_kept && !label.key().starts_with(route::kLabelPrefix))
         own.emplace(label.key(), label.value());
       else
         has_others = true;
