@@ -75,9 +75,12 @@ class CertificatesTest(unittest.TestCase):
         self.put("update", "tls", mine)
         first = wait_for_source(node, SHOP, "secret")
         self.wait_served(mine, first)
+        node.skein("secret", "purge", "tls")
         self.put("update", "tls", self.self_signed("other.test"))
         self.wait_error("is for other.test, not for " + SHOP)
         self.wait_served(mine, first)
+        node.skein("secret", "purge", "tls", status=1)
+        self.assertIn("the certificate of %s still has the key" % SHOP, node.stderr)
         self.assertIn("not for " + SHOP, node.skein("certificate", "ls"))
         self.assertIn("not for " + SHOP, node.skein("doctor", status=1))
         metrics = node.curl("http://127.0.0.1:9323/metrics")[1]

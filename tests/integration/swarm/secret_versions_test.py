@@ -117,6 +117,15 @@ class SecretVersionsTest(unittest.TestCase):
         node.skein("secret", "purge", "--all")
         node.skein("secret", "versions", "shop_pw", status=1)
 
+    def test_a_short_text_is_no_id_and_a_shown_one_is(self):
+        node = self.node
+        whole = node.docker("secret", "create", "by_id", self.write("new", "one"))
+        node.skein("secret", "update", whole[:4], self.write("new", "for another secret"), status=1)
+        self.assertIn("no secret has the name " + whole[:4], node.stderr)
+        self.assertEqual(node.skein("secret", "update", whole[:12], self.write("new", "two")), "by_id: version 2")
+        node.docker("secret", "rm", "by_id")
+        self.assertEqual(node.skein("secret", "purge", whole[:12]), "by_id: all old versions were destroyed")
+
     def test_a_task_that_never_starts_keeps_no_secret(self):
         node = self.node
         node.docker("secret", "create", "unread", self.write("unread", "password"))

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "events/domain/file_versions.h"
+#include "events/views/event_targets.h"
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/file_version_commands.h"
 #include "tools/skein/commands/list_command.h"
@@ -125,6 +126,9 @@ int replace_content(Session& session, const CreateFlags& flags, bool secret) {
   if (!before) return session.fail(before.refusal());
   if (report_missing(session, *before)) return kFailed;
   const File& file = before->files(0);
+  if (file.spec().name() != flags.name && flags.name.size() < kPrintedIdSize)  // it may be the name of a removed one
+    return session.complain(printable("no {} has the name {}; for {}, type its name, or {} characters of its id",
+                                      secret ? "secret" : "config", flags.name, file.spec().name(), kPrintedIdSize));
   const auto outcome = session.client->submit(replacement_of(file, *data, secret));
   if (!outcome && outcome.refusal().text == "only updates to Labels are allowed")
     return session.complain(outcome.refusal().text + ": other content needs the setting secrets.versions");

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <map>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <set>
 #include <string>
@@ -51,11 +52,11 @@ class FileInventory {
     if (typed.empty()) return all;
     std::set<std::string> chosen;
     for (const std::string& each : typed) {
-      const File* file = all.contains(each) ? nullptr : with_id(each);
-      if (file == nullptr && !all.contains(each))
+      const std::optional<std::string> name = all.contains(each) ? each : name_of_id(each);
+      if (!name)
         return Refusal{Errc::not_found, fmt::format("{} {} not found, and no version of it is kept",
                                                     secret_ ? "secret" : "config", each)};
-      chosen.insert(file != nullptr ? file->spec().name() : each);
+      chosen.insert(*name);
     }
     return chosen;
   }
@@ -67,6 +68,15 @@ class FileInventory {
       : secret_{secret}, cluster_{std::move(cluster)}, files_{std::move(files)} {
     for (int i = 0; i < files_.files_size(); ++i)
       by_id_[files_.files(i).id()] = by_name_[files_.files(i).spec().name()] = i;
+  }
+  // By at least as much of an id as `versions` shows, also that of a removed file.
+  std::optional<std::string> name_of_id(const std::string& typed) const {
+    if (typed.size() < kPrintedIdSize) return std::nullopt;
+    if (const auto next = by_id_.lower_bound(typed); next != by_id_.end() && next->first.starts_with(typed))
+      return files_.files(next->second).spec().name();
+    for (const KeptContent& version : cluster().kept())
+      if (version.secret() == secret_ && version.file_id().starts_with(typed)) return version.name();
+    return std::nullopt;
   }
   const File* find_in(const Places& places, const std::string& key) const {
     const auto place = places.find(key);
@@ -226,6 +236,28 @@ bool has_old_content_again(const FileInventory& inventory, const std::string& na
          !kept_contents::named(inventory.cluster(), inventory.is_secret(), name, file->spec().payload()).empty();
 }
 
+// A certificate that is in force keeps its own copy of the key, until its route has a usable one.
+int report_keys_in_certificates(Session& session, const FileInventory& inventory, const PurgeFlags& flags,
+                                const std::set<std::string>& names) {
+  control::Question question;
+  question.set_kind(control::CERTIFICATES);
+  const auto answer = session.ask(question);
+  if (!answer) return session.fail(answer.refusal());
+  int code = kDone;
+  for (const SiteCertificate& each : answer->certificates()) {
+    const CertificateFacts& facts = each.facts();
+    if (facts.source() != CertificateFacts::SECRET || !(flags.all || names.contains(facts.origin()))) continue;
+    if (const File* file = inventory.named(facts.origin());
+        file != nullptr && file->spec().payload() == facts.content())
+      continue;
+    code = session.complain(
+        printable("the certificate of {} still has the key of an old version of secret {}: give its route a usable "
+                  "certificate, or remove the route and type \"skein certificate rm {}\"",
+                  each.spec().name(), facts.origin(), each.spec().name()));
+  }
+  return code;
+}
+
 // Fails if a version remains, so that a script does not take a leaked secret for destroyed.
 int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
   if (flags.all == !flags.names.empty()) return session.misuse("give either names or --all");
@@ -256,7 +288,7 @@ int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
     }
     for (const std::string& remains : outcome->warnings()) code = session.complain(remains);
   }
-  return code;
+  return secret ? std::max(code, report_keys_in_certificates(session, *inventory, flags, *names)) : code;
 }
 
 }  // namespace
