@@ -14,9 +14,6 @@ namespace {
 
 using State = MigrationStep::State;
 
-constexpr const char* kNeedsManager =
-    "this node is no manager of a cluster: skein swarm init, or repeat this on a manager";
-
 bool fits(const std::string& pattern, const std::string& name) {
   return ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
 }
@@ -107,7 +104,8 @@ void refuse_for_cluster(MigrationSteps& steps) {
   for (MigrationStep& step : steps) {
     if (!step.of_cluster || step.state != State::wanted) continue;
     step.state = State::impossible;
-    step.note = kNeedsManager;
+    step.lacks_manager = true;
+    step.note = "this node is no manager of a cluster: skein swarm init, or repeat this on a manager";
   }
 }
 
@@ -116,8 +114,8 @@ void note_newer_images(MigrationSteps& steps) {
   for (MigrationStep& step : steps) {
     if (step.kind != ObjectKind::service || step.state != State::wanted || !step.note.empty()) continue;
     for (const ObjectName& need : step.needs) {
-      const auto is_older = [&, note = newer_image_note(image_name(need.name))](const MigrationStep& image) {
-        return image.note == note;
+      const auto is_older = [tag = image_name(need.name)](const MigrationStep& image) {
+        return std::ranges::count(image.newer_here, tag) > 0;
       };
       if (need.kind == ObjectKind::image && std::ranges::any_of(steps, is_older))
         step.note = "runs the newer " + image_name(need.name) + " that is here";
@@ -130,7 +128,7 @@ void note_newer_images(MigrationSteps& steps) {
 void hold_back_if_lacking(MigrationStep& step, const std::vector<MigrationStep>& steps) {
   if (step.state != State::wanted) return;
   for (const MigrationStep& other : steps) {
-    if (other.state != State::impossible || other.note == kNeedsManager) continue;  // the cluster may have that one
+    if (other.state != State::impossible || other.lacks_manager) continue;  // the cluster may have that one
     if (std::ranges::none_of(step.needs, [&](const ObjectName& need) { return is_needed(other, need); })) continue;
     step.state = State::impossible;
     step.note = fmt::format("needs the {} {}, which is not possible", kind_name(other.kind), other.name);

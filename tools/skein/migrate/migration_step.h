@@ -34,6 +34,8 @@ struct MigrationStep {
   std::string content{};    // of a secret that is made of labels
   std::vector<ObjectName> needs{};
   std::vector<std::string> other_names{};  // other names that may refer to it: tags, ids
+  std::vector<std::string> newer_here{};   // for an image: those of its tags that name a newer one on this node
+  bool lacks_manager = false;              // impossible only because this node is none
   bool of_cluster = false;                 // it belongs to the swarm; otherwise to the node
   bool if_needed = false;                  // taken over only if another object needs it
   bool starts = false;                     // for a container: start it, too

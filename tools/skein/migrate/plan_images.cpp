@@ -57,8 +57,11 @@ class ImagePlan {
     const Json* other = with_tag(here_, tag);
     if (other != nullptr && is_same(image_, *other)) return;
     const bool is_older = other != nullptr && number_part(*other, "Created") > number_part(image_, "Created");
-    if (other != nullptr) step_.note = is_older ? newer_image_note(tag) : "replaces an older " + tag;
-    if (!is_older) step_.body["Tags"].push_back(tag);
+    if (other != nullptr) step_.note = is_older ? "there is a newer " + tag + " here" : "replaces an older " + tag;
+    if (is_older)
+      step_.newer_here.push_back(tag);
+    else
+      step_.body["Tags"].push_back(tag);
   }
 
   void name_it(const Json& tags, const Json& digests) {

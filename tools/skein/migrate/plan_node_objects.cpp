@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "events/domain/spec/volume_options.h"
 #include "runtime/api/json/containers/standalone_json.h"
 #include "tools/skein/format/json_part.h"
 #include "tools/skein/format/text_format.h"
@@ -61,11 +62,11 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to) {
   const Json* here = find_named(to.volumes, name);
   if (here != nullptr && !(is_plain(volume) && lacks_content(volume, *here, to))) {
     step.state = State::there;
-    if (driver == "skein" || (is_plain(volume) && !is_plain(*here)))
+    if (driver == volume::kDriver || (is_plain(volume) && !is_plain(*here)))
       step.note = "its content is not copied, because one of the two is no plain volume";
     else if (is_plain(volume) && step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
       step.note = "the one here has " + decimal_size(content_size(*here), 3) + ", and is not replaced";
-  } else if (driver == "skein") {
+  } else if (driver == volume::kDriver) {
     step.state = State::impossible;
     step.note = "volumes of the driver skein are not copied: restore it from a backup";
   } else if (driver != "local") {

@@ -16,7 +16,6 @@ struct BothEngines {
 
 // Objects of a node. The body of an image's step has Id, Here (its id on this engine, if any), Tags and Digests.
 void plan_images(const BothEngines& engines, MigrationSteps& into);
-inline std::string newer_image_note(const std::string& tag) { return "there is a newer " + tag + " here"; }
 void plan_volumes(const BothEngines& engines, MigrationSteps& into);
 void plan_containers(const BothEngines& engines, bool start, MigrationSteps& into);
 // For networks of the node and of the swarm.
