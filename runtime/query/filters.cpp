@@ -59,6 +59,9 @@ Result<Filters> Filters::parse(const std::string& json, const std::vector<std::s
     if (!values) return values.refusal();
     filters.values_.emplace(key, std::move(*values));
   }
+  // An unset variable in `label!=$KEEP` would let a prune remove everything.
+  if (std::ranges::count(filters.values("label!"), std::string{}) > 0)
+    return invalid("invalid filter 'label!': the label is empty");
   PatternBudget budget;
   if (auto done = compile_filters(filters.values("name"), budget, filters.names_); !done) return done.refusal();
   if (auto done = compile_filters(filters.values("id"), budget, filters.ids_); !done) return done.refusal();

@@ -96,6 +96,21 @@ class SameFlagsTest(OneNodeTest):
         self.node.docker("start", "reader")
         self.node.skein("attach", "reader", typed="a line\n", status=4)
 
+    def test_attach_returns_the_status_of_a_container_that_is_removed(self):
+        for flags, script in ((["-i"], "read line; exit 5"), ([], "sleep 1; exit 5")):
+            for client in (self.node.docker, self.node.skein):
+                name = self.node.docker("run", "-d", "--rm", *flags, shell_image.NAME, "sh", "-c", script)
+                client("attach", name, typed="a line\n", status=5)
+
+    def test_an_empty_limit_is_refused(self):
+        for flag in ("--memory=", "--cpus="):
+            for client in (self.node.docker, self.node.skein):
+                client("create", flag, shell_image.NAME, "true", status=125)
+
+    def test_a_token_gets_no_other_life_or_rights_than_were_typed(self):
+        for flags in (["--read-only", "--expires", ""], ["--read-only=false"]):
+            self.node.skein("access", "create", *flags, "reader", status=125)
+
     def test_a_job_completes_as_many_tasks_as_run_at_once(self):
         self.node.skein("service", "create", "--detach", "--no-resolve-image", "--name", "job", "--mode",
                         "replicated-job", "--max-concurrent", "2", shell_image.NAME, "true")

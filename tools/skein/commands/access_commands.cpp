@@ -8,6 +8,7 @@
 #include "events/base/text_encoding.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/event_stream/moment.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
@@ -23,10 +24,12 @@ void add_create_access(CLI::App& parent, Session& session) {
   const auto flags = std::make_shared<Flags>();
   command->add_flag("--read-only", flags->read_only, "Allow reading, the only thing that a token can allow")
       ->required();
-  command->add_option("--expires", flags->expires, "When the token expires: 30d, 12h, 2027-01-31 (default: never)");
+  command->add_option("--expires", flags->expires, "When the token expires: 30d, 12h, 2027-01-31 (default: never)")
+      ->check(check_not_empty);
   command->add_option("name", flags->name, "who gets it; the event log names the reader by it")->required();
   command->callback([=, &session] {
     session.action = [=, &session] {
+      if (!flags->read_only) return session.misuse("a token can only allow reading: give --read-only");
       Json wanted{{"Name", flags->name}, {"ReadOnly", true}};
       if (!flags->expires.empty()) {
         const auto seconds = parse_lifetime(flags->expires, session.console.now());

@@ -1,14 +1,18 @@
 // exec and attach.
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <memory>
+#include <optional>
 #include <ostream>
 
+#include "events/base/text_encoding.h"
 #include "tools/skein/client/exec_session.h"
 #include "tools/skein/client/task_containers.h"
 #include "tools/skein/flags/environment.h"
 #include "tools/skein/flags/flag_values.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/session.h"
 #include "tools/skein/usage.h"
 
@@ -91,6 +95,22 @@ void add_exec(CLI::App& parent, Session& session) {
   });
 }
 
+// A container with --rm may be gone when its stream has ended. Its last event `die` has the status.
+int status_after_refusal(Session& session, const std::string& id, const Refusal& refusal) {
+  if (refusal.code != Errc::not_found) return session.fail(refusal);
+  const Json filters{{"container", Json::array({id})}, {"event", Json::array({"die"})}};
+  const std::int64_t now_ns = session.console.now().ns;
+  const std::string path = fmt::format("/events?since=1&until={}.{:09}&filters={}", now_ns / kSecondNs,
+                                       now_ns % kSecondNs, percent_encode(dump(filters)));
+  std::optional<int> status;
+  const Result<void> read = session.engine().lines({.path = path}, [&](const Json& event) {
+    if (const auto code = parse_natural(text_part(part(event, "Actor", "Attributes"), "exitCode")))
+      status = static_cast<int>(*code);
+    return true;
+  });
+  return read && status ? *status : session.fail(refusal);
+}
+
 int attach(Session& session, const std::string& name, bool without_input) {
   const auto container = session.engine().get("/containers/" + name + "/json");
   if (!container) return session.fail(container.refusal());
@@ -98,17 +118,17 @@ int attach(Session& session, const std::string& name, bool without_input) {
     return session.complain("You cannot attach to a stopped container, start it first");
   const bool tty = container->at("Config").value("Tty", false);
   const bool in = !without_input && container->at("Config").value("OpenStdin", false);
-  const std::string path = "/containers/" + container->at("Id").get<std::string>();
+  const std::string id = text_part(*container, "Id"), path = "/containers/" + id;
   const auto copied =
       copy_streams(session, path + "/attach?stream=1&stdout=1&stderr=1&stdin=" + (in ? "1" : "0"), Json::object(),
                    {in, tty, tty ? path + "/resize" : "", {}, tty ? "" : path + "/kill?signal="});
   if (!copied) return session.fail(copied.refusal());
   if (in && !tty) {  // the stream may end with the input, before the container does
     const auto waited = session.engine().post(path + "/wait");
-    return waited ? waited->value("StatusCode", 0) : kDone;
+    return waited ? waited->value("StatusCode", 0) : status_after_refusal(session, id, waited.refusal());
   }
   const auto ended = session.engine().get(path + "/json");
-  return ended ? ended->at("State").value("ExitCode", 0) : kDone;
+  return ended ? ended->at("State").value("ExitCode", 0) : status_after_refusal(session, id, ended.refusal());
 }
 
 void add_attach(CLI::App& parent, Session& session) {

@@ -15,6 +15,7 @@
 #include "tools/skein/flags/flag_values.h"
 #include "tools/skein/flags/port_spec.h"
 #include "tools/skein/flags/spec_flags.h"
+#include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 #include "tools/skein/usage.h"
@@ -71,8 +72,8 @@ void add_flags(CLI::App& command, RunFlags& flags) {
   command.add_option("-v,--volume", flags.volumes, "Bind mount a volume")->allow_extra_args(false);
   command.add_option("--add-host", flags.hosts, "Add a custom host-to-IP mapping (host:ip)")->allow_extra_args(false);
   add_text_option(command, "--entrypoint", flags.entrypoint, "Overwrite the default ENTRYPOINT of the image");
-  command.add_option("-m,--memory", flags.memory, "Memory limit");
-  command.add_option("--cpus", flags.cpus, "Number of CPUs");
+  command.add_option("-m,--memory", flags.memory, "Memory limit")->check(check_not_empty);
+  command.add_option("--cpus", flags.cpus, "Number of CPUs")->check(check_not_empty);
   command.add_option("-e,--env", flags.env, "Set environment variables")->allow_extra_args(false);
   command.add_option("--env-file", flags.env_files, "Read in a file of environment variables")->allow_extra_args(false);
   command.add_option("-l,--label", flags.labels, "Set meta data on a container")->allow_extra_args(false);
