@@ -282,7 +282,7 @@ TEST_F(LocalMovesTest, TheSourceIsSetAsideOnce) {
   from.create("db", "true");
   EXPECT_EQ(refusal(from, Job::set_aside), "");
   EXPECT_EQ(refusal(from, Job::forget), "");
-  EXPECT_THAT(from.entries(), ElementsAre("db", "db.moved-away"));
+  EXPECT_THAT(from.entries(), ElementsAre(".absences", "db", "db.moved-away"));
   EXPECT_EQ(from.sh("cat a", "db.moved-away"), "data\n");
 }
 
