@@ -7,6 +7,7 @@
 #include "actors/plan/service/assignment.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/image_pins.h"
+#include "events/domain/settings.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task_state.h"
@@ -44,7 +45,8 @@ void add_credentials(const World& world, AssignedTask& assigned) {
 
 }  // namespace
 
-// The home of any service counts, because the node has one volume of that name.
+// The home of any service counts, because the node has one volume of that name. While tasks wait for their
+// volumes, one whose home is on another node was placed before that changed, so it gets the oldest index.
 TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
   const ServiceSpec& spec = item.spec->spec();
   if (!cluster || cluster->volumes().empty() || service::has_disposable_volumes(spec)) return item;
@@ -52,6 +54,10 @@ TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
     AssignedVolumeHome here;
     for (const VolumeHome* home : volume_homes::of_volume(*cluster, volume.name))
       if (home->node_id() == item.task->node_id()) here.set_index(std::max(here.index(), home->index()));
+    const VolumeHome* own = volume_homes::find(*cluster, {volume.name, spec.name()});
+    if (here.index() == 0 && own != nullptr && !own->node_id().empty() && service::follows(spec, volume) &&
+        settings::is_on(cluster->spec(), settings::kVolumesWait))
+      here.set_index(1);
     here.set_volume(volume.name);
     if (here.index() != 0) item.volume_homes.push_back(std::move(here));
   }

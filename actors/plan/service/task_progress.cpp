@@ -77,6 +77,11 @@ void TaskProgress::assigned(AssignedTaskPtr task, std::int64_t now_ns) {
     if (told.state() == TASK_ORPHANED) told.set_state(TASK_SHUTDOWN);  // only a leader sets that state
   }
   if (task->desired() < task_->desired()) return;  // an older message
+  if (!task_->volume_homes().empty()) {  // it was placed for this data, even if the volume is released meanwhile
+    auto kept = std::make_shared<AssignedTask>(*task);
+    *kept->mutable_volume_homes() = task_->volume_homes();
+    task = std::move(kept);
+  }
   task_ = std::move(task);
   go_on(now_ns);
 }

@@ -39,6 +39,15 @@ std::shared_ptr<AssignedTask> task_with(TaskState desired, TaskState status) {
   return task;
 }
 
+TEST(TaskProgressHomes, ALaterAssignmentDoesNotTakeThemAway) {
+  const auto first = task_with(TASK_READY, TASK_ASSIGNED);
+  first->add_volume_homes()->set_volume("data");
+  TaskProgress progress{first, std::nullopt, 0};
+  progress.assigned(task_with(TASK_RUNNING, TASK_ASSIGNED), 0);
+  EXPECT_EQ(progress.task()->desired(), TASK_RUNNING);
+  EXPECT_EQ(progress.task()->volume_homes_size(), 1);
+}
+
 class ProgressScript {
  public:
   std::string run(const std::string& line) {
