@@ -100,9 +100,17 @@ class SecretVersionsTest(unittest.TestCase):
         node.docker(*self.deployment("shop", "p2", "c2", release="2"))
         self.wait_for_files("shop_app", "p2c2")
         self.assertEqual(node.skein("secret", "purge", "shop_pw"), "shop_pw: all old versions were destroyed")
-        for container in node.docker("ps", "-q", "--no-trunc", "-f", "status=exited", "-f", "name=shop_").split("\n"):
-            files = pathlib.Path(node.data_root, "containers", container, "files")
-            self.assertEqual([each.read_text() for each in files.iterdir()], ["", ""])
+
+        def files_of_ended():
+            ended = node.docker("ps", "-q", "--no-trunc", "-f", "status=exited", "-f", "name=shop_").split()
+            folders = [pathlib.Path(node.data_root, "containers", container, "files") for container in ended]
+            try:
+                found = [[each.read_text() for each in folder.iterdir()] for folder in folders]
+            except FileNotFoundError:
+                return None  # the container of the slot that was scaled away is being removed
+            return found if all(len(texts) == 2 for texts in found) else None
+        for texts in wait_until(files_of_ended, "the ended containers have their two files"):
+            self.assertEqual(texts, ["", ""])
         self.assertEqual(len(node.skein("config", "versions", "shop_conf").splitlines()), 3)
         node.docker("service", "rollback", "--detach", "shop_app", status=1)
         self.assertIn("needs a version of secret shop_pw that was destroyed", node.stderr)
