@@ -45,8 +45,8 @@ void add_credentials(const World& world, AssignedTask& assigned) {
 
 }  // namespace
 
-// The home of any service counts, because the node has one volume of that name. While tasks wait for their
-// volumes, one whose home is on another node was placed before that changed, so it gets the oldest index.
+// The home of any service counts, because the node has one volume of that name. With volumes.wait, a task that is not
+// on its home was placed before a release. It gets the index 1, so that a node which has lost the data rejects it.
 TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
   const ServiceSpec& spec = item.spec->spec();
   if (!cluster || cluster->volumes().empty() || service::has_disposable_volumes(spec)) return item;

@@ -41,7 +41,7 @@ TaskForNode with_node_networks(TaskForNode item, FindNetwork network) {
   return item;
 }
 
-// Adds the plain volumes of the task that have their home on its node. `cluster` may be null.
+// Adds the plain volumes whose data the task expects on its node. `cluster` may be null.
 TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster);
 
 bool is_serving(const Task& task);  // on a network

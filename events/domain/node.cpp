@@ -32,7 +32,7 @@ Result<void> validate(const NodeSpec& spec) {
   return check_labels(spec.labels());
 }
 
-// A slip could close the ports of all other nodes. A value that the node has already stays valid.
+// A mistyped value could close the ports of all other nodes. The value that the node already has stays valid.
 Result<void> check_entry_label(const NodeSpec& before, const NodeSpec& spec) {
   const std::set<std::string> words{"true", "yes", "on", "1", "false", "no", "off", "0"};
   for (const Label& label : spec.labels()) {

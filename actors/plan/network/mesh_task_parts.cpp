@@ -1,5 +1,5 @@
-// An own part is a byte that says which of the next two it has; the slot; the container's id in binary; and the
-// addresses, of which the first of each network is marked (packed_values.h).
+// An own part is a byte of flags, the optional slot, the optional container id in binary, and the addresses. The first
+// address of each network is marked (packed_values.h).
 #include "actors/plan/network/mesh_task_parts.h"
 
 #include <algorithm>

@@ -14,7 +14,7 @@ constexpr std::string_view kAfterOctets = ".../";
 
 using Ipv4Numbers = std::array<unsigned char, 5>;  // four octets and the length of the prefix
 
-// Only of a text that these numbers give again.
+// nullopt unless formatting the numbers gives exactly this text.
 std::optional<Ipv4Numbers> ipv4_numbers_of(std::string_view cidr) {
   Ipv4Numbers numbers{};
   const char* at = cidr.data();

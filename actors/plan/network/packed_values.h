@@ -10,7 +10,7 @@ namespace skein::plan {
 void append_packed_number(std::uint64_t number, std::string& out);  // seven bits a byte
 std::uint64_t take_packed_number(std::string_view& rest);
 
-// An address with a bit of the caller's. "10.0.1.2/24" takes five bytes; other texts are kept as they are.
+// An address and a flag, `mark`. "10.0.1.2/24" takes five bytes; other texts are kept as they are.
 void append_packed_address(std::string_view cidr, bool mark, std::string& out);
 bool is_marked_address(std::string_view rest);
 std::string take_packed_address(std::string_view& rest);

@@ -68,7 +68,7 @@ VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, st
 
 // ---- director_restored.cpp ----
 std::uint64_t epoch_after(const ClusterVolume& volume, std::uint64_t highest_reported);
-// Such a node gets no order, with which it would give its data up, until the log has a snapshot for that.
+// The node may have writable data for which the log has no snapshot. It gets no order, which would delete that data.
 bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id);
 // Of the writable data that the node has reported.
 Event left_behind_request(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id,

@@ -1,6 +1,6 @@
-// Data from the time that a restored log has lost. Epochs come in generations: when nodes know later epochs than the
-// log, the next one begins a generation. So a node that returns later is known to have data of which the log has no
-// record, whatever number its epoch has.
+// Keeps data that was written after the backup from which the log was restored. Epochs are grouped into generations.
+// If a node reports a later epoch than the log's, the next epoch begins a new generation. A node that returns with
+// writable data of an earlier generation then gets a snapshot LEFT_BEHIND.
 #include <algorithm>
 
 #include "actors/plan/volume/director_parts.h"

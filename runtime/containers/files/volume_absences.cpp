@@ -20,7 +20,7 @@ constexpr const char* kAnyNode = "-";
 void VolumeAbsences::write(const std::string& kind, const std::string& name, const std::string& content) const {
   std::error_code ignored;
   std::filesystem::create_directories(folder_ + kind, ignored);
-  const Flush flush = content.empty() ? Flush::none : Flush::all;  // without an empty note, a task is refused
+  const Flush flush = content.empty() ? Flush::none : Flush::all;  // losing these only rejects a task
   if (const Result<void> written = replace_file(folder_ + kind + "/" + name, content, flush); !written)
     spdlog::warn("volumes: cannot write a note error={:?}", written.refusal().text);
 }

@@ -35,8 +35,8 @@ class VolumeAbsences {
   void note_restore(const std::string& node_id, std::uint64_t last_index,
                     const std::vector<std::string>& present) const;
 
-  // Before a task mounts the volume of `home`. Refused (failed_precondition): its data is elsewhere. A volume that
-  // exists is refused if the home is older than its move, because another container has created that one.
+  // Before a task mounts the volume of `home`. Refused (failed_precondition): its data is elsewhere. If the home
+  // is older than the move, an existing volume is refused too: another container has created it since.
   Result<void> check(const VolumeOnNode& home, bool exists) const;
 
  private:

@@ -81,7 +81,7 @@ class Volumes {
   using OnChange = std::function<void(const Volume& volume, bool made)>;
   void on_change(OnChange told);
 
-  // Call before ensure() for a task. Refused: the data of its home is elsewhere; create() ends that.
+  // Call before ensure() for a task. Refused, until create() is called: the data is not on this node.
   Result<void> check_home(const VolumeOnNode& home) const;
   // Makes the volume if there is none, and mounts it if it is a local mount. `mount.source` is its name. `anonymous`:
   // nobody has chosen that name, so that a prune may take the volume.
