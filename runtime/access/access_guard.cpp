@@ -190,19 +190,12 @@ Result<void> AccessGuard::check_call(const Caller& caller, const Operation& oper
 
 Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
   if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems()) return {};
+  std::vector<LabelMap> sets;  // read only if a rule for this user and command has labels
   Result<void> may = check(caller, action_of(command), [&] {
-    return read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
+    sets = read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
+    return sets.front();
   });
-  if (may && command.has_update_service())  // the labels that it gets may have other values than those that it has
-    may = check(caller, action_of(command), [&] {
-      const UpdateService& update = command.update_service();
-      if (!update.rollback()) return label_map(update.spec().labels());
-      const ServicePtr service = read(gateway, [&](const View& view) { return view.service(update.service_id()); });
-      return service ? label_map(service->previous_spec().labels()) : LabelMap{};
-    });
-  if (may && command.has_create_volume())
-    if (const auto source = read(gateway, [&](const View& view) { return labels_of_source_volume(command, view); }))
-      may = check(caller, action_of(command), [&] { return *source; });
+  for (std::size_t n = 1; may && n < sets.size(); ++n) may = check(caller, action_of(command), [&] { return sets[n]; });
   const std::string_view also = action_on_kept_versions(command);
   if (!may || also.empty()) return may;
   for (const LabelMap& labels : read(gateway, [&](const View& view) { return labels_of_kept_versions(command, view); }))

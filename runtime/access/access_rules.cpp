@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <nlohmann/json.hpp>
 #include <optional>
 
@@ -17,6 +18,8 @@ namespace skein {
 namespace {
 
 using RuleJson = nlohmann::json;
+
+constexpr std::size_t kGroupBytesMax = std::size_t{1} << 20;  // with the names of all members
 
 // "service *" takes all that begins so.
 bool is_meant(const std::string& pattern, std::string_view action) {
@@ -44,11 +47,13 @@ std::string known_words(AccessRules::Words words) {
   return all;
 }
 
-bool has_group(const std::string& name) {
-  std::array<char, 16384> room;
+std::optional<gid_t> group_id_of(const std::string& name) {
+  std::vector<char> room(kGroupBytesMax);
   ::group entry{};
   ::group* found = nullptr;
-  return ::getgrnam_r(name.c_str(), &entry, room.data(), room.size(), &found) != 0 || found != nullptr;
+  if (::getgrnam_r(name.c_str(), &entry, room.data(), room.size(), &found) != 0 || found == nullptr)
+    return std::nullopt;
+  return found->gr_gid;
 }
 
 // Such a rule stays valid: a group may be created later, and a label may have any text.
@@ -58,7 +63,7 @@ void warn_of_slips(std::size_t number, const std::vector<std::string>& users, co
   };
   for (const std::string& user : users) {
     if (user.empty()) warn("a user has no name", user);
-    if (user.starts_with('%') && !has_group(user.substr(1))) warn("this machine has no such group", user);
+    if (user.starts_with('%') && !group_id_of(user.substr(1))) warn("this machine has no such group", user);
   }
   for (const std::string& label : labels)
     if (label.empty() || label.find('*') != std::string::npos || label.substr(0, label.find('=')).ends_with(' ') ||
@@ -152,19 +157,17 @@ Result<void> AccessRules::check(const std::string& who, const std::string& actio
 }
 
 bool is_user_in_group(const std::string& user, const std::string& group) {
+  const std::optional<gid_t> wanted = group_id_of(group);
+  if (!wanted) return false;
   std::array<char, 16384> room;
-  ::group entry{};
-  ::group* found = nullptr;
-  if (::getgrnam_r(group.c_str(), &entry, room.data(), room.size(), &found) != 0 || found == nullptr) return false;
-  const gid_t wanted = found->gr_gid;
   passwd account{};
   passwd* known = nullptr;
   if (::getpwnam_r(user.c_str(), &account, room.data(), room.size(), &known) != 0 || known == nullptr) return false;
-  std::vector<gid_t> groups(256);
+  std::vector<gid_t> groups(NGROUPS_MAX);
   int count = static_cast<int>(groups.size());
   if (::getgrouplist(user.c_str(), known->pw_gid, groups.data(), &count) < 0) return false;
   groups.resize(static_cast<std::size_t>(count));
-  return std::ranges::find(groups, wanted) != groups.end();
+  return std::ranges::find(groups, *wanted) != groups.end();
 }
 
 }  // namespace skein

@@ -48,11 +48,18 @@ void add_labels_of_spec(const google::protobuf::Message& body, LabelMap& into) {
 
 // Of the services that own the plain volume of a ReleaseVolume or MoveLocalVolume.
 template <class CommandBody>
-void add_labels_of_owners(const CommandBody& body, const View& view, LabelMap& into) {
+void add_labels_of_owners(const CommandBody& body, const View& view, std::vector<LabelMap>& into) {
   if (!view.cluster()) return;
   for (const VolumeHome& home : view.cluster()->volumes())
     if (home.volume() == body.volume() && (body.service().empty() || home.service() == body.service()))
-      add_labels_of(view.service_named(home.service()), into);
+      add_labels_of(view.service_named(home.service()), into.emplace_back());
+}
+
+void add_labels_of_source(const CreateVolume& body, const View& view, std::vector<LabelMap>& into) {
+  const Result<volume::Options> options = volume::parse_options(body.spec().options());
+  if (!options || options->from_volume.empty()) return;
+  if (const Result<Object> source = view.find(Aggregate::volume, options->from_volume))
+    add_labels(source->labels(), into.emplace_back());
 }
 
 void describe_container(const ApiContext& context, const std::string& typed, AccessSubject& subject) {
@@ -149,14 +156,6 @@ std::string subject_name(const Command& command) {
   return is_text && !field->is_repeated() ? message->GetReflection()->GetString(*message, field) : std::string{};
 }
 
-std::optional<LabelMap> labels_of_source_volume(const Command& command, const View& view) {
-  const Result<volume::Options> options = volume::parse_options(command.create_volume().spec().options());
-  if (!options || options->from_volume.empty()) return std::nullopt;
-  const Result<Object> source = view.find(Aggregate::volume, options->from_volume);
-  if (!source) return std::nullopt;
-  return label_map(source->labels());
-}
-
 std::string_view action_on_kept_versions(const Command& command) {
   if (command.has_purge_secret()) return "secret rm";
   if (command.has_purge_config()) return "config rm";
@@ -177,19 +176,25 @@ std::vector<LabelMap> labels_of_kept_versions(const Command& command, const View
   return all;
 }
 
-LabelMap labels_for_rules(const Command& command, const View& view) {
-  LabelMap labels;
-  if (command.has_release_volume()) add_labels_of_owners(command.release_volume(), view, labels);
-  if (command.has_move_local_volume()) add_labels_of_owners(command.move_local_volume(), view, labels);
-  const AggregateRow& row = row_of(aggregate_of(command));
-  if (!row.has_table()) return labels;
-  const google::protobuf::Message& body =
-      Command::GetReflection()->GetMessage(command, Command::descriptor()->FindFieldByNumber(command.body_case()));
-  add_labels_of_spec(body, labels);
-  if (const auto* id = body.GetDescriptor()->FindFieldByName(std::string{row.name} + "_id"))
-    if (const Object object = view.object(row.kind, body.GetReflection()->GetString(body, id)))
-      add_labels(object.labels(), labels);
-  return labels;
+std::vector<LabelMap> labels_for_rules(const Command& command, const View& view) {
+  std::vector<LabelMap> all;
+  if (command.has_release_volume()) add_labels_of_owners(command.release_volume(), view, all);
+  if (command.has_move_local_volume()) add_labels_of_owners(command.move_local_volume(), view, all);
+  if (command.has_create_volume()) add_labels_of_source(command.create_volume(), view, all);
+  if (const AggregateRow& row = row_of(aggregate_of(command)); row.has_table()) {
+    const google::protobuf::Message& body =
+        Command::GetReflection()->GetMessage(command, Command::descriptor()->FindFieldByNumber(command.body_case()));
+    if (const auto* id = body.GetDescriptor()->FindFieldByName(std::string{row.name} + "_id"))
+      if (const Object object = view.object(row.kind, body.GetReflection()->GetString(body, id)))
+        add_labels(object.labels(), all.emplace_back());
+    if (!command.update_service().rollback()) {
+      add_labels_of_spec(body, all.emplace_back());
+    } else if (const ServicePtr service = view.service(command.update_service().service_id())) {
+      add_labels(service->previous_spec().labels(), all.emplace_back());
+    }
+  }
+  if (all.empty()) all.emplace_back();
+  return all;
 }
 
 }  // namespace skein

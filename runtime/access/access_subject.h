@@ -1,7 +1,6 @@
 // What an access was about: a container with its image and mounts, as the log describes it, or another object. Never
 // the values of variables, nor the arguments of a command. Any thread.
 #pragma once
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,10 +28,9 @@ AccessSubject find_subject(const ApiContext& context, const Operation& operation
 NodeAccess access_to(const ContainerRecord& container);
 // The name or id that a command has of its object; empty: it has none.
 std::string subject_name(const Command& command);
-// Of a command: those that it gives to its object, and those that the object has.
-LabelMap labels_for_rules(const Command& command, const View& view);
-// Of the volume whose data CreateVolume copies, for which the rules must allow the command too. nullopt: none.
-std::optional<LabelMap> labels_of_source_volume(const Command& command, const View& view);
+// The rules must allow a command for each of these: the labels that its object has and those that it gets, those of
+// each service that owns its plain volume, and those of a volume that it copies. At least one, which may be empty.
+std::vector<LabelMap> labels_for_rules(const Command& command, const View& view);
 // A command that restores or purges kept versions needs its own action and this one, for the labels of each version.
 std::string_view action_on_kept_versions(const Command& command);  // empty: it is no such command
 std::vector<LabelMap> labels_of_kept_versions(const Command& command, const View& view);

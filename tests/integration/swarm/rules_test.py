@@ -83,6 +83,18 @@ class RulesTest(unittest.TestCase):
                 self.assertIn("has the label tier=prod", node.stderr)
         node.docker("service", "rm", "demoted")
 
+    def test_no_update_gives_a_node_a_protected_label_or_takes_it_away(self):
+        node = self.node
+        update = ("node", "update", node.docker("node", "ls", "-q"), "--label-add")
+        self.addCleanup(node.docker, *update[:3], "--label-rm", "tier")
+        self.addCleanup(self.set_rules)
+        for before, after in (("tier=test", "tier=prod"), ("tier=prod", "tier=test")):
+            self.set_rules()
+            node.docker(*update, before)
+            self.set_rules({"deny": ["node update"], "labels": ["tier=prod"]})
+            node.docker(*update, after, status=1)
+            self.assertIn("has the label tier=prod", node.stderr)
+
     def test_a_rule_that_may_never_apply_gets_a_warning(self):
         start = len(self.node.log())
         self.set_rules({"deny": ["node rm"], "users": ["%root", "%no-such-group"], "labels": ["a=b c", "tier=*"]})
