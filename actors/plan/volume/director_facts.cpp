@@ -45,6 +45,31 @@ void count_companions(const ServiceSpec& spec, int change, VolumeFacts& facts) {
   });
 }
 
+void VolumeFacts::set_report(const std::string& node_id, const VolumeReport& report) {
+  nodes.at(node_id).volumes[report.volume_id()] = report;
+  reporters[report.volume_id()].insert(node_id);
+}
+
+void VolumeFacts::drop_report(const std::string& node_id, const std::string& volume_id) {
+  if (nodes.at(node_id).volumes.erase(volume_id) == 0) return;
+  const auto found = reporters.find(volume_id);
+  found->second.erase(node_id);
+  if (found->second.empty()) reporters.erase(found);
+}
+
+std::vector<std::string> VolumeFacts::drop_reports(const std::string& node_id) {
+  std::vector<std::string> ids;
+  for (const auto& [id, said] : nodes.at(node_id).volumes) ids.push_back(id);
+  for (const std::string& id : ids) drop_report(node_id, id);
+  return ids;
+}
+
+const std::set<std::string>& VolumeFacts::reporters_of(const ClusterVolume& volume) const {
+  static const std::set<std::string> kNone;
+  const auto found = reporters.find(volume.id());
+  return found == reporters.end() ? kNone : found->second;
+}
+
 const ClusterVolume* VolumeFacts::volume(const std::string& name) const {
   const auto found = volumes.find(name);
   return found == volumes.end() ? nullptr : found->second.get();
@@ -65,10 +90,9 @@ const VolumeReport* VolumeFacts::owner_report(const ClusterVolume& volume) const
 std::string VolumeFacts::later_owner(const ClusterVolume& volume) const {
   std::string found;
   std::uint64_t epoch = volume.epoch();
-  for (const auto& [node_id, node] : nodes) {
+  for (const std::string& node_id : reporters_of(volume)) {
     const VolumeReport* said = report(node_id, volume);
-    if (said == nullptr || said->live_epoch() <= epoch || said->live_epoch() > said->epoch() ||
-        said->epoch() >= UINT32_MAX)
+    if (said->live_epoch() <= epoch || said->live_epoch() > said->epoch() || said->epoch() >= UINT32_MAX)
       continue;  // owner_change() would not exceed the epoch of such a report
     found = node_id;
     epoch = said->live_epoch();

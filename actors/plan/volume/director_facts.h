@@ -87,6 +87,7 @@ struct VolumeFacts {
   std::map<std::string, std::map<std::string, WaitingTask>> users;  // unfinished tasks by id, likewise
   std::map<std::string, std::set<std::string>> of_stack;            // names of volumes of the driver
   std::map<std::string, VolumeNodeFacts> nodes;                     // those whose agents have said hello
+  std::map<std::string, std::set<std::string>> reporters;           // ids of nodes with a report, by the id of a volume
   std::set<std::string> draining;                                   // ids of nodes
   std::set<std::string> unheard;  // ready nodes that have not said hello in this term, and may soon take a volume
   std::map<std::string, VolumeMemory> memory;                      // by name
@@ -94,6 +95,12 @@ struct VolumeFacts {
   std::map<std::string, std::map<std::string, int>> mounted_with;  // by how many slots, for each pair of names
   std::set<std::string> opening_from_snapshot;                     // names
   std::string repository_problem;                                  // BackupPlan.repository_problem
+
+  // These keep `reporters` in step with VolumeNodeFacts::volumes. REQUIRES that the node is in `nodes`.
+  void set_report(const std::string& node_id, const VolumeReport& report);
+  void drop_report(const std::string& node_id, const std::string& volume_id);
+  std::vector<std::string> drop_reports(const std::string& node_id);  // returns the ids of their volumes
+  const std::set<std::string>& reporters_of(const ClusterVolume& volume) const;
 
   const ClusterVolume* volume(const std::string& name) const;  // nullptr: none; likewise below
   const VolumeReport* report(const std::string& node_id, const ClusterVolume& volume) const;

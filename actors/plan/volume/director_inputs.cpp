@@ -187,6 +187,7 @@ void VolumeDirector::node_is(const std::string& id) {
   if (node != nullptr && node->spec().availability() == NodeSpec::DRAIN) facts_.draining.insert(id);
   if (facts_.is_ready(id) && !facts_.nodes.contains(id)) facts_.unheard.insert(id);
   if (node == nullptr) {
+    if (facts_.nodes.contains(id)) facts_.drop_reports(id);
     facts_.nodes.erase(id);
     sent_.erase(id);
   }
@@ -207,7 +208,7 @@ void VolumeDirector::reported(const std::string& id, const VolumeReports& said) 
     if (const auto name = names_.find(volume_id); name != names_.end()) touch(name->second);
   };
   if (reports.complete()) {
-    for (const auto& [volume_id, report] : std::exchange(node.volumes, {})) touch_id(volume_id);
+    for (const std::string& volume_id : facts_.drop_reports(id)) touch_id(volume_id);
     node.reported = true;
     sent_.erase(id);
     resend_.insert(id);
@@ -215,9 +216,9 @@ void VolumeDirector::reported(const std::string& id, const VolumeReports& said) 
   for (const VolumeReport& report : reports.volumes()) {
     const bool is_too_many = node.volumes.size() >= 2 * volume::kVolumesMax && !names_.contains(report.volume_id());
     if (report.gone() || is_too_many)
-      node.volumes.erase(report.volume_id());
+      facts_.drop_report(id, report.volume_id());
     else
-      node.volumes[report.volume_id()] = report;
+      facts_.set_report(id, report);
     touch_id(report.volume_id());
   }
   for (const VolumeMove& move : facts_.cluster->local_moves())

@@ -108,11 +108,9 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
   std::map<std::string, VolumeOrder> orders;
   for (const std::string& node_id : holders)
     if (!may_have_unlisted_data(facts, volume, node_id)) orders[node_id] = order;
-  for (const auto& [node_id, node] : facts.nodes) {
-    const auto report = node.volumes.find(volume.id());
-    if (report == node.volumes.end() || holders.contains(node_id)) continue;
-    if (is_surplus_pool(facts, volume, report->second)) (orders[node_id] = order).set_discard(true);
-  }
+  for (const std::string& node_id : facts.reporters_of(volume))
+    if (!holders.contains(node_id) && is_surplus_pool(facts, volume, *facts.report(node_id, volume)))
+      (orders[node_id] = order).set_discard(true);
   return orders;
 }
 
