@@ -290,8 +290,14 @@ plan::CanaryWatch* watch_canary(ServiceState& state) {
     state.watch.reset();
     return nullptr;
   }
-  if (!state.watch) state.watch = std::make_unique<plan::CanaryWatch>();
+  const bool is_new = !state.watch;
+  if (is_new) state.watch = std::make_unique<plan::CanaryWatch>();
   state.watch->follow(service, state.args.world->clock->now().ns);
+  if (is_new) {
+    std::vector<const Node*> nodes;
+    state.args.nodes->each([&](const NodePtr& node) { nodes.push_back(node.get()); });
+    state.watch->expect_entry_nodes(service, nodes);
+  }
   return state.watch.get();
 }
 

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/plan/service/slots.h"
 #include "events/proto/canary.pb.h"
@@ -23,6 +24,9 @@ class CanaryWatch {
   void count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic);
   // Each entry node that knows of the canary reports once a second, also without requests.
   void hear(const std::string& node_name);
+  // For a new watch, after follow(). If a step is under way, the entry nodes got its share from a former leader, so
+  // they count as silent until they report. Those that were down before the update do not.
+  void expect_entry_nodes(const Service& service, const std::vector<const Node*>& nodes);
 
   const CanaryFigures& figures() const { return figures_; }
   CanaryFigures with_unanswered_failed() const;  // as they would be if all open requests failed

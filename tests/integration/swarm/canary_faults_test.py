@@ -55,6 +55,27 @@ class CanaryFaultsTest(unittest.TestCase):
         wait_until(lambda: self.client.ask(entry, "web.test") and self.phase() != "waiting", self.phase, 60)
         self.assertEqual(self.phase(), "failed")
 
+    def test_a_version_whose_requests_enter_by_a_former_leader(self):
+        entry = self.node
+        others = [self.lab.host().start() for _ in range(2)]
+        for other in others:
+            other.join(entry, "manager")
+            other.docker("load", "-i", binary("whoami.tar"))
+        entry.create("web", "--label=skein.canary=50%:manual", "--constraint=node.hostname==node2",
+                     *route_labels(host="web.test", port=80, https="off"))
+        self.client.wait_for(entry, "web.test")
+        entry.docker("service", "update", "--detach", "--env-add", "FAIL_EVERY=1", "web")
+        wait_until(lambda: self.phase() == "observing", self.phase)
+        entry.kill()
+        self.node = others[0]
+
+        def shortens_the_step():
+            return self.node.docker("service", "update", "-d", "--label-add", "skein.canary=50%:8s", "web", status=None)
+        wait_until(shortens_the_step, "a new leader")
+        wait_until(lambda: self.phase() != "observing", self.phase)
+        self.assertEqual(self.phase(), "waiting")
+        self.assertIn("entry node node1 does not report", self.node.docker("service", "inspect", "--pretty", "web"))
+
     def test_a_version_whose_service_is_scaled_to_zero_and_whose_share_is_withdrawn(self):
         def statuses():
             return {self.client.ask(self.node, "web.test").status for _ in range(20)}
