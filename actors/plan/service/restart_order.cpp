@@ -5,7 +5,9 @@
 #include <vector>
 
 #include "actors/plan/service/start_order.h"
+#include "events/domain/canary.h"
 #include "events/domain/service.h"
+#include "events/domain/service_dirty.h"
 #include "events/domain/task_state.h"
 
 namespace skein::plan {
@@ -39,6 +41,16 @@ bool leads_to_service(const View& view, const ServicePtr& from, const std::strin
   return visited.contains(service_id);
 }
 
+// If the former task is no longer in the history, the state of the service decides.
+bool is_of_update(const View& view, const Task& task, const ServiceSpec& spec, const TaskPtr& former) {
+  if (const SpecPtr before = former ? view.spec_of(*former) : nullptr)
+    return before->version() != task.spec_version() && tasks_differ(before->spec(), spec);
+  const ServicePtr service = view.service(task.service_id());
+  if (!service) return false;
+  if (service->canary().active()) return canary::has_task(*service, task);
+  return service->update_status().state() == UpdateStatus::UPDATING;
+}
+
 std::string waits_for_update(const View& view, const Task& task, const ServiceSpec& spec) {
   for (const service::Dependency& each : service::dependencies(spec)) {
     const ServicePtr other = each.restart ? find_dependency(view, spec, each.name) : nullptr;
@@ -49,7 +61,7 @@ std::string waits_for_update(const View& view, const Task& task, const ServiceSp
         other->update_status().state() == UpdateStatus::UPDATING && std::ranges::any_of(tasks, [&](const TaskPtr& old) {
           return is_live(*old) && old->spec_version() != other->spec_version();
         });
-    if (is_updating || !is_met(each, *other, tasks)) return kWaitsForService + each.name;
+    if (is_updating || !is_met(each, *other, tasks)) return waits_for_dependency(view, spec, each.name);
   }
   return {};
 }
@@ -58,9 +70,10 @@ std::string waits_for_update(const View& view, const Task& task, const ServiceSp
 
 std::optional<std::string> RestartOrder::waits_for(const Task& task, const ServiceSpec& spec) {
   const TaskPtr former = view_.task(task.replaces());
+  if (is_of_update(view_, task, spec, former))
+    if (std::string reason = waits_for_update(view_, task, spec); !reason.empty()) return reason;
   const bool is_reported = !former || was_killed(*former);
-  if (!is_reported && !is_on_lost_node(view_, *former))
-    return former->spec_version() == task.spec_version() ? std::string{} : waits_for_update(view_, task, spec);
+  if (!is_reported && !is_on_lost_node(view_, *former)) return std::string{};
   if (const std::int64_t age_ns = now_ns_ - task.created_at_ns(); is_reported && age_ns >= 0 && age_ns < kReportNs)
     return std::nullopt;
   const auto [known, is_new] = known_.try_emplace({task.service_id(), task.spec_version(), is_reported});

@@ -4,7 +4,8 @@
 //   lost      the former task was killed or vanished, as by a power cut, or its node is down. It waits while a
 //             dependency has tasks that are to run, and none that runs. Jobs do not run again, so their own
 //             dependencies take their place. Services that depend on each other do not wait for each other.
-//   updated   it waits for dependencies with the option `restart` until these are updated and up.
+//   updated   its spec differs from that of the former task, whether or not that was lost. It waits for dependencies
+//             with the option `restart` until these are updated and up.
 // After a power cut the log shows tasks as running until their nodes report. So a task counts only if its node has
 // opened a session with this leader, and has had time to report. Pure.
 #pragma once

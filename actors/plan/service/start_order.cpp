@@ -1,6 +1,9 @@
 #include "actors/plan/service/start_order.h"
 
 #include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
 
 #include "events/domain/job_run.h"
 #include "events/domain/service.h"
@@ -16,10 +19,14 @@ std::uint64_t wanted(const ServiceSpec& spec, std::uint64_t there) {
   return std::max<std::uint64_t>(there, 1);  // one a node: what is there, and something must be
 }
 
-bool is_run_complete(const Service& job, const std::vector<TaskPtr>& tasks) {
+JobRun::Slots slots_of_run(const Service& job, const std::vector<TaskPtr>& tasks) {
   JobRun run{job};
   for (const TaskPtr& task : tasks) run.add(*task);
-  const JobRun::Slots slots = run.count();
+  return run.count();
+}
+
+bool is_run_complete(const Service& job, const std::vector<TaskPtr>& tasks) {
+  const JobRun::Slots slots = slots_of_run(job, tasks);
   return slots.completed >= wanted(job.spec(), slots.open + slots.completed + slots.failed);
 }
 
@@ -48,6 +55,12 @@ bool shows_failure(const TaskPtr& task) {
   return state == TASK_FAILED || state == TASK_REJECTED;
 }
 
+// Its first tasks have not been released.
+bool is_held_by_order(const TaskPtr& task) {
+  return is_live(*task) && task->status().state() == TASK_PENDING &&
+         (waited_for_service(*task) || (task->replaces().empty() && task->status().error().empty()));
+}
+
 }  // namespace
 
 ServicePtr find_dependency(const View& view, const ServiceSpec& of, const std::string& name) {
@@ -64,11 +77,36 @@ bool is_met(const service::Dependency& dependency, const Service& service, const
   return dependency.started ? has_tasks_from(TASK_STARTING, service, tasks) : is_up(service, tasks);
 }
 
+std::string waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name) {
+  const ServicePtr first = find_dependency(view, spec, name);
+  std::string text = kWaitsForService + name;
+  if (!first) return text + ", which does not exist";
+  std::set<std::string> visited{first->id()};
+  for (std::vector<ServicePtr> left{first}; !left.empty();) {
+    const ServicePtr other = std::move(left.back());
+    left.pop_back();
+    if (other->spec().name() == spec.name()) return text + ", which cannot start before this service";
+    const std::vector<TaskPtr> tasks = view.tasks_of_service(other->id());
+    if (service::is_job(other->spec()) && slots_of_run(*other, tasks).failed > 0) {
+      if (other != first) text += ", and so for " + other->spec().name();
+      return text.append(service::kWhichHasFailed);
+    }
+    if (std::ranges::none_of(tasks, is_held_by_order)) continue;
+    for (const service::Dependency& each : service::dependencies(other->spec()))
+      if (ServicePtr next = find_dependency(view, other->spec(), each.name);
+          next && !visited.contains(next->id()) && !is_met(each, *next, view.tasks_of_service(next->id()))) {
+        visited.insert(next->id());
+        left.push_back(std::move(next));
+      }
+  }
+  return text;
+}
+
 std::string waits_for(const View& view, const ServiceSpec& spec) {
   for (const service::Dependency& each : service::dependencies(spec)) {
     const ServicePtr other = find_dependency(view, spec, each.name);
-    if (!other && !each.optional) return kWaitsForService + each.name + ", which does not exist";
-    if (other && !is_met(each, *other, view.tasks_of_service(other->id()))) return kWaitsForService + each.name;
+    if (other ? !is_met(each, *other, view.tasks_of_service(other->id())) : !each.optional)
+      return waits_for_dependency(view, spec, each.name);
   }
   return {};
 }

@@ -22,6 +22,10 @@ bool is_met(const service::Dependency& dependency, const Service& service, const
 // Is the service up as others depend on it?
 bool is_up(const Service& service, const std::vector<TaskPtr>& tasks);
 
+// "waits for service db", for a dependency of `spec` that is not met. It also names a failed job that `db` is or waits
+// for, and a cycle.
+std::string waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name);
+
 // "waits for service db": the first of them that is not up or not there. Empty: nothing to wait for.
 std::string waits_for(const View& view, const ServiceSpec& spec);
 

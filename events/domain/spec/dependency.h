@@ -10,6 +10,9 @@
 
 namespace skein::service {
 
+// The end of the error of a task that waits for a job which is not tried again.
+inline constexpr std::string_view kWhichHasFailed = ", which has failed";
+
 struct Dependency {
   std::string name;
   bool started = false;   // its tasks need not be healthy

@@ -37,6 +37,21 @@ class StartOrderTest : public testing::Test {
     event(task).mutable_task_observed()->mutable_status()->set_state(state);
     commit();
   }
+  void update(const std::string& name, ServiceSpec spec) {
+    spec.set_name(name);
+    *event(name).mutable_service_updated()->mutable_spec() = std::move(spec);
+    commit();
+  }
+  void create_failed_job(const std::string& name) {
+    ServiceSpec job;
+    job.mutable_replicated_job()->set_total_completions(1);
+    job.mutable_task()->mutable_restart()->set_condition(RestartPolicy::NONE);
+    create(name, job);
+    bear(name + "1", name, 0);
+    observe(name + "1", TASK_FAILED);
+    event(name + "1").mutable_task_desired_state_set()->set_desired(TASK_SHUTDOWN);
+    commit();
+  }
   void kill(const std::string& task) {
     TaskStatus& status = *event(task).mutable_task_observed()->mutable_status();
     status.set_state(TASK_FAILED);
@@ -128,6 +143,38 @@ TEST_F(StartOrderTest, OneThatIsNotUpIsEnoughToWaitFor) {
   create("cache", replicas(0));
   create("db", replicas(1));
   EXPECT_EQ(waits("cache,db"), "waits for service db");
+}
+
+TEST_F(StartOrderTest, AFailedJobIsNamedAlsoBehindAnotherService) {
+  create_failed_job("migrate");
+  EXPECT_EQ(waits("migrate"), "waits for service migrate, which has failed");
+  create("api", depending_on("migrate"));
+  bear("a1", "api", 1);
+  EXPECT_EQ(waits("api"), "waits for service api, and so for migrate, which has failed");
+  observe("a1", TASK_STARTING);
+  EXPECT_EQ(waits("api"), "waits for service api");
+}
+
+TEST_F(StartOrderTest, ACycleIsNamed) {
+  create("db", depending_on("app"));
+  create("app", depending_on("db"));
+  bear("d1", "db", 1);
+  bear("a1", "app", 1);
+  EXPECT_EQ(waits_for(view, view.service("app")->spec()),
+            "waits for service db, which cannot start before this service");
+}
+
+TEST_F(StartOrderTest, ANewVersionWaitsForItsMigrationAlsoIfTheOldTaskWasKilled) {
+  create_failed_job("migrate");
+  ServiceSpec spec = depending_on("migrate:restart");
+  create("app", spec);
+  bear("a1", "app", 1);
+  kill("a1");
+  spec.mutable_task()->mutable_container()->set_image("new");
+  update("app", spec);
+  EXPECT_EQ(replacement_waits({}), "waits for service migrate, which has failed");
+  update("app", depending_on("migrate:restart"));
+  EXPECT_EQ(replacement_waits({}), "") << "the version that ran before";
 }
 
 TEST_F(StartOrderTest, AKilledTaskIsReplacedWhenANodeHasConfirmedItsDependency) {

@@ -42,6 +42,20 @@ services:
     command: /no/such/program
     deploy: {{restart_policy: {{condition: none}}}}
 """
+MIGRATED = """
+services:
+  app:
+    image: skein/shell:1
+    command: sleep 1000
+    stop_signal: SIGKILL
+    environment: [VERSION={version}]
+    depends_on: {{migrate: {{condition: service_completed_successfully, restart: true}}}}
+    deploy: {{update_config: {{monitor: 1ms}}}}
+  migrate:
+    image: skein/shell:1
+    command: ["{migration}"]
+    deploy: {{restart_policy: {{condition: none}}}}
+"""
 
 
 class StartOrderTest(unittest.TestCase):
@@ -98,6 +112,22 @@ class StartOrderTest(unittest.TestCase):
 
         self.deploy(one, STACK.format(folder=folder, version=2))
         starts_when_well(["db"], ["db", "app"])
+
+    def test_a_failed_migration_ends_the_deployment_and_a_rollback_starts_the_old_version(self):
+        node = self.lab.daemon().start().swarm()
+        shell_image.load(node)
+
+        def deploy(version, migration, status):
+            with open(node.home + "/stack.yaml", "w", encoding="ascii") as file:
+                file.write(MIGRATED.format(version=version, migration=migration))
+            return node.skein("stack", "deploy", "--detach=false", "--resolve-image", "never", "-c",
+                              node.home + "/stack.yaml", "shop", status=status)
+        deploy(1, "true", 0)
+        self.assertIn("service shop_app waits for service migrate, which has failed", deploy(2, "false", 1))
+        node.docker("service", "rollback", "--detach", "shop_app")
+        task, = node.wait_running("shop_app", 1)
+        self.assertEqual(task["Spec"]["ContainerSpec"]["Env"], ["VERSION=1"])
+        deploy(3, "true", 0)
 
     def test_mistakes_are_refused_before_anything_is_deployed(self):
         node = self.lab.daemon().start().swarm()

@@ -8,7 +8,9 @@
 #include "events/domain/canary.h"
 #include "events/domain/job_run.h"
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/dependency.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/task_state.h"
 #include "tools/skein/format/rows.h"
 
 namespace skein::cli {
@@ -94,8 +96,22 @@ ProgressLine Progress::look_at_job(const Seen& seen) {
   return {why, true, why};
 }
 
+// The error must last: a deployment may just have started the job again.
+std::optional<std::string> Progress::blocked_by_failed_job(const Seen& seen, WallTime now) {
+  for (const Task& task : seen.tasks.tasks()) {
+    const std::string& error = task.status().error();
+    if (!is_live(task) || !error.ends_with(service::kWhichHasFailed) || outdated(seen, task)) continue;
+    if (!blocked_since_) blocked_since_ = now;
+    if (now.ns - blocked_since_->ns < 2 * kProgressSecond) return std::nullopt;
+    return "service " + seen.service.spec().name() + " " + error;
+  }
+  blocked_since_.reset();
+  return std::nullopt;
+}
+
 ProgressLine Progress::look(const Seen& seen, WallTime now) {
   const ServiceSpec& spec = seen.service.spec();
+  if (auto why = blocked_by_failed_job(seen, now)) return {*why, true, why};
   if (spec.has_replicated_job() || spec.has_global_job()) {
     ProgressLine line = look_at_job(seen);
     if (!line.over && finds_no_node(seen, now)) line.text += "; no available node meets its constraints";

@@ -3,7 +3,8 @@
 // Fed with what is seen now and then; gives the line to print and whether it is over. Converged: every wanted task runs
 // with a spec that is not outdated, no update is under way, and it stayed so for the monitoring time (docker's verify).
 // A job is over when it has completed or failed, or is not to run before its schedule says so. An update that was
-// rolled back has failed. Time is handed in. Source: docker/cli cli/command/service/progress. Pure.
+// rolled back has failed, and so has a service that waits for a failed job. Time is handed in.
+// Source: docker/cli cli/command/service/progress. Pure.
 #pragma once
 #include <optional>
 #include <string>
@@ -33,9 +34,11 @@ class Progress {
 
  private:
   ProgressLine look_at_job(const Seen& seen);
+  std::optional<std::string> blocked_by_failed_job(const Seen& seen, WallTime now);
   const std::string service_;  // as typed
   const std::int64_t monitor_ns_;
-  std::optional<WallTime> since_;       // all well since then
+  std::optional<WallTime> since_;  // all well since then
+  std::optional<WallTime> blocked_since_;
   bool saw_canary_ = false;             // active, at the last look
   std::int64_t canary_started_ns_ = 0;  // the start of its update
   std::uint64_t told_canary_ = 0;       // Canary.index
