@@ -50,9 +50,10 @@ void prepare(RunnerSelf self) {
   if (!files) return self->send(self, ContainerAnswer{ContainerAnswer::Kind::prepared, files.refusal()});
   PrepareRequest request;
   request.task = state.progress->task();
-  if (!state.sandbox.chosen.empty()) {
+  if (!state.sandbox.chosen.empty() || !state.sandbox.host_ports.empty()) {
     auto addressed = std::make_shared<AssignedTask>(*request.task);
     plan::set_chosen_addresses(state.sandbox.chosen, *addressed);
+    plan::set_chosen_ports(state.sandbox.host_ports, *addressed);
     request.task = std::move(addressed);
   }
   request.netns_path = state.sandbox.netns_path;

@@ -24,4 +24,14 @@ void set_chosen_addresses(const std::vector<TaskNetwork>& chosen, AssignedTask& 
       if (network.network_id() == one.network_id()) *network.mutable_addresses() = one.addresses();
 }
 
+void set_chosen_ports(const std::vector<PortConfig>& granted, AssignedTask& task) {
+  auto next = granted.begin();  // they are in the order of the task's ports
+  for (PortConfig& port : *task.mutable_endpoint()->mutable_ports()) {
+    if (port.publish_mode() != PortConfig::HOST) continue;
+    if (next == granted.end()) return;
+    if (next->target_port() == port.target_port() && next->protocol() == port.protocol())
+      port.set_published_port((next++)->published_port());
+  }
+}
+
 }  // namespace skein::plan

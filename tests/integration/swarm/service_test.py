@@ -65,6 +65,8 @@ class ServiceTest(unittest.TestCase):
         self.assertEqual((port["TargetPort"], port["Protocol"], port["PublishMode"]), (80, "tcp", "host"))
         self.assertGreaterEqual(port["PublishedPort"], 32768)
         self.assertIn("*:%d->80/tcp" % port["PublishedPort"], self.node.docker("service", "ps", "chosen"))
+        container = task["Status"]["ContainerStatus"]["ContainerID"]
+        self.assertIn("80/tcp -> 0.0.0.0:%d" % port["PublishedPort"], self.node.docker("port", container))
         address = "http://127.0.0.1:%d/health" % port["PublishedPort"]
         wait_until(lambda: self.node.curl(address)[1] == "ok\n", "it answers")
 
