@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdint>
+#include <map>
 #include <sstream>
 #include <utility>
 
@@ -54,12 +55,17 @@ Result<void> hash_entry(int folder, const std::string& path, const ListedFile& e
 Result<void> hash_source(const CopySource& source, images::Sha256& hash) {
   UniqueFd folder;
   std::string folder_path;
+  std::map<std::pair<dev_t, ino_t>, std::string> first_names;  // of files with several, which are copied as hard links
   const auto add = [&](const std::string& path, const ListedFile& entry) -> Result<void> {
     if (std::string above = folder_above(path); above != folder_path) {
       folder = open_in_root(source.root, above, O_PATH | O_DIRECTORY);
       if (!folder) return images::disk_fault("open " + above, errno);
       folder_path = std::move(above);
     }
+    if (S_ISREG(entry.info.st_mode) && entry.info.st_nlink > 1)
+      if (const auto [first, is_new] = first_names.try_emplace({entry.info.st_dev, entry.info.st_ino}, entry.name);
+          !is_new)
+        hash_text(first->second, hash);
     return hash_entry(folder.get(), path, entry, hash);
   };
   hash_text(std::to_string(source.content.size()), hash);
@@ -81,8 +87,12 @@ Result<CopySource> SourceFinder::source_at(const std::string& root, const std::s
   const std::string clean = clean_path(path);
   const UniqueFd there = open_in_root(root, clean, O_PATH);
   CopySource source{root, {}, last_name_of(clean)};
-  if (!there || ::fstat(there.get(), &source.info) != 0)
-    return errno == ENOENT || errno == ENOTDIR ? missing_source(path) : images::disk_fault("stat " + clean, errno);
+  if (!there || ::fstat(there.get(), &source.info) != 0) {
+    if (errno != ENOENT && errno != ENOTDIR) return images::disk_fault("stat " + clean, errno);
+    const UniqueFd link = open_in_root(root, clean, O_PATH | O_NOFOLLOW);
+    if (!link) return missing_source(path);
+    return invalid(clean.substr(1) + " is a symbolic link to " + link_at(link.get(), "") + ": file does not exist");
+  }
   source.path = resolve_in_root(root, clean);
   if (!source.is_folder()) return source;
   auto content = list_files(root, source.path, {{&excluded_, &only}, matcher_, listed_bytes_});

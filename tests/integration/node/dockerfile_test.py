@@ -8,6 +8,7 @@ import gzip
 import hashlib
 import json
 import os
+import shutil
 import subprocess
 import sys
 import textwrap
@@ -118,6 +119,7 @@ class FileStepsTest(Builds):
             "COPY f d/a.txt /t": "must be a directory and end with a /",
             "COPY --from=base /usr /": "cannot copy to non-directory: /lib",
             "COPY f none/* /": "stat none: file does not exist",
+            "COPY --from=base /lat* /": "later is a symbolic link to /opt/later: file does not exist",
             "COPY --parents none /": "file not found",
             "COPY --chown=nobody f /": "unable to convert uid/gid",
             "COPY --chmod=999 f /": "invalid chmod parameter",
@@ -450,11 +452,20 @@ class SkeinBuildTest(Builds):
                     "deploy": {"replicas": 0}, **more}
         self.node.docker("swarm", "init", "--advertise-addr", "127.0.0.1", status=None)
         for version in ("old", "new"):
-            services = {"app": service("FROM own-base"), "base": service("FROM scratch\nLABEL v=" + version,
-                                                                         image="own-base")}
+            services = {"app": service("FROM own-base"), "api": service("ARG OF=own\nFROM docker.io/${OF}-base"),
+                        "base": service("FROM scratch\nLABEL v=" + version, image="own-base")}
             folder = self.folder({"stack.yml": file_of(json.dumps({"services": services}))})
             self.node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "layers")
-            self.assertEqual(self.node.docker("inspect", "-f", "{{.Config.Labels.v}}", "layers_app:latest"), version)
+            for image in ("layers_app:latest", "layers_api:latest"):
+                self.assertEqual(self.node.docker("inspect", "-f", "{{.Config.Labels.v}}", image), version)
+
+    def test_the_cache_tells_a_hard_link_from_a_copy(self):
+        folder = self.folder({"Dockerfile": file_of(FROM_SHELL + "COPY s /o"), "s/a": B})
+        for make, names in ((os.link, "2"), (shutil.copy2, "1")):
+            make(folder + "/s/a", folder + "/s/b")
+            image = self.node.docker("build", "-q", folder)
+            self.assertEqual(self.node.docker("run", "--rm", image, "stat", "-c", "%h", "/o/b"), names)
+            os.unlink(folder + "/s/b")
 
     def test_several_platforms_are_refused_and_steps_write_no_core_dumps(self):
         folder = self.folder({"Dockerfile": file_of(FROM_SHELL + 'RUN test "$(ulimit -c)" = 0')})

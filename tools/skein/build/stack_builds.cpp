@@ -2,16 +2,16 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iterator>
 #include <map>
-#include <sstream>
 #include <utility>
 #include <vector>
 
 #include "events/base/ascii.h"
 #include "events/base/text_encoding.h"
 #include "events/base/text_file.h"
+#include "runtime/build/build_plan.h"
 #include "runtime/images/digest.h"
+#include "runtime/images/reference.h"
 #include "tools/skein/build/build_client.h"
 #include "tools/skein/client/image_pull.h"
 
@@ -99,19 +99,6 @@ Result<BuildOrder> order_of(const std::string& name, const YamlValue& document, 
   return order;
 }
 
-// Whether the image is a word in the Dockerfile or in an argument, as after FROM and --from=.
-bool names_image(const BuildOrder& order, const std::string& dockerfile, const std::string& image) {
-  const auto is_it = [&image](const std::string& word) {
-    return word == image || word + ":latest" == image || word == image + ":latest";
-  };
-  std::string text = dockerfile;
-  for (const auto& [name, value] : order.arguments) text += " " + value;
-  std::ranges::replace_if(
-      text, [](char c) { return c == '=' || c == ',' || c == '"'; }, ' ');
-  std::istringstream words{text};
-  return std::any_of(std::istream_iterator<std::string>{words}, {}, is_it);
-}
-
 std::string dockerfile_of(const BuildOrder& order) {
   if (order.dockerfile_text) return *order.dockerfile_text;
   if (is_remote_context(order.context)) return {};
@@ -119,14 +106,36 @@ std::string dockerfile_of(const BuildOrder& order) {
   return text ? *text : std::string{};
 }
 
+std::string normal_image_name(const std::string& typed) {
+  const auto reference = images::parse_tagged_reference(typed);
+  return reference ? reference->text() : typed;
+}
+
+// The images that the needed stages begin with, copy from or mount. The values of the arguments count too, because the
+// Dockerfile of a remote context is not known here. The build itself reports an invalid Dockerfile.
+std::set<std::string> images_named_by(const BuildOrder& order) {
+  std::set<std::string> names;
+  for (const auto& [name, value] : order.arguments) names.insert(normal_image_name(value));
+  const auto file = build::parse_dockerfile(dockerfile_of(order));
+  if (!file) return names;
+  build::WordExpander words{file->escape};
+  const auto plan = build::plan_build(*file, {order.target, order.platform, order.arguments}, words);
+  if (!plan) return names;
+  for (const build::PlannedStage& stage : plan->stages) {
+    if (stage.is_needed && !stage.parent) names.insert(normal_image_name(stage.base));
+    for (const std::string& other : stage.other_images) names.insert(normal_image_name(other));
+  }
+  return names;
+}
+
 // A service comes after those whose image it names or that it depends on; otherwise, and in a cycle, by name.
 std::vector<std::string> build_sequence(const std::map<std::string, BuildOrder>& orders, const YamlValue& services) {
   std::map<std::string, std::set<std::string>> waits_for;
   for (const auto& [name, order] : orders) {
-    const std::string dockerfile = dockerfile_of(order);
+    const std::set<std::string> named = images_named_by(order);
     std::set<std::string>& bases = waits_for[name];
     for (const auto& [other, its] : orders)
-      if (other != name && names_image(order, dockerfile, its.tags.front())) bases.insert(other);
+      if (other != name && named.contains(normal_image_name(its.tags.front()))) bases.insert(other);
     for (const YamlValue& other : services[name].value("depends_on", YamlValue::array()))
       if (other.is_string() && orders.contains(other.get<std::string>())) bases.insert(other.get<std::string>());
   }
@@ -162,11 +171,11 @@ Result<std::set<std::string>> build_stack_images(Session& session, const StackBu
         session.engine().post("/images/" + *id + "/tag?repo=" + percent_encode(repository) + "&tag=" + tag);
     if (!tagged) return tagged.refusal();
     const std::string image = repository + ":" + tag;
-    document["services"][name]["image"] = renamed[order.tags.front()] = image;
+    document["services"][name]["image"] = renamed[normal_image_name(order.tags.front())] = image;
     built.insert(image);
   }
   for (YamlValue& service : document["services"])  // that use the image of another service
-    if (const auto found = renamed.find(service.value("image", "")); found != renamed.end())
+    if (const auto found = renamed.find(normal_image_name(service.value("image", ""))); found != renamed.end())
       service["image"] = found->second;
   return built;
 }
