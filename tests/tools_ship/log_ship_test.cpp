@@ -123,6 +123,13 @@ TEST_F(LogShip, AnIgnoredFromIsReported) {
   EXPECT_THAT(ran.err, HasSubstr("--from is ignored"));
 }
 
+TEST_F(LogShip, AFilterOrBeginningThatMatchesNothingYetIsReported) {
+  const Ran ran = ship(file_, {"--from", "99999", "--filter", "service=wbe"});
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.err, HasSubstr("WARNING: no event in the log matches service=wbe"));
+  EXPECT_THAT(ran.err, HasSubstr("the records before 99999 will not be shipped"));
+}
+
 TEST_F(LogShip, DefaultCursorsDifferAndHoldNoToken) {
   const auto name = [](const std::string& destination, const std::vector<std::string>& filters = {}) {
     cli::ShipFlags flags;
@@ -261,6 +268,13 @@ TEST_F(ShipByHttp, ARefusalEndsItWithNothingLost) {
   EXPECT_THAT(ran.err, HasSubstr("answered 400: not yet"));
   EXPECT_EQ(ship(url_).code, 0);
   EXPECT_EQ(positions_in(text()), all_positions());
+}
+
+TEST_F(ShipByHttp, EventsThatLokiHasBlockedAreSentAgain) {
+  refusals_ = 1;
+  status_ = 260;
+  EXPECT_THAT(ship("loki+" + url_).err, HasSubstr("answered 260: not yet"));
+  EXPECT_THAT(text(), HasSubstr(R"(\"position\":\"1.1\")"));
 }
 
 TEST_F(ShipByHttp, CloudEventsComeAsABatch) {

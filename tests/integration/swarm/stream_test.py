@@ -1,6 +1,7 @@
 """/skein/v2/log with a real daemon: shipped over restarts, and compared with the published schema."""
 from __future__ import annotations
 
+import http.server
 import json
 import os
 import socket
@@ -83,6 +84,35 @@ class StreamTest(unittest.TestCase):
         wait_until(lambda: follower.poll() is not None or "Waiting for a connection" in text_of(out), "its reaction")
         self.node.start()
         return follower.poll() is None
+
+    def test_events_that_have_waited_for_the_receiver_share_a_request(self) -> None:
+        bodies: list[str] = []
+
+        class Receiver(http.server.BaseHTTPRequestHandler):
+            def do_POST(self) -> None:
+                bodies.append(self.rfile.read(int(self.headers["Content-Length"])).decode())
+                self.send_response(204)
+                self.end_headers()
+
+        with http.server.HTTPServer(("127.0.0.1", 0), Receiver) as server:
+            server.timeout = 30
+
+            def receive_until(name: str) -> None:
+                for _ in range(200):
+                    server.handle_request()
+                    if name in bodies[-1]:
+                        return
+                self.fail("no event about " + name)
+            self.make_config("before-the-pause")
+            self.start(self.node.home + "/batch.log", "log", "ship", "http://127.0.0.1:%d/" % server.server_port,
+                       "--cursor", self.node.home + "/batch-cursor")
+            receive_until("before-the-pause")
+            bodies.clear()
+            for number in range(100):
+                self.make_config("waiting%d" % number)
+            receive_until("waiting99")
+        self.assertLess(len(bodies), 20)
+        self.assertEqual("".join(bodies).count('"name":"waiting'), 100)
 
     def test_tail_goes_on_after_a_restart_before_its_first_event(self) -> None:
         out = self.node.home + "/tail.json"

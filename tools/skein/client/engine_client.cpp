@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <istream>
 #include <memory>
+#include <utility>
 
 #include "runtime/input/json_text.h"
 #include "tools/skein/client/no_answer.h"
@@ -27,6 +28,8 @@ struct Exchange {
   CURL* curl;
   std::string error_body;
   bool stopped = false;
+  std::size_t gathered_max = 0;
+  std::string gathered{};
 };
 
 std::size_t on_bytes(char* bytes, std::size_t size, std::size_t count, void* self) {
@@ -35,6 +38,10 @@ std::size_t on_bytes(char* bytes, std::size_t size, std::size_t count, void* sel
   ::curl_easy_getinfo(exchange.curl, CURLINFO_RESPONSE_CODE, &status);
   if (status >= 400) {
     exchange.error_body.append(bytes, size * count);
+    return size * count;
+  }
+  if (exchange.gathered_max != 0) {
+    exchange.gathered.append(bytes, size * count);
     return size * count;
   }
   exchange.stopped = !exchange.take({bytes, size * count});
@@ -83,6 +90,26 @@ void prepare(CURL* curl, const EngineClient::Call& call, const std::string& sock
   }
   set(CURLOPT_CUSTOMREQUEST, call.method.c_str());
   if (call.method == "HEAD") set(CURLOPT_NOBODY, 1L);
+}
+
+// As curl_easy_perform(), and hands the gathered bytes over whenever no more can be read without waiting.
+CURLcode perform_gathering(Exchange& exchange) {
+  constexpr int kPollMs = 1000;
+  const std::unique_ptr<CURLM, decltype(&::curl_multi_cleanup)> multi{::curl_multi_init(), &::curl_multi_cleanup};
+  if (!multi || ::curl_multi_add_handle(multi.get(), exchange.curl) != CURLM_OK) return CURLE_FAILED_INIT;
+  for (int running = 1; running != 0 && !exchange.stopped;) {
+    int ready = 0;
+    if (::curl_multi_perform(multi.get(), &running) != CURLM_OK) running = 0;
+    const int wait_ms = exchange.gathered.empty() ? kPollMs : 0;
+    if (running != 0 && ::curl_multi_poll(multi.get(), nullptr, 0, wait_ms, &ready) != CURLM_OK) running = 0;
+    if (!exchange.gathered.empty() && (ready == 0 || exchange.gathered.size() >= exchange.gathered_max))
+      exchange.stopped = !exchange.take(std::exchange(exchange.gathered, {}));
+  }
+  int left = 0;
+  const CURLMsg* const done = ::curl_multi_info_read(multi.get(), &left);
+  const CURLcode code = done == nullptr ? CURLE_RECV_ERROR : done->data.result;
+  ::curl_multi_remove_handle(multi.get(), exchange.curl);
+  return code;
 }
 
 Errc errc_of(long status) {
@@ -156,12 +183,12 @@ Result<void> EngineClient::perform(const Call& call, const Take& take, const std
       route.ends_with('/') || route.find("//") != route.npos)
     return invalid("invalid name or ID: value is empty");
   const Curl curl{::curl_easy_init()};
-  Exchange exchange{take, call.upload, curl.get(), {}};
+  Exchange exchange{take, call.upload, curl.get(), {}, false, call.gathered_bytes};
   prepare(curl.get(), call, socket_, exchange);
   ::curl_easy_setopt(curl.get(), CURLOPT_URL, ("http://localhost" + version_ + call.path).c_str());
   const HeaderLines headers = headers_of(call, reason_);
   ::curl_easy_setopt(curl.get(), CURLOPT_HTTPHEADER, headers.get());
-  const CURLcode code = ::curl_easy_perform(curl.get());
+  const CURLcode code = call.gathered_bytes == 0 ? ::curl_easy_perform(curl.get()) : perform_gathering(exchange);
   if (exchange.stopped) return {};
   if (code == CURLE_COULDNT_CONNECT) return nobody();
   if (code == CURLE_PARTIAL_FILE && daemon_ == kSkeind &&

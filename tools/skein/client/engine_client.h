@@ -33,6 +33,8 @@ class EngineClient {
     std::string content_type = "application/json";
     std::string registry_auth{};  // X-Registry-Auth; secret
     bool as_reader = false;       // without the values that may be passwords, if the cluster hides them
+    // Not 0: `take` gets all bytes that have arrived at once, up to about this many, instead of each chunk alone.
+    std::size_t gathered_bytes = 0;
   };
   using Take = std::function<bool(std::string_view bytes)>;
 

@@ -47,6 +47,14 @@ SKEIN_LAZY(CURLcode, curl_easy_send, (CURL * curl, const void* buffer, size_t si
 SKEIN_LAZY(CURLHcode, curl_easy_header,
            (CURL * curl, const char* name, size_t index, unsigned origin, int request, curl_header** header),
            (curl, name, index, origin, request, header))
+SKEIN_LAZY(CURLM*, curl_multi_init, (), ())
+SKEIN_LAZY(CURLMcode, curl_multi_cleanup, (CURLM * multi), (multi))
+SKEIN_LAZY(CURLMcode, curl_multi_add_handle, (CURLM * multi, CURL* curl), (multi, curl))
+SKEIN_LAZY(CURLMcode, curl_multi_remove_handle, (CURLM * multi, CURL* curl), (multi, curl))
+SKEIN_LAZY(CURLMcode, curl_multi_perform, (CURLM * multi, int* running), (multi, running))
+SKEIN_LAZY(CURLMcode, curl_multi_poll, (CURLM * multi, curl_waitfd more[], unsigned count, int timeout_ms, int* ready),
+           (multi, more, count, timeout_ms, ready))
+SKEIN_LAZY(CURLMsg*, curl_multi_info_read, (CURLM * multi, int* left), (multi, left))
 SKEIN_LAZY(curl_slist*, curl_slist_append, (curl_slist * list, const char* text), (list, text))
 SKEIN_LAZY(void, curl_slist_free_all, (curl_slist * list), (list))
 SKEIN_LAZY(CURLU*, curl_url, (), ())

@@ -17,6 +17,7 @@ namespace skein::cli {
 namespace {
 
 constexpr std::uint32_t kSilenceSeconds = 30;
+constexpr long kLokiBlocks = 260;  // the default of its block_ingestion_status_code: nothing was stored
 constexpr std::array kReceivers{std::pair{"loki+", Receiver::loki},
                                 std::pair{"elasticsearch+", Receiver::elasticsearch},
                                 std::pair{"splunk+", Receiver::splunk}};
@@ -103,7 +104,9 @@ class HttpSink final : public EventSink {
   static constexpr std::size_t kShownBytes = 500;
 
   Result<void> check(const images::HttpReply& reply, std::size_t events) const {
-    if (reply.status >= 200 && reply.status < 300) return check_answer(target_.receiver, reply.body, events);
+    const bool is_blocked = target_.receiver == Receiver::loki && reply.status == kLokiBlocks;
+    if (reply.status >= 200 && reply.status < 300 && !is_blocked)
+      return check_answer(target_.receiver, reply.body, events);
     const Errc code = refusal_code_of(target_.receiver, reply.status, reply.body);
     if (reply.status >= 300 && reply.status < 400) return Refusal{code, redirect_text(reply.header("location"))};
     const bool is_webhook = target_.receiver == Receiver::webhook;

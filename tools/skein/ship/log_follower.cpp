@@ -11,6 +11,7 @@ namespace skein::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kConnectAgainAfter{500};
+constexpr std::size_t kGatheredLineBytes = std::size_t{512} << 10;
 
 // Removes the complete lines from `bytes` and returns them.
 std::vector<EventLine> lines_in(std::string& bytes) {
@@ -83,7 +84,8 @@ bool is_served(Session& session) {
 
 Result<void> LogFollower::read_once(const Take& take) {
   if (auto same = check_same_log(session_, options_.mark); !same) return same;
-  const EngineClient::Call call{.path = stream_path(options_), .as_reader = options_.as_reader};
+  const EngineClient::Call call{
+      .path = stream_path(options_), .as_reader = options_.as_reader, .gathered_bytes = kGatheredLineBytes};
   const auto done = read_lines(session_, call, [&](const std::vector<EventLine>& lines) {
     if (!take(lines)) return false;
     options_.after = lines.back().position;

@@ -5,8 +5,8 @@
 #include <memory>
 #include <ostream>
 
+#include "tools/skein/client/checked_filters.h"
 #include "tools/skein/client/log_position.h"
-#include "tools/skein/flags/log_filters.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/ship/ship_cursor.h"
 #include "tools/skein/ship/shipped_event.h"
@@ -95,8 +95,12 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
   options.follow = !flags.once;
   options.mark = cursor.mark();
   if (flags.format == "cloudevents") options.query.emplace_back("format", "cloudevents");
-  const auto filters = log_filters(flags.filters);
+  const auto filters = checked_filters(session, flags.filters, true);
   if (!filters) return filters.refusal();
+  // No refusal: the name may come later.
+  if (const auto known = checked_filters(session, flags.filters, false);
+      !known && known.refusal().code == Errc::invalid)
+    session.console.err << "WARNING: " << known.refusal().text << '\n';
   for (const std::string& filter : *filters) options.query.emplace_back("filter", filter);
   if (flags.from && !options.after.empty())
     session.console.err << printable(
@@ -105,6 +109,10 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
   if (!options.after.empty() || !flags.from) return options;
   const auto moment = moment_for_stream(session, *flags.from, Bound::from);
   if (!moment) return moment.refusal();
+  const auto state = session.client->node_state();
+  if (const auto index = parse_natural(*moment); index && state && state->manager() && *index > state->index() + 1)
+    session.console.err << printable("WARNING: the log ends at record {}; the records before {} will not be shipped\n",
+                                     state->index(), *index);
   options.query.emplace_back("from", *moment);
   return options;
 }
