@@ -111,6 +111,7 @@ std::string fixed_answers(const EntrySettings& settings) {
                     settings.account_thumbprint());
 }
 
+// An offer to upgrade to h2c is dropped: for a task that speaks HTTP/2, HAProxy would turn it into CONNECT.
 std::string routing_rules() {
   const std::string map = path_of(kMapFile);
   return R"(  http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower
@@ -128,6 +129,9 @@ std::string routing_rules() {
   http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if is_http redirects
   http-request del-header x-forwarded- -m beg
   http-request del-header forwarded
+  http-request del-header upgrade if { req.hdr(http2-settings) -m found }
+  http-request del-header connection if { req.hdr(http2-settings) -m found }
+  http-request del-header http2-settings
   http-request add-header x-forwarded-for %[src]
   http-request add-header x-forwarded-proto %[var(txn.scheme)]
   http-request add-header x-forwarded-host %[req.fhdr(host)]

@@ -254,7 +254,7 @@ Result<void> check_misplaced(const ServiceSpec& spec, bool has_any) {
     if (!has_any || label.key().starts_with(kLabelPrefix)) continue;
     const std::string key = lower_case(label.key());
     const auto lacks_http = [&key](const RouteKey& known) { return key == "skein." + std::string{known.key}; };
-    if (key.starts_with(kLabelPrefix) || std::ranges::any_of(kRouteKeys, lacks_http))
+    if (key.starts_with("skein.http") || std::ranges::any_of(kRouteKeys, lacks_http))
       return wrong(label, ": the labels of routes begin with " + std::string{kLabelPrefix});
   }
   return {};

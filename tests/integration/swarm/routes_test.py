@@ -138,7 +138,7 @@ class RoutesTest(unittest.TestCase):
                                           "extra.test:443:127.0.0.1", "https://extra.test/"), (0, "2 200"))
 
     def test_grpc_streams_pass(self):
-        self.create("rpc", "--env", "GRPC=1", host="rpc.test", port=50051, protocol="grpc")
+        self.create("rpc", "--env", "GRPC=1", host="rpc.test", port=50051, protocol="grpc", https="optional")
         self.addCleanup(self.manager.docker, "service", "rm", "rpc")
         self.manager.wait_running("rpc", 1)
         done = subprocess.run(["nsenter", "--net=/run/netns/" + self.client.netns, "/usr/bin/python3", "-c",
@@ -146,6 +146,14 @@ class RoutesTest(unittest.TestCase):
                                self.worker.address], input=self.manager.skein("certificate", "root"), text=True,
                               capture_output=True, check=False, timeout=60, env={"PATH": os.environ["PATH"]})
         self.assertEqual(done.stdout.strip(), "[b'echo a', b'echo b']", done.stderr)
+        upgrading = self.worker.curl("--http2", "-o", "/dev/null", "-w", "%{http_code}", "-H", "Host: rpc.test", "-H",
+                                     "Content-Type: application/grpc", "-H", "TE: trailers", "-d", "",
+                                     "http://127.0.0.1/none/None")
+        self.assertEqual(upgrading, (0, "200"))
+
+    def test_a_misspelled_label_does_not_leave_a_route_open(self):
+        self.manager.docker("service", "update", "-d", "--label-add", "skein.https.allow=10.0.0.0/8", "shop", status=1)
+        self.assertIn("the labels of routes begin with skein.http.", self.manager.stderr)
 
     def test_passwords_guard_a_path_however_it_is_spelled(self):
         self.manager.docker("secret", "create", "users", "-", typed="\ufeff# staff\r\n" + password_line("ann", "pä $s"))
