@@ -18,6 +18,13 @@ void add_recent_time(google::protobuf::RepeatedField<std::int64_t>& times, std::
 }
 
 void fold_installed(SiteCertificate& state, const CertificateInstalled& installed, const RecordHead& head) {
+  const bool has_other_authority = state.facts().source() == CertificateFacts::AUTHORITY &&
+                                   installed.facts().source() == CertificateFacts::AUTHORITY &&
+                                   state.facts().origin() != installed.facts().origin();
+  if (has_other_authority) {
+    state.clear_issued_ns();
+    state.clear_ordered_ns();
+  }
   state.set_pem_payload(installed.pem_payload());
   *state.mutable_facts() = installed.facts();
   state.set_renew_ns(installed.renew_ns());

@@ -199,6 +199,9 @@ Result<Decision> decide_update(const Kind& kind, const File& state, const Relabe
 Result<Decision> decide_remove(const Kind& kind, const File& state, const std::vector<std::string>& services,
                                const Cluster& cluster) {
   const FileSpec& spec = state.spec();
+  if (!kind.secret && settings::is_on(cluster.spec(), settings::kAcmeRoots) &&
+      settings::value_of(cluster.spec(), settings::kAcmeRoots) == spec.name())
+    return Refusal{Errc::in_use, "config '" + spec.name() + "' is in use by the setting acme.roots"};
   const bool is_shared = !kept_contents::named(cluster, kind.secret, spec.name(), spec.payload()).empty();
   if (!is_shared && !settings::is_on(cluster.spec(), settings::kSecretsKeep))
     return decide_remove(kind, state, services);

@@ -100,7 +100,8 @@ Result<Decision> Certifier::decide(const Command& command, WallTime now) {
       return Refusal{Errc::failed_precondition, std::move(why)};
     const std::int64_t imposed_ns =
         state->problem().imposed() ? retry_time(state->problem(), settings_.digest, now) : 0;
-    if (const std::int64_t next_ns = std::max(imposed_ns, next_order_time(*state, now)); next_ns > now.ns) {
+    const std::int64_t next_ns = std::max(imposed_ns, next_order_time(*state, settings_.digest, now));
+    if (next_ns > now.ns) {
       return Refusal{Errc::exhausted, "the limits of the authority allow no order for " + state->spec().name() +
                                           " before " + rfc3339({next_ns}).substr(0, 19) + "Z"};
     }

@@ -145,7 +145,7 @@ std::int64_t Certifier::paced_until() {
 void Certifier::start_attempt(const SiteCertificate& state) {
   const std::string& host = state.spec().name();
   const std::int64_t retry_ns = std::max(retry_time(state.problem(), settings_.digest, now_),
-                                         state.has_order() ? 0 : next_order_time(state, now_));
+                                         state.has_order() ? 0 : next_order_time(state, settings_.digest, now_));
   if (retry_ns > now_.ns) return wake_at(host, retry_ns);
   const bool renews = state.facts().source() == CertificateFacts::AUTHORITY;
   const Turn turn{state.has_order() ? 0 : (renews ? 1 : 2), host};

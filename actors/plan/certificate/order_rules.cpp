@@ -83,7 +83,8 @@ std::int64_t retry_time(const CertificateProblem& problem, const std::string& se
   return applies && !clock_went_back ? problem.retry_ns() : 0;
 }
 
-std::int64_t next_order_time(const SiteCertificate& state, WallTime now) {
+std::int64_t next_order_time(const SiteCertificate& state, const std::string& settings, WallTime now) {
+  if (state.has_problem() && directory_part(state.problem().settings()) != directory_part(settings)) return 0;
   if (state.ordered_ns_size() < kFailedOrdersPerHour) return 0;
   const std::int64_t oldest_ns = state.ordered_ns(state.ordered_ns_size() - kFailedOrdersPerHour);
   const bool one_succeeded = !state.issued_ns().empty() && *state.issued_ns().rbegin() >= oldest_ns;

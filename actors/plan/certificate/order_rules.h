@@ -34,7 +34,8 @@ CertificateProblem problem_after(const CertificateProblem& before, const OrderFa
                                  const std::string& settings, std::int64_t expires_ns, WallTime now);
 // Not before this time may it be tried again with these settings; 0: at any time.
 std::int64_t retry_time(const CertificateProblem& problem, const std::string& settings, WallTime now);
-std::int64_t next_order_time(const SiteCertificate& state, WallTime now);  // by kFailedOrdersPerHour; 0: at any time
+// By kFailedOrdersPerHour, unless the last failure was at another authority; 0: at any time.
+std::int64_t next_order_time(const SiteCertificate& state, const std::string& settings, WallTime now);
 
 // After two thirds of its lifetime. If that is over, after a third of what remains, so that no authority causes a loop.
 std::int64_t renewal_time(const CertificateFacts& facts, WallTime now);

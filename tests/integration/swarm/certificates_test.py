@@ -115,6 +115,9 @@ class CertificatesTest(unittest.TestCase):
         self.wait_served(authority.root, certificate_of(node, SHOP))
         self.assertEqual(certificate_of(node, SHOP)["Status"]["State"], "valid")
         self.assertEqual(authority.orders_of(SHOP), 2)
+        self.assertIn(SHOP, node.skein("certificate", "inspect", SHOP.upper()))
+        node.docker("config", "rm", "pebble-root", status=1)
+        self.assertIn("the setting acme.roots", node.stderr)
 
         node.skein("setting", "set", "acme.dns", "/bin/true", status=1)
         node.skein("setting", "set", "acme.email", "ops@example.com")

@@ -126,6 +126,26 @@ TEST_F(CertifierTest, FailedValidationsStayWithinTheLimitsWhateverUsersAndLeader
   EXPECT_EQ(unused_payloads(), 0U);
 }
 
+TEST_F(CertifierTest, TheLimitsOfOneAuthorityDoNotHoldAtAnother) {
+  authority.validates = false;
+  name_authority();
+  route("web", kShop);
+  pass(kAcmeMinute_ns);
+  for (int round = 0; round < 5 && renew(kShop); ++round) pass(kAcmeMinute_ns);
+  ASSERT_FALSE(renew(kShop));
+  authority.validates = true;
+  set("acme.directory", "https://staging.test");
+  pass(kAcmeMinute_ns);
+  ASSERT_EQ(source(), CertificateFacts::AUTHORITY);
+  pass(kDay);
+  for (int round = 0; round < 5 && renew(kShop); ++round) pass(kAcmeMinute_ns);
+  ASSERT_FALSE(renew(kShop));
+  set("acme.directory", "https://production.test");
+  pass(kAcmeMinute_ns);
+  EXPECT_EQ(certificate(kShop)->facts().origin(), "https://production.test");
+  EXPECT_TRUE(renew(kShop));
+}
+
 TEST_F(CertifierTest, AThousandHostsArePacedAndOneChangeCostsOneKey) {
   name_authority();
   for (int i = 0; i < 1000; ++i) route("web" + std::to_string(i), "h" + std::to_string(i) + ".example.com");
