@@ -152,6 +152,7 @@ class JoinTest(unittest.TestCase):
         self.assertIn(expected, doctor(self, self.machine, "--join", self.manager.address))
         mend(self, said, self.manager)
         self.assertEqual(doctor(self, self.machine, "--join", self.manager.address), "")
+        self.assertIn("--join needs the address", on(self.machine, binary("skein"), "doctor", "--join", "").stderr)
         self.machine.join(self.manager)
 
     def test_large_packets_get_lost(self) -> None:

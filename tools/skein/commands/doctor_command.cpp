@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <iterator>
 #include <memory>
+#include <optional>
 
 #include "runtime/system/system_ports.h"
 #include "tools/skein/commands/certificate_findings.h"
@@ -24,9 +25,9 @@ namespace skein::cli {
 namespace {
 
 struct DoctorFlags {
-  std::string data_root;  // empty: the daemon's
-  std::string exec_root;  // empty: the folder of the daemon's socket
-  std::string join;       // address of a manager
+  std::string data_root;            // empty: the daemon's
+  std::string exec_root;            // empty: the folder of the daemon's socket
+  std::optional<std::string> join;  // address of a manager
   bool faults_only = false;
 };
 
@@ -59,25 +60,26 @@ bool builds_by_buildx(const Terminal& console) {
 }
 
 int examine(Session& session, const DoctorFlags& flags) {
+  if (flags.join == "") return session.misuse("--join needs the address of a manager");
   if (::geteuid() != 0) return session.misuse("skein doctor must run as root");
   const std::string folder = data_folder(session, flags);
   MachineFacts facts = read_machine(folder);
   const SystemClock clock;
   facts.forwarding = try_forwarding(folder);
   facts.certificate = read_certificate(folder, clock.now());
-  if (flags.join.empty()) {
+  if (!flags.join) {
     auto engine = session.engine();
     const std::string beside_socket = std::filesystem::path{engine.socket()}.parent_path();
     read_cluster(engine, flags.exec_root.empty() ? beside_socket : flags.exec_root, clock, facts);
   } else {
-    facts.managers.push_back(read_manager(flags.join, clock));
+    facts.managers.push_back(read_manager(*flags.join, clock));
   }
   std::vector<Finding> findings = diagnose(facts);
   if (builds_by_buildx(session.console))
     findings.push_back({false, "Docker's client has the plugin buildx",
                         "docker build and docker compose build do not use the builder of this node",
                         "export DOCKER_BUILDKIT=0"});
-  if (flags.join.empty()) {
+  if (!flags.join) {
     std::ranges::move(node_findings(session), std::back_inserter(findings));
     std::ranges::move(volume_findings(session), std::back_inserter(findings));
     std::ranges::move(route_findings(session), std::back_inserter(findings));
@@ -101,7 +103,8 @@ void add_doctor_command(CLI::App& app, Session& session) {
   command->add_option("--data-root", flags->data_root,
                       "Folder of the daemon's state (default: that of the running daemon, or /var/lib/skein)");
   command->add_option("--exec-root", flags->exec_root, "The daemon's --exec-root (default: the folder of its socket)");
-  command->add_option("--join", flags->join, "Also check the connection to this manager, which the machine is to join");
+  add_text_option(*command, "--join", flags->join,
+                  "Also check the connection to this manager, which the machine is to join");
   command->add_flag("--faults-only", flags->faults_only, "Print only faults");
   command->callback([=, &session] { session.action = [=, &session] { return examine(session, *flags); }; });
 }
