@@ -52,6 +52,7 @@ struct FoundContainer {
   bool oom_killed = false;
   std::string netns_path;                                    // the sandbox it lives in; empty: none
   std::shared_ptr<const TaskFailureDescribed> failure = {};  // if it failed while nobody watched
+  WallTime finished = {};                                    // ns 0: it has not ended
 };
 
 // A file to place into the container: a secret (tmpfs, /run/secrets/NAME) or a config.

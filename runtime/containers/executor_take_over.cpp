@@ -157,7 +157,7 @@ FoundContainer CrunExecutor::Core::resume(Container container) {
   }
   return {TaskId{record.task_id}, container.info(),  container.phase == Phase::running,
           record.exit_code,       record.oom_killed, container.netns_path,
-          std::move(failure)};
+          std::move(failure),     record.finished};
 }
 
 void CrunExecutor::Core::rotate_logs() {

@@ -3,11 +3,14 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <map>
 
 #include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
 namespace {
+
+constexpr std::int64_t kLateReportMax_ns = 300'000'000'000;  // after the end of an update
 
 bool rolling_back(const Service& service) {
   return service.update_status().state() == UpdateStatus::ROLLBACK_STARTED ||
@@ -80,14 +83,54 @@ UpdateStatus changed(const Service& service, UpdateStatus::State state, std::str
   if (status.started_at_ns() == 0) status.set_started_at_ns(now_ns);
   status.set_state(state);
   status.set_message(std::move(message));
-  if (state == UpdateStatus::COMPLETED || state == UpdateStatus::ROLLBACK_COMPLETED) status.set_completed_at_ns(now_ns);
+  const bool is_over = state == UpdateStatus::COMPLETED || state == UpdateStatus::ROLLBACK_COMPLETED;
+  status.set_completed_at_ns(is_over ? now_ns : 0);
   return status;
+}
+
+// The update was called complete while a node could not report: a task had failed by then, and no plan has seen it yet.
+bool has_late_failure(const Service& service, const std::vector<SlotFacts>& seen, std::int64_t now_ns) {
+  const UpdateStatus& status = service.update_status();
+  if (status.state() != UpdateStatus::COMPLETED || now_ns - status.completed_at_ns() > kLateReportMax_ns) return false;
+  return std::ranges::any_of(seen, [&](const SlotFacts& facts) {
+    return facts.failed != nullptr && wanted(*facts.failed) &&
+           facts.failed->status().at_ns() < status.completed_at_ns();
+  });
+}
+
+// Tasks of a version before the previous spec still run, and no task of the previous spec has outlasted the monitor.
+bool is_previous_unproven(const Service& service, const std::vector<SlotFacts>& seen, std::int64_t now_ns) {
+  Service previous;
+  *previous.mutable_spec() = service.previous_spec();
+  std::map<std::uint64_t, bool> is_previous;  // by spec version
+  bool has_older = false;
+  for (const SlotFacts& facts : seen)
+    for (const TaskWithSpec& entry : facts.slot->tasks) {
+      const Task& task = *entry.task;
+      const auto [known, is_first] = is_previous.try_emplace(entry.spec->version());
+      if (is_first)
+        known->second = !tasks_dirty(*entry.spec, previous) || only_placement_differs(*entry.spec, previous);
+      const std::int64_t until_ns = running(task) ? now_ns : task.status().at_ns();
+      const bool has_lasted =
+          task.running_since_ns() != 0 && until_ns - task.running_since_ns() > monitor_ns(previous.spec().update());
+      if (known->second && has_lasted) return false;
+      has_older |= !known->second && running(task) && task.spec_version() < service.previous_spec_version();
+    }
+  return has_older;
+}
+
+// Null: nothing speaks against it.
+const char* why_no_rollback(const Service& service, const std::vector<SlotFacts>& seen, std::int64_t now_ns) {
+  if (!tasks_differ(service.spec(), service.previous_spec())) return "the previous spec has the same tasks";
+  if (!is_previous_unproven(service, seen, now_ns)) return nullptr;
+  return "no task of the previous spec has run for the monitor time, and older tasks still run";
 }
 
 // Too many failures? Fills `out` with what the policy's failure action asks for.
 bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, std::int64_t now_ns, RollOut& out) {
   const UpdateConfig& policy = policy_of(service);
-  if (!under_way(service) || policy.failure_action() == UpdateConfig::CONTINUE) return false;
+  if (policy.failure_action() == UpdateConfig::CONTINUE) return false;
+  if (!under_way(service) && !has_late_failure(service, seen, now_ns)) return false;
   const Task* last = nullptr;
   double failed = 0;
   double all = 0;  // slots that are this roll-out's business
@@ -102,10 +145,9 @@ bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, 
   const std::string why = fmt::format("due to failure or early termination of task {}", last->id());
   const bool wants_rollback =
       policy.failure_action() == UpdateConfig::ROLLBACK && !rolling_back(service) && service.has_previous_spec();
-  if (wants_rollback && !tasks_differ(service.spec(), service.previous_spec())) {
-    out.status =
-        changed(service, UpdateStatus::PAUSED,
-                "update paused " + why + "; not rolled back, because the previous spec has the same tasks", now_ns);
+  if (const char* obstacle = wants_rollback ? why_no_rollback(service, seen, now_ns) : nullptr) {
+    out.status = changed(service, UpdateStatus::PAUSED,
+                         "update paused " + why + "; not rolled back, because " + obstacle, now_ns);
   } else if (wants_rollback) {
     out.roll_back = true;
     out.status = changed(service, UpdateStatus::ROLLBACK_STARTED, "update rolled back " + why, now_ns);
@@ -208,7 +250,6 @@ RollOut roll_out(const Service& service, const std::vector<Slot>& slots, const I
   if (any_dirty && !under_way(service)) {
     out.status = changed(service, UpdateStatus::UPDATING, "update in progress", now_ns);
     out.status->set_started_at_ns(now_ns);
-    out.status->set_completed_at_ns(0);
     return out;  // the first step waits for this to be in the log, so that its tasks count as this update's
   }
   if (any_dirty) {

@@ -16,7 +16,7 @@ using SpecEdit = std::function<void(ServiceSpec&)>;
 // Ten replicas, three at a time. Tasks of the image "bad" fail one after the other while they start.
 class FailingUpdate {
  public:
-  FailingUpdate(UpdateConfig::FailureAction action, UpdateConfig::Order order) {
+  FailingUpdate(UpdateConfig::FailureAction action, UpdateConfig::Order order, const std::string& image = "bad") {
     world_.nodes["n"].set_id("n");
     world_.nodes["n"].mutable_status()->set_state(NodeStatus::READY);
     ServiceSpec spec;
@@ -28,7 +28,19 @@ class FailingUpdate {
     spec.mutable_update()->set_order(order);
     world_.set_spec(spec);
     run(10);
-    change([](ServiceSpec& next) { next.mutable_task()->mutable_container()->set_image("bad"); });
+    set_image(image);
+  }
+
+  void set_image(const std::string& image) {
+    change([&](ServiceSpec& next) { next.mutable_task()->mutable_container()->set_image(image); });
+  }
+  // The task that has started last is reported to have failed `age_ns` after its start.
+  void report_late_failure(std::int64_t age_ns) {
+    Task& task = std::ranges::max_element(world_.tasks, {}, [](const auto& each) {
+                   return each.second.running_since_ns();
+                 })->second;
+    world_.observe(task.id(), TASK_FAILED);
+    task.mutable_status()->set_at_ns(task.running_since_ns() + age_ns);
   }
 
   void change(const SpecEdit& edit) {
@@ -95,6 +107,27 @@ TEST(FailingUpdateTest, TheSameSpecAgainIsStillRolledBack) {
   update.run(90);
   EXPECT_EQ(update.state(), UpdateStatus::ROLLBACK_COMPLETED);
   EXPECT_EQ(update.tasks_running(), 10);
+}
+
+TEST(FailingUpdateTest, AFailureWithinTheMonitorTimeCountsIfItIsReportedAfterwards) {
+  for (const std::int64_t seconds : {3, 6}) {
+    FailingUpdate update{UpdateConfig::ROLLBACK, UpdateConfig::STOP_FIRST, "new"};
+    update.run(60);
+    ASSERT_EQ(update.state(), UpdateStatus::COMPLETED);
+    update.report_late_failure(seconds * kSecond_ns);
+    update.run(90);
+    EXPECT_EQ(update.state(), seconds == 3 ? UpdateStatus::ROLLBACK_COMPLETED : UpdateStatus::COMPLETED);
+    EXPECT_EQ(update.tasks_running(), 10);
+  }
+}
+
+TEST(FailingUpdateTest, NoRollbackReplacesRunningTasksByAVersionThatNeverRan) {
+  FailingUpdate update{UpdateConfig::ROLLBACK, UpdateConfig::STOP_FIRST};
+  update.run(2);
+  update.change([](ServiceSpec& spec) { spec.mutable_task()->mutable_container()->add_env("A=b"); });
+  update.run(90);
+  EXPECT_EQ(update.state(), UpdateStatus::PAUSED);
+  EXPECT_EQ(update.tasks_running(), 7);
 }
 
 TEST(FailingUpdateTest, StartFirstTriesEachSlotOnce) {

@@ -1,5 +1,8 @@
 """Updates that go wrong, and one whose leader dies in the middle."""
 import json
+import os
+import signal
+import time
 import unittest
 
 import shell_image
@@ -20,6 +23,20 @@ class UpdateTest(unittest.TestCase):
 
     def env_of(self, node, name):
         return node.get("/v1.44/services/" + name)["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"]
+
+    def test_a_task_that_fails_while_its_daemon_is_stopped_rolls_the_update_back(self):
+        node = self.lab.daemon().start().swarm()
+        shell_image.load(node)
+        self.create(node, "web", "--update-failure-action", "rollback", "--update-monitor", "8s")
+        node.wait_running("web", 1)
+        node.docker("service", "update", "--detach", "--env-add", "V=2", "web")
+        task, = wait_until(lambda: [one for one in node.tasks("web") if "V=2" in one["Spec"]["ContainerSpec"]["Env"]],
+                           "the new task runs")
+        node.stop()
+        os.kill(task["Status"]["ContainerStatus"]["PID"], signal.SIGKILL)
+        time.sleep(8)  # the monitor time passes
+        node.start()
+        wait_until(lambda: self.env_of(node, "web") == ["V=1"], "the update is rolled back")
 
     def test_a_version_that_fails_is_held_up_or_taken_back(self):
         node = self.lab.daemon().start()
