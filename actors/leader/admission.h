@@ -98,7 +98,7 @@ class Admission {
   Result<void> check_files(const google::protobuf::RepeatedPtrField<FileReference>& files, Aggregate kind) const;
   FilePtr route_file(const plan::RouteFile& wanted) const;  // null: there is none
   bool has_route_with(const ServiceSpec& spec, const std::string& file_id) const;
-  Result<void> check_route_files(const ServiceSpec& spec, const World& world) const;
+  Result<void> check_route_files(const ServicePtr& before, const ServiceSpec& spec, const World& world) const;
   template <class Visit>
   void each_spec(const Visit& visit) const;  // of services, also of those that a command under way may create or update
 

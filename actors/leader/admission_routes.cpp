@@ -26,13 +26,19 @@ bool Admission::has_route_with(const ServiceSpec& spec, const std::string& file_
   });
 }
 
-// A content that cannot be read, or the stand-in for it in a rehearsal, is not checked.
-Result<void> Admission::check_route_files(const ServiceSpec& spec, const World& world) const {
+// A content that cannot be read, or the stand-in for it in a rehearsal, is not checked. Neither is one that the service
+// uses already, so that a bad version of it does not prevent other changes.
+Result<void> Admission::check_route_files(const ServicePtr& before, const ServiceSpec& spec, const World& world) const {
+  const std::vector<plan::RouteFile> used = before ? plan::route_files(before->spec()) : std::vector<plan::RouteFile>{};
   for (const plan::RouteFile& wanted : plan::route_files(spec)) {
     const FilePtr found = route_file(wanted);
     const std::string subject =
         fmt::format("label {}: {} {}", wanted.label, aggregate_name(wanted.kind()), wanted.names.back());
     if (!found || claims_.is_going(found->id())) return Refusal{Errc::invalid, subject + " not found"};
+    const auto is_same = [&](const plan::RouteFile& each) {
+      return each.label == wanted.label && each.names == wanted.names;
+    };
+    if (std::ranges::any_of(used, is_same)) continue;
     const Result<Payload> content = world.payload(found->spec().payload());
     if (!content || !payload_matches(*content)) continue;
     if (const Result<void> valid = plan::check_route_file(wanted.use, content->data()); !valid)
@@ -44,7 +50,7 @@ Result<void> Admission::check_route_files(const ServiceSpec& spec, const World& 
 Result<void> Admission::check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const {
   if (Result<void> free = places_.check(service_id, spec); !free) return free;
   if (!route::has_routes(spec)) return {};
-  if (Result<void> valid = check_route_files(spec, world); !valid) return valid;
+  if (Result<void> valid = check_route_files(service(service_id), spec, world); !valid) return valid;
   Result<void> able;
   if (places_.has_routes()) return able;
   nodes_->each([&able](const NodePtr& node) {

@@ -176,6 +176,7 @@ class RoutesTest(unittest.TestCase):
         listed = self.manager.skein("route", "ls")
         self.assertIn("secret users: line 1: the password must be a hash", listed)
         self.assertNotIn("plain-password", listed + self.manager.log())
+        self.manager.docker("service", "update", "--detach", "--label-add", "team=shop", "shop")
 
     def test_only_allowed_addresses_pass_and_the_prefix_is_removed(self):
         self.relabel(allow="192.0.2.0/24, " + self.client.address, path="/a,/a/b.c", strip_path="true")
