@@ -97,9 +97,12 @@ class ServiceCheck {
     const std::string cause = failed ? words_of_failure(*failed, node_of_) : update.message();
     if (update.state() == UpdateStatus::PAUSED || update.state() == UpdateStatus::ROLLBACK_PAUSED) {
       const char* what = update.state() == UpdateStatus::PAUSED ? "its update is paused" : "its rollback is paused";
-      const bool names_task = failed && update.message().ends_with(failed->id());
-      out_.problems.push_back(of_service("update-paused", what, names_task ? cause : update.message(),
-                                         service_.updated_at_ns(), failed.get()));
+      std::string why = update.message();
+      if (failed && why.ends_with(failed->id()))
+        why = cause;
+      else if (failed && failed->spec_version() == service_.spec_version())
+        why += "; last failure: " + cause;
+      out_.problems.push_back(of_service("update-paused", what, why, service_.updated_at_ns(), failed.get()));
     }
     // A rollback by a user keeps the other spec as the previous one.
     const bool was_undone = !service_.has_previous_spec() && (update.state() == UpdateStatus::ROLLBACK_STARTED ||

@@ -152,6 +152,7 @@ function App() {
   const [shownZone, showZone] = useState(zone);
   const main = useRef(null), place = now.page + "/" + now.id, lastPlace = useRef(place);
   const problems = status.problems?.length;
+  const lacksLeader = status.problems?.some((problem) => problem.code === "no-leader");
   useKeys();
   useEffect(() => { document.title = problems ? `(${problems}) Skein` : "Skein"; }, [problems]);
   useEffect(() => {
@@ -168,7 +169,7 @@ function App() {
         onZone: (name) => { setZone(name); showZone(name); } }) :
       wanted && error && h("p", { className: "then" }, h("button", { onClick: () => setQuery({ at: "" }) }, "Back to now"))),
     h("main", { ref: main, tabIndex: -1, "aria-busy": Boolean(cluster) && at !== wanted },
-      h(Trouble, { error: error || pageError }),
+      h(Trouble, { error: error || pageError || (lacksLeader && "The cluster has no leader. This page may be out of date.") }),
       cluster && Page ? h(Page, { key: place + shownZone, cluster, status, error, at, id: now.id, query: now.query }) :
         !error && !pageError && h(Quiet, null, "Loading …")),
     cluster && h(Footer, { command, cluster, at, now }));

@@ -19,8 +19,8 @@ function conditionOf(service, problems, coming) {
   }
   const lacks = service.running < service.desired;
   if (problems.some((problem) => problem.code === "service-given-up") && !service.running) return "given up";
-  if (UPDATES[service.update]) return UPDATES[service.update];
   if (problems.some((problem) => problem.code === "service-crash-loop")) return "crashing";
+  if (UPDATES[service.update]) return UPDATES[service.update];
   if (problems.length && lacks) return service.running === 0 ? "down" : "degraded";
   if (problems.length) return service.update === "rollback_completed" ? "rolled back" : "degraded";
   if (lacks) return coming ? "starting" : service.running ? "degraded" : "stopped";

@@ -62,6 +62,13 @@ class ProblemsTest(unittest.TestCase):
             self.node.wait_running(name, 1)
             self.node.docker("service", "update", "-d", "--entrypoint", "/missing", name)
 
+    def test_a_paused_update_keeps_its_cause_while_its_task_is_restarted(self):
+        self.create("web", "sleep 999", "--restart-delay", "100ms")
+        self.node.wait_running("web", 1)
+        self.node.docker("service", "update", "-d", "--args", "sh -c 'exit 3'", "web")
+        wait_until(lambda: ("web", "service-crash-loop") in self.status(), self.status)
+        self.assertIn("non-zero exit (3)", self.status()["web", "update-paused"]["Why"])
+
     def test_problems_are_explained_logged_once_and_shipped(self):
         self.create("web", "sleep 999", "--replicas", "2", "--update-monitor", "100ms")
         self.create("migration", "exit 0", "--restart-condition", "none")
