@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "events/views/view.h"
 #include "events/views/view_state.h"
 
@@ -57,6 +58,8 @@ Result<Object> View::find(Aggregate kind, std::string_view typed) const {
     return Object{kind, *std::move(found)};
   };
   if (kind == Aggregate::node) return as_object(find_node(typed));
+  const std::string host = kind == Aggregate::certificate ? lower_case(typed) : std::string{};
+  if (!host.empty()) typed = host;
   Result<Object> found = the_only(std::vector<Object>{}, aggregate_name(kind), typed);
   if (!row_of(kind).has_table()) return found;
   visit_table(state_->of(kind),

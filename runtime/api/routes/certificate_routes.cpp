@@ -2,7 +2,6 @@
 #include <utility>
 #include <vector>
 
-#include "events/base/ascii.h"
 #include "runtime/api/json/certificate_json.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/query/object_filter.h"
@@ -33,7 +32,7 @@ Result<Response> inspect_certificate(const ApiContext& context, const Request& r
   ClusterPtr cluster;
   const auto found = read(**gateway, [&](const View& view) {
     cluster = view.cluster();
-    return view.find(Aggregate::certificate, lower_case(request.capture("id")));
+    return view.find(Aggregate::certificate, request.capture("id"));
   });
   if (!found) return found.refusal();
   return json_response(shown_certificate(*found, cluster));

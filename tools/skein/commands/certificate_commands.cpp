@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "events/base/ascii.h"
 #include "runtime/api/json/certificate_json.h"
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/list_command.h"
@@ -72,7 +71,7 @@ std::optional<int> renewal_verdict(Session& session, const SiteCertificate& befo
 int renew_certificate(Session& session, const std::string& typed, bool detach) {
   control::Question question;
   question.set_kind(control::CERTIFICATES);
-  question.add_typed(lower_case(typed));
+  question.add_typed(typed);
   const auto before = session.ask(question);
   if (!before) return session.fail(before.refusal());
   if (report_missing(session, *before)) return kFailed;
