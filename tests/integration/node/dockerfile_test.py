@@ -452,7 +452,7 @@ class SkeinBuildTest(Builds):
                     "deploy": {"replicas": 0}, **more}
         self.node.docker("swarm", "init", "--advertise-addr", "127.0.0.1", status=None)
         for version in ("old", "new"):
-            services = {"app": service("FROM own-base"), "api": service("ARG OF=own\nFROM docker.io/${OF}-base"),
+            services = {"app": service("FROM own-base"), "api": service("ARG OF=own\nFROM docker.io/$${OF}-base"),
                         "base": service("FROM scratch\nLABEL v=" + version, image="own-base")}
             folder = self.folder({"stack.yml": file_of(json.dumps({"services": services}))})
             self.node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "layers")
