@@ -103,7 +103,7 @@ void carry_out(RunnerSelf self, plan::Effect effect) {
 // The wall clock at the runner's start, continued by the monotonic clock: health checks keep their intervals.
 std::int64_t now(RunnerSelf self) { return self->state.clock_offset_ns + self->state.args.world->clock->steady_ns(); }
 
-// `ended_at`: of a container that has ended while no daemon ran. The monitor of an update needs that time.
+// `ended_at`: of a container that has failed while no daemon ran. The monitor of an update needs that time.
 void go_on(RunnerSelf self, WallTime ended_at = {}) {
   RunnerState& state = self->state;
   plan::ProgressOutput out = state.progress->take_output();
@@ -161,7 +161,7 @@ RunnerActor::behavior_type runner(RunnerSelf self, const RunnerArgs& args) {
   if (args.found) self->state.image = args.found->info.image;
   self->state.clock_offset_ns = args.world->clock->now().ns - args.world->clock->steady_ns();
   self->state.progress.emplace(args.task, args.found, now(self));
-  go_on(self, args.found && !args.found->running ? args.found->finished : WallTime{});
+  go_on(self, args.found && !args.found->running ? args.found->failed_at : WallTime{});
   return {
       [self](const RunnerAssigned& assigned) {
         self->state.progress->assigned(assigned.task, now(self));

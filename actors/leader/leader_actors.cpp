@@ -147,9 +147,16 @@ void LeaderActors::start_services() {
 
 void LeaderActors::start_service(const std::string& id, ServicePtr service,
                                  std::vector<std::pair<TaskPtr, SpecPtr>> tasks) {
-  service_actors_[id] =
-      spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log, args_.world,
-                              ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr, turns_});
+  // The service's actor calls it; `this` is used only on leadership's thread, and only in this term.
+  const auto ask_reported = [this, leadership = args_.self, term = term_](std::set<std::string> node_ids,
+                                                                          std::function<void(bool)> answer) {
+    caf::anon_send(leadership, Resume{term, [this, node_ids = std::move(node_ids), answer = std::move(answer)] {
+                                        answer(have_reported(node_ids));
+                                      }});
+  };
+  service_actors_[id] = spawn_service(
+      parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log, args_.world,
+                ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr, turns_, ask_reported});
 }
 
 TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const {
@@ -229,7 +236,10 @@ void LeaderActors::orphan(const TaskPtr& task) {
 
 void LeaderActors::attend(const Attends& attends) {
   const auto node = node_actors_.find(attends.node_id);
-  if (node != node_actors_.end()) return caf::anon_send(node->second, attends);
+  if (node != node_actors_.end()) {
+    sessions_.open(attends.node_id, attends.session, args_.world->clock->steady_ns());
+    return caf::anon_send(node->second, attends);
+  }
   if (!admission_.cluster()) return attends.answers->end({Errc::unavailable, "the swarm is not initialized yet"});
   if (admission_.was_removed(attends.node_id))
     return attends.answers->end({Errc::removed, "this node was removed from the swarm"});
@@ -245,7 +255,15 @@ void LeaderActors::hear(NodeSaid said) {
     caf::anon_send(node->second, std::move(said));
 }
 
+bool LeaderActors::have_reported(const std::set<std::string>& node_ids) const {
+  return std::ranges::all_of(node_ids, [this, now_ns = args_.world->clock->steady_ns()](const std::string& id) {
+    const NodePtr node = admission_.nodes()->find(id);
+    return node && node->status().state() == NodeStatus::READY && sessions_.has_reported(id, now_ns);
+  });
+}
+
 void LeaderActors::hear(const NodeHungUp& hung_up) {
+  sessions_.close(hung_up.node_id, hung_up.session);
   if (const auto node = node_actors_.find(hung_up.node_id); node != node_actors_.end())
     caf::anon_send(node->second, hung_up);
 }

@@ -28,6 +28,7 @@
 #include "actors/leader/reaper_actor.h"
 #include "actors/leader/revert_actor.h"
 #include "actors/leader/turn_actor.h"
+#include "actors/plan/node/open_sessions.h"
 #include "actors/plan/node/root_change.h"
 #include "actors/plan/service/node_audience.h"
 #include "events/base/id_map.h"
@@ -92,6 +93,7 @@ class LeaderActors {
   void start_service(const std::string& id, ServicePtr service, std::vector<std::pair<TaskPtr, SpecPtr>> tasks);
   void start_node(const NodePtr& node, std::vector<TaskForNode> tasks);
   void tell_nodes();
+  bool have_reported(const std::set<std::string>& node_ids) const;
   void refresh_nodes(const std::string& service_id, const ServiceActor& actor);
   void orphan(const TaskPtr& task);
   TaskForNode for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const;
@@ -110,6 +112,7 @@ class LeaderActors {
   Admission admission_;
   plan::RootChange root_change_;
   plan::NodeAudience node_audience_;
+  plan::OpenSessions sessions_;
   std::function<void(std::function<void(const View&)>)> read_;  // the seed's
   std::shared_ptr<const SwarmFacts> facts_;                     // as the nodes were told
   NetworksActor networks_actor_;

@@ -33,6 +33,7 @@ namespace {
 
 constexpr std::size_t kSpareTasks = 256;
 constexpr std::int64_t kRefusedWait_ns = 1'000'000'000;
+constexpr const char* kNodeIsSilent = "the node of a new task does not report";
 
 struct Member {
   TaskPtr task;
@@ -200,18 +201,19 @@ void ask_self(ServiceSelf self, const plan::Grounds& grounds,
   self->state.writer->take(self, Ask<Service>{std::move(decide), origin_for(self, grounds), std::move(reply)});
 }
 
-TaskCreated created(const Service& service, const plan::NewTask& task) {
-  TaskCreated created;
-  created.set_service_id(service.id());
-  created.set_spec_version(task.spec_version != 0 ? task.spec_version : service.spec_version());
-  created.set_slot(task.key.slot);
-  created.set_node_id(task.key.node);
-  created.set_desired(task.desired);
-  created.set_state(TASK_PENDING);  // what a task attaches to on its node needs no allocation here
-  created.set_start_not_before_ns(task.start_not_before_ns);
-  created.set_replaces(task.replaces);
-  created.set_job_iteration(service.job_status().iteration());
-  return created;
+// Decides only if the nodes report at present, because the log may still show a task as running that has failed on a
+// silent node. Otherwise it is refused as unavailable, and planned again.
+void ask_self_if_reported(ServiceSelf self, std::set<std::string> node_ids, const plan::Grounds& grounds,
+                          std::function<Result<Decision>(const Service&, const DecideContext&)> decide, Reply reply) {
+  if (node_ids.empty() || !self->state.args.ask_reported)
+    return ask_self(self, grounds, std::move(decide), std::move(reply));
+  Ask<Service> ask{std::move(decide), origin_for(self, grounds), std::move(reply)};
+  auto answer = [me = ServiceActor{self}, ask = std::move(ask)](bool have_reported) mutable {
+    if (!have_reported)
+      ask.decide = [](const Service&, const DecideContext&) { return Refusal{Errc::unavailable, kNodeIsSilent}; };
+    caf::anon_send(me, std::move(ask));
+  };
+  self->state.args.ask_reported(std::move(node_ids), std::move(answer));
 }
 
 // One record of new tasks. Decided on the spec they were planned for, or not at all.
@@ -224,7 +226,7 @@ void create_tasks(ServiceSelf self, plan::TaskBatch batch) {
     Decision decision;
     if (service.spec_version() != version || service.job_status().iteration() != run) return decision;
     for (const plan::NewTask& task : new_tasks)
-      decision.events.push_back(task::created(TaskId{random_id(context.rng)}, created(service, task)));
+      decision.events.push_back(task::created(TaskId{random_id(context.rng)}, plan::creation_of(service, task)));
     return decision;
   };
   ask_self(self, batch.grounds, std::move(decide),
@@ -234,15 +236,16 @@ void create_tasks(ServiceSelf self, plan::TaskBatch batch) {
            });
 }
 
-void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grounds& grounds) {
+void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grounds& grounds,
+                  std::set<std::string> reporting_nodes = {}) {
   self->state.progress_under_way = true;
   const std::uint64_t version = self->state.writer->state()->spec_version();
   auto decide = [status, version](const Service& service, const DecideContext&) -> Result<Decision> {
     if (service.spec_version() != version) return Decision{};  // it tells of a spec that is not the newest any more
     return service::progress(service, status);
   };
-  ask_self(self, grounds, std::move(decide), [self](const Outcome& outcome) {
-    if (outcome.code() != 0)
+  ask_self_if_reported(self, std::move(reporting_nodes), grounds, std::move(decide), [self](const Outcome& outcome) {
+    if (outcome.code() != 0 && outcome.text() != kNodeIsSilent)
       spdlog::warn("services: cannot record update progress, retrying service={} error={:?}", self->state.args.id,
                    outcome.text());
     self->state.progress_under_way = false;
@@ -301,10 +304,12 @@ plan::CanaryWatch* watch_canary(ServiceState& state) {
   return state.watch.get();
 }
 
-void log_canary(ServiceSelf self, const Canary& next, const plan::Grounds& grounds) {
+void log_canary(ServiceSelf self, const Canary& next, const plan::Grounds& grounds,
+                std::set<std::string> reporting_nodes) {
   self->state.progress_under_way = true;
-  ask_self(
-      self, grounds, [next](const Service& service, const DecideContext&) { return canary::progress(service, next); },
+  ask_self_if_reported(
+      self, std::move(reporting_nodes), grounds,
+      [next](const Service& service, const DecideContext&) { return canary::progress(service, next); },
       [self](const Outcome& outcome) {
         self->state.progress_under_way = false;
         look_after(self, outcome);
@@ -365,9 +370,13 @@ plan::ReconcilePlan next_plan(ServiceSelf self) {
 void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
   for (plan::TaskBatch& batch : plan::in_batches(std::move(plan.new_tasks))) create_tasks(self, std::move(batch));
   for (const plan::DesiredChange& change : plan.desired_changes) desire(self, change);
-  if (plan.progress && !self->state.progress_under_way)
-    (plan.roll_back ? roll_back : log_progress)(self, *plan.progress, plan.progress_grounds);
-  if (plan.canary) log_canary(self, *plan.canary, plan.progress_grounds);
+  if (plan.progress && !self->state.progress_under_way) {
+    if (plan.roll_back)
+      roll_back(self, *plan.progress, plan.progress_grounds);
+    else
+      log_progress(self, *plan.progress, plan.progress_grounds, plan.needs_reports_of);
+  }
+  if (plan.canary) log_canary(self, *plan.canary, plan.progress_grounds, plan.needs_reports_of);
   run_on_schedule(self, plan.job_due_at_ns);
   arm(self, plan.look_again_at_ns);
 }

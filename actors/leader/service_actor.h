@@ -12,7 +12,7 @@
 //              TrafficCounted        requests of its tasks, by which its canary is judged
 //              ProposalResult        of its own proposals
 // sends        Propose to the log; Ask<Task> to its tasks' actors; to leadership RollBack, and ServiceGone when nothing
-//              is left; WantTurn to the turn actor
+//              is left; WantTurn to the turn actor; Resume to leadership, by `ask_reported`
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
 // at rest      a service in which nothing is to be done lets go of its tasks after kPassivateAfter and reads them from
 // the
@@ -24,6 +24,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -51,6 +52,8 @@ struct ServiceArgs {
   std::function<void(std::function<void(const View&)>)> read;  // LeaderSeed's
   bool is_new = false;                                         // `service` is as its first record has made it
   TurnActor turns;
+  // Asks leadership whether all these nodes report to it at present. The answer comes on another thread.
+  std::function<void(std::set<std::string> node_ids, std::function<void(bool)> answer)> ask_reported = {};
 };
 
 ServiceActor spawn_service(caf::local_actor& parent, ServiceArgs args);

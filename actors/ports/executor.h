@@ -52,7 +52,8 @@ struct FoundContainer {
   bool oom_killed = false;
   std::string netns_path;                                    // the sandbox it lives in; empty: none
   std::shared_ptr<const TaskFailureDescribed> failure = {};  // if it failed while nobody watched
-  WallTime finished = {};                                    // ns 0: it has not ended
+  // When it has failed by itself; ns 0: it has not, or a shutdown of the machine may have ended it.
+  WallTime failed_at = {};
 };
 
 // A file to place into the container: a secret (tmpfs, /run/secrets/NAME) or a config.

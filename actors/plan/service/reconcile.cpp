@@ -222,6 +222,7 @@ void Reconciler::roll() {
   plan_.progress = out.status;
   if (out.status) plan_.progress_grounds = why_progress(out);
   plan_.roll_back = out.roll_back;
+  plan_.needs_reports_of = out.needs_reports_of;
   look_again(out.look_again_at_ns);
   const bool start_first = policy_of(*in_.service).order() == UpdateConfig::START_FIRST;
   for (const Slot* slot : out.replace) renew(*slot, start_first);

@@ -11,6 +11,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,6 +67,7 @@ struct ReconcilePlan {
   std::optional<UpdateStatus> progress;
   std::optional<Canary> canary;  // never together with `progress`
   Grounds progress_grounds;
+  std::set<std::string> needs_reports_of;  // nodes: `progress` or `canary` relies on their new tasks still running
   bool roll_back = false;
   std::int64_t job_due_at_ns = 0;     // set: a job's schedule says that it runs once more
   std::int64_t look_again_at_ns = 0;  // 0: only when something changes

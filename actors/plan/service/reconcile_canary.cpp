@@ -231,6 +231,10 @@ class CanaryPlanner {
         next_canary_step(service_, policy, in_.watch == nullptr ? fresh : *in_.watch, tasks_run, in_.now_ns);
     plan_.canary = std::move(progress.next);
     plan_.progress_grounds = progress.grounds;
+    const bool passes = plan_.canary && progress.grounds.kind == Cause::CANARY_OBSERVED &&
+                        (plan_.canary->phase() == Canary::PASSED || plan_.canary->phase() == Canary::STARTING);
+    for (const TaskWithSpec& entry : new_)
+      if (passes && running(*entry.task)) plan_.needs_reports_of.insert(entry.task->node_id());
     look_again(progress.look_again_at_ns);
     look_again(failover_.look_again_at_ns());
   }

@@ -27,12 +27,13 @@ struct SlotFacts {
   const Slot* slot = nullptr;
   bool dirty = false;  // still to be renewed: what lives there is of another spec
   const Task* first_new = nullptr;
-  bool gave_up = false;          // a new task ended by itself: what comes after it is a restart
-  bool coming = false;           // its replacement is on its way up
-  bool starting = false;         // a task of the current spec is on its way up, also a first one
-  bool old_running = false;      // a task of another spec serves there
-  std::int64_t up_since = 0;     // of the new task, if it runs
-  const Task* failed = nullptr;  // a new task that ended early
+  bool gave_up = false;                // a new task ended by itself: what comes after it is a restart
+  bool coming = false;                 // its replacement is on its way up
+  bool starting = false;               // a task of the current spec is on its way up, also a first one
+  bool old_running = false;            // a task of another spec serves there
+  std::int64_t up_since = 0;           // of the new task, if it runs
+  const Task* failed = nullptr;        // a new task that ended early
+  const std::string* up_on = nullptr;  // the node of the new task, if it runs
 };
 
 // Ended by itself before it ran, or within the monitor after it began to.
@@ -45,7 +46,9 @@ void look_at_new(const Task& task, std::int64_t monitor, SlotFacts& facts) {
   facts.first_new = &task;  // the newest comes first
   facts.gave_up |= ended_by_itself(task);
   if (facts.failed == nullptr && failed_early(task, monitor)) facts.failed = &task;
-  if (running(task)) facts.up_since = task.running_since_ns();
+  if (!running(task)) return;
+  facts.up_since = task.running_since_ns();
+  facts.up_on = &task.node_id();
 }
 
 // When the slot had its turn: its new task runs, or the first one did not stay. 0: not yet, or there was nothing to
@@ -202,6 +205,10 @@ void finish(const std::vector<SlotFacts>& seen, const Service& service, std::int
     out.look_again_at_ns = over;
     return;
   }
+  // Only for a time: a task may wait without end for the node that has its volume.
+  const std::int64_t recent_ns = now_ns - monitor_ns(policy_of(service)) - kLateReportMax_ns;
+  for (const SlotFacts& facts : seen)
+    if (facts.up_since > recent_ns && facts.up_on != nullptr) out.needs_reports_of.insert(*facts.up_on);
   out.status = rolling_back(service) ? changed(service, UpdateStatus::ROLLBACK_COMPLETED, "rollback completed", now_ns)
                                      : changed(service, UpdateStatus::COMPLETED, "update completed", now_ns);
 }

@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "actors/plan/service/slots.h"
@@ -16,11 +18,12 @@ namespace skein::plan {
 inline constexpr std::int64_t kMonitorDefault_ns = 5'000'000'000;
 
 struct RollOut {
-  std::vector<const Slot*> replace;    // to be given a new task now
-  std::optional<UpdateStatus> status;  // to be logged, when it changed
-  bool roll_back = false;              // the failure action asks for the previous spec
-  const Task* failed = nullptr;        // the task because of which it is paused or rolled back
-  std::int64_t look_again_at_ns = 0;   // 0: nothing to wait for but events
+  std::vector<const Slot*> replace;        // to be given a new task now
+  std::optional<UpdateStatus> status;      // to be logged, when it changed
+  bool roll_back = false;                  // the failure action asks for the previous spec
+  const Task* failed = nullptr;            // the task because of which it is paused or rolled back
+  std::int64_t look_again_at_ns = 0;       // 0: nothing to wait for but events
+  std::set<std::string> needs_reports_of;  // as in ReconcilePlan
 };
 
 // Was the task created with another task or endpoint spec than the service's?

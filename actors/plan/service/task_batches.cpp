@@ -33,4 +33,18 @@ std::vector<TaskBatch> in_batches(std::vector<NewTask> tasks) {
   return batches;
 }
 
+TaskCreated creation_of(const Service& service, const NewTask& task) {
+  TaskCreated created;
+  created.set_service_id(service.id());
+  created.set_spec_version(task.spec_version != 0 ? task.spec_version : service.spec_version());
+  created.set_slot(task.key.slot);
+  created.set_node_id(task.key.node);
+  created.set_desired(task.desired);
+  created.set_state(TASK_PENDING);  // what a task attaches to on its node needs no allocation here
+  created.set_start_not_before_ns(task.start_not_before_ns);
+  created.set_replaces(task.replaces);
+  created.set_job_iteration(service.job_status().iteration());
+  return created;
+}
+
 }  // namespace skein::plan

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/plan/service/reconcile.h"
+#include "events/proto/events.pb.h"
 
 namespace skein::plan {
 
@@ -20,5 +21,6 @@ struct TaskBatch {
 };
 
 std::vector<TaskBatch> in_batches(std::vector<NewTask> tasks);
+TaskCreated creation_of(const Service& service, const NewTask& task);
 
 }  // namespace skein::plan

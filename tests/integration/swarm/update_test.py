@@ -24,19 +24,48 @@ class UpdateTest(unittest.TestCase):
     def env_of(self, node, name):
         return node.get("/v1.44/services/" + name)["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"]
 
-    def test_a_task_that_fails_while_its_daemon_is_stopped_rolls_the_update_back(self):
+    def update_all(self, node, flags):
+        """Creates and updates a service for each key of `flags`. -> the processes of their new tasks"""
+        for name, more in flags.items():
+            self.create(node, name, "--update-failure-action", "rollback", "--update-monitor", "8s", *more)
+            node.wait_running(name, 1)
+        for name in flags:
+            node.docker("service", "update", "--detach", "--env-add", "V=2", name)
+
+        def new_process(name):
+            return [task["Status"]["ContainerStatus"]["PID"] for task in node.tasks(name)
+                    if task["Spec"]["ContainerSpec"]["Env"] == ["V=2"]]
+        return [wait_until(lambda name=name: new_process(name), "the new task runs")[0] for name in flags]
+
+    def state_of(self, node, name):
+        return node.get("/v1.44/services/" + name)["UpdateStatus"]["State"]
+
+    def test_a_crash_while_the_daemon_is_stopped_rolls_the_update_back_and_a_shutdown_does_not(self):
         node = self.lab.daemon().start().swarm()
         shell_image.load(node)
-        self.create(node, "web", "--update-failure-action", "rollback", "--update-monitor", "8s")
-        node.wait_running("web", 1)
-        node.docker("service", "update", "--detach", "--env-add", "V=2", "web")
-        task, = wait_until(lambda: [one for one in node.tasks("web") if "V=2" in one["Spec"]["ContainerSpec"]["Env"]],
-                           "the new task runs")
+        crashing, stopping = self.update_all(node, {"bad": (), "good": ()})
         node.stop()
-        os.kill(task["Status"]["ContainerStatus"]["PID"], signal.SIGKILL)
+        os.kill(crashing, signal.SIGUSR1)
+        os.kill(stopping, signal.SIGTERM)
         time.sleep(8)  # the monitor time passes
         node.start()
-        wait_until(lambda: self.env_of(node, "web") == ["V=1"], "the update is rolled back")
+        wait_until(lambda: self.env_of(node, "bad") == ["V=1"], "the update is rolled back")
+        wait_until(lambda: self.state_of(node, "good") != "updating", "the other update ends")
+        self.assertEqual(self.state_of(node, "good"), "completed")
+
+    def test_no_update_or_canary_passes_while_the_node_of_its_task_is_silent(self):
+        manager, worker = self.lab.swarm(managers=1, workers=1)
+        shell_image.load(worker)
+        there = ("--constraint", "node.role==worker", "--label", "skein.failover-after=5m")
+        processes = self.update_all(manager, {"plain": there, "tried": (*there, "--label", "skein.canary=50%:8s")})
+        worker.kill()
+        for process in processes:
+            os.kill(process, signal.SIGUSR1)
+        time.sleep(10)  # the monitor time and the step pass
+        self.assertEqual(self.state_of(manager, "plain"), "updating")
+        self.assertEqual(manager.get("/v1.44/services/tried")["Canary"]["Phase"], "observing")
+        worker.start()
+        wait_until(lambda: self.env_of(manager, "plain") == self.env_of(manager, "tried") == ["V=1"], "both roll back")
 
     def test_a_version_that_fails_is_held_up_or_taken_back(self):
         node = self.lab.daemon().start()
