@@ -18,7 +18,7 @@
 #include "runtime/containers/drivers/driver_volumes.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/root_fs.h"
-#include "runtime/containers/files/tree_copy.h"
+#include "runtime/containers/files/volume_fill.h"
 #include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/random_hex.h"
@@ -321,15 +321,13 @@ void Volumes::unmount_unused(const std::vector<NodeResource>& released) {
 Result<void> Volumes::copy_up(const std::string& name, const std::string& data_dir, const std::string& root,
                               const std::string& target) {
   const ResourceLock lock = claims_.lock(volume_resource(name));
-  std::error_code error;
-  if (!fs::is_empty(data_dir, error) || error) return {};
   const auto source = open_in_root(root, target, O_RDONLY | O_DIRECTORY);
-  struct stat info = {};
-  if (!source || ::fstat(source.get(), &info) != 0) return {};
+  if (!source) return {};
   const UniqueFd data{::open(data_dir.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
-  if (!data || ::fchown(data.get(), info.st_uid, info.st_gid) != 0 || ::fchmod(data.get(), info.st_mode & 07777) != 0)
-    return Refusal{Errc::fault, "cannot set the owner of volume " + data_dir};
-  const auto copied = copy_tree(source.get(), data.get());
+  std::error_code error;
+  if (!data && (!fs::is_empty(data_dir, error) || error)) return {};
+  if (!data) return Refusal{Errc::fault, "cannot set the owner of volume " + data_dir};
+  const auto copied = fill_volume(source.get(), data.get());
   if (copied) return {};
   return Refusal{Errc::fault,
                  "cannot copy the image's " + target + " into volume " + data_dir + ": " + copied.refusal().text};
