@@ -70,7 +70,8 @@ void ContainerLifecycle::plan_stop(Operation& operation) {
     operation.outcome = ContainerOutcome{.is_unchanged = true};
     return;
   }
-  cancel_restart(true);
+  // After a restart that the daemon's end has interrupted, the policy must still apply.
+  cancel_restart(operation.pending.command.kind == Kind::stop);
   if (!is_running()) return;
   const int signal = operation.pending.command.signal;
   emit(operation.pending, CommandEvent::Kind::kill, signal);

@@ -1,4 +1,5 @@
 """docker run --restart and docker update: who begins again, and when."""
+import concurrent.futures
 import unittest
 
 import shell_image
@@ -71,6 +72,22 @@ class AfterTheDaemonTest(unittest.TestCase):
             node.start()
             wait_until(lambda: set(node.docker("ps", "--format", "{{.Names}}").split()) == {"aa", "aa-stopped", "uu"},
                        lambda: node.docker("ps", "-a"))
+
+    def test_an_interrupted_restart_leaves_the_policy_on(self):
+        with Lab() as lab, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            node = lab.daemon().start()
+            shell_image.load(node)
+            node.docker("run", "-d", "--name", "slow", "--restart", "unless-stopped", SHELL, "sh", "-c",
+                        "trap 'echo asked' TERM; echo run; while :; do sleep 0.1; done")
+            wait_until(lambda: node.docker("logs", "slow") == "run", "its trap is set")
+            pid = int(node.docker("inspect", "-f", "{{.State.Pid}}", "slow"))
+            restarting = pool.submit(node.docker, "restart", "-t", "100", "slow", status=None)
+            wait_until(lambda: "asked" in node.docker("logs", "slow"), "it gets the signal")
+            node.kill()
+            restarting.result()
+            node.start()
+            lab.end(pid)
+            wait_until(lambda: node.docker("logs", "slow").split() == ["run", "asked", "run"], "the policy restarts it")
 
 
 if __name__ == "__main__":
