@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -69,6 +70,25 @@ Seen look(const std::string& lower, const std::string& path, const struct stat& 
   return seen;
 }
 
+// A folder that was removed and made again hides what the image has in it, without a whiteout for each entry.
+bool hides_lower_folder(const std::string& upper, const std::string& path) {
+  const UniqueFd folder = open_in_root(upper, path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+  char value = 0;
+  return folder && ::fgetxattr(folder.get(), "trusted.overlay.opaque", &value, 1) == 1 && value == 'y';
+}
+
+void add_hidden_entries(const std::string& lower, const std::string& upper, const std::string& path,
+                        std::vector<Seen>& into) {
+  const UniqueFd folder = open_in_root(lower, path, O_PATH | O_DIRECTORY | O_NOFOLLOW);
+  if (!folder) return;
+  std::error_code error;
+  for (fs::directory_iterator at{"/proc/self/fd/" + std::to_string(folder.get()), error}, end; !error && at != end;
+       at.increment(error))
+    if (std::string entry = path + "/" + at->path().filename().string();
+        !open_in_root(upper, entry, O_PATH | O_NOFOLLOW))
+      into.push_back({{std::move(entry), FileChange::Kind::deleted}, false});
+}
+
 // Removes unchanged folders below which nothing has changed. In `all`, a folder precedes its content.
 std::vector<FileChange> without_mere_holders(std::vector<Seen> all) {
   std::set<std::string> needed;
@@ -100,6 +120,7 @@ Result<std::vector<FileChange>> changes_of(const std::string& dir) {
   const MountPoints mount_points{dir};
   const std::string upper = dir + "/upper";
   std::vector<Seen> seen;
+  std::set<std::string> replaced;  // folders that hide those of the image
   std::error_code error;
   for (fs::recursive_directory_iterator at{upper, error}, end; !error && at != end; at.increment(error)) {
     const std::string path = at->path().string().substr(upper.size());
@@ -108,6 +129,10 @@ Result<std::vector<FileChange>> changes_of(const std::string& dir) {
     if (!entry || ::fstat(entry.get(), &now) != 0) continue;  // removed in the meantime
     if (mount_points.has(path)) continue;
     seen.push_back(look(lower->path(), path, now));
+    if (!S_ISDIR(now.st_mode) || seen.back().change.kind == FileChange::Kind::added) continue;
+    if (!replaced.contains(fs::path{path}.parent_path()) && !hides_lower_folder(upper, path)) continue;
+    replaced.insert(path);
+    add_hidden_entries(lower->path(), upper, path, seen);
   }
   if (error) return Refusal{Errc::fault, "cannot read " + upper + ": " + error.message()};
   std::sort(seen.begin(), seen.end(), [](const Seen& a, const Seen& b) { return a.change.path < b.change.path; });

@@ -102,6 +102,11 @@ class BuildTest(OneNodeTest):
         env = node.docker("image", "inspect", "-f", "{{range .Config.Env}}{{.}} {{end}}", "homely:2").split()
         self.assertEqual(sorted(env), ["A=b", "C=d", "HOME=/srv", "PATH=/bin"])
 
+    def test_diff_has_the_files_of_a_folder_that_was_made_again(self):
+        self.node.docker("run", "--name", "again", SHELL, "sh", "-c", "rm -r /data; mkdir /data")
+        self.addCleanup(self.node.docker, "rm", "again")
+        self.assertEqual(self.node.docker("diff", "again").splitlines(), ["C /data", "D /data/seed"])
+
     def test_commit_diff_and_export(self):
         node = self.node
         node.docker("run", "--name", "work", SHELL, "sh", "-c", "mkdir /new; echo x > /new/a; rm /data/seed")
