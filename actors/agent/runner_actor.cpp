@@ -103,7 +103,7 @@ void carry_out(RunnerSelf self, plan::Effect effect) {
 // The wall clock at the runner's start, continued by the monotonic clock: health checks keep their intervals.
 std::int64_t now(RunnerSelf self) { return self->state.clock_offset_ns + self->state.args.world->clock->steady_ns(); }
 
-// `ended_at`: of a container that has failed while no daemon ran. The monitor of an update needs that time.
+// `ended_at`: when the container failed, if no daemon ran then. It is compared with an update's monitor time.
 void go_on(RunnerSelf self, WallTime ended_at = {}) {
   RunnerState& state = self->state;
   plan::ProgressOutput out = state.progress->take_output();

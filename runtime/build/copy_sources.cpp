@@ -55,7 +55,7 @@ Result<void> hash_entry(int folder, const std::string& path, const ListedFile& e
 Result<void> hash_source(const CopySource& source, images::Sha256& hash) {
   UniqueFd folder;
   std::string folder_path;
-  std::map<std::pair<dev_t, ino_t>, std::string> first_names;  // of files with several, which are copied as hard links
+  std::map<std::pair<dev_t, ino_t>, std::string> first_names;  // of the files that have hard links
   const auto add = [&](const std::string& path, const ListedFile& entry) -> Result<void> {
     if (std::string above = folder_above(path); above != folder_path) {
       folder = open_in_root(source.root, above, O_PATH | O_DIRECTORY);

@@ -70,7 +70,7 @@ void ContainerLifecycle::plan_stop(Operation& operation) {
     operation.outcome = ContainerOutcome{.is_unchanged = true};
     return;
   }
-  // After a restart that the daemon's end has interrupted, the policy must still apply.
+  // A restart is not saved as a stop by the user, so the policy still applies if the daemon is killed during it.
   cancel_restart(operation.pending.command.kind == Kind::stop);
   if (!is_running()) return;
   const int signal = operation.pending.command.signal;

@@ -1,5 +1,5 @@
-// OpenSessions: the nodes that have a session with this leader. Only of their tasks does the log have the present
-// state. Pure; times are those of a steady clock.
+// OpenSessions: the nodes that have a session with this leader. For the tasks of other nodes, the log may be out
+// of date. Pure; times are those of a steady clock.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -21,7 +21,7 @@ class OpenSessions {
       by_node_.erase(found);
   }
 
-  // True for all nodes if there is no session at all, as in a rehearsal: a real leader has that of its own node.
+  // True for all nodes if there is no session at all, as in a rehearsal. A real leader has one with its own node.
   bool has_reported(const std::string& node_id, std::int64_t now_ns) const {
     const auto found = by_node_.find(node_id);
     return found == by_node_.end() ? by_node_.empty() : now_ns - found->second.opened_ns >= kFirstReports_ns;

@@ -41,7 +41,7 @@ bool leads_to_service(const View& view, const ServicePtr& from, const std::strin
   return visited.contains(service_id);
 }
 
-// If the former task is no longer in the history, the state of the service decides.
+// Whether the task has another spec than `former`. If the history lacks `former`, the service's update status decides.
 bool is_of_update(const View& view, const Task& task, const ServiceSpec& spec, const TaskPtr& former) {
   if (const SpecPtr before = former ? view.spec_of(*former) : nullptr)
     return before->version() != task.spec_version() && tasks_differ(before->spec(), spec);

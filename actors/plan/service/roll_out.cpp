@@ -122,7 +122,7 @@ bool is_previous_unproven(const Service& service, const std::vector<SlotFacts>& 
   return has_older;
 }
 
-// Null: nothing speaks against it.
+// Null: the rollback is allowed.
 const char* why_no_rollback(const Service& service, const std::vector<SlotFacts>& seen, std::int64_t now_ns) {
   if (!tasks_differ(service.spec(), service.previous_spec())) return "the previous spec has the same tasks";
   if (!is_previous_unproven(service, seen, now_ns)) return nullptr;
@@ -205,7 +205,7 @@ void finish(const std::vector<SlotFacts>& seen, const Service& service, std::int
     out.look_again_at_ns = over;
     return;
   }
-  // Only for a time: a task may wait without end for the node that has its volume.
+  // Older tasks are left out: one with a volume may wait for its node forever, and would block the completion.
   const std::int64_t recent_ns = now_ns - monitor_ns(policy_of(service)) - kLateReportMax_ns;
   for (const SlotFacts& facts : seen)
     if (facts.up_since > recent_ns && facts.up_on != nullptr) out.needs_reports_of.insert(*facts.up_on);

@@ -55,7 +55,7 @@ bool shows_failure(const TaskPtr& task) {
   return state == TASK_FAILED || state == TASK_REJECTED;
 }
 
-// Its first tasks have not been released.
+// The task waits for a dependency, or is a first task whose dependencies the scheduler has not checked yet.
 bool is_held_by_order(const TaskPtr& task) {
   return is_live(*task) && task->status().state() == TASK_PENDING &&
          (waited_for_service(*task) || (task->replaces().empty() && task->status().error().empty()));

@@ -59,7 +59,7 @@ bool is_unfilled(int volume) {
   return visit_names(volume, [](const std::string& name) { return name.starts_with(kFillingPrefix); });
 }
 
-// As far as it can. Other containers may plant links meanwhile, so each entry is removed by name in an open folder.
+// Ignores errors. Other containers may create links meanwhile, so each entry is removed by name in an open folder.
 void discard_fill_folder(int volume, const std::string& name) {
   struct Level {
     UniqueFd folder;
@@ -117,7 +117,7 @@ Result<void> fill_volume(int source, int volume) {
   Result<void> copied = copy_tree(source, open_fill_folder(volume, name).get());
   if (!copied || !is_unfilled(volume) || ::renameat(volume, name.c_str(), volume, kFilledName) != 0) {
     discard_fill_folder(volume, name);
-    // Unless another node was quicker. Some file systems cannot rename folders.
+    // If no other node has filled it, copy directly: some file systems cannot rename folders.
     if (is_unfilled(volume)) return copied ? copy_tree(source, volume) : copied;
   }
   return move_filled_up(volume);

@@ -1,4 +1,4 @@
-// Fills an empty volume with a folder of an image, so that no later container takes a part of it for the whole.
+// Fills an empty volume with a folder of an image, so that an interrupted copy leaves no partial content.
 //
 // The files are copied into a folder of their own in the volume, `.skein-filling-RANDOM`. It is then renamed to
 // `.skein-filled`, and its entries are moved up. The next call repeats an interrupted copy, and completes an

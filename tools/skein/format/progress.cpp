@@ -96,7 +96,7 @@ ProgressLine Progress::look_at_job(const Seen& seen) {
   return {why, true, why};
 }
 
-// The error must last: a deployment may just have started the job again.
+// The error must persist for 2 s, because a deployment may just have started the job again.
 std::optional<std::string> Progress::blocked_by_failed_job(const Seen& seen, WallTime now) {
   for (const Task& task : seen.tasks.tasks()) {
     const std::string& error = task.status().error();

@@ -97,7 +97,7 @@ Result<LogFollower::Options> place_to_begin(Session& session, const ShipFlags& f
   if (flags.format == "cloudevents") options.query.emplace_back("format", "cloudevents");
   const auto filters = checked_filters(session, flags.filters, true);
   if (!filters) return filters.refusal();
-  // No refusal: the name may come later.
+  // Only a warning, because an object of that name may be created later.
   if (const auto known = checked_filters(session, flags.filters, false);
       !known && known.refusal().code == Errc::invalid)
     session.console.err << "WARNING: " << known.refusal().text << '\n';
