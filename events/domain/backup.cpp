@@ -38,11 +38,13 @@ Result<Decision> begin(const Cluster& state) {
   return decision;
 }
 
-Decision end(const Cluster& state, std::uint64_t run, std::string failure) {
+Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with) {
   Decision decision;
   if (!is_running(state) || state.backup().run() != run) return decision;
   decision.events.push_back(event_for(state.id()));
-  decision.events.back().mutable_backup_ended()->set_failure(shortened(std::move(failure)));
+  BackupEnded& ended = *decision.events.back().mutable_backup_ended();
+  ended.set_failure(shortened(std::move(failure)));
+  ended.set_opened_with(std::move(opened_with));
   return decision;
 }
 
@@ -56,6 +58,7 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     BackupState& runs = *state.mutable_backup();
     runs.set_ended_at_ns(std::max<std::int64_t>(head.at_ns, 1));
     runs.set_failure(event.backup_ended().failure());
+    if (!event.backup_ended().opened_with().empty()) runs.set_opened_with(event.backup_ended().opened_with());
     if (runs.failure().empty()) runs.set_succeeded_at_ns(runs.begun_at_ns());
   }
 }

@@ -26,7 +26,7 @@ bool is_running(const Cluster& state);
 // Refused: the setting backup.secret is off; a run is under way.
 Result<Decision> begin(const Cluster& state);
 // Nothing unless `run` is under way. An empty `failure` is a success.
-Decision end(const Cluster& state, std::uint64_t run, std::string failure);
+Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with = {});
 void evolve(Cluster& state, const Event& event, const RecordHead& head);  // ignores other events
 
 // Sentences for people. None while backup.secret is off. Overdue: no success within two periods of backup.every.

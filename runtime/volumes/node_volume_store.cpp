@@ -34,7 +34,7 @@ std::string pools_folder(const std::string& data_root) { return data_root + "/po
 
 class DiskVolumeStore final : public NodeVolumeStore {
  public:
-  explicit DiskVolumeStore(Options options) : options_{std::move(options)} {}
+  explicit DiskVolumeStore(Options options) : options_{std::move(options)} { discard_cluster_backup(backup_scratch_); }
   ~DiskVolumeStore() override { DiskVolumeStore::stop(); }
   DiskVolumeStore(const DiskVolumeStore&) = delete;
   DiskVolumeStore& operator=(const DiskVolumeStore&) = delete;

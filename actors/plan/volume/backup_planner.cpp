@@ -93,6 +93,8 @@ class BackupPlanner::Pass {
 
   // Changes with the secret. Workers do not know it, so they cannot report on the orders of the leader's node.
   std::string secret_mark() const { return hex(in_.secret->digest().substr(0, 16)); }
+  // For the log. It has other bytes than secret_mark(), which workers must not learn.
+  std::string logged_mark() const { return hex(in_.secret->digest().substr(16, 8)); }
   std::vector<std::string> node_environment() { return repository()->environment(backup::node_password(*in_.secret)); }
 
   const BackupReport* report_of(const std::string& key) const {
@@ -106,6 +108,7 @@ class BackupPlanner::Pass {
     order.set_key(key);
     order.set_kind(kind);
     order.set_keep_ns(keep_ns);
+    order.set_has_existed(kind == BackupOrder::BEGIN && in_.cluster.backup().opened_with() == logged_mark());
     for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
     if (kind != BackupOrder::CLUSTER) order.set_node_password(backup::node_password(*in_.secret));
     out_.orders.emplace(in_.leader_node, std::move(order));
@@ -167,7 +170,7 @@ class BackupPlanner::Pass {
   }
 
   void end_run(std::string failure) {
-    out_.cluster_events = backup::end(in_.cluster, run_.index, std::move(failure)).events;
+    out_.cluster_events = backup::end(in_.cluster, run_.index, std::move(failure), run_.opened_with).events;
   }
 
   void continue_run() {
@@ -175,11 +178,11 @@ class BackupPlanner::Pass {
     if (run_.secret.empty()) run_.secret = secret_mark();
     if (run_.secret != secret_mark()) return end_run("the secret of backup.secret was changed during the backup");
     const std::string of_run = "/" + std::to_string(run_.index) + "/" + run_.secret + "/" + in_.leader_node;
-    if (!run_.has_begun) {
+    if (run_.opened_with.empty()) {
       const BackupReport* report = order_on_leader(BackupOrder::BEGIN, "begin" + of_run);
       if (report == nullptr) return;
       if (!report->error().empty()) return end_run(report->error());
-      run_.has_begun = true;
+      run_.opened_with = logged_mark();
       run_.stored = stored_backup_ids(report->id());
     }
     if (!run_.volumes_done) continue_volumes();

@@ -64,7 +64,7 @@ class BackupPlanner {
     bool next_is_due = false;       // BackupBegun was planned
     std::int64_t ended_at_ns = 0;   // by this leader's clock
     std::string secret;             // as in the keys of orders
-    bool has_begun = false;         // BEGIN has succeeded
+    std::string opened_with;        // as in BackupState, once BEGIN has succeeded
     std::set<std::string> stored;   // short ids of the newest snapshots in the repository at that time
     bool volumes_done = false;      // CLUSTER is ordered
     std::string failure;            // of volumes, once they are done

@@ -18,6 +18,7 @@ namespace skein {
 namespace {
 
 constexpr const char* kNodeKeyUser = "skein-nodes";
+constexpr const char* kClusterScratch = "/cluster";
 constexpr std::size_t kForgottenAtOnce = 1000;  // ids in one command line
 
 std::string restic_text_field(const nlohmann::json& object, const char* name) {
@@ -40,7 +41,13 @@ Result<std::string> open_repository_to_nodes(const Restic& restic, const BackupO
   const bool begins = order.kind() == BackupOrder::BEGIN;
   const std::string host = restic.variable(backup::kHostVariable);
   auto done = begins ? restic.call({.words = {"unlock"}}) : restic.call({.words = {"cat", "config", "--no-lock"}});
-  if (!done && begins && done.refusal().code == Errc::not_found) done = restic.call({.words = {"init"}});
+  const bool is_missing = !done && begins && done.refusal().code == Errc::not_found;
+  if (is_missing && order.has_existed())
+    return Refusal{Errc::not_found,
+                   "the repository of the earlier backups is missing. If it is a folder, mount it on all nodes; to "
+                   "begin a new one there, type `restic init`: " +
+                       done.refusal().text};
+  if (is_missing) done = restic.call({.words = {"init"}});
   if (!done) return done;
   const Restic as_node = restic.with_password(order.node_password());
   // `key list` takes a lock despite the flag. A restore must not wait for the lock of a manager that died in a prune.
@@ -122,7 +129,7 @@ Result<void> forget_outdated(const Restic& restic, const std::string& newest, st
 
 Result<std::string> back_up_cluster_and_forget(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
   if (auto answers = restic.call({.words = {"unlock"}}); !answers) return answers;
-  const std::string folder = site.scratch + "/cluster";
+  const std::string folder = site.scratch + kClusterScratch;
   std::error_code error;
   std::filesystem::remove_all(folder, error);
   std::filesystem::create_directory(folder, error);
@@ -157,6 +164,11 @@ Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite&
     default:
       return Refusal{Errc::unimplemented, "this step of a backup needs a later release of skein on the node"};
   }
+}
+
+void discard_cluster_backup(const std::string& scratch) {
+  std::error_code ignored;
+  std::filesystem::remove_all(scratch + kClusterScratch, ignored);
 }
 
 Result<void> restore_volume_backup(const std::vector<std::string>& repository, const std::string& id,

@@ -1,6 +1,6 @@
 // What a node does with the repository of backups, by running restic (docs/dev/design/volumes.md#backup).
 //
-// Both functions block, and may run on several threads at once, but not twice for one volume. They end within a second
+// Jobs block, and may run on several threads at once, but not twice for one volume. They end within a second
 // when `gate` is closed; the caller holds a Pass. Errors are sentences for users, without secrets.
 #pragma once
 #include <functional>
@@ -24,6 +24,9 @@ struct BackupSite {
 // Returns what goes into BackupReport.id: restic's id of the new snapshot; with BEGIN, the short ids of the cluster's
 // newest snapshots, separated by spaces; with OPEN, nothing.
 Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate);
+
+// Removes the copy of the manager's keys and log that a killed daemon has left in `scratch`.
+void discard_cluster_backup(const std::string& scratch);
 
 // Creates `folder`/_data from the repository's snapshot `id`. `folder` exists, and has no `_data`. After a refusal the
 // caller deletes what is in it. `scratch` is as above.
