@@ -20,6 +20,13 @@ constexpr std::size_t kUnlockKeyDigits = 43;
 
 std::string data_key_file(const std::string& dir) { return dir + "/data.key"; }
 
+std::string pass_phrase_of(const DataKey& key) {
+  const std::string text = "skein node key\n" + std::string{key.bytes()};
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
+  return base36(digest, 50);
+}
+
 }  // namespace
 
 std::string make_unlock_key(Rng& rng) {
@@ -41,6 +48,13 @@ bool is_unlock_key(std::string_view text) {
          });
 }
 
+// The pass phrase follows from the data key, so it cannot be mistyped.
+Result<std::unique_ptr<NodeIdentity>> open_manager_identity(const std::string& dir, const DataKey& key) {
+  auto identity = NodeIdentity::open(dir + "/certificates", pass_phrase_of(key));
+  if (identity || identity.refusal().code != Errc::unauthenticated) return identity;
+  return damaged_identity_file(dir + "/certificates/swarm-node.key");
+}
+
 bool KeyLock::is_locked(const std::string& dir) { return DataKey::is_locked(data_key_file(dir)); }
 
 // A key is made for a new log only: with another one the log that is there would be noise.
@@ -59,12 +73,7 @@ Result<std::unique_ptr<KeyLock>> KeyLock::open(const std::string& dir, const std
   return std::unique_ptr<KeyLock>{new KeyLock{data_key_file(dir), *key}};
 }
 
-std::string KeyLock::pass_phrase() const {
-  const std::string text = "skein node key\n" + std::string{data_key_.bytes()};
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
-  return base36(digest, 50);
-}
+std::string KeyLock::pass_phrase() const { return pass_phrase_of(data_key_); }
 
 // The node's key is never sealed by a data key that others could read, but for a moment on the way.
 Result<void> KeyLock::follow(const std::string& unlock_key, NodeIdentity& identity) {

@@ -22,6 +22,9 @@ namespace skein {
 std::string make_unlock_key(Rng& rng);
 bool is_unlock_key(std::string_view text);  // has that form; if not, Docker says "invalid key string"
 
+// The identity of the manager in `dir`. Refused: fault, naming the damaged file.
+Result<std::unique_ptr<NodeIdentity>> open_manager_identity(const std::string& dir, const DataKey& key);
+
 class KeyLock {
  public:
   static bool is_locked(const std::string& dir);

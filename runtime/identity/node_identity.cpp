@@ -16,11 +16,6 @@ std::string key_file(const std::string& dir) { return dir + "/swarm-node.key"; }
 std::string cert_file(const std::string& dir) { return dir + "/swarm-node.crt"; }
 std::string roots_file(const std::string& dir) { return dir + "/swarm-root-ca.crt"; }
 
-Refusal damaged(const std::string& path) {
-  return {Errc::fault,
-          path + " is damaged; restore it from a backup, or make this node leave the swarm and join again"};
-}
-
 // Of all keys in `pem`, the one the certificate was made for; empty: none.
 std::string key_of_certificate(const std::string& pem, const std::string& pass_phrase, const std::string& cert_pem) {
   const auto certs = openssl::read_certificates(cert_pem);
@@ -40,15 +35,20 @@ Result<Credentials> read_all(const std::string& dir, const std::string& pass_phr
   auto roots = read_whole_file(roots_file(dir));
   if (!roots) return roots.refusal();
   auto self = read_identity(*cert);
-  if (!self) return damaged(cert_file(dir));
-  if (openssl::read_certificates(*roots).empty()) return damaged(roots_file(dir));
+  if (!self) return damaged_identity_file(cert_file(dir));
+  if (openssl::read_certificates(*roots).empty()) return damaged_identity_file(roots_file(dir));
   const std::string key = key_of_certificate(*keys, pass_phrase, *cert);
   if (key.empty() && is_encrypted(*keys)) return Refusal{Errc::unauthenticated, "invalid key"};
-  if (key.empty()) return damaged(key_file(dir));
+  if (key.empty()) return damaged_identity_file(key_file(dir));
   return Credentials{key, *std::move(cert), *std::move(roots), *std::move(self)};
 }
 
 }  // namespace
+
+Refusal damaged_identity_file(const std::string& path) {
+  return {Errc::fault,
+          path + " is damaged; restore it from a backup, or make this node leave the swarm and join again"};
+}
 
 bool NodeIdentity::exists(const std::string& dir) { return std::filesystem::exists(cert_file(dir)); }
 

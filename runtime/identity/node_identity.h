@@ -30,6 +30,8 @@ struct Credentials {
   PeerIdentity self;      // what cert_pem says
 };
 
+Refusal damaged_identity_file(const std::string& path);
+
 class NodeIdentity {
  public:
   using Listener = std::function<void(const std::shared_ptr<const Credentials>&)>;

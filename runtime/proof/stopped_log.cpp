@@ -13,6 +13,7 @@
 #include "events/store/journaled_log.h"
 #include "events/store/lmdb/record_tree.h"
 #include "events/store/position_file.h"
+#include "runtime/identity/key_lock.h"
 #include "runtime/proof/head_memory.h"
 
 namespace skein {
@@ -110,6 +111,8 @@ Result<StoppedLogReport> StoppedLog::verify(bool deep, const LogWatch& watch) co
   if (!report) return report.refusal();
   const Result<std::uint64_t> signed_records = compare_with_signed_head();
   if (!signed_records) return signed_records.refusal();
+  if (deep && NodeIdentity::exists(folder_ + "/certificates"))
+    if (const auto identity = open_manager_identity(folder_, key_); !identity) return identity.refusal();
   return StoppedLogReport{{report->records, report->payloads, report->snapshots}, *signed_records};
 }
 

@@ -47,8 +47,8 @@ Result<std::shared_ptr<AgentHalf>> AgentHalf::open(const SwarmParts& parts, Role
     if (!opened) return opened.refusal();
     lock = std::move(*opened);
   }
-  Result<std::unique_ptr<NodeIdentity>> identity =
-      NodeIdentity::open(parts.dir() + "/certificates", lock ? lock->pass_phrase() : std::string{});
+  Result<std::unique_ptr<NodeIdentity>> identity = lock ? open_manager_identity(parts.dir(), lock->data_key())
+                                                        : NodeIdentity::open(parts.dir() + "/certificates", {});
   if (!identity) return identity.refusal();
   return std::shared_ptr<AgentHalf>{new AgentHalf(parts, role, std::move(lock), std::move(*identity))};
 }

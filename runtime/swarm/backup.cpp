@@ -23,6 +23,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kPieceBytes = 1 << 16;
+constexpr const char* kPackedFrom = "/backup";       // after the path of the swarm's folder
+constexpr const char* kUnpackedInto = ".unpacking";  // likewise
 // In this order: the last one says that the backup is whole.
 const std::vector<std::string> kBackupFiles = {"certificates/swarm-node.key",
                                                "certificates/swarm-node.crt",
@@ -53,10 +55,13 @@ struct Scratch {
   std::string path;
 };
 
-// The file while it is written: under a name that nobody can have taken or guessed, for others may write to the folder.
+// The file while it is written. It has no name, so that a crash leaves nothing. Where that is not possible, it has one
+// that nobody can have taken or guessed, for others may write to the folder.
 class Draft {
  public:
   static Result<Draft> beside(const std::string& file) {
+    const std::string folder = fs::path{file}.parent_path();
+    if (const int fd = ::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600); fd >= 0) return Draft{fd, {}};
     std::string path = file + ".XXXXXX";
     const int fd = ::mkostemp(path.data(), O_CLOEXEC);
     if (fd < 0) return Refusal{Errc::fault, "cannot create " + path + ": " + std::generic_category().message(errno)};
@@ -66,7 +71,7 @@ class Draft {
   Draft& operator=(Draft&&) = delete;
   ~Draft() {
     if (fd_ < 0) return;
-    ::unlink(path_.c_str());
+    if (!path_.empty()) ::unlink(path_.c_str());
     ::close(fd_);
   }
   int fd() const { return fd_; }
@@ -91,6 +96,8 @@ Refusal no_backup(const std::string& file) {
 }
 
 Refusal failed(archive* writing, const std::string& file) {
+  if (const int code = archive_errno(writing); code > 0)
+    return {Errc::fault, "cannot write " + file + ": " + std::generic_category().message(code)};
   const char* const why = archive_error_string(writing);
   return {Errc::fault, "cannot write " + file + ": " + (why != nullptr ? why : "unknown error")};
 }
@@ -170,9 +177,10 @@ Result<void> unpack_one(archive* in, archive_entry* entry, const std::string& na
 
 }  // namespace
 
-Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const std::string& file) {
+Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const std::string& file,
+                          const BackupFolderStep& check) {
   if (fs::exists(file)) return Refusal{Errc::already_exists, file + " already exists"};
-  Scratch copy{swarm_dir + "/backup"};
+  Scratch copy{swarm_dir + kPackedFrom};
   if (!copy_manager(swarm_dir, log, copy.path)) {  // the disk of the data root may be full
     Scratch::clear(std::exchange(copy.path, file + ".skein-parts"));
     if (auto copied = copy_manager(swarm_dir, log, copy.path); !copied) return copied;
@@ -185,12 +193,13 @@ Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const
   for (const std::string& name : kBackupFiles)
     if (auto packed = pack(out.get(), copy.path + "/" + name, name, file); !packed) return packed;
   if (archive_write_close(out.get()) != ARCHIVE_OK) return failed(out.get(), file);
-  return draft->publish(file);
+  if (auto published = draft->publish(file); !published || !check) return published;
+  return check(copy.path);
 }
 
-Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const PrepareBackup& prepare) {
+Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const BackupFolderStep& prepare) {
   if (fs::exists(swarm_dir)) return Refusal{Errc::already_exists, swarm_dir + " already exists"};
-  Scratch draft{swarm_dir + ".new"};
+  Scratch draft{swarm_dir + kUnpackedInto};
   Scratch::clear(draft.path);
   if (auto made = make_folders(draft.path); !made) return made;
   std::error_code error;
@@ -209,6 +218,10 @@ Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir
     return Refusal{Errc::fault, "cannot rename " + draft.path + " to " + swarm_dir};
   draft.path.clear();
   return sync_directory_of(swarm_dir);
+}
+
+void discard_backup_folders(const std::string& swarm_dir) {
+  for (const char* name : {kPackedFrom, kUnpackedInto}) Scratch::clear(swarm_dir + name);
 }
 
 }  // namespace skein

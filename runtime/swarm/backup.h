@@ -14,12 +14,18 @@
 
 namespace skein {
 
-// `swarm_dir` needs room for a copy of the log, too. Refused: `file` exists.
-Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const std::string& file);
+using BackupFolderStep = std::function<Result<void>(const std::string& folder)>;
+
+// `swarm_dir` needs room for a copy of the log, too. Refused: `file` exists. `check` gets the files that were packed;
+// if it refuses them, `file` stays.
+Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const std::string& file,
+                          const BackupFolderStep& check = {});
 
 // Refused: `swarm_dir` exists, or `file` is no whole backup. `prepare` may change the unpacked folder, or refuse it,
 // before it becomes `swarm_dir`: a crash must not leave a plain copy of a manager there.
-using PrepareBackup = std::function<Result<void>(const std::string& folder)>;
-Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const PrepareBackup& prepare = {});
+Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const BackupFolderStep& prepare = {});
+
+// Removes the copies of keys that a daemon has left which was killed in one of the two. REQUIRES that neither runs.
+void discard_backup_folders(const std::string& swarm_dir);
 
 }  // namespace skein

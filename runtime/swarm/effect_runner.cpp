@@ -9,6 +9,7 @@
 #include "actors/node_actors.h"
 #include "events/store/position_file.h"
 #include "runtime/swarm/backup.h"
+#include "runtime/swarm/backup_check.h"
 #include "runtime/swarm/node_addresses.h"
 #include "runtime/swarm/reachable_managers.h"
 #include "runtime/swarm/restored_folder.h"
@@ -31,6 +32,16 @@ Result<void> check_never_managed(const std::string& swarm_dir) {
                              swarm_dir, known->owner, known->last.index.value(), path)};
 }
 
+// Empty: the swarm has no autolock.
+std::string present_unlock_key(const AgentHalf& agent) {
+  const std::shared_ptr<Gateway> gateway = agent.gateway();
+  ClusterPtr cluster;
+  if (gateway) gateway->read([&cluster](const View& view) { cluster = view.cluster(); });
+  if (!cluster || cluster->unlock_key_payload().empty()) return {};
+  const Result<std::string> key = gateway->payload(cluster->unlock_key_payload());
+  return key ? *key : std::string{};
+}
+
 template <class T, class Field>
 Result<void> store_in(Field& field, Result<T> result) {
   if (!result) return result.refusal();
@@ -48,11 +59,19 @@ plan::EffectResult EffectRunner::perform(const plan::RoleEffect& effect, Request
 
 Result<void> EffectRunner::back_up(const std::string& file) const {
   if (Result<void> may = plan::may_back_up(*role_.status().get()); !may) return may;
-  const std::shared_ptr<JournaledLog> log = running()->log;
+  const std::shared_ptr<const Running> manager = running();
+  const std::shared_ptr<JournaledLog>& log = manager->log;
   if (!log) return plan::nothing_to_back_up();
-  if (Result<void> written = write_backup(parts_.dir(), *log, file); !written) return written;
+  const std::string key_before = present_unlock_key(*manager->agent);  // it may be rotated meanwhile
+  const auto check = [&](const std::string& copy) -> Result<void> {
+    const Result<void> checked = check_manager_files(copy, parts_.dir(), manager->lock->data_key(),
+                                                     {key_before, present_unlock_key(*manager->agent)});
+    if (checked) return {};
+    return Refusal{Errc::fault, "the backup cannot be restored, so keep the earlier ones: " + checked.refusal().text};
+  };
+  if (Result<void> written = write_backup(parts_.dir(), *log, file, check); !written) return written;
   // The copy has the same damage as the log. It is kept, because the damage may be impossible to repair.
-  const std::shared_ptr<LogHeads> heads = running()->heads;
+  const std::shared_ptr<LogHeads>& heads = manager->heads;
   if (!heads || !log->check_in_place()) return {};  // the check opens the files by their names
   const Result<VerifiedLog> verified = heads->verify(true, {});
   if (verified || verified.refusal().code != Errc::fault) return {};
@@ -98,6 +117,7 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
 Result<void> EffectRunner::read_folder(plan::EffectResult& result) {
   std::error_code ignored;
   std::filesystem::create_directories(parts_.settings.data_root, ignored);
+  discard_backup_folders(parts_.dir());
   if (Result<void> read = store_in(result.file, read_node_file(node_file())); !read) return read;
   if (!result.file) return check_never_managed(parts_.dir());
   result.locked = KeyLock::is_locked(parts_.dir());
@@ -267,7 +287,7 @@ Result<void> EffectRunner::change_manager(const plan::RoleEffect& effect, plan::
       return store_in(result.restore, manager_->prepare_restored(effect.file));
     case Kind::start_manager:
       if (Result<void> started = manager_->start(effect.file, effect.start); !started) return started;
-      running_.set({agent_, manager_->log(), manager_->heads()});
+      running_.set({agent_, manager_->log(), manager_->heads(), agent_->open_key_lock()});
       return {};
     case Kind::introduce_managers:
       manager_->introduce(effect.managers);

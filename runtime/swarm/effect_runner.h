@@ -35,6 +35,7 @@ class EffectRunner {
     std::shared_ptr<AgentHalf> agent;
     std::shared_ptr<JournaledLog> log;
     std::shared_ptr<LogHeads> heads;
+    std::shared_ptr<const KeyLock> lock = {};  // with `log`
   };
 
   // `parts` and `role` outlive it. `found`: the tasks that the executor has found at the start of the daemon.

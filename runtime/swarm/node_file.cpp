@@ -45,7 +45,7 @@ Result<std::optional<NodeFile>> read_node_file(const std::string& path) {
   const nlohmann::json json = json_or_null(*text, kStoredJson);
   if (!json.is_object() || !json.contains("node_id") || !json.contains("cluster_id"))
     return Refusal{Errc::fault, path +
-                                    " is damaged: it must contain the ids of this node and its swarm. Restore it from "
+                                    " is damaged: it must contain the ids of this node and its swarm; restore it from "
                                     "a backup, or remove the whole folder to start this node outside the swarm"};
   NodeFile read;
   read.node_id = json.value("node_id", "");

@@ -1,0 +1,69 @@
+"""A backup that cannot be restored, or that goes elsewhere than the earlier ones, is no success."""
+import os
+import subprocess
+import unittest
+
+from backup_steps import PASSWORD, use_repository
+from lab import Lab
+
+
+class BackupFaultsTest(unittest.TestCase):
+    def setUp(self):
+        self.node = self.enterContext(Lab()).daemon().start().swarm()
+
+    def test_a_missing_repository_is_not_created_again(self):
+        node = self.node
+        folder = os.path.join(node.home, "repository")
+        use_repository(node, "first", "RESTIC_REPOSITORY=" + folder)
+        node.skein("backup", "--now")
+        os.rename(folder, folder + ".unmounted")
+        node.kill()
+        node.start()
+        for _ in range(2):
+            node.skein("backup", "--now", status=1)
+            self.assertRegex(node.stderr, "earlier backups is missing.*restic init")
+        self.assertFalse(os.path.exists(folder))
+        subprocess.run(["restic", "--no-cache", "init"], capture_output=True, check=True, timeout=60,
+                       env=dict(os.environ, RESTIC_REPOSITORY=folder, RESTIC_PASSWORD=PASSWORD))
+        node.skein("backup", "--now")
+
+    def check_damaged_files(self, unlock_key):
+        node = self.node
+        for number, name in enumerate(["certificates/swarm-node.key", "certificates/swarm-node.crt", "data.key",
+                                       "node.json"]):
+            with open(os.path.join(node.data_root, "swarm", name), "r+b", buffering=0) as file:
+                whole = file.read()
+                middle = 0 if name == "node.json" else len(whole) // 2
+                os.pwrite(file.fileno(), bytes(byte ^ 0x80 for byte in whole[middle:middle + 4]), middle)
+                backup = os.path.join(node.home, "backup%d" % number)
+                node.skein("backup", backup, status=1)
+                self.assertRegex(node.stderr, "cannot be restored.*/swarm/%s is damaged" % name)
+                os.pwrite(file.fileno(), whole, 0)
+            if name.startswith("certificates"):
+                os.mkdir(backup + ".d", 0o700)
+                subprocess.run(["tar", "-xf", backup, "-C", backup + ".d"], check=True, timeout=60)
+                node.skein("log", "verify", "--deep", "--data-root", backup + ".d", status=1, typed=unlock_key + "\n")
+                self.assertIn(name + " is damaged", node.stderr)
+        node.skein("backup", os.path.join(node.home, "good"))
+
+    def test_damaged_keys_fail_a_backup(self):
+        self.check_damaged_files("")
+
+    def test_damaged_keys_fail_a_backup_with_autolock(self):
+        self.node.docker("swarm", "update", "--autolock")
+        self.check_damaged_files(self.node.docker("swarm", "unlock-key", "-q"))
+
+    def test_keys_of_an_interrupted_backup_or_restore_are_removed_at_the_next_start(self):
+        node = self.node
+        node.kill()
+        folders = [os.path.join(node.data_root, name) for name in ("swarm.unpacking", "swarm/backup", "backup/cluster")]
+        for folder in folders:
+            os.makedirs(folder)
+            with open(folder + "/data.key", "wb") as file:
+                file.write(bytes(32))
+        node.start()
+        self.assertEqual([folder for folder in folders if os.path.exists(folder)], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
