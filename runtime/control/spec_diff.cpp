@@ -147,6 +147,7 @@ Result<void> AuthorSearch::beginnings_or_ends(bool creations) {
     open.emplace(object.id(), &object);
     const AggregateRow& row = *aggregate_named(object.kind());
     types.insert(creations ? row.created_by : row.removed_by);
+    if (!creations && row.kind == Aggregate::volume) types.insert(Event::kVolumeRemovalBegun);  // the user's command
   }
   if (open.empty()) return {};
   auto parts = parts_about(open, types);

@@ -249,7 +249,8 @@ Result<std::vector<ObjectChange>> compare_states(const SpecState& before, const 
 
 bool has_differences(const ChangeReport& report) {
   return std::ranges::any_of(report.objects(), [](const ObjectChange& object) {
-    return object.how() != ObjectChange::RECREATED || !object.fields().empty() || object.values_erased();
+    return object.how() != ObjectChange::RECREATED || !object.fields().empty() || object.values_erased() ||
+           object.kind() == aggregate_name(Aggregate::volume);  // its data is gone
   });
 }
 

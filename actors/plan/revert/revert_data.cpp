@@ -21,6 +21,16 @@ std::vector<volume::Mounted> mounted_in_state(const RevertState& state, const Se
   return volume::mounted_by_all_slots(service.spec(), object_named(state.runs, service.spec().name()).slots);
 }
 
+// Empty unless the volume of that moment is gone.
+std::string warning_of_removal(const RevertState& past, const RevertState& now, const volume::Mounted& mounted) {
+  const auto then = object_named(past.volumes, mounted.name), present = object_named(now.volumes, mounted.name);
+  if (!then || (present && present->id() == then->id())) return {};
+  std::string text = "Volume " + mounted.name + " was removed; its data does not return.";
+  if (present) return text + " The new volume of that name is used.";
+  if (volume::names_driver(*mounted.mount)) return text + " Tasks start with an empty one.";
+  return text + " Tasks start with an empty one of the driver local, unless you create it first.";
+}
+
 void warn_of_data_that_stays(const RevertState& past, const RevertState& now, const RevertScope& scope,
                              RevertDraft& draft) {
   std::set<std::string> warnings;
@@ -30,7 +40,7 @@ void warn_of_data_that_stays(const RevertState& past, const RevertState& now, co
     for (const volume::Mounted& each : mounted_in_state(past, *service)) {
       const bool exists = now.volumes.contains(each.name), existed = past.volumes.contains(each.name);
       if (exists || existed || volume::names_driver(*each.mount)) of_driver.insert(each.mount);
-      if (existed && !exists) warnings.insert("Volume " + each.name + " was removed; its data does not return.");
+      if (existed && !exists) warnings.insert(warning_of_removal(past, now, each));
     }
     for (const Mount& mount : service->spec().task().container().mounts())
       if (mount.type() == Mount::VOLUME && !mount.source().empty() && !of_driver.contains(&mount))
@@ -74,6 +84,19 @@ std::string warning_of_other_spec(const RevertState& past, const RevertState& no
     return {};
   return fmt::format("The snapshot of volume {} is older than the spec to which service {} returns.", volume_name,
                      name);
+}
+
+// The user may have taken a snapshot for this moment, and have changed the data before the chosen one was taken.
+std::string note_of_manual_snapshot(const ClusterVolume& volume, const VolumeSnapshot& chosen, const RevertData& data) {
+  if (chosen.at_ns() <= data.moment.at_ns) return {};
+  const VolumeSnapshot* newest = nullptr;
+  for (const VolumeSnapshot& each : volume.snapshots())
+    if (each.at_ns() != 0 && each.at_ns() <= data.moment.at_ns && (newest == nullptr || each.at_ns() > newest->at_ns()))
+      newest = &each;
+  if (newest == nullptr || newest->kind() != VolumeSnapshot::MANUAL) return {};
+  return fmt::format(
+      "it has what was written until it was taken; \"skein volume restore {}@{}\" returns to the manual {}",
+      volume.spec().name(), newest->number(), volume::snapshot_age_text(*newest, data.moment));
 }
 
 bool precedes_revert_of(const ClusterVolume& volume, const RevertData& data) {
@@ -137,6 +160,21 @@ std::set<std::string> volumes_in_scope(const RevertState& past, const RevertStat
   return names;
 }
 
+void warn_of_missing_data(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                          RevertDraft& draft) {
+  std::set<std::string> warnings;
+  for (const auto& [name, service] : past.services)
+    if (scope_has_service(scope, *service))
+      for (const volume::Mounted& each : mounted_in_state(past, *service))
+        warnings.insert(warning_of_removal(past, now, each));
+  warnings.erase(std::string{});
+  if (scope.objects)
+    for (const auto& [kind, name] : *scope.objects)
+      if (kind == Aggregate::volume && past.volumes.contains(name) && now.volumes.contains(name))
+        warnings.insert("That command has restored volume " + name + "; only --with-data undoes this.");
+  draft.warnings.insert(draft.warnings.end(), warnings.begin(), warnings.end());
+}
+
 void add_data_to_revert(const RevertState& past, const RevertState& now, const RevertScope& scope,
                         const RevertData& data, RevertDraft& draft) {
   const std::set<std::string> names = volumes_in_scope(past, now, scope);
@@ -162,6 +200,8 @@ void add_data_to_revert(const RevertState& past, const RevertState& now, const R
     item.mutable_part()->set_kind(aggregate_name(Aggregate::volume));
     item.mutable_part()->set_name(name);
     item.add_notes("from " + volume::snapshot_age_text(**snapshot, data.moment));
+    if (std::string note = note_of_manual_snapshot(present, **snapshot, data); !note.empty())
+      item.add_notes(std::move(note));
     item.add_notes("what was written later is discarded, but kept in a new snapshot");
     for (const auto& [service_name, then] : past.services) {
       if (!scope_has_service(scope, *then)) continue;

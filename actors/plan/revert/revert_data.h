@@ -13,6 +13,10 @@ namespace skein::plan {
 // volumes, as that of a revert with data does, they are these. REQUIRES: read_runs() was called for `past`.
 std::set<std::string> volumes_in_scope(const RevertState& past, const RevertState& now, const RevertScope& scope);
 
+// For a revert without data: which data the user may expect back, and does not get.
+void warn_of_missing_data(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                          RevertDraft& draft);
+
 struct RevertData {
   volume::DataMoment moment;
   volume::RecordByIndex record_at;

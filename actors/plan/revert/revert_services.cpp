@@ -39,6 +39,15 @@ const std::string& login_of(const ServiceSpec& spec) { return spec.task().contai
 
 }  // namespace
 
+// Whether a secret or config that the revert leaves alone has replaced this content since the moment. A service that
+// had existed then would have got the new one, and the old one may have been replaced because it was disclosed.
+bool RevertPlanner::has_changed_outside(const ObjectName& object, const std::string& used_content) const {
+  const FilePtr then = object_named(past_.files(object.first), object.second);
+  const FilePtr now = object_named(now_.files(object.first), object.second);
+  return !selected_.contains(object) && then && now && then->id() == now->id() &&
+         then->spec().payload() == used_content && !is_same_data(used_content, now->spec().payload());
+}
+
 // `present`: portable; empty if there is no such service.
 ServiceSpec RevertPlanner::wanted_spec(const Service& past, const ServiceSpec& present) const {
   std::map<ObjectName, std::string> in_use;
@@ -51,6 +60,10 @@ ServiceSpec RevertPlanner::wanted_spec(const Service& past, const ServiceSpec& p
     for (FileReference& file :
          kind == Aggregate::secret ? *container.mutable_secrets() : *container.mutable_configs()) {
       const ObjectName object{kind, file.name()};
+      if (present.name().empty() && has_changed_outside(object, file.content())) {
+        file.set_content(now_.files(kind).at(file.name())->spec().payload());
+        continue;
+      }
       const auto used = in_use.find(object);
       const bool keeps = used != in_use.end() && !removed_first_.contains(object) && !options_.current_secrets &&
                          is_same_data(file.content(), used->second);
@@ -198,6 +211,12 @@ void RevertPlanner::plan_service(const std::string& name) {
   if (now) add_fields(item, present, target.spec);
   if (is_same) item.add_notes("it keeps the versions of its secrets and configs");
   if (!replaced.empty()) item.add_notes("it is removed and created again, because " + replaced);
+  if (!now)
+    file_versions::each_reference(past_.portable(past->spec()), [&](const FileReference& file, bool secret) {
+      const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
+      if (has_changed_outside({kind, file.name()}, file.content()))
+        item.add_notes(std::string{"it gets the new content of "} + aggregate_name(kind) + " " + file.name());
+    });
   add_service_notes(item, target);
   if (!target.updated || task_specs_differ(target.spec.task(), present.task())) add_needed_image(target);
   targets_.emplace(name, std::move(target));

@@ -163,7 +163,10 @@ Result<void> RevertPreparation::check_unchanged_since(const plan::RevertDraft& d
 }
 
 Result<void> RevertPreparation::add_data(plan::RevertDraft& draft) {
-  if (!request_.with_data()) return {};
+  if (!request_.with_data()) {
+    plan::warn_of_missing_data(past_, now_, scope_, draft);
+    return {};
+  }
   plan::RevertData data;
   const std::int64_t typed_ns = request_.has_to_index() ? request_.data_to_ns() : request_.to_ns();
   data.moment = {past_.index, typed_ns != 0 ? typed_ns : past_.at_ns, typed_ns != 0};

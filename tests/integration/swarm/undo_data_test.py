@@ -2,6 +2,7 @@
 import copy
 import json
 import os
+import re
 import shlex
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -136,6 +137,31 @@ class UndoDataTest(unittest.TestCase):
         node.docker("service", "rm", "slow_db")
         self.assertIn("Without --with-data, volume data keeps all that it wrote", node.skein(*words))
 
+    def test_revert_and_diff_say_that_a_volume_was_removed(self):
+        node = self.node
+        self.deploy("exec sleep 1000")
+        self.shell("shop_db", "true")
+        node.wait_running("shop_app", 1, 60)
+        node.skein("tag", "good")
+        node.docker("stack", "rm", "shop")
+        wait_until(lambda: node.docker("volume", "rm", "shop_data", status=None), lambda: node.stderr)
+        wait_until(lambda: "shop_data" not in node.skein("volume", "ls"), "the volume is removed")
+        self.assertRegex(node.skein("diff", "--from", "good", status=2), r"volume shop_data: removed\n  by root")
+        self.assertIn("Volume shop_data was removed; its data does not return. Tasks start with an empty one.",
+                      node.skein("revert", "--stack", "shop", "--to", "good", "--yes"))
+        self.shell("shop_db", "true")
+        self.assertIn("the earlier data was removed", node.skein("diff", "--from", "good", "--stack", "shop", status=2))
+
+    def test_the_plan_names_a_manual_snapshot_from_before_the_moment(self):
+        node = self.node
+        self.deploy("exec sleep 1000")
+        self.shell("shop_db", "true")
+        snapshot = node.skein("volume", "snapshot", "create", "shop_data")
+        node.skein("tag", "good")
+        node.docker("service", "update", "--update-monitor", "1ms", "-q", "--env-add", "V=2", "shop_db")
+        plan = node.skein("revert", "--service", "shop_db", "--to", "good", "--with-data", "--plan")
+        self.assertIn("skein volume restore " + re.search(r"shop_data@\d+", snapshot)[0], plan)
+
     def test_rows_that_a_migration_has_destroyed_come_back(self):
         node = self.node
         written = [str(number) for number in range(1, 101)]
@@ -171,6 +197,7 @@ class UndoDataTest(unittest.TestCase):
         self.shell("shop_db", "echo 101 >>/store/rows")
         second = json.loads(node.skein(*words, "--yes", "--format", "json"))
         self.assertEqual((second["steps_done"], self.rows("shop")), (1, written))
+        self.assertIn("only --with-data undoes this", node.skein("revert", "--command", second["revert"], "--plan"))
         node.skein("revert", "--command", second["revert"], "--with-data", "--yes")
         self.assertEqual(self.rows("shop"), written + ["101"])
 

@@ -46,6 +46,7 @@ Printable object_line(const Terminal& console, const ObjectChange& object) {
   if (object.automatic()) line += " because the update failed";
   if (object.how() == ObjectChange::RECREATED && object.fields().empty() && !object.values_erased())
     line += " with the same spec";
+  if (object.how() == ObjectChange::RECREATED && object.kind() == "volume") line += "; the earlier data was removed";
   if (object.runs_again()) line += "; the job runs again";
   if (object.values_erased()) line += "; values were erased, and are not compared";
   return dressed(console, object.how() == ObjectChange::REMOVED ? Style::bad : Style::strong, line);
