@@ -65,6 +65,7 @@ struct TaskFile {
   std::uint32_t gid = 0;
   bool secret = false;
   bool templated = false;  // data is a template (runtime/containers/oci/templates.h)
+  std::string owner = {};  // "user:group" of the image, in place of uid and gid; empty: both were numbers
 };
 
 struct StandaloneSpec;  // runtime/containers/standalone_spec.h

@@ -69,7 +69,7 @@ EXPANSIONS: Dict[str, Dict[str, str]] = {
     "runtime/build/change_variables.cpp": {"expand_pairs expand_change expand_changes": "kInsertedBytesMax"},
     "runtime/containers/logs/log_message.cpp": {"expand_tag": "kTagBytesMax"},
     "runtime/containers/oci/mounts.cpp": {"expanded": "kTemplateWorkMax"},
-    "runtime/containers/oci/templates.cpp": {"expand": "kTemplateWorkMax"},
+    "runtime/containers/oci/templates.cpp": {"expand": "kTemplateWorkMax", "expand_file": "kTemplateWorkMax"},
 }
 
 BUILD_FOLDER = "a folder of the build, named by the daemon"

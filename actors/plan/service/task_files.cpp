@@ -2,15 +2,25 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <string>
 
 namespace skein::plan {
 namespace {
 
-std::uint32_t number(const std::string& text) {
+std::optional<std::uint32_t> owner_number(const std::string& text) {
   std::uint32_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  return error == std::errc{} && end == text.data() + text.size() ? std::optional{value} : std::nullopt;
+}
+
+void set_file_owner(TaskFile& file, const FileReference& reference) {
+  const std::string user = reference.uid().empty() ? "0" : reference.uid();
+  const std::string group = reference.gid().empty() ? "0" : reference.gid();
+  const std::optional<std::uint32_t> uid = owner_number(user), gid = owner_number(group);
+  file.uid = uid.value_or(0);
+  file.gid = gid.value_or(0);
+  if (!uid || !gid) file.owner = user + ":" + group;
 }
 
 std::string path_of(const AssignedFile& file) {
@@ -47,8 +57,7 @@ Result<std::vector<TaskFile>> task_files(const AssignedTask& task) {
     file.path = path_of(assigned);
     file.data = assigned.data();
     file.mode = assigned.reference().mode();
-    file.uid = number(assigned.reference().uid());
-    file.gid = number(assigned.reference().gid());
+    set_file_owner(file, assigned.reference());
     file.secret = assigned.secret();
     file.templated = assigned.templated();
   }

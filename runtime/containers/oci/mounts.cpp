@@ -17,6 +17,7 @@
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/oci/etc_files.h"
 #include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/oci/user.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/containers/standalone_containers.h"
@@ -326,14 +327,24 @@ class Planner {
     return Refusal{Errc::invalid, kind + " target " + name + " not found"};
   }
 
+  Result<void> find_owner(TaskFile& file) const {
+    if (file.owner.empty()) return {};
+    const Result<User> owner = resolve_user(file.owner, {}, read_accounts(input_.dir + "/merged"));
+    if (!owner) return invalid("invalid owner of " + file.path + ": " + owner.refusal().text);
+    file.uid = owner->uid;
+    file.gid = owner->gid;
+    return {};
+  }
+
   Result<void> add_task_files() {
     auto files = input_.request.files;
     TaskTemplates templates{*input_.request.task, input_.node, kFileTemplatesWorkMax};
     for (TaskFile& file : files) {
+      if (auto found = find_owner(file); !found) return found;
       if (!file.templated) continue;
-      auto data = templates.expand(file.data,
-                                   [this](const auto& name, const auto& argument) { return look_up(name, argument); });
-      if (!data) return data.refusal();
+      auto data = templates.expand_file(
+          file.data, file.secret, [this](const auto& name, const auto& argument) { return look_up(name, argument); });
+      if (!data) return invalid(file.path + ": " + data.refusal().text);
       file.data = std::move(*data);
     }
     const auto sources = write_task_files(files, input_.dir + "/files");

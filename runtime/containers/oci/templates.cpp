@@ -1,7 +1,10 @@
 #include "runtime/containers/oci/templates.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "runtime/template/go_template.h"
@@ -60,6 +63,25 @@ go_template::Dialect service_dialect(const TemplateValue& labels, const Template
   return dialect;
 }
 
+// Returns only fixed texts, so no part of a secret can be in them.
+std::string_view cause_without_quotes(const std::string& error) {
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 10> kCauses{{
+      {"too much output", "too much output, or too many steps"},
+      {"secret target", "it names a secret target that the service does not have"},
+      {"config target", "it names a config target that the service does not have"},
+      {"range can't iterate", "range can't iterate over its value"},
+      {"map has no entry", "it names a field that does not exist"},
+      {"error calling", "a function fails"},
+      {"wrong arguments", "a function has wrong arguments"},
+      {"not defined", "it names a function or template that is not defined"},
+      {"undefined variable", "it names an undefined variable"},
+      {"executing", "an action fails"},
+  }};
+  for (const auto& [words, cause] : kCauses)
+    if (error.find(words) != std::string::npos) return cause;
+  return "its syntax is wrong";
+}
+
 }  // namespace
 
 std::string task_name(const AssignedTask& task) {
@@ -84,6 +106,18 @@ Result<std::string> TaskTemplates::expand(const std::string& text, const Templat
                ? ": the limit is " + std::to_string(kTemplateWorkMax) + " bytes"
                : ": the limit is " + std::to_string(work_max_) + " bytes for all templates together";
   return invalid(std::move(why));
+}
+
+Result<std::string> TaskTemplates::expand_file(const std::string& text, bool is_secret,
+                                               const TemplateFunction& function) {
+  Result<std::string> expanded = expand(text, [&](const std::string& name, const std::string& argument) {
+    std::optional<Result<std::string>> value = function(name, argument);
+    is_secret = is_secret || (name == "secret" && value && *value);
+    return value;
+  });
+  if (expanded || !is_secret) return expanded;
+  return invalid("expanding template failed: " + std::string{cause_without_quotes(expanded.refusal().text)} +
+                 " (details could show a secret)");
 }
 
 std::vector<std::string*> templates_of(Mount& mount) {

@@ -40,6 +40,8 @@ class TaskTemplates {
   TaskTemplates(const AssignedTask& task, const NodeFacts& node, std::size_t work_max = kTemplateWorkMax)
       : task_{task}, node_{node}, work_max_{work_max} {}
   Result<std::string> expand(const std::string& text, const TemplateFunction& function = {});
+  // Errors are logged, so they quote nothing if `text` is secret, or has read a secret.
+  Result<std::string> expand_file(const std::string& text, bool is_secret, const TemplateFunction& function);
 
  private:
   const AssignedTask& task_;

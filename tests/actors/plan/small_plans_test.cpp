@@ -197,8 +197,7 @@ TEST(TaskFilesTest, SecretsGoUnderRunSecretsAndConfigsUnderTheRoot) {
   ASSERT_TRUE(files);
   for (const TaskFile& file : *files) {
     paths.push_back(file.path);
-    EXPECT_EQ(file.uid, 12U);
-    EXPECT_EQ(file.gid, 0U) << "no number";
+    EXPECT_EQ(file.owner, "12:none");
     EXPECT_EQ(file.mode, 0440U);
   }
   EXPECT_EQ(paths, (std::vector<std::string>{"/run/secrets/key", "/etc/key", "/app.conf", "/etc/app.conf",
