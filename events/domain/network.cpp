@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "events/base/ids.h"
 #include "events/domain/network_plan.h"
 #include "events/domain/spec/object_limits.h"
@@ -47,6 +48,9 @@ Result<void> validate(const NetworkSpec& spec) {
   if (!spec.config_from().empty())
     return Refusal{Errc::unimplemented,
                    "a configuration from network " + spec.config_from() + " is not supported by the overlay driver"};
+  for (const Label& option : spec.driver_options())
+    if (option.key() == "com.docker.network.driver.mtu" && !std::ranges::all_of(option.value(), is_digit))
+      return invalid("invalid MTU value \"" + option.value() + "\": it must be a number of bytes");
   return {};
 }
 

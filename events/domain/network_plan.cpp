@@ -48,6 +48,9 @@ Result<IpPrefix> given_subnet(const IpamConfig& config, const std::vector<IpPref
   if (auto inside = check_inside(*subnet, config); !inside) return inside.refusal();
   if (subnet->is_v4() && subnet->length() > kOverlayLengthMax)
     return invalid_ipam("subnet " + config.subnet() + " is too small");
+  for (const char* special : {"0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/4", "::1/128", "ff00::/8"})
+    if (subnet->overlaps(*IpPrefix::parse(special)))
+      return invalid_ipam("subnet " + config.subnet() + " overlaps " + special + ", which hosts cannot use");
   if (overlaps_any(*subnet, taken))
     return Refusal{Errc::forbidden, "invalid pool request: Pool overlaps with other one on this address space"};
   return subnet->network();

@@ -103,7 +103,10 @@ class Allocating {
       if (is_standalone(*sandbox)) keep_ports(task, *sandbox);
     for (const auto& [task, sandbox] : wanted_) {
       for (const PortConfig& port : sandbox->ports) {
-        if (!is_host(port) && is_port(port.published_port())) claimed_.insert(published_key(port));
+        if (is_host(port) || !is_port(port.published_port())) continue;
+        const PortKey key = published_key(port);
+        const bool is_served = sandbox->serving && (state_ == nullptr || publisher_of(state_, key) != nullptr);
+        (is_served ? claimed_ : reserved_).insert(key);
       }
     }
     for (const auto& [task, sandbox] : wanted_)
@@ -141,9 +144,13 @@ class Allocating {
            (wanted.published_port() == 0 || wanted.published_port() == granted.published_port());
   }
 
+  bool is_of_routing_mesh(const PortKey& key) const {
+    return publisher_of(state_, key) != nullptr || met_by(reserved_, key) != nullptr;
+  }
+
   void add_port(const TaskId& task, const PortConfig& port) {
     // The leader has checked the fixed ports of services, with a state that may be newer than this node's.
-    if (is_standalone(*wanted_.at(task)) && publisher_of(state_, published_key(port)) != nullptr)
+    if (is_standalone(*wanted_.at(task)) && is_of_routing_mesh(published_key(port)))
       claimed_.insert(published_key(port));
     if (const auto key = choose(port)) return grant(task, *key, port);
     const std::string why = why_not(port);
@@ -200,7 +207,7 @@ class Allocating {
         choice_of(port).value_or(std::pair<std::uint32_t, std::uint32_t>{seen_.first_ephemeral, seen_.last_ephemeral});
     for (std::uint32_t number = first; number <= last; ++number) {
       key.number = static_cast<std::uint16_t>(number);
-      if (met_by(claimed_, key) != nullptr || publisher_of(state_, key) != nullptr) continue;
+      if (met_by(claimed_, key) != nullptr || is_of_routing_mesh(key)) continue;
       if (const auto free = claim(key)) return free;
     }
     return std::nullopt;
@@ -217,6 +224,9 @@ class Allocating {
   std::uint32_t next_address_;
   std::set<Ipv4> taken_;
   std::set<PortKey> claimed_;
+  // Ports of the routing mesh that a local task has in its spec but does not serve. An update or a removal may have
+  // released them, so a service's fixed host-mode port may take them.
+  std::set<PortKey> reserved_;
   Allocated result_;
 };
 

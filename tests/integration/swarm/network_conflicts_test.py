@@ -49,6 +49,23 @@ class NetworkConflictsTest(unittest.TestCase):
             node.docker("start", "plain", status=1)
             self.assertIn("port is already allocated", node.stderr)
 
+    def test_a_port_moves_from_the_routing_mesh_to_host_mode(self):
+        manager = self.manager
+        manager.create("web", "--mode", "global", "-p", "8000:80", "--update-monitor", "1ms")
+        manager.wait_running("web", 2)
+        manager.docker("service", "update", "-q", "--no-resolve-image", "--publish-rm", "80", "--publish-add",
+                       "mode=host,target=80,published=8000", "web")
+        self.assertNotIn("allocated", manager.docker("service", "ps", "--no-trunc", "web"))
+        tasks = {task["NodeID"]: task for task in manager.wait_running("web", 2)}
+        for node in self.nodes:
+            self.wait_for(node, 8000, tasks[node.docker("info", "-f", "{{.Swarm.NodeID}}")])
+
+    def test_overlays_that_cannot_work_are_refused(self):
+        for flag, cause in (("--subnet=127.0.0.0/24", "127.0.0.0/8"), ("--subnet=224.1.0.0/24", "224.0.0.0/4"),
+                            ("--opt=com.docker.network.driver.mtu=abc", "invalid MTU")):
+            self.manager.docker("network", "create", "-d", "overlay", flag, "over", status=1)
+            self.assertIn(cause, self.manager.stderr)
+
     def create_overlay(self, *flags):
         self.assertEqual(self.worker.get("/v1.44/networks/docker_gwbridge")["IPAM"]["Config"][0]["Subnet"],
                          "172.18.0.0/16")
