@@ -87,6 +87,12 @@ std::string omitted_words(const std::vector<NodePtr>& nodes) {
                      object_name(node), state);
 }
 
+std::string images_words(const ServiceStanding& standing) {
+  if (standing.images < 2) return {};
+  return fmt::format("; its nodes have started {} different images under the name {}", standing.images,
+                     standing.service->spec().task().container().image());
+}
+
 std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
   const Service& service = *standing.service;
   const char* has_spec = plan::is_rolling(service) ? ", and is being updated to the spec that it got when "
@@ -107,7 +113,8 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
                                              waiting_words(*standing.witness.task))
                                : "";
   return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + next +
-         omitted_words(standing.omitted) + paused_words(narrator, service) + canary_words(service);
+         omitted_words(standing.omitted) + paused_words(narrator, service) + canary_words(service) +
+         images_words(standing);
 }
 
 std::string node_story(Narrator& narrator, const Node& node, const std::string& joined) {

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <utility>
 
 #include "actors/plan/placement/constraint.h"
+#include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/slots.h"
+#include "events/domain/image_runs.h"
 #include "events/domain/service.h"
 #include "events/views/event_targets.h"
 #include "events/views/spec_followers.h"
@@ -73,9 +76,29 @@ std::size_t count_outdated(const View& view, const Service& service) {
   return static_cast<std::size_t>(std::ranges::count_if(view.tasks_of_service(service.id()), is_outdated));
 }
 
+std::size_t count_images(const View& view, const Service& service) {
+  const ServiceImages* images = view.images_of(service.id());
+  if (images == nullptr || images->runs_size() < 2 || plan::is_rolling(service)) return 0;
+  std::set<std::uint64_t> versions;
+  for (const TaskPtr& task : view.tasks_of_service(service.id()))
+    if (plan::running(*task)) versions.insert(task->spec_version());
+  std::map<std::string, std::set<std::string>> ids;  // by architecture
+  std::size_t most = 0;
+  for (const ImageRun& run : images->runs()) {
+    const auto is_covered = [&run](std::uint64_t version) { return image_runs::covers(run, version); };
+    if (run.reference() != service.spec().task().container().image() || std::ranges::none_of(versions, is_covered))
+      continue;
+    std::set<std::string>& of_architecture = ids[run.image().architecture()];
+    of_architecture.insert(run.image().id());
+    most = std::max(most, of_architecture.size());
+  }
+  return most;
+}
+
 ServiceStanding standing_of(const View& view, const ServicePtr& service) {
   ServiceStanding standing{service, count_tasks(view, *service)};
   standing.outdated = count_outdated(view, *service);
+  standing.images = count_images(view, *service);
   const ServiceSpec& spec = service->spec();
   if (spec.has_replicated() && standing.counts.running >= standing.counts.desired) {
     standing.witness = waiting_successor(view, *service, view.tasks_on_node({}));

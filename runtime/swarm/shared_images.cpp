@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
+#include <map>
+#include <optional>
 
 #include "events/domain/image_pins.h"
 #include "runtime/system/host_address.h"
@@ -92,6 +95,11 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   if (!need) return need.refusal();
   const ServiceSpec& spec = need->spec->spec();
   const bool is_alone = spec.has_replicated() && spec.replicated().replicas() <= 1;
+  if (question.asks_naming()) {
+    wire::ImageAdvice advice;
+    if (const Result<Image> image = images_.find(question.reference())) advice.set_named_at_ns(image->named_at.ns);
+    return advice;
+  }
   if (is_about_other || is_alone || uses_only_registries(*need->node)) return wire::ImageAdvice{};
   const std::string image = need->node->description().platform().architecture() + " " + question.reference();
   return tracker_owner_.call([&] {
@@ -112,23 +120,53 @@ Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials
   return retry_while_busy([&] { return client_.fetch({addr}, mine, wanted, take, stop); }, gate_, stop);
 }
 
+// Managers may have different images under one tag: one that a user has built there, and copies of its predecessors.
+std::vector<wire::ManagerAddress> SharedImages::last_named_first(std::vector<wire::ManagerAddress> managers,
+                                                                 const Credentials& mine, const std::string& reference,
+                                                                 const std::stop_token& stop) {
+  std::erase_if(managers, [&](const wire::ManagerAddress& each) { return each.node_id() == mine.self.node_id; });
+  if (managers.size() < 2 || image_pins::is_image_id(reference) || reference.find('@') != std::string::npos)
+    return managers;
+  wire::ImageQuestion question;
+  question.set_kind(wire::ImageQuestion::MAY_SEND);
+  question.set_reference(reference);
+  question.set_node_id(mine.self.node_id);
+  question.set_asks_naming(true);
+  std::map<std::string, std::int64_t> named_at_ns;  // by node; -1: it does not answer
+  for (const wire::ManagerAddress& manager : managers) {
+    const ImageClient::Locate locate = client_.locator(manager.addr(), mine);
+    const auto ask = [&]() -> Result<void> {
+      const Result<wire::ImageAdvice> advice = locate(question);
+      named_at_ns[manager.node_id()] = advice ? advice->named_at_ns() : -1;
+      return advice ? Result<void>{} : advice.refusal();
+    };
+    if (!stop.stop_requested()) static_cast<void>(retry_while_busy(ask, gate_, stop));
+  }
+  std::ranges::stable_sort(managers, std::greater{},
+                           [&](const wire::ManagerAddress& each) { return named_at_ns[each.node_id()]; });
+  return managers;
+}
+
 Result<void> SharedImages::fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
                                  const std::string& reference, const std::stop_token& stop) {
   Result<void> taken = Refusal{Errc::not_found, "no manager has image " + reference};
   wire::ImageWanted wanted;
   wanted.set_reference(reference);
   for (std::string& chain : images_.layers_here()) *wanted.add_layers_there() = std::move(chain);
-  for (const wire::ManagerAddress& manager : managers) {
-    if (manager.node_id() == mine.self.node_id) continue;
+  std::optional<Refusal> reason;  // the first that says more than that the image is missing
+  for (const wire::ManagerAddress& manager : last_named_first(managers, mine, reference, stop)) {
     taken = fetch_from(manager.addr(), mine, wanted, stop);
-    if (stop.stop_requested()) return taken;
-    if (!taken) continue;
-    spdlog::info("images: fetched from a manager image={:?} manager={}", reference, manager.node_id());
-    return {};
+    if (taken) spdlog::info("images: fetched from a manager image={:?} manager={}", reference, manager.node_id());
+    if (taken || stop.stop_requested()) return taken;
+    const Refusal& why = taken.refusal();
+    if (!reason && why.code == Errc::failed_precondition) reason = why;
+    if (!reason && why.code != Errc::not_found && why.code != Errc::forbidden)
+      reason = Refusal{Errc::failed_precondition,
+                       "the manager at " + manager.addr() + " may have it, but did not send it: " + why.text};
   }
-  const std::shared_ptr<Gateway> gateway = gateway_();
-  if (!gateway) return taken;
-  return retry_while_busy([&] { return search_.look_for(reference, gateway); }, gate_, stop);
+  if (const std::shared_ptr<Gateway> gateway = gateway_())
+    taken = retry_while_busy([&] { return search_.look_for(reference, gateway); }, gate_, stop);
+  return taken || !reason ? taken : *reason;
 }
 
 void SharedImages::stop() {

@@ -32,13 +32,16 @@ class SharedImages final : public ImageProvider {
                     const std::function<bool(std::string_view)>& sink) override;
   Result<wire::ImageAdvice> locate(const std::string& node_id, const wire::ImageQuestion& question) override;
 
-  // Fetches the image from the first of these managers that has it or can get it; a busy one is asked again. If this
-  // node is a manager, it then searches itself. Refused: with the last error.
+  // Fetches the image from one of these managers; a busy one is asked again. If this node is a manager, it then
+  // searches itself. Refused: failed_precondition if the reason is of use to a user, beside that of the registry.
   Result<void> fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
                      const std::string& reference, const std::stop_token& stop);
   void stop();
 
  private:
+  std::vector<wire::ManagerAddress> last_named_first(std::vector<wire::ManagerAddress> managers,
+                                                     const Credentials& mine, const std::string& reference,
+                                                     const std::stop_token& stop);
   Result<void> fetch_from(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,
                           const std::stop_token& stop);
 

@@ -200,7 +200,20 @@ void prune_names(const ApiContext& context, const Request& request, const Image&
 
 using KeptReasons = std::map<std::string, std::string>;  // by the first 12 hex digits of an image's id
 
-// The images that a revert may need. What a former swarm asked for does not count.
+// Other nodes get images from managers, and no registry may have these. A service need not have a task at present.
+void keep_images_of_services(const ApiContext& context, Gateway& gateway, KeptReasons& reasons) {
+  std::map<std::string, std::string> services;  // by image
+  for (const ServicePtr& service : read(gateway, [](const View& view) { return view.services(); })) {
+    const ExactImage* pinned = image_pins::pinned(service->spec().task());
+    services.try_emplace(pinned != nullptr ? pinned->id() : service->spec().task().container().image(),
+                         service->spec().name());
+  }
+  for (const auto& [reference, service] : services)
+    if (const Result<Image> image = context.images.find(reference))
+      reasons.try_emplace(image_pins::short_image_id(image->id), "service " + service + " has it in its spec");
+}
+
+// The images that a revert or a service may need. What a former swarm asked for does not count.
 Result<KeptReasons> kept_for_reverts(const ApiContext& context) {
   KeptReasons reasons;
   if (context.node.state().kind == LocalState::Kind::inactive) return reasons;
@@ -220,6 +233,7 @@ Result<KeptReasons> kept_for_reverts(const ApiContext& context) {
   const std::string period{settings::value_of(cluster->spec(), settings::kImagesKeep)};
   for (const std::string& id : *used)
     reasons.try_emplace(id, "a service has used it in the last " + period + " (images.keep)");
+  keep_images_of_services(context, *gateway, reasons);
   return reasons;
 }
 

@@ -87,6 +87,7 @@ Result<void> ArchiveLoader::load_sent(const ByteSource& upload, const Reference&
     return Refusal{Errc::fault, "the archive of image " + (reference.path.empty() ? id : reference.familiar()) +
                                     " contains another image"};
   NewImage image{*std::move(config), "", {}, {}};
+  image.is_copy = true;
   if (!reference.digest.empty()) {
     if (auto named = name_by_digest(*archive, reference, sender, image); !named) return named;
   } else if (!reference.path.empty()) {

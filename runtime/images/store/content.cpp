@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
 #include <set>
 #include <tuple>
 
@@ -100,6 +101,11 @@ Result<std::shared_ptr<const ImageDocument>> Content::document(const ImageIndex&
   return std::shared_ptr<const ImageDocument>{std::make_shared<ImageDocument>(*std::move(parsed))};
 }
 
+std::string now_rfc3339() {
+  const auto since = std::chrono::system_clock::now().time_since_epoch();
+  return rfc3339(WallTime{std::chrono::duration_cast<std::chrono::nanoseconds>(since).count()});
+}
+
 Result<std::string> Content::add(const NewImage& image) {
   auto parsed = new_image_document(image.config);
   if (!parsed) return parsed.refusal();
@@ -111,7 +117,11 @@ Result<std::string> Content::add(const NewImage& image) {
   auto changed = change([&](References& references) -> Result<void> {
     std::string& manifest = references.images[*id];
     if (!image.manifest.empty()) manifest = image.manifest;
-    for (const auto& name : image.names) references.names[name] = *id;
+    for (const auto& name : image.names) {
+      const bool is_new = std::exchange(references.names[name], *id) != *id;
+      if (!image.is_copy && image.tagged.empty() && (is_new || !references.loaded.contains(*id)))
+        references.loaded[*id] = now_rfc3339();
+    }
     for (const auto& digest : image.digests) references.digests[digest] = *id;
     if (!image.parent.empty() && image.parent != *id) references.parents[*id] = image.parent;
     if (!image.tagged.empty() && !image.names.empty()) references.tagged[*id] = image.tagged;

@@ -31,7 +31,10 @@ struct NewImage {
   std::vector<std::string> digests;  // normal form with digest
   std::string parent = {};           // image id; empty: none
   std::string tagged = {};           // RFC 3339: a user gives it its names at this time; empty: they came with it
+  bool is_copy = false;              // another node has sent it
 };
+
+std::string now_rfc3339();
 
 class Content {
  public:

@@ -30,11 +30,6 @@ namespace {
 
 using nlohmann::json;
 
-std::string now_rfc3339() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return rfc3339(WallTime{std::chrono::duration_cast<std::chrono::nanoseconds>(since).count()});
-}
-
 std::vector<std::string> familiar(const std::vector<std::string>& normal) {
   std::vector<std::string> names;
   for (const auto& name : normal) names.push_back(familiar_reference(name));
@@ -120,6 +115,9 @@ Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& docume
   image.parent = index.references.parent_of(image.id);
   if (const auto tagged = index.references.tagged.find(image.id); tagged != index.references.tagged.end())
     image.last_tagged = tagged->second;
+  for (const auto* times : {&index.references.tagged, &index.references.loaded})
+    if (const auto found = times->find(image.id); found != times->end())
+      if (const auto at = parse_rfc3339(found->second)) image.named_at = std::max(image.named_at, *at);
   image.intermediate = names.is_base && names.tags.empty() && names.digests.empty();
   for (const auto& chain : document.chains) {
     const auto size = content_->layers().size_bytes(chain);

@@ -56,6 +56,7 @@ void References::remove(const std::string& id) {
   images.erase(id);
   parents.erase(id);
   tagged.erase(id);
+  loaded.erase(id);
   std::erase_if(parents, [&](const auto& entry) { return entry.second == id; });
 }
 
@@ -77,6 +78,8 @@ Result<References> load_references(const std::string& path) {
       references.parents[item.key()] = text_of(item.value());
   for (const auto& item : member(from, "tagged").items())
     if (references.images.contains(item.key())) references.tagged[item.key()] = text_of(item.value());
+  for (const auto& item : member(from, "loaded").items())
+    if (references.images.contains(item.key())) references.loaded[item.key()] = text_of(item.value());
   return references;
 }
 
@@ -84,7 +87,8 @@ std::string references_text(const References& references) {
   json images = json::object();
   for (const auto& [id, manifest] : references.images) images[id] = {{"manifest", manifest}};
   const json file = {{"version", kVersion},           {"images", std::move(images)},   {"names", references.names},
-                     {"digests", references.digests}, {"parents", references.parents}, {"tagged", references.tagged}};
+                     {"digests", references.digests}, {"parents", references.parents}, {"tagged", references.tagged},
+                     {"loaded", references.loaded}};
   return file.dump(1);
 }
 

@@ -20,6 +20,48 @@ class SharedImagesTest(unittest.TestCase):
             self.assertEqual(worker.docker(*ask), manager.docker(*ask))
             self.assertIn("images: fetched from a manager", worker.log())
 
+    def test_a_tag_comes_from_the_manager_that_has_loaded_it_last(self):
+        with Lab() as lab:
+            *managers, worker = lab.swarm(managers=2, workers=1)
+
+            def run(name, node):
+                managers[0].docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--stop-signal",
+                                   "KILL", "--constraint", "node.hostname==" + node.name, name + ":1", "sleep", "99")
+                managers[0].wait_running(name, 1, 60)
+
+            for name, (maker, other) in (("one", managers), ("two", managers[::-1])):
+                image = name + ":1"
+                shell_image.load(maker, "ENV V=old" + name, name=image)
+                run(name, other)
+                shell_image.load(maker, "ENV V=new" + name, name=image)
+                maker.docker("save", "-o", maker.home + "/new.tar", image)
+                maker.docker("rmi", image)
+                maker.docker("load", "-i", maker.home + "/new.tar")
+                managers[0].docker("service", "update", "-d", "--no-resolve-image", "--replicas", "2",
+                                   "--replicas-max-per-node", "1", "--constraint-rm", "node.hostname==" + other.name,
+                                   "--constraint-add", "node.hostname!=" + maker.name, name)
+                managers[0].wait_running(name, 2, 60)
+                self.assertIn("V=new", worker.docker("inspect", "-f", "{{.Config.Env}}", image))
+                self.assertIn("2 different images under the name " + image, managers[0].skein("why", name))
+
+    def test_a_manager_keeps_it_for_a_service_without_tasks(self):
+        with Lab() as lab:
+            manager = lab.daemon().start().swarm()
+            shell_image.load(manager)
+            manager.create("idle", "--replicas", "0", image=SHELL)
+            self.assertIn("service idle has it in its spec", manager.skein("image", "prune", "-af") + manager.stderr)
+            manager.docker("service", "rm", "idle")
+            self.assertIn(SHELL, manager.docker("image", "prune", "-af"))
+
+    def test_the_error_names_a_manager_that_does_not_answer(self):
+        with Lab() as lab:
+            first, _, maker = lab.swarm(managers=3)
+            shell_image.load(maker)
+            maker.stop()
+            first.create("web", "--constraint", "node.hostname==" + first.name, image=SHELL)
+            wait_until(lambda: "the manager at %s:2377 may have it" % maker.address
+                       in first.docker("service", "ps", "--no-trunc", "web"), first.log, 60)
+
     def test_a_manager_and_a_worker_get_it_from_a_worker_that_shares(self):
         with Lab() as lab:
             manager, maker, other = lab.swarm(managers=1, workers=2)
