@@ -43,7 +43,7 @@ void Liveness::others_arrive(std::int64_t now_ns) {
 
 NewStatus Liveness::left() {
   phase_ = Phase::down;
-  return {NodeStatus::DOWN, "node has left the swarm"};
+  return {NodeStatus::DOWN, kNodeHasLeft};
 }
 
 // The longer time of a new leader is for nodes that try to connect.

@@ -19,6 +19,8 @@
 
 namespace skein::plan {
 
+inline constexpr const char* kNodeHasLeft = "node has left the swarm";  // the message of its status
+
 inline constexpr std::int64_t kHeartbeatDefault_ns = 5'000'000'000;
 inline constexpr std::int64_t kRestartGraceDefault_ns = 3 * kHeartbeatDefault_ns;
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/plan/node/liveness.h"
 #include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
@@ -25,9 +26,9 @@ struct Obstacle {
 };
 
 std::optional<Obstacle> obstacle_of_status(const Node* node, const VolumeHome& home, const ServiceSpec& spec) {
-  if (node == nullptr)
-    return Obstacle{fmt::format("which was removed; if it has joined again: skein volume release --node {} {}",
-                                home.hostname(), home.volume())};
+  if (node == nullptr || node->status().message() == kNodeHasLeft)
+    return Obstacle{fmt::format("which {}; if it has joined again: skein volume release --node {} {}",
+                                node == nullptr ? "was removed" : "has left", home.hostname(), home.volume())};
   const NodeStatus& status = node->status();
   const NodeSpec::Availability availability = node->spec().availability();
   if (availability == NodeSpec::DRAIN) return Obstacle{"which is drained"};

@@ -42,6 +42,19 @@ void show_volume_progress(Session& session, const std::string& name, StatusLine&
   }
 }
 
+// A machine that has left and joined again is listed twice under its host name. Empty: not exactly one is ready.
+std::string only_ready_node(Session& session, const std::string& hostname) {
+  control::Question question;
+  question.set_kind(control::NODES);
+  const auto answer = session.ask(question);
+  if (!answer) return {};
+  const auto is_meant = [&hostname](const Node& node) {
+    return node.description().hostname() == hostname && node.status().state() == NodeStatus::READY;
+  };
+  const auto& nodes = answer->nodes();
+  return std::ranges::count_if(nodes, is_meant) == 1 ? std::ranges::find_if(nodes, is_meant)->id() : std::string{};
+}
+
 }  // namespace
 
 Result<ClusterVolume> ask_cluster_volume(Session& session, const std::string& typed) {
@@ -61,9 +74,9 @@ Result<std::string> node_id_for_volume(Session& session, const std::string& type
   question.set_kind(control::NODES);
   question.add_typed(typed);
   const auto answer = session.ask(question);
-  if (!answer) return answer.refusal();
-  if (!answer->missing().empty()) return Refusal{Errc::not_found, answer->missing(0).text()};
-  return answer->nodes(0).id();
+  if (answer && answer->missing().empty()) return answer->nodes(0).id();
+  if (std::string id = only_ready_node(session, typed); !id.empty()) return id;
+  return answer ? Refusal{Errc::not_found, answer->missing(0).text()} : answer.refusal();
 }
 
 VolumeStatusList ask_volume_status(Session& session) {
