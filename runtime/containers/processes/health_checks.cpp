@@ -21,6 +21,16 @@
 
 namespace skein {
 
+namespace {
+
+// crun gives the process a session of its own. A shell's children would otherwise stay, one more for each check.
+void kill_with_group(const ProcessName& process) {
+  if (process.pid > 1 && ::getpgid(process.pid) == process.pid) ::killpg(process.pid, SIGKILL);
+  signal_process(process, SIGKILL);
+}
+
+}  // namespace
+
 struct HealthChecks::Check {
   ProcessName crun;
   std::string process_file, pid_file;
@@ -28,13 +38,13 @@ struct HealthChecks::Check {
   std::int64_t timeout_ms = 0;  // set before anybody watches
   bool out_of_time = false;     // under the owner's mutex, as long as the check is in running_
 
-  // Ends the process inside; crun follows it. False: crun has not said yet which one that is, and without it nobody
+  // Ends the process inside with its children; crun follows it. False: crun has not said yet which one that is, and without it nobody
   // would end what it is about to start.
   bool kill() const {
     std::ifstream file{pid_file};
     pid_t inside = 0;
     if (!(file >> inside)) return false;
-    signal_process(name_process(inside), SIGKILL);
+    kill_with_group(name_process(inside));
     return true;
   }
 };
@@ -166,7 +176,7 @@ void HealthChecks::end_abandoned(const std::string& container_id, const Cgroups&
     pid_t inside = 0;
     if (std::ifstream{pid_file} >> inside)
       if (const ProcessName process = name_process(inside); has_entered(cgroups, container_id, process))
-        signal_process(process, SIGKILL);
+        kill_with_group(process);
     ::unlink(pid_file.c_str());
     ::unlink(process_file.c_str());
   }

@@ -220,7 +220,7 @@ TEST_F(ExecutorTest, HealthCheckRunsInsideAndGivesItsCode) {
   for (int limit_ms = 0; limit_ms < 12; ++limit_ms) {  // it may run out while crun is still getting going
     EXPECT_FALSE(check_health(task, {"sleep", "4242"}, limit_ms));
   }
-  const auto late = check_health(task, {"sleep", "4242"}, 200);
+  const auto late = check_health(task, {"sh", "-c", "sleep 4242 || exit 1"}, 200);
   ASSERT_FALSE(late);
   EXPECT_EQ(late.refusal().text, "Health check exceeded timeout (200ms)");
   EXPECT_EQ(*check_health(task, {"sh", "-c", "ps | grep -q '[s]leep 1000'"}, 20'000), 0);
