@@ -205,10 +205,15 @@ class FileCursor final : public LogCursor {
   }
 
   void give(const LogLine& line, const LineSink& sink) {
-    if (query_.until.ns != 0 && line.at > query_.until) {
-      done_ = true;
-      return;
-    }
+    if (!is_too_late(line)) return give_if_wanted(line, sink);
+    for (auto begun = joiner_.rest(); begun && !done_; begun = joiner_.rest())  // on the other stream
+      if (!is_too_late(*begun)) give_if_wanted(*begun, sink);
+    done_ = true;
+  }
+
+  bool is_too_late(const LogLine& line) const { return query_.until.ns != 0 && line.at > query_.until; }
+
+  void give_if_wanted(const LogLine& line, const LineSink& sink) {
     if (query_.since.ns != 0 && line.at < query_.since) return;
     if (line.error_stream ? !query_.err : !query_.out) return;
     done_ = !sink(line);

@@ -110,6 +110,14 @@ TEST_F(LogReaderTest, SinceAndUntilAreInclusive) {
   EXPECT_EQ(read(query), "2\n3\n4\n");
 }
 
+TEST_F(LogReaderTest, UntilKeepsALineThatWasBegunBefore) {
+  write(line(1, "stderr P begun"));
+  write(line(5, "stdout F late"));
+  LogQuery query;
+  query.until = {1'700'000'004'000'000'000};
+  EXPECT_THAT(read(query), testing::AllOf(testing::HasSubstr("begun"), testing::Not(testing::HasSubstr("late"))));
+}
+
 TEST_F(LogReaderTest, SinkEndsTheReading) {
   for (int n = 0; n < 6; ++n) write(line(n, "stdout F " + std::to_string(n)));
   int seen = 0;
