@@ -20,8 +20,7 @@ namespace skein::build {
 namespace {
 
 Refusal missing_source(const std::string& path) {
-  return invalid("file not found in build context or excluded by .dockerignore: stat " + clean_path(path).substr(1) +
-                 ": file does not exist");
+  return invalid(std::string{kNotInContext} + "stat " + clean_path(path).substr(1) + ": file does not exist");
 }
 
 Result<void> hash_bytes(int file, const std::string& path, images::Sha256& hash) {

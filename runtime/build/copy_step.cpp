@@ -161,6 +161,9 @@ Result<std::vector<CopySource>> ImageBuilder::sources(const Instruction& one, co
       continue;
     }
     auto found = keeps_parents ? open.finder.find_with_parents(*root, word) : open.finder.find(*root, word);
+    if (!found && !one.flag("from").empty() && found.refusal().text.starts_with(kNotInContext))
+      return invalid("file not found in " + one.flag("from") + ": " +
+                     found.refusal().text.substr(kNotInContext.size()));
     if (!found) return found.refusal();
     for (CopySource& source : *found) source.unpacks = unpacks && is_unpacked(source);
     std::move(found->begin(), found->end(), std::back_inserter(all));

@@ -1,11 +1,9 @@
 #include "runtime/build/file_listing.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <memory>
 #include <utility>
 
 #include "runtime/containers/files/root_fs.h"
@@ -13,10 +11,6 @@
 
 namespace skein::build {
 namespace {
-
-struct CloseFolder {
-  void operator()(DIR* entries) const { ::closedir(entries); }
-};
 
 class FileWalk {
  public:
@@ -85,22 +79,14 @@ Result<std::vector<ListedFile>> list_folder(const std::string& root, const std::
     return Refusal{error == EACCES ? Errc::forbidden : Errc::fault, images::disk_fault("read " + folder, error).text};
   };
   const UniqueFd opened = open_in_root(root, folder, O_RDONLY | O_DIRECTORY);
-  const std::unique_ptr<DIR, CloseFolder> entries{opened ? ::fdopendir(::fcntl(opened.get(), F_DUPFD_CLOEXEC, 3))
-                                                         : nullptr};
-  if (!entries) return fault();
   std::vector<ListedFile> files;
-  for (;;) {
-    errno = 0;
-    const struct dirent* each = ::readdir(entries.get());
-    if (each == nullptr && errno != 0) return fault();
-    if (each == nullptr) break;
-    ListedFile file{each->d_name};
-    if (file.name == "." || file.name == "..") continue;
-    if (::fstatat(opened.get(), each->d_name, &file.info, AT_SYMLINK_NOFOLLOW) == 0)
-      files.push_back(std::move(file));
-    else if (errno != ENOENT)
-      return fault();
-  }
+  const auto add = [&](const std::string& name) {
+    ListedFile file{name};
+    if (::fstatat(opened.get(), name.c_str(), &file.info, AT_SYMLINK_NOFOLLOW) != 0) return errno == ENOENT;
+    files.push_back(std::move(file));
+    return true;
+  };
+  if (!opened || !visit_names(opened.get(), add)) return fault();
   std::sort(files.begin(), files.end(), [](const ListedFile& a, const ListedFile& b) { return a.name < b.name; });
   return files;
 }

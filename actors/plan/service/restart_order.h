@@ -15,6 +15,7 @@
 #include <string>
 #include <tuple>
 
+#include "actors/plan/node/open_sessions.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
@@ -24,7 +25,7 @@ using SessionTimes = std::map<std::string, std::int64_t>;  // by node: when its 
 // For one state of the View. Both references outlive it.
 class RestartOrder {
  public:
-  static constexpr std::int64_t kReportNs = 2 * kSecondNs;
+  static constexpr std::int64_t kReportNs = OpenSessions::kFirstReports_ns;
 
   RestartOrder(const View& view, const SessionTimes& sessions, std::int64_t now_ns)
       : view_{view}, sessions_{sessions}, now_ns_{now_ns} {}

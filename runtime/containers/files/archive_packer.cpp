@@ -30,11 +30,6 @@ bool is_of_kernel(int folder) {
   return ::fstatfs(folder, &system) == 0 && (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC);
 }
 
-bool is_opaque(int folder) {
-  char value = 0;
-  return ::fgetxattr(folder, "trusted.overlay.opaque", &value, 1) == 1 && value == 'y';
-}
-
 la_ssize_t pass_on(struct archive*, void* sink, const void* bytes, std::size_t size) {
   const std::string_view block{static_cast<const char*>(bytes), size};
   return (*static_cast<const ArchivePacker::Sink*>(sink))(block) ? static_cast<la_ssize_t>(size) : -1;
@@ -159,7 +154,7 @@ Result<void> ArchivePacker::add_one(int folder, const std::string& name, const s
   if (auto written = write_entry(info, folder, name, file, shown); !written) return written;
   const bool has_content = S_ISREG(info.st_mode) && (linked_of(info) == nullptr || *linked_of(info) == shown);
   if (!is_folder) return has_content ? copy(file.get(), shown) : Result<void>{};
-  if (rules_.as_layer && is_opaque(file.get()))
+  if (rules_.as_layer && is_opaque_folder(file.get()))
     if (auto marked = write_whiteout(shown + "/" + kOpaqueName); !marked) return marked;
   const bool may_be_mount = (shown.ends_with("proc") || shown.ends_with("sys")) && !open_.empty();
   if (may_be_mount && is_of_kernel(file.get())) return {};

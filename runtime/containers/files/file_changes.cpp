@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -70,11 +69,10 @@ Seen look(const std::string& lower, const std::string& path, const struct stat& 
   return seen;
 }
 
-// A folder that was removed and made again hides what the image has in it, without a whiteout for each entry.
+// True of a folder that was removed and made again.
 bool hides_lower_folder(const std::string& upper, const std::string& path) {
   const UniqueFd folder = open_in_root(upper, path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
-  char value = 0;
-  return folder && ::fgetxattr(folder.get(), "trusted.overlay.opaque", &value, 1) == 1 && value == 'y';
+  return folder && is_opaque_folder(folder.get());
 }
 
 void add_hidden_entries(const std::string& lower, const std::string& upper, const std::string& path,

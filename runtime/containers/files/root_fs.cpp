@@ -1,5 +1,6 @@
 #include "runtime/containers/files/root_fs.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/openat2.h>
@@ -8,6 +9,7 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,6 +19,7 @@
 #include <deque>
 #include <filesystem>
 #include <iterator>
+#include <memory>
 
 #include "runtime/containers/processes/mount_namespace.h"
 
@@ -184,6 +187,25 @@ std::string resolve_in_root(const std::string& root, const std::string& path) {
     ahead.insert(ahead.begin(), target.begin(), target.end());
   }
   return done;
+}
+
+bool is_opaque_folder(int folder) {
+  char value = 0;
+  return ::fgetxattr(folder, "trusted.overlay.opaque", &value, 1) == 1 && value == 'y';
+}
+
+bool visit_names(int folder, const std::function<bool(const std::string&)>& visit) {
+  const int own = ::openat(folder, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const auto close_entries = [](DIR* open) { ::closedir(open); };
+  const std::unique_ptr<DIR, decltype(close_entries)> entries{own < 0 ? nullptr : ::fdopendir(own)};
+  if (!entries) return false;
+  for (;;) {
+    errno = 0;
+    const struct dirent* each = ::readdir(entries.get());
+    if (each == nullptr) return errno == 0;
+    const std::string name = each->d_name;
+    if (name != "." && name != ".." && !visit(name)) return false;
+  }
 }
 
 Result<void> make_dirs_in_root(const std::string& root, const std::string& path, uid_t uid, gid_t gid) {

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,6 +47,10 @@ void remove_in_root(const std::string& root, const std::string& path);
 std::string resolve_in_root(const std::string& root, const std::string& path);
 std::string link_at(int folder,
                     const std::string& name);  // a symbolic link's text; of "" the folder's own; empty: none
+// Whether this open folder of an upper layer hides what lower layers have in it, without a whiteout for each entry.
+bool is_opaque_folder(int folder);
+// Leaves out "." and "..". False: `visit` has returned false, or the folder cannot be read, and errno says why.
+bool visit_names(int folder, const std::function<bool(const std::string&)>& visit);
 // mkdir -p; what is new belongs to uid:gid.
 Result<void> make_dirs_in_root(const std::string& root, const std::string& path, uid_t uid, gid_t gid);
 

@@ -1,6 +1,5 @@
 #include "runtime/containers/files/volume_fill.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -8,13 +7,12 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <functional>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "events/base/unique_fd.h"
+#include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/files/tree_copy.h"
 #include "runtime/containers/random_hex.h"
 
@@ -28,21 +26,6 @@ Refusal cannot_fill(const std::string& what) { return {Errc::fault, what + ": " 
 
 UniqueFd open_fill_folder(int parent, const std::string& name) {
   return UniqueFd{::openat(parent, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
-}
-
-// False: `visit` has returned false, or the folder cannot be read.
-bool visit_names(int folder, const std::function<bool(const std::string&)>& visit) {
-  const int own = ::openat(folder, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const auto close_entries = [](DIR* open) { ::closedir(open); };
-  const std::unique_ptr<DIR, decltype(close_entries)> entries{own < 0 ? nullptr : ::fdopendir(own)};
-  if (!entries) return false;
-  for (;;) {
-    errno = 0;
-    const struct dirent* each = ::readdir(entries.get());
-    if (each == nullptr) return errno == 0;
-    const std::string name = each->d_name;
-    if (name != "." && name != ".." && !visit(name)) return false;
-  }
 }
 
 Result<std::vector<std::string>> names_in_folder(int folder) {

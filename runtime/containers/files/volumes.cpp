@@ -326,7 +326,7 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
   const UniqueFd data{::open(data_dir.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
   std::error_code error;
   if (!data && (!fs::is_empty(data_dir, error) || error)) return {};
-  if (!data) return Refusal{Errc::fault, "cannot set the owner of volume " + data_dir};
+  if (!data) return Refusal{Errc::fault, "cannot open the folder of volume " + data_dir};
   const auto copied = fill_volume(source.get(), data.get());
   if (copied) return {};
   return Refusal{Errc::fault,

@@ -89,6 +89,7 @@ class BuildTest(OneNodeTest):
         for text, said in (("FROM x\nFOO\n", "line 2: unknown instruction: FOO"),
                            ("RUN x\n", "no build stage in current context"),
                            ("FROM %s\nCOPY nope /\n" % SHELL, "file not found in build context"),
+                           ("FROM %s AS one\nFROM one\nCOPY --from=one /nope /\n" % SHELL, "not found in one: stat"),
                            ("FROM %s\nRUN --mount=type=cache x\n" % SHELL, "line 2: --mount needs a target")):
             self.build(text, status=1)
             self.assertIn(said, self.node.stderr)

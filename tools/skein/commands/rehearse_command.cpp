@@ -68,7 +68,7 @@ RehearsedCommand command_of(Session& session, const Plan& plan, const RehearsalS
 void warn_of(Session& session, const std::vector<std::string>& uncovered) {
   for (const std::string& path : uncovered)
     session.console.err << "WARNING: a daemon was started at " << path
-                        << " during the rehearsal: later commands reached the real cluster\n";
+                        << " during the rehearsal: commands that were sent to it were real\n";
 }
 
 bool is_among(const std::vector<std::string>& sockets, const std::string& host) {
