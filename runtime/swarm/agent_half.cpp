@@ -91,6 +91,7 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
   node.on_news = [this](const wire::SwarmNews& news) {
     role_.input([&news](plan::RoleMachine& machine) { machine.hear(news); });
     renewal_.follow(news);
+    if (!news.has_role() && !news.warning().empty()) removal_watch_.leader_is_missing();
     if (news.has_image_retention())
       rules_writer_.post([this, rules = prune_rules(news.image_retention())] { parts_.images.set_retention(rules); });
   };
@@ -127,6 +128,7 @@ void AgentHalf::stop_watches() {
   shared_images_->stop();
   image_exchange_.stop();
   restore_watch_.reset();
+  removal_watch_.close();
   describer_.close();
   rules_writer_.close();
 }

@@ -18,6 +18,7 @@
 #include "runtime/swarm/certificate_source.h"
 #include "runtime/swarm/disk_watch.h"
 #include "runtime/swarm/image_exchange.h"
+#include "runtime/swarm/removal_watch.h"
 #include "runtime/swarm/restore_watch.h"
 #include "runtime/swarm/shared_images.h"
 #include "runtime/swarm/swarm_parts.h"
@@ -77,6 +78,8 @@ class AgentHalf {
   EnrollClient enroll_;
   CertificateSource certificates_{{*identity_, enroll_, role_, parts_.clock, [this] { return gateway(); }}};
   Renewal renewal_;
+  RemovalWatch removal_watch_{
+      {*identity_, enroll_, role_, [this](const Refusal& why) { sessions_.refuse_sessions(why); }}};
   std::string disk_trouble_;  // used by jobs of describer_ only
   // Not the effects' thread, which hangs if the disk does. One job at a time, so the newest description is shown last.
   WorkPool describer_{1};

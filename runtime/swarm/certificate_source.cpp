@@ -5,18 +5,6 @@
 namespace skein {
 namespace {
 
-// TLS refuses a certificate that has expired or is not valid yet, so it is part of the request instead.
-Result<wire::Certificate> readmit(EnrollClient& client, const std::string& addr, const Credentials& mine,
-                                  const std::string& csr_pem) {
-  Result<std::string> signature = sign_text(csr_pem, mine.key_pem);
-  if (!signature) return signature.refusal();
-  wire::ReadmitRequest request;
-  request.set_csr_pem(csr_pem);
-  request.set_expired_cert_pem(mine.cert_pem);
-  request.set_signature(*signature);
-  return client.readmit(addr, mine.roots_pem, request);
-}
-
 // Managers of earlier releases send the index only.
 IssuedAt issued_at(const wire::Certificate& certificate) {
   const Result<PeerIdentity> issued = read_identity(certificate.cert_pem());
@@ -64,7 +52,7 @@ Result<wire::Certificate> CertificateSource::ask_elsewhere(const std::string& cs
   for (const wire::ManagerAddress& manager : status->file.managers) {
     const auto mine = parts_.identity.credentials();
     const bool expired = mine->self.valid_until < parts_.clock.now() || mine->self.valid_from > parts_.clock.now();
-    Result<wire::Certificate> certificate = expired ? readmit(parts_.client, manager.addr(), *mine, csr_pem)
+    Result<wire::Certificate> certificate = expired ? parts_.client.readmit(manager.addr(), *mine, csr_pem)
                                                     : parts_.client.renew(manager.addr(), *mine, csr_pem);
     if (certificate && (expired || !mine->self.issued.noted() || issued_at(*certificate).term != Term{}))
       return certificate;

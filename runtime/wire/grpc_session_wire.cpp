@@ -80,6 +80,13 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   std::optional<Refusal> tell_;
 };
 
+class EndedSession final : public Sink<wire::FromAgent> {
+ public:
+  EndedSession(Sink<wire::ToAgent>& told, const Refusal& why) { told.end(why); }
+  void put(std::shared_ptr<const wire::FromAgent>) override {}
+  void end(const Refusal&) override {}
+};
+
 }  // namespace
 
 GrpcSessionWire::GrpcSessionWire(CredentialsSource credentials)
@@ -88,10 +95,12 @@ GrpcSessionWire::GrpcSessionWire(CredentialsSource credentials)
 GrpcSessionWire::~GrpcSessionWire() { calls_->end(); }
 
 FromAgentSink GrpcSessionWire::dial(const std::string& addr, ToAgentSink told) {
+  if (const auto why = refusal_.get()) return std::make_shared<EndedSession>(*told, *why);
   return (new SessionCall{addr, *credentials_(), std::move(told), calls_})->start(SessionCall::Way::direct);
 }
 
 FromAgentSink GrpcSessionWire::dial_through(const std::string& addr, ToAgentSink told) {
+  if (refusal_.get()) return dial(addr, std::move(told));
   return (new SessionCall{addr, *credentials_(), std::move(told), calls_})->start(SessionCall::Way::through_manager);
 }
 

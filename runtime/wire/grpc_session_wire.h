@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "actors/ports/session_wire.h"
+#include "runtime/system/published.h"
 #include "runtime/wire/tcp_prober.h"
 #include "runtime/wire/tls.h"
 
@@ -24,10 +25,13 @@ class GrpcSessionWire final : public SessionWire, public TcpProber {
   FromAgentSink dial_through(const std::string& addr, ToAgentSink told) override;
   // By a manager, for the agent of another node: passes its session on to the leader at `addr`.
   FromAgentSink dial_for(const std::string& node_id, const std::string& addr, ToAgentSink told);
+  // Later sessions of this node's agent end at once with this answer, which a manager has given in another call.
+  void refuse_sessions(const Refusal& why) { refusal_.set(why); }
 
  private:
   const CredentialsSource credentials_;
   const std::shared_ptr<LiveCalls> calls_;
+  Published<Refusal> refusal_;  // null: none
 };
 
 }  // namespace skein

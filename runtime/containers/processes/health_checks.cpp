@@ -38,8 +38,8 @@ struct HealthChecks::Check {
   std::int64_t timeout_ms = 0;  // set before anybody watches
   bool out_of_time = false;     // under the owner's mutex, as long as the check is in running_
 
-  // Ends the process inside with its children; crun follows it. False: crun has not said yet which one that is, and without it nobody
-  // would end what it is about to start.
+  // Ends the process inside with its children; crun follows it. False: crun has not said yet which one that is, and
+  // without it nobody would end what it is about to start.
   bool kill() const {
     std::ifstream file{pid_file};
     pid_t inside = 0;

@@ -59,12 +59,18 @@ Result<std::string> EnrollClient::fetch_root(const std::string& addr, const Join
   return std::move(*reply->mutable_root_ca_cert_pem());
 }
 
-// A manager answers Trust only after a read barrier, in all releases.
 Result<void> EnrollClient::find_majority(const std::string& addr, const std::string& roots_pem) {
+  const Result<std::string> roots = roots_of_majority(addr, roots_pem);
+  return roots ? Result<void>{} : roots.refusal();
+}
+
+// A manager answers Trust only after a read barrier, in all releases.
+Result<std::string> EnrollClient::roots_of_majority(const std::string& addr, const std::string& roots_pem) {
   const Result<wire::TrustReply> reply =
       ask(*calls_, {addr, kAnyManager, nameless_tls(roots_pem), kMajorityPatience, true}, &wire::Enroll::Stub::Trust,
           wire::TrustRequest{});
-  return reply ? Result<void>{} : reply.refusal();
+  if (!reply) return reply.refusal();
+  return reply->root_ca_cert_pem();
 }
 
 Result<wire::JoinReply> EnrollClient::join(const std::string& addr, const std::string& root_pem,
@@ -79,9 +85,16 @@ Result<wire::Certificate> EnrollClient::renew(const std::string& addr, const Cre
   return ask(*calls_, {addr, kManagerForNodes, client_tls(mine)}, &wire::Enroll::Stub::Renew, request);
 }
 
-Result<wire::Certificate> EnrollClient::readmit(const std::string& addr, const std::string& roots_pem,
-                                                const wire::ReadmitRequest& request) {
-  return ask(*calls_, {addr, kAnyManager, nameless_tls(roots_pem)}, &wire::Enroll::Stub::Readmit, request);
+// TLS refuses a certificate that has expired or is not valid yet, so it is part of the request instead.
+Result<wire::Certificate> EnrollClient::readmit(const std::string& addr, const Credentials& mine,
+                                                const std::string& csr_pem) {
+  const Result<std::string> signature = sign_text(csr_pem, mine.key_pem);
+  if (!signature) return signature.refusal();
+  wire::ReadmitRequest request;
+  request.set_csr_pem(csr_pem);
+  request.set_expired_cert_pem(mine.cert_pem);
+  request.set_signature(*signature);
+  return ask(*calls_, {addr, kAnyManager, nameless_tls(mine.roots_pem)}, &wire::Enroll::Stub::Readmit, request);
 }
 
 }  // namespace skein

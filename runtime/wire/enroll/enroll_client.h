@@ -29,11 +29,12 @@ class EnrollClient {
   Result<wire::JoinReply> join(const std::string& addr, const std::string& root_pem, const wire::JoinRequest& request);
   Result<wire::Certificate> renew(const std::string& addr, const Credentials& mine, const std::string& csr_pem);
   // With a certificate that has expired, if an operator lets this node in again.
-  Result<wire::Certificate> readmit(const std::string& addr, const std::string& roots_pem,
-                                    const wire::ReadmitRequest& request);
+  Result<wire::Certificate> readmit(const std::string& addr, const Credentials& mine, const std::string& csr_pem);
   // Succeeds if another manager under these roots is at `addr`, and has a leader that a majority follows.
   // Needs no certificate of this node, and changes nothing there. Waits 7 seconds at most.
   Result<void> find_majority(const std::string& addr, const std::string& roots_pem);
+  // The same; returns the roots that this manager trusts.
+  Result<std::string> roots_of_majority(const std::string& addr, const std::string& roots_pem);
   void stop();
 
  private:

@@ -136,8 +136,11 @@ Result<wire::Certificate> SwarmEnroller::readmit(const wire::ReadmitRequest& req
   const auto seen = look(shown->node_id);
   if (!seen) return seen.refusal();
   const WallTime when_good{shown->valid_until.ns - 1'000'000'000};
-  if (auto genuine = check_certificate(request.expired_cert_pem(), trusted_roots(*seen->cluster), when_good); !genuine)
-    return genuine.refusal();
+  const Result<void> genuine = check_certificate(request.expired_cert_pem(), trusted_roots(*seen->cluster), when_good);
+  // It may be of an earlier root. A caller that has made it up learns only that this id is no member.
+  if (!genuine && !seen->node && shown->cluster_id == seen->cluster->id())
+    return may_call(WireCall::renew, CallerKind::removed).refusal();
+  if (!genuine) return genuine.refusal();
   if (!is_signed(request.csr_pem(), request.signature(), request.expired_cert_pem()))
     return Refusal{Errc::unauthenticated, "the request is not signed with the expired certificate's key"};
   if (!seen->node || shown->cluster_id != seen->cluster->id()) return not_a_node(shown->node_id);

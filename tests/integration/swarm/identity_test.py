@@ -78,6 +78,19 @@ class IdentityTest(unittest.TestCase):
         self.assertIn("external certificate authorities are not supported", one.stderr)
         self.assertEqual(two.docker("info", "--format", "{{.Swarm.LocalNodeState}}"), "active")
 
+    def test_a_node_that_was_removed_before_a_rotation_stops_its_tasks(self):
+        one, two, three = self.lab.swarm(managers=1, workers=2)
+        one.create("web", "--mode", "global")
+        one.wait_running("web", 3)
+        two.kill()
+        one.docker("node", "rm", "--force", two.name)
+        one.docker("swarm", "ca", "--rotate", timeout=180)
+        two.start()
+        self.assertTrue(two.docker("ps", "-q"))
+        wait_until(lambda: not two.docker("ps", "-q"), two.log, 60)
+        self.assertIn("This node was removed", two.docker("info", "--format", "{{.Swarm.Error}}"))
+        self.assertTrue(three.docker("ps", "-q"))
+
     def test_a_node_whose_certificate_expired_waits_for_an_operators_word(self):
         one, two = self.lab.swarm(managers=1, workers=1)
         own = Authority(os.path.join(one.home, "own"))
