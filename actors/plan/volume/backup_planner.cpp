@@ -111,8 +111,16 @@ class BackupPlanner::Pass {
     order.set_has_existed(kind == BackupOrder::BEGIN && in_.cluster.backup().opened_with() == logged_mark());
     for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
     if (kind != BackupOrder::CLUSTER) order.set_node_password(backup::node_password(*in_.secret));
+    if (keep_ns > 0) add_needed_backups(order);
     out_.orders.emplace(in_.leader_node, std::move(order));
     return report_of(key);
+  }
+
+  // A volume that no task has used since its restore has its data only in the repository, and gets no new backup.
+  void add_needed_backups(BackupOrder& order) const {
+    for (const BackupVolume& each : in_.volumes)
+      if (const std::string& id = each.state->opening().source().backup(); !id.empty() && !each.state->removing())
+        order.add_needed(id);
   }
 
   bool is_restoring() const {
@@ -248,6 +256,9 @@ class BackupPlanner::Pass {
   void request_snapshot(const BackupVolume& each) {
     const ClusterVolume& state = *each.state;
     if (!each.owner_ready) return wait(state, "its node " + state.owner_hostname() + " is down", kOwnerDownNs);
+    if (const VolumeReport* report = each.owner_report;
+        state.has_opening() && report != nullptr && report->epoch() == state.epoch() && !report->error().empty())
+      return fail(state, "its node " + state.owner_hostname() + " cannot open it: " + report->error());
     if (state.has_opening() || (state.has_move() && state.move().phase() != VolumeMove::COPYING))
       return wait(state, "it is being moved, restored or created", kSnapshotNs);
     if (each.owner_report == nullptr)

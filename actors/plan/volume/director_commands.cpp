@@ -141,7 +141,9 @@ Result<VolumeSource> source_of_restore(const VolumeFacts& facts, const ClusterVo
     const std::string& id = source.backup();
     if (!settings::is_on(facts.cluster->spec(), settings::kBackupSecret))
       return not_now("there is no repository for backups: the setting backup.secret is off");
-    if (id.empty()) return not_now("volume " + volume.spec().name() + " has no backup");
+    if (id.empty())
+      return not_now("volume " + volume.spec().name() +
+                     " has no backup; --backup ID takes one of those that `restic snapshots` lists");
     if (id.size() < 8 || id.size() > 64 || id.find_first_not_of("0123456789abcdef") != std::string::npos)
       return invalid("the id of a backup has 8 to 64 hexadecimal digits");
     return source;

@@ -29,6 +29,8 @@ std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, co
   if (std::string why = is_busy && facts.is_ready(volume.owner()) ? "" : why_unusable(facts, volume, now_ns);
       !why.empty())
     return why;
+  if (const std::string& id = volume.opening().source().backup(); !id.empty() && volume.owner().empty())
+    return fmt::format("its data is only in backup {}, which is fetched when a task uses it", id.substr(0, 8));
   if (report == nullptr) return {};
   if (!report->error().empty()) return report->error();
   if (std::string why = problem_of_options(facts, volume); !why.empty()) return why;
@@ -49,10 +51,11 @@ VolumeStatus status_of(const VolumeFacts& facts, const ClusterVolume& volume, st
   status.set_name(volume.spec().name());
   status.set_in_use(!facts.users_on(status.name(), volume.owner()).empty());
   const VolumeReport* report = facts.owner_report(volume);
+  const bool has_lost_data = report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening();
   for (const VolumeCopy& copy : volume.copies()) {
     VolumeCopyStatus& shown = *status.add_copies();
     if (const VolumeCopyStatus* seen = status_of_copy(report, copy.node_id())) shown = *seen;
-    if (!facts.is_ready(volume.owner())) {
+    if (!facts.is_ready(volume.owner()) || has_lost_data) {
       const VolumeReport* own = facts.report(copy.node_id(), volume);
       if (own != nullptr && own->data_at_ns() != 0) shown.set_data_at_ns(own->data_at_ns());
       shown.set_current(false);

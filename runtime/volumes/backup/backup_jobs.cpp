@@ -111,13 +111,16 @@ Result<std::string> store_manager_backup(const Restic& restic, const BackupSite&
   return store_in_repository(restic, folder, name, std::string{kClusterBackupTag});
 }
 
-// `keep_ns` counts back from the snapshot `newest`.
-Result<void> forget_outdated(const Restic& restic, const std::string& newest, std::int64_t keep_ns) {
+// The time to keep counts back from the snapshot `newest`.
+Result<void> forget_outdated(const Restic& restic, const std::string& newest, const BackupOrder& order) {
   const auto all = restic.snapshots({"--host", restic.variable(backup::kHostVariable)});
   if (!all) return all.refusal();
   const auto last = std::ranges::find(*all, newest, &ResticSnapshot::id);
   if (last == all->end()) return Refusal{Errc::fault, "restic does not list its snapshot " + newest};
-  std::vector<std::string> ids = outdated_backups(*all, WallTime{last->at.ns - keep_ns});
+  std::vector<std::string> ids = outdated_backups(*all, WallTime{last->at.ns - order.keep_ns()});
+  std::erase_if(ids, [&order](const std::string& id) {
+    return std::ranges::any_of(order.needed(), [&id](const std::string& needed) { return id.starts_with(needed); });
+  });
   while (!ids.empty()) {
     ResticCall forget{.words = {"forget"}, .is_long = true};
     for (; !ids.empty() && forget.words.size() <= kForgottenAtOnce; ids.pop_back()) forget.words.push_back(ids.back());
@@ -137,7 +140,7 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
   auto id = store_manager_backup(restic, site, folder);
   std::filesystem::remove_all(folder, error);
   if (!id || order.keep_ns() <= 0) return id;
-  const auto forgotten = forget_outdated(restic, *id, order.keep_ns());
+  const auto forgotten = forget_outdated(restic, *id, order);
   if (forgotten) return id;
   return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};
 }

@@ -21,7 +21,7 @@ class BackupPlannerTest : public testing::Test {
     set("backup.secret", "s");
     set("backup.every", "1h");
     set("backup.keep", "24h");
-    secret_.set_digest("digest");
+    secret_.set_digest(std::string(32, 'd'));
     secret_.set_data("RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=hunter2\n");
     add_volume("db");
   }
@@ -184,6 +184,13 @@ TEST_F(BackupPlannerTest, AClockThatIsSetBackDelaysOnePeriod) {
   after(0);
   EXPECT_EQ(after(-500'000), "");
   EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, AVolumeThatCannotBeOpenedDoesNotHoldUpTheCluster) {
+  volumes_["db"].mutable_opening()->set_reason(VolumeOpening::RESTORED);
+  held_["db"].set_error("no such snapshot");
+  EXPECT_EQ(after(0), "BEGIN CLUSTER ");
+  EXPECT_THAT(cluster_.backup().failure(), testing::HasSubstr("cannot open it: no such snapshot"));
 }
 
 TEST_F(BackupPlannerTest, OpensTheRepositoryForARestore) {

@@ -1,9 +1,10 @@
 """A backup that cannot be restored, or that goes elsewhere than the earlier ones, is no success."""
 import os
+import re
 import subprocess
 import unittest
 
-from backup_steps import PASSWORD, use_repository
+from backup_steps import PASSWORD, ROWS, in_service, use_repository, write_rows
 from lab import Lab
 
 
@@ -26,6 +27,22 @@ class BackupFaultsTest(unittest.TestCase):
         subprocess.run(["restic", "--no-cache", "init"], capture_output=True, check=True, timeout=60,
                        env=dict(os.environ, RESTIC_REPOSITORY=folder, RESTIC_PASSWORD=PASSWORD))
         node.skein("backup", "--now")
+
+    def test_a_backup_that_a_volume_waits_for_is_not_forgotten(self):
+        node = self.node
+        write_rows(node, node, "node.role==manager")
+        use_repository(node, "first", "RESTIC_REPOSITORY=" + os.path.join(node.home, "repository"))
+        node.skein("backup", "--now")
+        good = re.search(r"rows +(\w{8})", node.skein("backup", "--status"))[1]
+        node.docker("volume", "create", "-d", "skein", "-o", "copies=1", "later")
+        node.skein("volume", "restore", "later", "--from-backup", "--backup", good, "--yes")
+        self.assertIn("its data is only in backup " + good, node.skein("volume", "ls"))
+        in_service(node, "echo bad >/rows/rows")
+        node.skein("backup", "--now")
+        node.skein("setting", "set", "backup.keep", "1ms")
+        node.skein("backup", "--now")
+        node.docker("service", "update", "-q", "--update-monitor", "1ms", "--mount-add", "src=later,dst=/later", "db")
+        self.assertEqual(in_service(node, "cat /later/rows"), ROWS)
 
     def check_damaged_files(self, unlock_key):
         node = self.node

@@ -102,7 +102,8 @@ int restore_all_volumes(Session& session) {
   int code = kDone;
   for (const ClusterVolume& each : answer->volumes()) {
     const std::string& name = each.spec().name();
-    if (each.removing() || each.epoch() == 0) continue;
+    const bool awaits_backup = each.owner().empty() && !each.opening().source().backup().empty();
+    if (each.removing() || each.epoch() == 0 || awaits_backup) continue;
     if (each.backup().id().empty()) {
       code = session.complain(printable("Volume {} has no backup, and is not restored.", name));
       continue;
@@ -118,7 +119,7 @@ int restore_all_volumes(Session& session) {
     }
   }
   if (!answer->volumes().empty())
-    session.console.out << "Tasks start when their volumes are complete; `skein volume ls` shows what is missing.\n";
+    session.console.out << "A volume is fetched when a task needs it; `skein volume ls` shows what is missing.\n";
   return code;
 }
 

@@ -150,7 +150,9 @@ int await_opening(Session& session, const ClusterVolume& state, std::uint64_t in
     if (const VolumeOpening& opening = event.volume_owner_changed().opening(); owner == "" && !opening.from().empty())
       return failed(opening.from_hostname() +
                     " is down; the restore continues on another node, and \"skein volume ls\" shows the result");
-    if (owner && owner->empty()) return Result<std::string>{name + " gets its data when a task next uses it"};
+    if (owner && owner->empty())
+      return Result<std::string>{
+          name + " gets its data when a task next uses it; until then, the backup is not read or checked"};
     if (!owner || !event.has_volume_opened()) return std::nullopt;
     const std::string words = volume_event_words(event);
     const VolumeOpening::Reason found = event.volume_opened().reason();
