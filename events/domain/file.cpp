@@ -57,12 +57,21 @@ FileSpec detach_data(const FileSpec& spec, const std::string& data, Rng& rng, De
   return detached;
 }
 
+std::string title(const Kind& kind, const std::string& name) { return std::string{kind.word} + " " + name; }
+
+Refusal other_template_driver(const Kind& kind, const FileSpec& spec) {
+  return invalid("the template driver of " + title(kind, spec.name()) + " cannot be changed; use another name");
+}
+
 // Whether labels differ, so that there is something to do.
 Result<bool> check_relabel(const Kind& kind, const File& state, const Relabel& relabel, const Payload& stored) {
   if (state.revision() == 0) return not_found(kind, state);
   const bool renamed = relabel.spec.name() != state.spec().name();
   if (renamed || (relabel.data != nullptr && !same_data(*relabel.data, stored.data())))
     return Refusal{Errc::invalid, "only updates to Labels are allowed"};
+  // A client that changes labels need not repeat the driver.
+  if (!relabel.spec.templating().empty() && relabel.spec.templating() != state.spec().templating())
+    return other_template_driver(kind, relabel.spec);
   if (relabel.expected_revision != state.revision()) return Refusal{Errc::out_of_sequence, "update out of sequence"};
   if (auto valid = check_labels(relabel.spec.labels()); !valid) return valid.refusal();
   return !same_list(relabel.spec.labels(), state.spec().labels());
@@ -75,13 +84,10 @@ Result<void> check_remove(const Kind& kind, const File& state, const std::vector
                                    (services.size() == 1 ? "service: " : "services: ") + joined(services)};
 }
 
-std::string title(const Kind& kind, const std::string& name) { return std::string{kind.word} + " " + name; }
-
 // A new version is read like the old ones, so a content that is meant for another template driver must not get in.
 Result<void> check_new_version(const Kind& kind, const File& state, const FileSpec& spec, std::size_t size) {
   if (spec.name() != state.spec().name()) return invalid("only updates to Labels are allowed");
-  if (spec.templating() != state.spec().templating())
-    return invalid("the template driver of " + title(kind, spec.name()) + " cannot be changed; use another name");
+  if (spec.templating() != state.spec().templating()) return other_template_driver(kind, spec);
   return validate(kind, spec, size);
 }
 

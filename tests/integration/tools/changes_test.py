@@ -48,6 +48,30 @@ class ChangesTest(unittest.TestCase):
     def running(self, name):
         return {task["ID"] for task in self.node.tasks(name)}
 
+    def test_what_a_deployment_cannot_change_is_named(self):
+        node = self.node
+        services = {"db": dict(idle(), volumes=["data:/data"], networks={"back": {}}, configs=["site"])}
+        parts = {"networks": {"back": {"ipam": {"config": [{"subnet": "10.66.0.0/24"}]}}}, "volumes": {"data": {}},
+                 "configs": {"site": {"file": self.write("site", "{{.Task.Slot}}")}}}
+        node.docker(*self.command("fixed", services, "--detach", **parts))
+        node.skein(*self.command("fixed", services, **parts))
+        self.assertEqual(node.stderr, "")
+
+        parts["networks"]["back"].update(internal=True, driver_opts={"encrypted": ""})
+        parts["volumes"]["data"]["driver_opts"] = {"type": "none", "o": "bind", "device": node.home}
+        services["db"].update(tmpfs=["/tmp"], networks={"back": {"ipv4_address": "10.66.0.7"}})
+        node.skein(*self.command("fixed", services, "--plan", **parts), status=2)
+        for text in ("network fixed_back differs from the file in driver_opts.encrypted, internal,",
+                     "volume fixed_data gets its new driver or options only", "options: ipv4_address, tmpfs"):
+            self.assertIn(text, node.stderr)
+        said = node.docker(*self.command("fixed", services, "--detach", **parts))
+        self.assertIn("volume fixed_data gets its new driver or options only", said + node.stderr)
+
+        parts["configs"]["site"]["template_driver"] = "golang"
+        for client, flag in ((node.skein, "--plan"), (node.skein, "--detach"), (node.docker, "--detach")):
+            client(*self.command("fixed", services, flag, **parts), status=1)
+            self.assertIn("the template driver of config fixed_site cannot be changed", node.stderr)
+
     def test_the_plan_is_what_the_deployment_does(self):
         node, quick = self.node, {"update_config": {"parallelism": 0, "monitor": "1ms"}}
         secrets = {"key": {"file": self.write("key", "s3cret-1")}}

@@ -22,10 +22,10 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::array<std::string_view, 18> kUnsupported{
+constexpr std::array<std::string_view, 19> kUnsupported{
     "build",    "cgroupns_mode", "cgroup_parent",   "devices", "domainname", "external_links", "ipc",
     "links",    "mac_address",   "network_mode",    "pid",     "privileged", "container_name", "security_opt",
-    "shm_size", "userns_mode",   "credential_spec", "expose"};
+    "shm_size", "userns_mode",   "credential_spec", "expose",  "tmpfs"};
 
 struct Forbidden {
   std::string_view key;
@@ -102,6 +102,9 @@ class Loader {
       if (!service.is_object()) continue;  // the check against the schema reports it
       for (const std::string_view key : kUnsupported)
         if (service.contains(key)) unsupported_.emplace(key);
+      for (const YamlValue& network : part(service, "networks"))
+        for (const char* key : {"ipv4_address", "ipv6_address"})
+          if (network.contains(key)) unsupported_.emplace(key);
       for (const Forbidden& each : kForbidden)
         if (service.contains(each.key)) forbidden.insert(fmt::format("{}: {}", each.key, each.instead));
     }

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
 #include "events/domain/settings.h"
 #include "events/domain/spec/dependency.h"
+#include "events/domain/spec/mount_warnings.h"
 #include "events/domain/spec/route_labels.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/compose/compose_service.h"
@@ -51,6 +53,32 @@ Command creation(const StackFile& file) {
   };
   file.secret ? fill(command.mutable_create_secret()) : fill(command.mutable_create_config());
   return command;
+}
+
+// By the keys of a compose file.
+std::map<std::string, std::string> fixed_options_of(const NetworkSpec& spec) {
+  std::map<std::string, std::string> all{{"driver", spec.driver()}};
+  if (spec.internal()) all["internal"] = "true";
+  if (spec.attachable()) all["attachable"] = "true";
+  for (const Label& option : spec.driver_options()) all["driver_opts." + option.key()] = option.value();
+  for (const Label& label : spec.labels()) all["labels." + label.key()] = label.value();
+  for (const IpamConfig& pool : spec.ipam())
+    if (!pool.subnet().empty()) all["ipam"] += pool.subnet() + " ";
+  return all;
+}
+
+// Empty: the existing network is as wanted.
+std::string warning_of_network(const NetworkSpec& present, const NetworkSpec& wanted) {
+  const auto before = fixed_options_of(present), after = fixed_options_of(wanted);
+  std::map<std::string, std::string> differing;
+  std::ranges::set_symmetric_difference(before, after, std::inserter(differing, differing.end()));
+  std::string keys;
+  for (const auto& [key, value] : differing) keys += (keys.empty() ? "" : ", ") + key;
+  if (keys.empty()) return {};
+  return fmt::format(
+      "network {} differs from the file in {}, and stays as it is: a network cannot be changed. Use "
+      "another name, or remove the stack first",
+      wanted.name(), keys);
 }
 
 // The id of an object, and the index of the last record in which it was changed on purpose.
@@ -275,7 +303,10 @@ Result<void> StackDeployment::put_networks() {
                                           "swarm-scoped network before the stack is deployed"};
   for (const NetworkSpec& spec : parts_.networks) {
     const auto before = there.find(spec.name());
-    if (before != there.end() && stack_of(before->second->spec().labels()) == parts_.name) continue;
+    if (before != there.end() && stack_of(before->second->spec().labels()) == parts_.name) {
+      if (const std::string text = warning_of_network(before->second->spec(), spec); !text.empty()) tell_.warning(text);
+      continue;
+    }
     Command command;
     *command.mutable_create_network()->mutable_spec() = spec;
     if (auto made = submit(std::move(command), "Creating network " + spec.name()); !made) return made.refusal();
@@ -289,6 +320,9 @@ Result<void> StackDeployment::put_files(bool secrets) {
   for (const StackFile& file : parts_.files) {
     if (file.secret != secrets) continue;
     const File* before = find_file(*there, file.spec.name());
+    if (before != nullptr && before->spec().templating() != file.spec.templating())
+      return skein::invalid(fmt::format("the template driver of {} {} cannot be changed; use another name",
+                                        word_for(secrets), file.spec.name()));
     const auto done = before != nullptr ? submit(relabel(*before, file, false), "")
                                         : submit(creation(file),
                                                  std::string{"Creating "} + word_for(secrets) + " " + file.spec.name());
@@ -309,6 +343,7 @@ Result<void> StackDeployment::put_service(const StackService& service, const std
   std::string told = "Creating service " + name;
   if (before != there.end()) {
     const Service& old = before->second;
+    for (const std::string& warning : service::warnings_of_mounts(old.spec(), spec)) tell_.warning(warning);
     spec.mutable_task()->set_force_update(old.spec().task().force_update());
     UpdateService& update = *command.mutable_update_service();
     update.set_service_id(old.id());
