@@ -59,7 +59,7 @@ struct Image {
   std::string config_json;                 // the whole "config" object
   std::string step_json;                   // "container_config": the build step that made it; empty: none
   std::string last_tagged;                 // RFC 3339: when it was given a name on this node; empty: never
-  WallTime named_at = {};  // the same, also by a load or a pull; 0: it has only names that came from other nodes
+  WallTime named_at = {};  // from find(): when it got that name on this node; 0: the name came from another node
 };
 
 // Where one line of progress goes: Docker's jsonmessage objects (engine-api.md 4.4), one call a line.

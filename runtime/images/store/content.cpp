@@ -119,8 +119,10 @@ Result<std::string> Content::add(const NewImage& image) {
     if (!image.manifest.empty()) manifest = image.manifest;
     for (const auto& name : image.names) {
       const bool is_new = std::exchange(references.names[name], *id) != *id;
-      if (!image.is_copy && image.tagged.empty() && (is_new || !references.loaded.contains(*id)))
-        references.loaded[*id] = now_rfc3339();
+      if (image.is_copy)
+        references.named.erase(name);
+      else if (is_new || image.digests.empty())  // a pull that finds nothing new writes nothing
+        references.named[name] = now_rfc3339();
     }
     for (const auto& digest : image.digests) references.digests[digest] = *id;
     if (!image.parent.empty() && image.parent != *id) references.parents[*id] = image.parent;
@@ -138,6 +140,8 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
   auto after = std::make_shared<ImageIndex>();
   after->references = before->references;
   if (auto r = edit(after->references); !r) return r;
+  std::erase_if(after->references.named,
+                [&](const auto& each) { return !after->references.names.contains(each.first); });
   if (after->references == before->references) return {};
   for (const auto& [id, manifest] : after->references.images) {
     auto read = document(*before, id);

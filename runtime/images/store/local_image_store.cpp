@@ -115,9 +115,6 @@ Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& docume
   image.parent = index.references.parent_of(image.id);
   if (const auto tagged = index.references.tagged.find(image.id); tagged != index.references.tagged.end())
     image.last_tagged = tagged->second;
-  for (const auto* times : {&index.references.tagged, &index.references.loaded})
-    if (const auto found = times->find(image.id); found != times->end())
-      if (const auto at = parse_rfc3339(found->second)) image.named_at = std::max(image.named_at, *at);
   image.intermediate = names.is_base && names.tags.empty() && names.digests.empty();
   for (const auto& chain : document.chains) {
     const auto size = content_->layers().size_bytes(chain);
@@ -143,7 +140,12 @@ Result<Image> LocalImageStore::find(const std::string& reference) const {
   if (!id) return id.refusal();
   if (auto usable = index->check_usable(*id); !usable) return usable.refusal();
   const References& all = index->references;
-  return view(*index, *index->documents.at(*id), {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)});
+  Image image =
+      view(*index, *index->documents.at(*id), {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)});
+  const Result<Reference> name = parse_tagged_reference(reference);
+  if (const auto named = name ? all.named.find(name->text()) : all.named.end(); named != all.named.end())
+    if (const auto at = parse_rfc3339(named->second)) image.named_at = *at;
+  return image;
 }
 
 Result<nlohmann::json> LocalImageStore::history(const std::string& reference) const {
@@ -193,7 +195,7 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
     auto id = content_->index()->resolve(reference);
     if (!id) return id.refusal();
     (by_digest ? references.digests : references.names)[*name] = *id;
-    if (!by_digest) references.tagged[*id] = now_rfc3339();
+    if (!by_digest) references.named[*name] = references.tagged[*id] = now_rfc3339();
     return {};
   });
 }

@@ -56,7 +56,6 @@ void References::remove(const std::string& id) {
   images.erase(id);
   parents.erase(id);
   tagged.erase(id);
-  loaded.erase(id);
   std::erase_if(parents, [&](const auto& entry) { return entry.second == id; });
 }
 
@@ -78,8 +77,8 @@ Result<References> load_references(const std::string& path) {
       references.parents[item.key()] = text_of(item.value());
   for (const auto& item : member(from, "tagged").items())
     if (references.images.contains(item.key())) references.tagged[item.key()] = text_of(item.value());
-  for (const auto& item : member(from, "loaded").items())
-    if (references.images.contains(item.key())) references.loaded[item.key()] = text_of(item.value());
+  for (const auto& item : member(from, "named").items())
+    if (references.names.contains(item.key())) references.named[item.key()] = text_of(item.value());
   return references;
 }
 
@@ -88,7 +87,7 @@ std::string references_text(const References& references) {
   for (const auto& [id, manifest] : references.images) images[id] = {{"manifest", manifest}};
   const json file = {{"version", kVersion},           {"images", std::move(images)},   {"names", references.names},
                      {"digests", references.digests}, {"parents", references.parents}, {"tagged", references.tagged},
-                     {"loaded", references.loaded}};
+                     {"named", references.named}};
   return file.dump(1);
 }
 

@@ -3,7 +3,7 @@
 // Is: the store's only mutable fact; everything else is named by its content. An image without a name stays until it is
 // removed ("dangling"). Is not: content. Invariants: every name and digest leads to an image in `images`.
 // File: {"version":1, "images":{id:{"manifest":digest}}, "names":{"docker.io/library/x:tag":id},
-// "digests":{"docker.io/library/x@sha256:..":id}, "parents":{id:id}, "tagged":{id:time}, "loaded":{id:time}}; written
+// "digests":{"docker.io/library/x@sha256:..":id}, "parents":{id:id}, "tagged":{id:time}, "named":{name:time}}; written
 // aside, flushed and renamed. A damaged file is refused, never guessed at.
 #pragma once
 #include <map>
@@ -20,7 +20,7 @@ struct References {
   std::map<std::string, std::string> digests;  // normal form with digest -> image id
   std::map<std::string, std::string> parents;  // image id -> the image that it was built on here
   std::map<std::string, std::string> tagged;   // image id -> when it was last given a name here, RFC 3339
-  std::map<std::string, std::string> loaded;   // the same for names that an archive or a registry gave it
+  std::map<std::string, std::string> named;    // name -> when it was set here, RFC 3339; not if another node sent it
 
   std::vector<std::string> names_of(const std::string& id) const;    // sorted
   std::vector<std::string> digests_of(const std::string& id) const;  // sorted

@@ -37,6 +37,7 @@ class SharedImagesTest(unittest.TestCase):
                 maker.docker("save", "-o", maker.home + "/new.tar", image)
                 maker.docker("rmi", image)
                 maker.docker("load", "-i", maker.home + "/new.tar")
+                other.docker("tag", image, name + ":previous")
                 managers[0].docker("service", "update", "-d", "--no-resolve-image", "--replicas", "2",
                                    "--replicas-max-per-node", "1", "--constraint-rm", "node.hostname==" + other.name,
                                    "--constraint-add", "node.hostname!=" + maker.name, name)
