@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "events/base/fnv.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/backup.h"
 #include "events/domain/settings.h"
@@ -29,6 +30,17 @@ std::set<std::string> stored_backup_ids(std::string_view listed) {
   for (std::size_t at = 0; at < listed.size(); at += kShortBackupIdBytes + 1)
     ids.emplace(listed.substr(at, kShortBackupIdBytes));
   return ids;
+}
+
+// For the log, so it does not depend on the credentials in a URL.
+std::string address_mark(const backup::Repository& repository) {
+  for (std::string line : repository.variables) {
+    if (!line.starts_with("RESTIC_REPOSITORY=")) continue;
+    if (const std::size_t scheme = line.find("://"), at = line.rfind('@'); scheme < at && at != std::string::npos)
+      line.erase(scheme + 3, at - scheme - 2);
+    return std::to_string(fnv1a(line));
+  }
+  return {};
 }
 
 std::string failed_volumes_text(const std::vector<const ClusterVolume*>& failed) {
@@ -93,8 +105,6 @@ class BackupPlanner::Pass {
 
   // Changes with the secret. Workers do not know it, so they cannot report on the orders of the leader's node.
   std::string secret_mark() const { return hex(in_.secret->digest().substr(0, 16)); }
-  // For the log. It has other bytes than secret_mark(), which workers must not learn.
-  std::string logged_mark() const { return hex(in_.secret->digest().substr(16, 8)); }
   std::vector<std::string> node_environment() { return repository()->environment(backup::node_password(*in_.secret)); }
 
   const BackupReport* report_of(const std::string& key) const {
@@ -108,7 +118,8 @@ class BackupPlanner::Pass {
     order.set_key(key);
     order.set_kind(kind);
     order.set_keep_ns(keep_ns);
-    order.set_has_existed(kind == BackupOrder::BEGIN && in_.cluster.backup().opened_with() == logged_mark());
+    order.set_has_existed(kind == BackupOrder::BEGIN &&
+                          in_.cluster.backup().opened_with() == address_mark(*repository()));
     for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
     if (kind != BackupOrder::CLUSTER) order.set_node_password(backup::node_password(*in_.secret));
     if (keep_ns > 0) add_needed_backups(order);
@@ -190,7 +201,7 @@ class BackupPlanner::Pass {
       const BackupReport* report = order_on_leader(BackupOrder::BEGIN, "begin" + of_run);
       if (report == nullptr) return;
       if (!report->error().empty()) return end_run(report->error());
-      run_.opened_with = logged_mark();
+      run_.opened_with = address_mark(*repository());
       run_.stored = stored_backup_ids(report->id());
     }
     if (!run_.volumes_done) continue_volumes();

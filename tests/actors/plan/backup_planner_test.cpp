@@ -21,7 +21,7 @@ class BackupPlannerTest : public testing::Test {
     set("backup.secret", "s");
     set("backup.every", "1h");
     set("backup.keep", "24h");
-    secret_.set_digest(std::string(32, 'd'));
+    secret_.set_digest("digest");
     secret_.set_data("RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=hunter2\n");
     add_volume("db");
   }

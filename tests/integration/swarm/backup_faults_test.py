@@ -20,9 +20,10 @@ class BackupFaultsTest(unittest.TestCase):
         os.rename(folder, folder + ".unmounted")
         node.kill()
         node.start()
-        for _ in range(2):
+        for name in ("second", "third"):
             node.skein("backup", "--now", status=1)
             self.assertRegex(node.stderr, "earlier backups is missing.*restic init")
+            use_repository(node, name, "RESTIC_REPOSITORY=" + folder)
         self.assertFalse(os.path.exists(folder))
         subprocess.run(["restic", "--no-cache", "init"], capture_output=True, check=True, timeout=60,
                        env=dict(os.environ, RESTIC_REPOSITORY=folder, RESTIC_PASSWORD=PASSWORD))
