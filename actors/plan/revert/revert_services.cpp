@@ -214,8 +214,9 @@ void RevertPlanner::plan_service(const std::string& name) {
   if (!now)
     file_versions::each_reference(past_.portable(past->spec()), [&](const FileReference& file, bool secret) {
       const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
-      if (has_changed_outside({kind, file.name()}, file.content()))
-        item.add_notes(std::string{"it gets the new content of "} + aggregate_name(kind) + " " + file.name());
+      const std::string note = std::string{"it gets the new content of "} + aggregate_name(kind) + " " + file.name();
+      if (has_changed_outside({kind, file.name()}, file.content()) && std::ranges::count(item.notes(), note) == 0)
+        item.add_notes(note);
     });
   add_service_notes(item, target);
   if (!target.updated || task_specs_differ(target.spec.task(), present.task())) add_needed_image(target);
