@@ -23,9 +23,11 @@ namespace skein {
 
 namespace {
 
-// crun gives the process a session of its own. A shell's children would otherwise stay, one more for each check.
-void kill_with_group(const ProcessName& process) {
-  if (process.pid > 1 && ::getpgid(process.pid) == process.pid) ::killpg(process.pid, SIGKILL);
+// crun starts the process in a new group. A shell's children would otherwise stay, one more for each check. crun itself
+// must stay, to reap the process.
+void kill_with_group(const ProcessName& process, pid_t crun = 0) {
+  const pid_t group = process.alive() ? ::getpgid(process.pid) : 0;
+  if (group > 1 && group != crun && group != ::getpgrp()) ::killpg(group, SIGKILL);
   signal_process(process, SIGKILL);
 }
 
@@ -44,7 +46,7 @@ struct HealthChecks::Check {
     std::ifstream file{pid_file};
     pid_t inside = 0;
     if (!(file >> inside)) return false;
-    kill_with_group(name_process(inside));
+    kill_with_group(name_process(inside), crun.pid);
     return true;
   }
 };
