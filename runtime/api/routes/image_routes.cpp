@@ -214,7 +214,7 @@ void keep_images_of_services(const ApiContext& context, Gateway& gateway, KeptRe
 }
 
 // The images that a revert or a service may need. What a former swarm asked for does not count.
-Result<KeptReasons> kept_for_reverts(const ApiContext& context) {
+Result<KeptReasons> images_to_keep(const ApiContext& context) {
   KeptReasons reasons;
   if (context.node.state().kind == LocalState::Kind::inactive) return reasons;
   for (const auto& [id, why] : context.images.kept(context.clock.now()))
@@ -270,7 +270,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   // In this order: an image is noted as used before its last container is gone.
   std::set<std::string> used;
   for (const ContainerRecord& container : context.containers.list()) used.insert(container.image_id);
-  const Result<KeptReasons> needed = kept_for_reverts(context);
+  const Result<KeptReasons> needed = images_to_keep(context);
   if (!needed) return needed.refusal();
   for (const Image& image : children_first(context.images.list())) {
     const bool kept = image.intermediate || (*dangling && !image.tags.empty()) || created_ns(image) >= until->ns;
