@@ -30,7 +30,7 @@ struct CopySource {
 // Each path that the patterns of one instruction look at counts as its length and kPathOverheadBytes.
 inline constexpr std::size_t kSearchedBytesMax = std::size_t{32} << 20, kPathOverheadBytes = 64;
 
-// The error for a missing source begins so.
+// The prefix of the error for a missing source.
 inline constexpr std::string_view kNotInContext = "file not found in build context or excluded by .dockerignore: ";
 
 // Finds the sources of one instruction.

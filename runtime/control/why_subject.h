@@ -21,7 +21,7 @@ struct ServiceStanding {
   // Of a global service: nodes that meet its constraints, but have no task because they are not ready and active.
   std::vector<NodePtr> omitted = {};
   std::size_t outdated = 0;  // tasks that run an older spec, although the update has ended
-  std::size_t images = 0;    // that were started under one name for the specs of its running tasks, on one architecture
+  std::size_t images = 0;    // different images that its running specs have had under one name and architecture
 };
 
 struct WhySubject {

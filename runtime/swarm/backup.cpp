@@ -55,8 +55,8 @@ struct Scratch {
   std::string path;
 };
 
-// The file while it is written. It has no name, so that a crash leaves nothing. Where that is not possible, it has one
-// that nobody can have taken or guessed, for others may write to the folder.
+// The file while it is written. It has no name (O_TMPFILE), so a crash leaves nothing. On other file systems it gets a
+// random name, because other users may write to the folder.
 class Draft {
  public:
   static Result<Draft> beside(const std::string& file) {

@@ -25,7 +25,7 @@ Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const
 // before it becomes `swarm_dir`: a crash must not leave a plain copy of a manager there.
 Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const BackupFolderStep& prepare = {});
 
-// Removes the copies of keys that a daemon has left which was killed in one of the two. REQUIRES that neither runs.
+// Removes the temporary folders of an interrupted backup or restore, which contain keys. REQUIRES that none is running.
 void discard_backup_folders(const std::string& swarm_dir);
 
 }  // namespace skein

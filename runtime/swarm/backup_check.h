@@ -1,4 +1,4 @@
-// Checks the files of a manager beside its log. A running manager has them in memory, so it does not notice damage.
+// Checks a manager's keys, certificates and node file. A running manager does not read them again, so it misses damage.
 // Threads: any. Errors: fault, naming the file.
 #pragma once
 #include <string>

@@ -26,7 +26,7 @@ void RemovalWatch::ask_if_due() {
   due_ = std::chrono::steady_clock::now() + kAskForRemovalEvery;
 }
 
-// The roots come first, because managers log each refused request for a certificate.
+// Compares the roots first, because managers log each refused request for a certificate.
 Result<void> RemovalWatch::check_with(const std::string& addr, const Credentials& mine) const {
   const Result<std::string> roots = parts_.client.roots_of_majority(addr, mine.roots_pem);
   if (!roots) return roots.refusal();

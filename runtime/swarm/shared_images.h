@@ -33,7 +33,7 @@ class SharedImages final : public ImageProvider {
   Result<wire::ImageAdvice> locate(const std::string& node_id, const wire::ImageQuestion& question) override;
 
   // Fetches the image from one of these managers; a busy one is asked again. If this node is a manager, it then
-  // searches itself. Refused: failed_precondition if the reason is of use to a user, beside that of the registry.
+  // searches itself. Refused: failed_precondition if the task's error is to include the reason.
   Result<void> fetch(const std::vector<wire::ManagerAddress>& managers, const Credentials& mine,
                      const std::string& reference, const std::stop_token& stop);
   void stop();

@@ -86,7 +86,7 @@ std::string warning_of_other_spec(const RevertState& past, const RevertState& no
                      name);
 }
 
-// The user may have taken a snapshot for this moment, and have changed the data before the chosen one was taken.
+// The chosen snapshot may be later than the moment. Then a manual one from before the moment may be the better choice.
 std::string note_of_manual_snapshot(const ClusterVolume& volume, const VolumeSnapshot& chosen, const RevertData& data) {
   if (chosen.at_ns() <= data.moment.at_ns) return {};
   const VolumeSnapshot* newest = nullptr;

@@ -13,7 +13,7 @@ namespace skein::plan {
 // volumes, as that of a revert with data does, they are these. REQUIRES: read_runs() was called for `past`.
 std::set<std::string> volumes_in_scope(const RevertState& past, const RevertState& now, const RevertScope& scope);
 
-// For a revert without data: which data the user may expect back, and does not get.
+// For a revert without --with-data: warns of removed volumes, and of restores that it does not undo.
 void warn_of_missing_data(const RevertState& past, const RevertState& now, const RevertScope& scope,
                           RevertDraft& draft);
 

@@ -39,8 +39,8 @@ const std::string& login_of(const ServiceSpec& spec) { return spec.task().contai
 
 }  // namespace
 
-// Whether a secret or config that the revert leaves alone has replaced this content since the moment. A service that
-// had existed then would have got the new one, and the old one may have been replaced because it was disclosed.
+// True if the secret or config is outside the revert, and its content was replaced after the moment. A service that is
+// created again gets the new content, like all other users of it: the old one may have leaked.
 bool RevertPlanner::has_changed_outside(const ObjectName& object, const std::string& used_content) const {
   const FilePtr then = object_named(past_.files(object.first), object.second);
   const FilePtr now = object_named(now_.files(object.first), object.second);

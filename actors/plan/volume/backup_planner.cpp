@@ -32,7 +32,7 @@ std::set<std::string> stored_backup_ids(std::string_view listed) {
   return ids;
 }
 
-// For the log, so it does not depend on the credentials in a URL.
+// A hash of the repository's address. It is logged, so the credentials of a URL are left out.
 std::string address_mark(const backup::Repository& repository) {
   for (std::string line : repository.variables) {
     if (!line.starts_with("RESTIC_REPOSITORY=")) continue;

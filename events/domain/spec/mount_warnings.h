@@ -1,4 +1,4 @@
-// What a service's update does not change although its spec does. Pure.
+// Warnings for changes of a service's mounts that do not apply to existing volumes. Pure.
 #pragma once
 #include <string>
 #include <vector>
@@ -8,7 +8,7 @@
 namespace skein::service {
 
 // A node creates a volume with the driver and options of the first task that mounts it, and later tasks get that one.
-// Returns a sentence for each volume that has others in `wanted`. Options of the driver `skein` can be changed.
+// Returns a warning for each volume whose driver or options differ in `wanted`, except for the driver `skein`.
 std::vector<std::string> warnings_of_mounts(const ServiceSpec& present, const ServiceSpec& wanted);
 
 }  // namespace skein::service

@@ -200,7 +200,7 @@ void prune_names(const ApiContext& context, const Request& request, const Image&
 
 using KeptReasons = std::map<std::string, std::string>;  // by the first 12 hex digits of an image's id
 
-// Other nodes get images from managers, and no registry may have these. A service need not have a task at present.
+// A manager may have the only copy of an image. A service without tasks, such as a cron job, needs it later.
 void keep_images_of_services(const ApiContext& context, Gateway& gateway, KeptReasons& reasons) {
   std::map<std::string, std::string> services;  // by image
   for (const ServicePtr& service : read(gateway, [](const View& view) { return view.services(); })) {

@@ -23,8 +23,8 @@ namespace skein {
 
 namespace {
 
-// crun starts the process in a new group. A shell's children would otherwise stay, one more for each check. crun itself
-// must stay, to reap the process.
+// Kills the process group that crun has created for the check, so that a shell's children end, too. crun's own group is
+// not killed, because crun must reap the process.
 void kill_with_group(const ProcessName& process, pid_t crun = 0) {
   const pid_t group = process.alive() ? ::getpgid(process.pid) : 0;
   if (group > 1 && group != crun && group != ::getpgrp()) ::killpg(group, SIGKILL);
@@ -40,8 +40,8 @@ struct HealthChecks::Check {
   std::int64_t timeout_ms = 0;  // set before anybody watches
   bool out_of_time = false;     // under the owner's mutex, as long as the check is in running_
 
-  // Ends the process inside with its children; crun follows it. False: crun has not said yet which one that is, and
-  // without it nobody would end what it is about to start.
+  // Kills the check and its children; crun then exits. False: crun has not written the pid yet. Killing crun instead
+  // would leave the check running.
   bool kill() const {
     std::ifstream file{pid_file};
     pid_t inside = 0;

@@ -137,7 +137,7 @@ Result<wire::Certificate> SwarmEnroller::readmit(const wire::ReadmitRequest& req
   if (!seen) return seen.refusal();
   const WallTime when_good{shown->valid_until.ns - 1'000'000'000};
   const Result<void> genuine = check_certificate(request.expired_cert_pem(), trusted_roots(*seen->cluster), when_good);
-  // It may be of an earlier root. A caller that has made it up learns only that this id is no member.
+  // The certificate may be from an earlier root. With a forged one, a caller learns only that the id is no member.
   if (!genuine && !seen->node && shown->cluster_id == seen->cluster->id())
     return may_call(WireCall::renew, CallerKind::removed).refusal();
   if (!genuine) return genuine.refusal();

@@ -4,7 +4,7 @@
 //            another; the token says the role that is wished for it
 //   renew    the newest certificate of a node that is still in the swarm; the swarm, not the node, says which role
 //   readmit  the same with an expired one, while an operator's ReadmitNode command holds: what has left the network
-//            for months may be in other hands
+//            for months may be in other hands. A removed node with a certificate of an earlier root gets Errc::removed
 //
 // Each answer holds all that was acknowledged before the question: a token that was rotated and a node that was removed
 // are so on every manager at once. Only to itself a manager answers alone, also when no other is in reach.
