@@ -64,6 +64,11 @@ const ExactImage* pinned(const TaskSpec& spec) {
   return holds ? &container.pin().image() : nullptr;
 }
 
+const std::string& pin_or_name(const TaskSpec& spec) {
+  const ExactImage* image = pinned(spec);
+  return image != nullptr ? image->id() : spec.container().image();
+}
+
 void drop_outdated(ServiceSpec& spec) {
   if (spec.task().container().has_pin() && pinned(spec.task()) == nullptr)
     spec.mutable_task()->mutable_container()->clear_pin();

@@ -20,6 +20,7 @@ Result<void> check_pin(const ContainerSpec& container);  // fine if there is non
 
 void pin(ServiceSpec& spec, const ExactImage& image);  // call it after the image and force_update are set
 const ExactImage* pinned(const TaskSpec& spec);        // nullptr: no pin holds
+const std::string& pin_or_name(const TaskSpec& spec);  // what a node looks for: the pinned id, or else the name
 void drop_outdated(ServiceSpec& spec);
 
 // Whether other nodes get images from this one: it is a manager, or an operator has labelled it skein.images=share.

@@ -31,9 +31,7 @@ Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Ga
 SpecPtr spec_with_image(const View& view, const std::string& node_id, const std::string& image) {
   for (const TaskPtr& task : view.tasks_on_node(node_id)) {
     SpecPtr service = view.spec_of(*task);
-    if (!service) continue;
-    const ExactImage* pinned = image_pins::pinned(service->spec().task());
-    if (image == (pinned != nullptr ? pinned->id() : service->spec().task().container().image())) return service;
+    if (service && image == image_pins::pin_or_name(service->spec().task())) return service;
   }
   return nullptr;
 }

@@ -79,8 +79,7 @@ VolumeEvents decide_failover(const VolumeFacts& facts, const ClusterVolume& volu
                              std::int64_t now_ns) {
   const std::string& name = volume.spec().name();
   const VolumeReport* own = facts.report(volume.owner(), volume);
-  const bool is_broken = own != nullptr && !own->mountable() &&
-                         (!own->error().empty() || (own->known() && own->live_epoch() == 0 && !volume.has_opening()));
+  const bool is_broken = own != nullptr && !own->mountable() && (!own->error().empty() || has_lost_data(volume, own));
   const bool is_outdated = !facts.later_owner(volume).empty() || (own != nullptr && own->epoch() > volume.epoch());
   if (volume.owner().empty() && !is_outdated) return not_now("volume " + name + " has no data yet");
   if (!facts.is_lost(volume.owner()) && !is_broken && !is_outdated)
@@ -168,8 +167,7 @@ VolumeEvents decide_restore(const VolumeFacts& facts, const ClusterVolume& volum
   if (!source) return source.refusal();
   const bool replaces_opening = volume.has_opening() && volume.opening().reason() == VolumeOpening::RESTORED;
   const VolumeReport* own = facts.report(volume.owner(), volume);
-  const bool has_no_data =
-      volume.owner().empty() || (own != nullptr && own->known() && own->live_epoch() == 0 && !volume.has_opening());
+  const bool has_no_data = volume.owner().empty() || has_lost_data(volume, own);
   if (command.number() == 0 && (command.owner_is_lost() || has_no_data)) {
     VolumeOpening opening;
     opening.set_reason(VolumeOpening::RESTORED);

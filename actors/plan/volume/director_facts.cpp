@@ -25,6 +25,10 @@ void each_slot_mounts(const ServiceSpec& spec, const Visit& visit) {
 
 }  // namespace
 
+bool has_lost_data(const ClusterVolume& volume, const VolumeReport* report) {
+  return report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening();
+}
+
 std::set<std::string> volume_names_of(const ServiceSpec& spec) {
   std::set<std::string> names;
   each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {

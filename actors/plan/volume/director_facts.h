@@ -124,6 +124,8 @@ struct VolumeFacts {
   std::uint64_t restoring_since(const ClusterVolume& volume) const;
 };
 
+// Whether the report of its owner, which may be nullptr, shows that the data is gone.
+bool has_lost_data(const ClusterVolume& volume, const VolumeReport* report);
 // Adds (1) or removes (-1) the pairs of names that the slots of a service mount together.
 void count_companions(const ServiceSpec& spec, int change, VolumeFacts& facts);
 // The names that a service mounts in any of its slots.

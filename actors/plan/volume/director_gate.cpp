@@ -292,7 +292,7 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
         "volume {0} has had a later owner than the log knows, as after a restore of the cluster; wait "
         "for that node, or go on with a copy: skein volume failover {0}",
         name);
-  if (report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening())
+  if (has_lost_data(volume, report))
     return fmt::format("{}, which has lost its data; see skein volume failover and skein volume restore", where);
   if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())

@@ -51,11 +51,10 @@ VolumeStatus status_of(const VolumeFacts& facts, const ClusterVolume& volume, st
   status.set_name(volume.spec().name());
   status.set_in_use(!facts.users_on(status.name(), volume.owner()).empty());
   const VolumeReport* report = facts.owner_report(volume);
-  const bool has_lost_data = report != nullptr && report->known() && report->live_epoch() == 0 && !volume.has_opening();
   for (const VolumeCopy& copy : volume.copies()) {
     VolumeCopyStatus& shown = *status.add_copies();
     if (const VolumeCopyStatus* seen = status_of_copy(report, copy.node_id())) shown = *seen;
-    if (!facts.is_ready(volume.owner()) || has_lost_data) {
+    if (!facts.is_ready(volume.owner()) || has_lost_data(volume, report)) {
       const VolumeReport* own = facts.report(copy.node_id(), volume);
       if (own != nullptr && own->data_at_ns() != 0) shown.set_data_at_ns(own->data_at_ns());
       shown.set_current(false);

@@ -203,11 +203,8 @@ using KeptReasons = std::map<std::string, std::string>;  // by the first 12 hex 
 // A manager may have the only copy of an image. A service without tasks, such as a cron job, needs it later.
 void keep_images_of_services(const ApiContext& context, Gateway& gateway, KeptReasons& reasons) {
   std::map<std::string, std::string> services;  // by image
-  for (const ServicePtr& service : read(gateway, [](const View& view) { return view.services(); })) {
-    const ExactImage* pinned = image_pins::pinned(service->spec().task());
-    services.try_emplace(pinned != nullptr ? pinned->id() : service->spec().task().container().image(),
-                         service->spec().name());
-  }
+  for (const ServicePtr& service : read(gateway, [](const View& view) { return view.services(); }))
+    services.try_emplace(image_pins::pin_or_name(service->spec().task()), service->spec().name());
   for (const auto& [reference, service] : services)
     if (const Result<Image> image = context.images.find(reference))
       reasons.try_emplace(image_pins::short_image_id(image->id), "service " + service + " has it in its spec");
