@@ -116,7 +116,7 @@ void ManagerGateway::submit_then(Command command, const Caller& caller, std::fun
     command.set_id(random_id(*rng));
   }
   if (skips_canaries_ && command.has_update_service()) command.mutable_update_service()->set_skips_canary(true);
-  if (const std::string leader = leader_id(); leader != manager_.node_id && has_new_labels(command)) {
+  if (const std::string leader = leader_id(); leader != manager_.node_id && may_need_new_leader(command)) {
     Result<void> known;
     read([&](const View& view) { known = check_leader_release(command, view, leader); });
     if (!known) return reply(refused(command.id(), known.refusal()));
@@ -148,8 +148,10 @@ Result<void> ManagerGateway::barrier() {
 std::vector<ManagerSeen> ManagerGateway::managers() const {
   const PeersPtr now = manager_.table->now();
   std::vector<ManagerSeen> managers;
-  for (const PeerNow& peer : now->peers)
-    if (peer.voter) managers.push_back({peer.id, peer.addr, peer.id == now->leader, peer.reachable, peer.trouble});
+  for (const PeerNow& peer : now->peers) {
+    const std::string& trouble = peer.id == manager_.node_id && peer.trouble.empty() ? now->replaced : peer.trouble;
+    if (peer.voter) managers.push_back({peer.id, peer.addr, peer.id == now->leader, peer.reachable, trouble});
+  }
   return managers;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "events/domain/canary.h"
 #include "events/domain/spec/route_labels.h"
+#include "events/domain/spec/volume_options.h"
 #include "events/store/log_level.h"
 
 namespace skein {
@@ -17,6 +18,8 @@ Refusal needs_newer_managers() {
 const ServiceSpec& spec_in(const Command& command) {
   return command.has_create_service() ? command.create_service().spec() : command.update_service().spec();
 }
+
+bool has_new_parts(const ServiceSpec& spec) { return route::has_routes(spec) || volume::names_driver(spec); }
 
 bool may_be_led_by_0_2(const View& state, const std::string& leader_id) {
   const auto is_old_manager = [](const NodePtr& node) {
@@ -32,15 +35,14 @@ bool starts_canary(const UpdateService& update, const View& state) {
 
 }  // namespace
 
-bool has_new_labels(const Command& command) {
+bool may_need_new_leader(const Command& command) {
   if (command.update_service().rollback()) return false;
-  return route::has_routes(spec_in(command)) || canary::policy_of(command.update_service().spec()).has_value();
+  return has_new_parts(spec_in(command)) || canary::policy_of(command.update_service().spec()).has_value();
 }
 
 Result<void> check_leader_release(const Command& command, const View& state, const std::string& leader_id) {
-  if (!has_new_labels(command) || !may_be_led_by_0_2(state, leader_id)) return {};
-  if (route::has_routes(spec_in(command)) || starts_canary(command.update_service(), state))
-    return needs_newer_managers();
+  if (!may_need_new_leader(command) || !may_be_led_by_0_2(state, leader_id)) return {};
+  if (has_new_parts(spec_in(command)) || starts_canary(command.update_service(), state)) return needs_newer_managers();
   return {};
 }
 

@@ -1,13 +1,14 @@
 #include "events/store/log_level.h"
 
 #include "events/domain/spec/route_labels.h"
+#include "events/domain/spec/volume_options.h"
 
 namespace skein {
 
 std::uint32_t level_of(const Event& event) {
   const auto& spec = event.has_service_created() ? event.service_created().spec() : event.service_updated().spec();
   if (event.body_case() >= Event::kVolumeCreated && event.body_case() <= Event::kCertificateRemoved) return 2;
-  if (spec.task().container().has_pin() || route::has_routes(spec)) return 2;
+  if (spec.task().container().has_pin() || route::has_routes(spec) || volume::names_driver(spec)) return 2;
   switch (event.body_case()) {
     case Event::kClockStepped:
     case Event::kValuesErased:

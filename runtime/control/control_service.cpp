@@ -13,6 +13,7 @@
 #include "events/domain/access.h"
 #include "events/domain/command_fingerprint.h"
 #include "events/store/log_level.h"
+#include "events/views/encoded_field.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/command_checks.h"
 #include "runtime/api/random_name.h"
@@ -128,6 +129,17 @@ grpc::Status end_with(Result<Report> report, grpc::ServerWriter<Message>& out) {
   *last.mutable_report() = *std::move(report);
   out.Write(last);
   return grpc::Status::OK;
+}
+
+// A copy has no records that an older client could not read, and that client would refuse a higher level. It drops the
+// kinds of objects that it does not know, so its digest of the state would differ. Of a repeated field, the last holds.
+std::string copy_for_any_release(const View& view) {
+  std::string bytes = view.frozen().to_bytes();
+  if (view.log_level() > kFirstLogLevel) append_field(Snapshot::kStateDigestFieldNumber, std::string_view{}, bytes);
+  Snapshot first_level;
+  first_level.set_log_level(kFirstLogLevel);
+  bytes += first_level.SerializeAsString();
+  return bytes;
 }
 
 }  // namespace
@@ -252,12 +264,8 @@ grpc::Status ControlService::CopyState(grpc::ServerContext* context, const contr
   std::optional<Moment> moment = moment_of(*request);
   if (!moment) (*gateway)->read([&](const View& view) { moment = view.index(); });
   std::string bytes;  // read_at works on a copy, so that nobody waits for this
-  const auto read = (*gateway)->read_at(*moment, [&](const View& view) { bytes = view.frozen().to_bytes(); });
+  const auto read = (*gateway)->read_at(*moment, [&](const View& view) { bytes = copy_for_any_release(view); });
   if (!read) return to_status(read.refusal());
-  // A copy has no records that an older client could not read, and that client would refuse a higher level.
-  Snapshot first_level;
-  first_level.set_log_level(kFirstLogLevel);
-  bytes += first_level.SerializeAsString();
   control::StatePart part;
   for (std::size_t at = 0; at < bytes.size(); at += kPageBytes) {
     part.set_bytes(bytes.substr(at, kPageBytes));

@@ -37,7 +37,7 @@ Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& manager
   std::string missing;
   std::size_t reachable = 0;
   for (const ManagerSeen& manager : managers) {
-    if (manager.node_id == own_id || (manager.reachable && manager.trouble.empty())) {
+    if ((manager.node_id == own_id || manager.reachable) && manager.trouble.empty()) {
       ++reachable;
       continue;
     }
@@ -104,7 +104,9 @@ ClusterStatus read_status(Gateway& gateway) {
     }
     status.problems = view.problems();
     status.note = "the other problems are those that the log had at record " + std::to_string(view.index().value());
-    const bool has_leader = outcome && !leader_id.empty() && static_cast<Errc>(outcome->code()) == Errc::invalid;
+    // The answer of a leader that does not know the question (actors/manager/older_leader.h).
+    const bool has_leader =
+        outcome && !leader_id.empty() && static_cast<Errc>(outcome->code()) == Errc::failed_precondition;
     status.problems.push_back(has_leader ? leader_without_problems(view, leader_id, outcome->text())
                                          : lack_of_leader(view, managers, own_id));
   });

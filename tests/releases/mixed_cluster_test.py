@@ -2,6 +2,7 @@
 import base64
 import os
 import re
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -149,6 +150,7 @@ class NetworksTest(MixedCluster):
 
 class NewFeaturesTest(MixedCluster):
     ROUTE = ("--label=skein.http.host=web.example", "--label=skein.http.port=80")
+    MOUNT = "--mount=src=data,dst=/data,volume-driver=skein"
 
     def test_an_old_leader_gets_no_command_that_it_would_misunderstand(self) -> None:
         old, new = self.form("old manager", "new manager")
@@ -158,8 +160,12 @@ class NewFeaturesTest(MixedCluster):
         new.docker("service", "scale", "--detach", "web=2")
         for refused in (("service", "update", "-d", "--env-add", "A=1", "web"),
                         ("volume", "create", "-d", "skein", "v"),
+                        ("service", "create", "-d", "--no-resolve-image", self.MOUNT, "skein/whoami:1"),
                         ("service", "create", "-d", "--no-resolve-image", *self.ROUTE, "skein/whoami:1")):
             self.assertIn("needs a newer version of skein", new.docker(*refused, status=1) + new.stderr)
+        problems = new.skein("status", "--format", "{{.Code}}", status=None).split()
+        self.assertIn("status-unknown", problems)
+        self.assertNotIn("no-leader", problems)
 
         old.create("routed", *self.ROUTE)
         old.wait_running("routed", 1)
@@ -168,6 +174,22 @@ class NewFeaturesTest(MixedCluster):
         old.start()
         wait_until(lambda: new.http("GET", "/v1.44/nodes")[0] == 200, new.log)
         wait_until(lambda: "service update --force routed" in new.skein("route", "ls"), new.log)
+
+    def test_the_driver_of_a_mount_waits_for_an_old_follower(self) -> None:
+        new, _ = self.form("new manager", "old manager")
+        new.docker("service", "create", "-d", "--no-resolve-image", self.MOUNT, "skein/whoami:1", status=1)
+        self.assertIn("needs a newer version of skein", new.stderr)
+
+    def test_the_old_client_deploys_beside_objects_that_it_does_not_know(self) -> None:
+        (node,) = self.form("new manager")
+        node.docker("load", "-i", binary("whoami.tar"))
+        node.docker("volume", "create", "-d", "skein", "-o", "copies=1", "data")
+        file = os.path.join(node.home, "stack.yml")
+        with open(file, "w", encoding="utf-8") as out:
+            out.write("services: {web: {image: 'skein/whoami:1'}}\n")
+        subprocess.run([unpacked("skein", node.home), "-H", "unix://%s/control.sock" % node.exec_root, "stack",
+                        "deploy", "--detach", "--resolve-image", "never", "-c", file, "shop"], check=True, timeout=60)
+        node.wait_running("shop_web", 1)
 
     def test_a_task_waits_while_the_owner_of_its_volume_has_gone_back(self) -> None:
         manager, worker = self.form("new manager", "new worker")

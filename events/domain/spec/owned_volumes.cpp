@@ -53,7 +53,7 @@ bool follows(const ServiceSpec& current, const LocalVolume& volume) {
 bool owns(const ServiceSpec& current, const LocalVolume& volume) { return volume.writable && follows(current, volume); }
 
 bool owns_volumes(const ServiceSpec& spec) {
-  if (!is_global(spec) && std::ranges::any_of(spec.task().container().mounts(), volume::names_driver)) return true;
+  if (!is_global(spec) && volume::names_driver(spec)) return true;
   return std::ranges::any_of(local_volumes(spec, 1), [&](const LocalVolume& volume) { return owns(spec, volume); });
 }
 

@@ -106,6 +106,10 @@ bool names_driver(const Mount& mount) {
   return mount.type() == Mount::CLUSTER || (mount.type() == Mount::VOLUME && mount.volume_driver() == kDriver);
 }
 
+bool names_driver(const ServiceSpec& spec) {
+  return std::ranges::any_of(spec.task().container().mounts(), [](const Mount& mount) { return names_driver(mount); });
+}
+
 Result<void> check_mount(const Mount& mount) {
   if (!names_driver(mount)) return {};
   if (mount.source().starts_with("group:"))

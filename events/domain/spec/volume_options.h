@@ -12,6 +12,8 @@
 namespace skein::volume {
 
 inline constexpr std::string_view kDriver = "skein";
+// On a volume, it says that `skein migrate` has not finished the volume that the value names.
+inline constexpr const char* kUnfinishedLabel = "skein.migrate.volume";
 inline constexpr std::size_t kNameBytesMax = 200;
 inline constexpr std::uint64_t kCopiesMax = 7;
 inline constexpr std::int64_t kSizeBytesMin = std::int64_t{256} << 20;
@@ -36,7 +38,8 @@ Result<Options> parse_options(const LabelList& typed);
 Options options_of(const LabelList& typed);  // of a valid spec
 Result<void> check_name(const std::string& name);
 
-bool names_driver(const Mount& mount);  // it has the driver `skein`, or the type `cluster`
+bool names_driver(const Mount& mount);       // it has the driver `skein`, or the type `cluster`
+bool names_driver(const ServiceSpec& spec);  // one of its mounts does
 // Refused: such a mount has no name, a template other than the slot and the service's name, or bad options.
 Result<void> check_mount(const Mount& mount);
 

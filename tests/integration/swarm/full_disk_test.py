@@ -64,6 +64,15 @@ class FullDiskTest(unittest.TestCase):
         wait_until(lambda: "Reachable" in one.nodes()[full.name], lambda: "it follows again: %s" % one.nodes())
         self.assertEqual(len(full.get("/v1.44/configs")), 13)
 
+    def test_the_status_names_the_full_disk_of_the_only_manager(self):
+        (full,), _ = self.swarm_with_full_disks(1, 0)
+        self.fill(full)
+        for number in range(30):
+            full.docker("config", "create", "c%d" % number, "-", typed=os.urandom(200_000).hex(), status=None)
+            if "no space left" in full.stderr:
+                break
+        wait_until(lambda: "no space left" in full.skein("status", status=None), lambda: full.skein("status"))
+
     def test_a_backup_needs_no_room_for_a_copy_of_the_log_in_the_data_root(self):
         (full,), _ = self.swarm_with_full_disks(1, 0)
         make_configs(full, "c", 10, os.urandom(400_000))

@@ -198,7 +198,7 @@ std::vector<Finding> route_findings(Session& session) {
   for (const std::string& line : entry_problems(*status))
     findings.push_back({false, line, "Clients of that node may not reach the routes.", "skein route nodes"});
   for (const RouteProblem& problem : status->problems())
-    findings.push_back({false, "A route cannot use its " + problem.problem(), "It may answer 503.", "skein route ls"});
+    findings.push_back({false, "A route does not work: " + problem.problem(), "It may answer 503.", "skein route ls"});
   return findings;
 }
 
