@@ -92,11 +92,12 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
         "open_in_root": "the root itself"},
     "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
     "runtime/containers/files/volume_absences.cpp": {
-        "write forget note_restore is_from_backup check": VOLUME_FOLDER},
+        "write forget note_presence note_removal was_present note_restore is_from_backup check": VOLUME_FOLDER},
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
     "runtime/containers/files/volumes.cpp": {
         "write_volume make find_local list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,
-        "mark_as_kept ensure rename": "a fixed name beside _data; mknod and unlink do not follow a link"},
+        "mark_as_kept create is_placeholder keep_for_task ensure rename":
+            "a fixed name beside _data; mknod and unlink do not follow a link"},
     "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},
     "runtime/images/archive/decompressed_stream.cpp": {"file_source": "this rule checks its callers"},
     "runtime/images/archive/rootfs_import.cpp": {"measure import_rootfs": "a temporary file of the store"},

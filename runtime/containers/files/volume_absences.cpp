@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -23,6 +24,17 @@ void VolumeAbsences::write(const std::string& kind, const std::string& name, con
   const Flush flush = content.empty() ? Flush::none : Flush::all;  // losing these only rejects a task
   if (const Result<void> written = replace_file(folder_ + kind + "/" + name, content, flush); !written)
     spdlog::warn("volumes: cannot write a note error={:?}", written.refusal().text);
+}
+
+void VolumeAbsences::note_presence(const std::string& name) const {
+  (void)::mkdir(present_.c_str(), S_IRWXU);
+  (void)::mknod((present_ + "/" + name).c_str(), S_IFREG | S_IRUSR, 0);
+}
+
+void VolumeAbsences::note_removal(const std::string& name) const { ::unlink((present_ + "/" + name).c_str()); }
+
+bool VolumeAbsences::was_present(const std::string& name) const {
+  return ::access((present_ + "/" + name).c_str(), F_OK) == 0;
 }
 
 void VolumeAbsences::note_move(const VolumeOnNode& from, const std::string& to_hostname) const {
@@ -71,6 +83,8 @@ Result<void> VolumeAbsences::check(const VolumeOnNode& home, bool exists) const 
     if (is_of_this_cluster && (!exists || home.index < left.index)) return refusal(cause);
     forget(home.name);
   }
+  if (!exists && was_present(home.name))
+    return refusal("has lost its folder on this node; mount its disk or put the folder back, and restart skeind");
   if (!is_from_backup(home)) return {};
   if (!exists)
     return refusal(

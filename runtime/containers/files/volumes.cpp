@@ -31,8 +31,9 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 
-constexpr const char* kRemovedPrefix = ".removed-";    // no name of a volume begins with a dot
-constexpr const char* kKeptMarker = "/kept-for-task";  // an empty file beside _data
+constexpr const char* kRemovedPrefix = ".removed-";         // no name of a volume begins with a dot
+constexpr const char* kKeptMarker = "/kept-for-task";       // an empty file beside _data
+constexpr const char* kPlaceholderMarker = "/placeholder";  // likewise
 
 // A failure is ignored, so that a volume can leave a full disk. mknod follows no link that another node has sent.
 void mark_as_kept(const std::string& folder) { (void)::mknod((folder + kKeptMarker).c_str(), S_IFREG | S_IRUSR, 0); }
@@ -103,7 +104,10 @@ Volumes::Volumes(std::string root, ClaimRegistry& claims, PluginFolders plugins)
             note_mount(volume, change == Change::created || change == Change::found);
             if (change == Change::created || change == Change::removed) on_change_(volume, change == Change::created);
           })} {
-  for (const Volume& volume : list()) note_mount(volume, true);
+  for (const Volume& volume : list()) {
+    note_mount(volume, true);
+    note_presence(volume);
+  }
   for (const Volume& volume : others_->records().list()) note_mount(volume, true);
 }
 
@@ -122,6 +126,11 @@ void Volumes::note_mount(const Volume& volume, bool exists) {
     mounts_.erase(volume.name);
 }
 
+// No service owns an anonymous volume, and a mount has its data elsewhere.
+void Volumes::note_presence(const Volume& volume) const {
+  if (!volume.anonymous && volume.options.empty()) absences_.note_presence(volume.name);
+}
+
 std::vector<std::string> Volumes::names_of_mounts() const {
   const MutexLock lock{mutex_};
   return {mounts_.begin(), mounts_.end()};
@@ -135,7 +144,10 @@ Result<Volume> Volumes::create(Volume wanted) {
     return there;
   const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
   Result<Volume> volume = find_or_make(std::move(wanted));
-  if (volume && is_name(volume->name)) absences_.forget(volume->name);
+  if (volume && is_name(volume->name)) {
+    absences_.forget(volume->name);
+    ::unlink((dir(volume->name) + kPlaceholderMarker).c_str());
+  }
   return volume;
 }
 
@@ -157,12 +169,17 @@ Result<Volume> Volumes::make(const Volume& wanted) {
   if (!is_name(wanted.name)) return bad_name(wanted.name);
   if (auto fine = check_options(wanted); !fine) return fine.refusal();
   std::error_code error;
+  if (wanted.options.empty() && absences_.was_present(wanted.name)) {
+    fs::create_directories(dir(wanted.name), error);
+    (void)::mknod((dir(wanted.name) + kPlaceholderMarker).c_str(), S_IFREG | S_IRUSR, 0);
+  }
   fs::create_directories(dir(wanted.name) + "/_data", error);
   if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
   if (auto written = write_volume(wanted, dir(wanted.name)); !written) return written.refusal();
   auto volume = find_local(wanted.name);
   if (!volume) return volume;
   note_mount(*volume, true);
+  note_presence(*volume);
   on_change_(*volume, true);
   return volume;
 }
@@ -238,7 +255,17 @@ std::uint64_t Volumes::size_bytes(const std::string& name) const {
 Result<void> Volumes::check_home(const VolumeOnNode& home) const {
   if (!is_name(home.name)) return {};
   const Result<Volume> volume = find(home.name);  // the record of a built-in one can outlast the cluster's volume
-  return absences_.check(home, volume && volume->driver != kBuiltInVolumeDriver);
+  return absences_.check(home, volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name));
+}
+
+// With data in it, a volume is in use as the only one of its name.
+bool Volumes::is_placeholder(const std::string& name) const {
+  std::error_code error;
+  return ::access((dir(name) + kPlaceholderMarker).c_str(), F_OK) == 0 && fs::is_empty(dir(name) + "/_data", error);
+}
+
+bool Volumes::is_lost(const std::string& name) const {
+  return is_name(name) && absences_.was_present(name) && (!find(name) || is_placeholder(name));
 }
 
 Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
@@ -335,7 +362,9 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
 
 void Volumes::keep_for_task(const std::string& name) {
   const ResourceLock lock = claims_.lock(volume_resource(name));
-  if (find_local(name)) mark_as_kept(dir(name));
+  if (!find_local(name)) return;
+  mark_as_kept(dir(name));
+  ::unlink((dir(name) + kPlaceholderMarker).c_str());  // it is not to be sent
 }
 
 Result<void> Volumes::remove(const std::string& name, bool force) { return remove_unused(name, force, false); }
@@ -363,6 +392,7 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
       return Refusal{Errc::conflict, "remove " + name + ": volume is kept for a task"};
     unmount(name);
     if (is_mounted(name)) return Refusal{Errc::fault, "remove " + name + ": cannot unmount " + dir(name) + "/_data"};
+    if (!is_placeholder(name)) absences_.note_removal(name);
     fs::rename(dir(name), removed, error);
     if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
@@ -381,7 +411,10 @@ Result<void> Volumes::give_name(const std::string& folder, const std::string& na
   if (!root || ::rename(folder.c_str(), dir(name).c_str()) != 0 || ::fsync(root.get()) != 0)
     return Refusal{Errc::fault, "cannot rename " + folder + " to " + name + ": " + std::strerror(errno)};
   absences_.forget(name);
-  if (const Result<Volume> volume = find_local(name)) on_change_(*volume, true);
+  if (const Result<Volume> volume = find_local(name)) {
+    note_presence(*volume);
+    on_change_(*volume, true);
+  }
   return {};
 }
 
@@ -403,6 +436,7 @@ Result<void> Volumes::rename(const std::string& name, const std::string& new_nam
     if (auto allowed = may((name < new_name ? first : second).users); !allowed) return allowed;
   if (auto named = give_name(dir(name), new_name); !named) return named;
   ::unlink((dir(new_name) + kKeptMarker).c_str());
+  absences_.note_removal(name);
   on_change_(*volume, false);
   return {};
 }

@@ -83,6 +83,8 @@ class Volumes {
 
   // Call before ensure() for a task. Refused, until create() is called: the data is not on this node.
   Result<void> check_home(const VolumeOnNode& home) const;
+  // Its folder has disappeared without a removal. An empty one that a container has got since then does not count.
+  bool is_lost(const std::string& name) const;
   // Makes the volume if there is none, and mounts it if it is a local mount. `mount.source` is its name. `anonymous`:
   // nobody has chosen that name, so that a prune may take the volume.
   Result<Volume> ensure(const Mount& mount, bool anonymous = false);
@@ -109,6 +111,8 @@ class Volumes {
   Result<Volume> find_local(const std::string& name) const;
   Result<void> remove_unused(const std::string& name, bool force, bool is_prune);
   void note_mount(const Volume& volume, bool exists);
+  bool is_placeholder(const std::string& name) const;  // for a lost one
+  void note_presence(const Volume& volume) const;
   // These five need the volume's lock.
   Result<void> give_name(const std::string& folder, const std::string& name);
   Result<Volume> find_or_make(Volume wanted);
@@ -117,7 +121,7 @@ class Volumes {
   void unmount(const std::string& name) const;
 
   const std::string root_;
-  const VolumeAbsences absences_{root_ + "/.absences"};
+  const VolumeAbsences absences_{root_ + "/.absences", root_ + ".present"};
   ClaimRegistry& claims_;
   CallbackSlot<const Volume&, bool> on_change_;
   mutable Mutex mutex_;

@@ -99,6 +99,9 @@ Result<void> LocalMoves::copy(const LocalMoveOrder& order, bool is_last, const O
   const Result<std::string> rsync = find_rsync(options_.rsync, "sending", move.from_hostname());
   if (!rsync) return rsync.refusal();
   if (auto unused = check_unused(move.volume(), move.from_hostname(), !is_last); !unused) return unused;
+  if (options_.volumes.is_lost(move.volume()))
+    return Refusal{Errc::failed_precondition,
+                   "volume " + move.volume() + " has lost its folder on " + move.from_hostname()};
   const std::shared_ptr<const PassStart> previous = exchange_pass(move.index(), nullptr);
   std::string folder = options_.root + "/" + move.volume();
   Result<ChangedFiles> changed = ChangedFiles{};

@@ -1,6 +1,7 @@
 """A restored backup places volumes on nodes that do not have them. No task starts with an empty one unless asked to."""
 import glob
 import os
+import shutil
 import subprocess
 import unittest
 
@@ -162,6 +163,31 @@ class RestoredVolumesTest(unittest.TestCase):
         new.docker("volume", "create", "plain")
         self.inside(new, "plain", "echo new >/data/rows")
         self.starts_anew_after_its_removal(new)
+
+    def test_a_task_waits_for_a_folder_of_volumes_that_is_missing(self):
+        node, other = self.begin(workers=1)
+        node.docker("node", "update", "--availability", "pause", other.name)
+        self.create("plain")
+        self.inside(node, "plain", "echo kept >/data/rows")
+        wait_until(lambda: node.name in node.skein("volume", "owners"), "the home is logged")
+        node.power_off()
+        volumes = node.data_root + "/volumes"
+        os.rename(volumes, node.home + "/unmounted")
+        node.start()
+        self.says("plain", "has lost its folder on this node")
+        self.assertEqual(node.docker("volume", "ls", "-q"), "")
+        node.docker("run", "--rm", "--network", "none", "-v", "plain:/data", shell_image.NAME, "true")
+        node.docker("node", "update", "--availability", "active", other.name)
+        node.skein("volume", "move", "plain", other.name, status=1)
+        self.assertIn("has lost its folder on " + node.name, node.stderr)
+        node.docker("node", "update", "--availability", "pause", other.name)
+        self.create("second", mount=MOUNTS["plain"])
+        self.says("second", "has lost its folder on this node")
+        node.docker("service", "rm", "second")
+        shutil.rmtree(volumes + "/plain")
+        os.rename(node.home + "/unmounted/plain", volumes + "/plain")
+        self.assertEqual(self.inside(node, "plain", "cat /data/rows"), "kept")
+        self.starts_anew_after_its_removal(node)
 
     def starts_anew_after_its_removal(self, host):
         host.docker("service", "rm", "plain")
