@@ -83,6 +83,31 @@ TEST_F(MigrationPlanTest, VolumesAreFilledUnlessTheirContentIsHere) {
                                   "volume share: to take over (its content stays where it is: :/srv)"));
 }
 
+TEST_F(MigrationPlanTest, ContainersThatUseAVolumeAreNamed) {
+  from.volumes = list_of(R"([{"Name":"busy","Driver":"local","UsageData":{"Size":9}},
+    {"Name":"early","Driver":"local","UsageData":{"Size":9}},{"Name":"half","Driver":"local","UsageData":{"Size":9}},
+    {"Name":"read","Driver":"local","UsageData":{"Size":9}}])");
+  from.containers = list_of(R"([{"Name":"/db","State":{"Running":true},
+    "Mounts":[{"Name":"busy","RW":true},{"Name":"read","RW":false}]}])");
+  to.volumes = list_of(R"([{"Name":"early","UsageData":{"Size":0}},{"Name":"half","UsageData":{"Size":4}}])");
+  to.containers = list_of(R"([
+    {"Name":"/x","Config":{"Labels":{"skein.migrate.volume":"half"}},"Mounts":[{"Name":"half"}]},
+    {"Name":"/idle","Mounts":[{"Name":"half","RW":true}]},
+    {"Name":"/web","State":{"Running":true},"Mounts":[{"Name":"early","RW":true}]}])");
+  choice.kinds = {ObjectKind::volume};
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("busy: to take over (the container db may write"),
+                                  HasSubstr("early: to take over (the container web runs with the empty one"),
+                                  HasSubstr("half: not possible (the one here is unfinished, and cannot be replaced: "
+                                            "remove the container idle"),
+                                  "volume read: to take over"));
+}
+
+TEST_F(MigrationPlanTest, AFileForASecretThatIsHereIsNotUsed) {
+  from.secrets = to.secrets = list_of(R"([{"Spec":{"Name":"key"}}])");
+  choice.given_secrets = {"key"};
+  EXPECT_THAT(told(), ElementsAre("secret key: there already (the one here is kept: --secret is not used)"));
+}
+
 TEST_F(MigrationPlanTest, OnlyAPlainVolumeIsFilled) {
   from.volumes = list_of(R"([{"Name":"cluster","Driver":"local","UsageData":{"Size":9}},
     {"Name":"share","Driver":"local","UsageData":{"Size":9}}])");

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -114,6 +115,12 @@ Result<Response> remove_volume(const ApiContext& context, const Request& request
   return plain_response(204);
 }
 
+// Without this marker, half of a migrated volume would pass for all of it.
+bool marks_unfinished_volume(const ApiContext& context, const Volume& marker) {
+  const auto label = marker.labels.find(volume::kUnfinishedLabel);
+  return label != marker.labels.end() && context.volumes.find(label->second);
+}
+
 // Anonymous ones alone, unless all are asked for (API 1.42). As with Docker, only those of the driver local.
 Result<Response> prune_volumes(const ApiContext& context, const Request& request) {
   auto filters = Filters::parse(request.target.query.get("filters"), {"all", "label", "label!"});
@@ -124,8 +131,12 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
   const auto users = volume_users(context.containers);
   Json deleted = Json::array();
   std::uint64_t freed = 0;
-  for (const Volume& volume : context.volumes.list()) {
-    if (users.contains(volume.name) || !(*all || volume.anonymous) ||
+  std::vector<Volume> volumes = context.volumes.list();
+  // Markers come last, so that they go with their volumes.
+  std::ranges::stable_partition(volumes,
+                                [](const Volume& each) { return !each.labels.contains(volume::kUnfinishedLabel); });
+  for (const Volume& volume : volumes) {
+    if (users.contains(volume.name) || marks_unfinished_volume(context, volume) || !(*all || volume.anonymous) ||
         !filters->labels("label", as_labels(volume.labels)))
       continue;
     if (!permit_of(request).ask_to_prune("volume rm", object_of(volume))) continue;

@@ -15,7 +15,7 @@ ACL = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in (
 
 class MigrateFaultTest(unittest.TestCase):
     def setUp(self):
-        lab = Lab()
+        self.lab = lab = Lab()
         self.addCleanup(lab.clean)
         self.old, self.new = lab.daemon("old").start(), lab.daemon("new").start()
         shell_image.load(self.old)
@@ -43,7 +43,7 @@ class MigrateFaultTest(unittest.TestCase):
         subprocess.run(["mount", "-o", "remount,size=50m", volumes], check=True)
         self.expect_completed()
 
-    def test_a_prune_leaves_half_a_volume_unfinished(self):
+    def kill_during_the_copy(self):
         """The copy takes long, because it reads the holes of a large file."""
         with open(self.folder(self.old) + "/zz", "wb") as file:
             file.truncate(1 << 40)
@@ -56,7 +56,50 @@ class MigrateFaultTest(unittest.TestCase):
                 client.kill()
         os.remove(file.name)
         wait_until(lambda: self.new.docker("system", "prune", "-f") and not self.new.docker("ps", "-aq"), "the prune")
+
+    def test_a_prune_leaves_half_a_volume_unfinished(self):
+        self.kill_during_the_copy()
         self.expect_completed()
+
+    def test_half_a_volume_that_a_container_mounts_is_not_added_to(self):
+        self.kill_during_the_copy()
+        shell_image.load(self.new)
+        self.new.docker("run", "--name", "early", "--network", "none", "-v", "rows:/data", shell_image.NAME, "sh", "-c",
+                        "echo row >/data/stale")
+        self.new.docker("volume", "prune", "--all", "--force")
+        self.assertIn("remove the container early", self.new.skein(*self.words, status=1))
+        self.new.docker("rm", "early")
+        self.expect_completed()
+
+    def test_a_prune_removes_half_a_volume_with_its_marker(self):
+        self.kill_during_the_copy()
+        self.new.docker("volume", "prune", "--all", "--force")
+        self.assertEqual(self.new.docker("volume", "ls", "-q"), "")
+
+    def test_a_container_does_not_start_without_the_source_of_its_bind_mount(self):
+        folder = self.old.home + "/site"
+        os.mkdir(folder)
+        self.old.docker("run", "-d", "--name", "web", "--network", "none", "-v", folder + ":/site", shell_image.NAME,
+                        "sleep", "600")
+        os.rename(folder, folder + ".moved")
+        self.assertIn("this machine lacks " + folder, self.new.skein(*self.words, "--start", "web", status=1))
+        self.assertIn("this machine lacks " + folder, self.new.skein(*self.words, "web"))
+        os.rename(folder + ".moved", folder)
+        self.new.skein(*self.words, "--start", "web")
+        self.assertEqual(self.new.docker("ps", "--format", "{{.Names}}"), "web")
+
+    def test_a_service_starts_on_the_node_that_got_its_volume(self):
+        self.old.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        self.old.docker("service", "create", "-d", "--no-resolve-image", "--name", "store", "--mount",
+                        "src=rows,dst=/data", shell_image.NAME, "sleep", "600")
+        manager, worker = self.lab.swarm(workers=1)
+        shell_image.load(worker)
+        manager.create("busy", "--constraint", "node.role==manager")
+        manager.wait_running("busy", 1)
+        manager.skein(*self.words, "store")
+        (task,) = manager.wait_running("store", 1)
+        container = task["Status"]["ContainerStatus"]["ContainerID"]
+        self.assertIn("table", manager.docker("exec", container, "ls", "/data"))
 
     def test_a_file_does_not_inherit_the_default_acl_of_its_folder(self):
         os.setxattr(self.folder(self.old) + "/shared", DEFAULT_ACL, ACL)

@@ -1,5 +1,6 @@
 // migrate: takes over the objects of a dockerd or a Docker Swarm.
 #include <CLI/CLI.hpp>
+#include <filesystem>
 #include <memory>
 #include <ostream>
 
@@ -41,13 +42,24 @@ Result<void> read_choice(MigrateFlags& flags) {
   return {};
 }
 
+// A path that this user may not examine counts as present.
+std::set<std::string> missing_bind_sources(const EngineListing& from) {
+  std::set<std::string> missing;
+  for (const Json& container : from.containers)
+    for (const std::string& path : bind_sources(container))
+      if (std::error_code error; !std::filesystem::exists(path, error) && !error) missing.insert(path);
+  return missing;
+}
+
 Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListing& from, const MigrateFlags& flags) {
   auto engine = session.engine();
   const auto to = list_engine(engine);
   if (!to) return to.refusal();
   if (!to->id.empty() && to->id == from.id)
     return Refusal{Errc::invalid, flags.from + " is this node itself; --from needs the socket of the old engine"};
-  return plan_migration(from, *to, flags.choice);
+  MigrationChoice choice = flags.choice;
+  choice.missing_paths = missing_bind_sources(from);
+  return plan_migration(from, *to, choice);
 }
 
 // Finds out which objects cannot be taken over, before anything is changed.

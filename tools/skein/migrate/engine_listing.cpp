@@ -89,4 +89,11 @@ bool is_of_service(const Json& container) {
   return !text_part(part(container, "Config", "Labels"), "com.docker.swarm.task.id").empty();
 }
 
+std::vector<std::string> bind_sources(const Json& container) {
+  std::vector<std::string> paths;
+  for (const Json& mount : part(container, "Mounts"))
+    if (text_part(mount, "Type") == "bind") paths.push_back(text_part(mount, "Source"));
+  return paths;
+}
+
 }  // namespace skein::cli

@@ -24,5 +24,6 @@ Result<EngineListing> list_engine(EngineClient& engine);
 std::string node_hostname(const Json& node);
 // Whether it belongs to a task of a service, which the swarm creates and removes.
 bool is_of_service(const Json& container);
+std::vector<std::string> bind_sources(const Json& container);
 
 }  // namespace skein::cli

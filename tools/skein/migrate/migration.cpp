@@ -9,6 +9,7 @@
 #include "tools/skein/migrate/image_copy.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_table.h"
+#include "tools/skein/migrate/volume_claims.h"
 
 namespace skein::cli {
 namespace {
@@ -40,6 +41,7 @@ void Migration::run(std::vector<MigrationStep>& steps) {
     if (!done && is_interrupted(done.refusal())) break;
     step.state = done ? MigrationStep::State::done : MigrationStep::State::impossible;
     if (!done) step.note = done.refusal().text;
+    if (done && step.kind == ObjectKind::volume) copied_volumes_.insert(step.name);
     tell(step);
   }
   status_.clear();
@@ -49,9 +51,18 @@ Result<void> Migration::carry_out(MigrationStep& step) {
   if (step.kind == ObjectKind::image) return copy_image(from_, to_, step, progress_of(step));
   if (step.kind == ObjectKind::volume) return volumes_.copy(step, progress_of(step));
   if (step.kind == ObjectKind::container) return create_container(step);
+  if (step.kind == ObjectKind::service) return create_service(step);
   if (step.of_cluster)
     return cluster_.create(step, step.kind == ObjectKind::secret ? secrets_.value(step.name) : std::string{});
   return create_network(step);
+}
+
+// Managers of release 0.2 know no owners of volumes.
+Result<void> Migration::create_service(MigrationStep& step) {
+  if (const Result<void> claimed = claim_volumes(session_, step, copied_volumes_); !claimed)
+    step.note = "may start on a node without its volumes: " + claimed.refusal().text + (step.note.empty() ? "" : "; ") +
+                step.note;
+  return cluster_.create(step, {});
 }
 
 Result<void> Migration::create_network(MigrationStep& step) {

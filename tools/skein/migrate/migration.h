@@ -3,6 +3,8 @@
 // If a step fails, those that do not need it are still carried out. After Ctrl-C the current step is undone, and the
 // others stay `wanted` for the next migration. Prints its progress to the console's error stream. Threads: one.
 #pragma once
+#include <set>
+#include <string>
 #include <vector>
 
 #include "tools/skein/client/interrupt.h"
@@ -20,6 +22,7 @@ class Migration {
 
  private:
   Result<void> carry_out(MigrationStep& step);
+  Result<void> create_service(MigrationStep& step);
   Result<void> create_network(MigrationStep& step);
   Result<void> create_container(MigrationStep& step);
   void fit_addresses(MigrationStep& step);
@@ -32,6 +35,7 @@ class Migration {
   const SecretValues& secrets_;
   ClusterObjects cluster_;
   VolumeCopy volumes_;
+  std::set<std::string> copied_volumes_;
   const InterruptNoted interrupt_;
   StatusLine status_;
 };

@@ -109,6 +109,12 @@ void refuse_for_cluster(MigrationSteps& steps) {
   }
 }
 
+void note_unused_files(const MigrationChoice& choice, MigrationSteps& steps) {
+  for (MigrationStep& step : steps)
+    if (step.kind == ObjectKind::secret && step.state == State::there && choice.given_secrets.contains(step.name))
+      step.note = "the one here is kept: --secret is not used";
+}
+
 // Adds a note to each service whose tag refers to a newer image on this node.
 void note_newer_images(MigrationSteps& steps) {
   for (MigrationStep& step : steps) {
@@ -146,9 +152,10 @@ Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, con
   plan_node_labels(engines, steps);
   plan_files(engines, ObjectKind::config, steps);
   plan_files(engines, ObjectKind::secret, steps);
-  plan_containers(engines, choice.start, steps);
+  plan_containers(engines, choice, steps);
   plan_services(engines, choice.start, steps);
   if (!choice.keeps_traefik) plan_routes(engines, choice, steps);
+  note_unused_files(choice, steps);
   note_newer_images(steps);
   std::ranges::stable_sort(steps, comes_before);
   if (auto chosen = Choosing{steps, choice}.run(); !chosen) return chosen.refusal();

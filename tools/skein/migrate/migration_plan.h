@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "events/domain/spec/volume_options.h"
 #include "tools/skein/migrate/engine_listing.h"
 #include "tools/skein/migrate/migration_step.h"
 #include "tools/skein/migrate/traefik_setup.h"
@@ -22,6 +23,7 @@ struct MigrationChoice {
   bool keeps_traefik = false;             // its service and its labels stay as they are
   TraefikEntries traefik_entries{};       // as the user has stated them
   std::set<std::string> given_secrets{};  // the user has named a file for them
+  std::set<std::string> missing_paths{};  // sources of bind mounts that this machine lacks
 };
 
 // Returns the steps in the order in which they must be carried out.
@@ -34,7 +36,7 @@ void hold_back_if_lacking(MigrationStep& step, const std::vector<MigrationStep>&
 // While a volume is copied, a container with this label holds it; the label's value is the name of the volume. If such
 // a container is left, the copy was interrupted. An empty volume with this label is a second marker, which survives a
 // prune of containers. Its kCopiedIntoLabel is the CreatedAt of the unfinished volume, to tell that from a later one.
-inline constexpr const char* kCopyLabel = "skein.migrate.volume";
+inline constexpr const char* kCopyLabel = volume::kUnfinishedLabel;
 inline constexpr const char* kCopiedIntoLabel = "skein.migrate.volume-created";
 // The length of the names that engines give to anonymous volumes.
 inline constexpr std::size_t kAnonymousLength = 64;

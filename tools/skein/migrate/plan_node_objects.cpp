@@ -33,6 +33,35 @@ bool is_plain(const Json& volume) {
   return (driver.empty() || driver == "local") && part(volume, "Options").empty();
 }
 
+bool runs(const Json& container) { return part(container, "State", "Running") == Json(true); }
+
+enum class VolumeUse : unsigned char { any, writing };
+
+// The name of a container that mounts the volume; empty: there is none. Those of a migration do not count.
+std::string user_of(const std::string& volume, const EngineListing& engine, VolumeUse use) {
+  for (const Json& container : engine.containers)
+    for (const Json& mount : part(container, "Mounts")) {
+      const bool writes = runs(container) && part(mount, "RW") == Json(true);
+      if (text_part(mount, "Name") == volume && unfinished_volume(container).empty() &&
+          (use == VolumeUse::any || writes))
+        return container_name(container);
+    }
+  return {};
+}
+
+// A volume that a container mounts cannot be removed, so a copy is added to what it has.
+void check_users(MigrationStep& step, const Json* here, const BothEngines& engines) {
+  const std::string user = user_of(step.name, engines.to, VolumeUse::any);
+  if (here != nullptr && content_size(*here) != 0 && !user.empty()) {
+    step.state = State::impossible;
+    step.note = "the one here is unfinished, and cannot be replaced: remove the container " + user + " or its service";
+  } else if (const std::string writer = user_of(step.name, engines.from, VolumeUse::writing); !writer.empty()) {
+    step.note = "the container " + writer + " may write to it during the copy: stop that first";
+  } else if (const std::string early = user_of(step.name, engines.to, VolumeUse::writing); !early.empty()) {
+    step.note = "the container " + early + " runs with the empty one here: restart it afterwards";
+  }
+}
+
 // True: the volume here is empty, as a service created it before the copy, or an earlier copy was interrupted.
 bool lacks_content(const Json& volume, const Json& here, const EngineListing& to) {
   const std::string name = text_part(volume, "Name");
@@ -52,7 +81,8 @@ std::string remark_on(const Json& options) {
   return device.empty() ? "" : "its content stays where it is: " + device;
 }
 
-MigrationStep volume_step(const Json& volume, const EngineListing& to) {
+MigrationStep volume_step(const Json& volume, const BothEngines& engines) {
+  const EngineListing& to = engines.to;
   const std::string name = text_part(volume, "Name"), driver = text_part(volume, "Driver");
   const Json& options = part(volume, "Options");
   MigrationStep step{.kind = ObjectKind::volume, .name = name, .note = remark_on(options)};
@@ -72,6 +102,8 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to) {
   } else if (driver != "local") {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin that does not list it here";
+  } else if (is_plain(volume)) {
+    check_users(step, here, engines);
   }
   return step;
 }
@@ -112,7 +144,14 @@ MigrationStep network_step(const Json& network, const EngineListing& to) {
   return step;
 }
 
-bool runs(const Json& container) { return part(container, "State", "Running") == Json(true); }
+// A start would create an empty folder in place of the missing one.
+void check_bind_mounts(MigrationStep& step, const Json& container, const std::set<std::string>& missing) {
+  for (const std::string& path : bind_sources(container)) {
+    if (step.state != State::wanted || !missing.contains(path)) continue;
+    step.note = "this machine lacks " + path + ", which it mounts: copy or create that before the start";
+    if (step.starts) step.state = State::impossible;
+  }
+}
 
 // Parses the definition like the engine API, to get its refusal.
 void check_definition(MigrationStep& step) {
@@ -150,7 +189,7 @@ const Json* find_named(const std::vector<Json>& list, const std::string& name, c
 
 void plan_volumes(const BothEngines& engines, MigrationSteps& into) {
   for (const Json& volume : engines.from.volumes)
-    if (marked_volume(volume).empty()) into.push_back(volume_step(volume, engines.to));
+    if (marked_volume(volume).empty()) into.push_back(volume_step(volume, engines));
 }
 
 void plan_networks(const BothEngines& engines, MigrationSteps& into) {
@@ -160,10 +199,12 @@ void plan_networks(const BothEngines& engines, MigrationSteps& into) {
       into.push_back(network_step(network, engines.to));
 }
 
-void plan_containers(const BothEngines& engines, bool start, MigrationSteps& into) {
-  for (const Json& container : engines.from.containers)
-    if (!is_of_service(container) && unfinished_volume(container).empty())
-      into.push_back(container_step(container, engines, start));
+void plan_containers(const BothEngines& engines, const MigrationChoice& choice, MigrationSteps& into) {
+  for (const Json& container : engines.from.containers) {
+    if (is_of_service(container) || !unfinished_volume(container).empty()) continue;
+    into.push_back(container_step(container, engines, choice.start));
+    check_bind_mounts(into.back(), container, choice.missing_paths);
+  }
 }
 
 }  // namespace skein::cli

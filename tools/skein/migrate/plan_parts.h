@@ -17,7 +17,7 @@ struct BothEngines {
 // Objects of a node. The body of an image's step has Id, Here (its id on this engine, if any), Tags and Digests.
 void plan_images(const BothEngines& engines, MigrationSteps& into);
 void plan_volumes(const BothEngines& engines, MigrationSteps& into);
-void plan_containers(const BothEngines& engines, bool start, MigrationSteps& into);
+void plan_containers(const BothEngines& engines, const MigrationChoice& choice, MigrationSteps& into);
 // For networks of the node and of the swarm.
 void plan_networks(const BothEngines& engines, MigrationSteps& into);
 // Objects of the swarm.

@@ -105,7 +105,7 @@ Result<void> VolumeHolders::clear(const std::string& volume, bool with_volume) {
   if (!with_volume || (left->empty() && !engine_.get("/volumes/" + mark_of(volume)))) return {};
   const auto gone = engine_.ask({.method = "DELETE", .path = "/volumes/" + volume});
   if (gone || gone.refusal().code == Errc::not_found) return unmark(volume);
-  const bool in_use = gone.refusal().code == Errc::conflict;  // its content is then overwritten
+  const bool in_use = gone.refusal().code == Errc::conflict;  // the plan allows that only if it is empty
   return in_use ? Result<void>{} : gone.refusal();
 }
 

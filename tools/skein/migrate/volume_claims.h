@@ -1,0 +1,15 @@
+// Makes this node the owner of the volumes that a migrated service finds here. Otherwise its first task could start on
+// any node, with an empty volume. Errors: those of the daemon.
+#pragma once
+#include <set>
+#include <string>
+
+#include "tools/skein/migrate/migration_step.h"
+#include "tools/skein/session.h"
+
+namespace skein::cli {
+
+// Call before the service is created. A volume that has an owner keeps it, unless it is among the `copied` ones.
+Result<void> claim_volumes(Session& session, const MigrationStep& service, const std::set<std::string>& copied);
+
+}  // namespace skein::cli
