@@ -271,6 +271,15 @@ class BrokersTest(unittest.TestCase):
         for number in (1, state["messages"]):
             self.assertEqual(self.stored(nats, number), wanted[number - 1])
 
+    def test_each_subject_of_a_stream_gets_its_events(self) -> None:
+        nats, url = self.nats_stream({})
+        for destination in (url, url + "2"):
+            done = self.ship(destination, "--filter", "type=ServiceCreated")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            os.remove(self.cursor(self.node))
+        state = nats.ask("$JS.API.STREAM.INFO.EVENTS", {"subjects_filter": ">"})["state"]
+        self.assertEqual(state["subjects"], {"cluster.events": 5, "cluster.events2": 5})
+
     @staticmethod
     def connected(port: int) -> Nats | None:
         try:

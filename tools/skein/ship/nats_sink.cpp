@@ -1,7 +1,8 @@
 // Events to a JetStream stream of NATS: nats://HOST:PORT/SUBJECT, or tls:// after "nats+".
 //
-// A message has the id of its event, so the server drops repetitions. An event counts as sent once the stream
-// has acknowledged it. If the server has no JetStream, or no stream stores the subject, shipping waits and says so.
+// The id of a message is that of its event and the subject: a stream drops repeated ids, whatever their subjects. An
+// event counts as sent once the stream has acknowledged it.
+// If the server has no JetStream, or no stream stores the subject, shipping waits and says so.
 #include <fmt/format.h>
 #include <nats/nats.h>
 
@@ -150,7 +151,7 @@ class NatsSink final : public EventSink {
   natsStatus publish(const EventLine& event) {
     jsPubOptions settings;
     library_.publish_options(&settings);
-    const std::string id = shipped_id(event);
+    const std::string id = shipped_id(event) + "/" + target_.subject;
     settings.MsgId = id.c_str();
     return library_.publish(stream_, target_.subject.c_str(), event.text.data(), static_cast<int>(event.text.size()),
                             &settings);
