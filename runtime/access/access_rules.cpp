@@ -63,11 +63,13 @@ void warn_of_slips(std::size_t number, const std::vector<std::string>& users, co
   };
   for (const std::string& user : users) {
     if (user.empty()) warn("a user has no name", user);
+    if (user.find(',') != std::string::npos) warn("each user needs a text of its own", user);
     if (user.starts_with('%') && !group_id_of(user.substr(1))) warn("this machine has no such group", user);
   }
   for (const std::string& label : labels)
     if (label.empty() || label.find('*') != std::string::npos || label.substr(0, label.find('=')).ends_with(' ') ||
-        label.find("= ") != std::string::npos)
+        label.find("= ") != std::string::npos || label.find("==") != std::string::npos ||
+        label.find("!=") != std::string::npos)
       warn("labels are compared as they are written: KEY or KEY=VALUE", label);
 }
 
@@ -83,10 +85,11 @@ Result<AccessRules::Rule> AccessRules::parse_rule(const RuleJson& from, std::siz
                          std::pair{"deny", &rule.deny}, std::pair{"labels", &rule.labels}};
   for (const auto& [key, value] : from.items()) {
     const auto list = std::ranges::find_if(lists, [&key = key](const auto& each) { return key == each.first; });
-    if (key == "message" && value.is_string()) {
+    if (key == "message") {
+      if (!value.is_string()) return wrong("\"message\" must be a text");
       rule.message = value.get<std::string>();
     } else if (list == lists.end()) {
-      return wrong("unknown key \"" + key + "\"; known are users, except, deny, labels and message (a text)");
+      return wrong("unknown key \"" + key + "\"; known are users, except, deny, labels and message");
     } else if (const auto texts = texts_in(value)) {
       *list->second = *texts;
     } else {
@@ -123,6 +126,8 @@ Result<AccessRules> AccessRules::read(const std::string& path, Words words) {
   if (!rules) return Refusal{Errc::invalid, fmt::format("--access-rules {}: {}", path, rules.refusal().text)};
   for (std::size_t at = 0; at < rules->rules_.size(); ++at)
     warn_of_slips(at + 1, rules->rules_[at].users, rules->rules_[at].labels);
+  if (!read_json(*text, {.comments = true, .unique_keys = true}))
+    spdlog::warn("access: a key is repeated, and only its last value applies file={:?}", path);
   return rules;
 }
 
@@ -130,8 +135,10 @@ Result<AccessRules> AccessRules::read(const std::string& path, Words words) {
 bool AccessRules::concerns(const Rule& rule, const std::string& who, const std::string& action,
                            const InGroup& in_group) {
   const std::string user = who.substr(0, who.find(" ("));
+  const std::string long_name = who.substr(0, who.rfind(" ("));  // the name in a certificate may have brackets, too
   const auto is_user = [&](const std::string& typed) {
-    return typed == "*" || typed == user || typed == who || (typed.starts_with('%') && in_group(user, typed.substr(1)));
+    return typed == "*" || typed == user || typed == long_name || typed == who ||
+           (typed.starts_with('%') && in_group(user, typed.substr(1)));
   };
   const auto is_excepted = [&](const std::string& typed) {
     return who.ends_with(" (token)") ? typed == "*" || typed == who : is_user(typed);

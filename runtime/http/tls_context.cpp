@@ -4,6 +4,8 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include <system_error>
+
 #include "events/base/check.h"
 
 namespace skein {
@@ -13,6 +15,8 @@ namespace {
 Refusal tls_refusal(const std::string& what) {
   const unsigned long error = ERR_get_error();
   ERR_clear_error();
+  if (ERR_SYSTEM_ERROR(error))
+    return {Errc::invalid, fmt::format("TLS: {}: {}", what, std::generic_category().message(ERR_GET_REASON(error)))};
   const char* reason = error == 0 ? nullptr : ERR_reason_error_string(error);
   return {Errc::invalid, fmt::format("TLS: {}: {}", what, reason != nullptr ? reason : "unknown error")};
 }

@@ -66,7 +66,7 @@ class DocumentBuilder {
     const auto [entry, is_new] = open.places.try_emplace(name, open.values.size());
     if (is_new) open.values.emplace_back();
     open.next = entry->second;
-    return true;
+    return is_new || !limits_.unique_keys || refuse("an object has a key twice");
   }
 
   // The text of `error` quotes the input, which may hold a secret.

@@ -16,7 +16,8 @@ struct JsonLimits {
   std::size_t bytes = std::size_t{16} << 20;
   std::size_t values = 500'000;  // objects and arrays count too
   int depth = 100;
-  bool comments = false;  // true: `//` and `/* */` are skipped
+  bool comments = false;     // true: `//` and `/* */` are skipped
+  bool unique_keys = false;  // true: a key that an object has twice is refused
 };
 
 // For files that the daemon wrote itself, which may hold a foreign document some levels down.

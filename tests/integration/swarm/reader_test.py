@@ -80,6 +80,17 @@ class ReaderTest(unittest.TestCase):
             wait_until(lambda one=host: self.ask(one, CATALOG, "/v1/catalog/services", "-H",
                                                  "X-Consul-Token: " + token)[0] == "403", "the token is void")
 
+    def test_a_removed_node_accepts_no_token(self) -> None:
+        node = self.lab.host()
+        certificates.make(node.home, node.address)
+        node.flags += ["--catalog-addr", "0.0.0.0:%d" % CATALOG, *certificates.server_flags(node.home)]
+        node.start().join(self.manager)
+        header = "X-Consul-Token: " + self.token("on-removed")
+        self.addCleanup(self.manager.skein, "access", "rm", "on-removed")
+        wait_until(lambda: self.ask(node, CATALOG, "/v1/catalog/services", "-H", header)[0] == "200", node.log)
+        self.manager.docker("node", "rm", "--force", node.name)
+        wait_until(lambda: self.ask(node, CATALOG, "/v1/catalog/services", "-H", header)[0] == "403", node.log)
+
     def test_the_streams_of_a_token_end_when_it_is_removed_or_expires(self) -> None:
         manager = self.manager
         manager.create("quiet", "--replicas", "0")

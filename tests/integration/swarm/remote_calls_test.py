@@ -201,6 +201,8 @@ class RemoteCallsTest(unittest.TestCase):
         for run, name in ((self.manager.docker, self.name), (self.manager.skein, "web")):
             run("exec", name, "true", status=1)
             self.assertIn("node3: it refuses calls from managers", self.manager.stderr)
+        self.manager.skein("inspect", self.whole, status=1)
+        self.assertIn("node3: it refuses calls from managers", self.manager.stderr)
         self.assertEqual(self.manager.docker("inspect", "-f", "{{.Slot}}", self.name), "1")
         self.assertIn("started", self.manager.docker("service", "logs", "web"))
 

@@ -4,12 +4,13 @@ import json
 import os
 import shlex
 import signal
+import subprocess
 import unittest
 import urllib.parse
 
 import operations
 import shell_image
-from lab import Lab, wait_until
+from lab import Lab, binary, wait_until
 
 CONSOLE = "127.0.0.1:8800"
 PROD = ("--label", "tier=prod")
@@ -97,9 +98,19 @@ class RulesTest(unittest.TestCase):
 
     def test_a_rule_that_may_never_apply_gets_a_warning(self):
         start = len(self.node.log())
-        self.set_rules({"deny": ["node rm"], "users": ["%root", "%no-such-group"], "labels": ["a=b c", "tier=*"]})
+        self.set_rules({"deny": ["node rm"], "users": ["%root", "%no-such-group", "ann,bob"],
+                        "labels": ["a=b c", "tier=*", "tier==prod"]})
         warned = {line.split("text=")[1] for line in self.node.log()[start:].splitlines() if "may never apply" in line}
-        self.assertEqual(warned, {'"%no-such-group"', '"tier=*"'})
+        self.assertEqual(warned, {'"%no-such-group"', '"ann,bob"', '"tier=*"', '"tier==prod"'})
+
+    def test_a_repeated_key_gets_a_warning(self):
+        path = self.node.home + "/repeated.json"
+        for second, warns in (("users", False), ("deny", True)):
+            with open(path, "w", encoding="utf-8") as file:
+                file.write('{"rules": [{"deny": "node rm", "%s": "service rm"}]}' % second)
+            done = subprocess.run([binary("skeind"), "--validate", "--access-rules", path], capture_output=True,
+                                  text=True, check=True)
+            self.assertEqual("a key is repeated" in done.stdout + done.stderr, warns, done)
 
     def test_each_word_stops_each_of_its_operations_and_the_log_says_so(self):
         by_word = collections.defaultdict(list)

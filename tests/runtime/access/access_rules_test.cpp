@@ -55,6 +55,13 @@ TEST(AccessRulesTest, AUserMayBeWrittenAsTheLogShowsIt) {
   EXPECT_TRUE(rules->check("bob (token)", "node rm", {}, {}));
 }
 
+TEST(AccessRulesTest, TheNameInACertificateMayHaveBrackets) {
+  const auto rules = AccessRules::parse(R"json({"rules": [{"users": "Ann (ops)", "deny": "node rm"}]})json", kWords);
+  ASSERT_TRUE(rules);
+  EXPECT_FALSE(rules->check("Ann (ops) (TLS certificate)", "node rm", {}, {}));
+  EXPECT_TRUE(rules->check("Ann (dev) (TLS certificate)", "node rm", {}, {}));
+}
+
 TEST(AccessRulesTest, LabelsAreOnlyLookedForIfARuleNeedsThem) {
   const auto rules = AccessRules::parse(kRules, kWords);
   ASSERT_TRUE(rules);
@@ -76,6 +83,7 @@ TEST(AccessRulesTest, AFileThatMeansNothingIsRefusedByWhatIsWrong) {
             std::string::npos);
   EXPECT_NE(wrong(R"({"rules": [{"deny": ["*"], "allow": []}]})").find("unknown key \"allow\""), std::string::npos);
   EXPECT_EQ(wrong(R"({"rules": [{"deny": ["*"], "users": [7]}]})"), "rule 1: \"users\" must be a list of texts");
+  EXPECT_EQ(wrong(R"({"rules": [{"deny": ["*"], "message": 3}]})"), "rule 1: \"message\" must be a text");
   EXPECT_EQ(wrong("{\"rules\": [ /* none */ ]}"), "");
 }
 

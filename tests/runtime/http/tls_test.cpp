@@ -199,8 +199,7 @@ TEST_F(ImpatientTlsTest, AClientThatDoesNotReadKeepsNoThread) {
 TEST(TlsFiles, ThatCannotBeUsedAreNamed) {
   const auto refused = TlsContext::open({"/no/cert.pem", "/no/key.pem", ""});
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.refusal().text.find("TLS: cannot use the certificate /no/cert.pem: "), 0U)
-      << refused.refusal().text;
+  EXPECT_EQ(refused.refusal().text, "TLS: cannot use the certificate /no/cert.pem: No such file or directory");
 }
 
 }  // namespace

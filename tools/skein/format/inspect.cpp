@@ -73,13 +73,16 @@ namespace {
 
 // docker goes on to the next kind only when this one does not know the name; not being a manager is such a case.
 Result<Json> find_object(EngineClient& engine, const std::string& name, const std::vector<InspectPath>& paths) {
+  Refusal why{Errc::not_found, "Error: No such object: " + name};
   for (const InspectPath& path : paths) {
     auto found = engine.get(path.before + name + path.after);
     if (found || paths.size() == 1) return found;
     const Errc code = found.refusal().code;
     if (code != Errc::not_found && code != Errc::unavailable && code != Errc::invalid) return found;
+    // The container of a task exists, but its node does not answer.
+    if (code == Errc::unavailable && path.kind() == "containers") why = {code, "Error: " + found.refusal().text};
   }
-  return Refusal{Errc::not_found, "Error: No such object: " + name};
+  return why;
 }
 
 int inspect_by_engine(Session& session, const InspectFlags& flags, const std::vector<InspectPath>& paths) {
