@@ -98,9 +98,11 @@ Result<std::uint64_t> remove_damaged_snapshots(EventLog& log) {
     can_be_folded |= is_intact && !is_outdated;
     if (is_intact) continue;
     if (!can_be_folded && !is_outdated)
-      return Refusal{Errc::fault, "the damaged snapshot at " + std::to_string(index.value()) +
-                                      " stands for records that this log does not have; restore a backup, or remove "
-                                      "this manager from the swarm and join it again"};
+      return Refusal{
+          Errc::fault,
+          "the damaged snapshot at " + std::to_string(index.value()) +
+              " stands for records that this log does not have; start skeind, which gets it from another manager. "
+              "If it cannot, restore a backup, or remove this manager from the swarm and join it again"};
     if (Result<void> dropped = log.drop_snapshot(index); !dropped) return dropped.refusal();
     ++removed;
   }

@@ -62,6 +62,16 @@ def flip_page_of(path, database, number):
     return start // PAGE * PAGE + 12
 
 
+def places_of_entry(path, database, number):
+    """-> the offsets of the header and key of the entry with integer key `number`, and of its page's first pointers"""
+    with open(path, "rb") as file:
+        data = file.read()
+    tree = struct.unpack_from("<Q", data, _find(data, _main_root(data), lambda key: key == database)[0] + 40)[0]
+    start, _ = _find(data, tree, lambda key: struct.unpack("<Q", key)[0] == number)
+    pointers = start // PAGE * PAGE + 16
+    return [*range(start - 16, start), *range(pointers, pointers + 8)]
+
+
 def flip_byte(path, offset):
     """Twice is not at all."""
     with open(path, "r+b") as file:

@@ -23,7 +23,7 @@ constexpr std::size_t kMapBytesMin = std::size_t{1} << 20;
 
 bool is_damage(int code) {
   return code == MDB_CORRUPTED || code == MDB_PAGE_NOTFOUND || code == MDB_INVALID || code == MDB_BAD_TXN ||
-         code == MDB_VERSION_MISMATCH || code == MDB_PANIC;
+         code == MDB_VERSION_MISMATCH || code == MDB_PANIC || code == MDB_PAGE_FULL;
 }
 
 Result<void> make_directory(const std::string& directory) {

@@ -311,6 +311,12 @@ Result<std::size_t> LmdbLog::verify(LogIndex from, ReadBounds bounds) const {
   return records_->verify(txn, from, bounds);
 }
 
+Result<void> LmdbLog::verify_order() const {
+  LmdbTxn txn;
+  if (auto begun = env_->begin_read(txn); !begun) return begun;
+  return records_->verify_order(txn);
+}
+
 Result<Term> LmdbLog::term_at(LogIndex index) const {
   LmdbTxn txn;
   if (auto begun = env_->begin_read(txn); !begun) return begun.refusal();

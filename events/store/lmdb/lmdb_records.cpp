@@ -172,6 +172,18 @@ Result<std::size_t> LmdbRecords::verify(const LmdbTxn& txn, LogIndex from, ReadB
   return walk(txn, from, bounds, {});
 }
 
+Result<void> LmdbRecords::verify_order(const LmdbTxn& txn) const {
+  LmdbCursor cursor;
+  if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
+  int code = cursor.move(MDB_FIRST);
+  for (LogIndex before; code == 0; code = cursor.move(MDB_NEXT)) {
+    if (cursor.key().size() != sizeof(std::uint64_t) || IntegerKey::parse(cursor.key()) <= before)
+      return env_.refusal(MDB_CORRUPTED);
+    before = IntegerKey::parse(cursor.key());
+  }
+  return code == MDB_NOTFOUND ? Result<void>{} : env_.refusal(code);
+}
+
 Result<std::size_t> LmdbRecords::walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const {
   if (from == LogIndex{}) return Refusal{Errc::not_found, "no record 0"};
   const auto start = base(txn);

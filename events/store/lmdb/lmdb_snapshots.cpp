@@ -41,9 +41,10 @@ Result<std::unique_ptr<LmdbSnapshots>> LmdbSnapshots::open(LmdbEnv& env, const S
 }
 
 Refusal LmdbSnapshots::damaged(LogIndex index) const {
-  return {Errc::fault, "the event log in " + env_.directory() + " is damaged: snapshot at " +
-                           std::to_string(index.value()) + " cannot be verified; while skeind is stopped, " +
-                           offline_repair_command(env_) + " removes it, and an earlier one is used instead"};
+  return {Errc::fault,
+          "the event log in " + env_.directory() + " is damaged: snapshot at " + std::to_string(index.value()) +
+              " cannot be verified; while skeind is stopped, " + offline_repair_command(env_) +
+              " removes it, unless the log begins there: a running skeind then gets it from another manager"};
 }
 
 Result<std::vector<LogIndex>> LmdbSnapshots::indexes(bool whole) const {

@@ -4,11 +4,12 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import subprocess
 import unittest
 
 from lab import Lab, binary, wait_until
-from lmdb_file import flip_byte, flip_page_of, flip_value
+from lmdb_file import flip_byte, flip_page_of, flip_value, places_of_entry
 from witness import Witness
 
 NOBODY = "unix:///nowhere/control.sock"
@@ -245,6 +246,22 @@ class DamagedPageTest(unittest.TestCase):
         self.assertEqual(self.node.http("POST", "/v1.44/configs/create", {"Name": "after", "Data": "eA=="})[0], 201)
         flip_byte(data, place)
         self.assertIn("the chain is intact", self.node.skein("log", "verify"))
+
+    def test_a_repair_of_a_damaged_page_succeeds_or_says_what_to_do(self):
+        for number in range(60):
+            self.node.http("POST", "/v1.44/configs/create", {"Name": "c%d" % number, "Data": "eA=="})
+        self.node.stop()
+        intact, copy = self.node.data_root + "/swarm", self.node.home + "/copy"
+        for place in places_of_entry(intact + "/log/data.mdb", b"log", 30):
+            with self.subTest(place):
+                shutil.rmtree(copy, ignore_errors=True)
+                subprocess.run(["cp", "-a", intact, copy], check=True)
+                flip_byte(copy + "/log/data.mdb", place)
+                done = subprocess.run([binary("skein"), "log", "verify", "--deep", "--repair", "--data-root", copy,
+                                       "--from", intact], capture_output=True, text=True, timeout=60, check=False)
+                self.assertIn(done.returncode, (0, 1), done)
+                self.assertRegex(done.stdout + done.stderr, "restore.* a backup" if done.returncode else "is intact")
+                self.assertNotIn("--repair", done.stderr)
 
 
 if __name__ == "__main__":
