@@ -116,11 +116,19 @@ std::vector<LogRange> runs_of(const std::set<std::uint64_t>& indexes) {
   return runs;
 }
 
+// A time before the first record of a complete log leaves nothing out.
+bool asks_for_whole_log(Gateway& gateway, const control::Moment& since) {
+  if (!since.has_time_ns()) return since.at_case() == control::Moment::AT_NOT_SET;
+  if (gateway.first_index() != LogIndex{1}) return false;
+  const Result<LogIndex> first = gateway.first_since(WallTime{since.time_ns()});
+  return first && *first == LogIndex{1};
+}
+
 }  // namespace
 
 Result<ChangeReport> service_versions(const SpecReader& reader, const control::ServiceHistoryRequest& request) {
   if (Result<void> fresh = reader.gateway.barrier(); !fresh) return fresh.refusal();
-  const bool whole = request.since().at_case() == control::Moment::AT_NOT_SET;
+  const bool whole = asks_for_whole_log(reader.gateway, request.since());
   const Result<SpecState> start =
       whole ? reader.state_at(prev(reader.gateway.first_index())) : reader.state_at(request.since());
   if (!start) return start.refusal();

@@ -107,6 +107,7 @@ Refusal ArchivedLog::missing(LogIndex index) const {
     return {Errc::not_found, "the archive ends with record " + index_text(last()) + ", at " +
                                  rfc3339(WallTime{files_.back().header.last.at_ns})};
   const LogPosition& before = file->header.before;
+  if (before.index == LogIndex{}) return {Errc::not_found, "the archive begins with record 1, which is later"};
   if (file == files_.begin())
     return {Errc::not_found,
             "the archive begins with record " + index_text(first()) + ", after " + rfc3339(WallTime{before.at_ns})};

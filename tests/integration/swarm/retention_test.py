@@ -159,11 +159,14 @@ class RetentionTest(unittest.TestCase):
                          ("log", "tail", "--from", str(DROPPED)), ("log", "tail", "--since", "24h", "--follow"),
                          ("log", "tail", "--from", "5", "--filter", "type=ServiceCreated", "--format", "json-v2"),
                          ("log", "show", "5"), ("log", "prove", "5"), ("diff", "--from", "5"),
-                         ("log", "report", "--since", "24h")):
+                         ("log", "report", "--since", "24h"), ("log", "report", "--to", "5"),
+                         ("log", "tail", "--to", str(DROPPED)), ("log", "tail", "--to", "5", "--format", "json-v2")):
             with self.subTest(question):
                 self.assertRaises(AssertionError, self.first.skein, *question)
                 self.assertEqual(self.first.skein(*question, status=None), "")
                 self.assertRegex(self.first.stderr, refusal)
+        self.first.skein("log", "tail", "--filter", "type=ClusterCreated")
+        self.assertIn("the log begins with record %d" % (DROPPED + 1), self.first.stderr)
         for path in ("/skein/v1/log?from=5", "/skein/v2/log?from=5", "/skein/v2/log?follow=1&after=5.0"):
             with self.subTest(path):
                 status, body = self.first.http("GET", path, raw=True)
@@ -221,6 +224,8 @@ class RetentionTest(unittest.TestCase):
         self.assertIn(paths[1] + ": it is damaged", self.offline("log", "verify", "--archive", copy, status=1))
         os.remove(paths[1])
         self.assertIn("lacks the records 4097 to 8192", self.offline("log", "verify", "--archive", copy, status=1))
+        self.assertIn("copy the files before that place",
+                      self.offline("service", "ls", "--at", "100", "--archive", copy, status=1))
 
     def test_a_restored_backup_begins_where_the_log_began(self):
         backup = self.first.home + "/backup.tar"

@@ -240,6 +240,8 @@ TEST_F(SpecDiff, AHistoryHasEachVersionAndHowItsRolloutEnded) {
   EXPECT_THAT(
       skein({"service", "history", "shop-id", "--since", second, "--format", form}).out,
       testing::AllOf(testing::StartsWith("bob|completed|existing, image shop:2\ncarol"), Not(HasSubstr("frank"))));
+  EXPECT_EQ(skein({"service", "history", "shop", "--since", "2001-01-01T00:00:00Z", "--format", form}).out,
+            skein({"service", "history", "shop", "--format", form}).out);
   EXPECT_THAT(skein({"service", "history", "shopp"}).err, HasSubstr("service shopp not found in the log"));
 }
 

@@ -126,7 +126,11 @@ int ArchiveOption::run(const CLI::App& app, Session& session) const {
   if (words == kLogVerify) return verify_archive(session, **archive, evidence_);
   if (words == kLogReplay) return show_archive_replay(session, **archive);
   const Result<std::shared_ptr<Gateway>> gateway = open_archive_gateway(*archive);
-  if (!gateway) return session.complain(printable("Error: {}", gateway.refusal().text));
+  if (!gateway)
+    return session.complain(
+        printable("Error: cannot compute the state at the end of the archive: {}. For earlier "
+                  "moments, copy the files before that place to another folder",
+                  gateway.refusal().text));
   if (const CLI::Option* at = command->get_option_no_throw("--at"); at == nullptr || at->count() == 0)
     session.console.err << printable("Note: {}\n", (*archive)->missing(next((*archive)->last())).text);
   return run_served(session, *gateway);

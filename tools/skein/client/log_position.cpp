@@ -45,6 +45,15 @@ Result<void> check_not_dropped(Session& session, WallTime time) {
   return log_retention::refusal(answer->cluster());
 }
 
+// An archive has records that the cluster has dropped.
+Result<void> check_not_dropped(Session& session, LogIndex index) {
+  const auto state = session.client->node_state();
+  if (!state) return state.refusal();
+  if (oldest_index(*state) == 1 || index.value() >= oldest_index(*state)) return {};
+  const auto answer = cluster_answer(session);
+  return answer ? log_retention::refusal(answer->cluster()) : answer.refusal();
+}
+
 }  // namespace
 
 Result<Moment> moment_typed(Session& session, const std::string& typed, Bound bound) {
@@ -108,7 +117,10 @@ Result<LogIndex> first_index_typed(Session& session, const std::string& typed) {
 Result<LogIndex> end_index_typed(Session& session, const std::string& typed) {
   const auto moment = moment_typed(session, typed, Bound::to);
   if (!moment) return moment.refusal();
-  if (const auto* index = std::get_if<LogIndex>(&*moment)) return next(*index);
+  if (const auto* index = std::get_if<LogIndex>(&*moment)) {
+    const Result<void> kept = check_not_dropped(session, *index);
+    return kept ? Result<LogIndex>{next(*index)} : kept.refusal();
+  }
   return first_record_since(session, WallTime{std::get<WallTime>(*moment).ns + 1});
 }
 
@@ -116,6 +128,8 @@ Result<std::string> moment_for_stream(Session& session, const std::string& typed
   const auto moment = moment_typed(session, typed, bound);
   if (!moment) return moment.refusal();
   const auto* index = std::get_if<LogIndex>(&*moment);
+  if (index != nullptr && bound == Bound::to)
+    if (auto kept = check_not_dropped(session, *index); !kept) return kept.refusal();
   return index ? std::to_string(index->value()) : rfc3339(std::get<WallTime>(*moment));
 }
 

@@ -171,6 +171,14 @@ Result<std::optional<std::uint64_t>> wanted_events(const Session& session, const
   return looks ? std::optional{kLinesOfTerminal} : std::nullopt;
 }
 
+// Otherwise an empty answer would mean that nothing has happened.
+void warn_of_dropped_records(Session& session, const LogTailFlags& flags) {
+  if (flags.filters.empty() || flags.from || flags.since) return;
+  if (const auto state = session.client->node_state(); state && oldest_index(*state) > 1)
+    session.console.err << printable("Note: the log begins with record {}; older ones were dropped\n",
+                                     oldest_index(*state));
+}
+
 Result<control::SubscribeRequest> request_of(Session& session, const LogTailFlags& flags) {
   control::SubscribeRequest request;
   const auto filters = checked_filters(session, flags.filters, flags.follow);
@@ -191,6 +199,7 @@ void print_events(Terminal& console, const Record& record) {
 
 int tail_log(Session& session, const LogTailFlags& flags) {
   if (flags.to && flags.follow) return session.misuse("give --to or --follow, not both");
+  warn_of_dropped_records(session, flags);
   if (is_line_format(flags.format)) return tail_lines(session, flags);
   const auto format = parse_format(flags.format);
   if (!format) return session.misuse(format.refusal().text);
