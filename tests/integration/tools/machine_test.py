@@ -71,15 +71,26 @@ class MachineTourTest(unittest.TestCase):
         for address in addresses:
             self.assertIn("Version: 1", lab.run("curl", "-sS", "--max-time", "5", "http://%s:8080/" % address))
 
+        read_mac = ("ssh", "node2", "ip -br link show eth0 | grep -o '..:..:..:..:..:..'")
+        mac = lab.machine(*read_mac)
         lab.machine("kill", "node2")
         self.assertEqual(lab.machine("status", "node2"), "Stopped")
+        lab.machine("upgrade", "node2", status=1)
+        self.assertIn("Host is not running", lab.stderr)
         wait_until(lambda: len(self.running_on()) == 3 and "node2" not in self.running_on(),
                    lambda: "3 tasks on the others; they are on %s" % self.running_on(), 60)
         lab.machine("start", "node2")
+        self.assertEqual(lab.machine(*read_mac), mac)
         wait_until(lambda: "node2 Ready" in self.roles(), lambda: "node2 is back: %s" % self.roles())
+        self.assertIn("node3", lab.run(binary("skein"), *lab.machine("config", "node1").split(), "node", "ls"))
 
-        lab.machine("rm", "-f", "node2")
-        self.assertEqual(lab.machine("ls", "-q"), "node1\nnode3")
+        lab.machine("rm", "-f", "node3")
+        self.assertEqual(lab.machine("ls", "-q"), "node1\nnode2")
+        wait_until(lambda: lab.machine("join", "node2", status=None) is not None and "has no leader" in lab.stderr,
+                   lambda: lab.stderr)
+        lab.docker("node1", "swarm", "leave", "--force")
+        lab.machine("join", "node1", "node2", status=1)
+        self.assertIn("it is in another swarm than node1", lab.stderr)
 
 
 class OneMachineTest(unittest.TestCase):

@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 
 namespace skein::cli {
@@ -18,8 +19,9 @@ struct JoinOrder {
 
 // What a machine's engine says of its swarm.
 struct SwarmPlace {
-  std::string machine{}, address{}, cluster{};  // no cluster: it is in none, or not a manager
-  bool is_member = false;
+  std::string machine{}, address{}, node_id{};
+  std::string cluster{};  // empty: it is not a manager, or has no leader
+  bool is_member = false, is_manager = false;
 };
 
 class SwarmBuilder {
@@ -58,22 +60,28 @@ Result<SwarmPlace> SwarmBuilder::look(const std::string& name) {
   const Json swarm = about->value("Swarm", Json::object());
   SwarmPlace out{.machine = name, .address = *address};
   out.is_member = swarm.value("LocalNodeState", std::string{}) == "active";
-  if (out.is_member && swarm.value("ControlAvailable", false)) out.cluster = swarm["Cluster"].value("ID", "");
+  out.is_manager = out.is_member && swarm.value("ControlAvailable", false);
+  out.node_id = text_part(swarm, "NodeID");
+  if (out.is_manager) out.cluster = text_part(part(swarm, "Cluster"), "ID");
   return out;
 }
 
 Result<SwarmPlace> SwarmBuilder::find_manager() {
   SwarmPlace found;
   std::set<std::string> clusters;
+  std::string without_leader;               // a manager
   for (const bool named : {true, false}) {  // others count only if no named one is a manager
     for (const std::string& name : named ? order_.names : run_.store().names()) {
       const auto place = look(name);
       if (!place && named) return Refusal{place.refusal().code, name + ": " + place.refusal().text};
+      if (place && place->is_manager && place->cluster.empty()) without_leader = name;
       if (!place || place->cluster.empty()) continue;
       if (clusters.insert(place->cluster).second) found = *place;
     }
     if (!clusters.empty()) break;
   }
+  if (clusters.empty() && !without_leader.empty())
+    return Refusal{Errc::unavailable, "the swarm of " + without_leader + " has no leader; see \"skein status\" there"};
   if (clusters.size() > 1)
     return Refusal{Errc::conflict, "these machines are in different swarms; name one manager, and those that join it"};
   return found;
@@ -94,7 +102,12 @@ Result<void> SwarmBuilder::join(const std::string& name) {
   const auto place = look(name);
   if (!place) return place.refusal();
   if (place->is_member) {
-    const bool stays_worker = order_.managers && place->cluster.empty();
+    const auto known = ask(manager_.machine, {.path = "/nodes/" + place->node_id, .limit_ms = kJoinMaxMs});
+    if (!known && known.refusal().code == Errc::not_found)
+      return Refusal{Errc::conflict, "it is in another swarm than " + manager_.machine +
+                                         "; to leave that: skein machine ssh " + name + " docker swarm leave --force"};
+    if (!known) return known.refusal();
+    const bool stays_worker = order_.managers && !place->is_manager;
     run_.surroundings().say(
         name, stays_worker
                   ? printable("Already a worker. To promote it, type on a manager: docker node promote {}", name)
@@ -121,7 +134,7 @@ int SwarmBuilder::build() {
     if (auto made = found(order_.names.front()); !made) return session.complain(made.refusal().text);
   const auto swarm = ask(manager_.machine, {.path = "/swarm", .limit_ms = kJoinMaxMs});
   if (!swarm) return session.complain(swarm.refusal().text);
-  token_ = (*swarm)["JoinTokens"].value(order_.managers ? "Manager" : "Worker", "");
+  token_ = text_part(part(*swarm, "JoinTokens"), order_.managers ? "Manager" : "Worker");
   std::vector<std::string> others = order_.names;
   std::erase(others, manager_.machine);
   return run_.change_names(others, [this](const std::string& name) { return join(name); });

@@ -21,6 +21,8 @@ int maintain(MachineRun& run, const std::vector<std::string>& names, Upkeep acti
                      "machines of the driver " + std::string{machine.driver.name()} + " cannot be reached by SSH"};
     if (!machine.record.has_done("create") && !machine.record.is_complete())
       return Refusal{Errc::failed_precondition, "the machine is not finished; repeat the command that creates it"};
+    if (const auto state = machine.driver.state(machine.work); state && *state == MachineState::stopped)
+      return Refusal{Errc::unavailable, "Host is not running; type: skein machine start " + machine.work.name()};
     Provisioner provisioner{machine.work, machine.driver, run.certs()};
     if (auto done = action(provisioner); !done)
       return Refusal{done.refusal().code, done.refusal().text + "\nTo continue from there, repeat the command"};

@@ -43,6 +43,7 @@ choose_lan() {
 # Whether nobody has $1, or a machine whose folder is gone, and which runs no more.
 is_free() {
   if [ -e "$reserved/$1" ] && [ -d "$(cat "$reserved/$1")" ]; then return 1; fi
+  if grep -qsF "\"$1\"" ../*/config.json; then return 1; fi  # a stopped machine of a store that was moved
   for group in $(ADDRESS=$1 groups); do [ ! -d "$group" ] || return 1; done
 }
 
@@ -90,7 +91,9 @@ connect() { # $1: the host's first process
   lock_network
   make_bridge
   port=$(port_of)
-  ip link add "$port" type veth peer name eth0 netns "$1"
+  # Neighbours remember the MAC address of an IP address for up to a minute, so it must not change.
+  mac=$(echo "$ADDRESS" | awk -F. '{ printf "02:53:%02x:%02x:%02x:%02x", $1, $2, $3, $4 }')
+  ip link add "$port" type veth peer name eth0 address "$mac" netns "$1"
   ip link set "$port" master $bridge up
   unlock_network
 }
