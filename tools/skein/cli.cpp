@@ -6,6 +6,8 @@
 #include <ostream>
 #include <system_error>
 
+#include "events/base/text_encoding.h"
+#include "events/domain/access.h"
 #include "tools/skein/archive/archive_option.h"
 #include "tools/skein/client/daemon_relay.h"
 #include "tools/skein/commands/aggregate_commands.h"
@@ -47,6 +49,11 @@ void read_flags_as_docker(CLI::App& app) {
   }
 }
 
+// As in Docker's client: `$(skein machine config)` leaves the quotes around its paths.
+std::string without_quotes(const std::string& path) {
+  return path.size() >= 2 && path.starts_with('"') && path.ends_with('"') ? path.substr(1, path.size() - 2) : path;
+}
+
 void add_address_flags(CLI::App& app, AddressFlags& flags) {
   app.add_option("-H,--host", flags.host,
                  std::string{"Daemon: unix://, tcp:// or ssh:// (default "} + kDefaultHost + ")");
@@ -57,6 +64,7 @@ void add_address_flags(CLI::App& app, AddressFlags& flags) {
   app.add_option("--tlscacert", flags.ca, "Trust only certificates of this authority (default ~/.docker/ca.pem)");
   app.add_option("--tlscert", flags.cert, "Certificate of the client (default ~/.docker/cert.pem)");
   app.add_option("--tlskey", flags.key, "Key of the client (default ~/.docker/key.pem)");
+  for (const char* name : {"--tlscacert", "--tlscert", "--tlskey"}) app.get_option(name)->transform(without_quotes);
 }
 
 bool has_remote_flags(const AddressFlags& flags) {
@@ -155,7 +163,10 @@ int run_action(CLI::App& app, Session& session, const ArchiveOption& archive, co
   auto client = ControlClient::to(session.host);
   if (!client) return session.fail(client.refusal());
   session.client = std::move(*client);
-  session.client->reason_is(session.reason);
+  if (session.reason.size() > access::kReasonMax)
+    session.console.err << printable("WARNING: the log keeps only the first {} bytes of a reason\n",
+                                     access::kReasonMax);
+  session.client->reason_is(bounded_text(session.reason, access::kReasonMax));
   int code = kFailed;
   try {
     code = session.action();

@@ -103,6 +103,8 @@ class AccessTest(unittest.TestCase):
         manager.docker("config", "create", "with-reason", "-", typed="x")
         made = self.events("ConfigCreated")[-1]
         self.assertEqual((made["reason"], made["principal"]), ("ticket 4711", "root (uid 0)"))
+        manager.skein("--reason", "x" * 100000, "config", "ls")
+        self.assertIn("only the first 256 bytes of a reason", manager.stderr)
         manager.skein("--reason", "spring cleaning", "config", "rm", "with-reason")
         self.assertEqual(self.events("ConfigRemoved")[-1]["reason"], "spring cleaning")
         self.assertIn("(reason: ticket 4711)", manager.skein("log", "tail", "--filter", "reason=ticket 4711"))

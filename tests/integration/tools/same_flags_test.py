@@ -10,12 +10,14 @@ from one_node import OneNodeTest
 SERVICE = ("--replicas 0 --network front --network back --cap-add NET_ADMIN --cap-drop CHOWN --user me "
            "--host db:10.0.0.1 --host db:10.0.0.2 --publish 8080:80 --publish target=80,published=8081,mode=host "
            "--ulimit nofile=10 --mount src=old,dst=/data --log-driver json-file --log-opt max-size=1m "
-           "--health-cmd true")
+           "--health-cmd true --sysctl net.core.somaxconn=1 --label b=1 --container-label b=1")
 UPDATES = ("--network-rm front", "--network-rm back --network-add name=back,alias=other", "--cap-drop net_admin",
            "--cap-add CAP_CHOWN", "--cap-add RESET", "--cap-drop RESET", "--cap-drop KILL", "--host-rm db:10.0.0.1",
            "--host-rm db:10.0.0.9", "--host-rm db", "--publish-rm 80", "--publish-rm target=80,mode=host",
            "--publish-add 8080:80", "--mount-add src=new,dst=/data", "--ulimit-add nofile=20", "--log-driver local",
-           "--health-cmd=", "--user=", "-w=/there")
+           "--health-cmd=", "--user=", "-w=/there", "--read-only=false --read-only", "--read-only --read-only=false",
+           "--log-driver=", "--sysctl-rm net.core.somaxconn=1", "--ulimit-rm nofile=10", "--container-label-rm b",
+           "--container-label-add c=2 --container-label-add a --container-label-add b=3=4")
 CREATIONS = ("--entrypoint=", "--network one --network two", "--network name=one,alias=other", "--add-host a=10.0.0.1",
              "--add-host b:[::1]", "-h named", "-v /anonymous", "-v .:/there", "-e=A=b", "-i", "-it=false", "--")
 
@@ -59,6 +61,16 @@ class SameFlagsTest(OneNodeTest):
         for flags in UPDATES:
             with self.subTest(flags=flags):
                 self.assertEqual(self.updated(self.node.skein, flags), self.updated(self.node.docker, flags))
+
+    def test_both_refuse_a_second_config_for_a_file_and_a_name_server_without_an_address(self):
+        for name in ("first", "second"):
+            self.node.docker("config", "create", name, "-", typed=name)
+        for client in (self.node.docker, self.node.skein):
+            client("service", "create", "-d", "--no-resolve-image", "--name", "web", "--replicas", "0", "--config",
+                   "first", shell_image.NAME)
+            client("service", "update", "-d", "--config-add", "source=second,target=first", "web", status=1)
+            client("service", "update", "-d", "--dns-add", "bad", "web", status=125)
+            client("service", "rm", "web")
 
     def test_create(self):
         for flags in CREATIONS:

@@ -103,6 +103,8 @@ Result<void> change_volume_spec(const VolumeChangeFlags& flags, VolumeSpec& spec
   for (const std::string& typed : flags.options) {
     const std::size_t at = typed.find('=');
     if (at == std::string::npos || at == 0) return invalid("--opt needs KEY=VALUE, or KEY= for the default");
+    if (typed.starts_with("from=") && at + 1 != typed.size())
+      return invalid("the option from applies only to a new volume; see skein volume restore");
     if (at + 1 == typed.size())
       options.erase(typed.substr(0, at));
     else

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "events/domain/ip_prefix.h"
 #include "tools/skein/flags/csv_fields.h"
 #include "tools/skein/flags/flag_values.h"
 #include "tools/skein/flags/labels.h"
@@ -166,8 +167,8 @@ Set put_ulimit(Spec& spec, const Text& text) {
   return {};
 }
 
-Set put_label(LabelList& labels, const Text& text) { return change_labels({text}, {}, labels), Set{}; }
-Set drop_label(LabelList& labels, const Text& key) { return change_labels({}, {key}, labels), Set{}; }
+Set put_label(LabelList& labels, const Text& text) { return add_label(text, labels), Set{}; }
+Set drop_label(LabelList& labels, const Text& key) { return remove_label(key, labels), Set{}; }
 
 Set add_constraint(Spec& s, const Text& t) {
   return append(*s.mutable_task()->mutable_placement()->mutable_constraints(), t);
@@ -178,7 +179,16 @@ Set drop_constraint(Spec& s, const Text& t) {
 Set add_label(Spec& s, const Text& t) { return put_label(*s.mutable_labels(), t); }
 Set add_container_label(Spec& s, const Text& t) { return put_label(*container_of(s).mutable_labels(), t); }
 Set add_secret(Spec& s, const Text& t) { return put_file(*container_of(s).mutable_secrets(), t, true); }
-Set add_config(Spec& s, const Text& t) { return put_file(*container_of(s).mutable_configs(), t, false); }
+// The daemon compares targets as text, but "a" and "/a" are one file.
+Set add_config(Spec& s, const Text& t) {
+  auto& configs = *container_of(s).mutable_configs();
+  if (auto put = put_file(configs, t, false); !put) return put;
+  const Text& target = configs.rbegin()->file_name();
+  for (const FileReference& other : configs)
+    if ("/" + other.file_name() == target || other.file_name() == "/" + target)
+      return Refusal{Errc::failed_precondition, "config " + other.name() + " has the target " + target + " already"};
+  return {};
+}
 Set add_cap(Spec& s, const Text& t) { return append(*container_of(s).mutable_cap_add(), t); }
 Set drop_cap(Spec& s, const Text& t) { return append(*container_of(s).mutable_cap_drop(), t); }
 Set add_group(Spec& s, const Text& t) { return append(*container_of(s).mutable_groups(), t); }
@@ -186,7 +196,10 @@ Set add_sysctl(Spec& s, const Text& t) { return put_label(*container_of(s).mutab
 Set add_log_opt(Spec& s, const Text& t) {
   return put_label(*s.mutable_task()->mutable_log_driver()->mutable_options(), t);
 }
-Set add_dns(Spec& s, const Text& t) { return append(*container_of(s).mutable_dns()->mutable_nameservers(), t); }
+Set add_dns(Spec& s, const Text& t) {
+  if (!IpPrefix::parse_address(t.substr(0, t.find('%')))) return invalid("IP address is not correctly formatted: " + t);
+  return append(*container_of(s).mutable_dns()->mutable_nameservers(), t);
+}
 Set add_dns_search(Spec& s, const Text& t) { return append(*container_of(s).mutable_dns()->mutable_search(), t); }
 
 Set drop_dns(Spec& s, const Text& t) { return drop(*container_of(s).mutable_dns()->mutable_nameservers(), t); }
@@ -194,7 +207,7 @@ Set drop_dns_search(Spec& s, const Text& t) { return drop(*container_of(s).mutab
 Set add_dns_option(Spec& s, const Text& t) { return append(*container_of(s).mutable_dns()->mutable_options(), t); }
 Set drop_dns_option(Spec& s, const Text& t) { return drop(*container_of(s).mutable_dns()->mutable_options(), t); }
 Set drop_group(Spec& s, const Text& t) { return drop(*container_of(s).mutable_groups(), t); }
-Set drop_sysctl(Spec& s, const Text& t) { return drop_label(*container_of(s).mutable_sysctls(), t); }
+Set drop_sysctl(Spec& s, const Text& t) { return drop_label(*container_of(s).mutable_sysctls(), key_of(t)); }
 Set drop_host(Spec& s, const Text& t) {  // "name" or "name:ip"; kept as "ip name"
   if (const auto host = parse_extra_host(t))
     return drop(*container_of(s).mutable_hosts(), host->address + " " + host->name);
@@ -203,7 +216,7 @@ Set drop_host(Spec& s, const Text& t) {  // "name" or "name:ip"; kept as "ip nam
   return {};
 }
 Set drop_ulimit(Spec& s, const Text& t) {
-  erase_where(*container_of(s).mutable_ulimits(), [&](const Ulimit& each) { return each.name() == t; });
+  erase_where(*container_of(s).mutable_ulimits(), [&](const Ulimit& each) { return each.name() == key_of(t); });
   return {};
 }
 

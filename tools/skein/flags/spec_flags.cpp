@@ -173,6 +173,7 @@ Set health_cmd(Spec& spec, const Text& text) {
 }
 // Options are specific to a driver, so a change of the driver clears them.
 Set log_driver(Spec& spec, const Text& text) {
+  if (text.empty()) return {};
   auto& driver = *spec.mutable_task()->mutable_log_driver();
   if (driver.name() != text) driver.clear_options();
   driver.set_name(text);
@@ -328,9 +329,11 @@ void SpecFlags::add(CLI::App& command, std::span<const SpecFlag> flags) {
     if (flag.kind == SpecFlag::Kind::text)
       command.add_option(flag.name, typed.values, flag.help)->allow_extra_args(false);
     else
-      command.add_flag_function(
-          flag.name, [&typed](std::int64_t count) { typed.values.emplace_back(count > 0 ? "true" : "false"); },
-          flag.help);
+      command
+          .add_flag_function(
+              flag.name, [&typed](std::int64_t count) { typed.values.emplace_back(count > 0 ? "true" : "false"); },
+              flag.help)
+          ->take_last();
   }
 }
 
