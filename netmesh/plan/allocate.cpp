@@ -326,8 +326,9 @@ BackendsByPort port_table(const WantedTasks& wanted, const Memory& memory, bool 
       return local_ingress || port.publish_mode() == PortConfig::HOST;
     };
     if (!sandbox->egress && address.none() && std::ranges::any_of(sandbox->ports, needs_bridge)) {
-      problems.push_back(
-          fmt::format("task {}: it has published ports but no interface on docker_gwbridge", task.str()));
+      problems.push_back(fmt::format(
+          "task {}: its published ports stay closed: it has no interface on docker_gwbridge, as on internal networks",
+          task.str()));
     }
     if (local_ingress) add_local_ports(table, *sandbox, allocation.address, held, problems);
     for (const HostPort& port : allocation.host_ports) {

@@ -12,6 +12,8 @@
 namespace skein {
 namespace {
 
+constexpr const char* kIdentityRemedy = "; restore it from a backup, or make this node leave the swarm and join again";
+
 std::string key_file(const std::string& dir) { return dir + "/swarm-node.key"; }
 std::string cert_file(const std::string& dir) { return dir + "/swarm-node.crt"; }
 std::string roots_file(const std::string& dir) { return dir + "/swarm-root-ca.crt"; }
@@ -27,12 +29,18 @@ std::string key_of_certificate(const std::string& pem, const std::string& pass_p
 
 bool is_encrypted(const std::string& pem) { return pem.find("BEGIN ENCRYPTED PRIVATE KEY") != std::string::npos; }
 
+Result<std::string> read_identity_file(const std::string& path) {
+  Result<std::string> text = read_whole_file(path);
+  if (text) return text;
+  return Refusal{text.refusal().code, text.refusal().text + kIdentityRemedy};
+}
+
 Result<Credentials> read_all(const std::string& dir, const std::string& pass_phrase) {
-  auto keys = read_whole_file(key_file(dir));
+  auto keys = read_identity_file(key_file(dir));
   if (!keys) return keys.refusal();
-  auto cert = read_whole_file(cert_file(dir));
+  auto cert = read_identity_file(cert_file(dir));
   if (!cert) return cert.refusal();
-  auto roots = read_whole_file(roots_file(dir));
+  auto roots = read_identity_file(roots_file(dir));
   if (!roots) return roots.refusal();
   auto self = read_identity(*cert);
   if (!self) return damaged_identity_file(cert_file(dir));
@@ -45,10 +53,7 @@ Result<Credentials> read_all(const std::string& dir, const std::string& pass_phr
 
 }  // namespace
 
-Refusal damaged_identity_file(const std::string& path) {
-  return {Errc::fault,
-          path + " is damaged; restore it from a backup, or make this node leave the swarm and join again"};
-}
+Refusal damaged_identity_file(const std::string& path) { return {Errc::fault, path + " is damaged" + kIdentityRemedy}; }
 
 bool NodeIdentity::exists(const std::string& dir) { return std::filesystem::exists(cert_file(dir)); }
 

@@ -65,6 +65,11 @@ TEST(ComposeYamlTest, AliasesDoNotGrowWithoutEnd) {
   EXPECT_THAT(refusal_of("a: &a [*a]"), HasSubstr("yaml: "));
 }
 
+TEST(ComposeYamlTest, TheLimitOfNestingIsNamed) {
+  const auto nested = [](std::size_t depth) { return "a: " + std::string(depth, '[') + std::string(depth, ']'); };
+  EXPECT_THAT(refusal_of(nested(600)), HasSubstr("values are nested"));
+}
+
 TEST(ComposeYamlTest, WritesTextThatStaysText) {
   for (const char* text :
        {"", "yes", "n", "1", "0400", "1e3", "null", "~", "12:30", "2001-12-14", "a: b", "#a", "a\nb", "<<"})

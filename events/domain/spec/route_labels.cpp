@@ -71,8 +71,9 @@ Result<std::string> canonical_host(const std::string& typed) {
 Result<std::string> canonical_path(const std::string& typed) {
   const std::string path = lower_case(typed.ends_with('/') ? typed : typed + "/");
   const auto has = [&path](std::string_view part) { return path.find(part) != path.npos; };
-  if (!path.starts_with('/') || path.size() > kPathBytesMax || !consists_of(path, "/-._~@+") || has("//") ||
-      has("/./") || has("/../"))
+  if (path.size() - 1 > kPathBytesMax)
+    return expected("a prefix of at most " + std::to_string(kPathBytesMax) + " bytes", typed);
+  if (!path.starts_with('/') || !consists_of(path, "/-._~@+") || has("//") || has("/./") || has("/../"))
     return expected("a prefix such as /api, of letters, digits and - . _ ~ @ +", typed);
   return path.substr(0, path.size() - 1);
 }

@@ -92,6 +92,11 @@ DriverVolumes::Found DriverVolumes::confirm(const Volume& recorded) {
   const Result<std::vector<Volume>> all = driver.list();
   if (!all || std::ranges::find(*all, recorded.name, &Volume::name) != all->end())
     return driver_failure(volume.refusal());
+  if (recorded.driver != kBuiltInVolumeDriver)
+    spdlog::warn(
+        "volumes: a plugin has lost a volume; a mount without a driver gets an empty local one volume={:?} "
+        "driver={:?}",
+        recorded.name, recorded.driver);
   forget(recorded, Change::forgotten);
   return std::optional<Volume>{};
 }

@@ -193,8 +193,9 @@ void RevertPreparation::check_cluster(const plan::RevertDraft& draft) {
   std::size_t bytes = 0;
   for (const RevertStep& step : draft.steps) bytes += step.ByteSizeLong();
   if (draft.steps.size() > plan::kRevertStepsMax || bytes > plan::kRevertBytesMax)
-    plan_.add_refusals(fmt::format("a revert has at most {} steps and {} MiB of specs; revert one stack at a time",
-                                   plan::kRevertStepsMax, plan::kRevertBytesMax / 1024 / 1024));
+    plan_.add_refusals(
+        fmt::format("a revert has at most {} steps and {} MiB of specs; revert one stack or service at a time",
+                    plan::kRevertStepsMax, plan::kRevertBytesMax / 1024 / 1024));
   bool warned = draft.images.empty();
   for (const auto& [id, node] : now_.nodes) {
     const NodeDescription& described = node->description();

@@ -16,7 +16,8 @@ constexpr seconds kClocksApartNoted{1};
 constexpr const char* kShowAddress = "\"docker swarm join-token worker\" on a manager shows the right address";
 
 std::string allow_port(const ManagerPath& path) {
-  return fmt::format("on that machine: iptables -I INPUT -p tcp --dport {} -j ACCEPT", path.port);
+  return fmt::format("on that machine: iptables -I INPUT -p tcp --dport {} -j ACCEPT  # or the same in your firewall",
+                     path.port);
 }
 
 PathTrouble silent(const ManagerPath& path) {

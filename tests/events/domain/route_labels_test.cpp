@@ -46,6 +46,11 @@ TEST(RouteLabels, ValuesGetACanonicalForm) {
   EXPECT_EQ(first.https(), RouteSpec::REDIRECT);
 }
 
+TEST(RouteLabels, APathHasAtMost200Bytes) {
+  EXPECT_EQ(refusal_of_route({{"path", "/" + std::string(199, 'a')}}), "accepted");
+  EXPECT_THAT(refusal_of_route({{"path", "/" + std::string(200, 'a')}}), testing::HasSubstr("at most 200 bytes"));
+}
+
 TEST(RouteLabels, AMalformedValueIsRefusedWithItsLabel) {
   const std::multimap<std::string, std::string> wrong{{"host", "https://a.test"},
                                                       {"host", "a.test:80"},

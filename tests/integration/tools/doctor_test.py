@@ -1,7 +1,9 @@
 """What `skein doctor` and a failed `docker swarm join` say of the network, and that the recommended commands help."""
 import os
 import re
+import select
 import shutil
+import signal
 import subprocess
 import unittest
 from typing import Any
@@ -95,6 +97,19 @@ class MachineTest(unittest.TestCase):
         said = doctor(self, self.node)
         self.assertIn("(firewalld)\n       containers on this node cannot reach other machines\n", said)
         self.assertIn("firewall-cmd --permanent --zone=trusted", said)
+
+    def test_a_daemon_that_does_not_answer_is_named(self) -> None:
+        self.node.start().process.send_signal(signal.SIGSTOP)
+        command = ["nsenter", "--net=/run/netns/" + self.node.netns, binary("skein"), "-H",
+                   "unix://%s/control.sock" % self.node.exec_root, "doctor"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as waiting:
+            try:
+                assert waiting.stdout
+                self.assertTrue(select.select([waiting.stdout], [], [], 60)[0])
+                self.assertIn("The daemon has not answered", waiting.stdout.readline())
+            finally:
+                self.node.process.send_signal(signal.SIGCONT)
+            self.assertIn("This machine is ready", waiting.stdout.read())
 
     def test_a_full_disk_and_an_unusable_certificate(self) -> None:
         """The doctor is not told the data root."""

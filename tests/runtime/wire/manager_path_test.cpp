@@ -60,7 +60,8 @@ ManagerPath silent_path(PacketPath::State packets) {
 TEST(PathTrouble, TellsAFirewallFromAMachineThatIsDown) {
   const PathTrouble blocked = troubles_of(silent_path(PacketPath::State::passes)).front();
   EXPECT_EQ(blocked.what, "a firewall drops packets to port 2377/tcp of 10.0.0.1");
-  EXPECT_EQ(blocked.mend, "on that machine: iptables -I INPUT -p tcp --dport 2377 -j ACCEPT");
+  EXPECT_EQ(blocked.mend,
+            "on that machine: iptables -I INPUT -p tcp --dport 2377 -j ACCEPT  # or the same in your firewall");
   EXPECT_THAT(troubles_of(silent_path(PacketPath::State::unknown)).front().what, HasSubstr("the machine is down"));
 }
 

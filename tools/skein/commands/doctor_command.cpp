@@ -3,12 +3,14 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <iterator>
 #include <memory>
 #include <optional>
 
 #include "runtime/system/system_ports.h"
+#include "runtime/system/work_pool.h"
 #include "tools/skein/commands/certificate_findings.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/node_findings.h"
@@ -38,6 +40,19 @@ void print(Terminal& console, const Finding& finding) {
   if (!finding.mend.empty()) console.out << printable("       -> {}\n", finding.mend);
 }
 
+constexpr std::chrono::seconds kStallTime{10};
+
+// A call to a frozen disk cannot be interrupted, so another thread says what the command is waiting for.
+template <class Work>
+auto with_stall_notice(Terminal& console, const Finding& stall, const Work& work) {
+  WorkPool notifier{1};
+  notifier.post_after(kStallTime, [&] {
+    print(console, stall);
+    console.out.flush();
+  });
+  return work();
+}
+
 std::string data_folder(Session& session, const DoctorFlags& flags) {
   std::string folder = flags.data_root;
   if (folder.empty()) {
@@ -62,8 +77,15 @@ bool builds_by_buildx(const Terminal& console) {
 int examine(Session& session, const DoctorFlags& flags) {
   if (flags.join == "") return session.misuse("--join needs the address of a manager");
   if (::geteuid() != 0) return session.misuse("skein doctor must run as root");
-  const std::string folder = data_folder(session, flags);
-  MachineFacts facts = read_machine(folder);
+  const std::string folder = with_stall_notice(
+      session.console,
+      {false, "The daemon has not answered for 10 s.", "It is stopped by a signal, or its disk hangs. Still waiting.",
+       "ps -o pid,stat,wchan -C skeind"},
+      [&] { return data_folder(session, flags); });
+  MachineFacts facts = with_stall_notice(session.console,
+                                         {false, "A write to " + folder + " has not ended for 10 s.",
+                                          "Its disk hangs or is frozen. Still waiting.", "dmesg | tail"},
+                                         [&] { return read_machine(folder); });
   const SystemClock clock;
   facts.forwarding = try_forwarding(folder);
   facts.certificate = read_certificate(folder, clock.now());

@@ -292,6 +292,8 @@ Result<YamlValue> parse_yaml(std::string_view bytes) {
     return Reader{text.size() + kAliasedMax}.read(YAML::Load(text));
   } catch (const YAML::Exception& error) {
     const auto line = static_cast<std::size_t>(error.mark.line) + 1;
+    if (error.msg == YAML::ErrorMsg::BAD_FILE)  // yaml-cpp's text for its own limit of nesting
+      return invalid(line, fmt::format("values are nested about {} deep, which is the limit", kDepthMax));
     return invalid(line, error.msg + hint_for(text, line));
   }
 }

@@ -149,7 +149,8 @@ void judge_paths(const MachineFacts& facts, std::vector<Finding>& out) {
       out.push_back(
           {true, fmt::format("packets to port {}/udp are lost between this node and {}", facts.data_path_port, to),
            "containers on both nodes cannot reach each other, and published ports fail now and then",
-           fmt::format("on both nodes: iptables -I INPUT -p udp --dport {} -j ACCEPT", facts.data_path_port)});
+           fmt::format("on both nodes: iptables -I INPUT -p udp --dport {} -j ACCEPT  # or the same in your firewall",
+                       facts.data_path_port)});
   }
 }
 
