@@ -69,7 +69,7 @@ SLEEPS: Table = {
     "netmesh/kernel/applier.cpp": (1, "polls until new ports of a bridge forward"),
     "netmesh/proxy/proxy_process.cpp": (2, "polls for the removal of its folder, and for the end of the process"),
     "runtime/containers/processes/cgroups.cpp": (1, "the freezer of cgroup v1 has no notification"),
-    "runtime/containers/processes/crun.cpp": (1, "the kernel does not report that another's child has called exec"),
+    "runtime/containers/processes/crun.cpp": (1, "the kernel does not report that another's child stops or calls exec"),
 }
 
 ALLOWED = {"mutexes": MUTEXES, "threads": THREADS, "sleeps": SLEEPS}

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -69,16 +70,38 @@ bool has_executed(pid_t pid) {
   return fields >> flags && (flags & kForkedWithoutExec) == 0;
 }
 
+// For at most two seconds.
+template <class Condition>
+void wait_while(const Condition& holds) {
+  for (int look = 1; look <= kProgramLooksMax && holds(); ++look)
+    std::this_thread::sleep_for(std::min(look, kProgramLookStepsMax) * kProgramLookStep);
+}
+
+void suspend(const ProcessName& process) {
+  const auto runs = [&] {
+    const std::string stat = read_text("/proc/" + std::to_string(process.pid) + "/stat");
+    return process.alive() && stat.find(") T ") == std::string::npos;
+  };
+  if (signal_process(process, SIGSTOP)) wait_while(runs);
+}
+
 // All that `crun start` does for a container without hooks. False: nothing was done. The file is removed last: without
 // it, a later daemon could not release the process.
-bool release_first_process(const std::string& state_folder) {
+//
+// An earlier daemon may have ended between its opening of the FIFO and its write. crun 1.8 then reads end-of-file in a
+// loop, and exits if it finds a writer but no data. So a process of an earlier daemon is stopped meanwhile.
+bool release_first_process(const std::string& state_folder, const ProcessName& init) {
+  static const ProcessName own = name_process(::getpid());
+  const bool is_inherited = init.start_time <= own.start_time;
+  if (is_inherited) suspend(init);
   const std::string path = state_folder + "/exec.fifo";
   const UniqueFd reader_is_there{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
   const UniqueFd fifo{reader_is_there ? ::open(path.c_str(), O_RDWR | O_CLOEXEC) : -1};  // cannot cause SIGPIPE
   const char word = 0;
-  if (!fifo || ::write(fifo.get(), &word, 1) != 1) return false;
-  ::unlink(path.c_str());
-  return true;
+  const bool is_written = fifo && ::write(fifo.get(), &word, 1) == 1;
+  if (is_inherited) signal_process(init, SIGCONT);
+  if (is_written) ::unlink(path.c_str());
+  return is_written;
 }
 
 Result<pid_t> created_pid(const std::string& answer, const CreateCommand& command) {
@@ -201,7 +224,7 @@ ProcessSpec Crun::crun(const std::vector<std::string>& arguments) const {
 
 Result<void> Crun::start(const std::string& id, const std::string& bundle, const ProcessName& init) const {
   const auto runtime = program_of(init.pid);
-  if (!init.alive() || !release_first_process(folder(id))) {  // then crun says why
+  if (!init.alive() || !release_first_process(folder(id), init)) {  // then crun says why
     const auto space = runtime_namespace_.current();
     auto command = crun({"start", id});
     command.mount_namespace = space->get();
@@ -210,8 +233,7 @@ Result<void> Crun::start(const std::string& id, const std::string& bundle, const
     if (!code) return code.refusal();
     if (*code != 0) return Refusal{Errc::fault, docker_error(without_line_end(read_text(command.output_path)), {})};
   }
-  for (int look = 1; look <= kProgramLooksMax && program_of(init.pid) == runtime && init.alive(); ++look)
-    std::this_thread::sleep_for(std::min(look, kProgramLookStepsMax) * kProgramLookStep);
+  wait_while([&] { return program_of(init.pid) == runtime && init.alive(); });
   return {};
 }
 

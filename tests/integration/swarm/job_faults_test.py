@@ -102,6 +102,23 @@ class JobFaultsTest(unittest.TestCase):
             self.wait_for_states(name, "Complete", "Running")
         self.assertEqual(self.worker.docker("ps", "-q", "-f", "name=waiting"), "")
 
+    def test_a_start_that_ended_before_its_write_to_the_fifo_is_repeated(self):
+        """Without a precaution, crun fails in some of these starts."""
+        count = 2
+        self.manager.docker("service", "create", "-d", "--no-resolve-image", "--name", "again", f"--replicas={count}",
+                            "--restart-delay=10s", "--constraint=node.role==worker", "-e", "SLOT={{.Task.Slot}}",
+                            "--mount", f"type=bind,src={self.shared},dst=/shared", shell_image.NAME, "sh", "-c",
+                            "mkdir /shared/$SLOT || exec sleep 999")
+        wait_until(lambda: sum(state in ("Complete", "Ready", "Running") for state in self.states("again")) == 2 * count
+                   and self.states("again").count("Complete") == count, lambda: self.states("again"), 60)
+        self.worker.kill()
+        fifos = list(pathlib.Path(self.worker.exec_root, "crun").glob("*/exec.fifo"))
+        self.assertTrue(fifos)
+        for fifo in fifos:
+            os.close(os.open(fifo, os.O_WRONLY | os.O_NONBLOCK))
+        self.worker.start()
+        self.wait_for_states("again", *["Complete"] * count, *["Running"] * count)
+
     def test_a_job_with_a_failed_task_has_failed(self):
         for name, *flags in (("global-job", "--restart-condition=none"),
                              ("replicated-job", "--replicas=2", "--restart-max-attempts=1", "--restart-delay=1ms")):
