@@ -96,7 +96,7 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
     "runtime/containers/files/volumes.cpp": {
         "write_volume make find_local list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,
-        "mark_as_kept create is_placeholder keep_for_task ensure rename":
+        "mark_as_kept create is_placeholder ensure rename":
             "a fixed name beside _data; mknod and unlink do not follow a link"},
     "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},
     "runtime/images/archive/decompressed_stream.cpp": {"file_source": "this rule checks its callers"},

@@ -258,10 +258,8 @@ Result<void> Volumes::check_home(const VolumeOnNode& home) const {
   return absences_.check(home, volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name));
 }
 
-// With data in it, a volume is in use as the only one of its name.
 bool Volumes::is_placeholder(const std::string& name) const {
-  std::error_code error;
-  return ::access((dir(name) + kPlaceholderMarker).c_str(), F_OK) == 0 && fs::is_empty(dir(name) + "/_data", error);
+  return ::access((dir(name) + kPlaceholderMarker).c_str(), F_OK) == 0;
 }
 
 bool Volumes::is_lost(const std::string& name) const {
@@ -362,9 +360,7 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
 
 void Volumes::keep_for_task(const std::string& name) {
   const ResourceLock lock = claims_.lock(volume_resource(name));
-  if (!find_local(name)) return;
-  mark_as_kept(dir(name));
-  ::unlink((dir(name) + kPlaceholderMarker).c_str());  // it is not to be sent
+  if (find_local(name)) mark_as_kept(dir(name));
 }
 
 Result<void> Volumes::remove(const std::string& name, bool force) { return remove_unused(name, force, false); }

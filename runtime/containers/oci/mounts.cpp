@@ -190,6 +190,13 @@ class Planner {
     return volumes_.check_home({mount.source(), task.node_id(), home->index()});
   }
 
+  // This task has passed check_home(), so the log has no data of that name on this node. Its service may come to own
+  // the new volume, which then must not count as lost. Global services own none.
+  void accept_new_volume(const Volume& volume) {
+    if (!input_.request.standalone && input_.request.task->slot() != 0 && volumes_.is_lost(volume.name))
+      (void)volumes_.create(volume);
+  }
+
   Result<void> add_volume(Mount mount) {
     const auto earlier = std::ranges::find(input_.earlier, mount.target(), &Mount::target);
     if (earlier != input_.earlier.end() && earlier->type() == Mount::VOLUME) {
@@ -209,6 +216,7 @@ class Planner {
     if (anonymous && input_.anonymous_volumes != nullptr && volumes_.find(mount.source()))
       input_.anonymous_volumes->push_back(mount.source());
     if (!volume) return volume.refusal();
+    accept_new_volume(*volume);
     const bool fills = !mount.no_copy();
     if (!is_other_driver(volume->driver)) return bind_volume(std::move(mount), volume->mountpoint, fills);
     mount.set_volume_driver(volume->driver);

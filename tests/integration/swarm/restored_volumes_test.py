@@ -189,6 +189,16 @@ class RestoredVolumesTest(unittest.TestCase):
         self.assertEqual(self.inside(node, "plain", "cat /data/rows"), "kept")
         self.starts_anew_after_its_removal(node)
 
+    def test_a_new_service_keeps_a_volume_whose_name_had_a_deleted_folder(self):
+        (node,) = self.begin(workers=0)
+        node.docker("volume", "create", "plain")
+        shutil.rmtree(node.data_root + "/volumes/plain")
+        self.create("plain")
+        self.inside(node, "plain", "echo new >/data/rows")
+        wait_until(lambda: node.name in node.skein("volume", "owners"), "the home is logged")
+        node.docker("service", "update", "--force", "--no-resolve-image", "--update-monitor", "1s", "plain")
+        self.assertEqual(self.inside(node, "plain", "cat /data/rows"), "new")
+
     def starts_anew_after_its_removal(self, host):
         host.docker("service", "rm", "plain")
         wait_until(lambda: host.docker("volume", "rm", "plain", status=None), "its containers are gone")
