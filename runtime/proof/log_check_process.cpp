@@ -154,7 +154,7 @@ Result<LogCheckReport> read_log(const LogCheckOrder& order, const DataKey& key, 
 Result<std::string> list_damage(const LogCheckOrder& order, const DataKey& key, LogMeter& meter) {
   const auto log = open_store(order, key, true);
   if (!log) return log.refusal();
-  if (const Result<void> ordered = (*log)->verify_order(); !ordered) return ordered.refusal();
+  if (!(*log)->verify_order()) return std::string{"disorder"};
   std::string list = "damage";
   std::uint64_t ranges = 0;
   bool inside = false;

@@ -133,8 +133,8 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
   std::uint64_t freed = 0;
   std::vector<Volume> volumes = context.volumes.list();
   // Markers come last, so that they go with their volumes.
-  std::ranges::stable_partition(volumes,
-                                [](const Volume& each) { return !each.labels.contains(volume::kUnfinishedLabel); });
+  std::stable_partition(volumes.begin(), volumes.end(),
+                        [](const Volume& each) { return !each.labels.contains(volume::kUnfinishedLabel); });
   for (const Volume& volume : volumes) {
     if (users.contains(volume.name) || marks_unfinished_volume(context, volume) || !(*all || volume.anonymous) ||
         !filters->labels("label", as_labels(volume.labels)))

@@ -39,7 +39,7 @@ class VolumeCommandsTest(unittest.TestCase):
         self.assertEqual(self.inspect("unused")["ClusterVolume"]["Info"]["CapacityBytes"], 256 << 20)
         node.docker("volume", "update", "--availability", "pause", "unused")
         self.assertRegex(node.docker("volume", "ls", "--cluster"), r"unused +g +skein +pause +created")
-        node.skein("volume", "update", "unused", "-o", "from=other@1", status=1)
+        node.skein("volume", "update", "unused", "-o", "from=other@1", status=125)
         self.assertIn("applies only to a new volume", node.stderr)
         node.skein("volume", "update", "unused", "-o", "copies=3")
         self.assertEqual(self.inspect("unused")["Options"], {"copies": "3", "size": str(256 << 20)})

@@ -45,7 +45,6 @@ Result<void> check_not_dropped(Session& session, WallTime time) {
   return log_retention::refusal(answer->cluster());
 }
 
-// An archive has records that the cluster has dropped.
 Result<void> check_not_dropped(Session& session, LogIndex index) {
   const auto state = session.client->node_state();
   if (!state) return state.refusal();

@@ -82,10 +82,11 @@ int examine(Session& session, const DoctorFlags& flags) {
       {false, "The daemon has not answered for 10 s.", "It is stopped by a signal, or its disk hangs. Still waiting.",
        "ps -o pid,stat,wchan -C skeind"},
       [&] { return data_folder(session, flags); });
-  MachineFacts facts = with_stall_notice(session.console,
-                                         {false, "A write to " + folder + " has not ended for 10 s.",
-                                          "Its disk hangs or is frozen. Still waiting.", "dmesg | tail"},
-                                         [&] { return read_machine(folder); });
+  MachineFacts facts =
+      with_stall_notice(session.console,
+                        {false, "The checks of this machine have not ended after 10 s.",
+                         "The disk of " + folder + " may hang or be frozen. Still waiting.", "dmesg | tail"},
+                        [&] { return read_machine(folder); });
   const SystemClock clock;
   facts.forwarding = try_forwarding(folder);
   facts.certificate = read_certificate(folder, clock.now());

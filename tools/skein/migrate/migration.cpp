@@ -9,7 +9,7 @@
 #include "tools/skein/migrate/image_copy.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_table.h"
-#include "tools/skein/migrate/volume_claims.h"
+#include "tools/skein/migrate/volume_owners.h"
 
 namespace skein::cli {
 namespace {
@@ -59,8 +59,8 @@ Result<void> Migration::carry_out(MigrationStep& step) {
 
 // Managers of release 0.2 know no owners of volumes.
 Result<void> Migration::create_service(MigrationStep& step) {
-  if (const Result<void> claimed = claim_volumes(session_, step, copied_volumes_); !claimed)
-    step.note = "may start on a node without its volumes: " + claimed.refusal().text + (step.note.empty() ? "" : "; ") +
+  if (const Result<void> owned = become_owner_of_volumes(session_, step, copied_volumes_); !owned)
+    step.note = "may start on a node without its volumes: " + owned.refusal().text + (step.note.empty() ? "" : "; ") +
                 step.note;
   return cluster_.create(step, {});
 }

@@ -10,6 +10,7 @@
 namespace skein::cli {
 
 // Call before the service is created. A volume that has an owner keeps it, unless it is among the `copied` ones.
-Result<void> claim_volumes(Session& session, const MigrationStep& service, const std::set<std::string>& copied);
+Result<void> become_owner_of_volumes(Session& session, const MigrationStep& service,
+                                     const std::set<std::string>& copied);
 
 }  // namespace skein::cli

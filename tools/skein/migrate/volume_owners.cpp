@@ -1,4 +1,4 @@
-#include "tools/skein/migrate/volume_claims.h"
+#include "tools/skein/migrate/volume_owners.h"
 
 #include <algorithm>
 #include <vector>
@@ -6,7 +6,7 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/volume_homes.h"
-#include "runtime/api/json/service_spec_json.h"
+#include "runtime/api/json/service_support.h"
 #include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
@@ -30,7 +30,8 @@ bool has_plain_volume(EngineClient& engine, const std::string& name) {
 
 }  // namespace
 
-Result<void> claim_volumes(Session& session, const MigrationStep& service, const std::set<std::string>& copied) {
+Result<void> become_owner_of_volumes(Session& session, const MigrationStep& service,
+                                     const std::set<std::string>& copied) {
   ReadFault fault;  // the creation reports it
   const auto body = nlohmann::json::parse(dump(service.body));
   const std::set<std::string> owned = volumes_owned_by(new_service_from_json(JsonReader{body, "ServiceSpec", fault}));
