@@ -140,7 +140,7 @@ void end_all_tasks(SessionSelf self, const Refusal& why) {
   none->set_complete(true);
   self->send(state.args.agent, AssignmentsFor{std::move(none)});
   if (state.args.entry != nullptr) state.args.entry->clear();
-  if (state.args.access != nullptr) state.args.access->tokens_are({});  // it would not learn of their removal
+  if (state.args.access != nullptr) state.args.access->tokens_are({});  // a removed node gets no revocations
   wire::SwarmNews news;
   news.set_removed(true);
   if (state.args.on_news) state.args.on_news(news);

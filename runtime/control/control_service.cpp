@@ -131,8 +131,8 @@ grpc::Status end_with(Result<Report> report, grpc::ServerWriter<Message>& out) {
   return grpc::Status::OK;
 }
 
-// A copy has no records that an older client could not read, and that client would refuse a higher level. It drops the
-// kinds of objects that it does not know, so its digest of the state would differ. Of a repeated field, the last holds.
+// For clients of 0.2, the copy has the first log level and no state digest: they refuse a higher level, and compute the
+// digest without the kinds of objects that they do not know. An appended field overrides the earlier value.
 std::string copy_for_any_release(const View& view) {
   std::string bytes = view.frozen().to_bytes();
   if (view.log_level() > kFirstLogLevel) append_field(Snapshot::kStateDigestFieldNumber, std::string_view{}, bytes);

@@ -104,7 +104,7 @@ ClusterStatus read_status(Gateway& gateway) {
     }
     status.problems = view.problems();
     status.note = "the other problems are those that the log had at record " + std::to_string(view.index().value());
-    // The answer of a leader that does not know the question (actors/manager/older_leader.h).
+    // with_release_named() gives this code to the answer of a leader of 0.2, which does not know the command.
     const bool has_leader =
         outcome && !leader_id.empty() && static_cast<Errc>(outcome->code()) == Errc::failed_precondition;
     status.problems.push_back(has_leader ? leader_without_problems(view, leader_id, outcome->text())

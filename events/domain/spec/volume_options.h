@@ -12,7 +12,7 @@
 namespace skein::volume {
 
 inline constexpr std::string_view kDriver = "skein";
-// On a volume, it says that `skein migrate` has not finished the volume that the value names.
+// The label of a marker volume of `skein migrate`. Its value is the name of a volume whose copy is incomplete.
 inline constexpr const char* kUnfinishedLabel = "skein.migrate.volume";
 inline constexpr std::size_t kNameBytesMax = 200;
 inline constexpr std::uint64_t kCopiesMax = 7;

@@ -115,7 +115,7 @@ Result<Response> remove_volume(const ApiContext& context, const Request& request
   return plain_response(204);
 }
 
-// Without this marker, half of a migrated volume would pass for all of it.
+// A prune keeps such a marker: without it, the next migration would treat the incomplete copy as complete.
 bool marks_unfinished_volume(const ApiContext& context, const Volume& marker) {
   const auto label = marker.labels.find(volume::kUnfinishedLabel);
   return label != marker.labels.end() && context.volumes.find(label->second);
@@ -132,7 +132,7 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
   Json deleted = Json::array();
   std::uint64_t freed = 0;
   std::vector<Volume> volumes = context.volumes.list();
-  // Markers come last, so that they go with their volumes.
+  // Markers come last, so that one prune removes both a volume and its marker.
   std::stable_partition(volumes.begin(), volumes.end(),
                         [](const Volume& each) { return !each.labels.contains(volume::kUnfinishedLabel); });
   for (const Volume& volume : volumes) {

@@ -33,7 +33,7 @@ using nlohmann::json;
 
 constexpr const char* kRemovedPrefix = ".removed-";         // no name of a volume begins with a dot
 constexpr const char* kKeptMarker = "/kept-for-task";       // an empty file beside _data
-constexpr const char* kPlaceholderMarker = "/placeholder";  // likewise
+constexpr const char* kPlaceholderMarker = "/placeholder";  // likewise; the volume was created in place of a lost one
 
 // A failure is ignored, so that a volume can leave a full disk. mknod follows no link that another node has sent.
 void mark_as_kept(const std::string& folder) { (void)::mknod((folder + kKeptMarker).c_str(), S_IFREG | S_IRUSR, 0); }

@@ -83,7 +83,8 @@ class Volumes {
 
   // Call before ensure() for a task. Refused, until create() is called: the data is not on this node.
   Result<void> check_home(const VolumeOnNode& home) const;
-  // Its folder has disappeared without a removal. An empty one that a container has got since then does not count.
+  // True if the volume was not removed, but its folder is missing or is a placeholder: a new volume that ensure() has
+  // created under that name. create() ends this state.
   bool is_lost(const std::string& name) const;
   // Makes the volume if there is none, and mounts it if it is a local mount. `mount.source` is its name. `anonymous`:
   // nobody has chosen that name, so that a prune may take the volume.
@@ -111,7 +112,7 @@ class Volumes {
   Result<Volume> find_local(const std::string& name) const;
   Result<void> remove_unused(const std::string& name, bool force, bool is_prune);
   void note_mount(const Volume& volume, bool exists);
-  bool is_placeholder(const std::string& name) const;  // for a lost one
+  bool is_placeholder(const std::string& name) const;  // see is_lost()
   void note_presence(const Volume& volume) const;
   // These five need the volume's lock.
   Result<void> give_name(const std::string& folder, const std::string& name);

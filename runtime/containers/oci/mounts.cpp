@@ -190,8 +190,8 @@ class Planner {
     return volumes_.check_home({mount.source(), task.node_id(), home->index()});
   }
 
-  // This task has passed check_home(), so the log has no data of that name on this node. Its service may come to own
-  // the new volume, which then must not count as lost. Global services own none.
+  // check_home() has passed, so this task expects no earlier data. Its service may become the owner of the placeholder,
+  // which must then be an ordinary volume. Tasks of global services (slot 0) own no volumes.
   void accept_new_volume(const Volume& volume) {
     if (!input_.request.standalone && input_.request.task->slot() != 0 && volumes_.is_lost(volume.name))
       (void)volumes_.create(volume);

@@ -88,8 +88,8 @@ void suspend(const ProcessName& process) {
 // All that `crun start` does for a container without hooks. False: nothing was done. The file is removed last: without
 // it, a later daemon could not release the process.
 //
-// An earlier daemon may have ended between its opening of the FIFO and its write. crun 1.8 then reads end-of-file in a
-// loop, and exits if it finds a writer but no data. So a process of an earlier daemon is stopped meanwhile.
+// If a daemon is killed after opening the FIFO and before writing, crun 1.8 reads end-of-file in a loop. It exits if a
+// read finds a writer but no data. So a process that is older than this daemon is stopped during the open and write.
 bool release_first_process(const std::string& state_folder, const ProcessName& init) {
   static const ProcessName own = name_process(::getpid());
   const bool is_inherited = init.start_time <= own.start_time;

@@ -171,7 +171,7 @@ Result<std::optional<std::uint64_t>> wanted_events(const Session& session, const
   return looks ? std::optional{kLinesOfTerminal} : std::nullopt;
 }
 
-// Otherwise an empty answer would mean that nothing has happened.
+// A filter may match only dropped records, so an empty result does not show that there were no such events.
 void warn_of_dropped_records(Session& session, const LogTailFlags& flags) {
   if (flags.filters.empty() || flags.from || flags.since) return;
   if (const auto state = session.client->node_state(); state && oldest_index(*state) > 1)

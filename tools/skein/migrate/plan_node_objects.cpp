@@ -49,7 +49,7 @@ std::string user_of(const std::string& volume, const EngineListing& engine, Volu
   return {};
 }
 
-// A volume that a container mounts cannot be removed, so a copy is added to what it has.
+// A volume that a container mounts cannot be removed and created again, so only an empty one can get the copy.
 void check_users(MigrationStep& step, const Json* here, const BothEngines& engines) {
   const std::string user = user_of(step.name, engines.to, VolumeUse::any);
   if (here != nullptr && content_size(*here) != 0 && !user.empty()) {

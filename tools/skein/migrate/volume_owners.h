@@ -1,4 +1,4 @@
-// Makes this node the owner of the volumes that a migrated service finds here. Otherwise its first task could start on
+// Makes this node the owner of a migrated service's volumes that exist here. Otherwise its first task could start on
 // any node, with an empty volume. Errors: those of the daemon.
 #pragma once
 #include <set>

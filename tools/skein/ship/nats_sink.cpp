@@ -1,8 +1,8 @@
 // Events to a JetStream stream of NATS: nats://HOST:PORT/SUBJECT, or tls:// after "nats+".
 //
 // The id of a message is that of its event and the subject: a stream drops repeated ids, whatever their subjects. An
-// event counts as sent once the stream has acknowledged it.
-// If the server has no JetStream, or no stream stores the subject, shipping waits and says so.
+// event counts as sent once the stream has acknowledged it. If the server has no JetStream, or no stream stores the
+// subject, shipping waits and says so.
 #include <fmt/format.h>
 #include <nats/nats.h>
 
