@@ -22,7 +22,7 @@ def route_labels(flag="--label", **labels):
 
 
 def create_site(manager, name, *flags, status=0, **labels):
-    # Sorted as `docker service update` sorts them, which would otherwise replace the tasks.
+    # Sorted as `docker service update` sorts them, which a leader of release 0.2 would take for a change.
     places = sorted((("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"), (SITE, "/site.py")))
     mounts = [word for source, target in places
               for word in ("--mount", "type=bind,readonly,src=%s,dst=%s" % (source, target))]
@@ -49,11 +49,12 @@ class Client:
         self.address = subprocess.run(["ip", "-n", netns, "-4", "-o", "addr", "show", "eth0"], check=True, text=True,
                                       capture_output=True).stdout.split()[3].split("/")[0]
 
-    def connect(self, address, tls=None, first=b""):
+    def connect(self, address, tls=None, first=b"", port=None):
         """`tls`: the name to ask for."""
         connection = http.client.HTTPConnection(address)
         connection.auto_open = False
-        connection.sock = in_namespace(self.netns, lambda: socket.create_connection((address, 443 if tls else 80), 60))
+        target = (address, port or (443 if tls else 80))
+        connection.sock = in_namespace(self.netns, lambda: socket.create_connection(target, 60))
         connection.sock.sendall(first)
         if tls:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -67,10 +68,10 @@ class Client:
         response = connection.getresponse()
         return Answer(response.status, response.headers, response.read().decode())
 
-    def ask(self, node, host, path="/", headers=(), tls=False, first=b""):
+    def ask(self, node, host, path="/", headers=(), tls=False, first=b"", port=None):
         """A refused or broken connection has the status 0."""
         try:
-            connection = self.connect(getattr(node, "address", node), host if tls else None, first)
+            connection = self.connect(getattr(node, "address", node), host if tls else None, first, port)
             try:
                 return self.ask_on(connection, host, path, headers)
             finally:

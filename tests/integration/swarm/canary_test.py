@@ -104,6 +104,7 @@ class CanaryTest(unittest.TestCase):
     def test_a_user_promotes_and_published_ports_stay_with_the_old_tasks(self) -> None:
         node = self.node
         self.create("0%:manual,50%:manual", "--publish", "8080:80")
+        wait_until(lambda: self.versions(8080, 1), "the published port answers")
         node.skein("service", "promote", "web", status=1)
         self.assertIn("has no canary under way", node.stderr)
         environment = dict(os.environ, DOCKER_HOST="unix://" + node.socket, DOCKER_CONFIG=node.home)
@@ -123,7 +124,7 @@ class CanaryTest(unittest.TestCase):
                               "skein_entry_node_serving{.*} 1")
         node.skein("service", "promote", "web")
         self.assertEqual(waiting.wait(timeout=30), 0)
-        self.assertEqual((self.versions(80), self.versions(8080)), ({"new": 40}, {"new": 40}))
+        wait_until(lambda: self.versions(80) == self.versions(8080) == {"new": 40}, "the old task gets no requests")
 
     def wait_for_canary(self, text: str) -> None:
         wait_until(lambda: text in self.service()["UpdateStatus"]["Message"], lambda: json.dumps(self.service()))

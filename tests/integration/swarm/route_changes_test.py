@@ -1,12 +1,11 @@
 """No request of a route is lost while tasks, proxies, daemons and the leader change."""
-import http.client
 import json
 import os
 import signal
 import unittest
 
 from lab import Lab, wait_until
-from route_lab import Client, Load, create_site, in_namespace, proxy_pid, proxy_workers, route_labels
+from route_lab import Client, Load, create_site, proxy_pid, proxy_workers, route_labels
 
 
 class RouteChangesTest(unittest.TestCase):
@@ -167,10 +166,7 @@ class RouteChangesTest(unittest.TestCase):
         create_site(nodes[0], "shop", "--publish", "8080:80", host="shop.test", port=80, https="off")
         for node in nodes:
             client.wait_for(node, "shop.test")
-            connection = http.client.HTTPConnection(node.address, 8080, 30)
-            self.addCleanup(connection.close)
-            in_namespace(client.netns, connection.connect)
-            self.assertEqual(client.ask_on(connection, "shop.test").status, 200)
+            client.wait_for(node, "shop.test", port=8080)  # the mesh can get the task later than the proxy
             self.assertNotIn(" mesh: ", node.log())
 
     def test_the_proxy_is_restarted_and_ends_with_the_last_route(self):
