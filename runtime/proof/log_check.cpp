@@ -147,7 +147,7 @@ Result<LogCheckReport> check_log(const LogCheckOrder& order, const DataKey& key,
   return damaged(order, "record " + std::to_string(last));
 }
 
-// What the process says: "damage FIRST LAST FIRST LAST ...", or "disorder" of the keys; the rest as above.
+// What the process says: "damage FIRST LAST FIRST LAST ...", or "page" for a damaged one; the rest as above.
 Result<std::vector<ChainRange>> find_damage(const LogCheckOrder& order, const DataKey& key, const LogWatch& watch) {
   const Result<std::string> said = ask_process(order, "damage", key, watch);
   if (!said) return said.refusal();
@@ -155,7 +155,7 @@ Result<std::vector<ChainRange>> find_damage(const LogCheckOrder& order, const Da
   std::string verdict, part;
   words >> verdict;
   if (verdict == "bad") return refusal_in(words);
-  if (verdict == "disorder") return damaged(order, "a page with records");
+  if (verdict == "page") return damaged(order, "a page with records");
   std::uint64_t first = 0, last = 0;
   if (verdict != "damage") {
     words >> part >> last;

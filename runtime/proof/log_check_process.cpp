@@ -154,7 +154,7 @@ Result<LogCheckReport> read_log(const LogCheckOrder& order, const DataKey& key, 
 Result<std::string> list_damage(const LogCheckOrder& order, const DataKey& key, LogMeter& meter) {
   const auto log = open_store(order, key, true);
   if (!log) return log.refusal();
-  if (!(*log)->verify_order()) return std::string{"disorder"};
+  if (!(*log)->verify_pages()) return std::string{"page"};
   std::string list = "damage";
   std::uint64_t ranges = 0;
   bool inside = false;

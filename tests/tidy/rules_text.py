@@ -27,8 +27,7 @@ PRINTS_AS_IT_IS = tuple("tools/skein/%s" % path for path in (
     "format/terminal.h", "format/frame_reader.cpp", "format/inspect.cpp", "format/listing.cpp",
     "format/printable.cpp", "format/printable.h"))
 # The second passes a connection on, for ssh://: its output is no text.
-OPENS_STREAMS = {"tools/skein/format/terminal.cpp", "tools/skein/client/daemon_relay.cpp",
-                 "tools/skein/commands/log_verify.cpp"}  # a fixed text, from a signal handler
+OPENS_STREAMS = {"tools/skein/format/terminal.cpp", "tools/skein/client/daemon_relay.cpp"}
 STREAM = re.compile(r"\bstd::(cout|cerr|clog|printf|puts|putchar)\b|\bf(printf|puts|putc|write)\("
                     r"|\bSTD(OUT|ERR)_FILENO\b")
 LOG_LINE = re.compile(r'spdlog::(?:debug|info|warn|error|critical)\(\s*"([^"]*)')

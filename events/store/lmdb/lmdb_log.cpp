@@ -311,10 +311,10 @@ Result<std::size_t> LmdbLog::verify(LogIndex from, ReadBounds bounds) const {
   return records_->verify(txn, from, bounds);
 }
 
-Result<void> LmdbLog::verify_order() const {
+Result<void> LmdbLog::verify_pages() const {
   LmdbTxn txn;
   if (auto begun = env_->begin_read(txn); !begun) return begun;
-  return records_->verify_order(txn);
+  return records_->verify_pages(txn);
 }
 
 Result<Term> LmdbLog::term_at(LogIndex index) const {

@@ -92,8 +92,8 @@ class LmdbLog final : public EventLog {
   Result<void> scrub() override;
   // As verify(); an erased record must also be named by its erasure in `whole`: this log, or one with its journal.
   Result<std::size_t> verify_erased_too(LogIndex from, ReadBounds bounds, const EventLog& whole) const;
-  // Refused: the keys of records are not in order, so a page is damaged, and replace() would spread the damage.
-  Result<void> verify_order() const;
+  // Refused: a page with records is damaged (leaf_check.h), and replace() would spread the damage.
+  Result<void> verify_pages() const;
   // With for_repair: the position of a damaged last record, from a source that the caller has verified.
   void set_last(LogPosition last);
   Result<void> verify_files() const override;

@@ -10,6 +10,7 @@
 #include "events/store/append_rules.h"
 #include "events/store/chain.h"
 #include "events/store/event_kinds.h"
+#include "events/store/lmdb/leaf_check.h"
 #include "events/store/lmdb/lmdb_codec.h"
 
 namespace skein {
@@ -172,16 +173,9 @@ Result<std::size_t> LmdbRecords::verify(const LmdbTxn& txn, LogIndex from, ReadB
   return walk(txn, from, bounds, {});
 }
 
-Result<void> LmdbRecords::verify_order(const LmdbTxn& txn) const {
-  LmdbCursor cursor;
-  if (const int code = cursor.open(txn, log_); code != 0) return env_.refusal(code);
-  int code = cursor.move(MDB_FIRST);
-  for (LogIndex before; code == 0; code = cursor.move(MDB_NEXT)) {
-    if (cursor.key().size() != sizeof(std::uint64_t) || IntegerKey::parse(cursor.key()) <= before)
-      return env_.refusal(MDB_CORRUPTED);
-    before = IntegerKey::parse(cursor.key());
-  }
-  return code == MDB_NOTFOUND ? Result<void>{} : env_.refusal(code);
+Result<void> LmdbRecords::verify_pages(const LmdbTxn& txn) const {
+  const int code = check_leaves(txn, log_);
+  return code == 0 ? Result<void>{} : env_.refusal(code);
 }
 
 Result<std::size_t> LmdbRecords::walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const {

@@ -37,7 +37,7 @@ class LmdbRecords {
   Result<std::size_t> scan(const LmdbTxn& txn, LogIndex from, ReadBounds bounds,
                            const EventLog::RecordVisit& visit) const;
   Result<std::size_t> verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;  // without parsing them
-  Result<void> verify_order(const LmdbTxn& txn) const;                                     // of the keys
+  Result<void> verify_pages(const LmdbTxn& txn) const;                                     // see leaf_check.h
   Result<LogIndex> index_at(const LmdbTxn& txn, std::int64_t at_ns) const;
   // Unseals records, verifies their chain and returns their number. `visit` gets each, unless it is empty.
   using Visit = std::function<Result<void>(LogIndex, std::string_view digest, std::string_view canonical)>;

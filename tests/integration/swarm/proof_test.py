@@ -261,7 +261,7 @@ class DamagedPageTest(unittest.TestCase):
                                        "--from", intact], capture_output=True, text=True, timeout=60, check=False)
                 self.assertIn(done.returncode, (0, 1), done)
                 self.assertRegex(done.stdout + done.stderr, "restore.* a backup" if done.returncode else "is intact")
-                self.assertNotIn("--repair", done.stderr)
+                self.assertNotRegex(done.stderr, "--repair|has crashed")
 
 
 if __name__ == "__main__":

@@ -1,17 +1,13 @@
 #include "tools/skein/commands/log_verify.h"
 
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
-#include <array>
-#include <csignal>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "events/base/clock.h"
+#include "runtime/proof/exit_on_damaged_page.h"
 #include "runtime/proof/stopped_log.h"
 #include "runtime/proof/stopped_repair.h"
 #include "tools/skein/flags/hidden_line.h"
@@ -65,30 +61,6 @@ Result<StoppedLog> open_stopped_log(Session& session, const std::string& path, c
   });
 }
 
-// LMDB can crash when it writes to a damaged page that it could read. Its transaction is then not committed.
-class DamagedPageReport {
- public:
-  DamagedPageReport() {
-    for (std::size_t n = 0; n < kSignals.size(); ++n) before_[n] = std::signal(kSignals[n], &report_and_exit);
-  }
-  ~DamagedPageReport() {
-    for (std::size_t n = 0; n < kSignals.size(); ++n) static_cast<void>(std::signal(kSignals[n], before_[n]));
-  }
-  DamagedPageReport(const DamagedPageReport&) = delete;
-  DamagedPageReport& operator=(const DamagedPageReport&) = delete;
-
- private:
-  static void report_and_exit(int /*signal*/) {
-    constexpr std::string_view kText =
-        "Error: the repair has crashed, probably on a damaged page of the database. Copies of records cannot replace "
-        "a page: remove this manager from the swarm and join it again, or restore a backup\n";
-    static_cast<void>(!::write(STDERR_FILENO, kText.data(), kText.size()));
-    ::_exit(kFailed);
-  }
-  static constexpr std::array kSignals{SIGSEGV, SIGBUS};
-  std::array<void (*)(int), kSignals.size()> before_{};
-};
-
 Result<void> repair_files(Session& session, StoppedLog& log, const std::optional<std::string>& from_path) {
   std::optional<StoppedLog> from;
   if (from_path) {
@@ -96,7 +68,7 @@ Result<void> repair_files(Session& session, StoppedLog& log, const std::optional
     if (!opened) return opened.refusal();
     from.emplace(std::move(*opened));
   }
-  const DamagedPageReport on_crash;
+  const ExitOnDamagedPage on_crash;
   const Result<StoppedRepair> repaired = with_log_progress(session.console, [&](const auto& progress) {
     return repair_stopped_log(log, from ? &*from : nullptr, {progress});
   });
