@@ -172,20 +172,28 @@ bool thread_has_children() {
   return ::waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT | __WNOTHREAD) == 0 || errno != ECHILD;
 }
 
-std::uint64_t start_time_of(pid_t pid) {
+ProcessStat stat_of_process(pid_t pid) {
   std::ifstream file{"/proc/" + std::to_string(pid) + "/stat"};
   std::string line;
-  if (!std::getline(file, line)) return 0;
+  if (!std::getline(file, line)) return {};
   const auto name_end = line.rfind(')');  // the name may hold anything, also spaces and brackets
-  if (name_end == std::string::npos) return 0;
+  if (name_end == std::string::npos) return {};
   std::istringstream fields{line.substr(name_end + 1)};
+  ProcessStat stat;
   std::string field;
-  bool has_main_thread = true;                        // after its pthread_exit(), the others go on
-  for (int n = 3; n <= 22 && fields >> field; ++n) {  // proc(5): 3 is the state, 20 the threads, 22 the start time
-    if (n == 3) has_main_thread = field != "Z" && field != "X";
-    if (n == 20 && !has_main_thread && (field == "1" || field == "0")) return 0;
+  for (int n = 3; n <= 22 && fields >> field; ++n) {  // as proc(5) counts them
+    if (n == 3) stat.state = field.front();
+    if (n == 9) stat.flags = static_cast<unsigned>(std::strtoul(field.c_str(), nullptr, 10));
+    if (n == 20) stat.threads = std::strtoull(field.c_str(), nullptr, 10);
+    if (n == 22) stat.start_time = std::strtoull(field.c_str(), nullptr, 10);
   }
-  return std::strtoull(field.c_str(), nullptr, 10);
+  return stat;
+}
+
+std::uint64_t start_time_of(pid_t pid) {
+  const ProcessStat stat = stat_of_process(pid);
+  const bool has_main_thread = stat.state != 'Z' && stat.state != 'X';  // after its pthread_exit(), the others go on
+  return has_main_thread || stat.threads > 1 ? stat.start_time : 0;
 }
 
 ProcessName name_process(pid_t pid) { return {pid, pid > 0 ? start_time_of(pid) : 0}; }

@@ -42,6 +42,15 @@ Result<int> run(const ProcessSpec& command);
 // Whether the calling thread has started a program that nobody has waited for yet.
 bool thread_has_children();
 
+// From /proc/PID/stat.
+struct ProcessStat {
+  char state = 0;      // as in proc(5); 0: there is no such process
+  unsigned flags = 0;  // the kernel's PF_*
+  std::uint64_t threads = 0;
+  std::uint64_t start_time = 0;
+};
+ProcessStat stat_of_process(pid_t pid);
+
 // Which process a pid is: its start time in clock ticks since boot, 0 if there is no such process (or a zombie).
 // Together they name a process for as long as the machine runs, because pids are used again.
 std::uint64_t start_time_of(pid_t pid);

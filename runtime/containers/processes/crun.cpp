@@ -14,7 +14,6 @@
 #include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -62,12 +61,8 @@ std::pair<dev_t, ino_t> program_of(pid_t pid) {
 // Whether a process has called execve since it was forked.
 bool has_executed(pid_t pid) {
   constexpr unsigned kForkedWithoutExec = 0x40;  // PF_FORKNOEXEC
-  const std::string stat = read_text("/proc/" + std::to_string(pid) + "/stat");
-  std::istringstream fields{stat.substr(stat.rfind(')') + 1)};
-  std::string skipped;
-  for (int field = 3; field < 9; ++field) fields >> skipped;  // as proc(5) counts them
-  unsigned flags = 0;
-  return fields >> flags && (flags & kForkedWithoutExec) == 0;
+  const ProcessStat stat = stat_of_process(pid);
+  return stat.state != 0 && (stat.flags & kForkedWithoutExec) == 0;
 }
 
 // For at most two seconds.
@@ -78,10 +73,7 @@ void wait_while(const Condition& holds) {
 }
 
 void suspend(const ProcessName& process) {
-  const auto runs = [&] {
-    const std::string stat = read_text("/proc/" + std::to_string(process.pid) + "/stat");
-    return process.alive() && stat.find(") T ") == std::string::npos;
-  };
+  const auto runs = [&] { return process.alive() && stat_of_process(process.pid).state != 'T'; };
   if (signal_process(process, SIGSTOP)) wait_while(runs);
 }
 
