@@ -43,11 +43,11 @@ class CrunExecutor final : public Executor {
     std::string data_root;  // absolute; images' layers must be on a file system overlayfs can use
     std::string exec_root;  // absolute; on a tmpfs (/run/skein)
     std::string cgroup_parent = "/skein";
-    ImageStore* images = nullptr;        // outlives the executor
-    ClaimRegistry* claims = nullptr;     // likewise
-    std::string node_id, node_hostname;  // for labels and templates
-    std::size_t workers = 6;             // steps of containers at a time; those that hang do not count
-    std::size_t pullers = 3;             // threads for pulls (Docker: max-concurrent-downloads)
+    ImageStore* images = nullptr;     // outlives the executor
+    ClaimRegistry* claims = nullptr;  // likewise
+    std::string node_hostname;        // for templates
+    std::size_t workers = 6;          // steps of containers at a time; those that hang do not count
+    std::size_t pullers = 3;          // threads for pulls (Docker: max-concurrent-downloads)
     ContainerDefaults defaults;
     std::string crun_path, conmon_path;           // empty: found on PATH
     std::string init_path;                        // empty: docker-init, tini-static or catatonit, whichever there is

@@ -89,7 +89,7 @@ BundleSettings bundle_settings(const CrunExecutor::Options& options) {
 #else
   const char* architecture = "unknown";
 #endif
-  return {{options.node_id, options.node_hostname, architecture, "linux"}, options.defaults, options.init_path};
+  return {{{}, options.node_hostname, architecture, "linux"}, options.defaults, options.init_path};
 }
 
 }  // namespace

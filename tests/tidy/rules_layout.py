@@ -76,7 +76,8 @@ MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINE
                                 ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])
 MAY_INCLUDE["runtime/swarm"] = MAY_INCLUDE["runtime/swarm"] + ["runtime/acme"]
 MAY_INCLUDE["runtime/acme"] = WIRE + ["actors/ports", "runtime/identity"]
-MAY_INCLUDE["runtime/containers/processes"] = MAY_INCLUDE["runtime/containers/processes"] + ["events/domain/spec"]
+MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["events/domain/spec"]
+                    for folder in ("runtime/containers/oci", "runtime/containers/processes")})
 MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
 MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/ports", "netmesh/kernel",
                                               "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)

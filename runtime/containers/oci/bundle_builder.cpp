@@ -20,7 +20,7 @@ namespace {
 constexpr const char* kInitInside = "/sbin/docker-init";
 
 // com.docker.swarm.*: what other tools expect on a container of a service.
-std::vector<Label> swarm_labels(const AssignedTask& task, const NodeFacts& node) {
+std::vector<Label> swarm_labels(const AssignedTask& task) {
   std::vector<Label> out;
   const auto add = [&](const char* key, const std::string& value) {
     Label label;
@@ -28,7 +28,7 @@ std::vector<Label> swarm_labels(const AssignedTask& task, const NodeFacts& node)
     label.set_value(value);
     out.push_back(std::move(label));
   };
-  add("com.docker.swarm.node.id", node.id);
+  add("com.docker.swarm.node.id", task.node_id());
   add("com.docker.swarm.service.id", task.service_id());
   add("com.docker.swarm.service.name", task.service_name());
   add("com.docker.swarm.task", "");
@@ -67,8 +67,10 @@ Result<void> BundleBuilder::make(const PrepareRequest& request, const Image& ima
   auto log = log_settings(spec.log_driver());
   if (!log) return log.refusal();
   container.log = *log;
-  auto process = plan_process(*request.task, image.config, container.record.id, settings_.node,
-                              has_node_name(run_options(request)));
+  NodeFacts node = settings_.node;
+  node.id = request.task->node_id();  // the daemon can join another swarm
+  auto process =
+      plan_process(*request.task, image.config, container.record.id, node, has_node_name(run_options(request)));
   if (!process) return process.refusal();
   add_missing(request.linked_env, process->env);
   container.stop_signal = signal_number(process->stop_signal);
@@ -77,7 +79,7 @@ Result<void> BundleBuilder::make(const PrepareRequest& request, const Image& ima
   if (!layers) return layers.refusal();
   if (auto mounted = mount_root(container.dir, *layers); !mounted) return mounted;
   if (auto marked = add_docker_files(container.dir + "/merged"); !marked) return marked;
-  auto mounts = plan_mounts({request, image.config, *process, settings_.node, container.dir, settings_.defaults,
+  auto mounts = plan_mounts({request, image.config, *process, node, container.dir, settings_.defaults,
                              container.record.id, container.record.mounts, &container.anonymous_volumes},
                             volumes_);
   if (!mounts) return mounts.refusal();
@@ -118,19 +120,18 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
   const bool is_v2 = cgroups_.mode() == CgroupMode::v2;
   // With v1, a privileged container sees the groups of the node, as with Docker.
   const bool may_be_private = is_v2 || !options.value("Privileged", false);
-  auto config = oci_spec(
-      {.task = *request.task,
-       .process = process,
-       .user = *user,
-       .mounts = mounts.oci,
-       .root = root,
-       .cgroups_path = cgroups.path_of(container.record.id),
-       .netns_path = container.netns_for_crun,
-       .apparmor_profile = *apparmor,
-       .swap_accounting = cgroups_.swap_accounting(),
-       .private_cgroups = may_be_private && settings_.defaults.private_cgroups.value_or(is_v2),
-       .defaults = settings_.defaults,
-       .annotations = request.standalone ? std::vector<Label>{} : swarm_labels(*request.task, settings_.node)});
+  auto config = oci_spec({.task = *request.task,
+                          .process = process,
+                          .user = *user,
+                          .mounts = mounts.oci,
+                          .root = root,
+                          .cgroups_path = cgroups.path_of(container.record.id),
+                          .netns_path = container.netns_for_crun,
+                          .apparmor_profile = *apparmor,
+                          .swap_accounting = cgroups_.swap_accounting(),
+                          .private_cgroups = may_be_private && settings_.defaults.private_cgroups.value_or(is_v2),
+                          .defaults = settings_.defaults,
+                          .annotations = request.standalone ? std::vector<Label>{} : swarm_labels(*request.task)});
   if (!config) return config.refusal();
   if (auto applied = apply_run_options(options, cgroups_.swap_accounting(), *config); !applied) return applied;
   join_others(request, *config);

@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "events/domain/spec/skein_labels.h"
 #include "runtime/containers/drivers/built_in_driver.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/oci/etc_files.h"
@@ -155,9 +156,19 @@ class Planner {
     return mount;
   }
 
+  // Releases before 0.3 expand .Node.ID to nothing, so a volume of theirs has the data under that name.
+  void keep_volume_without_node_id(const Mount& typed, Mount& mount) const {
+    if (mount.type() != Mount::VOLUME || typed.source() == mount.source() || volumes_.find(mount.source())) return;
+    NodeFacts without_id = input_.node;
+    without_id.id.clear();
+    const Result<std::string> earlier = TaskTemplates{*input_.request.task, without_id}.expand(typed.source());
+    if (earlier && volumes_.find(*earlier)) mount.set_source(*earlier);
+  }
+
   Result<void> add_spec_mount(const Mount& typed) {
     auto mount = expanded(typed);
     if (!mount) return mount.refusal();
+    keep_volume_without_node_id(typed, *mount);
     switch (mount->type()) {
       case Mount::BIND: {
         follow_host(fs::path{input_.dir}.parent_path().parent_path(), *mount);
@@ -191,10 +202,14 @@ class Planner {
   }
 
   // check_home() has passed, so this task expects no earlier data. Its service may become the owner of the placeholder,
-  // which must then be an ordinary volume. Tasks of global services (slot 0) own no volumes.
+  // which must then be an ordinary volume. Tasks of global services (slot 0) and those with disposable volumes are told
+  // of no homes, so they pass also if another service expects the data.
   void accept_new_volume(const Volume& volume) {
-    if (!input_.request.standalone && input_.request.task->slot() != 0 && volumes_.is_lost(volume.name))
-      (void)volumes_.create(volume);
+    const AssignedTask& task = *input_.request.task;
+    if (input_.request.standalone || task.slot() == 0 || !volumes_.is_lost(volume.name)) return;
+    ServiceSpec labelled;
+    *labelled.mutable_labels() = task.service_labels();
+    if (!service::has_disposable_volumes(labelled)) (void)volumes_.create(volume);
   }
 
   Result<void> add_volume(Mount mount) {

@@ -36,6 +36,18 @@ class SecretFilesTest(unittest.TestCase):
             self.assertRegex(self.error_of(name), "/%s: expanding template failed: .*%s" % (name, cause))
         self.assertNotIn(VALUE, self.node.log() + self.node.skein("log", "tail", "--format", "json"))
 
+    def test_templates_have_the_id_of_the_node(self):
+        node = self.node
+        node_id = node.docker("node", "ls", "-q")
+        node.docker("config", "create", "--template-driver", "golang", "own", "-", typed="{{.Node.ID}}")
+        node.docker("volume", "create", "old-")  # as release 0.2 has named it
+        self.create("web", "--config", "own", "--env", "NODE={{.Node.ID}}", "--hostname", "{{.Node.ID}}",
+                    "--mount", "src=new-{{.Node.ID}},dst=/new", "--mount", "src=old-{{.Node.ID}},dst=/old")
+        container = node.wait_running("web", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
+        self.assertEqual(node.docker("exec", container, "sh", "-c", "echo $NODE; hostname; cat /own").split(),
+                         [node_id] * 3)
+        self.assertEqual(node.docker("volume", "ls", "-q").split(), ["new-" + node_id, "old-"])
+
     def test_owners_may_be_names_of_the_image(self):
         node = self.node
         node.docker("run", "--name", "maker", shell_image.NAME, "sh", "-c",

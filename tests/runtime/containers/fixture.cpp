@@ -84,7 +84,6 @@ CrunExecutor::Options ExecutorTest::options() {
   options.cgroup_parent = cgroup_parent_;
   options.images = images_.get();
   options.claims = &claims_;
-  options.node_id = "node1id";
   options.node_hostname = "node1";
   options.workers = 8;
   return options;
