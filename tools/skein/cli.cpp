@@ -159,6 +159,7 @@ int run_action(CLI::App& app, Session& session, const ArchiveOption& archive, co
       return session.complain(why + ": run it on that node, not for " + session.host);
     relay = *std::move(opened);
     session.host = relay->host();
+    session.is_remote = true;
   }
   auto client = ControlClient::to(session.host);
   if (!client) return session.fail(client.refusal());

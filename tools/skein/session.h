@@ -34,6 +34,7 @@ struct Session {
   std::function<int()> action;
   std::string reason = {};                                        // --reason
   std::vector<std::shared_ptr<const Inspector>> inspectors = {};  // of all kinds, for the plain `inspect --at`
+  bool is_remote = false;  // `host` is a local relay to a daemon that is reached by SSH or TCP
 
   int fail(const Refusal& refusal);     // "Error response from daemon: ..."
   int complain(const Printable& text);  // our own words, exit 1

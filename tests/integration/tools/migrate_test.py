@@ -57,7 +57,8 @@ class MigrateTest(unittest.TestCase):
 
     def test_all_comes_along(self):
         before = self.everything()
-        planned = self.migrate("--dry-run", status=1)
+        planned = self.migrate("--dry-run", "--secret", "kye=/dev/null", status=1)
+        self.assertIn("--secret kye: the old swarm has no such secret", self.new.stderr)
         self.assertEqual(planned[("volume", "data")]["State"], "to take over")
         self.assertIn("--secrets-from-tasks", planned[("secret", "key")]["Note"])
         self.assertIn("secret not found: key", planned[("service", "api")]["Note"])

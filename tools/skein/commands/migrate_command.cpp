@@ -1,11 +1,14 @@
 // migrate: takes over the objects of a dockerd or a Docker Swarm.
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <ostream>
 
+#include "events/base/nearest_word.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/flags/hidden_line.h"
+#include "tools/skein/format/json_part.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/migrate/migration.h"
 #include "tools/skein/migrate/migration_plan.h"
@@ -58,8 +61,18 @@ Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListi
   if (!to->id.empty() && to->id == from.id)
     return Refusal{Errc::invalid, flags.from + " is this node itself; --from needs the socket of the old engine"};
   MigrationChoice choice = flags.choice;
-  choice.missing_paths = missing_bind_sources(from);
+  if (!session.is_remote) choice.missing_paths = missing_bind_sources(from);
   return plan_migration(from, *to, choice);
+}
+
+// A warning, because one command line may serve several engines.
+void warn_of_unknown_secrets(Session& session, const MigrateFlags& flags, const EngineListing& from) {
+  std::vector<std::string> names;
+  for (const Json& secret : from.secrets) names.push_back(text_part(part(secret, "Spec"), "Name"));
+  for (const std::string& given : flags.choice.given_secrets)
+    if (from.is_manager && std::ranges::find(names, given) == names.end())
+      session.console.err << printable("WARNING: --secret {}: the old swarm has no such secret{}\n", given,
+                                       did_you_mean(given, names));
 }
 
 // Finds out which objects cannot be taken over, before anything is changed.
@@ -110,6 +123,7 @@ int migrate(Session& session, EngineClient& old, const MigrateFlags& flags) {
   if (from->in_swarm && !from->is_manager)
     session.console.err << "The old engine is a worker. To migrate services, networks, configs and secrets, use the "
                            "socket of a manager.\n";
+  warn_of_unknown_secrets(session, flags, *from);
   SecretValues secrets{old, *from};
   if (auto ready = prepare(session, flags, secrets, *steps); !ready) return session.refuse(ready.refusal());
   if (flags.dry_run || count_steps(*steps, State::wanted) == 0) return finish(session, flags, *steps);

@@ -2,8 +2,17 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace skein::cli {
+namespace {
+
+std::pair<std::string, std::string> split_label(const std::string& typed) {
+  const std::size_t equals = typed.find('=');
+  return {typed.substr(0, equals), equals == std::string::npos ? "" : typed.substr(equals + 1)};
+}
+
+}  // namespace
 
 void put_labels(const std::vector<std::string>& typed, LabelList& into) { change_labels(typed, {}, into); }
 
@@ -12,8 +21,8 @@ void change_labels(const std::vector<std::string>& add, const std::vector<std::s
   for (const Label& label : labels) all[label.key()] = label.value();
   for (const std::string& key : remove) all.erase(key);
   for (const std::string& text : add) {
-    const std::size_t equals = text.find('=');
-    all[text.substr(0, equals)] = equals == std::string::npos ? "" : text.substr(equals + 1);
+    auto [key, value] = split_label(text);
+    all[key] = std::move(value);
   }
   labels.Clear();
   for (const auto& [key, value] : all) {
@@ -24,8 +33,8 @@ void change_labels(const std::vector<std::string>& add, const std::vector<std::s
 }
 
 void add_label(const std::string& typed, LabelList& labels) {
-  const std::size_t equals = typed.find('=');
-  const std::string key = typed.substr(0, equals);
+  const auto label = split_label(typed);
+  const std::string& key = label.first;
   auto place = std::ranges::find(labels, key, &Label::key);  // a program may have given an unsorted list
   if (place == labels.end()) {
     const auto at = std::ranges::find_if(labels, [&](const Label& each) { return each.key() > key; }) - labels.begin();
@@ -33,7 +42,7 @@ void add_label(const std::string& typed, LabelList& labels) {
     std::rotate(labels.pointer_begin() + at, labels.pointer_end() - 1, labels.pointer_end());
     place = labels.begin() + at;
   }
-  place->set_value(equals == std::string::npos ? "" : typed.substr(equals + 1));
+  place->set_value(label.second);
 }
 
 void remove_label(const std::string& key, LabelList& labels) {

@@ -46,6 +46,10 @@ void add_note(const std::string& text, std::string& into) {
 
 }  // namespace
 
+Result<ServiceSpec> service_spec_of(const MigrationStep& service) {
+  return read_body(service.body, "ServiceSpec", new_service_from_json);
+}
+
 bool is_subnet_taken(const Refusal& refusal) { return refusal.text.find("Pool overlaps") != std::string::npos; }
 
 std::string other_subnet_note(const Json& network) {
@@ -104,7 +108,7 @@ Result<void> ClusterObjects::create_file(const MigrationStep& step, const std::s
 }
 
 Result<void> ClusterObjects::create_service(MigrationStep& step) {
-  auto spec = read_body(step.body, "ServiceSpec", new_service_from_json);
+  auto spec = service_spec_of(step);
   if (!spec) return spec.refusal();
   if (auto fine = check_templates(spec->task().container()); !fine) return fine;
   if (auto resolved = resolve_names(cluster_, *spec); !resolved) return resolved;

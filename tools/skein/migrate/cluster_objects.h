@@ -34,6 +34,8 @@ class ClusterObjects {
   const AuthOf auth_of_;
 };
 
+Result<ServiceSpec> service_spec_of(const MigrationStep& service);
+
 // For networks of the swarm and of the node: a subnet that is in use here is replaced.
 bool is_subnet_taken(const Refusal& refusal);
 std::string other_subnet_note(const Json& network);

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "events/base/result.h"
-#include "events/domain/spec/volume_options.h"
 #include "tools/skein/migrate/engine_listing.h"
 #include "tools/skein/migrate/migration_step.h"
 #include "tools/skein/migrate/traefik_setup.h"
@@ -33,10 +32,9 @@ Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, con
 // Marks `step` as impossible if it needs an impossible step: it would start without its data, or with wrong data.
 void hold_back_if_lacking(MigrationStep& step, const std::vector<MigrationStep>& steps);
 
-// While a volume is copied, a container with this label holds it; the label's value is the name of the volume. If such
-// a container is left, the copy was interrupted. An empty volume with this label is a second marker, which survives a
-// prune of containers. Its kCopiedIntoLabel is the CreatedAt of the unfinished volume, to tell that from a later one.
-inline constexpr const char* kCopyLabel = volume::kUnfinishedLabel;
+// While a volume is copied, a container holds it whose volume::kUnfinishedLabel has its name. If such a container is
+// left, the copy was interrupted. An empty volume with that label is a second marker, which survives a prune of
+// containers. Its kCopiedIntoLabel is the CreatedAt of the unfinished volume, to tell that from a later one.
 inline constexpr const char* kCopiedIntoLabel = "skein.migrate.volume-created";
 // The length of the names that engines give to anonymous volumes.
 inline constexpr std::size_t kAnonymousLength = 64;

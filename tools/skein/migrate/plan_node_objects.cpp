@@ -1,6 +1,7 @@
 // Plans volumes, networks and containers.
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "events/domain/spec/volume_options.h"
 #include "runtime/api/json/containers/standalone_json.h"
@@ -20,10 +21,10 @@ constexpr std::array<std::string_view, 4> kNetworkDrivers{"bridge", "macvlan", "
 constexpr const char* kVniOption = "com.docker.network.driver.overlay.vxlanid_list";  // each swarm chooses its own
 
 std::string unfinished_volume(const Json& container) {
-  return text_part(part(container, "Config", "Labels"), kCopyLabel);
+  return text_part(part(container, "Config", "Labels"), volume::kUnfinishedLabel);
 }
 
-std::string marked_volume(const Json& mark) { return text_part(part(mark, "Labels"), kCopyLabel); }
+std::string marked_volume(const Json& mark) { return text_part(part(mark, "Labels"), volume::kUnfinishedLabel); }
 
 std::int64_t content_size(const Json& volume) { return number_part(part(volume, "UsageData"), "Size"); }
 
@@ -35,30 +36,40 @@ bool is_plain(const Json& volume) {
 
 bool runs(const Json& container) { return part(container, "State", "Running") == Json(true); }
 
-enum class VolumeUse : unsigned char { any, writing };
+// By the name of a volume: the first container that mounts it. Those of a migration do not count.
+struct VolumeUsers {
+  std::map<std::string, std::string> any, writing;
+};
 
-// The name of a container that mounts the volume; empty: there is none. Those of a migration do not count.
-std::string user_of(const std::string& volume, const EngineListing& engine, VolumeUse use) {
-  for (const Json& container : engine.containers)
+VolumeUsers volume_users(const EngineListing& engine) {
+  VolumeUsers users;
+  for (const Json& container : engine.containers) {
+    if (!unfinished_volume(container).empty()) continue;
     for (const Json& mount : part(container, "Mounts")) {
-      const bool writes = runs(container) && part(mount, "RW") == Json(true);
-      if (text_part(mount, "Name") == volume && unfinished_volume(container).empty() &&
-          (use == VolumeUse::any || writes))
-        return container_name(container);
+      const std::string name = text_part(mount, "Name");
+      users.any.try_emplace(name, container_name(container));
+      if (runs(container) && part(mount, "RW") == Json(true))
+        users.writing.try_emplace(name, container_name(container));
     }
-  return {};
+  }
+  return users;
 }
 
+struct UsersOfBoth {
+  VolumeUsers from, to;
+};
+
 // A volume that a container mounts cannot be removed and created again, so only an empty one can get the copy.
-void check_users(MigrationStep& step, const Json* here, const BothEngines& engines) {
-  const std::string user = user_of(step.name, engines.to, VolumeUse::any);
-  if (here != nullptr && content_size(*here) != 0 && !user.empty()) {
+void check_users(MigrationStep& step, const Json* here, const UsersOfBoth& users) {
+  const auto user = users.to.any.find(step.name);
+  if (here != nullptr && content_size(*here) != 0 && user != users.to.any.end()) {
     step.state = State::impossible;
-    step.note = "the one here is unfinished, and cannot be replaced: remove the container " + user + " or its service";
-  } else if (const std::string writer = user_of(step.name, engines.from, VolumeUse::writing); !writer.empty()) {
-    step.note = "the container " + writer + " may write to it during the copy: stop that first";
-  } else if (const std::string early = user_of(step.name, engines.to, VolumeUse::writing); !early.empty()) {
-    step.note = "the container " + early + " runs with the empty one here: restart it afterwards";
+    step.note =
+        "the one here is unfinished, and cannot be replaced: remove the container " + user->second + " or its service";
+  } else if (const auto writer = users.from.writing.find(step.name); writer != users.from.writing.end()) {
+    step.note = "the container " + writer->second + " may write to it during the copy: stop that first";
+  } else if (const auto early = users.to.writing.find(step.name); early != users.to.writing.end()) {
+    step.note = "the container " + early->second + " runs with the empty one here: restart it afterwards";
   }
 }
 
@@ -81,8 +92,7 @@ std::string remark_on(const Json& options) {
   return device.empty() ? "" : "its content stays where it is: " + device;
 }
 
-MigrationStep volume_step(const Json& volume, const BothEngines& engines) {
-  const EngineListing& to = engines.to;
+MigrationStep volume_step(const Json& volume, const EngineListing& to, const UsersOfBoth& users) {
   const std::string name = text_part(volume, "Name"), driver = text_part(volume, "Driver");
   const Json& options = part(volume, "Options");
   MigrationStep step{.kind = ObjectKind::volume, .name = name, .note = remark_on(options)};
@@ -103,7 +113,7 @@ MigrationStep volume_step(const Json& volume, const BothEngines& engines) {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin that does not list it here";
   } else if (is_plain(volume)) {
-    check_users(step, here, engines);
+    check_users(step, here, users);
   }
   return step;
 }
@@ -188,8 +198,9 @@ const Json* find_named(const std::vector<Json>& list, const std::string& name, c
 }
 
 void plan_volumes(const BothEngines& engines, MigrationSteps& into) {
+  const UsersOfBoth users{volume_users(engines.from), volume_users(engines.to)};
   for (const Json& volume : engines.from.volumes)
-    if (marked_volume(volume).empty()) into.push_back(volume_step(volume, engines));
+    if (marked_volume(volume).empty()) into.push_back(volume_step(volume, engines.to, users));
 }
 
 void plan_networks(const BothEngines& engines, MigrationSteps& into) {

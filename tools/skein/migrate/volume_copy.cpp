@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "events/base/text_encoding.h"
+#include "events/domain/spec/volume_options.h"
 #include "runtime/containers/files/archive_packer.h"
 #include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/migration_plan.h"
@@ -69,7 +70,7 @@ Result<std::string> VolumeHolders::hold(const Json& volume, bool make) {
   const auto made = engine_.post("/containers/create",
                                  Json{{"Image", kImage},
                                       {"Cmd", Json::array({"never started"})},
-                                      {"Labels", Json{{kCopyLabel, text_part(volume, "Name")}}},
+                                      {"Labels", Json{{volume::kUnfinishedLabel, text_part(volume, "Name")}}},
                                       {"HostConfig", Json{{"NetworkMode", "none"}, {"Mounts", Json::array({mount})}}}});
   if (!made) return made.refusal();
   if (auto marked = make ? mark(text_part(volume, "Name")) : Result<void>{}; !marked) return marked.refusal();
@@ -79,7 +80,7 @@ Result<std::string> VolumeHolders::hold(const Json& volume, bool make) {
 Result<void> VolumeHolders::mark(const std::string& volume) {
   const auto unfinished = engine_.get("/volumes/" + volume);
   if (!unfinished) return unfinished.refusal();
-  const Json labels{{kCopyLabel, volume}, {kCopiedIntoLabel, text_part(*unfinished, "CreatedAt")}};
+  const Json labels{{volume::kUnfinishedLabel, volume}, {kCopiedIntoLabel, text_part(*unfinished, "CreatedAt")}};
   const auto made =
       engine_.post("/volumes/create", Json{{"Name", mark_of(volume)}, {"Driver", "local"}, {"Labels", labels}});
   return made ? Result<void>{} : made.refusal();
@@ -96,7 +97,7 @@ Result<void> VolumeHolders::release(const std::string& id) {
 }
 
 Result<void> VolumeHolders::clear(const std::string& volume, bool with_volume) {
-  const std::string label = std::string{kCopyLabel} + "=" + volume;
+  const std::string label = std::string{volume::kUnfinishedLabel} + "=" + volume;
   const Json filters{{"label", Json::array({label})}};
   const auto left = engine_.get("/containers/json?all=1&filters=" + percent_encode(dump(filters)));
   if (!left) return left.refusal();

@@ -6,8 +6,8 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/volume_homes.h"
-#include "runtime/api/json/service_support.h"
 #include "tools/skein/format/json_part.h"
+#include "tools/skein/migrate/cluster_objects.h"
 
 namespace skein::cli {
 namespace {
@@ -32,13 +32,11 @@ bool has_plain_volume(EngineClient& engine, const std::string& name) {
 
 Result<void> become_owner_of_volumes(Session& session, const MigrationStep& service,
                                      const std::set<std::string>& copied) {
-  ReadFault fault;  // the creation reports it
-  const auto body = nlohmann::json::parse(dump(service.body));
-  const std::set<std::string> owned = volumes_owned_by(new_service_from_json(JsonReader{body, "ServiceSpec", fault}));
+  const Result<ServiceSpec> spec = service_spec_of(service);
+  if (!spec) return spec.refusal();
+  const std::set<std::string> owned = volumes_owned_by(*spec);
   if (owned.empty()) return {};
-  control::Question question;
-  question.set_kind(control::CLUSTER);
-  const auto answer = session.ask(question);
+  const auto answer = all_of(access_of(session), control::CLUSTER);
   const auto state = session.client->node_state();
   if (!answer || !state) return answer ? state.refusal() : answer.refusal();
   EngineClient engine = session.engine();
