@@ -68,11 +68,14 @@ void Placer::task_is(const Task& task, const SpecPtr& spec) {
   GenericItems items{task.generic().begin(), task.generic().end()};
   table_.take(node, table_.service(spec->service_id()), Demand{*spec}, items, active);
   hold(key, {spec, node, active}, std::move(items));
-  note_if_held_back(task);
+  note_if_successor(task, *spec);
 }
 
-void Placer::note_if_held_back(const Task& task) {
-  if (task.desired() == TASK_READY && !task.replaces().empty())
+// With start-first, both tasks run for a while, so both count if the tasks on a node are limited.
+void Placer::note_if_successor(const Task& task, const SpecVersion& spec) {
+  const bool starts_first = task.desired() == TASK_RUNNING && task.status().state() < TASK_RUNNING &&
+                            spec.spec().task().placement().max_replicas() == 0;
+  if ((task.desired() == TASK_READY || starts_first) && !task.replaces().empty())
     unlinked_.insert_or_assign(Key{task.id()}, Key{task.replaces()});
 }
 
@@ -89,13 +92,13 @@ void Placer::link(const Key& next, const Key& old) {
   const auto holding = holdings_.find(old);
   if (holding == holdings_.end() || !holding->second.active) return;
   if (const auto earlier = successors_.find(old); earlier != successors_.end()) unlink(Key{earlier->second});
-  held_back_.insert_or_assign(next, old);
+  predecessors_.insert_or_assign(next, old);
   successors_.insert_or_assign(old, next);
   set_replaced(old, true);
 }
 
 void Placer::unlink(const Key& next) {
-  const auto old = held_back_.extract(next);
+  const auto old = predecessors_.extract(next);
   if (!old) return;
   successors_.erase(old.mapped());
   set_replaced(old.mapped(), false);
@@ -122,7 +125,7 @@ void Placer::release(ByTask<Holding>::iterator at) {
   const auto& [key, holding] = *at;
   unlinked_.erase(key);
   unlink(key);
-  if (holding.replaced) held_back_.erase(successors_.extract(key).mapped());
+  if (holding.replaced) predecessors_.erase(successors_.extract(key).mapped());
   table_.give_back(holding.node, holding.spec->service_id(), Demand{*holding.spec}, items_of(key, holding),
                    holding.counts());
   if (holding.has_items) items_.erase(key);
@@ -132,7 +135,7 @@ void Placer::release(ByTask<Holding>::iterator at) {
 Placements Placer::place(std::span<const WaitingTask> tasks, WallTime now) {
   Placements out;
   for (const WaitingTask& waiting : tasks)
-    if (waiting.task) note_if_held_back(*waiting.task);
+    if (waiting.task && waiting.spec) note_if_successor(*waiting.task, *waiting.spec);
   const ByTask<Key> linked = std::exchange(unlinked_, {});
   for (const auto& [next, old] : linked) link(next, old);
   table_.settle();

@@ -119,7 +119,7 @@ class Placer {
   void hold(const Key& key, Holding holding, GenericItems items);
   const GenericItems& items_of(const Key& key, const Holding& holding) const;
   void release(ByTask<Holding>::iterator at);
-  void note_if_held_back(const Task& task);
+  void note_if_successor(const Task& task, const SpecVersion& spec);
   void set_replaced(const Key& key, bool replaced);
   void link(const Key& next, const Key& old);
   void unlink(const Key& next);
@@ -131,10 +131,10 @@ class Placer {
 
   PlacementTable table_;
   ByTask<Holding> holdings_;
-  // A task that is held back starts after the one that it replaces has stopped, so that one does not count.
-  ByTask<Key> held_back_;       // -> the task that it replaces, until either is released
+  // A task that has a successor is about to stop, so it does not count.
+  ByTask<Key> predecessors_;    // -> the task that it replaces, until either is released
   ByTask<Key> successors_;      // the reverse
-  ByTask<Key> unlinked_;        // like held_back_, since the last place(): the other task may not be known yet
+  ByTask<Key> unlinked_;        // like predecessors_, since the last place(): the other task may not be known yet
   ByTask<GenericItems> items_;  // generic resources, of those that hold some
 };
 

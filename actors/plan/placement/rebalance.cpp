@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <utility>
 
+#include "actors/plan/placement/spread_counts.h"
 #include "events/domain/service_dirty.h"
 
 namespace skein::plan {
@@ -43,26 +46,25 @@ bool tried(const Service& service, const Slot& slot, const Task& task) {
 }  // namespace
 
 Move choose_move(const Service& service, const std::vector<Slot>& slots, const std::vector<const Node*>& homes,
-                 std::int64_t now_ns) {
-  std::map<std::string, std::size_t> tasks_on;
-  for (const Node* home : homes) tasks_on[home->id()] = 0;
-  if (tasks_on.size() < 2) return {};
+                 const FindNode& find_node, std::int64_t now_ns) {
+  if (homes.size() < 2) return {};
+  std::map<std::string, SpreadCounts::NodeSlots> by_node;
+  for (const Node* home : homes) by_node[home->id()] = {.node = home, .takes_tasks = true};
   std::vector<std::pair<const Slot*, const Task*>> movable;
   for (const Slot& slot : slots) {
     if (slot.tasks.empty()) continue;
     const Task* task = settled(slot);
     if (task == nullptr) return {};
-    const auto home = tasks_on.find(task->node_id());
-    if (home == tasks_on.end()) continue;
-    ++home->second;
+    SpreadCounts::NodeSlots& there = by_node[task->node_id()];
+    if (there.node == nullptr) there.node = find_node(task->node_id());
+    there.slots.push_back(slot.key.slot);
     movable.emplace_back(&slot, task);
   }
-  const auto fewer = [](const auto& a, const auto& b) { return a.second < b.second; };
-  const std::size_t fewest = std::min_element(tasks_on.begin(), tasks_on.end(), fewer)->second;
-  const std::size_t most = std::max_element(tasks_on.begin(), tasks_on.end(), fewer)->second;
-  if (most < fewest + 2) return {};
+  SpreadCounts counts{service.spec().task().placement()};
+  for (auto& [id, node] : by_node) counts.add(id, std::move(node));
+  const std::set<std::string> crowded = counts.crowded_nodes();
   const auto found = std::find_if(movable.rbegin(), movable.rend(), [&](const auto& item) {
-    return tasks_on.at(item.second->node_id()) == most && !tried(service, *item.first, *item.second);
+    return crowded.contains(item.second->node_id()) && !tried(service, *item.first, *item.second);
   });
   if (found == movable.rend()) return {};
   const std::int64_t calm_at = last_change(slots) + kCalm_ns;

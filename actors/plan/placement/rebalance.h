@@ -4,8 +4,7 @@
 // One at a time, kCalm after the last task of the service was created or began to run, and only while all is well:
 // every slot has one task, which runs. The new one starts first; the old one goes when it runs. A move that came to
 // nothing (no room there, or the same node again) is not tried again with that task until the service is updated. Nodes
-// are compared by their tasks of this service, as placement does; a service with spread preferences is left alone.
-// Pure.
+// and the branches of spread preferences are compared by their tasks of this service, as placement does. Pure.
 #pragma once
 #include <cstdint>
 #include <vector>
@@ -24,6 +23,6 @@ struct Move {
 
 // `homes`: the nodes that may take a task of the service now.
 Move choose_move(const Service& service, const std::vector<Slot>& slots, const std::vector<const Node*>& homes,
-                 std::int64_t now_ns);
+                 const FindNode& find_node, std::int64_t now_ns);
 
 }  // namespace skein::plan

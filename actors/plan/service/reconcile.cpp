@@ -213,7 +213,9 @@ bool Reconciler::replace(const Slot& slot, const TaskWithSpec& entry) {
 }
 
 void Reconciler::roll() {
-  const auto is_kept = [this](const Slot& slot) { return !slot.tasks.empty() && !deserted(slot); };
+  const auto is_kept = [this](const Slot& slot) {
+    return !slot.tasks.empty() && !deserted(slot) && !is_on_paused_node(slot);
+  };
   const bool keeps_all = std::ranges::all_of(slots_, is_kept);
   std::vector<Slot> kept;
   if (!keeps_all) std::ranges::copy_if(slots_, std::back_inserter(kept), is_kept);
@@ -239,6 +241,12 @@ bool Reconciler::deserted(const Slot& slot) const {
          std::none_of(slot.tasks.begin(), slot.tasks.end(), stays);
 }
 
+// A slot of a global service there can get no new task. As in Swarm, it is updated when its node is active again.
+bool Reconciler::is_on_paused_node(const Slot& slot) const {
+  const Node* node = replicated() ? nullptr : find_node_(slot.key.node);
+  return node != nullptr && node->spec().availability() == NodeSpec::PAUSE;
+}
+
 void Reconciler::renew(const Slot& slot, bool start_first) {
   if (is_new(slot.key)) return;  // its restart gets the new spec anyway
   const TaskWithSpec& old = *best_of(slot, true);
@@ -253,11 +261,11 @@ void Reconciler::renew(const Slot& slot, bool start_first) {
 void Reconciler::rebalance() {
   const bool busy =
       !plan_.new_tasks.empty() || !plan_.desired_changes.empty() || plan_.progress || is_rolling(*in_.service);
-  if (busy || !spec_.task().placement().spread().empty() || !require_all_slots()) return;
+  if (busy || !require_all_slots()) return;
   std::vector<const Node*> homes;
   for (const Node* node : in_.nodes)
     if (node_fits(node->id())) homes.push_back(node);
-  const Move move = choose_move(*in_.service, slots_, homes, in_.now_ns);
+  const Move move = choose_move(*in_.service, slots_, homes, find_node_, in_.now_ns);
   look_again(move.look_again_at_ns);
   if (move.task != nullptr) create(move.slot, TASK_RUNNING, 0, move.task, {Cause::REBALANCE});
 }

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <limits>
-#include <tuple>
 #include <utility>
 
+#include "actors/plan/placement/spread_counts.h"
 #include "actors/plan/service/reconciler.h"
 
 namespace skein::plan {
@@ -89,8 +89,8 @@ const Task* Reconciler::still_there(const Slot& slot) const {
   return nullptr;
 }
 
-// Removes slots without a running task first, then high numbers on the nodes with most tasks of this service. If slots
-// own volumes, it removes the highest numbers: those that were added last, and are added first.
+// Removes slots without a running task first, then high numbers where the service has most tasks (spread_counts.h).
+// If slots own volumes, it removes the highest numbers: those that were added last, and are added first.
 void Reconciler::drop_slots(const std::vector<Slot*>& counted, std::size_t surplus) {
   auto drop = [this, position = counted.size()](Slot& slot) mutable {
     remove_slot(slot, memory_.of_service(Cause::SCALED_DOWN, *in_.service, position--));
@@ -99,20 +99,14 @@ void Reconciler::drop_slots(const std::vector<Slot*>& counted, std::size_t surpl
     for (std::size_t at = counted.size(); at > counted.size() - surplus; --at) drop(*counted[at - 1]);
     return;
   }
-  std::map<std::string, std::vector<Slot*>> by_node;  // running slots, in slot order
+  std::map<std::string, std::vector<std::uint64_t>> by_node;  // running slots, in slot order
   std::vector<Slot*> idle;
-  for (Slot* slot : counted) (runs(*slot) ? by_node[node_of(*slot)] : idle).push_back(slot);
+  for (Slot* slot : counted) runs(*slot) ? by_node[node_of(*slot)].push_back(slot->key.slot) : idle.push_back(slot);
   for (; surplus > 0 && !idle.empty(); --surplus, idle.pop_back()) drop(*idle.back());
-  std::set<std::tuple<std::size_t, std::uint64_t, std::string>> fullest;
-  for (const auto& [node, slots] : by_node) fullest.insert({slots.size(), slots.back()->key.slot, node});
-  for (; surplus > 0; --surplus) {
-    const std::string node = std::get<2>(*fullest.rbegin());
-    fullest.erase(std::prev(fullest.end()));
-    std::vector<Slot*>& slots = by_node[node];
-    drop(*slots.back());
-    slots.pop_back();
-    if (!slots.empty()) fullest.insert({slots.size(), slots.back()->key.slot, node});
-  }
+  SpreadCounts spread{spec_.task().placement()};
+  for (auto& [id, slots] : by_node) spread.add(id, {find_node_(id), std::move(slots)});
+  const auto number_of = [](const Slot* slot) { return slot->key.slot; };
+  for (; surplus > 0; --surplus) drop(**std::ranges::lower_bound(counted, spread.take_from_fullest(), {}, number_of));
 }
 
 void Reconciler::remove_slot(Slot& slot, const Grounds& grounds) {

@@ -97,6 +97,7 @@ class Reconciler {
 
   void roll();
   bool deserted(const Slot& slot) const;
+  bool is_on_paused_node(const Slot& slot) const;
   void renew(const Slot& slot, bool start_first);
 
   void rebalance();

@@ -102,6 +102,18 @@ TEST_F(PlaceTest, ATaskThatIsHeldBackGetsThePlaceOfTheOneThatItReplaces) {
   EXPECT_EQ(place("web", 3), "n1 n2 n3") << "the two count as one";
 }
 
+TEST_F(PlaceTest, ATaskThatStartsFirstGetsThatPlaceUnlessTasksOnANodeAreLimited) {
+  know({"n1", "n2"});
+  spec("limited").mutable_spec()->mutable_task()->mutable_placement()->set_max_replicas(1);
+  for (const std::string service : {"web", "limited"}) {
+    running(service, "n1");
+    Task next = task(service);
+    next.set_replaces(running(service, "n2").id());
+    EXPECT_EQ(place({waiting(next)}),
+              service == "web" ? "n2" : "[no suitable node (max replicas per node limit exceed)]");
+  }
+}
+
 TEST_F(PlaceTest, TasksThatAreHeldBackOneAfterTheOtherKeepTheSpread) {
   know({"n1", "n2"});
   running("web", "n1");

@@ -134,6 +134,7 @@ void PlannerScript::service_line(Words& words) {
     spec.mutable_task()->mutable_placement()->clear_constraints();
     if (value != "none") spec.mutable_task()->mutable_placement()->add_constraints(value);
   }
+  if (words.take("spread", value)) spec.mutable_task()->mutable_placement()->add_spread("node.labels." + value);
   if (words.take("max-per-node", number))
     spec.mutable_task()->mutable_placement()->set_max_replicas(static_cast<std::uint64_t>(number));
   if (words.take("host-port", number)) {
