@@ -21,9 +21,21 @@ const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const Dat
     if (first == nullptr || each.state_index() < first->state_index()) first = &each;
   }
   if (first == nullptr || moment.next_at_ns == 0) return nullptr;
+  const Record change = record_at(first->state_index() + 1);
+  // An earlier revert to this moment has discarded that data.
+  const auto reverts_here = [&](const Event& event) {
+    return event.has_revert_begun() && event.revert_begun().intent().to_index() == moment.index;
+  };
+  if (first->state_index() > moment.index && std::ranges::any_of(change.events(), reverts_here)) return nullptr;
   const auto is_soon = [&](std::int64_t at_ns) { return at_ns != 0 && at_ns - moment.next_at_ns <= kBeforeChangeNs; };
   // The request is late if the change has waited for the owner, or for tasks to stop.
-  return is_soon(first->asked_at_ns()) || is_soon(record_at(first->state_index() + 1).at_ns()) ? first : nullptr;
+  return is_soon(first->asked_at_ns()) || is_soon(change.at_ns()) ? first : nullptr;
+}
+
+// A snapshot that a user took just before tagging the moment is the one that was meant.
+bool is_tagged(const VolumeSnapshot& snapshot, const DataMoment& moment, const RecordByIndex& record_at) {
+  return snapshot.kind() == VolumeSnapshot::MANUAL && moment.next_at_ns - snapshot.at_ns() <= kBeforeChangeNs &&
+         moment.next_at_ns != 0 && std::ranges::any_of(record_at(moment.index + 1).events(), &Event::has_tag_created);
 }
 
 // A restore that has replaced the data has such a snapshot; one that has failed has none.
@@ -54,8 +66,6 @@ const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume
   };
   if (then.move().has_restores() && std::ranges::any_of(now.snapshots(), ends_that_restore))
     return snapshot_restored_by(now, record_at(then.move().index()));
-  if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment, record_at))
-    return exact;
   const VolumeSnapshot* discarded = last_before_restore(then);
   const VolumeSnapshot* newest = nullptr;
   for (const VolumeSnapshot& each : now.snapshots()) {
@@ -64,6 +74,9 @@ const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume
       continue;
     if (newest == nullptr || each.at_ns() >= newest->at_ns()) newest = &each;
   }
+  if (newest != nullptr && is_tagged(*newest, moment, record_at)) return newest;
+  if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment, record_at))
+    return exact;
   if (newest != nullptr || discarded == nullptr) return newest;
   if (then.restored_index() > discarded->index()) return nullptr;  // that is of a later restore, which has not ended
   return snapshot_restored_by(now, record_at(then.restored_index()));

@@ -27,9 +27,10 @@ using RecordByIndex = std::function<Record(std::uint64_t index)>;
 
 // `then`: the same volume at that moment. The result points into `now`; nullptr: no snapshot fits.
 //
-// For an index, it is the first snapshot UPDATE or BEFORE_RESTORE from there on, if that came soon enough. Otherwise,
-// and for a time, it is the newest before the moment. Data that a restore had begun to discard by then is never
-// chosen: without a later snapshot, it is the one that was restored.
+// For an index, it is the first snapshot UPDATE or BEFORE_RESTORE from there on, if that came soon enough and not for a
+// revert to this index. Otherwise, for a time, and for a tag just after a manual snapshot, it is the newest before the
+// moment. Data that a restore had begun to discard by then is never chosen: without a later snapshot, it is the one
+// that was restored.
 const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume& then, const DataMoment& moment,
                                    const RecordByIndex& record_at);
 

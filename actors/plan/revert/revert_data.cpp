@@ -170,8 +170,25 @@ void warn_of_missing_data(const RevertState& past, const RevertState& now, const
   warnings.erase(std::string{});
   if (scope.objects)
     for (const auto& [kind, name] : *scope.objects)
-      if (kind == Aggregate::volume && past.volumes.contains(name) && now.volumes.contains(name))
+      if (kind == Aggregate::volume && past.volumes.contains(name) && now.volumes.contains(name) &&
+          (now.volumes.at(name)->restored_index() > past.index || now.volumes.at(name)->has_move()))
         warnings.insert("That command has restored volume " + name + "; only --with-data undoes this.");
+  draft.warnings.insert(draft.warnings.end(), warnings.begin(), warnings.end());
+}
+
+void warn_of_lost_snapshots(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                            RevertDraft& draft) {
+  std::set<std::string> warnings;
+  for (const auto& [name, service] : past.services) {
+    if (!scope_has_service(scope, *service)) continue;
+    const ServicePtr present = object_named(now.services, name);
+    if (present && same_list(present->spec().task().container().mounts(), service->spec().task().container().mounts()))
+      continue;
+    for (const volume::Mounted& each : mounted_in_state(past, *service))
+      if (const auto it = object_named(now.volumes, each.name);
+          it && volume::ends_snapshots(it->spec().options(), each.mount->volume_options()))
+        warnings.insert("Volume " + each.name + " gets keep=off, which removes its automatic snapshots for good.");
+  }
   draft.warnings.insert(draft.warnings.end(), warnings.begin(), warnings.end());
 }
 

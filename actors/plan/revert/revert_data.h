@@ -17,6 +17,10 @@ std::set<std::string> volumes_in_scope(const RevertState& past, const RevertStat
 void warn_of_missing_data(const RevertState& past, const RevertState& now, const RevertScope& scope,
                           RevertDraft& draft);
 
+// For each revert: warns of volumes whose old options keep no snapshots.
+void warn_of_lost_snapshots(const RevertState& past, const RevertState& now, const RevertScope& scope,
+                            RevertDraft& draft);
+
 struct RevertData {
   volume::DataMoment moment;
   volume::RecordByIndex record_at;

@@ -93,6 +93,11 @@ Options options_of(const LabelList& typed) {
   return options ? *options : Options{};
 }
 
+bool ends_snapshots(const LabelList& present, const LabelList& wanted) {
+  const auto keeps = [](const Options& options) { return options.keep_hourly_ns + options.keep_daily_ns > 0; };
+  return keeps(options_of(present)) && !keeps(options_of(wanted));
+}
+
 Result<void> check_name(const std::string& name) {
   const auto is_allowed = [](char c) { return is_alphanumeric(c) || c == '_' || c == '.' || c == '-'; };
   if (name.size() >= 2 && name.size() <= kNameBytesMax && is_alphanumeric(name.front()) &&

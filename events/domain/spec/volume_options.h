@@ -36,6 +36,8 @@ inline constexpr int kLeasePeriods = 10, kSilentPeriods = 12;
 
 Result<Options> parse_options(const LabelList& typed);
 Options options_of(const LabelList& typed);  // of a valid spec
+// Whether the wanted options have keep=off, and the present ones do not.
+bool ends_snapshots(const LabelList& present, const LabelList& wanted);
 Result<void> check_name(const std::string& name);
 
 bool names_driver(const Mount& mount);       // it has the driver `skein`, or the type `cluster`

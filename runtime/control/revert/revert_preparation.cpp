@@ -163,6 +163,7 @@ Result<void> RevertPreparation::check_unchanged_since(const plan::RevertDraft& d
 }
 
 Result<void> RevertPreparation::add_data(plan::RevertDraft& draft) {
+  plan::warn_of_lost_snapshots(past_, now_, scope_, draft);
   if (!request_.with_data()) {
     plan::warn_of_missing_data(past_, now_, scope_, draft);
     return {};

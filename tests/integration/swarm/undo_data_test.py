@@ -159,8 +159,34 @@ class UndoDataTest(unittest.TestCase):
         snapshot = node.skein("volume", "snapshot", "create", "shop_data")
         node.skein("tag", "good")
         node.docker("service", "update", "--update-monitor", "1ms", "-q", "--env-add", "V=2", "shop_db")
+        plan = node.skein("revert", "--service", "shop_db", "--with-data", "--plan")
+        number = re.search(r"shop_data@(\d+)", snapshot)[1]
+        self.assertIn("skein volume restore shop_data@" + number, plan)
         plan = node.skein("revert", "--service", "shop_db", "--to", "good", "--with-data", "--plan")
-        self.assertIn("skein volume restore " + re.search(r"shop_data@\d+", snapshot)[0], plan)
+        self.assertIn("from snapshot %s of" % number, plan)
+
+    def test_a_repeated_revert_does_not_bring_back_what_it_has_discarded(self):
+        node = self.node
+        self.deploy("exec sleep 1000")
+        self.shell("shop_db", "echo good >/store/rows")
+        node.skein("volume", "snapshot", "create", "shop_data")
+        moment = node.skein("log", "tail", "--format", "json").splitlines()[-1]
+        node.docker("config", "create", "later", "-", typed="x")
+        self.shell("shop_db", "echo bad >/store/rows")
+        for _ in range(2):
+            node.skein("revert", "--stack", "shop", "--to", str(json.loads(moment)["index"]), "--with-data", "--yes")
+            self.assertEqual(self.rows("shop"), ["good"])
+
+    def test_plans_and_updates_warn_that_snapshots_are_removed(self):
+        node = self.node
+        mount = "src=data,dst=/store,volume-driver=skein,volume-opt=size=256M,volume-opt=copies=1,volume-opt=keep="
+        node.docker("service", "create", "-d", "--no-resolve-image", "--name", "db", "--stop-signal", "KILL",
+                    "--mount", mount + "off", shell_image.NAME, "sleep", "1000")
+        node.wait_running("db", 1, 60)
+        node.docker("service", "update", "-d", "--mount-add", mount + "24h", "db")
+        warning = "data gets keep=off, which removes its automatic snapshots"
+        wait_until(lambda: warning in node.skein("revert", "--service", "db", "--plan") + node.stderr, "the plan warns")
+        self.assertIn(warning, node.docker("service", "update", "-d", "--mount-add", mount + "off", "db") + node.stderr)
 
     def test_rows_that_a_migration_has_destroyed_come_back(self):
         node = self.node

@@ -100,9 +100,11 @@ bool is_revert_confirmed(Terminal& console) {
   return lower(answer) == "y" || lower(answer) == "yes";
 }
 
+bool is_restore_step(const RevertProgress& step) { return step.text().starts_with("restore volume "); }
+
 Printable undo_command_text(const RevertReport& report) {
   return printable("skein revert --command {}{}", short_command_id(report.id),
-                   report.plan.with_data() ? Printable{" --with-data"} : Printable{});
+                   std::ranges::any_of(report.done, is_restore_step) ? Printable{" --with-data"} : Printable{});
 }
 
 // With all that the plan depends on: without a scope, the command would revert the whole cluster.
@@ -123,7 +125,7 @@ std::string repetition_text(const RevertRequest& request, const RevertPlan& plan
 Result<void> await_reverted_data(Session& session, const RevertReport& report) {
   std::map<std::uint64_t, std::string> begun;
   for (const RevertProgress& step : report.done)
-    if (step.text().starts_with("restore volume ")) begun[step.index()] = step.name();
+    if (is_restore_step(step)) begun[step.index()] = step.name();
   if (!begun.empty()) session.console.err << "Waiting for the data to return ..." << std::endl;
   return await_restores(session, std::move(begun));
 }
@@ -133,6 +135,8 @@ int show_revert_failure(Session& session, const std::string& repetition, const R
   console.err << printable("The revert has stopped: {}\n", report.ended->failure());
   if (report.ended->steps_done() == 0) return session.complain("Nothing was changed.");
   for (const RevertProgress& step : report.done) console.err << printable("  done: {}\n", step.text());
+  if (report.plan.with_data() && std::ranges::none_of(report.done, is_restore_step))
+    console.err << "WARNING: no volume was restored. Services that have their old spec start with the present data.\n";
   return session.complain(
       printable("To do the rest: {}\nTo undo what was done: {}", repetition, undo_command_text(report)));
 }
