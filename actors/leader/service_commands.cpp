@@ -9,12 +9,21 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/kept_contents.h"
 #include "events/domain/service.h"
+#include "events/domain/update_warnings.h"
 
 namespace skein {
 namespace {
 
 bool wants_virtual_ips(const ServiceSpec& spec) {
   return spec.endpoint().mode() != EndpointSpec::DNSRR && plan::needs_networks(spec);
+}
+
+Reply with_warnings(Reply reply, std::vector<std::string> warnings) {
+  if (!reply || warnings.empty()) return reply;
+  return [reply = std::move(reply), warnings = std::move(warnings)](Outcome outcome) {
+    if (outcome.code() == 0) outcome.mutable_warnings()->Add(warnings.begin(), warnings.end());
+    reply(outcome);
+  };
 }
 
 Result<Decision> followed_by(Result<Decision> decision, const std::vector<Event>& events) {
@@ -195,6 +204,8 @@ void ServiceCommands::begin_update(Submit submit) {
   const ServiceSpec& wanted = service::target_spec(*service, submit.command->update_service());
   if (Result<void> ok = admission_.check_replicas(id, wanted); !ok)
     return submit.reply(refused(submit.command->id(), ok.refusal()));
+  if (!submit.command->update_service().rollback())
+    submit.reply = with_warnings(std::move(submit.reply), service::warnings_of_update(*service, wanted));
   const auto decide = [kept = submit.command](const Service& now, const Endpoint& endpoint,
                                               const DecideContext& context) {
     return service::decide(now, kept->update_service(), endpoint, context);

@@ -1,12 +1,13 @@
 #include "events/domain/job_run.h"
 
+#include "events/domain/service.h"
 #include "events/domain/task_state.h"
 
 namespace skein {
 
 void JobRun::add(const Task& task) {
   if (task.job_iteration() != job_.job_status().iteration() || task.desired() == TASK_REMOVE) return;
-  const std::string_view node = job_.spec().has_global_job() ? task.node_id() : std::string_view{};
+  const std::string_view node = service::is_global(job_.spec()) ? task.node_id() : std::string_view{};
   const auto age = [](const Task& each) { return std::pair{each.created_at_ns(), std::string_view{each.id()}}; };
   const Task*& newest = newest_[{task.slot(), node}];
   if (newest == nullptr || age(task) > age(*newest)) newest = &task;

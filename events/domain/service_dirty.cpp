@@ -1,5 +1,7 @@
 #include "events/domain/service_dirty.h"
 
+#include <algorithm>
+
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 
@@ -11,6 +13,13 @@ TaskSpec essence(const TaskSpec& spec) {
   TaskSpec task = spec;
   task.mutable_container()->clear_pull();
   if (task.runtime() == "container") task.clear_runtime();  // clients send back the default that they are shown
+  // Their order has no effect, and `docker service update` sorts them even if it changes only a label.
+  auto& mounts = *task.mutable_container()->mutable_mounts();
+  std::stable_sort(mounts.pointer_begin(), mounts.pointer_end(),
+                   [](const Mount* a, const Mount* b) { return a->target() < b->target(); });
+  auto& ulimits = *task.mutable_container()->mutable_ulimits();
+  std::stable_sort(ulimits.pointer_begin(), ulimits.pointer_end(),
+                   [](const Ulimit* a, const Ulimit* b) { return a->name() < b->name(); });
   return task;
 }
 

@@ -1,6 +1,5 @@
 #include "events/domain/image_pins.h"
 #include "events/domain/service.h"
-#include "events/domain/spec/mount_warnings.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/service_json.h"
@@ -130,7 +129,6 @@ Result<Response> update_service(const ApiContext& context, const Request& reques
   std::vector<std::string> warnings = unheeded(spec->task().container());
   if (std::string kept = image_pins::inherit(*spec, (*service)->spec()); !kept.empty() && !wish.rollback())
     warnings.push_back(std::move(kept));
-  for (std::string& text : service::warnings_of_mounts((*service)->spec(), *spec)) warnings.push_back(std::move(text));
   *wish.mutable_spec() = std::move(*spec);
   if (wish.spec().name().empty()) wish.mutable_spec()->set_name((*service)->spec().name());
   auto outcome = submit(context, **gateway, std::move(command), request);

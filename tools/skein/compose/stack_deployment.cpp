@@ -9,7 +9,6 @@
 
 #include "events/domain/settings.h"
 #include "events/domain/spec/dependency.h"
-#include "events/domain/spec/mount_warnings.h"
 #include "events/domain/spec/route_labels.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/compose/compose_service.h"
@@ -343,7 +342,6 @@ Result<void> StackDeployment::put_service(const StackService& service, const std
   std::string told = "Creating service " + name;
   if (before != there.end()) {
     const Service& old = before->second;
-    for (const std::string& warning : service::warnings_of_mounts(old.spec(), spec)) tell_.warning(warning);
     spec.mutable_task()->set_force_update(old.spec().task().force_update());
     UpdateService& update = *command.mutable_update_service();
     update.set_service_id(old.id());

@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "events/domain/canary.h"
 #include "events/domain/job_run.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/dependency.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task_state.h"
 #include "tools/skein/format/rows.h"
@@ -53,17 +56,62 @@ std::optional<std::string> stuck(const Service& service) {
   return std::nullopt;
 }
 
+using NodeIds = std::set<std::string_view>;
+
+template <class Test>
+NodeIds nodes_with(const Seen& seen, const Test& test) {
+  NodeIds ids;
+  for (const Node& node : seen.tasks.nodes())
+    if (test(node.spec().availability(), node.status().state())) ids.insert(node.id());
+  return ids;
+}
+
+// A global service is not updated there.
+NodeIds nodes_left_out(const Seen& seen) {
+  const bool is_global = seen.service.spec().has_global();
+  return nodes_with(seen, [&](auto availability, auto) { return is_global && availability == NodeSpec::PAUSE; });
+}
+
+// Of the slots that have tasks of the present spec. `completed`: only those that are not restarted.
+JobRun::Slots present_slots(const Seen& seen) {
+  const NodeIds left_out = nodes_left_out(seen);
+  const NodeIds usable = nodes_with(  // a global service wants no task on other nodes
+      seen,
+      [](auto availability, auto state) { return availability == NodeSpec::ACTIVE && state != NodeStatus::DOWN; });
+  JobRun run{seen.service};
+  for (const Task& task : seen.tasks.tasks())
+    if (!outdated(seen, task) && !left_out.contains(task.node_id()) &&
+        (task.slot() != 0 || is_live(task) || usable.contains(task.node_id())))
+      run.add(task);
+  JobRun::Slots slots = run.count();
+  const RestartPolicy& policy = seen.service.spec().task().restart();
+  if (policy.condition() == RestartPolicy::ANY && policy.max_attempts() == 0) slots.completed = 0;
+  return slots;
+}
+
+// The daemon counts tasks, as Docker does: none for a node that waits for a restart, and two during start-first.
+std::uint64_t nodes_of_global_service(const Seen& seen) {
+  const NodeIds left_out = nodes_left_out(seen);
+  NodeIds nodes;
+  for (const Task& task : seen.tasks.tasks())
+    if (is_runnable_desired(task.desired()) && !left_out.contains(task.node_id())) nodes.insert(task.node_id());
+  const JobRun::Slots slots = present_slots(seen);
+  return std::max<std::uint64_t>(nodes.size(), slots.open + slots.failed + slots.completed);
+}
+
 }  // namespace
 
 Settled count_settled(const Seen& seen) {
   Settled out;
   std::set<std::pair<std::uint64_t, std::string>> places;  // slots, or nodes of a global service
+  const NodeIds left_out = nodes_left_out(seen);
   for (const Task& task : seen.tasks.tasks()) {
+    if (left_out.contains(task.node_id())) continue;
     if (task.desired() != TASK_RUNNING || task.status().state() != TASK_RUNNING || outdated(seen, task)) continue;
     places.emplace(task.slot(), task.slot() == 0 ? task.node_id() : std::string{});
   }
   out.running = places.size();
-  out.wanted = seen.counts.desired();
+  out.wanted = seen.service.spec().has_global() ? nodes_of_global_service(seen) : seen.counts.desired();
   return out;
 }
 
@@ -109,6 +157,35 @@ std::optional<std::string> Progress::blocked_by_failed_job(const Seen& seen, Wal
   return std::nullopt;
 }
 
+// Over if each slot runs, or has ended and gets no other task. That must persist for 2 s, because the leader may not
+// have planned yet.
+std::optional<ProgressLine> Progress::look_at_ended_slots(const Seen& seen, WallTime now) {
+  const JobRun::Slots slots = present_slots(seen);
+  const Settled settled = count_settled(seen);
+  if (updating(seen.service) || settled.running >= settled.wanted || slots.open != settled.running ||
+      settled.running + slots.failed + slots.completed < settled.wanted) {
+    ended_since_.reset();
+    return std::nullopt;
+  }
+  if (!ended_since_) ended_since_ = now;
+  if (now.ns - ended_since_->ns < 2 * kProgressSecond) return std::nullopt;
+  const ServiceSpec& spec = seen.service.spec();
+  const bool may_end = spec.task().restart().condition() != RestartPolicy::ANY;
+  const std::string text = fmt::format("service {}: {} of {} tasks have ended and are not restarted; {}", spec.name(),
+                                       settled.wanted - settled.running, settled.wanted,
+                                       slots.failed > 0 ? newest_trouble(seen) : "they exited with 0");
+  const bool is_meant = slots.failed == 0 && may_end && !route::needs_ingress(spec);  // such as a migration
+  return ProgressLine{text, true, is_meant ? std::nullopt : std::optional{text}};
+}
+
+// The first look of a waiting rollback has its result already.
+bool Progress::was_rolled_back_by_user(const Service& service) {
+  if (!first_spec_) first_spec_ = service.spec();
+  const auto state = service.update_status().state();
+  if (state != UpdateStatus::ROLLBACK_STARTED && state != UpdateStatus::ROLLBACK_COMPLETED) return false;
+  return saw_canary_ || (service.has_previous_spec() && tasks_differ(*first_spec_, service.spec()));
+}
+
 ProgressLine Progress::look(const Seen& seen, WallTime now) {
   const ServiceSpec& spec = seen.service.spec();
   if (auto why = blocked_by_failed_job(seen, now)) return {*why, true, why};
@@ -119,8 +196,7 @@ ProgressLine Progress::look(const Seen& seen, WallTime now) {
   }
   if (auto why = stuck(seen.service)) return {*why, true, why};
   const Canary& canary = seen.service.canary();
-  const auto state = seen.service.update_status().state();
-  if (saw_canary_ && (state == UpdateStatus::ROLLBACK_STARTED || state == UpdateStatus::ROLLBACK_COMPLETED)) {
+  if (was_rolled_back_by_user(seen.service)) {
     const std::string why = "service " + spec.name() + " was rolled back by a user";
     return {why, true, why};
   }
@@ -137,6 +213,7 @@ ProgressLine Progress::look(const Seen& seen, WallTime now) {
     since_.reset();
     return {canary::words(canary), false, std::nullopt};
   }
+  if (auto line = look_at_ended_slots(seen, now)) return *std::move(line);
   const Settled settled = count_settled(seen);
   const bool well = settled.running == settled.wanted && !updating(seen.service);
   if (!well) {

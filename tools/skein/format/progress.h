@@ -3,7 +3,8 @@
 // Fed with what is seen now and then; gives the line to print and whether it is over. Converged: every wanted task runs
 // with a spec that is not outdated, no update is under way, and it stayed so for the monitoring time (docker's verify).
 // A job is over when it has completed or failed, or is not to run before its schedule says so. An update that was
-// rolled back has failed, and so has a service that waits for a failed job. Time is handed in.
+// rolled back has failed, and so has a service that waits for a failed job, or whose restart policy has given a task
+// up. Time is handed in.
 // Source: docker/cli cli/command/service/progress. Pure.
 #pragma once
 #include <optional>
@@ -35,13 +36,16 @@ class Progress {
  private:
   ProgressLine look_at_job(const Seen& seen);
   std::optional<std::string> blocked_by_failed_job(const Seen& seen, WallTime now);
+  std::optional<ProgressLine> look_at_ended_slots(const Seen& seen, WallTime now);
+  bool was_rolled_back_by_user(const Service& service);
   const std::string service_;  // as typed
   const std::int64_t monitor_ns_;
   std::optional<WallTime> since_;  // all well since then
-  std::optional<WallTime> blocked_since_;
-  bool saw_canary_ = false;             // active, at the last look
-  std::int64_t canary_started_ns_ = 0;  // the start of its update
-  std::uint64_t told_canary_ = 0;       // Canary.index
+  std::optional<WallTime> blocked_since_, ended_since_;
+  std::optional<ServiceSpec> first_spec_;  // at the first look
+  bool saw_canary_ = false;                // active, at the last look
+  std::int64_t canary_started_ns_ = 0;     // the start of its update
+  std::uint64_t told_canary_ = 0;          // Canary.index
 };
 
 // Tasks that run and are up to date, of how many.

@@ -1,0 +1,14 @@
+// Warnings for an update of a service that has another effect than its author may expect. Pure.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "events/proto/state.pb.h"
+
+namespace skein::service {
+
+// For new options of a volume that exists, for a paused update that continues, and for a change that the rollback of a
+// canary would undo.
+std::vector<std::string> warnings_of_update(const Service& present, const ServiceSpec& wanted);
+
+}  // namespace skein::service
