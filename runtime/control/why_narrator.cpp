@@ -115,7 +115,12 @@ std::string Narrator::end_clause(const Record& record, const std::string& task_i
   const Task& task = *known.task;
   const EndWords words =
       end_words(task.status(), task.node_id().empty() ? "" : facts_.name_of(Aggregate::node, task.node_id()));
-  std::string text = fmt::format("{} at {}{}", words.verb, time_words(record.at_ns()), words.detail);
+  constexpr std::int64_t kLateReport_ns = 10 * kSecondNs;
+  const std::int64_t ended_ns = task.status().at_ns();
+  std::string when = time_words(record.at_ns());
+  if (ended_ns != 0 && record.at_ns() - ended_ns > kLateReport_ns)
+    when = fmt::format("{}, reported at {}", time_words(ended_ns), when);
+  std::string text = fmt::format("{} at {}{}", words.verb, when, words.detail);
   const RecordPtr signal = plan::wanted(task) ? signal_before(record, task_id) : nullptr;
   if (!signal) return text;
   for (const Event& event : signal->events()) {

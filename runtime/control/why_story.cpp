@@ -112,7 +112,10 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
                                ? fmt::format("; the next task of {} {}", narrator.facts().name_of(standing.witness),
                                              waiting_words(*standing.witness.task))
                                : "";
-  return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + next +
+  const std::string later =
+      standing.paused_node ? "; " + object_name(*standing.paused_node) + " is paused, and is updated when it is active"
+                           : "";
+  return progress_words(standing) + (cause.empty() ? spec : " because " + cause) + next + later +
          omitted_words(standing.omitted) + paused_words(narrator, service) + canary_words(service) +
          images_words(standing);
 }

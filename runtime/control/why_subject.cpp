@@ -42,6 +42,10 @@ std::pair<Lack, const Task*> lack_in(const View& view, const plan::Slot& slot, b
   if (live->status().state() == TASK_PENDING && !live->status().error().empty()) return {Lack::waits, live};
   if (is_on_lost_node(view, *live)) return {Lack::node_down, live};
   if (failed != nullptr && live->replaces() == failed->id()) return {Lack::restarts, failed};
+  for (const plan::TaskWithSpec& entry : slot.tasks)
+    if (live->desired() == TASK_READY && entry.task->id() == live->replaces() && !plan::ended(*entry.task) &&
+        is_on_lost_node(view, *entry.task))
+      return {Lack::node_down, entry.task};
   return {Lack::starts, live};
 }
 
@@ -67,13 +71,21 @@ std::vector<NodePtr> omitted_nodes(const View& view, const ServiceSpec& spec, co
   return omitted;
 }
 
-// An update that tolerates failures ends although their predecessors still run.
-std::size_t count_outdated(const View& view, const Service& service) {
+// An update that tolerates failures ends although their predecessors still run. A global service is not updated on
+// paused nodes; if it has no others, no update begins.
+void count_outdated(const View& view, const Service& service, ServiceStanding& standing) {
   const UpdateStatus::State update = service.update_status().state();
-  if (update != UpdateStatus::COMPLETED && update != UpdateStatus::ROLLBACK_COMPLETED) return 0;
+  const bool has_ended = update == UpdateStatus::COMPLETED || update == UpdateStatus::ROLLBACK_COMPLETED;
+  const bool is_global = service.spec().has_global();
+  if (!has_ended && (!is_global || plan::is_rolling(service))) return;
   SpecFollowers followers{view, service};
-  const auto is_outdated = [&](const TaskPtr& task) { return plan::running(*task) && !followers.includes(*task); };
-  return static_cast<std::size_t>(std::ranges::count_if(view.tasks_of_service(service.id()), is_outdated));
+  for (const TaskPtr& task : view.tasks_of_service(service.id())) {
+    if (!plan::running(*task) || followers.includes(*task)) continue;
+    const NodePtr node = view.node(task->node_id());
+    const bool is_paused = is_global && node && node->spec().availability() == NodeSpec::PAUSE;
+    if (is_paused) standing.paused_node = node;
+    if (is_paused || has_ended) ++standing.outdated;
+  }
 }
 
 std::size_t count_images(const View& view, const Service& service) {
@@ -97,7 +109,7 @@ std::size_t count_images(const View& view, const Service& service) {
 
 ServiceStanding standing_of(const View& view, const ServicePtr& service) {
   ServiceStanding standing{service, count_tasks(view, *service)};
-  standing.outdated = count_outdated(view, *service);
+  count_outdated(view, *service, standing);
   standing.images = count_images(view, *service);
   const ServiceSpec& spec = service->spec();
   if (spec.has_replicated() && standing.counts.running >= standing.counts.desired) {

@@ -21,6 +21,7 @@ struct ServiceStanding {
   // Of a global service: nodes that meet its constraints, but have no task because they are not ready and active.
   std::vector<NodePtr> omitted = {};
   std::size_t outdated = 0;  // tasks that run an older spec, although the update has ended
+  NodePtr paused_node = {};  // one that has such a task of a global service
   std::size_t images = 0;    // different images that its running specs have had under one name and architecture
 };
 

@@ -44,6 +44,14 @@ bool was_killed_from_outside(const Task& task) {
          status.error().starts_with("the container is gone");
 }
 
+// It waits for a service that will not come up by itself.
+bool waits_in_vain(const Task& task) {
+  const std::string& error = task.status().error();
+  return waited_for_service(task) &&
+         (error.ends_with(service::kWhichDoesNotExist) || error.ends_with(service::kWhichWaitsForThis) ||
+          error.ends_with(service::kWhichHasFailed));
+}
+
 bool is_known_as_down(const NodePtr& node) { return node && node->status().state() == NodeStatus::DOWN; }
 
 std::string problem_node_name(const ProblemNodeOf& node_of, const std::string& id) {
@@ -163,7 +171,8 @@ class ServiceCheck {
                                       : runs && streak->last->spec_version() < service_.spec_version());
     const bool has_streak = streak != nullptr && !is_mended;
     const bool is_failing = has_streak && check_streak(*streak, runs == nullptr ? &newest : nullptr);
-    if (runs != nullptr && !is_failing) ++sound_;
+    // With start-first, the old task runs while its successors fail.
+    if (runs != nullptr && (!is_failing || runs->created_at_ns() < streak->last->created_at_ns())) ++sound_;
     if (coming != nullptr && runs == nullptr) check_predecessor(slot, *coming);
     if (coming != nullptr) check_start(*coming, runs != nullptr);
     return is_failing || (has_streak && now_ns_ < streak->last_ns + kStreakGap_ns);
@@ -231,7 +240,8 @@ class ServiceCheck {
       return;
     }
     const HealthConfig& health = service_.spec().task().container().healthcheck();
-    const std::int64_t grace_ns = kStartingGrace_ns + health.start_period_ns() + health.interval_ns();
+    const std::int64_t grace_ns =
+        waits_in_vain(task) ? kWaitingGrace_ns : kStartingGrace_ns + health.start_period_ns() + health.interval_ns();
     if (slot_runs || !is_over(std::max(since_ns, task.start_not_before_ns()) + grace_ns)) return;
     const std::string state =
         fmt::format("a task is still {} on {}", task_state_name(task.status().state()),

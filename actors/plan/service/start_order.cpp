@@ -80,12 +80,12 @@ bool is_met(const service::Dependency& dependency, const Service& service, const
 std::string waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name) {
   const ServicePtr first = find_dependency(view, spec, name);
   std::string text = kWaitsForService + name;
-  if (!first) return text + ", which does not exist";
+  if (!first) return text.append(service::kWhichDoesNotExist);
   std::set<std::string> visited{first->id()};
   for (std::vector<ServicePtr> left{first}; !left.empty();) {
     const ServicePtr other = std::move(left.back());
     left.pop_back();
-    if (other->spec().name() == spec.name()) return text + ", which cannot start before this service";
+    if (other->spec().name() == spec.name()) return text.append(service::kWhichWaitsForThis);
     const std::vector<TaskPtr> tasks = view.tasks_of_service(other->id());
     if (service::is_job(other->spec()) && slots_of_run(*other, tasks).failed > 0) {
       if (other != first) text += ", and so for " + other->spec().name();

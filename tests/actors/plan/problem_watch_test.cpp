@@ -129,6 +129,18 @@ TEST_F(ProblemWatchTest, ASlowStartIsAProblemOnlyAfterFiveMinutes) {
   EXPECT_THAT(logged, ElementsAre("+service-replicas", "-service-replicas"));
 }
 
+TEST_F(ProblemWatchTest, AWaitForAServiceThatCannotComeUpIsAProblemAfterHalfAMinute) {
+  create();
+  for (const std::string cause : {"", ", which does not exist", ", which cannot start before this service"}) {
+    add_task();
+    observe(TASK_PENDING, "waits for service db" + cause);
+    pass(25);
+    EXPECT_THAT(present(), IsEmpty()) << cause;
+    pass(10);
+    EXPECT_EQ(present().size(), cause.empty() ? 0U : 1U) << cause;
+  }
+}
+
 TEST_F(ProblemWatchTest, AnExitWithZeroIsAProblemOfAServiceWithPorts) {
   ServiceSpec spec;
   spec.mutable_task()->mutable_restart()->set_condition(RestartPolicy::ON_FAILURE);

@@ -61,11 +61,19 @@ class UpdateTest(unittest.TestCase):
         worker.kill()
         for process in processes:
             os.kill(process, signal.SIGUSR1)
-        time.sleep(10)  # the monitor time and the step pass
+        time.sleep(11)  # the monitor time and the step pass, and the report is late
         self.assertEqual(self.state_of(manager, "plain"), "updating")
         self.assertEqual(manager.get("/v1.44/services/tried")["Canary"]["Phase"], "observing")
         worker.start()
         wait_until(lambda: self.env_of(manager, "plain") == self.env_of(manager, "tried") == ["V=1"], "both roll back")
+        manager.wait_running("plain", 1)
+        self.assertRegex(manager.skein("why", "plain"), r"failed on \S+ at \S+ \S+, reported at ")
+        worker.power_off()
+        wait_until(lambda: "Down" in manager.docker("node", "ls"), "the worker is down")
+        manager.docker("service", "update", "--detach", "--constraint-rm", "node.role==worker", "--force", "plain")
+        wait_until(lambda: "Ready" in manager.docker("service", "ps", "--format", "{{.CurrentState}}", "plain"),
+                   "its successor is held back")
+        self.assertIn("which is down", manager.skein("why", "plain"))
 
     def test_a_version_that_fails_is_held_up_or_taken_back(self):
         node = self.lab.daemon().start()

@@ -288,7 +288,14 @@ TEST_F(Sentences, AGlobalServiceSaysThatItsUpdateWaits) {
   set(1, NodeSpec::DRAIN);
   create("agent", 0, [](ServiceSpec& spec) { spec.mutable_global(); });
   set(2, NodeSpec::PAUSE);
-  cluster_.done("bob", cluster_.update("agent", [](ServiceSpec& spec) { spec.mutable_task()->set_force_update(1); }));
+  cluster_.done("bob", cluster_.update("agent", [](ServiceSpec& spec) {
+    spec.mutable_update()->set_order(UpdateConfig::START_FIRST);
+    spec.mutable_task()->mutable_resources()->mutable_reservations()->set_memory_bytes(std::int64_t{1} << 50);
+  }));
+  EXPECT_THAT(say(control::SERVICES, "agent"),
+              HasSubstr("but 1 of them without the spec that it got when bob updated it at T (ticket of bob); node2 is "
+                        "paused, and is updated when it is active"));
+  set(2, NodeSpec::ACTIVE);
   EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("; the next task of agent.node2 waits for a node: "));
 }
 
