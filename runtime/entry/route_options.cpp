@@ -40,8 +40,9 @@ constexpr const char* kOptionsPart = R"rules(  http-request allow unless {{ var(
   acl maintained var(txn.maintenance) -m str text
   {maintenance} content-type text/plain string "This service is down for maintenance.\n" if maintained
   acl strips var(txn.prefix) -m found
-  http-request set-header x-forwarded-prefix %[var(txn.prefix)] if strips
   http-request set-var-fmt(txn.rest) %[var(txn.prefix)]?%[path] if strips
+  http-request set-var(txn.prefix) 'var(txn.rest),regsub("^([^?]*)[?](\1).*",\2,i)' if strips
+  http-request set-header x-forwarded-prefix %[var(txn.prefix)] if strips
   http-request set-var(txn.rest) 'var(txn.rest),regsub("^([^?]*)[?]\1/?",/,i)' if strips
   http-request set-path %[var(txn.rest)] if strips
   acl sticky var(txn.cookie) -m found

@@ -198,7 +198,8 @@ class FileCursor final : public LogCursor {
     std::size_t begin = 0;
     for (std::size_t end = 0; !done_ && (end = buffer_.find('\n', begin)) != std::string::npos; begin = end + 1) {
       const auto piece = parse_log_line(std::string_view{buffer_}.substr(begin, end - begin));
-      if (!piece) continue;
+      // By piece: the unfinished last line of a run would make the first line of the next run too old.
+      if (!piece || (query_.since.ns != 0 && piece->at < query_.since)) continue;
       if (const auto line = joiner_.add(*piece)) give(*line, sink);
     }
     buffer_.erase(0, begin);
@@ -214,7 +215,6 @@ class FileCursor final : public LogCursor {
   bool is_too_late(const LogLine& line) const { return query_.until.ns != 0 && line.at > query_.until; }
 
   void give_if_wanted(const LogLine& line, const LineSink& sink) {
-    if (query_.since.ns != 0 && line.at < query_.since) return;
     if (line.error_stream ? !query_.err : !query_.out) return;
     done_ = !sink(line);
   }

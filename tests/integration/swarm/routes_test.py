@@ -181,7 +181,7 @@ class RoutesTest(unittest.TestCase):
     def test_only_allowed_addresses_pass_and_the_prefix_is_removed(self):
         self.relabel(allow="192.0.2.0/24, " + self.client.address, path="/a,/a/b.c", strip_path="true")
         self.assertEqual(self.other.ask(self.worker, "extra.test", "/a").status, 403)
-        for path, rest, prefix in (("/a", "/", "/a"), ("/A/x?y", "/x?y", "/a"), ("/a/b.c/d/", "/d/", "/a/b.c")):
+        for path, rest, prefix in (("/a", "/", "/a"), ("/A/x?y", "/x?y", "/A"), ("/a/b.c/d/", "/d/", "/a/b.c")):
             seen = self.client.site(self.worker, "extra.test", path)
             self.assertEqual((seen["path"], dict(seen["headers"])["x-forwarded-prefix"]), (rest, prefix))
 

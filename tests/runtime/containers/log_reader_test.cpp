@@ -110,6 +110,14 @@ TEST_F(LogReaderTest, SinceAndUntilAreInclusive) {
   EXPECT_EQ(read(query), "2\n3\n4\n");
 }
 
+TEST_F(LogReaderTest, SinceKeepsTheLineAfterAnUnfinishedOne) {
+  write(line(1, "stdout P last words"));
+  write(line(5, "stdout F next run"));
+  LogQuery query;
+  query.since = {1'700'000'002'000'000'000};
+  EXPECT_EQ(read(query), "next run\n");
+}
+
 TEST_F(LogReaderTest, UntilKeepsALineThatWasBegunBefore) {
   write(line(1, "stderr P begun"));
   write(line(5, "stdout F late"));
