@@ -132,20 +132,27 @@ void Placer::release(ByTask<Holding>::iterator at) {
   holdings_.erase(at);
 }
 
+// A replaced task counts until the group of its successor is placed. Otherwise services that are updated at the same
+// time would exchange their nodes, and each of those would need another image and other networks.
 Placements Placer::place(std::span<const WaitingTask> tasks, WallTime now) {
-  Placements out;
-  for (const WaitingTask& waiting : tasks)
-    if (waiting.task && waiting.spec) note_if_successor(*waiting.task, *waiting.spec);
-  const ByTask<Key> linked = std::exchange(unlinked_, {});
-  for (const auto& [next, old] : linked) link(next, old);
-  table_.settle();
-  const std::vector<Group> groups = split(tasks, out);
-  for (const Group& group : groups) {
+  const auto with_successors_linked = [this](const auto& place_them) {
+    const ByTask<Key> linked = std::exchange(unlinked_, {});
+    for (const auto& [next, old] : linked) link(next, old);
     table_.settle();
-    place_group(group, now, out);
+    place_them();
+    for (const auto& [next, old] : linked)
+      if (!holdings_.contains(next)) unlink(next);  // it has found no node
+  };
+  Placements out;
+  std::vector<Group> groups;
+  for (const WaitingTask& waiting : tasks)
+    if (waiting.task && waiting.spec && !waiting.task->node_id().empty())
+      note_if_successor(*waiting.task, *waiting.spec);
+  with_successors_linked([&] { groups = split(tasks, out); });
+  for (const Group& group : groups) {
+    for (const WaitingTask* waiting : group) note_if_successor(*waiting->task, *waiting->spec);
+    with_successors_linked([&] { place_group(group, now, out); });
   }
-  for (const auto& [next, old] : linked)
-    if (!holdings_.contains(next)) unlink(next);  // it has found no node
   table_.settle();
   return out;
 }

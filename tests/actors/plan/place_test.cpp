@@ -126,6 +126,30 @@ TEST_F(PlaceTest, TasksThatAreHeldBackOneAfterTheOtherKeepTheSpread) {
   }
 }
 
+TEST_F(PlaceTest, ServicesThatAreUpdatedTogetherKeepTheirNodes) {
+  know({"n1", "n2", "n3"});
+  std::vector<WaitingTask> batch;
+  for (const Task& old : {running("web", "n3"), running("db", "n1"), running("cache", "n2")}) {
+    Task next = task(old.service_id(), 2);
+    next.set_desired(TASK_READY);
+    next.set_replaces(old.id());
+    batch.push_back(waiting(next));
+  }
+  EXPECT_EQ(place(batch), "n3 n1 n2");
+}
+
+TEST_F(PlaceTest, ServicesThatAreUpdatedTogetherSpreadToAnEmptyNode) {
+  know({"n1", "n2"});
+  std::vector<WaitingTask> batch;
+  for (const char* service : {"a", "b", "c", "d"}) {
+    Task next = task(service, 2);
+    next.set_desired(TASK_READY);
+    next.set_replaces(running(service, "n1").id());
+    batch.push_back(waiting(next));
+  }
+  EXPECT_EQ(place(batch), "n2 n2 n1 n1");
+}
+
 TEST_F(PlaceTest, AReplacedTaskCountsUnlessItsSuccessorHasANode) {
   know({"n1"});
   Task old = running("web", "n1");
