@@ -20,7 +20,6 @@ namespace skein {
 namespace {
 
 constexpr int kReportsPerMessage = 1000;
-constexpr std::int64_t kTicks = 10;  // in a period, at which heartbeats are sent
 
 using Phase = SessionState::Phase;
 using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems)>>;
@@ -44,6 +43,7 @@ void put(SessionSelf self, Fill fill) {
   auto message = std::make_shared<wire::FromAgent>();
   fill(*message);
   message->set_wall_ns(self->state.args.world->clock->now().ns);
+  self->state.heartbeats.note_sent(steady_ns(self));
   self->state.to_manager->put(std::move(message));
 }
 
@@ -203,16 +203,8 @@ void on_watch(SessionSelf self, const wire::WatchNodes& told) {
 
 // ---- attending -----------------------------------------------------------------------------------------------------
 
-// Heartbeats are sent at whole ticks of the wall clock, which all nodes share, so the leader wakes once for those of
-// many nodes. The first is drawn: a thousand nodes that come to a new leader together spread over the period.
-void arm_heartbeat(SessionSelf self, bool first) {
-  const std::int64_t period = std::max<std::int64_t>(1'000'000, self->state.period_ns);
-  const std::int64_t wait =
-      first ? static_cast<std::int64_t>(self->state.rng->below(static_cast<std::uint64_t>(period))) : period;
-  const std::int64_t tick = period / kTicks;
-  const std::int64_t now = self->state.args.world->clock->now().ns;
-  const std::int64_t due = (now + wait) / tick * tick;
-  arm(self, due > now ? due - now : tick);
+void draw_heartbeat(SessionSelf self) {
+  arm(self, self->state.heartbeats.draw(self->state.args.world->clock->now(), *self->state.rng));
 }
 
 void say_containers(SessionSelf self, CatalogReport report) {
@@ -252,8 +244,8 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   state.unconfirmed = welcome.unconfirmed();
   if (Term{welcome.term()} > state.term) state.search->found();  // a new leader: what went before says nothing of it
   if (!state.unconfirmed) state.term = Term{welcome.term()};     // else the node could not return to its managers
-  if (welcome.heartbeat_ns() > 0) state.period_ns = welcome.heartbeat_ns();
-  arm_heartbeat(self, true);
+  if (welcome.heartbeat_ns() > 0) state.heartbeats.set_period(welcome.heartbeat_ns());
+  draw_heartbeat(self);
   if (std::exchange(state.phase, Phase::attending) == Phase::attending) return;  // only the period has changed
   state.unanswered = 0;
   spdlog::info("session: opened with the leader term={}", welcome.term());
@@ -273,12 +265,14 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
 
 void heartbeat(SessionSelf self) {
   SessionState& state = self->state;
+  const WallTime now = state.args.world->clock->now();
+  if (const std::int64_t wait_ns = state.heartbeats.postpone(now, steady_ns(self))) return arm(self, wait_ns);
   if (++state.unanswered > kUnansweredMax) {
     spdlog::warn("session: the leader does not respond, looking for another term={}", state.term.value());
     return look_elsewhere(self, "no answer to heartbeats");
   }
   put(self, [](wire::FromAgent& message) { message.mutable_heartbeat(); });
-  arm_heartbeat(self, false);
+  arm(self, state.heartbeats.after_heartbeat(now));
 }
 
 void on_news(SessionSelf self, wire::SwarmNews news) {
@@ -311,6 +305,7 @@ void on_message(SessionSelf self, const FromManager& from) {
   if (from.attempt != state.attempt || state.phase == Phase::resting || state.phase == Phase::removed) return;
   const wire::ToAgent& message = *from.message;
   state.unanswered = 0;  // the answers of a busy leader wait behind its other messages
+  state.heartbeats.note_received(steady_ns(self));
   switch (message.body_case()) {
     case wire::ToAgent::kWelcome:
       return on_welcome(self, message.welcome());
@@ -323,6 +318,8 @@ void on_message(SessionSelf self, const FromManager& from) {
     case wire::ToAgent::kNetworks:
       return on_networks(self, plan::network_changes_in(from.message));
     case wire::ToAgent::kHeartbeat:
+      if (state.phase == Phase::attending && state.heartbeats.draws_after_answer(state.args.world->clock->now()))
+        draw_heartbeat(self);
       return state.search->found();
     case wire::ToAgent::kReadLogs:
       return state.logs->read_here(message.read_logs(), state.to_manager);

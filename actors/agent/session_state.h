@@ -10,6 +10,7 @@
 #include "actors/agent/session_actor.h"
 #include "actors/base/problem_messages.h"
 #include "actors/plan/network/held_digests.h"
+#include "actors/plan/node/heartbeat_schedule.h"
 #include "actors/plan/node/leader_search.h"
 #include "actors/plan/node/liveness.h"
 
@@ -37,7 +38,7 @@ struct SessionState {
   std::uint64_t timer = 0;    // likewise
   FromAgentSink to_manager;
   Term term;  // the highest a leader has welcomed us in
-  std::int64_t period_ns = plan::kHeartbeatDefault_ns;
+  plan::HeartbeatSchedule heartbeats;
   int unanswered = 0;
   bool is_taken = false;         // while asking: a leader has taken the request, and its welcome is to come
   plan::HeldDigests held_tasks;  // of what the mesh has got

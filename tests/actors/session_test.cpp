@@ -131,6 +131,27 @@ TEST_F(SessionTest, SaysHelloFirstAndThenOnlyHeartbeats) {
   EXPECT_EQ(wire.calls.size(), 1U);
 }
 
+TEST_F(SessionTest, MessagesInBothDirectionsReplaceHeartbeats) {
+  start({"a"});
+  welcome(last(), 1);
+  Call& call = last();
+  for (std::uint64_t round = 1; round <= 30; ++round) {
+    actors.pass(2s);
+    say(call, [](wire::ToAgent& m) { m.mutable_assignments(); });
+    actors.tell(session, MeshIsTrue{round});
+    actors.run();
+  }
+  EXPECT_EQ(call.count(wire::FromAgent::kHeartbeat), 1);
+  actors.pass(5s);
+  EXPECT_EQ(call.count(wire::FromAgent::kHeartbeat), 2);
+  for (int second = 6; second <= 20; ++second) {
+    EXPECT_FALSE(call.ended) << second;
+    actors.tell(session, MeshIsTrue{30});
+    actors.pass(1s);
+  }
+  EXPECT_TRUE(call.ended) << "its own messages do not show that the leader is there";
+}
+
 TEST_F(SessionTest, IsSentOnToTheLeader) {
   start({"a"});
   say(last(), [](wire::ToAgent& m) {
