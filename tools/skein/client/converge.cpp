@@ -1,19 +1,11 @@
 #include "tools/skein/client/converge.h"
 
-#include <chrono>
 #include <optional>
-#include <ostream>
-#include <utility>
 
-#include "tools/skein/client/interrupt.h"
 #include "tools/skein/flags/environment.h"
-#include "tools/skein/format/progress.h"
 
 namespace skein::cli {
 namespace {
-
-constexpr std::int64_t kDefaultMonitor = 5'000'000'000;
-constexpr std::chrono::milliseconds kLookEvery{200};
 
 // What one typed name is.
 Result<control::Answer> one(const ClusterAccess& cluster, control::Kind kind, const std::string& typed) {
@@ -58,21 +50,6 @@ void fill_environment(const Terminal& console, ContainerSpec& container) {
     if (const auto value = each.find('=') == std::string::npos ? here(each) : std::nullopt) each += "=" + *value;
 }
 
-Result<Seen> see(Session& session, const std::string& service_id) {
-  Seen seen;
-  const auto answer = one(access_of(session), control::SERVICES, service_id);
-  if (!answer) return answer.refusal();
-  seen.service = answer->services(0);
-  seen.counts = answer->counts(0);
-  control::Question question;
-  question.set_kind(control::TASKS);
-  question.add_of_service(service_id);
-  auto tasks = session.ask(question);
-  if (!tasks) return tasks.refusal();
-  seen.tasks = std::move(*tasks);
-  return seen;
-}
-
 }  // namespace
 
 Result<Service> find_service(Session& session, const std::string& typed) {
@@ -91,36 +68,6 @@ Result<void> resolve_names(const ClusterAccess& cluster, ServiceSpec& spec) {
 Result<void> resolve(Session& session, ServiceSpec& spec) {
   fill_environment(session.console, *spec.mutable_task()->mutable_container());
   return resolve_names(access_of(session), spec);
-}
-
-int converge(Session& session, const std::string& service_id, const std::string& shown, bool quiet) {
-  std::optional<Progress> progress;
-  std::string last, trouble;
-  const InterruptNoted interrupt;  // ends the waiting, not the program
-  while (true) {
-    const auto seen = see(session, service_id);
-    if (!seen) return session.fail(seen.refusal());
-    if (!progress) {
-      const std::int64_t monitor = seen->service.spec().update().monitor_ns();
-      progress.emplace(shown, monitor > 0 ? monitor : kDefaultMonitor);
-    }
-    const ProgressLine line = progress->look(*seen, session.console.now());
-    if (quiet && line.failure) return session.complain(*line.failure);
-    if (!quiet && line.text != last) session.console.out << line.text << std::endl;
-    last = line.text;
-    if (std::string now = line.over || quiet ? "" : newest_trouble(*seen); now != trouble) {
-      if (!now.empty()) session.console.out << "  " << now << std::endl;
-      trouble = std::move(now);
-    }
-    if (line.failure) return kFailed;
-    if (line.over) return kDone;
-    session.console.pause(kLookEvery);
-    if (interrupt.came()) {
-      session.console.err << "\nThe operation continues in the background. To check its progress: skein service ps "
-                          << shown << '\n';
-      return kDone;
-    }
-  }
 }
 
 }  // namespace skein::cli

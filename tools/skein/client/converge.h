@@ -1,5 +1,4 @@
-// What the commands that change services share: finding one, finding the ids that a spec names, waiting until the
-// cluster has done what was asked.
+// What the commands that change services share: finding one, and finding the ids that a spec names.
 #pragma once
 #include <string>
 
@@ -14,8 +13,5 @@ Result<Service> find_service(Session& session, const std::string& typed);
 Result<void> resolve_names(const ClusterAccess& cluster, ServiceSpec& spec);
 // The same, and the values of bare environment variables.
 Result<void> resolve(Session& session, ServiceSpec& spec);
-// Prints docker's progress lines until it has converged. kFailed when an update was paused or rolled back.
-// `quiet`: prints only such a failure.
-int converge(Session& session, const std::string& service_id, const std::string& shown, bool quiet = false);
 
 }  // namespace skein::cli

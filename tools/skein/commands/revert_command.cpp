@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "events/views/event_targets.h"
-#include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/client/restore_wait.h"
+#include "tools/skein/client/service_wait.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/revert_text.h"
 #include "tools/skein/format/text_format.h"
@@ -130,6 +130,19 @@ Result<void> await_reverted_data(Session& session, const RevertReport& report) {
   return await_restores(session, std::move(begun));
 }
 
+// Each with its last step.
+std::vector<AwaitedService> reverted_services(const RevertReport& report) {
+  std::vector<AwaitedService> services;
+  std::map<std::string, std::size_t> places;  // in `services`
+  for (const RevertProgress& step : report.done) {
+    if (step.service_id().empty()) continue;
+    const auto [place, is_new] = places.try_emplace(step.service_id(), services.size());
+    if (is_new) services.push_back({step.service_id(), step.name()});
+    services[place->second].index = step.index();
+  }
+  return services;
+}
+
 int show_revert_failure(Session& session, const std::string& repetition, const RevertReport& report) {
   Terminal& console = session.console;
   console.err << printable("The revert has stopped: {}\n", report.ended->failure());
@@ -171,11 +184,7 @@ std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, 
     session.console.out << printable("Reverted in {} step{}. To undo this: {}\n", plan.steps(),
                                      plan.steps() == 1 ? "" : "s", undo_command_text(report))
                         << std::flush;
-  int code = kDone;
-  for (const RevertProgress& step : report.done)
-    if (!flags.detach && !step.service_id().empty())
-      code = std::max(code, converge(session, step.service_id(), step.name(), json));
-  return code;
+  return flags.detach ? kDone : converge(session, reverted_services(report), json);
 }
 
 int cancel_revert(Session& session) {

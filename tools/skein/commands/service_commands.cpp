@@ -11,6 +11,7 @@
 
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/image_pin.h"
+#include "tools/skein/client/service_wait.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/flags/spec_flags.h"
 #include "tools/skein/format/text_format.h"
@@ -38,8 +39,8 @@ void warn(Session& session, const Outcome& outcome) {
   for (const std::string& warning : outcome.warnings()) session.console.err << warning << '\n';
 }
 
-int wait(Session& session, const ChangeFlags& flags, const std::string& service_id, const std::string& shown) {
-  return flags.detach ? kDone : converge(session, service_id, shown, flags.quiet);
+int wait(Session& session, const ChangeFlags& flags, const std::vector<AwaitedService>& services) {
+  return flags.detach ? kDone : converge(session, services, flags.quiet);
 }
 
 Printable pin(Session& session, const ChangeFlags& flags, ServiceSpec& spec) {
@@ -76,7 +77,7 @@ int create(Session& session, const SpecFlags& spec_flags, const ChangeFlags& fla
   warn(session, *outcome);
   session.console.err << unpinned;
   session.console.out << outcome->object_id() << std::endl;
-  return wait(session, flags, outcome->object_id(), outcome->object_id());
+  return wait(session, flags, {{outcome->object_id(), outcome->object_id(), outcome->index()}});
 }
 
 Command update_of(const Service& service, ServiceSpec spec) {
@@ -95,7 +96,7 @@ int submit_update(Session& session, Command command, const ChangeFlags& flags, c
   if (!outcome) return session.fail(outcome.refusal());
   warn(session, *outcome);
   session.console.out << shown << std::endl;
-  return wait(session, flags, service_id, flags.service);
+  return wait(session, flags, {{service_id, flags.service, outcome->index()}});
 }
 
 // A spec has the ids of its networks, and --network-rm may have names.
@@ -157,7 +158,7 @@ Result<Scale> parse_scale(const std::string& text) {
   return Scale{name, *replicas};
 }
 
-Result<std::string> submit_scale(Session& session, const Scale& scale) {
+Result<AwaitedService> submit_scale(Session& session, const Scale& scale) {
   const auto service = find_service(session, scale.service);
   if (!service) return service.refusal();
   ServiceSpec spec = service->spec();
@@ -170,7 +171,7 @@ Result<std::string> submit_scale(Session& session, const Scale& scale) {
   const auto outcome = session.client->submit(update_of(*service, std::move(spec)));
   if (!outcome) return outcome.refusal();
   warn(session, *outcome);
-  return service->id();
+  return AwaitedService{service->id(), scale.service, outcome->index()};
 }
 
 // All are scaled before any is waited for.
@@ -182,18 +183,17 @@ int scale(Session& session, const ChangeFlags& flags, const std::vector<std::str
     scales.push_back(std::move(*parsed));
   }
   int code = kDone;
-  std::vector<std::pair<std::string, std::string>> scaled;  // id, as typed
+  std::vector<AwaitedService> scaled;
   for (const Scale& each : scales) {
-    const auto id = submit_scale(session, each);
-    if (!id) {
-      code = session.complain(each.service + ": " + id.refusal().text);
+    const auto service = submit_scale(session, each);
+    if (!service) {
+      code = session.complain(each.service + ": " + service.refusal().text);
       continue;
     }
     session.console.out << fmt::format("{} scaled to {}", each.service, each.replicas) << std::endl;
-    scaled.emplace_back(*id, each.service);
+    scaled.push_back(*service);
   }
-  for (const auto& [id, shown] : scaled) code = std::max(code, wait(session, flags, id, shown));
-  return code;
+  return std::max(code, wait(session, flags, scaled));
 }
 
 struct PromoteFlags {

@@ -14,8 +14,8 @@
 #include "events/domain/service.h"
 #include "events/domain/volume_snapshots.h"
 #include "events/views/ran_images.h"
-#include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
+#include "tools/skein/client/service_wait.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/compose/stack_clone.h"
 #include "tools/skein/compose/stack_deployment.h"
@@ -86,8 +86,8 @@ class CloneRun {
   Snapshot past_, now_;
   volume::DataMoment moment_;
   StackClone clone_;
-  std::map<std::string, Source> sources_;       // by the name of the original; none: the copy is empty
-  std::map<std::string, std::string> created_;  // the ids of the services, by name
+  std::map<std::string, Source> sources_;  // by the name of the original; none: the copy is empty
+  std::vector<AwaitedService> created_;
 };
 
 Result<void> CloneRun::read_states() {
@@ -236,7 +236,7 @@ Result<void> CloneRun::create(const ClusterAccess& cluster, bool is_real) {
     creation.set_skips_run(service::is_job(spec));
     const Result<Outcome> made = submit("service " + spec.name(), std::move(command));
     if (!made) return made.refusal();
-    if (is_real && !service::is_job(spec)) created_[spec.name()] = made->object_id();
+    if (is_real && !service::is_job(spec)) created_.push_back({made->object_id(), spec.name(), made->index()});
   }
   if (!is_real) return {};
   for (const std::string& note : clone_.notes) session_.console.out << "Note: " << note << '\n';
@@ -258,11 +258,7 @@ void CloneRun::tell_how_to_remove(Output& out) const {
   out << '\n';
 }
 
-int CloneRun::await_services() {
-  int code = kDone;
-  for (const auto& [name, id] : created_) code = std::max(code, converge(session_, id, name));
-  return code;
-}
+int CloneRun::await_services() { return converge(session_, created_); }
 
 int clone_stack(Session& session, const CloneFlags& flags) {
   for (const std::string* name : {&flags.stack, &flags.copy})

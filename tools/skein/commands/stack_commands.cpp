@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "tools/skein/build/stack_builds.h"
-#include "tools/skein/client/converge.h"
 #include "tools/skein/client/image_pin.h"
 #include "tools/skein/client/log_position.h"
+#include "tools/skein/client/service_wait.h"
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/stack_clone_command.h"
 #include "tools/skein/commands/stack_lists.h"
@@ -123,10 +123,7 @@ int deploy(Session& session, const DeployFlags& flags, StackParts parts, const S
       console.err << "It was changed during the deployment, which has stopped there; the steps before it are done.\n";
     return code;
   }
-  int code = kDone;
-  if (!flags.detach)
-    for (const auto& [id, name] : deployment.changed()) code = std::max(code, converge(session, id, name, flags.quiet));
-  return code;
+  return flags.detach ? kDone : converge(session, deployment.changed(), flags.quiet);
 }
 
 Result<ComposeFile> load(Session& session, const std::vector<std::string>& files, bool interpolate = true) {

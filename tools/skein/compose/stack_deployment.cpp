@@ -356,7 +356,7 @@ Result<void> StackDeployment::put_service(const StackService& service, const std
   }
   const auto outcome = submit(std::move(command), told);
   if (!outcome) return Refusal{outcome.refusal().code, "service " + name + ": " + outcome.refusal().text};
-  changed_.emplace_back(before != there.end() ? before->second.id() : outcome->object_id(), name);
+  changed_.push_back({before != there.end() ? before->second.id() : outcome->object_id(), name, outcome->index()});
   return {};
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tools/skein/client/cluster_access.h"
+#include "tools/skein/client/service_wait.h"
 
 namespace skein::cli {
 
@@ -57,7 +58,7 @@ class StackDeployment {
   StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell, const StackObjects* checked = nullptr);
 
   Result<void> run();
-  const std::vector<std::pair<std::string, std::string>>& changed() const { return changed_; }  // services: id, name
+  const std::vector<AwaitedService>& changed() const { return changed_; }
 
  private:
   Result<control::Answer> all(control::Kind kind) const;
@@ -71,7 +72,7 @@ class StackDeployment {
   const ClusterAccess cluster_;
   const Tell tell_;
   const StackObjects* const checked_;
-  std::vector<std::pair<std::string, std::string>> changed_;
+  std::vector<AwaitedService> changed_;
 };
 
 }  // namespace skein::cli

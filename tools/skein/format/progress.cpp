@@ -125,6 +125,15 @@ std::string newest_trouble(const Seen& seen) {
   return newest == nullptr ? "" : task_label(seen.tasks, *newest) + ": " + newest->status().error();
 }
 
+std::string warning_of_paused_nodes(const Seen& seen) {
+  const NodeIds left_out = nodes_left_out(seen);
+  const auto is_left = [&](const Task& task) {
+    return left_out.contains(task.node_id()) && is_live(task) && outdated(seen, task);
+  };
+  if (std::ranges::none_of(seen.tasks.tasks(), is_left)) return {};
+  return "paused nodes run an earlier version of service " + seen.service.spec().name() + " until they are active";
+}
+
 ProgressLine Progress::look_at_job(const Seen& seen) {
   const ServiceSpec& spec = seen.service.spec();
   const JobStatus& job = seen.service.job_status();

@@ -55,5 +55,7 @@ struct Settled {
 Settled count_settled(const Seen& seen);
 // The newest reason why a wanted task does not run: "web.1: no suitable node (...)"; empty: none is known.
 std::string newest_trouble(const Seen& seen);
+// Empty unless a global service runs an older spec on paused nodes.
+std::string warning_of_paused_nodes(const Seen& seen);
 
 }  // namespace skein::cli
