@@ -55,7 +55,8 @@ class UpdateTest(unittest.TestCase):
 
     def test_no_update_or_canary_passes_while_the_node_of_its_task_is_silent(self):
         manager, worker = self.lab.swarm(managers=1, workers=1)
-        shell_image.load(worker)
+        for node in (manager, worker):
+            shell_image.load(node)
         there = ("--constraint", "node.role==worker", "--label", "skein.failover-after=5m")
         processes = self.update_all(manager, {"plain": there, "tried": (*there, "--label", "skein.canary=50%:8s")})
         worker.kill()
