@@ -1,18 +1,20 @@
-"""A small ext4 of its own as the data root of a daemon, to be filled or frozen."""
+"""A small file system of its own as the data root of a daemon, to be filled or frozen."""
 import contextlib
 import os
 import subprocess
 from typing import Any, Iterator
 
+MKFS = {"ext4": ["mkfs.ext4", "-q", "-m0", "-b4096"], "btrfs": ["mkfs.btrfs", "-q"]}
+
 
 class OwnDisk:
     """Make it before the daemon starts. The lab unmounts it."""
 
-    def __init__(self, daemon: Any, mib: int = 64) -> None:
+    def __init__(self, daemon: Any, mib: int = 64, kind: str = "ext4") -> None:
         self.root = daemon.data_root
         image = os.path.join(daemon.home, "disk")
         os.makedirs(self.root)
-        for command in (["truncate", "-s", "%dM" % mib, image], ["mkfs.ext4", "-q", "-m0", "-b4096", image],
+        for command in (["truncate", "-s", "%dM" % mib, image], [*MKFS[kind], image],
                         ["mount", "-o", "loop", image, self.root]):
             subprocess.run(command, check=True)
 

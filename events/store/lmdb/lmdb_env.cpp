@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "events/base/check.h"
+#include "events/base/in_place_writes.h"
 #include "events/store/lmdb/page_scrub.h"
 
 namespace skein {
@@ -32,6 +33,7 @@ Result<void> make_directory(const std::string& directory) {
     std::filesystem::permissions(directory, std::filesystem::perms::owner_all, error);
   }
   if (error) return Refusal{Errc::fault, "cannot create directory " + directory + ": " + error.message()};
+  if (const auto opened = DiskFile::open(directory, O_RDONLY | O_DIRECTORY)) forbid_copy_on_write(opened->fd());
   return {};
 }
 

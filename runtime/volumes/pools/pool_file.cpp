@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/btrfs.h>
-#include <linux/fs.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
@@ -16,6 +15,7 @@
 #include <cstdio>
 
 #include "events/base/ascii.h"
+#include "events/base/in_place_writes.h"
 #include "events/base/sizes.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/volumes/pools/loop_device.h"
@@ -31,14 +31,6 @@ constexpr std::uint64_t kHostKeepsBytesMax = std::uint64_t{1} << 30;  // or a tw
 constexpr std::string_view kImageSuffix = ".img";
 
 std::string size_text(std::uint64_t bytes) { return binary_size(static_cast<std::int64_t>(bytes)); }
-
-// On btrfs, reserved space is otherwise good for only one write. Other file systems refuse the flag.
-void forbid_copy_on_write(int file) {
-  int flags = 0;
-  if (::ioctl(file, FS_IOC_GETFLAGS, &flags) != 0) return;
-  flags |= FS_NOCOW_FL;
-  ::ioctl(file, FS_IOC_SETFLAGS, &flags);
-}
 
 // Removing the folder also ends the copies of the mount in other mount namespaces, which would keep the loop device.
 void unmount_at(const std::string& point) {

@@ -7,6 +7,7 @@ import time
 import unittest
 
 from lab import Lab, wait_until
+from own_disk import OwnDisk
 
 
 def make_configs(node, prefix, count, data=b"x"):
@@ -103,6 +104,22 @@ class FullDiskTest(unittest.TestCase):
             os.remove(file)
         wait_until(lambda: one.http("POST", "/v1.44/configs/create", {"Name": "after", "Data": "eA=="})[0] == 201,
                    lambda: "commands work again: %s" % one.nodes(), 60)
+
+    def test_it_runs_and_starts_again_if_the_keys_of_configs_find_no_room(self):
+        for kind, mib in (("ext4", 64), ("btrfs", 200)):
+            with self.subTest(kind):
+                node = self.lab.daemon(kind)
+                disk = OwnDisk(node, mib, kind)
+                make_configs(node.start().swarm(), "c", 70)  # one block of payload.keys has 64
+                disk.fill()
+                node.docker("swarm", "update", "--task-history-limit", "7")  # the journal has room
+                node.docker("config", "create", "more", "-", typed="x", status=None)
+                node.docker("ps")
+                node.kill()
+                node.start().docker("ps")
+                disk.empty()
+                wait_until(lambda n=node: n.docker("config", "create", "last", "-", typed="x", status=None), "a write")
+                self.assertEqual(len(node.docker("config", "ls", "-q", "-f", "name=c").split()), 70)
 
 
 if __name__ == "__main__":
