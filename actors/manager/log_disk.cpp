@@ -72,8 +72,8 @@ class ThreadedDisk final : public LogDisk {
   void beside(std::function<void(EventLog&)> work) override {
     beside_.push([this, work = std::move(work)] { work(log_); });
   }
-  void erase(std::string payload, Done done) override {
-    appends_.push([this, payload = std::move(payload), done = std::move(done)] { done(log_.erase_payload(payload)); });
+  void between_appends(std::function<void(EventLog&)> work) override {
+    appends_.push([this, work = std::move(work)] { work(log_); });
   }
   void close() override {
     appends_.close();  // first: it may leave something to settle

@@ -22,8 +22,8 @@ class LogDisk {
   using Done = std::function<void(Result<void>)>;
   virtual ~LogDisk() = default;
   virtual void append(std::shared_ptr<const AppendGroup> group, Done done) = 0;
-  virtual void beside(std::function<void(EventLog&)> work) = 0;  // in order among themselves
-  virtual void erase(std::string payload, Done done) = 0;        // a detached payload, for good
+  virtual void beside(std::function<void(EventLog&)> work) = 0;           // in order among themselves
+  virtual void between_appends(std::function<void(EventLog&)> work) = 0;  // commits wait for it
   virtual void close() = 0;
 
   // As a snapshot, beside. Thins out the older ones, but for the `keep` next to it.

@@ -7,17 +7,17 @@
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <chrono>
 #include <iterator>
 #include <map>
 #include <optional>
-#include <set>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/fold_record.h"
 #include "actors/manager/log_packing.h"
 #include "actors/manager/past/segment_recorder.h"
+#include "actors/manager/payload_sweep.h"
 #include "actors/plan/network/freed_addresses.h"
-#include "events/domain/payload_refs.h"
 #include "events/store/log_time.h"
 #include "events/views/access_memory.h"
 #include "events/views/digest_ledger.h"
@@ -26,6 +26,7 @@ namespace skein {
 namespace {
 
 constexpr std::uint64_t kSnapshotEveryDefault = 10'000;
+constexpr std::chrono::seconds kPayloadSweepDelay{1};  // the first commands of a new leader go first
 
 struct ViewState {
   static inline const char* name = "view";
@@ -39,6 +40,7 @@ struct ViewState {
   std::multimap<LogIndex, std::function<void(const Result<void>&)>> awaited;
   std::string stalled;                      // why nothing more is folded; empty: it is
   std::optional<SegmentRecorder> recorder;  // none: no segments are stored
+  bool sweep_queued = false;
 };
 
 using ViewSelf = ViewActor::stateful_pointer<ViewState>;
@@ -151,38 +153,31 @@ void begin_segments(ViewSelf self) {
   if (state.args.on_segments_missed) state.args.on_segments_missed(segment_end(state.args.view->index()));
 }
 
+void sweep_payloads_soon(ViewSelf self) {
+  if (std::exchange(self->state.sweep_queued, true)) return;
+  const auto sweep_now = [self](const View& view) {
+    self->state.sweep_queued = false;
+    self->state.args.disk->between_appends([sweep = PayloadSweep{view}](EventLog& log) {
+      const Result<std::size_t> erased = sweep.run(log);
+      if (!erased) spdlog::error("log: cannot delete unused payloads error={:?}", erased.refusal().text);
+      if (erased && *erased > 0) spdlog::info("log: unused payloads deleted count={}", *erased);
+    });
+  };
+  self->delayed_send(self, kPayloadSweepDelay, ReadView{sweep_now});
+}
+
 // What an event says is erased is erased here too; the chain goes on verifying.
 void erase_payloads(ViewSelf self, const Record& record) {
   for (const Event& event : record.events()) {
+    if (event.has_term_started()) sweep_payloads_soon(self);
     if (!event.has_payload_erased()) continue;
-    self->state.args.disk->erase(
-        event.payload_erased().payload(), [index = record.index()](const Result<void>& erased) {
+    self->state.args.disk->between_appends(
+        [digest = event.payload_erased().payload(), index = record.index()](EventLog& log) {
+          const Result<void> erased = log.erase_payload(digest);
           if (!erased && erased.refusal().code != Errc::not_found)
             spdlog::error("log: cannot delete erased payload index={} error={:?}", index, erased.refusal().text);
         });
   }
-}
-
-std::set<std::string> payloads_needed_by(const FrozenView& state) {
-  Snapshot snapshot;
-  CHECK(snapshot.ParseFromString(state.to_bytes()));
-  const std::vector<std::string> digests = payloads_in(snapshot);
-  return {digests.begin(), digests.end()};
-}
-
-// A manager that gets a snapshot never sees the records that have erased payloads while it was away.
-void erase_missed_payloads(ViewSelf self, const View& after) {
-  const View& before = *self->state.args.view;
-  if (before.index() == LogIndex{}) return;
-  const auto states = std::make_shared<const std::pair<FrozenView, FrozenView>>(before.frozen(), after.frozen());
-  self->state.args.disk->beside([states](EventLog& log) {
-    const std::set<std::string> needed = payloads_needed_by(states->second);
-    for (const std::string& digest : payloads_needed_by(states->first)) {
-      const Result<void> erased = needed.contains(digest) ? Result<void>{} : log.erase_payload(digest);
-      if (!erased && erased.refusal().code != Errc::not_found)
-        spdlog::error("log: cannot delete erased payload error={:?}", erased.refusal().text);
-    }
-  });
 }
 
 bool changes_cluster_or_clock(const FoldedRecord& folded) {
@@ -254,7 +249,7 @@ void on_committed(ViewSelf self, const Committed& batch) {
 
 void on_replaced(ViewSelf self, const StateReplaced& told) {
   ViewState& state = self->state;
-  erase_missed_payloads(self, *told.view);
+  sweep_payloads_soon(self);
   state.args.view = told.view;
   state.ledger = {};
   state.freed.restart(*told.view);
@@ -284,6 +279,7 @@ ViewActor::behavior_type view_behavior(ViewSelf self, const ViewArgs& args) {
   self->state.snapshot_at = args.view->index();
   self->state.freed.restart(*args.view);
   begin_segments(self);
+  sweep_payloads_soon(self);
   args.signal->announce(args.view->index());
   tell_of_cluster(self);
   return {

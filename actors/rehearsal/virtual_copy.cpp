@@ -38,7 +38,7 @@ class ImmediateDisk final : public LogDisk {
   explicit ImmediateDisk(EventLog& log) : LogDisk{log}, log_{log} {}
   void append(std::shared_ptr<const AppendGroup> group, Done done) override { done(log_.append(*group)); }
   void beside(std::function<void(EventLog&)> work) override { work(log_); }
-  void erase(std::string payload, Done done) override { done(log_.erase_payload(payload)); }
+  void between_appends(std::function<void(EventLog&)> work) override { work(log_); }
   void close() override {}
 
  private:

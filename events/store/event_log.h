@@ -117,6 +117,7 @@ class EventLog {
 
   virtual Result<Payload> payload(const std::string& digest) const = 0;  // not_found: erased, or not here yet
   virtual Result<void> erase_payload(const std::string& digest) = 0;  // destroys data and key; the chain still verifies
+  virtual Result<std::vector<std::string>> payload_digests() const = 0;  // in no order; one may be named twice
 
   // `bytes`: the Snapshot at `index`, serialised. Keeps earlier ones; replaces one at `index` atomically.
   virtual Result<void> save_snapshot(LogIndex index, std::string_view bytes) = 0;

@@ -61,6 +61,7 @@ class FaultyLog final : public EventLog {
   Result<LogIndex> index_at(std::int64_t at_ns) const override { return inner_->index_at(at_ns); }
 
   Result<Payload> payload(const std::string& digest) const override { return inner_->payload(digest); }
+  Result<std::vector<std::string>> payload_digests() const override { return inner_->payload_digests(); }
   Result<void> erase_payload(const std::string& digest) override;
 
   Result<void> save_snapshot(LogIndex index, std::string_view bytes) override;

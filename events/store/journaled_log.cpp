@@ -282,12 +282,22 @@ Result<Payload> JournaledLog::payload(const std::string& digest) const {
   return store_->payload(digest);
 }
 
-std::size_t JournaledLog::payloads_in_journal() const {
+std::vector<std::string> JournaledLog::pending_digests() const {
+  const std::lock_guard lock{mutex_};
   std::vector<std::string> digests;
-  {
-    const std::lock_guard lock{mutex_};
-    for (const auto& [digest, entry] : pending_.payloads) digests.push_back(digest);
-  }
+  for (const auto& [digest, entry] : pending_.payloads) digests.push_back(digest);
+  return digests;
+}
+
+Result<std::vector<std::string>> JournaledLog::payload_digests() const {
+  const std::vector<std::string> pending = pending_digests();
+  auto digests = store_->payload_digests();
+  if (digests) digests->insert(digests->end(), pending.begin(), pending.end());
+  return digests;
+}
+
+std::size_t JournaledLog::payloads_in_journal() const {
+  std::vector<std::string> digests = pending_digests();
   std::erase_if(digests, [this](const std::string& digest) { return bool{store_->payload(digest)}; });
   return digests.size();
 }

@@ -55,6 +55,7 @@ class JournaledLog final : public EventLog {
   Result<LogIndex> index_at(std::int64_t at_ns) const override;
 
   Result<Payload> payload(const std::string& digest) const override;
+  Result<std::vector<std::string>> payload_digests() const override;
   Result<void> erase_payload(const std::string& digest) override;  // if refused, later appends try again
 
   Result<void> save_snapshot(LogIndex index, std::string_view bytes) override {
@@ -106,6 +107,7 @@ class JournaledLog final : public EventLog {
   static Result<Pending> recover(const LmdbLog& store, const std::vector<std::string>& entries);
   Result<void> begin(const LmdbLog::Options& options, const std::optional<KnownPosition>& known, bool recovered);
 
+  std::vector<std::string> pending_digests() const;
   bool is_due() const;
   LogPosition last_position() const;
   std::vector<RecordPtr> pending_from(LogIndex from, std::size_t records_max) const;  // as they were at one moment

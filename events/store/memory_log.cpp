@@ -110,6 +110,13 @@ Result<Payload> MemoryLog::payload(const std::string& digest) const {
   return found->second;
 }
 
+Result<std::vector<std::string>> MemoryLog::payload_digests() const {
+  const Lock lock{mutex_};
+  std::vector<std::string> digests;
+  for (const auto& [digest, payload] : payloads_) digests.push_back(digest);
+  return digests;
+}
+
 Result<void> MemoryLog::erase_payload(const std::string& digest) {
   const Lock lock{mutex_};
   payloads_.erase(digest);

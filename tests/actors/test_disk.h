@@ -24,7 +24,7 @@ class TestDisk final : public LogDisk {
     if (!hangs_) go_on();
   }
   void beside(std::function<void(EventLog&)> work) override { work(log_); }
-  void erase(std::string payload, Done done) override { done(log_.erase_payload(payload)); }
+  void between_appends(std::function<void(EventLog&)> work) override { work(log_); }
   void close() override {}
 
  private:

@@ -72,6 +72,7 @@ class LmdbLog final : public EventLog {
   Result<LogIndex> index_at(std::int64_t at_ns) const override;
 
   Result<Payload> payload(const std::string& digest) const override;
+  Result<std::vector<std::string>> payload_digests() const override { return payloads_->digests(); }
   Result<void> erase_payload(const std::string& digest) override;
 
   Result<void> save_snapshot(LogIndex index, std::string_view bytes) override;

@@ -62,6 +62,14 @@ Result<std::vector<LmdbPayloads::Stored>> LmdbPayloads::stored() const {
   return all;
 }
 
+Result<std::vector<std::string>> LmdbPayloads::digests() const {
+  auto all = stored();
+  if (!all) return all.refusal();
+  std::vector<std::string> found;
+  for (Stored& one : *all) found.push_back(std::move(one.digest));
+  return found;
+}
+
 Result<bool> LmdbPayloads::marks_erasures(MDB_dbi meta) const {
   LmdbTxn txn;
   std::optional<std::string_view> marked;

@@ -31,6 +31,7 @@ class LmdbPayloads {
   void give_back(const Slots& taken);  // the transaction failed
 
   Result<Payload> get(const std::string& digest) const;
+  Result<std::vector<std::string>> digests() const;
   Result<void> erase(const std::string& digest);
   using Counted = std::function<void(std::uint64_t done, std::uint64_t total)>;
   Result<std::uint64_t> verify(const Counted& counted = {}) const;  // each of them: how many there are; any thread
