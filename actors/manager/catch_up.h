@@ -49,6 +49,7 @@ class CatchUpHost {
   // Runs `work` on the disk's second thread, then what it returned on the log actor's.
   virtual void beside(std::function<Then(EventLog&)> work) = 0;
   virtual void report_snapshot(const std::string& peer, std::optional<LogIndex> index) = 0;
+  virtual bool may_omit_payload(const Refusal& why) = 0;  // see payload_attacher.h
   virtual void restore(Restored restored) = 0;
 };
 

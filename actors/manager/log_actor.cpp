@@ -341,6 +341,8 @@ void tick(LogSelf self) {
   state.raft->tick(state.args.world->clock->now().ns);
   state.heard.tick(*state.raft);
   give_way(self);
+  if (state.mail->wants_other_leader()) hand_over(self);
+  state.mail->tick();
   state.reads.tick();
   if (state.heard.hopeless()) {
     for (const ReadQueue::Done& done : state.reads.give_up()) done(state.heard.no_leader());
@@ -410,6 +412,7 @@ class Host final : public CatchUpHost {
   void report_snapshot(const std::string& peer, std::optional<LogIndex> index) override {
     self_->state.raft->report_snapshot(peer, index);
   }
+  bool may_omit_payload(const Refusal& why) override { return self_->state.mail->may_omit(why); }
   void restore(Restored restored) override {
     LogState& state = self_->state;
     const LogIndex index = restored.at.index;
@@ -435,7 +438,8 @@ void begin(LogSelf self, const LogArgs& args) {
   state.host = std::make_unique<Host>(self);
   state.catch_up.emplace(*state.host, *args.log);
   state.log_level = args.log_level_in_force;
-  state.raft.emplace(args.raft, args.recovered, *state.rng);
+  state.args.raft.attached_bytes = [&mail = *state.mail](const Record& record) { return mail.bytes_of(record); };
+  state.raft.emplace(state.args.raft, args.recovered, *state.rng);
   tell_wire(state);
   state.raft->tick(args.world->clock->now().ns);                    // so that a term's first record has a time
   if (is_alone(*state.raft, args.raft.id)) state.raft->campaign();  // nobody to wait for

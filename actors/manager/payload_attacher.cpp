@@ -9,22 +9,8 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kPayloadBytesMax = 1024 * 1024;  // a message; more only if a single record has more
-
-// Leaves the first `count` records in `message`, with the payloads it has; returns the rest as a message of its own.
-raft::Message cut_after(raft::Message& message, std::size_t count) {
-  RaftAppendRequest carried;
-  carried.mutable_payloads()->Swap(message.head.mutable_append_request()->mutable_payloads());
-  raft::Message rest;
-  rest.head = message.head;
-  message.head.mutable_append_request()->mutable_payloads()->Swap(carried.mutable_payloads());
-  const auto cut = message.records.begin() + static_cast<std::ptrdiff_t>(count);
-  rest.records.assign(cut, message.records.end());
-  message.records.erase(cut, message.records.end());
-  rest.head.mutable_append_request()->set_prev_index(message.records.back()->index());
-  rest.head.mutable_append_request()->set_prev_term(message.records.back()->term());
-  return rest;
-}
+// In Raft's ticks, from the first payload that could not be read.
+constexpr unsigned kHandOverEveryTicks = 10, kWithholdTicks = 30, kDamageForgottenTicks = 600;
 
 }  // namespace
 
@@ -44,43 +30,48 @@ Result<Payload> PayloadAttacher::find(const std::string& digest) const {
   return stored_(digest);
 }
 
-// Adds the payloads of records until they are large. Returns how many records have theirs now.
-std::size_t PayloadAttacher::fill(raft::Message& message) const {
+std::size_t PayloadAttacher::bytes_of(const Record& record) const {
   std::size_t bytes = 0;
-  std::size_t filled = 0;
-  while (filled < message.records.size() && bytes < kPayloadBytesMax) {
-    for (const std::string& digest : payloads_in(*message.records[filled++])) {
-      Result<Payload> payload = find(digest);
-      if (!payload) {
-        if (payload.refusal().code != Errc::not_found)
-          spdlog::error("log: cannot read payload error={:?}", payload.refusal().text);
-        continue;
-      }
-      bytes += payload->data().size();
-      *message.head.mutable_append_request()->add_payloads() = std::move(*payload);
-    }
-  }
-  return filled;
+  for (const std::string& digest : payloads_in(record))
+    if (const Result<Payload> payload = find(digest)) bytes += payload->data().size();
+  return bytes;
 }
 
-void PayloadAttacher::add_payloads(raft::Message message, std::vector<raft::Message>& out) const {
-  for (std::size_t filled = fill(message); filled < message.records.size(); filled = fill(message)) {
-    raft::Message rest = cut_after(message, filled);
-    out.push_back(std::move(message));
-    message = std::move(rest);
+bool PayloadAttacher::may_omit(const Refusal& why) {
+  if (why.code == Errc::not_found) return true;
+  if (!damage_ticks_) {
+    spdlog::error("log: cannot read payload, withholding it for another leader error={:?}", why.text);
+    damage_ticks_ = 0;
   }
-  out.push_back(std::move(message));
+  if (*damage_ticks_ < kWithholdTicks) return false;
+  spdlog::error("log: cannot read payload, another manager will lack it error={:?}", why.text);
+  return true;
+}
+
+void PayloadAttacher::tick() {
+  if (damage_ticks_ && ++*damage_ticks_ > kDamageForgottenTicks) damage_ticks_.reset();
+}
+
+bool PayloadAttacher::wants_other_leader() const {
+  return damage_ticks_ && *damage_ticks_ < kWithholdTicks && *damage_ticks_ % kHandOverEveryTicks == 0;
+}
+
+bool PayloadAttacher::add_payloads(raft::Message& message) {
+  for (const RecordPtr& record : message.records)
+    for (const std::string& digest : payloads_in(*record)) {
+      Result<Payload> payload = find(digest);
+      if (!payload && !may_omit(payload.refusal())) return false;
+      if (payload) *message.head.mutable_append_request()->add_payloads() = std::move(*payload);
+    }
+  return true;
 }
 
 std::vector<raft::Message> PayloadAttacher::seal(std::vector<raft::Message> messages, const PeerHealth& heard,
-                                                 const std::string& trouble) const {
+                                                 const std::string& trouble) {
   std::vector<raft::Message> out;
   out.reserve(messages.size());
   for (raft::Message& message : messages) {
-    if (message.head.has_append_request() && !message.records.empty()) {
-      add_payloads(std::move(message), out);
-      continue;
-    }
+    if (message.head.has_append_request() && !add_payloads(message)) continue;
     if (message.head.has_heartbeat()) heard.tell(*message.head.mutable_heartbeat());
     if (message.head.has_heartbeat_reply()) {
       message.head.mutable_heartbeat_reply()->set_log_level(log_level_);

@@ -78,14 +78,18 @@ void SnapshotSender::give_payloads(const std::string& peer, const SnapshotAsk& a
     part.set_index(ask.index());
     std::size_t bytes = 0;
     int looked_up = 0;
+    std::optional<Refusal> damage;
     for (; looked_up < ask.payloads_size() && bytes < kSnapshotPartBytes; ++looked_up) {
       Result<Payload> payload = log.payload(ask.payloads(looked_up));
+      if (!payload && payload.refusal().code != Errc::not_found) damage = payload.refusal();
       if (!payload) continue;
       bytes += payload->data().size();
       *part.add_payloads() = *std::move(payload);
     }
     part.set_payloads_looked_up(static_cast<std::uint32_t>(looked_up));
-    return [this, peer, body] { host_.send(peer, std::move(*body)); };
+    return [this, peer, body, damage] {
+      if (!damage || host_.may_omit_payload(*damage)) host_.send(peer, std::move(*body));
+    };
   });
 }
 

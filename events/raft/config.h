@@ -4,6 +4,7 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ struct Config {
   std::size_t cache_bytes_max = 16 * 1024 * 1024;  // durable records kept in memory for followers that are behind
   // A follower without records gets the host's newest snapshot if that covers so many; 0: only if they are gone.
   std::uint64_t records_for_snapshot = 0;
+  // What the host sends together with a record. It counts towards bytes_per_append_max. May be empty.
+  std::function<std::size_t(const Record&)> attached_bytes = {};
 
   Result<void> validate() const;
 };

@@ -245,6 +245,15 @@ bool Raft::want_snapshot(const std::string& peer, Progress& progress) {
   return false;
 }
 
+// The record that reaches the limit is the last of its message.
+static void limit_attached_bytes(const Config& config, std::vector<RecordPtr>& records) {
+  std::size_t bytes = 0;
+  for (std::size_t count = 1; config.attached_bytes && count < records.size(); ++count) {
+    bytes += config.attached_bytes(*records[count - 1]);
+    if (bytes >= config.bytes_per_append_max) records.resize(count);
+  }
+}
+
 // True if records went out: there may be room for more.
 bool Raft::send_append(const std::string& peer, Progress& progress, bool even_if_empty) {
   if (progress.paused()) return false;
@@ -258,6 +267,7 @@ bool Raft::send_append(const std::string& peer, Progress& progress, bool even_if
     return why.code == Errc::not_found && want_snapshot(peer, progress);
   }
   if (records->empty() && !even_if_empty) return false;
+  limit_attached_bytes(config_, *records);
   RaftMessage head;
   RaftAppendRequest& request = *head.mutable_append_request();
   request.set_prev_index(before.value());
