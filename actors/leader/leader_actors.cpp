@@ -27,6 +27,7 @@
 #include "events/domain/tags.h"
 #include "events/domain/task.h"
 #include "events/domain/task_state.h"
+#include "events/domain/trusted_roots.h"
 
 namespace skein {
 namespace {
@@ -206,7 +207,7 @@ void LeaderActors::tell_nodes() {
   SwarmFacts facts{plan::news_of_managers(nodes, args_.node_id), plan::kHeartbeatDefault_ns, {}};
   facts.news.set_term(term_.value());
   if (const ClusterPtr& cluster = admission_.cluster()) {
-    facts.news.set_root_ca_cert_pem(cluster->root_ca_cert_pem());
+    facts.news.set_root_ca_cert_pem(trusted_roots(*cluster));
     facts.news.set_cert_issuer_public_key(cluster->root_rotation().tls().cert_issuer_public_key());
     for (const AccessToken& token : admission_.access_tokens()) *facts.news.add_access_tokens() = token;
     if (cluster->spec().dispatcher_heartbeat_ns() > 0) facts.heartbeat_ns = cluster->spec().dispatcher_heartbeat_ns();

@@ -1,5 +1,4 @@
-// The certificate authority as the cluster's state has it: which root signs, which one nodes are to trust, and what it
-// takes to replace it.
+// The certificate authority as the cluster's state has it: which root signs, and what it takes to replace it.
 //
 // Keys are detached payloads of the log; `payload` reads one (Gateway::payload). Threads: any. Errors: what reading a
 // payload says; Errc::invalid for a root that a user brought and that will not do, with swarmkit's texts.
@@ -20,8 +19,6 @@ using ReadPayload = std::function<Result<std::string>(const std::string& digest)
 // Who signs certificates now: while the root is being replaced, the new one.
 Result<RootCa> signing_root(const Cluster& cluster, const ReadPayload& payload);
 
-// The roots a node is to trust, one after another: Certificate.root_ca_cert_pem, SwarmNews.root_ca_cert_pem.
-inline const std::string& trusted_roots(const Cluster& cluster) { return cluster.root_ca_cert_pem(); }
 // What SwarmNews.cert_issuer_public_key says: nodes with a certificate by another key renew it now.
 inline const std::string& wanted_issuer(const Cluster& cluster) {
   return cluster.root_rotation().tls().cert_issuer_public_key();

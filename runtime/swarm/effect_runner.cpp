@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/node_actors.h"
+#include "events/store/disk_file.h"
 #include "events/store/position_file.h"
 #include "runtime/swarm/backup.h"
 #include "runtime/swarm/backup_check.h"
@@ -40,6 +41,25 @@ std::string present_unlock_key(const AgentHalf& agent) {
   if (!cluster || cluster->unlock_key_payload().empty()) return {};
   const Result<std::string> key = gateway->payload(cluster->unlock_key_payload());
   return key ? *key : std::string{};
+}
+
+void discard_removed_log(const std::string& swarm_dir) {
+  std::error_code ignored;
+  std::filesystem::remove_all(swarm_dir + "/log.removed", ignored);
+}
+
+// It is renamed first: after a crash, a part of a log would be taken for a damaged one.
+Result<void> remove_log(const std::string& swarm_dir) {
+  const std::string log = swarm_dir + "/log";
+  std::error_code error;
+  std::filesystem::remove_all(swarm_dir + "/history", error);
+  discard_removed_log(swarm_dir);
+  std::filesystem::rename(log, log + ".removed", error);
+  if (error && error != std::errc::no_such_file_or_directory)
+    return Refusal{Errc::fault, "cannot remove " + log + ": " + error.message()};
+  if (Result<void> synced = sync_directory_of(log); !synced) return synced;
+  discard_removed_log(swarm_dir);
+  return {};
 }
 
 template <class T, class Field>
@@ -107,8 +127,7 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
     case Kind::keep_log_aside:
       return keep_log_aside();
     case Kind::remove_log:
-      for (const char* name : {"/history", "/log"}) std::filesystem::remove_all(parts_.dir() + name, ignored);
-      return {};
+      return remove_log(parts_.dir());
     default:
       return serve_request(effect, arguments, result);
   }
@@ -118,6 +137,7 @@ Result<void> EffectRunner::read_folder(plan::EffectResult& result) {
   std::error_code ignored;
   std::filesystem::create_directories(parts_.settings.data_root, ignored);
   discard_backup_folders(parts_.dir());
+  discard_removed_log(parts_.dir());
   if (Result<void> read = store_in(result.file, read_node_file(node_file())); !read) return read;
   if (!result.file) return check_never_managed(parts_.dir());
   result.locked = KeyLock::is_locked(parts_.dir());

@@ -81,10 +81,13 @@ Result<plan::LogFacts> ManagerHalf::open_log(const NodeFile& file, const plan::C
 
 plan::LogFacts ManagerHalf::inspect(const plan::Certified& certificate) const {
   const IssuedAt issued{certificate.term, certificate.index};
+  const std::string members = log_->hard_state().membership;
   return {.left_behind = is_left_behind(*log_, issued),
           .replaced = is_replaced(*log_),
-          .has_member = raft::is_member_since(log_->hard_state().membership, issued.index, node_id_),
-          .predates_demotion = revocations_->predates_demotion(node_id_, issued)};
+          .has_member = raft::is_member_since(members, issued.index, node_id_),
+          .predates_demotion = revocations_->predates_demotion(node_id_, issued),
+          .is_incomplete = log_->last() < issued.index &&
+                           (members.empty() || !raft::MembershipHistory::parse(members).now().has(node_id_))};
 }
 
 // Without them questions about the past take longer, and nothing else is different.

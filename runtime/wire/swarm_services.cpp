@@ -14,9 +14,10 @@ namespace skein {
 namespace {
 
 const Refusal kNoManager{Errc::unavailable, "this node is not a manager"};
-const Refusal kLostWithOldCluster{Errc::removed,
-                                  "this node joined through a manager that was excluded by \"docker swarm init "
-                                  "--force-new-cluster\", so it is not part of the new cluster"};
+const Refusal kLostWithOldCluster{
+    Errc::removed,
+    "this node joined after the backup from which the cluster was restored, or through a manager that was excluded by "
+    "\"docker swarm init --force-new-cluster\", so it is not part of the new cluster"};
 
 bool is_later(const IssuedAt& one, const IssuedAt& other) { return epoch_of(one.term) > epoch_of(other.term); }
 

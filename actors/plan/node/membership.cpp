@@ -42,6 +42,8 @@ MembershipStep step_for(const std::vector<ManagerEntry>& entries, const ManagerE
   if (!entry.offer.empty() && entry.offer != entry.addr) return {Kind::move, entry.id, entry.offer};
   if (entry.role == MANAGER && !entry.addr.empty() && entry.known_addr != entry.addr)
     return {Kind::note, entry.id, entry.addr};
+  // A learner that has forced a new cluster votes without having been raised.
+  if (entry.id == self && entry.seat == Seat::voter && entry.role != MANAGER) return {Kind::note, entry.id, entry.addr};
   if (entry.seat == Seat::voter) return {};
   if (!entry.reachable || !entry.caught_up) return {Kind::wait, entry.id, {}};
   return {Kind::raise, entry.id, entry.addr};

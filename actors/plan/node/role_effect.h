@@ -88,6 +88,7 @@ struct LogFacts {
   bool replaced = false;           // another manager has reported such a cluster
   bool has_member = false;         // Raft has added this node after the certificate was issued
   bool predates_demotion = false;  // this node was a worker after the certificate was issued
+  bool is_incomplete = false;      // it ends before this node became a manager
 };
 
 struct EffectResult {

@@ -157,10 +157,16 @@ void RoleMachine::shut_down() {
 // The other managers are lost. This one continues alone with all services.
 void RoleMachine::force_new_cluster() {
   if (!managing_) return answer(Refusal{Errc::unavailable, "--force-new-cluster needs a manager of that swarm"});
-  perform(effect(Kind::choose_address), [this](const EffectResult& chosen) {
-    if (!chosen.outcome) return answer(chosen.outcome);
-    if (!member_.file.restore) return restart_alone(*chosen.file);
-    confirm_restore(*chosen.file);
+  perform(effect(Kind::inspect_log), [this](const EffectResult& seen) {
+    if (!seen.outcome) return answer(seen.outcome);
+    if (seen.log.is_incomplete)
+      return answer(Refusal{
+          Errc::conflict, "this manager has not received the whole log yet; use another manager, or restore a backup"});
+    perform(effect(Kind::choose_address), [this](const EffectResult& chosen) {
+      if (!chosen.outcome) return answer(chosen.outcome);
+      if (!member_.file.restore) return restart_alone(*chosen.file);
+      confirm_restore(*chosen.file);
+    });
   });
 }
 

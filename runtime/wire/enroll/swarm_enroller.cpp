@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/domain/trusted_roots.h"
 #include "events/views/certified_role.h"
 #include "runtime/identity/cluster_root.h"
 #include "runtime/identity/join_token.h"
@@ -86,7 +87,7 @@ Result<wire::TrustReply> SwarmEnroller::trust() {
   const auto seen = look({});
   if (!seen) return seen.refusal();
   wire::TrustReply reply;
-  reply.set_root_ca_cert_pem(trusted_roots(*seen->cluster));
+  reply.set_root_ca_cert_pem(seen->cluster->root_ca_cert_pem());
   return reply;
 }
 
@@ -136,7 +137,8 @@ Result<wire::Certificate> SwarmEnroller::readmit(const wire::ReadmitRequest& req
   const auto seen = look(shown->node_id);
   if (!seen) return seen.refusal();
   const WallTime when_good{shown->valid_until.ns - 1'000'000'000};
-  const Result<void> genuine = check_certificate(request.expired_cert_pem(), trusted_roots(*seen->cluster), when_good);
+  const Result<void> genuine =
+      check_certificate(request.expired_cert_pem(), seen->cluster->root_ca_cert_pem(), when_good);
   // The certificate may be from an earlier root. With a forged one, a caller learns only that the id is no member.
   if (!genuine && !seen->node && shown->cluster_id == seen->cluster->id())
     return may_call(WireCall::renew, CallerKind::removed).refusal();

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "events/domain/trusted_roots.h"
 #include "runtime/identity/join_token.h"
 #include "tests/runtime/identity/swarm_fixture.h"
 
@@ -43,7 +44,8 @@ TEST_F(ClusterRootTest, TheRootSignsUntilItIsReplaced) {
   const RootCa signer = *signing_root(cluster_, read_);
   EXPECT_EQ(signer.cert_pem, next.cert_pem());
   const test::Issued issued = test::issue(signer, WORKER);
-  EXPECT_TRUE(check_certificate(issued.chain_pem, trusted_roots(cluster_), kNow)) << "others trust the old root still";
+  EXPECT_TRUE(check_certificate(issued.chain_pem, cluster_.root_ca_cert_pem(), kNow))
+      << "others trust the old root still";
   EXPECT_TRUE(check_certificate(issued.chain_pem, next.cert_pem(), kNow));
   EXPECT_EQ(tls_info_of(issued.chain_pem, trusted_roots(cluster_)).cert_issuer_public_key(), wanted_issuer(cluster_));
 }
