@@ -122,7 +122,7 @@ class BackupPlanner::Pass {
                           in_.cluster.backup().opened_with() == address_mark(*repository()));
     for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
     if (kind != BackupOrder::CLUSTER) order.set_node_password(backup::node_password(*in_.secret));
-    if (keep_ns > 0) add_needed_backups(order);
+    if (kind == BackupOrder::CLUSTER) add_needed_backups(order);
     out_.orders.emplace(in_.leader_node, std::move(order));
     return report_of(key);
   }

@@ -20,6 +20,7 @@ namespace {
 constexpr const char* kNodeKeyUser = "skein-nodes";
 constexpr const char* kClusterScratch = "/cluster";
 constexpr std::size_t kForgottenAtOnce = 1000;  // ids in one command line
+constexpr std::size_t kNeededIdDigits = 12;     // all tags are one argument, of at most 128 KiB
 
 std::string restic_text_field(const nlohmann::json& object, const char* name) {
   if (!object.is_object() || !object.contains(name) || !object[name].is_string()) return {};
@@ -100,7 +101,8 @@ Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOr
   return id;
 }
 
-Result<std::string> store_manager_backup(const Restic& restic, const BackupSite& site, const std::string& folder) {
+Result<std::string> store_manager_backup(const Restic& restic, const BackupOrder& order, const BackupSite& site,
+                                         const std::string& folder) {
   const std::string plain = folder + "/manager";
   const std::string name{kClusterBackupFile};
   if (auto written = site.write_manager_backup(plain); !written) return written.refusal();
@@ -108,7 +110,21 @@ Result<std::string> store_manager_backup(const Restic& restic, const BackupSite&
   std::error_code ignored;
   std::filesystem::remove(plain, ignored);
   if (!sealed) return sealed.refusal();
-  return store_in_repository(restic, folder, name, std::string{kClusterBackupTag});
+  std::string tags{kClusterBackupTag};
+  for (const std::string& id : order.needed()) tags.append(",").append(kNeedsTagPrefix).append(id, 0, kNeededIdDigits);
+  return store_in_repository(restic, folder, name, tags);
+}
+
+// They may be of another cluster, or in a repository that was used before this one.
+Result<void> check_needed_backups(const Restic& restic, const BackupOrder& order) {
+  if (order.needed().empty()) return {};
+  const auto all = restic.snapshots({});
+  if (!all) return all.refusal();
+  for (const std::string& id : order.needed())
+    if (std::ranges::none_of(*all, [&id](const ResticSnapshot& each) { return each.id.starts_with(id); }))
+      return Refusal{Errc::not_found, "the data of a restored volume is only in backup " + id.substr(0, 8) +
+                                          ", which this repository lacks; `skein volume ls` names the volume"};
+  return {};
 }
 
 // The time to keep counts back from the snapshot `newest`.
@@ -118,9 +134,6 @@ Result<void> forget_outdated(const Restic& restic, const std::string& newest, co
   const auto last = std::ranges::find(*all, newest, &ResticSnapshot::id);
   if (last == all->end()) return Refusal{Errc::fault, "restic does not list its snapshot " + newest};
   std::vector<std::string> ids = outdated_backups(*all, WallTime{last->at.ns - order.keep_ns()});
-  std::erase_if(ids, [&order](const std::string& id) {
-    return std::ranges::any_of(order.needed(), [&id](const std::string& needed) { return id.starts_with(needed); });
-  });
   while (!ids.empty()) {
     ResticCall forget{.words = {"forget"}, .is_long = true};
     for (; !ids.empty() && forget.words.size() <= kForgottenAtOnce; ids.pop_back()) forget.words.push_back(ids.back());
@@ -137,9 +150,12 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
   std::filesystem::remove_all(folder, error);
   std::filesystem::create_directory(folder, error);
   if (error) return Refusal{Errc::fault, "cannot create " + folder + ": " + error.message()};
-  auto id = store_manager_backup(restic, site, folder);
+  auto id = store_manager_backup(restic, order, site, folder);
   std::filesystem::remove_all(folder, error);
-  if (!id || order.keep_ns() <= 0) return id;
+  if (!id) return id;
+  if (const Result<void> complete = check_needed_backups(restic, order); !complete)
+    return Refusal{Errc::fault, "it is stored, but may be incomplete: " + complete.refusal().text};
+  if (order.keep_ns() <= 0) return id;
   const auto forgotten = forget_outdated(restic, *id, order);
   if (forgotten) return id;
   return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};

@@ -1,12 +1,16 @@
 // Which snapshots of the repository the setting backup.keep removes. Pure.
 #pragma once
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "events/base/clock.h"
 #include "runtime/volumes/backup/restic.h"
 
 namespace skein {
+
+// Before an id, or its beginning, in a tag of a cluster's backup: a volume had yet to fetch that snapshot.
+inline constexpr std::string_view kNeedsTagPrefix = "needs=";
 
 // The ids of the snapshots that no moment after `since` needs. Snapshots with the same tags are of one volume, or of
 // the cluster. Each is needed until the next one: restic's own policies go by age, and would remove the only backup of

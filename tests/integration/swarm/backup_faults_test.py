@@ -42,6 +42,10 @@ class BackupFaultsTest(unittest.TestCase):
         node.skein("backup", "--now")
         node.skein("setting", "set", "backup.keep", "1ms")
         node.skein("backup", "--now")
+        use_repository(node, "second", "RESTIC_REPOSITORY=" + os.path.join(node.home, "other"))
+        node.skein("backup", "--now", status=1)
+        self.assertIn("only in backup %s, which this repository lacks" % good, node.stderr)
+        node.skein("setting", "set", "backup.secret", "first")
         node.docker("service", "update", "-q", "--update-monitor", "1ms", "--mount-add", "src=later,dst=/later", "db")
         self.assertEqual(in_service(node, "cat /later/rows"), ROWS)
 

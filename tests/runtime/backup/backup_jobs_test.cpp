@@ -44,6 +44,9 @@ TEST(BackupJobs, EachBackupOfTheClusterThatStaysKeepsItsVolumes) {
   EXPECT_THAT(outdated_backups(all, WallTime{22}), testing::ElementsAre("busy2", "cluster3"));
   EXPECT_THAT(outdated_backups(all, WallTime{92}), testing::ElementsAre("busy2", "cluster3", "busy12", "cluster13"));
   EXPECT_THAT(outdated_backups(all, WallTime{93}), testing::Contains("idle1"));
+  all[4].tags.insert("needs=busy2");
+  EXPECT_THAT(outdated_backups(all, WallTime{22}), testing::ElementsAre("cluster3"));
+  EXPECT_THAT(outdated_backups(all, WallTime{92}), testing::ElementsAre("busy2", "cluster3", "busy12", "cluster13"));
 }
 
 TEST(BackupJobs, ErrorsLoseSecrets) {
