@@ -38,11 +38,17 @@ bool is_tagged(const VolumeSnapshot& snapshot, const DataMoment& moment, const R
          moment.next_at_ns != 0 && std::ranges::any_of(record_at(moment.index + 1).events(), &Event::has_tag_created);
 }
 
-// A restore that has replaced the data has such a snapshot; one that has failed has none.
-const VolumeSnapshot* last_before_restore(const ClusterVolume& then) {
+// A restore that has replaced the data has such a snapshot; one that has failed has none. If the owner was given up, it
+// is of the kind LEFT_BEHIND.
+const VolumeSnapshot* last_before_restore(const ClusterVolume& then, const RecordByIndex& record_at) {
+  const auto restores = [&then](const Event& event) {
+    return event.id() == then.id() && event.volume_owner_changed().opening().reason() == VolumeOpening::RESTORED;
+  };
   const VolumeSnapshot* last = nullptr;
   for (const VolumeSnapshot& each : then.snapshots())
-    if (each.kind() == VolumeSnapshot::BEFORE_RESTORE) last = &each;
+    if (each.kind() == VolumeSnapshot::BEFORE_RESTORE ||
+        (each.kind() == VolumeSnapshot::LEFT_BEHIND && std::ranges::any_of(record_at(each.index()).events(), restores)))
+      last = &each;
   return last;
 }
 
@@ -66,7 +72,7 @@ const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume
   };
   if (then.move().has_restores() && std::ranges::any_of(now.snapshots(), ends_that_restore))
     return snapshot_restored_by(now, record_at(then.move().index()));
-  const VolumeSnapshot* discarded = last_before_restore(then);
+  const VolumeSnapshot* discarded = last_before_restore(then, record_at);
   const VolumeSnapshot* newest = nullptr;
   for (const VolumeSnapshot& each : now.snapshots()) {
     const bool is_before = moment.by_time ? each.at_ns() <= moment.at_ns : each.state_index() <= moment.index;
@@ -77,7 +83,7 @@ const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume
   if (newest != nullptr && is_tagged(*newest, moment, record_at)) return newest;
   if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment, record_at))
     return exact;
-  if (newest != nullptr || discarded == nullptr) return newest;
+  if (newest != nullptr || discarded == nullptr || discarded->kind() == VolumeSnapshot::LEFT_BEHIND) return newest;
   if (then.restored_index() > discarded->index()) return nullptr;  // that is of a later restore, which has not ended
   return snapshot_restored_by(now, record_at(then.restored_index()));
 }

@@ -1,5 +1,6 @@
 // When snapshots are asked for, logged as taken, and dropped. Those of backups: backup_planner.h.
 #include <algorithm>
+#include <optional>
 
 #include "actors/plan/volume/director_parts.h"
 
@@ -70,10 +71,14 @@ std::int64_t lifetime_of(const VolumeSnapshot& snapshot, const volume::Options& 
   return is_hourly ? std::max<std::int64_t>(options.keep_hourly_ns, 1) : longest;
 }
 
+bool is_in_history(const VolumeSnapshot& snapshot) {
+  return !volume::ends_epoch(snapshot) && snapshot.kind() != VolumeSnapshot::BACKUP;
+}
+
 const VolumeSnapshot* newest_kept(const ClusterVolume& volume) {
   const VolumeSnapshot* newest = nullptr;
   for (const VolumeSnapshot& each : volume.snapshots())
-    if (!volume::ends_epoch(each) && each.kind() != VolumeSnapshot::BACKUP) newest = &each;
+    if (is_in_history(each)) newest = &each;
   return newest;
 }
 
@@ -83,23 +88,32 @@ bool is_before_last_update(const ClusterVolume& volume, const VolumeSnapshot& sn
          });
 }
 
-// The newest one stays, or an idle volume would get another one each time that it expires.
+// When its lifetime begins; nullopt: not yet. A snapshot has the data of all moments until the next one, which an idle
+// volume gets only after its next write.
+std::optional<std::int64_t> outdated_at(const ClusterVolume& volume, const volume::Options& options,
+                                        const VolumeSnapshot& snapshot) {
+  if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !is_in_history(snapshot)) return snapshot.asked_at_ns();
+  for (const VolumeSnapshot& later : volume.snapshots())
+    if (later.number() > snapshot.number() && later.at_ns() != 0 && is_in_history(later)) return later.asked_at_ns();
+  return std::nullopt;
+}
+
 void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
   const volume::Options options = volume::options_of(volume);
-  const VolumeSnapshot* newest = options.keep_hourly_ns + options.keep_daily_ns > 0 ? newest_kept(volume) : nullptr;
   const VolumeSnapshot* oldest = nullptr;
   std::int64_t day = -1;
   for (const VolumeSnapshot& each : volume.snapshots()) {
     const bool is_first_of_day =
         each.kind() == VolumeSnapshot::PERIODIC &&
         std::exchange(day, each.asked_at_ns() / kSnapshotDay_ns) != each.asked_at_ns() / kSnapshotDay_ns;
-    if (each.at_ns() == 0 || &each == newest || is_snapshot_needed(facts, volume, each)) continue;
+    if (each.at_ns() == 0 || is_snapshot_needed(facts, volume, each)) continue;
     if (each.kind() == VolumeSnapshot::LEFT_BEHIND && facts.placer.node(each.node_id()) == nullptr)
       return add_dropped(volume, each.number(), "its node was removed", out);
     const std::int64_t lifetime = lifetime_of(each, options, is_first_of_day);
-    if (lifetime == 0) continue;
-    if (now_ns >= each.asked_at_ns() + lifetime) return add_dropped(volume, each.number(), {}, out);
-    out.look_again(each.asked_at_ns() + lifetime);
+    const std::optional<std::int64_t> since_ns = lifetime == 0 ? std::nullopt : outdated_at(volume, options, each);
+    if (!since_ns) continue;
+    if (now_ns >= *since_ns + lifetime) return add_dropped(volume, each.number(), {}, out);
+    out.look_again(*since_ns + lifetime);
     if (oldest == nullptr && is_automatic(each) && !is_before_last_update(volume, each)) oldest = &each;
   }
   if (oldest == nullptr) return;

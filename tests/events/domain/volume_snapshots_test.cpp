@@ -29,6 +29,7 @@ class SnapshotChoiceTest : public testing::Test {
   // The number of the snapshot; 0: none.
   std::uint64_t chosen(std::uint64_t index, bool by_time = false) const {
     ClusterVolume then;
+    then.set_id(now.id());
     for (const VolumeSnapshot& each : now.snapshots())
       if (each.index() <= index) *then.add_snapshots() = each;
     if (restore.index() <= index) then.set_restored_index(restore.index());
@@ -104,6 +105,19 @@ TEST_F(SnapshotChoiceTest, SaysHowFarItIsFromTheMoment) {
             "snapshot 1 of 1970-01-01T00:00:13Z, 8s older than that moment, and 1h0m0s older than the next change");
   EXPECT_EQ(snapshot_age_text(snapshot, {10, time_of_record(10)}),
             "snapshot 1 of 1970-01-01T00:00:13Z, taken 3s after that moment, for the change at index 11");
+}
+
+TEST_F(SnapshotChoiceTest, DataFromBeforeARestoreWithoutTheOwnerDoesNotReturn) {
+  add(VolumeSnapshot::MANUAL, 10, 10);
+  add(VolumeSnapshot::LEFT_BEHIND, 20, 20);
+  add(VolumeSnapshot::PERIODIC, 400, 400, 3);
+  restore.set_index(20);
+  Event& changed = *restore.add_events();
+  changed.set_id("v");
+  changed.mutable_volume_owner_changed()->mutable_opening()->set_reason(VolumeOpening::RESTORED);
+  EXPECT_EQ(chosen(15), 1U);
+  EXPECT_EQ(chosen(300), 0U);
+  EXPECT_EQ(chosen(500), 3U);
 }
 
 }  // namespace
