@@ -52,6 +52,8 @@ struct PoolJob {
   bool only_if_changed = false;              // snapshot: not if the newest one has this epoch and the same content
   bool needs_unused = false;                 // snapshot: refused (conflict), with the users' names, if it is mounted
   std::vector<std::string> names = {};
+  std::string node_id = {};      // activate: this node's
+  std::uint64_t home_index = 0;  // activate: as in VolumeOrder. Refused: the node lacks the data of that plain volume
 };
 
 // Of the containers that have the volume. `check` is refused (conflict), with its name, if a standalone one runs.

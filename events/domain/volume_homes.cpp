@@ -87,6 +87,13 @@ std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string
   return homes;
 }
 
+std::uint64_t index_on_node(const Cluster& state, const std::string& volume, const std::string& node_id) {
+  std::uint64_t index = 0;
+  for (const VolumeHome* home : of_volume(state, volume))
+    if (home->node_id() == node_id) index = std::max(index, home->index());
+  return index;
+}
+
 Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget) {
   Decision decision;
   int room = kHomesMax - state.volumes_size();

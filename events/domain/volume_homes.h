@@ -7,6 +7,7 @@
 // "data" on different nodes, and a stack that is removed and deployed again finds its data. Pure.
 #pragma once
 #include <compare>
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -25,6 +26,8 @@ struct Key {
 
 const VolumeHome* find(const Cluster& state, const Key& key);                               // nullptr: there is none
 std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string& volume);  // of all services
+// The newest index of the volume's homes on this node; 0: it has none there.
+std::uint64_t index_on_node(const Cluster& state, const std::string& volume, const std::string& node_id);
 
 // Logs where tasks have used volumes. `index` of each is that of the record that shows the use: a home that was changed
 // after that record stays. One that is in both lists moves without leaving data behind. Homes beyond kHomesMax are not

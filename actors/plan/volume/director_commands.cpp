@@ -85,7 +85,7 @@ VolumeEvents decide_failover(const VolumeFacts& facts, const ClusterVolume& volu
   if (!facts.is_lost(volume.owner()) && !is_broken && !is_outdated)
     return not_now(fmt::format("{} has volume {} and is not down; to lose nothing: skein volume move {}",
                                volume.owner_hostname(), name, name));
-  std::optional<std::tuple<std::uint64_t, std::int64_t, std::string>> best;
+  std::optional<std::tuple<std::uint64_t, std::uint64_t, std::int64_t, std::string>> best;
   for (const auto& [node_id, node] : facts.nodes) {
     const VolumeReport* report = facts.report(node_id, volume);
     if (report == nullptr || !facts.is_ready(node_id) || report->pool_bytes() == 0) continue;
@@ -97,14 +97,14 @@ VolumeEvents decide_failover(const VolumeFacts& facts, const ClusterVolume& volu
     const std::int64_t data_at_ns = std::max(report->data_at_ns(), seen != nullptr ? seen->data_at_ns() : 0);
     const bool is_greeted = is_copy && is_broken && report->data_at_ns() == 0;
     if (data_at_ns == 0 && report->live_epoch() == 0 && report->snapshots().empty() && !is_greeted) continue;
-    const std::tuple rank{report->live_epoch() >= volume.epoch() ? report->live_epoch() : 0,
+    const std::tuple rank{report->live_epoch() >= volume.epoch() ? report->live_epoch() : 0, report->data_epoch(),
                           is_greeted && data_at_ns == 0 ? now_ns : data_at_ns, node_id};
     if (!best || rank > *best) best = rank;
   }
   if (!best)
     return not_now(fmt::format("{} reported a copy of volume {}; see skein volume restore --from-backup",
                                command.node_id().empty() ? "no node that is ready has" : "that node has not", name));
-  return failover_to(facts, volume, std::get<2>(*best), owner_down_since(facts, volume, now_ns));
+  return failover_to(facts, volume, std::get<3>(*best), owner_down_since(facts, volume, now_ns));
 }
 
 VolumeEvents decide_snapshot(const VolumeFacts& facts, const ClusterVolume& volume) {

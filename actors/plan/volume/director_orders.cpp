@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/plan/volume/director_parts.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein::plan {
 namespace {
@@ -107,6 +108,8 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
   order.set_former_stopped(stopped != nullptr && stopped->known() && stopped->epoch() >= volume.epoch() &&
                            stopped->live_epoch() == 0);
   order.set_discard(volume.removing());
+  if (volume.has_opening())
+    order.set_home_index(volume_homes::index_on_node(*facts.cluster, volume.spec().name(), volume.owner()));
   std::map<std::string, VolumeOrder> orders;
   for (const std::string& node_id : holders)
     if (!may_have_unlisted_data(facts, volume, node_id)) orders[node_id] = order;
@@ -119,6 +122,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
 LocalMoveOrder order_for(const VolumeFacts& facts, const VolumeMove& move) {
   LocalMoveOrder order;
   *order.mutable_move() = move;
+  order.set_home_index(volume_homes::index_on_node(*facts.cluster, move.volume(), move.from()));
   order.set_to_host(host_of_node(facts, move.to()));
   order.set_idle(move.phase() != VolumeMove::COPYING && facts.users_on(move.volume(), move.from()).empty());
   return order;

@@ -35,6 +35,7 @@ void VolumeKeeper::set_order(const VolumeOrder& order, std::vector<std::string> 
     epoch_ = order.volume().epoch();
     standby_index_ = 0;
     kept_live_at_ns_ = 0;
+    failed_receives_ = 0;
     round_ns_ = kKeeperLongAgo;
     pool_retries_ = {};
     links_.clear();
@@ -244,18 +245,26 @@ std::optional<KeeperObjection> VolumeKeeper::begin_receiving(const std::string& 
   if (held(offer.snapshot().name()) != nullptr)
     return KeeperObjection{{Errc::already_exists, "the copy already has this snapshot"}};
   is_receiving_ = true;
+  offered_parent_ = offer.parent();
   return std::nullopt;
 }
 
 void VolumeKeeper::received(Result<PoolContents> result, std::int64_t now_ns) {
   is_receiving_ = false;
+  failed_receives_ = result ? 0 : failed_receives_ + 1;
   if (result) return set_contents(std::move(*result), now_ns);
   needs_look_ = true;
 }
 
+// A snapshot can be taken after a failover, by an owner that has returned or was cut off. It lacks all that the later
+// owners have written.
 std::int64_t VolumeKeeper::data_at_ns(const HeldSnapshot& snapshot) const {
   const auto found = current_at_ns_.find(snapshot.name());
-  return std::max(snapshot.at_ns(), found == current_at_ns_.end() ? 0 : found->second);
+  std::int64_t at_ns = std::max(snapshot.at_ns(), found == current_at_ns_.end() ? 0 : found->second);
+  for (const VolumeSnapshot& listed : volume().snapshots())
+    if (listed.kind() == VolumeSnapshot::LEFT_BEHIND && listed.epoch() == snapshot.epoch())
+      at_ns = std::min(at_ns, listed.asked_at_ns());
+  return at_ns;
 }
 
 // ---- the report ----------------------------------------------------------------------------------------------------
@@ -288,6 +297,7 @@ VolumeReport VolumeKeeper::report(KeeperTime& time) const {
     return report;
   }
   report.set_standby_index(standby_index_);
+  if (newest() != nullptr) report.set_data_epoch(newest()->epoch());
   if (silence_.misses_greetings(time) && newest() != nullptr) report.set_data_at_ns(data_at_ns(*newest()));
   report.set_owner_silent(silence_.outlasts_lease(time));
   return report;

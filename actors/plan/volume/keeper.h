@@ -168,6 +168,8 @@ class VolumeKeeper {
   std::map<std::uint64_t, std::string> failed_snapshots_;  // by number: why
   std::map<std::string, std::int64_t> current_at_ns_;      // by snapshot: it has all that was written before
   std::int64_t kept_live_at_ns_ = 0;                       // in this epoch
+  int failed_receives_ = 0;                                // in a row, in this epoch
+  std::string offered_parent_;                             // of the last snapshot that this node began to receive
 
   std::map<std::string, CopyLink> links_;  // by node id
   std::uint64_t tickets_ = 0;

@@ -12,6 +12,7 @@ namespace {
 
 using PoolJobKind = PoolJob::Kind;
 constexpr int kRoundsKept = 2;
+constexpr int kReceivesBeforeMakingRoom = 2;  // that have failed in a row
 
 void name_after(const VolumeSnapshot& requested, HeldSnapshot& snapshot) {
   snapshot.set_name(volume::snapshot_name(requested));
@@ -110,6 +111,8 @@ std::optional<PoolJob> VolumeKeeper::next_opening_job(KeeperTime& time) {
   }
   if (volume().opening().reason() != VolumeOpening::FAILED_OVER) {
     job.source = volume().opening().source();
+    job.node_id = me_;
+    job.home_index = order_.home_index();
     if (job.source.backup().empty()) return job;
     job.repository = repository_;
     return repository_.empty() ? std::nullopt : std::optional{job};
@@ -170,9 +173,12 @@ std::vector<std::string> VolumeKeeper::unneeded_snapshots() const {
   }
   std::vector<std::string> names;
   const bool keeps_all_rounds = newest()->epoch() != epoch_ && (owns() || is_copy());
+  // An older round may fill the space that the next snapshot needs.
+  const bool makes_room = is_copy() && failed_receives_ >= kReceivesBeforeMakingRoom;
+  if (makes_room) needed.insert(offered_parent_);
   int rounds = 0;
   for (auto one = contents_.snapshots.rbegin(); one != contents_.snapshots.rend(); ++one) {
-    const bool is_kept = one->number() == 0 ? ++rounds <= kRoundsKept || keeps_all_rounds
+    const bool is_kept = one->number() == 0 ? !makes_room && (++rounds <= kRoundsKept || keeps_all_rounds)
                                             : one->number() > volume().last_snapshot() || listed_.contains(one->name());
     if (!is_kept && !needed.contains(one->name())) names.push_back(one->name());
   }

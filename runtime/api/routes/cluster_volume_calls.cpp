@@ -1,5 +1,7 @@
 #include "runtime/api/routes/cluster_volume_calls.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -8,6 +10,7 @@
 #include "events/domain/spec/volume_options.h"
 #include "events/domain/volume_homes.h"
 #include "runtime/api/access_objects.h"
+#include "runtime/api/routes/cluster_volume_users.h"
 #include "runtime/containers/random_hex.h"
 
 namespace skein {
@@ -145,6 +148,10 @@ Result<Response> update_cluster_volume(const ApiContext& context, const Request&
 Result<void> remove_cluster_volume(const ApiContext& context, const Request& request, const std::string& id) {
   const auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
+  if (const ClusterVolumePtr state = cluster_volume_at(**gateway, id))
+    if (const std::string user = standalone_user_of(context, **gateway, *state, request); !user.empty())
+      return Refusal{Errc::conflict, fmt::format("volume {} is in use by container {:.12} on {}", state->spec().name(),
+                                                 user, state->owner_hostname())};
   Command command;
   command.mutable_remove_volume()->set_volume_id(id);
   const auto outcome = submit(context, **gateway, std::move(command), request);

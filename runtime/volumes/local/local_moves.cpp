@@ -102,6 +102,9 @@ Result<void> LocalMoves::copy(const LocalMoveOrder& order, bool is_last, const O
   if (options_.volumes.is_lost(move.volume()))
     return Refusal{Errc::failed_precondition,
                    "volume " + move.volume() + " has lost its folder on " + move.from_hostname()};
+  if (order.home_index() != 0)
+    if (auto here = options_.volumes.check_home({move.volume(), move.from(), order.home_index()}); !here)
+      return Refusal{here.refusal().code, move.from_hostname() + ": " + here.refusal().text};
   const std::shared_ptr<const PassStart> previous = exchange_pass(move.index(), nullptr);
   std::string folder = options_.root + "/" + move.volume();
   Result<ChangedFiles> changed = ChangedFiles{};

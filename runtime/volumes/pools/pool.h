@@ -53,6 +53,7 @@ class Pool {
   Result<void> activate_filled(const Fill& fill, std::uint64_t epoch);
   Result<void> activate_copy(const std::string& other_snapshot_folder, std::uint64_t epoch);
   Result<void> prepare_adoption(const std::string& plain_data);
+  bool has_prepared_adoption() const;
   Result<bool> finish_adoption(std::uint64_t epoch);  // false: none was prepared
 
   // Returns the folder to receive into. After that, end_receive() must be called.

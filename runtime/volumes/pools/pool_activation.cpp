@@ -81,8 +81,10 @@ Result<void> Pool::prepare_adoption(const std::string& plain_data) {
   return build_draft(build, path("adopted"));
 }
 
+bool Pool::has_prepared_adoption() const { return subvolume_info(path("adopted")).has_value(); }
+
 Result<bool> Pool::finish_adoption(std::uint64_t epoch) {
-  if (!subvolume_info(path("adopted"))) return false;
+  if (!has_prepared_adoption()) return false;
   if (Result<void> renamed = rename_and_flush(path("adopted"), live_path(epoch)); !renamed) return renamed.refusal();
   return true;
 }

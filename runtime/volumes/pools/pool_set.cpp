@@ -128,7 +128,18 @@ Result<void> PoolSet::activate(pools::Pool& pool, const PoolJob& job) {
     return folder ? pool.activate_copy(*folder, job.epoch) : folder.refusal();
   }
   if (!source.snapshot().empty()) return pool.activate_snapshot(source.snapshot(), job.epoch);
+  if (Result<void> here = check_plain_data(pool, job); !here) return here;
   return activate_first(pool, job.epoch);
+}
+
+// An earlier attempt that has copied the plain volume may have renamed it, too.
+Result<void> PoolSet::check_plain_data(const pools::Pool& pool, const PoolJob& job) const {
+  const Volumes& volumes = options_.volumes;
+  if (pool.has_prepared_adoption() || (job.home_index == 0 && !volumes.is_lost(pool.name()))) return {};
+  const Result<void> here = volumes.check_home({pool.name(), job.node_id, job.home_index});
+  return here ? here
+              : Refusal{here.refusal().code,
+                        "the plain " + here.refusal().text + ", after you have removed the volume of the driver skein"};
 }
 
 // The plain volume is copied under its lock, so only a container that was starting already can get it meanwhile. While

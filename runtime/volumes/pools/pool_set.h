@@ -52,6 +52,7 @@ class PoolSet {
   Result<PoolContents> run_now(const PoolJob& job);
   Result<void> change(const PoolPtr& pool, const PoolJob& job);
   Result<void> activate(pools::Pool& pool, const PoolJob& job);
+  Result<void> check_plain_data(const pools::Pool& pool, const PoolJob& job) const;
   Result<void> activate_first(pools::Pool& pool, std::uint64_t epoch);
   std::shared_ptr<void> write_to(const PoolPtr& pool);
   void watch(const PoolPtr& pool);

@@ -203,6 +203,29 @@ class RestoredVolumesTest(unittest.TestCase):
         node.docker("service", "update", "--force", "--no-resolve-image", "--update-monitor", "1s", "plain")
         self.assertEqual(self.inside(node, "plain", "cat /data/rows"), "new")
 
+    def test_data_that_is_not_there_is_neither_moved_nor_adopted(self):
+        node, other = self.begin(workers=1)
+        node.docker("node", "update", "--availability", "pause", other.name)
+        self.create("plain")
+        self.inside(node, "plain", "echo kept >/data/rows")
+        wait_until(lambda: node.name in node.skein("volume", "owners"), "the home is logged")
+        node.docker("node", "update", "--availability", "active", other.name)
+        node.skein("volume", "move", "plain", other.name)
+        node.docker("service", "scale", "--detach", "plain=0")
+        wait_until(lambda: not node.get("/tasks"), "its tasks are gone")
+        node.skein("volume", "release", "--node", node.name, "plain")
+        node.skein("volume", "move", "plain", other.name, status=1)
+        self.assertIn("has moved from this node", node.stderr)
+
+        node.skein("volume", "release", "--node", other.name, "plain")
+        folder = other.data_root + "/volumes/plain"
+        os.rename(folder, other.home + "/unmounted")
+        node.docker("service", "update", "--detach", "--no-resolve-image", "--replicas", "1",
+                    "--mount-add", "src=plain" + OF_CLUSTER, "plain")
+        self.says("plain", "the plain volume plain has lost its folder")
+        os.rename(other.home + "/unmounted", folder)
+        self.assertEqual(self.inside(other, "plain", "cat /data/rows"), "kept")
+
     def starts_anew_after_its_removal(self, host):
         host.docker("service", "rm", "plain")
         wait_until(lambda: host.docker("volume", "rm", "plain", status=None), "its containers are gone")

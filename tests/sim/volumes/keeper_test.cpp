@@ -172,5 +172,29 @@ TEST_F(KeeperRules, AProbeThatCannotBeSentBreaksTheSilence) {
   EXPECT_TRUE(report.owner_silent());
 }
 
+TEST_F(KeeperRules, ACopyThatCannotReceiveDropsTheRoundThatItDoesNotNeed) {
+  contents.live_epoch = 0;
+  contents.snapshots.push_back(contents.snapshots.front());
+  contents.snapshots.back().set_name("r2-2");
+  order.mutable_volume()->set_owner("b");
+  order.mutable_volume()->mutable_copies(0)->set_node_id("a");
+  order.add_addresses()->set_node_id("b");
+  keeper.set_order(order, {}, now_ns);
+  pass(1);
+  const auto drops_after_failure = [&](const std::string& parent) {
+    SnapshotOffered offer;
+    offer.set_epoch(2);
+    offer.set_parent(parent);
+    offer.mutable_snapshot()->set_name("r2-9");
+    EXPECT_FALSE(keeper.begin_receiving("b", offer));
+    keeper.received(Refusal{Errc::fault, "No space left on device"}, now_ns);
+    pass(1);
+    return pool_jobs.contains(PoolJob::Kind::drop);
+  };
+  EXPECT_FALSE(drops_after_failure("r2-2"));
+  EXPECT_FALSE(drops_after_failure("r2-1"));
+  EXPECT_TRUE(drops_after_failure("r2-2"));
+}
+
 }  // namespace
 }  // namespace skein::plan

@@ -1,0 +1,72 @@
+"""Commands for a volume of the driver `skein` do not give up data that is current or in use."""
+import glob
+import os
+import subprocess
+import unittest
+
+import shell_image
+from lab import Lab, wait_until
+
+
+def has_copy_of(host, rows):
+    markers = glob.glob(host.data_root + "/pools/*/markers/*")
+    files = [marker.replace("/markers/", "/snapshots/") + "/_data/rows" for marker in markers]
+    return subprocess.run(["grep", "-qs", rows, os.devnull, *files], check=False).returncode == 0
+
+
+class VolumeGuardsTest(unittest.TestCase):
+    def begin(self, workers):
+        hosts = self.enterContext(Lab()).swarm(workers=workers)
+        for host in hosts:
+            shell_image.load(host)
+        return hosts
+
+    def test_a_manual_failover_takes_no_data_of_an_earlier_owner(self):
+        manager, first, second = self.begin(workers=2)
+        manager.docker("swarm", "update", "--dispatcher-heartbeat", "1s")
+        manager.docker("volume", "create", "-d", "skein", "-o", "copies=3", "-o", "size=256M", "-o", "interval=1s",
+                       "-o", "failover=manual", "db")
+        manager.skein("volume", "move", "db", first.name)
+
+        def write_and_fail(owner, rows, *copies):
+            owner.docker("run", "--rm", "--network", "none", "-v", "db:/data", shell_image.NAME,
+                         "sh", "-c", "echo %s >/data/rows" % rows)
+            wait_until(lambda: all(has_copy_of(host, rows) for host in copies), "the copies have it", 60)
+            owner.power_off()
+            wait_until(lambda: "Down" in manager.nodes()[owner.name], "it is down", 60)
+
+        def age_of_copy(host):
+            manager.skein("volume", "failover", "db", "--node", host.name, status=None, typed="n\n")
+            return manager.stderr
+
+        write_and_fail(first, "old", manager, second)
+        wait_until(lambda: manager.skein("volume", "failover", "--yes", "db", "--node", second.name, status=None),
+                   lambda: manager.stderr)
+        write_and_fail(second, "newest", manager)
+        first.start()
+        wait_until(lambda: all("has the data of" in age_of_copy(host) for host in (manager, first)),
+                   lambda: manager.stderr, 60)
+        manager.skein("volume", "failover", "--yes", "db")
+        self.assertEqual(manager.docker("run", "--rm", "--network", "none", "-v", "db:/data", shell_image.NAME,
+                                        "cat", "/data/rows"), "newest")
+
+    def test_a_volume_of_a_standalone_container_is_not_removed(self):
+        hosts = self.begin(workers=1)
+        manager = hosts[0]
+        for owner in hosts:
+            name = "on-" + owner.name
+            manager.docker("volume", "create", "-d", "skein", "-o", "copies=1", "-o", "size=256M", name)
+            manager.skein("volume", "move", name, owner.name)
+            container = owner.docker("run", "-d", "--network", "none", "-v", name + ":/data", shell_image.NAME,
+                                     "sleep", "999")
+            for client in (manager.docker, manager.skein):
+                client("volume", "rm", name, status=1)
+                self.assertIn("in use by container %.12s on %s" % (container, owner.name), manager.stderr)
+            owner.docker("kill", container)
+            manager.docker("volume", "rm", name, status=1)
+            owner.docker("rm", container)
+            manager.docker("volume", "rm", name)
+
+
+if __name__ == "__main__":
+    unittest.main()
