@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
@@ -11,6 +12,7 @@
 
 #include "actors/agent/runner_actor.h"
 #include "actors/base/crash_loudly.h"
+#include "events/domain/task_state.h"
 
 namespace skein {
 namespace {
@@ -29,6 +31,9 @@ struct AgentState {
   std::map<std::string, TaskReport, std::less<>> newest;     // last report on each task
   std::vector<TaskReport> pending;                           // in the order they were observed
   std::set<std::string, std::less<>> named;                  // by the parts of a complete set so far
+  // The leader counts an orphaned task as ended, although its container may still write to its volumes.
+  std::map<std::string, std::string> running_orphans;    // by task: its service
+  std::map<std::string, AssignedTaskPtr> after_orphans;  // by task; they have no runner yet
   bool flush_queued = false;
 };
 
@@ -46,17 +51,40 @@ void start_runner(AgentSelf self, AssignedTaskPtr task) {
                                            state.args.world, RunnerParent{self}});
 }
 
-void take(AgentSelf self, const AssignedTask& task) {
-  auto assigned = std::make_shared<const AssignedTask>(task);
-  const auto runner = self->state.runners.find(task.id());
-  if (runner == self->state.runners.end()) {
-    start_runner(self, std::move(assigned));
+void note_if_running_orphan(AgentState& state, const AssignedTask& task) {
+  if (task.status().state() != TASK_ORPHANED) return;
+  const auto found = state.found.find(task.id());
+  const auto last = state.newest.find(task.id());
+  if ((found != state.found.end() && found->second.running) ||
+      (last != state.newest.end() && !is_terminal(last->second.status().state())))
+    state.running_orphans[task.id()] = task.service_id();
+}
+
+bool waits_for_orphan(const AgentState& state, const AssignedTask& task) {
+  return task.status().state() <= TASK_ASSIGNED && is_runnable_desired(task.desired()) &&
+         !task.spec().container().mounts().empty() && !state.found.contains(task.id()) &&
+         std::ranges::any_of(state.running_orphans, [&](const auto& each) { return each.second == task.service_id(); });
+}
+
+void take(AgentSelf self, AssignedTaskPtr task) {
+  AgentState& state = self->state;
+  state.after_orphans.erase(task->id());
+  if (const auto runner = state.runners.find(task->id()); runner != state.runners.end()) {
+    self->send(runner->second, RunnerAssigned{std::move(task)});
+  } else if (waits_for_orphan(state, *task)) {
+    state.after_orphans.emplace(task->id(), task);
   } else {
-    self->send(runner->second, RunnerAssigned{std::move(assigned)});
+    start_runner(self, std::move(task));
   }
 }
 
+void note_ended(AgentSelf self, const std::string& task_id) {
+  if (self->state.running_orphans.erase(task_id) == 0) return;
+  for (auto& [id, task] : std::exchange(self->state.after_orphans, {})) take(self, std::move(task));
+}
+
 void dismiss(AgentSelf self, const std::string& task_id) {
+  self->state.after_orphans.erase(task_id);
   const auto runner = self->state.runners.find(task_id);
   if (runner != self->state.runners.end()) self->send(runner->second, RunnerDismissed{});
 }
@@ -75,7 +103,8 @@ void remove_unwanted(AgentSelf self) {
 }
 
 void on_assignments(AgentSelf self, const Assignments& assignments) {
-  for (const AssignedTask& task : assignments.update()) take(self, task);
+  for (const AssignedTask& task : assignments.update()) note_if_running_orphan(self->state, task);
+  for (const AssignedTask& task : assignments.update()) take(self, std::make_shared<const AssignedTask>(task));
   for (const std::string& id : assignments.remove()) dismiss(self, id);
   if (!assignments.complete()) return;
   AgentState& state = self->state;
@@ -83,6 +112,7 @@ void on_assignments(AgentSelf self, const Assignments& assignments) {
   if (assignments.more()) return;
   for (const auto& [id, runner] : state.runners)
     if (!state.named.contains(id)) dismiss(self, id);
+  std::erase_if(state.after_orphans, [&](const auto& each) { return !state.named.contains(each.first); });
   state.named.clear();
   remove_unwanted(self);
 }
@@ -108,6 +138,7 @@ void on_report(AgentSelf self, const RunnerReport& report) {
     if (report.image && has_run(status)) *told.mutable_image() = *report.image;
     if (state.session) state.pending.push_back(told);  // else told when one opens
     state.newest[report.task_id] = std::move(told);
+    if (is_terminal(status.state())) note_ended(self, report.task_id);
   }
   if (state.flush_queued || !state.session) return;
   state.flush_queued = true;

@@ -52,8 +52,7 @@ TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
   if (!cluster || cluster->volumes().empty() || service::has_disposable_volumes(spec)) return item;
   for (const service::LocalVolume& volume : service::local_volumes(spec, item.task->slot())) {
     AssignedVolumeHome here;
-    for (const VolumeHome* home : volume_homes::of_volume(*cluster, volume.name))
-      if (home->node_id() == item.task->node_id()) here.set_index(std::max(here.index(), home->index()));
+    here.set_index(volume_homes::index_on_node(*cluster, volume.name, item.task->node_id()));
     const VolumeHome* own = volume_homes::find(*cluster, {volume.name, spec.name()});
     if (here.index() == 0 && own != nullptr && !own->node_id().empty() && service::follows(spec, volume) &&
         settings::is_on(cluster->spec(), settings::kVolumesWait))
@@ -132,8 +131,13 @@ std::vector<AssignmentSet::Message> AssignmentSet::tell(const std::set<std::stri
     bytes = 0;
   };
   open_part();
-  for (const std::string& id : ids) {
-    AssignedTask task = assigned(tasks_.at(id));
+  std::vector<const TaskForNode*> items;  // orphans first, because the agent makes their successors wait
+  items.reserve(ids.size());
+  for (const std::string& id : ids) items.push_back(&tasks_.at(id));
+  std::ranges::stable_partition(items,
+                                [](const TaskForNode* item) { return item->task->status().state() == TASK_ORPHANED; });
+  for (const TaskForNode* item : items) {
+    AssignedTask task = assigned(*item);
     const std::size_t size = task.ByteSizeLong();
     if (bytes > 0 && bytes + size > kPartBytes) open_part();
     bytes += size;

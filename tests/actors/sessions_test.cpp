@@ -243,16 +243,36 @@ TEST_F(SessionsTest, ALeavingNodeIsDownWithoutAnyGrace) {
   EXPECT_EQ(agents[1]->executor.running(), 4U);
 }
 
-TEST_F(SessionsTest, TasksOfANodeThatIsDownForADayAreGivenUp) {
-  swarm(2);
-  serve(2);
+TEST_F(SessionsTest, TasksOfANodeThatIsDownForADayAreGivenUpAndStopBeforeTheirSuccessors) {
+  swarm(1);
+  node->update(serve(0), [](ServiceSpec& spec) {
+    replicas(spec, 1);
+    Mount& mount = *spec.mutable_task()->mutable_container()->add_mounts();
+    mount.set_type(Mount::VOLUME);
+    mount.set_source("data");
+    mount.set_target("/data");
+  });
+  node->actors.pass(3s);
   agents[0]->die();
   node->actors.pass(10s);
   EXPECT_TRUE(node->tasks(TASK_ORPHANED).empty());
   node->actors.pass(23h, 1s);
   EXPECT_TRUE(node->tasks(TASK_ORPHANED).empty());
   node->actors.pass(1h, 1s);
-  EXPECT_EQ(node->tasks(TASK_ORPHANED).size(), 1U);
+  ASSERT_EQ(node->tasks(TASK_ORPHANED).size(), 1U);
+
+  FakeExecutor& executor = agents[0]->executor;
+  const std::string orphan = node->tasks(TASK_ORPHANED).front()->id();
+  executor.calls.clear();
+  executor.waits = true;
+  agents[0]->start();
+  node->actors.pass(10s);
+  EXPECT_EQ(executor.calls, std::vector{"stop " + orphan});
+  executor.waits = false;
+  executor.answer_all();
+  node->actors.pass(10s);
+  EXPECT_FALSE(executor.containers.at(orphan).running);
+  EXPECT_EQ(serving(), 1U);
 }
 
 TEST_F(SessionsTest, TheDayCountsOnAcrossAChangeOfLeader) {

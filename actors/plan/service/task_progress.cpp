@@ -31,7 +31,11 @@ bool waits_for_start(const FoundContainer& found) {
 
 TaskProgress::TaskProgress(AssignedTaskPtr task, std::optional<FoundContainer> found, std::int64_t now_ns)
     : task_{std::move(task)}, status_{task_->status()} {
-  if (status_.state() > TASK_RUNNING) {  // the log has its end already; only removal is left to do
+  if (status_.state() == TASK_ORPHANED && found && (found->running || waits_for_start(*found))) {
+    status_.set_state(TASK_RUNNING);  // so that its end is reported, for which the agent may wait
+    phase_ = Phase::stopping;
+    out_.effects.push_back(Effect::stop);
+  } else if (status_.state() > TASK_RUNNING) {  // the log has its end already; only removal is left to do
     phase_ = Phase::ended;
     out_.effects.push_back(Effect::detach);
   } else if (found && waits_for_start(*found) && status_.state() <= TASK_STARTING) {

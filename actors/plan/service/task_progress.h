@@ -93,7 +93,9 @@ class TaskProgress {
   void note_exit(int exit_code, bool oom_killed);
   void note_container(const ContainerInfo& info);
   void remove_now();
-  bool must_stop() const { return dismissed_ || task_->desired() > TASK_COMPLETE; }
+  bool must_stop() const {
+    return dismissed_ || task_->desired() > TASK_COMPLETE || task_->status().state() == TASK_ORPHANED;
+  }
 
   AssignedTaskPtr task_;
   Phase phase_ = Phase::attaching;
