@@ -49,7 +49,7 @@ class RevertPlanner {
   void plan_node(const std::string& id);
 
   void plan_service(const std::string& name);
-  bool has_changed_outside(const ObjectName& object, const std::string& used_content) const;
+  bool has_changed_outside(const ObjectName& object) const;
   ServiceSpec wanted_spec(const Service& past, const ServiceSpec& present) const;
   bool returns_to_canary(const ServiceTarget& target) const;
   void choose_image(ServiceSpec& wanted, const ServiceSpec* present) const;

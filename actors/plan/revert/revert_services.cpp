@@ -41,11 +41,11 @@ const std::string& login_of(const ServiceSpec& spec) { return spec.task().contai
 
 // True if the secret or config is outside the revert, and its content was replaced after the moment. A service that is
 // created again gets the new content, like all other users of it: the old one may have leaked.
-bool RevertPlanner::has_changed_outside(const ObjectName& object, const std::string& used_content) const {
+bool RevertPlanner::has_changed_outside(const ObjectName& object) const {
   const FilePtr then = object_named(past_.files(object.first), object.second);
   const FilePtr now = object_named(now_.files(object.first), object.second);
   return !selected_.contains(object) && then && now && then->id() == now->id() &&
-         then->spec().payload() == used_content && !is_same_data(used_content, now->spec().payload());
+         !is_same_data(then->spec().payload(), now->spec().payload());
 }
 
 // `present`: portable; empty if there is no such service.
@@ -60,7 +60,7 @@ ServiceSpec RevertPlanner::wanted_spec(const Service& past, const ServiceSpec& p
     for (FileReference& file :
          kind == Aggregate::secret ? *container.mutable_secrets() : *container.mutable_configs()) {
       const ObjectName object{kind, file.name()};
-      if (present.name().empty() && has_changed_outside(object, file.content())) {
+      if (present.name().empty() && has_changed_outside(object)) {
         file.set_content(now_.files(kind).at(file.name())->spec().payload());
         continue;
       }
@@ -215,8 +215,7 @@ void RevertPlanner::plan_service(const std::string& name) {
     file_versions::each_reference(past_.portable(past->spec()), [&](const FileReference& file, bool secret) {
       const Aggregate kind = secret ? Aggregate::secret : Aggregate::config;
       const std::string note = std::string{"it gets the new content of "} + aggregate_name(kind) + " " + file.name();
-      if (has_changed_outside({kind, file.name()}, file.content()) && std::ranges::count(item.notes(), note) == 0)
-        item.add_notes(note);
+      if (has_changed_outside({kind, file.name()}) && std::ranges::count(item.notes(), note) == 0) item.add_notes(note);
     });
   add_service_notes(item, target);
   if (!target.updated || task_specs_differ(target.spec.task(), present.task())) add_needed_image(target);

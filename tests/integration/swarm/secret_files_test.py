@@ -73,6 +73,20 @@ class SecretFilesTest(unittest.TestCase):
         container = node.wait_running("app", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
         self.assertEqual(node.docker("exec", container, "cat", "/run/secrets/word"), "rotated")
 
+    def test_so_does_one_that_was_rolled_back_to_an_earlier_content(self):
+        node = self.node
+        self.create("app", "--secret", "word", "--replicas", "0")
+        node.skein("secret", "update", "word", "-", typed="second")
+        wait_until(lambda: "PreviousSpec" in node.get("/services/app"), "it has the second content")
+        node.docker("service", "rollback", "-d", "app")
+        node.docker("service", "scale", "-d", "app=1")
+        node.skein("tag", "before")
+        node.docker("service", "rm", "app")
+        node.skein("secret", "update", "word", "-", typed="rotated")
+        node.skein("revert", "--service", "app", "--to", "before", "--yes")
+        container = node.wait_running("app", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
+        self.assertEqual(node.docker("exec", container, "cat", "/run/secrets/word"), "rotated")
+
 
 if __name__ == "__main__":
     unittest.main()
