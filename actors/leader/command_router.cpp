@@ -1,10 +1,12 @@
 #include "actors/leader/command_router.h"
 
+#include <caf/send.hpp>
 #include <set>
 #include <utility>
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/origin.h"
+#include "actors/plan/network/outdated_users.h"
 #include "events/domain/access.h"
 #include "events/domain/canary.h"
 #include "events/domain/cluster.h"
@@ -325,14 +327,23 @@ void CommandRouter::create_network(const Submit& submit) {
   create_object<Network>(submit, Aggregate::network, command.spec().name(), decide);
 }
 
+// The claim keeps new users away while the View is read.
 void CommandRouter::remove_network(const Submit& submit) {
   const std::string& id = submit.command->remove_network().network_id();
-  const network::NetworkUse use = admission_.use_of_network(id);
+  const network::NetworkUse known = admission_.use_of_network(id);
   admission_.claims().remove(submit.command->id(), id);
-  ask_object<Network>(submit, id, Aggregate::network,
-                      [kept = submit.command, use](const Network& state, const DecideContext& context) {
-                        return network::decide(state, kept->remove_network(), use, context);
-                      });
+  const auto ask = [this, submit, id](const network::NetworkUse& use) {
+    ask_object<Network>(submit, id, Aggregate::network,
+                        [kept = submit.command, use](const Network& state, const DecideContext& context) {
+                          return network::decide(state, kept->remove_network(), use, context);
+                        });
+  };
+  if (!known.services.empty() || !known.tasks.empty()) return ask(known);
+  parts_.read([self = parts_.self, term = parts_.log.term, id, ask](const View& view) {
+    network::NetworkUse use;
+    use.tasks = plan::outdated_users_of_network(view, id);
+    caf::anon_send(self, Resume{term, [ask, use] { ask(use); }});
+  });
 }
 
 // ---- secrets and configs -------------------------------------------------------------------------------------------

@@ -15,6 +15,7 @@
 #include "actors/plan/service/restart_order.h"
 #include "actors/plan/service/start_order.h"
 #include "actors/plan/service/wait_causes.h"
+#include "events/base/id_map.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task.h"
 #include "events/domain/task_state.h"
@@ -38,14 +39,16 @@ struct SchedulerState {
   plan::WaitCauses causes;
   std::shared_ptr<const NodeTable> nodes;
   std::string cluster_id;
-  bool logs_homes = false;  // a proposal is under way, or a timer for the next one is armed
-  std::map<std::string, plan::WaitingTask, std::less<>> fresh;        // not yet tried
-  std::map<std::string, plan::WaitingTask, std::less<>> held;         // found no node so far
-  std::map<std::string, plan::WaitingTask, std::less<>> early;        // wait for other services to be up
-  std::map<std::string, plan::WaitingTask, std::less<>> on_networks;  // being assigned by the networks actor
-  StringMap<std::string> proposed_reasons;                            // the last one of each task that waits
+  bool logs_homes = false;                  // a proposal is under way, or a timer for the next one is armed
+  IdMap<plan::WaitingTask> fresh;           // not yet tried
+  IdMap<plan::WaitingTask> held;            // found no node so far
+  IdMap<plan::WaitingTask> early;           // wait for other services to be up
+  IdMap<plan::WaitingTask> on_networks;     // being assigned by the networks actor
+  StringMap<std::string> proposed_reasons;  // the last one of each task that waits
   std::function<void(std::function<void(const View&)>)> read;
   plan::SessionTimes sessions;
+  IdSet without_addresses;     // services whose networks were full, since all held tasks were last tried
+  bool has_withdrawn = false;  // such a task has given its place back, which another may take
   bool place_queued = false;
   bool again_queued = false;
   bool order_queued = false;
@@ -207,8 +210,20 @@ void on_no_address(SchedulerSelf self, const NoAddress& message) {
   const auto waiting = state.on_networks.find(message.task_id);
   if (waiting == state.on_networks.end()) return;  // it was stopped meanwhile
   state.placer.withdraw(message.task_id);
+  state.without_addresses.insert(waiting->second.task->service_id());
   state.held[message.task_id] = std::move(waiting->second);
   state.on_networks.erase(waiting);
+  state.has_withdrawn = true;
+  queue_place(self);
+}
+
+// Tasks without an address are left out, because they would take the same places again.
+void retry_after_withdrawal(SchedulerState& state) {
+  std::erase_if(state.held, [&state](const auto& each) {
+    if (state.without_addresses.contains(each.second.task->service_id())) return false;
+    state.fresh.insert(each);
+    return true;
+  });
 }
 
 void carry_out(SchedulerSelf self, const plan::Placements& placements, bool follow_volumes) {
@@ -237,7 +252,12 @@ bool place_as_directed(SchedulerState& state, const plan::WaitingTask& waiting, 
 void place(SchedulerSelf self, const PlaceNow& now) {
   SchedulerState& state = self->state;
   (now.again ? state.again_queued : state.place_queued) = false;
-  if (now.again) state.fresh.merge(std::exchange(state.held, {}));
+  if (now.again) {
+    state.fresh.merge(std::exchange(state.held, {}));
+    state.without_addresses.clear();
+  } else if (std::exchange(state.has_withdrawn, false)) {
+    retry_after_withdrawal(state);
+  }
   std::vector<plan::WaitingTask> batch;
   batch.reserve(state.fresh.size());
   const WallTime time = state.args.world->clock->now();

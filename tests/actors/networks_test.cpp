@@ -413,5 +413,58 @@ TEST_F(AttachedTest, ANetworkWithSuchAContainerStays) {
   EXPECT_EQ(node.done(remove).code(), 0U);
 }
 
+TEST_F(NetworksTest, ANetworkStaysUntilAnUpdateHasReplacedItsLastTask) {
+  Command remove;
+  remove.mutable_remove_network()->set_network_id(make_network("old").object_id());
+  const std::string web = create_on("web", {"old"}, 2);
+  node.update(web, [](ServiceSpec& spec) {
+    spec.mutable_task()->clear_networks();
+    spec.mutable_update()->set_parallelism(1);
+    spec.mutable_update()->set_delay_ns(20 * kSecondNs);
+  });
+  node.actors.pass(std::chrono::seconds{10});
+  EXPECT_NE(node.done(remove).text().find("is in use by task"), std::string::npos);
+  node.actors.pass(std::chrono::seconds{30});
+  EXPECT_EQ(node.done(remove).code(), 0U);
+}
+
+TEST_F(NetworksTest, TasksWithoutAnAddressLeaveTheirPlaceToOthers) {
+  ASSERT_EQ(make_network("full", "10.9.0.0/30").code(), 0U);
+  const auto with_host_port = [&](const std::string& name, std::uint64_t count) {
+    std::string id = node.create(name, [&](ServiceSpec& spec) {
+      replicas(spec, count);
+      PortConfig& port = *spec.mutable_endpoint()->add_ports();
+      port.set_publish_mode(PortConfig::HOST);
+      port.set_target_port(80);
+      port.set_published_port(80);
+      if (count > 1) spec.mutable_task()->add_networks()->set_target("full");
+    });
+    settle();
+    return id;
+  };
+  const std::string holder = with_host_port("holder", 1);
+  with_host_port("many", 50);  // so that one of them is tried first
+  const std::string other = with_host_port("other", 1);
+  node.remove(holder);
+  node.actors.pass(std::chrono::seconds{10});
+  ASSERT_EQ(node.tasks(TASK_RUNNING).size(), 1U);
+  EXPECT_EQ(node.tasks(TASK_RUNNING).front()->service_id(), other);
+  const LogIndex settled = node.log.last();
+  node.actors.pass(std::chrono::seconds{10});
+  EXPECT_EQ(node.log.last(), settled);
+}
+
+TEST_F(NetworksTest, AChosenPortKeepsItsNumberWhenAnotherIsPutBeforeIt) {
+  const std::string web =
+      node.create("web", [](ServiceSpec& spec) { spec.mutable_endpoint()->add_ports()->set_target_port(8080); });
+  node.update(web, [](ServiceSpec& spec) {
+    spec.mutable_endpoint()->add_ports()->set_target_port(443);
+    spec.mutable_endpoint()->mutable_ports()->SwapElements(0, 1);
+  });
+  const Endpoint endpoint = node.service(web)->endpoint();
+  EXPECT_EQ(endpoint.ports(0).published_port(), 30001U);
+  EXPECT_EQ(endpoint.ports(1).published_port(), 30000U);
+}
+
 }  // namespace
 }  // namespace skein::test

@@ -17,6 +17,10 @@ bool same_wish(const PortConfig& a, const PortConfig& b) {
          a.name() == b.name();
 }
 
+bool lacks_number(const PortConfig& port) {
+  return port.published_port() == 0 && port.publish_mode() == PortConfig::INGRESS;
+}
+
 }  // namespace
 
 Endpoint preferred_ports(const Command& command) {
@@ -50,39 +54,31 @@ bool PortTable::taken(const Key& key, const std::string& but_by) const {
          std::any_of(it->second.begin(), it->second.end(), [&](const auto& holder) { return holder.first != but_by; });
 }
 
-std::uint32_t PortTable::pick(const std::string& service_id, const PortConfig& port, const Endpoint& current,
-                              const std::set<Key>& also_taken) const {
-  const auto free = [&](std::uint32_t number) {
-    const Key key{port.protocol(), number};
-    return !also_taken.contains(key) && !taken(key, service_id);
-  };
-  for (const PortConfig& held : current.ports())
-    if (same_wish(held, port) && held.published_port() != 0 && free(held.published_port()))
-      return held.published_port();
-  for (std::uint32_t number = kDynamicPortFirst; number <= kDynamicPortLast; ++number)
-    if (free(number)) return number;
-  return 0;
-}
-
+// All ports that can keep their numbers do so before any gets a new one.
 Result<Endpoint> PortTable::resolve(const std::string& service_id, const EndpointSpec& spec,
                                     const Endpoint& current) const {
   Endpoint endpoint;
   *endpoint.mutable_spec() = spec;
   *endpoint.mutable_virtual_ips() = current.virtual_ips();
+  *endpoint.mutable_ports() = spec.ports();
   std::set<Key> own;
-  for (const PortConfig& wanted : spec.ports())
-    if (wanted.published_port() != 0) own.insert({wanted.protocol(), wanted.published_port()});
   for (const PortConfig& wanted : spec.ports()) {
-    PortConfig& port = *endpoint.add_ports();
-    port = wanted;
-    if (wanted.published_port() != 0) {
-      if (Result<void> free = check_free(service_id, wanted); !free) return free.refusal();
-    } else if (wanted.publish_mode() == PortConfig::INGRESS) {
-      port.set_published_port(pick(service_id, wanted, current, own));
-      if (port.published_port() == 0)
-        return Refusal{Errc::exhausted, "no free published port in 30000-32767; specify a port, or remove a service"};
-      own.insert({port.protocol(), port.published_port()});
-    }
+    if (wanted.published_port() == 0) continue;
+    if (Result<void> free = check_free(service_id, wanted); !free) return free.refusal();
+    own.insert({wanted.protocol(), wanted.published_port()});
+  }
+  const auto take_if_free = [&](PortConfig& port, std::uint32_t number) {
+    const Key key{port.protocol(), number};
+    if (!taken(key, service_id) && own.insert(key).second) port.set_published_port(number);
+  };
+  for (PortConfig& port : *endpoint.mutable_ports())
+    for (auto held = current.ports().begin(); lacks_number(port) && held != current.ports().end(); ++held)
+      if (same_wish(*held, port) && held->published_port() != 0) take_if_free(port, held->published_port());
+  for (PortConfig& port : *endpoint.mutable_ports()) {
+    for (std::uint32_t number = kDynamicPortFirst; lacks_number(port) && number <= kDynamicPortLast; ++number)
+      take_if_free(port, number);
+    if (lacks_number(port))
+      return Refusal{Errc::exhausted, "no free published port in 30000-32767; specify a port, or remove a service"};
   }
   return endpoint;
 }

@@ -38,8 +38,6 @@ class PortTable {
     std::string id, name;
   };
   Result<void> check_free(const std::string& service_id, const PortConfig& port) const;
-  std::uint32_t pick(const std::string& service_id, const PortConfig& port, const Endpoint& current,
-                     const std::set<Key>& also_taken) const;
   bool taken(const Key& key, const std::string& but_by) const;
 
   std::map<Key, Holder> ingress_;

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/plan/network/outdated_users.h"
 #include "actors/plan/revert/revert_check.h"
 #include "actors/plan/revert/revert_state.h"
+#include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/slots.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/service.h"
@@ -50,7 +52,7 @@ bool may_still_run(const View& view, const Task& task) {
 std::string why_task_stays(const View& view, const Service& service, const Task& task) {
   const std::string& name = service.spec().name();
   if (!wanted(task)) return {};
-  if (service.update_status().state() == UpdateStatus::PAUSED) return "the update of service " + name + " is paused";
+  if (is_paused(service)) return "the update of service " + name + " is paused";
   const NodePtr node = view.node(task.node_id());
   if (!service.spec().has_global() || !node || node->spec().availability() != NodeSpec::PAUSE) return {};
   return "an old task of service " + name + " uses it on node " + node->description().hostname() + ", which is paused";
@@ -60,17 +62,24 @@ std::optional<RevertMove> wait_for_tasks(const View& view, const RevertSteps& st
   const RevertStep& step = step_at(steps, done);
   const Command& command = step.command();
   const bool removes = command.has_remove_network() || command.has_remove_secret() || command.has_remove_config();
+  const auto wait_for = [&](const Task& task) {
+    const ServicePtr service = view.service(task.service_id());
+    if (const std::string why = service ? why_task_stays(view, *service, task) : ""; !why.empty())
+      return RevertMove{RevertMove::Kind::end, done, {}, step_failure(steps, done, why)};
+    const std::string name = view.spec_of(task)->spec().name();
+    return RevertMove{RevertMove::Kind::wait, done, {}, "the old tasks of service " + name + " to stop"};
+  };
   for (const std::string& id : step.awaited_services()) {
     const ServicePtr service = view.service(id);
     if (service && refers_to(service->spec(), step.object_id())) continue;  // rolled back; the command says so
     for (const TaskPtr& task : view.tasks_of_service(id)) {
       if (!may_still_run(view, *task) || (removes && !uses_object(view, *task, step.object_id()))) continue;
-      const std::string name = view.spec_of(*task)->spec().name();
-      if (const std::string why = service ? why_task_stays(view, *service, *task) : ""; !why.empty())
-        return RevertMove{RevertMove::Kind::end, done, {}, step_failure(steps, done, why)};
-      return RevertMove{RevertMove::Kind::wait, done, {}, "the old tasks of service " + name + " to stop"};
+      return wait_for(*task);
     }
   }
+  if (command.has_remove_network())
+    if (const auto ids = outdated_users_of_network(view, step.object_id()); !ids.empty())
+      return wait_for(*view.task(ids.front()));
   return std::nullopt;
 }
 

@@ -11,6 +11,7 @@
 #include "actors/plan/revert/revert_plan.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/revert.h"
+#include "events/domain/service_dirty.h"
 #include "events/views/event_targets.h"
 #include "runtime/control/command_search.h"
 #include "runtime/control/revert/user_commands.h"
@@ -160,8 +161,10 @@ class MomentJudge {
       if (event.id() != service.id()) return false;
       const UpdateStatus::State state = event.service_update_progressed().status().state();
       failed = state == UpdateStatus::PAUSED || event.service_rolled_back().automatic();
-      return failed || state == UpdateStatus::COMPLETED || event.has_service_updated() ||
-             event.has_service_rolled_back() || event.has_service_removed();
+      const bool is_replaced =
+          event.has_service_updated() && tasks_differ(service.spec(), event.service_updated().spec());
+      return failed || state == UpdateStatus::COMPLETED || is_replaced || event.has_service_rolled_back() ||
+             event.has_service_removed();
     };
     const TermQuery terms{{term_of("id", service.id())},
                           {type_term(Event::kServiceUpdateProgressed), type_term(Event::kServiceUpdated),

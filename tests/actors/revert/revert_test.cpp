@@ -254,6 +254,17 @@ TEST_F(RevertOfShop, ANetworkIsRemovedOnlyWhenTheRolloutHasLeftIt) {
   EXPECT_EQ(cluster.specs(), cluster.specs_at(deployed));
 }
 
+TEST_F(RevertOfShop, TheRemovalOfANetworkAlsoWaitsForTasksWithoutANode) {
+  ok(cluster.add_network("shop_new"));
+  use_object(web, Aggregate::network, "shop_new");
+  web.mutable_task()->mutable_placement()->add_constraints("node.id==none");
+  web.mutable_update()->set_parallelism(0);
+  ok(cluster.put_service(web));
+  cluster.swarm.pass(12s);
+  EXPECT_EQ(cluster.revert(shop).failure(), "");
+  EXPECT_EQ(cluster.specs(), cluster.specs_at(deployed));
+}
+
 TEST_F(RevertOfShop, ItDoesNotWaitForATaskThatNoRolloutWillReplace) {
   ServiceSpec agent = service_spec("shop_agent");
   agent.mutable_global();
@@ -427,6 +438,24 @@ TEST_F(RevertOfShop, AMomentWithinAnUpdateThatFailedLaterIsNamed) {
   EXPECT_THAT(plan.warnings(), ElementsAre("This moment lies within an update of service shop_web that failed."));
   ASSERT_EQ(plan.offered_size(), 2);
   for (const OfferedMoment& offered : plan.offered()) EXPECT_EQ(cluster.specs_at(offered.index()), cluster.specs());
+}
+
+TEST_F(RevertOfShop, AChangeOfLabelsDoesNotHideThatAnUpdateFailed) {
+  web.mutable_task()->mutable_container()->set_image("bb:2");
+  web.mutable_update()->set_monitor_ns(60 * kSecondNs);
+  web.mutable_update()->set_parallelism(1);
+  web.mutable_update()->set_delay_ns(20 * kSecondNs);
+  const Outcome broken = cluster.put_service(web);
+  cluster.swarm.pass(15s);
+  web.add_labels()->set_key("team");
+  cluster.put_service(web);
+  cluster.swarm.pass(15s);
+  for (const auto& [task, container] : executor().containers)
+    if (container.running) executor().exit(task, 1);
+  cluster.swarm.pass(5s);
+  ASSERT_EQ(cluster.service("shop_web")->update_status().state(), UpdateStatus::PAUSED);
+  EXPECT_THAT(plan_of(revert_to(broken.index(), "shop")).warnings(),
+              testing::Contains(HasSubstr("shop_web that failed")));
 }
 
 }  // namespace
