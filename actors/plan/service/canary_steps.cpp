@@ -37,20 +37,22 @@ class CanaryStepper {
         is_counted_{has_routes_ && canary_.percent() > 0},
         verdict_{is_counted_ ? judge_requests(watch.figures(), policy.max_errors) : CanaryVerdict::good} {}
 
-  CanaryProgress run(bool tasks_run, std::int64_t now_ns) const {
+  CanaryProgress run(CanaryTasks tasks, std::int64_t now_ns) const {
     const Grounds by_record{Cause::CANARY, {}, canary_.index()};
     const Grounds observed{Cause::CANARY_OBSERVED};
     if (verdict_ == CanaryVerdict::worse)
       return {concluded(with_figures(), Canary::FAILED, figures_of_failure()), observed};
     if (canary_.order() != Canary::NONE) return {obey(), by_record};
-    if (canary_.phase() == Canary::STARTING) return tasks_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
+    if (canary_.phase() == Canary::STARTING)
+      return tasks.all_run ? CanaryProgress{begin(), by_record} : CanaryProgress{};
     if (shows_another_step()) return {begin(), by_record};
     if (step_.time_ns == 0) return {};
     // The proxy of a silent entry node may be serving the requests that are missing.
     const bool has_too_few = verdict_ == CanaryVerdict::too_few;
-    const std::int64_t end_ns = watch_.since_ns() + step_.time_ns + (has_too_few ? watch_.missed_ns() : 0);
+    const std::int64_t begin_ns = std::max(watch_.since_ns(), tasks.running_since_ns);
+    const std::int64_t end_ns = begin_ns + step_.time_ns + (has_too_few ? watch_.missed_ns() : 0);
     if (now_ns < end_ns) return {{}, {}, end_ns};
-    if (!tasks_run) return {};
+    if (!tasks.all_run) return {};
     if (is_still_closed(now_ns))
       return {concluded(with_figures(), Canary::FAILED, "the new tasks refuse connections on the port of the route"),
               observed};
@@ -172,8 +174,8 @@ class CanaryStepper {
 }  // namespace
 
 CanaryProgress next_canary_step(const Service& service, const canary::Policy& policy, const CanaryWatch& watch,
-                                bool tasks_run, std::int64_t now_ns) {
-  return CanaryStepper{service, policy, watch}.run(tasks_run, now_ns);
+                                CanaryTasks tasks, std::int64_t now_ns) {
+  return CanaryStepper{service, policy, watch}.run(tasks, now_ns);
 }
 
 Canary concluded(Canary canary, Canary::Phase phase, const std::string& message) {

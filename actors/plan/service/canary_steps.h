@@ -15,9 +15,15 @@ struct CanaryProgress {
   std::int64_t look_again_at_ns = 0;
 };
 
-// `tasks_run`: all new tasks that the step needs are running. REQUIRES that the canary is active and has not failed.
+struct CanaryTasks {
+  bool all_run = false;               // that the step needs
+  std::int64_t running_since_ns = 0;  // of the one that has been running longest; 0: none runs
+};
+
+// A step lasts until one new task has run for all of its time.
+// REQUIRES that the canary is active and has not failed.
 CanaryProgress next_canary_step(const Service& service, const canary::Policy& policy, const CanaryWatch& watch,
-                                bool tasks_run, std::int64_t now_ns);
+                                CanaryTasks tasks, std::int64_t now_ns);
 
 // `canary` with its verdict. One that has failed stays active, without requests, until the service is rolled back.
 Canary concluded(Canary canary, Canary::Phase phase, const std::string& message);

@@ -206,8 +206,8 @@ class CanaryPlanner {
     return staying;
   }
 
-  // True if all that the step needs are running. A step of 0 % has a new task in every slot.
-  bool fit_new_tasks(std::uint32_t percent) {
+  // A step of 0 % has a new task in every slot.
+  CanaryTasks fit_new_tasks(std::uint32_t percent) {
     const std::map<SlotKey, const Task*> staying = sort_out_new_tasks();
     const auto open = static_cast<std::size_t>(
         std::ranges::count_if(slots_, [this](const auto& slot) { return is_open(slot.first); }));
@@ -219,16 +219,18 @@ class CanaryPlanner {
       plan_.new_tasks.push_back({key, TASK_RUNNING, 0, holder->id(), by_canary_});
       ++count;
     }
-    const auto runs = [](const auto& slot) { return running(*slot.second); };
-    return static_cast<std::size_t>(std::ranges::count_if(staying, runs)) >= needed;
+    std::vector<std::int64_t> starts;
+    for (const auto& [key, task] : staying)
+      if (running(*task)) starts.push_back(task->running_since_ns());
+    return {starts.size() >= needed, starts.empty() ? 0 : std::ranges::min(starts)};
   }
 
   void go_on(const canary::Policy& policy) {
-    const bool tasks_run = fit_new_tasks(step_of(canary_, policy).percent);
+    const CanaryTasks tasks = fit_new_tasks(step_of(canary_, policy).percent);
     CanaryWatch fresh;
     fresh.follow(service_, in_.now_ns);
     CanaryProgress progress =
-        next_canary_step(service_, policy, in_.watch == nullptr ? fresh : *in_.watch, tasks_run, in_.now_ns);
+        next_canary_step(service_, policy, in_.watch == nullptr ? fresh : *in_.watch, tasks, in_.now_ns);
     plan_.canary = std::move(progress.next);
     plan_.progress_grounds = progress.grounds;
     const bool passes = plan_.canary && progress.grounds.kind == Cause::CANARY_OBSERVED &&

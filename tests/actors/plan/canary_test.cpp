@@ -347,5 +347,19 @@ TEST(CanaryLabels, TasksThatCannotRunSideBySideAreRefused) {
               HasSubstr("a job cannot"));
 }
 
+TEST(CanaryRollouts, AStepLastsUntilOneNewTaskHasRunForAllOfIt) {
+  CanaryWorld world{"10%:10s", 2};
+  world.deploy("v2");
+  pass_seconds(world, 8, 1000);
+  Node& node = world.nodes.at(world.running_task("v2")->node_id());
+  node.mutable_spec()->set_availability(NodeSpec::DRAIN);
+  world.carry_out(world.plan());
+  node.mutable_spec()->set_availability(NodeSpec::ACTIVE);
+  pass_seconds(world, 8, 1000);
+  EXPECT_TRUE(world.canary().active());
+  pass_seconds(world, 4, 1000);
+  EXPECT_EQ(world.canary().phase(), Canary::PASSED);
+}
+
 }  // namespace
 }  // namespace skein::plan
