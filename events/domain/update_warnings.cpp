@@ -1,10 +1,13 @@
 #include "events/domain/update_warnings.h"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 #include <string_view>
 
 #include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
+#include "events/domain/spec/label_warnings.h"
 #include "events/domain/spec/volume_options.h"
 #include "events/domain/stamp.h"
 
@@ -60,6 +63,7 @@ bool changes_labels_or_scale(const ServiceSpec& present, const ServiceSpec& want
 std::vector<std::string> warnings_of_update(const Service& present, const ServiceSpec& wanted) {
   std::vector<std::string> warnings = warnings_of_mounts(present.spec(), wanted);
   warn_of_lost_snapshots(present.spec(), wanted, warnings);
+  std::ranges::move(warnings_of_labels(present.spec(), wanted), std::back_inserter(warnings));
   if (!changes_labels_or_scale(present.spec(), wanted) || tasks_differ(present.spec(), wanted)) return warnings;
   const std::string& name = present.spec().name();
   if (present.canary().active()) {
@@ -69,6 +73,9 @@ std::vector<std::string> warnings_of_update(const Service& present, const Servic
     warnings.push_back("the paused update of service " + name +
                        " continues, and replaces further tasks. A rollback would undo only this change; to return to "
                        "an earlier version, use skein revert");
+  } else if (present.update_status().state() == UpdateStatus::ROLLBACK_STARTED) {
+    warnings.push_back("the rollback of service " + name +
+                       " continues as an update, with the parallelism, delay and order of updates");
   }
   return warnings;
 }

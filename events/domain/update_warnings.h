@@ -7,8 +7,8 @@
 
 namespace skein::service {
 
-// For new options of a volume that exists, for a paused update that continues, and for a change that the rollback of a
-// canary would undo.
+// For new options of a volume that exists, for labels without an effect, for a paused update or a rollback that
+// continues as a new update, and for a change that the rollback of a canary would undo.
 std::vector<std::string> warnings_of_update(const Service& present, const ServiceSpec& wanted);
 
 }  // namespace skein::service

@@ -32,9 +32,6 @@ bool counts_as_failure(const ServiceSpec& spec, const Task& task) {
          restart_delay_ns(spec) < kWaitingGrace_ns;
 }
 
-// Others may be meant to run once, such as a migration.
-bool is_meant_to_serve(const ServiceSpec& spec) { return route::has_routes(spec) || !spec.endpoint().ports().empty(); }
-
 bool ended_unhealthy(const Task& task) { return task.status().error().ends_with("unhealthy container"); }
 
 // As by a power cut, or by somebody on the node.
@@ -198,7 +195,7 @@ class ServiceCheck {
     ++slots_;
     const ServiceSpec& spec = service_.spec();
     const bool may_end =
-        is_job_ || (spec.task().restart().condition() != RestartPolicy::ANY && !is_meant_to_serve(spec));
+        is_job_ || (spec.task().restart().condition() != RestartPolicy::ANY && !route::is_meant_to_serve(spec));
     const bool is_done = task.status().state() == TASK_COMPLETE && may_end;
     if (is_done) {
       ++done_;

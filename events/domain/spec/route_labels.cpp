@@ -271,6 +271,8 @@ bool has_routes(const ServiceSpec& spec) {
   return std::ranges::any_of(spec.labels(), [](const Label& label) { return label.key().starts_with(kLabelPrefix); });
 }
 
+bool is_meant_to_serve(const ServiceSpec& spec) { return has_routes(spec) || !spec.endpoint().ports().empty(); }
+
 bool needs_ingress(const ServiceSpec& spec) {
   const auto is_by_mesh = [](const PortConfig& port) { return port.publish_mode() == PortConfig::INGRESS; };
   return std::ranges::any_of(spec.endpoint().ports(), is_by_mesh) || has_routes(spec);

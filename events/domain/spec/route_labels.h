@@ -28,6 +28,8 @@ std::string label_of(const RouteSpec& route, std::string_view key);  // "skein.h
 bool has_routes(const ServiceSpec& spec);                            // cheap: it has such a label
 // Its tasks are on the ingress network: it has routes, or publishes a port by the routing mesh.
 bool needs_ingress(const ServiceSpec& spec);
+// It has routes or published ports. Other services may be meant to run once, such as a migration.
+bool is_meant_to_serve(const ServiceSpec& spec);
 
 // The routes, by name. Refused: an unknown key, a malformed value, a route without a host or a port, two routes with
 // one host and path, routes of a job or of a service on the network `host`. The text names the label.

@@ -29,8 +29,8 @@ class WaitingTest(unittest.TestCase):
             self.assertRegex(said, r"tasks have ended and are not restarted; .*non-zero exit \(3\)")
         self.assertEqual(len(self.node.tasks("2", running=False)), 6)
         self.assertIn("exited with 0", self.create("migration", "true", "--restart-condition", "on-failure"))
-        self.assertIn("exited with 0", self.create("server", "true", "--restart-condition", "none", "-p", "8080:80",
-                                                   status=1))
+        for name, port in (("server", "8080:80"), ("local", "mode=host,target=80")):
+            self.assertIn("exited with 0", self.create(name, "true", "--restart-condition=none", "-p", port, status=1))
 
     def test_it_waits_for_a_restart_that_is_allowed(self):
         script = "[ -e /data/tried ] && exec sleep 1000; touch /data/tried; exit 3"
@@ -56,6 +56,18 @@ class WaitingTest(unittest.TestCase):
             wait_until(lambda: self.state() == "paused", "the update pauses")
             said = client("service", "update", "--detach", "--replicas", replicas, "web")
             self.assertIn("the paused update of service web continues", said + self.node.stderr)
+
+    def test_scaling_warns_that_a_rollback_becomes_an_update(self):
+        self.create("web", "exec sleep 1000", "--rollback-monitor", "5m")
+        self.node.docker("service", "update", "--detach", "--env-add", "V=2", "web")
+        self.node.docker("service", "rollback", "--detach", "web")
+        said = self.node.docker("service", "scale", "--detach", "web=2")
+        self.assertIn("the rollback of service web continues as an update", said + self.node.stderr)
+
+    def test_labels_without_an_effect_get_a_warning(self):
+        self.assertIn('did you mean "skein.cron"', self.create("web", "exec sleep 1000", "-l", "skein.corn=@daily"))
+        self.node.docker("service", "update", "--detach", "--container-label-add", "skein.canary=manual", "web")
+        self.assertIn("label skein.canary of service web is on the container", self.node.stderr)
 
     def test_a_label_warns_that_it_depends_on_the_canary(self):
         self.create("web", "exec sleep 1000", "--label", "skein.canary=manual")

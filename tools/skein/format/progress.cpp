@@ -183,7 +183,7 @@ std::optional<ProgressLine> Progress::look_at_ended_slots(const Seen& seen, Wall
   const std::string text = fmt::format("service {}: {} of {} tasks have ended and are not restarted; {}", spec.name(),
                                        settled.wanted - settled.running, settled.wanted,
                                        slots.failed > 0 ? newest_trouble(seen) : "they exited with 0");
-  const bool is_meant = slots.failed == 0 && may_end && !route::needs_ingress(spec);  // such as a migration
+  const bool is_meant = slots.failed == 0 && may_end && !route::is_meant_to_serve(spec);
   return ProgressLine{text, true, is_meant ? std::nullopt : std::optional{text}};
 }
 
