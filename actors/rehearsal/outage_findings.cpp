@@ -42,6 +42,15 @@ bool is_ready_node(const View& view, const std::string& id) {
   return node && node->status().state() == NodeStatus::READY;
 }
 
+bool comes_from_registry(const Failure& failure, const Service& of, const std::vector<Facts::Holder>& holders) {
+  const auto has_digest = [](const ExactImage& image) { return !image.digest().empty(); };
+  if (const ExactImage* pinned = image_pins::pinned(of.spec().task())) return has_digest(*pinned);
+  const ServicePtr real = failure.given.service(of.id());
+  return of.spec().task().container().image().find('@') != std::string::npos ||
+         std::ranges::any_of(holders, &Facts::Holder::from_registry) ||
+         (real && std::ranges::any_of(ran_images(failure.given, *real), has_digest));
+}
+
 // ---- managers ------------------------------------------------------------------------------------------------------
 
 struct Majority {
@@ -196,15 +205,6 @@ class ServiceOutage {
           fmt::format("{}; its restart policy does not replace {}", rest, counted_tasks(missing)));
   }
 
-  bool comes_from_registry(const std::vector<Facts::Holder>& holders) const {
-    const auto has_digest = [](const ExactImage& image) { return !image.digest().empty(); };
-    if (const ExactImage* pinned = image_pins::pinned(spec().task())) return has_digest(*pinned);
-    const ServicePtr real = failure_.given.service(service_.id());
-    return spec().task().container().image().find('@') != std::string::npos ||
-           std::ranges::any_of(holders, &Facts::Holder::from_registry) ||
-           (real && std::ranges::any_of(ran_images(failure_.given, *real), has_digest));
-  }
-
   // Returns how many new tasks cannot get their image.
   std::size_t check_image() {
     if (started_.empty() || service::is_global(spec())) return 0;
@@ -221,7 +221,7 @@ class ServiceOutage {
     for (const TaskPtr& task : started_)
       if (!left.contains(task->node_id())) lacking.insert(task->node_id());
     if (lacking.empty() || std::ranges::any_of(left, is_supplier)) return 0;
-    if (comes_from_registry(holders)) return leave_unchecked(Unchecked::registry), 0;
+    if (comes_from_registry(failure_, service_, holders)) return leave_unchecked(Unchecked::registry), 0;
     const auto may_have_it = [&](const std::string& id) { return lacking.contains(id) || is_supplier(id); };
     if (!is_known || std::ranges::any_of(failure_.facts.silent, may_have_it))
       return leave_unchecked(Unchecked::images), 0;
@@ -259,6 +259,26 @@ class ServiceOutage {
   const Placed was_, is_;
   std::vector<TaskPtr> started_;  // because of the failure
 };
+
+// A cron job has no task between its runs, and needs its image for the next one.
+void check_cron_image(const Failure& failure, const Service& job, Report& report) {
+  const std::string& image = image_of_new_tasks(job.spec());
+  const auto leave_unchecked = [&](Unchecked topic) { report.unchecked[topic].insert(job.spec().name()); };
+  if (!failure.facts.images || !failure.facts.images->contains(image)) return leave_unchecked(Unchecked::images);
+  const std::vector<Facts::Holder>& holders = failure.facts.images->at(image);
+  NodeIds lost;
+  for (const Facts::Holder& holder : holders) lost.insert(holder.node_id);
+  if (lost.empty() || !std::ranges::includes(failure.failed, lost)) return;
+  if (comes_from_registry(failure, job, holders)) return leave_unchecked(Unchecked::registry);
+  const auto may_have_it = [&](const std::string& id) {
+    return !failure.failed.contains(id) && is_ready_node(failure.given, id);
+  };
+  if (std::ranges::any_of(failure.facts.silent, may_have_it)) return leave_unchecked(Unchecked::images);
+  report.findings.push_back(
+      {Kind::image, true, job.spec().name(), image, 0,
+       fmt::format("its next run cannot start: image {} is only on {} and did not come from a registry", image,
+                   hosts_of(failure.given, lost))});
+}
 
 Report empty_report(const Failure& failure) {
   Report report;
@@ -321,6 +341,8 @@ Report report_of(const Failure& failure, const View& after) {
   add_lost_data(failure, &after, report);
   for (const ServicePtr& each : services_on(failure.before, failure.failed))
     if (!service::is_job(each->spec())) ServiceOutage{failure, after, *each, report}.add_findings();
+  for (const ServicePtr& each : failure.before.services())
+    if (each->spec().has_replicated_job() && service::cron_of(each->spec())) check_cron_image(failure, *each, report);
   sort_findings(report);
   return report;
 }

@@ -265,5 +265,20 @@ TEST(Outage, EachOfAHundredNodes) {
   EXPECT_EQ(state.task_count(), 1000U);
 }
 
+TEST(Outage, ACronJobNeedsItsImageBetweenItsRuns) {
+  OutageSwarm cluster{1, 1, 2};
+  ServiceSpec spec = create_service("night").create_service().spec();
+  spec.mutable_replicated_job()->set_total_completions(1);
+  spec.mutable_replicated_job()->set_max_concurrent(1);
+  put_outage_label(*spec.mutable_labels(), "skein.cron", "@yearly");
+  cluster.create(spec);
+  const auto stays_down = [&](const std::vector<outage::Facts::Holder>& holders) {
+    return rehearsed_outage(cluster.state(), {machine_id(2)}, {{}, {{{"bb:1", holders}}}, {}}).stays_down();
+  };
+  EXPECT_TRUE(stays_down({{machine_id(2)}}));
+  EXPECT_FALSE(stays_down({{machine_id(2), true}}));
+  EXPECT_FALSE(stays_down({{machine_id(1)}, {machine_id(2)}}));
+}
+
 }  // namespace
 }  // namespace skein::test
