@@ -197,8 +197,18 @@ std::vector<Finding> route_findings(Session& session) {
   if (!status) return findings;
   for (const std::string& line : entry_problems(*status))
     findings.push_back({false, line, "Clients of that node may not reach the routes.", "skein route nodes"});
-  for (const RouteProblem& problem : status->problems())
-    findings.push_back({false, "A route does not work: " + problem.problem(), "It may answer 503.", "skein route ls"});
+  if (status->problems().empty()) return findings;
+  control::Question question;
+  question.set_kind(control::SERVICES);
+  std::map<std::string, std::string> names;  // by the route's key
+  if (const auto answer = session.ask(question))
+    for (const auto& [place, listed] : routes_in(*answer))
+      names.emplace(route::key_of(listed.service->id(), listed.spec),
+                    "Route " + place + " of service " + listed.service->spec().name());
+  for (const RouteProblem& problem : status->problems()) {
+    const std::string& name = names.try_emplace(problem.key(), "A route").first->second;
+    findings.push_back({false, name + " does not work: " + problem.problem(), "It may answer 503.", "skein route ls"});
+  }
   return findings;
 }
 
