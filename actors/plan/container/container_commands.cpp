@@ -53,6 +53,10 @@ ContainerLifecycle::Operation ContainerLifecycle::plan(const Pending& pending) {
 
 // During a start by its policy, the container is shown as restarting until it runs.
 void ContainerLifecycle::plan_start(Operation& operation) {
+  if (is_running() && facts_.paused) {
+    operation.outcome = Refusal{Errc::conflict, "cannot start a paused container, try unpause instead"};
+    return;
+  }
   if (is_running()) {
     operation.outcome = ContainerOutcome{.is_unchanged = true};
     return;

@@ -265,6 +265,8 @@ class RunTest(OneNodeTest):
         self.assertIn("is paused, unpause the container before exec", node.stderr)
         node.docker("pause", "still", status=1)
         self.assertIn("already paused", node.stderr)
+        node.docker("start", "still", status=1)
+        self.assertIn("cannot start a paused container, try unpause instead", node.stderr)
         self.assertEqual(node.docker("logs", "still").count("tick"), ticks)
         node.docker("unpause", "still")
         wait_until(lambda: node.docker("logs", "still").count("tick") > ticks, "it goes on", 60)
