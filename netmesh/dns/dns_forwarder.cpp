@@ -40,6 +40,12 @@ Address address_of_server(const std::string& text) {
   return address;
 }
 
+// SERVFAIL or REFUSED. A resolver would try its next server, but a container knows only this one.
+bool is_server_failure(const std::string& answer) {
+  const unsigned code = answer.size() > 3 ? static_cast<unsigned char>(answer[3]) & 0x0FU : 0;
+  return code == 2 || code == 5;
+}
+
 }  // namespace
 
 struct DnsForwarder::Forward {
@@ -120,6 +126,7 @@ void DnsForwarder::on_socket(const ForwardPtr& forward) {
   // An answer to another question is nobody's.
   if (forward->received.compare(0, 2, forward->query, 0, 2) != 0) return forward->received.clear();
   const std::string answer = forward->received;
+  if (is_server_failure(answer) && forward->next < forward->servers.size()) return ask_next(forward);
   finish(forward, answer);
 }
 

@@ -299,7 +299,7 @@ NetworkSeen KernelPlane::report(const WantedNetwork& wanted, const mesh::Plan& p
   std::vector<std::string> ignored;
   for (const auto& [task, sandbox] : mesh::usable_tasks(wanted, ignored)) {
     const auto found = seen.spaces.find(task.str());
-    if (found == seen.spaces.end() || !found->second.bound) continue;
+    if (found == seen.spaces.end() || !found->second.bound || !found->second.read_error.empty()) continue;
     const mesh::Allocation& allocation = plan.memory.allocations.at(task);
     SandboxSeen one{task, state_->handles->sandboxes.path_of(task.str()), {}, {}, {}};
     if (has_address(found->second, allocation.outside())) {

@@ -10,6 +10,7 @@
 #include <net/if.h>
 
 #include <array>
+#include <string_view>
 #include <vector>
 
 #include "netmesh/kernel/attributes.h"
@@ -17,6 +18,9 @@
 
 namespace skein::mesh {
 namespace {
+
+// The alias of our macvlan and ipvlan links is this and the name of their parent.
+constexpr std::string_view kChildAlias = "skein on ";
 
 void read_port(nlattr* attribute, SeenLink& link) {
   std::array<nlattr*, IFLA_BRPORT_MAX + 1> port{};
@@ -55,6 +59,8 @@ void read_link(nlmsghdr* header, std::map<std::string, SeenLink>& links) {
   link.mac = mac_text(parts[IFLA_ADDRESS]);
   link.mtu = static_cast<std::uint32_t>(index_in(parts[IFLA_MTU]));
   read_kind(parts[IFLA_LINKINFO], link);
+  const std::string_view alias = parts[IFLA_IFALIAS] != nullptr ? nla_get_string(parts[IFLA_IFALIAS]) : "";
+  if (alias.starts_with(kChildAlias)) link.parent = alias.substr(kChildAlias.size());
   links[nla_get_string(parts[IFLA_IFNAME])] = std::move(link);
 }
 
@@ -212,6 +218,7 @@ Result<void> Links::set_mac(const std::string& name, const std::string& mac) {
 Result<void> Links::dress(const std::string& name, const Link& link) {
   Message join = link_message(RTM_NEWLINK, 0);
   join.put(IFLA_IFNAME, name);
+  if (!link.parent.empty()) join.put(IFLA_IFALIAS, std::string{kChildAlias} + link.parent);
   if (link.mtu != 0) join.put_u32(IFLA_MTU, link.mtu);
   if (!link.mac.empty()) join.put_bytes(IFLA_ADDRESS, mac_bytes(link.mac));
   if (!link.master.empty()) {

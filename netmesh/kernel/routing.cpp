@@ -111,7 +111,8 @@ Result<std::set<Route>> Routing::routes() {
     if (seen->rtm_table == RT_TABLE_LOCAL || seen->rtm_type != RTN_UNICAST) return;
     const Subnet destination = Subnet::around(host_order(parts[RTA_DST]), seen->rtm_dst_len);
     routes.insert({destination, host_order(parts[RTA_GATEWAY]), name_of(index_in(parts[RTA_OIF])), seen->rtm_table,
-                   (seen->rtm_flags & RTNH_F_ONLINK) != 0});
+                   (seen->rtm_flags & RTNH_F_ONLINK) != 0,
+                   seen->rtm_dst_len == 0 && seen->rtm_protocol != RTPROT_STATIC});
   });
   if (!read) return read.refusal();
   return routes;

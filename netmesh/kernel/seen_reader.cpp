@@ -137,6 +137,7 @@ class Reading {
       if (!is_overlay_space(name)) continue;
       const bool is_known = changed != nullptr && !changed->contains(name) && known.contains(name);
       seen.spaces[name] = is_known ? known.at(name) : space(name, bound);
+      if (const std::string& why = seen.spaces[name].read_error; !why.empty()) return Refusal{Errc::fault, why};
     }
     VethEnds lost;
     for (const auto& [name, before] : known) {
@@ -147,8 +148,9 @@ class Reading {
     for (const auto& [name, bound] : *listed) {
       if (is_overlay_space(name)) continue;
       SeenNetns& before = known[name];
-      const bool is_known = bound && before.bound && (changed == nullptr || !changed->contains(name)) &&
-                            before.read_for == needs_of(name) && !has_one_of(before, lost);
+      const bool is_known = bound && before.bound && before.read_error.empty() &&
+                            (changed == nullptr || !changed->contains(name)) && before.read_for == needs_of(name) &&
+                            !has_one_of(before, lost);
       seen.spaces[name] = is_known ? std::move(before) : space(name, bound);
     }
     return {};
@@ -175,7 +177,8 @@ class Reading {
       read_sysctls(keys_of(name, sandbox, handles_.balancer), space);
       return read_inside(inside, handles_.balancer, overlay, overlay || has_names(*sandbox), space);
     });
-    return read ? space : SeenNetns{};
+    if (!read) space.read_error = read.refusal().text;
+    return space;
   }
 
   Result<void> node(Seen& seen) {

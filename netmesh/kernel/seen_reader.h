@@ -1,7 +1,7 @@
 // Reads the node's kernel into a Seen: links, namespaces, rules, settings, listeners. Writes nothing.
 //
 // What cannot be read fails the whole reading (Errc::fault): planning on half a picture would remove what is right.
-// One exception: a space that cannot be entered is seen as not bound, and so made anew.
+// One exception: a task's namespace gets a `read_error`, so that one container cannot block the node.
 #pragma once
 #include <map>
 #include <set>

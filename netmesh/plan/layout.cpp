@@ -287,6 +287,8 @@ class LayingOut {
     Netns& space = layout_.spaces[name];
     SandboxRules rules;
     rules.egress_address = egress_address(name);
+    const TaskNetwork* outward = way_out(sandbox, facts_.networks);
+    rules.outward_address = outward != nullptr ? address_in(outward->addresses(0)) : rules.egress_address;
     for (std::size_t i = 0; i < sandbox.networks.size(); ++i) {
       if (add_node_leg(sandbox, i) || add_overlay_leg(sandbox, i, rules)) continue;
       const std::string& network = sandbox.networks[i].network_id();

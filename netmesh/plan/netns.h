@@ -63,6 +63,7 @@ struct Route {
   std::string link;
   std::uint32_t table = 254;  // main
   bool onlink = false;        // the gateway is behind the link whatever the addresses say
+  bool is_foreign = false;    // a default route that was not added with our protocol number
   auto operator<=>(const Route&) const = default;
 };
 
@@ -108,8 +109,9 @@ struct Contents {
 };
 using Netns = Contents<Link>;
 struct SeenNetns : Contents<SeenLink> {
-  bool bound = false;    // a namespace is mounted on its file; false: a file left over
-  std::string read_for;  // the reader's note of what it has looked at
+  bool bound = false;      // a namespace is mounted on its file; false: a file left over
+  std::string read_for;    // the reader's note of what it has looked at
+  std::string read_error;  // of a task's namespace, whose contents are then unknown
 };
 
 }  // namespace skein::mesh

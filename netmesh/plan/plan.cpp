@@ -18,10 +18,35 @@ std::set<std::string> without_link_local(std::set<std::string> addresses) {
   return addresses;
 }
 
-bool is_right(const Link& want, const SeenLink& have) {
+bool is_task_space(const std::string& space) { return space != kNodeSpace && !is_overlay_space(space); }
+
+// A container with NET_ADMIN may add addresses of its own. They stay as long as the link has all of ours.
+bool has_right_addresses(const std::string& space, const Link& want, const SeenLink& have) {
+  if (want.addresses == have.addresses) return true;
+  const std::set<std::string> readable = without_link_local(want.addresses);
+  return is_task_space(space) ? std::ranges::includes(have.addresses, readable) : readable == have.addresses;
+}
+
+bool is_right(const std::string& space, const Link& want, const SeenLink& have) {
   const bool at_place = want.master.empty() || (want.master == have.master && want.port == have.port);
   return have.up && (want.mtu == 0 || want.mtu == have.mtu) && (want.mac.empty() || want.mac == have.mac) && at_place &&
-         (want.addresses == have.addresses || without_link_local(want.addresses) == have.addresses);
+         want.parent == have.parent && has_right_addresses(space, want, have);
+}
+
+// The container has put a default route of its own in the place of ours.
+bool is_replaced_by_task(const std::string& space, const Route& route, const SeenNetns& have) {
+  if (!is_task_space(space) || !route.destination.none()) return false;
+  const auto has_default = [&](bool is_foreign) {
+    return std::ranges::any_of(have.routes, [&](const Route& other) {
+      return other.destination == route.destination && other.table == route.table && other.is_foreign == is_foreign;
+    });
+  };
+  return has_default(true) && !has_default(false);
+}
+
+// A link that release 0.2 has made has no alias until it is configured again.
+bool is_our_child_link(const SeenLink& link) {
+  return !link.parent.empty() || (link.kind == "macvlan" && !address_of(link.mac).none());
 }
 
 // Entries of `some` that `others` has not, or has otherwise.
@@ -90,6 +115,7 @@ class Planning {
     append(allocated.problems);
     note_own_networks();
     tasks_lay_out();
+    leave_out_unread();
     remember();
     seal_first();
     for (const auto& [name, space] : layout_.spaces) ground_of(name, space);
@@ -133,6 +159,16 @@ class Planning {
     plan_.refused.merge(layout_.refused);
   }
 
+  // No step concerns a namespace that could not be read. The outer ends of its links are still wanted, so they stay.
+  void leave_out_unread() {
+    for (const auto& [name, space] : seen_.spaces) {
+      if (space.read_error.empty() || layout_.spaces.erase(name) == 0) continue;
+      plan_.problems.push_back(fmt::format("task {}: cannot read its network namespace: {}", name, space.read_error));
+      have_.erase(name);
+      std::erase_if(layout_.legs, [&task = name](const Leg& leg) { return leg.space == task; });
+    }
+  }
+
   // Old and new together: until the leaving tasks' flows are gone their addresses must survive a crash too.
   void remember() {
     Memory both = plan_.memory;
@@ -160,6 +196,17 @@ class Planning {
     std::erase_if(have.neighbours.forwards, [&](const auto& entry) { return entry.first.first == link; });
   }
 
+  // First, because another link may get the MAC address of one of these.
+  void remove_unwanted_children(const std::string& space, const Netns& want) {
+    std::vector<std::string> names;
+    for (const auto& [name, link] : have_[space].links)
+      if (is_our_child_link(link) && !want.links.contains(name)) names.push_back(name);
+    for (const std::string& name : names) {
+      add(RemoveLink{space, name});
+      lose(space, name);
+    }
+  }
+
   void ground_of(const std::string& name, const Netns& want) {
     const auto found = have_.find(name);
     if (name != kNodeSpace && (found == have_.end() || !found->second.bound)) {
@@ -169,6 +216,7 @@ class Planning {
       add(MakeSpace{name});
       have_[name] = {};
     }
+    remove_unwanted_children(name, want);
     for (const auto& [link, wish] : want.links) {
       if (wish.kind != "veth") make(name, link, wish);
     }
@@ -193,7 +241,9 @@ class Planning {
   void make(const std::string& space, const std::string& name, const Link& want) {
     auto& links = have_[space].links;
     const auto found = links.find(name);
-    if (found != links.end() && found->second.kind == want.kind && found->second.vxlan == want.vxlan) return;
+    if (found != links.end() && found->second.kind == want.kind && found->second.vxlan == want.vxlan &&
+        (found->second.parent.empty() || found->second.parent == want.parent))
+      return;
     if (found != links.end()) {
       add(RemoveLink{space, name});
       lose(space, name);
@@ -204,9 +254,9 @@ class Planning {
   void dress(const std::string& space, const std::string& name, const Link& want) {
     const auto& links = have_[space].links;
     const auto found = links.find(name);
-    if (found != links.end() && is_right(want, found->second)) return;
+    if (found != links.end() && is_right(space, want, found->second)) return;
     std::vector<std::string> strange;
-    if (found != links.end()) {
+    if (found != links.end() && !has_right_addresses(space, want, found->second)) {
       std::set_difference(found->second.addresses.begin(), found->second.addresses.end(), want.addresses.begin(),
                           want.addresses.end(), std::back_inserter(strange));
     }
@@ -246,7 +296,7 @@ class Planning {
   void ways(const std::string& name, const Netns& want) {
     const SeenNetns& have = have_[name];
     for (const Route& route : want.routes) {
-      if (!have.routes.contains(route)) add(AddRoute{name, route});
+      if (!have.routes.contains(route) && !is_replaced_by_task(name, route, have)) add(AddRoute{name, route});
     }
     for (const MarkRule& rule : want.mark_rules) {
       if (!have.mark_rules.contains(rule)) add(AddMarkRule{name, rule});
@@ -333,9 +383,7 @@ class Planning {
         continue;
       }
       for (const auto& [link, seen] : have.links) {
-        const bool has_our_mac = seen.kind == "macvlan" && !address_of(seen.mac).none();  // a user has named it
-        const bool ours =
-            name == kNodeSpace || is_our_link_name(link) || has_our_mac;  // of the node's only ours are seen
+        const bool ours = name == kNodeSpace || is_our_link_name(link);  // of the node's only ours are seen
         if (ours && !want->second.links.contains(link)) add(RemoveLink{name, link});
       }
     }

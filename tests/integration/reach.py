@@ -45,6 +45,10 @@ class Reach:
     def _socket(self, netns, kind):
         return self._maker.submit(self._make, netns, kind).result()
 
+    def datagrams(self, netns):
+        """-> a UDP socket, which the caller closes"""
+        return self._socket(netns, socket.SOCK_DGRAM)
+
     def connect(self, netns, address, port):
         """-> a connected TCP socket, which the caller closes"""
         client = self._socket(netns, socket.SOCK_STREAM)

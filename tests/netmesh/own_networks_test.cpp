@@ -121,6 +121,20 @@ TEST_F(OwnNetworksTest, InterfacesAreAsTheirUserHasChosen) {
   });
 }
 
+TEST_F(OwnNetworksTest, ATaskKeepsAnAddressAndADefaultRouteOfItsOwn) {
+  in_lab([](Lab& lab) {
+    WantedNetwork wanted{1, {WantedSandbox{}}};
+    wanted.sandboxes[0].task = TaskId{"a1"};
+    const SandboxSeen seen = applied(*lab.open_plane(), wanted).sandboxes.at(0);
+    lab.in(seen.netns_path, [] {
+      ASSERT_EQ(std::system("ip addr add 192.0.2.9/24 dev eth0 && ip route replace default via 192.0.2.1"), 0);
+    });
+    auto plane = lab.open_plane();
+    applied(*plane, wanted);
+    EXPECT_THAT(plane->last_steps(), IsEmpty());
+  });
+}
+
 TEST_F(OwnNetworksTest, ATaskWhoseInterfaceCannotBeSetUpIsRefused) {
   in_lab([](Lab& lab) {
     const Network left = network(std::string(64, 'b'), "bridge", "172.30.0.0/24", "172.30.0.1");

@@ -4,7 +4,7 @@
 //                                   wanted from now on
 //   gone <id>                       no longer wanted
 //   see unlink <link> | unbind <task> | move <link> | listen 8080/tcp[@::1] | lack <address> | forget | strip rules |
-//       has <sysctl>=<value>        meddling
+//       has <sysctl>=<value> | unreadable <task>      meddling
 //   plan                            ends a case: after ---- come the steps, "relay ..." lines if what is relayed from
 //                                   IPv6 clients has changed, and "problem: ..." lines
 // SKEIN_REWRITE=1 writes what the planner says into the files; review the difference.
@@ -96,6 +96,9 @@ class Script {
     if (what == "unlink") return kernel_.carry_out(RemoveLink{kNodeSpace, name});
     if (what == "unbind") {
       seen.spaces.at(name) = {};
+    } else if (what == "unreadable") {
+      seen.spaces.at(name).links.clear();
+      seen.spaces.at(name).read_error = "Too many open files";
     } else if (what == "move") {
       seen.spaces.at(kNodeSpace).links.at(name).master = "other";
     } else if (what == "listen") {

@@ -71,11 +71,11 @@ void add_own_ports(RuleSet& rules, const SandboxRules& wanted) {
   add_base_chain(rules, "prerouting", "nat", "prerouting", -100);
   if (!wanted.entry_nodes.none()) add_route_ports(rules, wanted);
   for (const auto& [port, own] : wanted.published) {
-    const bool by_egress = port.protocol != PortConfig::TCP && !wanted.egress_address.none();
+    const bool by_egress = port.protocol != PortConfig::TCP && !wanted.outward_address.none();
     rules.chains["prerouting"].push_back(
         rule(match(meta("iifname"), wanted.ingress_link), from_router(),
              match(field(protocol_name(port.protocol).c_str(), "dport"), port.number),
-             translation({{by_egress ? wanted.egress_address : wanted.ingress_address, own}})));
+             translation({{by_egress ? wanted.outward_address : wanted.ingress_address, own}})));
   }
 }
 

@@ -26,6 +26,7 @@ struct SandboxRules {
   Ipv4 ingress_address;                        // there
   std::map<PortKey, std::uint16_t> published;  // port -> the task's own one behind it: what is reached by that network
   Ipv4 egress_address;                         // on docker_gwbridge
+  Ipv4 outward_address;                        // on the link of its default route
   Subnet entry_nodes;                 // the proxies of routes connect from there; none: its service has no routes
   std::uint16_t route_port_mask = 0;  // with `entry_nodes`; see events/base/route_port.h
 };

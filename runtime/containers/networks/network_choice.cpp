@@ -75,9 +75,14 @@ const IpamConfig* config_of(const Network& network, bool v4) {
   return nullptr;
 }
 
+// An IPv6 address has several spellings; these are those of address_text().
 std::set<std::string> reserved(const IpamConfig& config) {
-  std::set<std::string> out{config.gateway()};
-  for (const Label& each : config.aux_addresses()) out.insert(each.value());
+  std::set<std::string> out;
+  const auto add = [&out](const std::string& typed) {
+    if (const auto address = IpPrefix::parse_address(typed)) out.insert(address->address_text());
+  };
+  add(config.gateway());
+  for (const Label& each : config.aux_addresses()) add(each.value());
   return out;
 }
 
