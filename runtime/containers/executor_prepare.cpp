@@ -101,15 +101,16 @@ Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options opt
   if (options.conmon_path.empty()) return Refusal{Errc::fault, "conmon is not on PATH: install package conmon"};
   if (auto made = make_dirs(options); !made) return made.refusal();
   if (!options.attempts) options.attempts = std::make_shared<Attempts>();
-  StoredContainers stored = read_stored_containers(options.data_root, *options.attempts);
-  if (auto own = check_none_runs_elsewhere(options.data_root, stored.containers); !own) return own.refusal();
+  Result<StoredContainers> stored = read_stored_containers(options.data_root, *options.attempts);
+  if (!stored) return stored.refusal();
+  if (auto own = check_none_runs_elsewhere(options.data_root, stored->containers); !own) return own.refusal();
   const auto cgroups = Cgroups::detect(options.cgroup_parent);
   if (!cgroups) return cgroups.refusal();
   if (auto ready = cgroups->prepare_parent(); !ready) return ready.refusal();
   auto space = RuntimeNamespace::open(cgroups->mode(), options.data_root + "/containers");
   if (!space) return space.refusal();
   auto core = std::make_unique<Core>(std::move(options), *cgroups, std::move(*space));
-  core->load(std::move(stored));
+  core->load(*std::move(stored));
   core->rotate_logs();
   return core;
 }

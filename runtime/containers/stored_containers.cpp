@@ -86,7 +86,8 @@ class ContainerFolder {
   // What a power failure leaves of a task's files. Those of a standalone container are flushed.
   bool is_unwritten() const {
     return std::ranges::all_of(std::array{"/record.json", "/task.pb"}, [&](const char* name) {
-      return read_text(dir_ + name).find_first_not_of('\0') == std::string::npos;
+      const std::optional<std::string> text = read_file(dir_ + name);
+      return text ? text->find_first_not_of('\0') == std::string::npos : lacks(name);
     });
   }
 
@@ -159,17 +160,21 @@ std::string start_subject(const AssignedTask& task, const std::string& container
   return fmt::format("service {} {:x}", task.service_id(), std::hash<std::string>{}(task.spec().SerializeAsString()));
 }
 
-StoredContainers read_stored_containers(const std::string& data_root, Attempts& attempts) {
+Result<StoredContainers> read_stored_containers(const std::string& data_root, Attempts& attempts) {
   StoredContainers stored;
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator{data_root + "/containers", ignored}) {
-    auto container = entry.is_directory(ignored) ? ContainerFolder{entry.path(), attempts}.read(data_root + "/volumes/")
-                                                 : std::nullopt;
+  const std::string folder = data_root + "/containers";
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error)) {
+    const std::filesystem::file_status status = entry->status(error);
+    if (!status_known(status)) break;
+    auto container =
+        is_directory(status) ? ContainerFolder{entry->path(), attempts}.read(data_root + "/volumes/") : std::nullopt;
     if (container)
       stored.containers.push_back(*std::move(container));
     else
-      stored.strays.push_back(entry.path());
+      stored.strays.push_back(entry->path());
   }
+  if (error) return Refusal{Errc::fault, "cannot read " + folder + ": " + error.message()};
   std::stable_partition(stored.containers.begin(), stored.containers.end(),
                         [](const Container& each) { return each.record.set_aside.empty(); });
   return stored;

@@ -17,7 +17,8 @@ struct StoredContainers {
   std::vector<std::string> strays;    // folders whose creation or removal was interrupted
 };
 
-StoredContainers read_stored_containers(const std::string& data_root, Attempts& attempts);
+// Fails if the folders cannot be listed: what an unknown container uses would be removed.
+Result<StoredContainers> read_stored_containers(const std::string& data_root, Attempts& attempts);
 
 // Subjects of attempts. A service replaces its tasks, so their starts share one subject until its spec changes, as by
 // `service update --force`.

@@ -151,7 +151,8 @@ class TreeCopy {
     const bool is_new = ::mkdirat(above.into.get(), name.c_str(), 0700) == 0;
     if (!is_new && errno != EEXIST) return copy_fault(path);
     UniqueFd into{::openat(above.into.get(), name.c_str(), kFlags)};
-    if (!into) return {};  // another process has put something else there
+    if (!into && (errno == ENOTDIR || errno == ELOOP || errno == ENOENT)) return {};  // another process has replaced it
+    if (!into) return copy_fault(path);
     Folder from{::fdopendir(::openat(::dirfd(above.from.get()), name.c_str(), kFlags))};
     if (!from) return copy_fault(path);
     levels_.push_back({std::move(from), std::move(into), path, info, is_new});

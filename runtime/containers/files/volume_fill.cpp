@@ -88,7 +88,7 @@ Result<void> move_filled_up(int volume) {
 
 }  // namespace
 
-Result<void> fill_volume(int source, int volume) {
+Result<void> fill_volume(int source, int volume, Flush flush) {
   if (!is_unfilled(volume)) return move_filled_up(volume);
   struct stat info = {};
   if (::fstat(source, &info) != 0 || ::fchown(volume, info.st_uid, info.st_gid) != 0 ||
@@ -98,6 +98,7 @@ Result<void> fill_volume(int source, int volume) {
   const std::string name = kFillingPrefix + random_hex(16);
   if (::mkdirat(volume, name.c_str(), 0700) != 0) return cannot_fill("create " + name);
   Result<void> copied = copy_tree(source, open_fill_folder(volume, name).get());
+  if (copied && flush != Flush::none && ::syncfs(volume) != 0) copied = cannot_fill("flush the copy");
   if (!copied || !is_unfilled(volume) || ::renameat(volume, name.c_str(), volume, kFilledName) != 0) {
     discard_fill_folder(volume, name);
     // If no other node has filled it, copy directly: some file systems cannot rename folders.

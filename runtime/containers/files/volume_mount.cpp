@@ -109,7 +109,10 @@ int mount_by_kernel(const std::string& type, const std::string& device, const Mo
                     const std::string& target) {
   constexpr unsigned long kReadOnlyBind = MS_BIND | MS_RDONLY;
   if (::mount(device.c_str(), target.c_str(), type.c_str(), words.flags, words.data.c_str()) != 0) return errno;
-  bool done = words.propagation == 0 || ::mount(nullptr, target.c_str(), nullptr, words.propagation, nullptr) == 0;
+  // Unmounting a shared copy of a tree would also unmount what is mounted below the original.
+  const bool is_tree = (words.flags & MS_REC) != 0;
+  const unsigned long propagation = words.propagation == 0 && is_tree ? MS_REC | MS_SLAVE : words.propagation;
+  bool done = propagation == 0 || ::mount(nullptr, target.c_str(), nullptr, propagation, nullptr) == 0;
   if (done && (words.flags & kReadOnlyBind) == kReadOnlyBind)
     done = ::mount(nullptr, target.c_str(), nullptr, words.flags | MS_REMOUNT, nullptr) == 0;
   if (done) return 0;

@@ -83,8 +83,38 @@ Result<void> write_volume(const Volume& volume, const std::string& dir) {
                    {"labels", volume.labels},
                    {"anonymous", volume.anonymous}};
   const std::string text = about.dump(-1, ' ', false, json::error_handler_t::replace);
-  const Result<void> written = replace_file(dir + "/volume.json", text, Flush::none);
+  const Flush flush = volume.options.empty() ? Flush::none : Flush::all;
+  const Result<void> written = replace_file(dir + "/volume.json", text, flush);
   return written ? written : Refusal{Errc::fault, "create " + volume.name + ": " + written.refusal().text};
+}
+
+// Without its options, a volume would be a plain folder, and the data would go to the wrong disk.
+enum class OptionsAre : unsigned char { optional, needed };
+
+// Does not ask the server of a mounted volume, which may not answer.
+Result<Volume> read_volume(const std::string& name, const std::string& dir, OptionsAre options) {
+  if (!is_name(name)) return no_such_volume(name);
+  const auto has_failed = [options] {
+    return options == OptionsAre::needed && errno != ENOENT && errno != ENAMETOOLONG;
+  };
+  const auto fault = [&name] { return failed_on("get", name, {Errc::fault, std::strerror(errno)}); };
+  struct statx info = {};
+  const std::string data = dir + "/_data";
+  if (::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0)
+    return has_failed() ? fault() : no_such_volume(name);
+  Volume volume{.name = name, .mountpoint = data, .options = {}, .labels = {}};
+  const std::optional<std::string> text = read_file(dir + "/volume.json");
+  if (!text && has_failed()) return fault();
+  const auto about = json_or_null(text.value_or(""), kStoredJson);
+  if (!about.is_object()) {  // made before there was such a file
+    volume.created = {info.stx_mtime.tv_sec * 1'000'000'000 + info.stx_mtime.tv_nsec};
+    return volume;
+  }
+  volume.created = {about.value("created", std::int64_t{0})};
+  volume.options = about.value("options", volume.options);
+  volume.labels = about.value("labels", volume.labels);
+  volume.anonymous = about.value("anonymous", false);
+  return volume;
 }
 
 }  // namespace
@@ -153,7 +183,9 @@ Result<Volume> Volumes::create(Volume wanted) {
 
 // A volume of the cluster may come to a node that has a local one of the same name.
 Result<Volume> Volumes::find_or_make(Volume wanted) {
-  if (auto there = find_local(wanted.name); there && wanted.driver != kBuiltInVolumeDriver) {
+  Result<Volume> there = read_volume(wanted.name, dir(wanted.name), OptionsAre::needed);
+  if (!there && there.refusal().code != Errc::not_found) return there;
+  if (there && wanted.driver != kBuiltInVolumeDriver) {
     if (!is_other_driver(wanted.driver)) return there;
     const Result<void> known = drivers().check(wanted.driver);
     return failed_on("create", wanted.name, known ? volume_name_taken(wanted.name, there->driver) : known.refusal());
@@ -169,14 +201,15 @@ Result<Volume> Volumes::make(const Volume& wanted) {
   if (!is_name(wanted.name)) return bad_name(wanted.name);
   if (auto fine = check_options(wanted); !fine) return fine.refusal();
   std::error_code error;
-  if (wanted.options.empty() && absences_.was_present(wanted.name)) {
-    fs::create_directories(dir(wanted.name), error);
-    (void)::mknod((dir(wanted.name) + kPlaceholderMarker).c_str(), S_IFREG | S_IRUSR, 0);
-  }
-  fs::create_directories(dir(wanted.name) + "/_data", error);
+  const std::string folder = dir(wanted.name);
+  fs::create_directories(folder, error);
   if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
-  if (auto written = write_volume(wanted, dir(wanted.name)); !written) return written.refusal();
-  auto volume = find_local(wanted.name);
+  if (wanted.options.empty() && absences_.was_present(wanted.name))
+    (void)::mknod((folder + kPlaceholderMarker).c_str(), S_IFREG | S_IRUSR, 0);
+  if (auto written = write_volume(wanted, folder); !written) return written.refusal();
+  fs::create_directory(folder + "/_data", error);  // last, because the volume exists from then on
+  if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
+  auto volume = read_volume(wanted.name, folder, OptionsAre::needed);
   if (!volume) return volume;
   note_mount(*volume, true);
   note_presence(*volume);
@@ -206,23 +239,8 @@ Result<Volume> Volumes::inspect(const std::string& name) {
   return no_such_volume(name);
 }
 
-// Does not ask the server of a mounted volume, which may not answer.
 Result<Volume> Volumes::find_local(const std::string& name) const {
-  struct statx info = {};
-  const std::string data = dir(name) + "/_data";
-  if (!is_name(name) || ::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0)
-    return no_such_volume(name);
-  Volume volume{.name = name, .mountpoint = data, .options = {}, .labels = {}};
-  const auto about = json_or_null(read_text(dir(name) + "/volume.json"), kStoredJson);
-  if (!about.is_object()) {  // made before there was such a file
-    volume.created = {info.stx_mtime.tv_sec * 1'000'000'000 + info.stx_mtime.tv_nsec};
-    return volume;
-  }
-  volume.created = {about.value("created", std::int64_t{0})};
-  volume.options = about.value("options", volume.options);
-  volume.labels = about.value("labels", volume.labels);
-  volume.anonymous = about.value("anonymous", false);
-  return volume;
+  return read_volume(name, dir(name), OptionsAre::optional);
 }
 
 std::vector<Volume> Volumes::list() const {
@@ -352,7 +370,8 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
   std::error_code error;
   if (!data && (!fs::is_empty(data_dir, error) || error)) return {};
   if (!data) return Refusal{Errc::fault, "cannot open the folder of volume " + data_dir};
-  const auto copied = fill_volume(source.get(), data.get());
+  const Result<Volume> volume = find(name);
+  const auto copied = fill_volume(source.get(), data.get(), volume && volume->anonymous ? Flush::none : Flush::content);
   if (copied) return {};
   return Refusal{Errc::fault,
                  "cannot copy the image's " + target + " into volume " + data_dir + ": " + copied.refusal().text};

@@ -286,7 +286,9 @@ class Planner {
     fs::create_directories(S_ISDIR(info.st_mode) ? place : parts, error);
     const UniqueFd file{S_ISDIR(info.st_mode) ? -1 : ::open(place.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
     const auto found = "/proc/self/fd/" + std::to_string(part.get());
-    if (!error && ::mount(found.c_str(), place.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0) return place;
+    if (!error && ::mount(found.c_str(), place.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0 &&
+        ::mount(nullptr, place.c_str(), nullptr, MS_SLAVE | MS_REC, nullptr) == 0)  // or its unmount would propagate
+      return place;
     return bad_mount("volume", "cannot mount path " + subpath + ": " + ::strerror(errno));
   }
 
@@ -407,9 +409,10 @@ bool unmount_sources(const std::string& dir) {
     return errno == EINVAL || errno == ENOENT;  // nothing is mounted there
   };
   bool all = unmount(dir + "/files");
-  std::error_code ignored;
-  for (const auto& part : fs::directory_iterator{dir + kParts, ignored}) all = unmount(part.path()) && all;
-  return all;
+  std::error_code error;
+  for (fs::directory_iterator part{dir + kParts, error}, end; !error && part != end; part.increment(error))
+    all = unmount(part->path()) && all;
+  return all && (!error || error == std::errc::no_such_file_or_directory);
 }
 
 }  // namespace skein

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <nlohmann/json.hpp>
 
 #include "runtime/images/json_read.h"
@@ -60,7 +61,7 @@ void References::remove(const std::string& id) {
 }
 
 Result<References> load_references(const std::string& path) {
-  if (::access(path.c_str(), F_OK) != 0) return References{};
+  if (::access(path.c_str(), F_OK) != 0 && errno == ENOENT) return References{};
   auto text = read_file(path, kSizeMax);
   if (!text) return text.refusal();
   const json from = json_or_null(*text, kStoredJson);
