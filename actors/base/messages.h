@@ -165,7 +165,7 @@ struct ReconcileNow {
 };
 
 // An actor that keeps tasks for its work lets go of them when nothing has happened for so long (service and node).
-inline constexpr std::chrono::seconds kPassivateAfter{3};
+inline constexpr std::chrono::seconds kPassivateAfter{3}, kPassivateBusyAfter{15};
 
 using TaskRouter = serves<void(AskTask)>;
 using TrafficRouter = serves<void(TrafficCounted)>;

@@ -2,12 +2,19 @@
 //
 // So a million settled tasks are not kept in memory twice. The actor checks kPassivateAfter after an activity whether
 // there was another one; if not, it becomes passive. Requests to a passive actor wait until it has read its state
-// again. Part of one actor, used on its thread only.
+// again. From the third check of a series on it waits longer, so that it keeps its state during a long update.
+// Part of one actor, used on its thread only.
 #pragma once
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <utility>
 #include <vector>
+
+#include "actors/base/messages.h"
+#include "events/base/clock.h"
 
 namespace skein {
 
@@ -35,8 +42,14 @@ class Passivation {
   bool is_passive() const { return passive_; }
   bool has_waiting() const { return !waiting_.empty(); }
 
-  // True: no check is scheduled. The caller schedules one in kPassivateAfter and passes it activity().
-  [[nodiscard]] bool begin_look() { return !std::exchange(look_queued_, true); }
+  // When the caller is to schedule a check, to which it passes activity(); nullopt: one is scheduled.
+  [[nodiscard]] std::optional<std::chrono::seconds> begin_look(const Clock& clock) {
+    if (std::exchange(look_queued_, true)) return std::nullopt;
+    const std::int64_t now_ns = clock.steady_ns();
+    if (now_ns - std::exchange(look_begun_ns_, now_ns) > kSeriesGap_ns) looks_ = 0;
+    looks_ = std::min(looks_ + 1, kQuickLooks + 1);
+    return looks_ <= kQuickLooks ? kPassivateAfter : kPassivateBusyAfter;
+  }
   std::uint64_t activity() const { return activity_; }
   // Called by the scheduled check. True: nothing has happened since it was scheduled.
   [[nodiscard]] bool end_look(std::uint64_t activity) {
@@ -46,6 +59,11 @@ class Passivation {
   void passivate() { passive_ = true; }
 
  private:
+  static constexpr int kQuickLooks = 2;
+  static constexpr std::int64_t kSeriesGap_ns = 30'000'000'000;
+
+  int looks_ = 0;  // in this series
+  std::int64_t look_begun_ns_ = 0;
   bool passive_ = false;
   bool look_queued_ = false;
   std::uint64_t activity_ = 0;  // number of activities so far

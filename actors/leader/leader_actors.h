@@ -31,7 +31,7 @@
 #include "actors/plan/node/open_sessions.h"
 #include "actors/plan/node/root_change.h"
 #include "actors/plan/service/node_audience.h"
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 
 namespace caf {
 class local_actor;
@@ -127,8 +127,8 @@ class LeaderActors {
   RevertActor revert_;
   CertificatesActor certificates_;  // null: the World has no ports for them
   ProblemsActor problems_;          // null likewise: rehearsals and simulations log no problems
-  IdMap<NodeActor> node_actors_;
-  IdMap<ServiceActor> service_actors_;
+  IndexedIdMap<NodeActor> node_actors_;
+  IndexedIdMap<ServiceActor> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)
   AggregatePool<Cluster> cluster_pool_;
   AggregatePool<Object> object_pool_;      // networks, and the generic kinds

@@ -19,7 +19,7 @@
 #include "actors/plan/network/attached_names.h"
 #include "actors/plan/network/confirmations.h"
 #include "actors/plan/network/network_updates.h"
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 
 namespace skein::networks_actor {
 
@@ -35,7 +35,7 @@ struct NetworksState {
   plan::NetworkUpdates news;
   plan::Confirmations confirmations;
   ClusterPtr cluster;
-  IdMap<NetworkListener> listeners;  // by node
+  IndexedIdMap<NetworkListener> listeners;  // by node
   std::vector<NetworkListener> await_round;
   plan::AttachedNames attached;
   std::uint64_t index = 0;                          // of the newest record that was followed

@@ -20,7 +20,8 @@ constexpr const char* kSilentMachine = "machine does not answer";
 
 void queue_passivation(Self self) {
   Passivation& passivation = self->state.passivation;
-  if (passivation.begin_look()) self->delayed_send(self, kPassivateAfter, PassivateNodeIfQuiet{passivation.activity()});
+  if (const auto delay = passivation.begin_look(*self->state.args.world->clock))
+    self->delayed_send(self, *delay, PassivateNodeIfQuiet{passivation.activity()});
 }
 
 static std::vector<TaskForNode> tasks_for(const View& view, const std::string& node_id) {

@@ -1,5 +1,6 @@
 #include "actors/leader/reaper_actor.h"
 
+#include <algorithm>
 #include <caf/local_actor.hpp>
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
@@ -62,17 +63,25 @@ void ask_to_reap(ReaperSelf self, const Task& task) {
                       own_origin("reaper", self->state.args.node_id, task.revision()), reply}});
 }
 
-std::vector<TaskPtr> tasks_of(const View& view, const std::string& service_id, const Dirty& dirty) {
+// Needs no task to be parsed.
+bool has_nothing_to_reap(const std::vector<TaskProgress>& slot, std::int64_t limit) {
+  return (limit < 0 || std::ssize(slot) <= limit) && std::ranges::count(slot, TASK_REMOVE, &TaskProgress::desired) == 0;
+}
+
+std::vector<TaskPtr> tasks_of(const View& view, const std::string& service_id, const Dirty& dirty, std::int64_t limit) {
   if (dirty.all) return view.tasks_of_service(service_id);
   std::vector<TaskPtr> tasks;
-  for (const std::uint64_t slot : dirty.slots)
+  for (const std::uint64_t slot : dirty.slots) {
+    if (has_nothing_to_reap(view.progress_in_slot(service_id, slot), limit)) continue;
     for (TaskPtr& task : view.tasks_in_slot(service_id, slot)) tasks.push_back(std::move(task));
+  }
   return tasks;
 }
 
 // Runs on the view's thread.
 std::vector<TaskPtr> choose(const View& view, const std::string& service_id, const Dirty& dirty, std::int64_t limit) {
-  const std::vector<TaskPtr> tasks = tasks_of(view, service_id, dirty);
+  const std::vector<TaskPtr> tasks = tasks_of(view, service_id, dirty, limit);
+  if (tasks.empty()) return {};
   std::vector<plan::TaskWithSpec> entries;
   std::map<std::string_view, TaskPtr> by_id;
   for (const TaskPtr& task : tasks) entries.push_back({task.get(), nullptr}), by_id[task->id()] = task;
@@ -88,9 +97,10 @@ std::vector<TaskPtr> choose(const View& view, const std::string& service_id, con
 void look(ReaperSelf self) {
   self->state.queued = false;
   for (auto& [service_id, dirty] : std::exchange(self->state.dirty, {}))
-    self->state.read(
-        [me = ReaperActor{self}, limit = self->state.history_limit, id = service_id,
-         slots = std::move(dirty)](const View& view) { caf::anon_send(me, ToReap{choose(view, id, slots, limit)}); });
+    self->state.read([me = ReaperActor{self}, limit = self->state.history_limit, id = service_id,
+                      slots = std::move(dirty)](const View& view) {
+      if (auto chosen = choose(view, id, slots, limit); !chosen.empty()) caf::anon_send(me, ToReap{std::move(chosen)});
+    });
 }
 
 ReaperActor::behavior_type reaper(ReaperSelf self, const ReaperArgs& args) {

@@ -14,10 +14,13 @@
 #include "actors/base/aggregate_pool.h"
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/deadline.h"
 #include "actors/base/origin.h"
 #include "actors/base/passivation.h"
+#include "actors/leader/desire_order.h"
 #include "actors/plan/service/canary_watch.h"
 #include "actors/plan/service/cause_memory.h"
+#include "actors/plan/service/dirty.h"
 #include "actors/plan/service/reconcile.h"
 #include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/slot_planner.h"
@@ -32,17 +35,11 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kSpareTasks = 256;
-constexpr std::int64_t kRefusedWait_ns = 1'000'000'000;
 constexpr const char* kNodeIsSilent = "the node of a new task does not report";
 
 struct Member {
   TaskPtr task;
   SpecPtr spec;
-};
-
-struct DesireOrder {
-  plan::DesiredChange change;
-  std::string node_id;  // this manager's
 };
 
 struct ServiceState {
@@ -59,11 +56,12 @@ struct ServiceState {
   bool progress_under_way = false;
   bool removed = false;
   bool reconcile_queued = false;
-  bool calm = false;             // nothing is to be planned while tasks only come up
-  Passivation passivation;       // of its tasks
-  std::uint64_t generation = 0;  // of the timer
-  bool has_timer = false;        // the last plan has left something for later
+  bool calm = false;        // nothing is to be planned while tasks only come up
+  Passivation passivation;  // of its tasks
+  Deadline next_look;
+  bool has_timer = false;  // the last plan has left something for later
   plan::CauseMemory memory;
+  plan::SpecVerdicts verdicts;
   std::unique_ptr<plan::CanaryWatch> watch;  // while its canary is active
 };
 
@@ -79,10 +77,22 @@ void queue_reconcile(ServiceSelf self) {
   self->send(self->state.args.turns, WantTurn{ServiceActor{self}});
 }
 
+std::int64_t timer_clock_ns(ServiceSelf self) {
+  return std::chrono::nanoseconds{self->clock().now().time_since_epoch()}.count();
+}
+
+void arm_timer(ServiceSelf self) {
+  if (const auto timer = self->state.next_look.take_timer())
+    self->delayed_send(self, std::chrono::nanoseconds{std::max<std::int64_t>(0, timer->at_ns - timer_clock_ns(self))},
+                       ReconcileNow{timer->number});
+}
+
+// `at_ns`: by the cluster's clock; 0: never.
 void arm(ServiceSelf self, std::int64_t at_ns) {
-  if (at_ns == 0) return;
-  const std::int64_t wait = std::max<std::int64_t>(0, at_ns - self->state.args.world->clock->now().ns);
-  self->delayed_send(self, std::chrono::nanoseconds{wait}, ReconcileNow{++self->state.generation});
+  if (at_ns == 0) return self->state.next_look.set(std::nullopt);
+  const std::int64_t wait_ns = at_ns - self->state.args.world->clock->now().ns;
+  self->state.next_look.set(timer_clock_ns(self) + wait_ns);
+  arm_timer(self);
 }
 
 // The next look after something this service proposed has ended: at once, or later if it was refused (a full disk).
@@ -93,6 +103,7 @@ void look_after(ServiceSelf self, const Outcome& outcome) {
 
 void forget_slots(ServiceState& state) {
   state.slots.reset();
+  state.verdicts = {};
   state.planned_revision = 0;
 }
 
@@ -123,7 +134,8 @@ void on_tasks_read(ServiceSelf self, const TasksRead& read) {
 
 void queue_passivation(ServiceSelf self) {
   Passivation& passivation = self->state.passivation;
-  if (passivation.begin_look()) self->delayed_send(self, kPassivateAfter, PassivateIfQuiet{passivation.activity()});
+  if (const auto delay = passivation.begin_look(*self->state.args.world->clock))
+    self->delayed_send(self, *delay, PassivateIfQuiet{passivation.activity()});
 }
 
 // Has everybody come as far as is wanted?
@@ -158,33 +170,15 @@ void ask_task(ServiceSelf self, const std::string& task_id, Ask<Task> ask) {
   state.streams->ask(task_id, member->second.task, std::move(ask));
 }
 
-bool passes(const Outcome& outcome) {
-  const auto code = static_cast<Errc>(outcome.code());
-  return code == Errc::exhausted || code == Errc::unavailable || code == Errc::outcome_unknown;
-}
-
-// Repeated while the log refuses it, because plans do not repeat what was asked for.
-Ask<Task> ask_for(const ServiceActor& service, const std::shared_ptr<const DesireOrder>& order) {
-  const auto decide = [order](const Task& task, const DecideContext&) {
-    const plan::DesiredChange& change = order->change;
-    return change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why);
-  };
-  const auto reply = [service, order](const Outcome& outcome) {  // on the thread of the task's actor
-    if (!passes(outcome)) return;
-    caf::delayed_anon_send(service, std::chrono::nanoseconds{kRefusedWait_ns},
-                           AskTask{{}, order->change.task_id, ask_for(service, order)});
-  };
-  return {decide, own_origin("orchestrator", order->node_id, order->change.grounds), reply};
-}
-
 void desire(ServiceSelf self, const plan::DesiredChange& change) {
   ServiceState& state = self->state;
   TaskState& asked = state.asked_for[change.task_id];
   if (asked >= change.desired) return;
   asked = change.desired;
   if (asked == TASK_REMOVE) ++state.removals_under_way;
-  ask_task(self, change.task_id,
-           ask_for(ServiceActor{self}, std::make_shared<const DesireOrder>(DesireOrder{change, state.args.node_id})));
+  ask_task(
+      self, change.task_id,
+      ask_for_desire(ServiceActor{self}, std::make_shared<const DesireOrder>(DesireOrder{change, state.args.node_id})));
 }
 
 void end_desire(ServiceState& state, const TaskChanged& changed) {
@@ -265,7 +259,7 @@ void roll_back(ServiceSelf self, const UpdateStatus& status, const plan::Grounds
 // If there is no way back (somebody else has its port by now) the update stays where it is, and says so.
 void on_rolled_back(ServiceSelf self, const Outcome& outcome) {
   self->state.progress_under_way = false;
-  if (outcome.code() == 0 || passes(outcome) || self->state.removed) return look_after(self, outcome);
+  if (outcome.code() == 0 || is_passing_refusal(outcome) || self->state.removed) return look_after(self, outcome);
   UpdateStatus status = self->state.writer->state()->update_status();
   status.set_state(UpdateStatus::PAUSED);
   status.set_message("update paused because it cannot be rolled back: " + outcome.text());
@@ -348,6 +342,7 @@ plan::ReconcileInput look(ServiceSelf self) {
     state.args.nodes->each([&](const NodePtr& node) { input.nodes.push_back(node.get()); });
   input.now_ns = state.args.world->clock->now().ns;
   input.memory = &state.memory;
+  input.verdicts = &state.verdicts;
   input.watch = watch_canary(state);
   return input;
 }
@@ -368,6 +363,7 @@ plan::ReconcilePlan next_plan(ServiceSelf self) {
 }
 
 void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
+  arm(self, plan.look_again_at_ns);  // first, because a step that is refused at once sets another time
   for (plan::TaskBatch& batch : plan::in_batches(std::move(plan.new_tasks))) create_tasks(self, std::move(batch));
   for (const plan::DesiredChange& change : plan.desired_changes) desire(self, change);
   if (plan.progress && !self->state.progress_under_way) {
@@ -378,7 +374,6 @@ void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
   }
   if (plan.canary) log_canary(self, *plan.canary, plan.progress_grounds, plan.needs_reports_of);
   run_on_schedule(self, plan.job_due_at_ns);
-  arm(self, plan.look_again_at_ns);
 }
 
 void reconcile(ServiceSelf self, const ReconcileNow& now) {
@@ -474,8 +469,8 @@ ServiceActor::behavior_type service_behavior(ServiceSelf self, const ServiceArgs
                    [self, kept = std::move(ask)]() mutable { ask_task(self, kept.task_id, std::move(kept.ask)); });
       },
       [self](const ReconcileNow& now) {
-        const bool outdated = now.generation != 0 && now.generation != self->state.generation;
-        if (!outdated) with_tasks(self, [self, now] { reconcile(self, now); });
+        if (now.generation != 0 && !self->state.next_look.fired(now.generation)) return arm_timer(self);
+        with_tasks(self, [self, now] { reconcile(self, now); });
       },
       [self](const TasksRead& read) { on_tasks_read(self, read); },
       [self](const PassivateIfQuiet& quiet) { passivate_if_quiet(self, quiet); },

@@ -216,7 +216,10 @@ std::vector<TaskTable::Number> TaskTable::all() const {
 }
 
 std::vector<TaskProgress> TaskTable::progress_in_service(std::string_view service_id) const {
-  const std::span<const Number> members = by_service_.members(service_id);
+  return progress(by_service_.members(service_id));
+}
+
+std::vector<TaskProgress> TaskTable::progress(std::span<const Number> members) const {
   std::vector<TaskProgress> out;
   out.reserve(members.size());
   for (const Number task : members) {

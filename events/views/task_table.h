@@ -59,6 +59,7 @@ class TaskTable {
   std::vector<Number> of_service(std::string_view service_id) const { return sorted(by_service_.members(service_id)); }
   std::vector<Number> on_node(std::string_view node_id) const { return sorted(by_node_.members(node_id)); }
   // In no order; valid until the table changes.
+  std::vector<TaskProgress> progress(std::span<const Number> members) const;
   std::vector<TaskProgress> progress_in_service(std::string_view service_id) const;
   std::vector<Number> in_slot(std::string_view service_id, std::uint64_t slot) const;
   std::vector<Number> with_prefix(std::string_view prefix) const;

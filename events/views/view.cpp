@@ -134,6 +134,10 @@ std::vector<TaskProgress> View::progress_in_service(std::string_view service_id)
 std::vector<TaskPtr> View::tasks_on_node(std::string_view node_id) const {
   return read(state_->tasks, state_->tasks.on_node(node_id));
 }
+std::vector<TaskProgress> View::progress_in_slot(std::string_view service_id, std::uint64_t slot) const {
+  return state_->tasks.progress(state_->tasks.in_slot(service_id, slot));
+}
+
 std::vector<TaskPtr> View::tasks_in_slot(std::string_view service_id, std::uint64_t slot) const {
   return read(state_->tasks, state_->tasks.in_slot(service_id, slot));
 }

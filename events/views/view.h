@@ -154,6 +154,7 @@ class View {
   std::vector<TaskProgress> progress_in_service(std::string_view service_id) const;  // in no order; refers to the View
   std::vector<TaskPtr> tasks_on_node(std::string_view node_id) const;                // "": those that have no node yet
   std::vector<TaskPtr> tasks_in_slot(std::string_view service_id, std::uint64_t slot) const;
+  std::vector<TaskProgress> progress_in_slot(std::string_view service_id, std::uint64_t slot) const;
   // Those whose container's id begins so. It searches the bytes of all tasks.
   std::vector<TaskPtr> tasks_of_container(std::string_view id_prefix) const;
 

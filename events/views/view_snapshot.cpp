@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/base/id_map.h"
 #include "events/views/encoded_field.h"
 #include "events/views/state_fields.h"
 #include "events/views/user_changes.h"
@@ -94,18 +95,24 @@ FrozenView View::frozen() const {
 }
 
 std::string FrozenView::to_bytes() const {
-  std::vector<std::string_view> tasks;
+  // With head_of_id(), so that sorting reads few of them.
+  std::vector<std::pair<std::uint64_t, std::string_view>> tasks;
   std::string out = rest_.SerializeAsString();
   for (const auto& [field, state] : shared_) append_field(field, *state, out);
   std::size_t size = out.size();
   for (const TaskBytes& some : tasks_) {
     const char* at = some.bytes.data();
-    for (const std::uint32_t bytes : some.sizes) tasks.emplace_back(std::exchange(at, at + bytes), bytes);
+    for (const std::uint32_t bytes : some.sizes) {
+      tasks.emplace_back(head_of_id(packed_id(at)), std::string_view{at, bytes});
+      at += bytes;
+    }
     size += some.bytes.size() + kTaskHeadMax * some.sizes.size();
   }
-  std::ranges::sort(tasks, {}, [](std::string_view task) { return packed_id(task.data()); });
+  std::ranges::sort(tasks, [](const auto& a, const auto& b) {
+    return a.first != b.first ? a.first < b.first : packed_id(a.second.data()) < packed_id(b.second.data());
+  });
   out.reserve(size);
-  for (const std::string_view task : tasks) append_field(Snapshot::kTasksFieldNumber, task, out);
+  for (const auto& [head, task] : tasks) append_field(Snapshot::kTasksFieldNumber, task, out);
   return out;
 }
 

@@ -25,7 +25,7 @@ bool is_superseded(const IssuedAt& issued, const Node& node) { return issued < s
 void Revocations::restart(const View& from) {
   const std::vector<std::string> removed = from.removed_nodes();
   const MutexLock lock{mutex_};
-  nodes_.clear();
+  nodes_ = {};
   removed_ = {removed.begin(), removed.end()};
   for (const NodePtr& node : from.nodes()) note(*node);
 }

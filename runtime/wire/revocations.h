@@ -15,7 +15,7 @@
 #include <set>
 #include <string>
 
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 #include "events/views/view.h"
 #include "runtime/identity/certificate.h"
 #include "runtime/system/mutex.h"
@@ -51,7 +51,7 @@ class Revocations {
   static bool is_newer(const PeerIdentity& caller, const Known& node);
 
   mutable Mutex mutex_;
-  IdMap<Known> nodes_ GUARDED_BY(mutex_);
+  IndexedIdMap<Known> nodes_ GUARDED_BY(mutex_);
   std::set<std::string, std::less<>> removed_ GUARDED_BY(mutex_);
 };
 

@@ -14,7 +14,7 @@ JSON_DEPTH = "JsonLimits::depth"
 # What bounds the depth.
 RECURSION: Dict[str, Dict[str, str]] = {
     "actors/agent/node_volumes.cpp": {"step_move follow_port": "each calls itself only from a later message"},
-    "actors/leader/service_actor.cpp": {"ask_for": "it calls itself only from the reply to a later message"},
+    "actors/leader/desire_order.cpp": {"ask_for_desire": "it calls itself only from the reply to a later message"},
     "actors/plan/node/role_machine.cpp": {"perform_all": "it calls itself only with the result of an effect"},
     "actors/plan/node/role_manager.cpp": {"open_log": "it calls itself only with the result of an effect"},
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
@@ -97,7 +97,7 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
         "write forget note_presence note_removal was_present note_restore is_from_backup check": VOLUME_FOLDER},
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
     "runtime/containers/files/volumes.cpp": {
-        "write_volume make find_local list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,
+        "write_volume make read_volume list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,
         "mark_as_kept create is_placeholder ensure rename":
             "a fixed name beside _data; mknod and unlink do not follow a link"},
     "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},

@@ -36,7 +36,7 @@ CPU_PERCENT = int(os.environ.get("SKEIN_CPU_PERCENT", "0"))
 REPLICAS = 50
 STEP_SECONDS = 1800
 IDLE_SECONDS = 10
-SETTLE_SECONDS = 7  # before a step: the last one's work ends, and actors release their tasks, at every size
+SETTLE_SECONDS = 32  # before a step: the last one's work ends, and actors release their tasks, at every size
 
 
 def spread_over_addresses(netns: str) -> None:

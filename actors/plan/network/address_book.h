@@ -18,7 +18,7 @@
 
 #include "actors/plan/network/address_pool.h"
 #include "actors/plan/network/inline_bytes.h"
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 #include "events/base/result.h"
 #include "events/proto/state.pb.h"
 
@@ -89,7 +89,7 @@ class AddressBook {
   void take(const Address& address);
   void let_go(const Address& address);
 
-  IdMap<Overlay> networks_;
+  IndexedIdMap<Overlay> networks_;
   std::unordered_map<std::uint32_t, std::string> network_ids_;  // by number; for look-up only
   std::uint32_t networks_added_ = 0;
   InlineIdMap<PackedHeld> holders_;

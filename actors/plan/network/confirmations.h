@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 
 namespace skein::plan {
 
@@ -50,7 +50,7 @@ class Confirmations {
     }
   }
 
-  IdMap<Node> nodes_;
+  IndexedIdMap<Node> nodes_;
   std::map<std::uint64_t, std::size_t> behind_;  // how many of the nodes that are behind have confirmed each index
   std::size_t nodes_behind_ = 0;
 };

@@ -25,6 +25,7 @@
 #include "actors/plan/network/inline_bytes.h"
 #include "actors/plan/network/mesh_task_parts.h"
 #include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 #include "events/base/result.h"
 #include "events/proto/mesh.pb.h"
 #include "events/views/string_hash.h"
@@ -165,8 +166,8 @@ class NetworkUpdates {
   std::uint32_t data_path_port_ = 0;
   std::string ingress_id_;
   std::vector<NetworkKey> keys_;
-  IdMap<KnownNode> nodes_;
-  IdMap<KnownNetwork> networks_;
+  IndexedIdMap<KnownNode> nodes_;
+  IndexedIdMap<KnownNetwork> networks_;
   std::map<std::string, NetworkPtr> node_networks_;  // those that are not overlays: no node is told of them here
   StringMap<KnownService> services_;
   InlineIdMap<KnownTask> tasks_;

@@ -15,6 +15,7 @@
 #include "actors/plan/problem/problem_book.h"
 #include "actors/plan/problem/service_problems.h"
 #include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 
 namespace skein::plan {
 
@@ -59,8 +60,8 @@ class ProblemWatch {
   void look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
 
   ProblemBook book_;
-  IdMap<NodeAndReport> nodes_;
-  IdMap<WatchedService> services_;
+  IndexedIdMap<NodeAndReport> nodes_;
+  IndexedIdMap<WatchedService> services_;
   IdSet marked_;
   std::set<std::pair<std::int64_t, std::string>> timed_;  // look_again_ns, service
 };

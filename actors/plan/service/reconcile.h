@@ -23,6 +23,7 @@ namespace skein::plan {
 
 class CanaryWatch;
 class CauseMemory;
+struct SpecVerdicts;
 
 struct NewTask {
   SlotKey key;
@@ -59,6 +60,7 @@ struct ReconcileInput {
   const CauseMemory* memory = nullptr;  // only for the grounds; it changes no decision
   const CanaryWatch* watch = nullptr;   // nullptr: nothing was counted, and no time has passed
   std::optional<LeftOutSlots> left_out = {};
+  SpecVerdicts* verdicts = nullptr;  // saves comparisons; it changes no decision
 };
 
 struct ReconcilePlan {

@@ -39,7 +39,7 @@ class Reconciler {
         spec_{input.service->spec()},
         failover_{spec_, input.find_node, input.now_ns},
         find_node_{[this](std::string_view id) { return failover_.find(id); }},
-        dirty_{*input.service, input.find_node},
+        dirty_{*input.service, input.find_node, input.verdicts},
         cron_{service::cron_of(spec_)},
         owns_volumes_{service::owns_volumes(spec_)} {
     if (job()) let_go_of_earlier_runs();

@@ -1,0 +1,71 @@
+// IndexedIdMap: an IdMap with a hash index, for a large table that is searched for each task or message.
+//
+// The cost of a search does not grow with the table. It is iterated in the order of the ids, and its entries stay where
+// they are.
+#pragma once
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "events/base/check.h"
+#include "events/base/id_map.h"
+
+namespace skein {
+
+template <class Value>
+class IndexedIdMap {
+ public:
+  using Place = typename IdMap<Value>::iterator;
+  using ConstPlace = typename IdMap<Value>::const_iterator;
+
+  IndexedIdMap() = default;
+  IndexedIdMap(IndexedIdMap&&) noexcept = default;
+  IndexedIdMap& operator=(IndexedIdMap&&) noexcept = default;
+
+  Place begin() { return entries_.begin(); }
+  Place end() { return entries_.end(); }
+  ConstPlace begin() const { return entries_.begin(); }
+  ConstPlace end() const { return entries_.end(); }
+  std::size_t size() const { return entries_.size(); }
+
+  bool contains(std::string_view id) const { return index_.contains(id); }
+  Place find(std::string_view id) { return find_or(id, end()); }
+  ConstPlace find(std::string_view id) const { return find_or(id, end()); }
+  Value& at(std::string_view id) { return existing(id); }
+  const Value& at(std::string_view id) const { return existing(id); }
+
+  std::pair<Place, bool> try_emplace(const std::string& id) {
+    if (const auto found = find(id); found != end()) return {found, false};
+    const auto added = entries_.try_emplace(id).first;
+    index_.emplace(std::string_view{added->first}, added);
+    return {added, true};
+  }
+  Value& operator[](const std::string& id) { return try_emplace(id).first->second; }
+
+  void erase(Place place) {
+    index_.erase(std::string_view{place->first});
+    entries_.erase(place);
+  }
+  void erase(std::string_view id) {
+    if (const auto found = find(id); found != end()) erase(found);
+  }
+
+ private:
+  template <class Found>
+  Found find_or(std::string_view id, Found none) const {
+    const auto found = index_.find(id);
+    return found == index_.end() ? none : Found{found->second};
+  }
+  Value& existing(std::string_view id) const {
+    const auto found = index_.find(id);
+    CHECK(found != index_.end(), "no entry has this id");
+    return found->second->second;
+  }
+
+  IdMap<Value> entries_;
+  std::unordered_map<std::string_view, Place> index_;  // points into entries_; for look-up only
+};
+
+}  // namespace skein
