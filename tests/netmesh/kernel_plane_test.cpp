@@ -205,8 +205,7 @@ TEST_F(KernelPlaneTest, WhatIsBrokenBehindItsBackIsMended) {
            });
          }},
         {"another address", [&] { inside([&](Links& l) { change_address(l, seen.sandboxes[0].address); }); }},
-        {"stray address",
-         [&] { inside([](Links& l) { CHECK(bool{l.add_address(*l.index_of("eth0"), "10.1.0.1/24")}); }); }},
+        {"stray address", [&] { CHECK(bool{links->add_address(*links->index_of(kBridgeLink), "10.1.0.1/24")}); }},
         {"wrong MAC", [&] { inside([](Links& l) { CHECK(bool{l.set_mac("eth0", "02:42:00:00:00:09")}); }); }},
         {"namespace removed", [&] { CHECK(bool{Sandboxes{lab.root() + "/exec/netns"}.remove(task_id(1).str())}); }},
         {"forwarding off", [&] { CHECK(bool{write_sysctl("net.ipv4.ip_forward", "0")}); }},
