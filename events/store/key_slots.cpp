@@ -87,6 +87,14 @@ bool KeySlots::is_empty(std::uint32_t slot) const {
   return file_.read_at(offset_of(slot), bytes) && bytes == erased(false);
 }
 
+bool KeySlots::is_taken(std::uint32_t slot) const { return slot < count_ && std::ranges::count(free_, slot) == 0; }
+
+std::optional<std::uint32_t> KeySlots::find(const std::string& digest) const {
+  for (std::uint32_t slot = 0; slot < count_; ++slot)
+    if (get(slot, digest) && is_taken(slot)) return slot;
+  return std::nullopt;
+}
+
 Result<void> KeySlots::destroy(std::uint32_t slot) {
   if (auto put = file_.write_at(offset_of(slot), erased(true)); !put) return put;
   return file_.sync();

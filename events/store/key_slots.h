@@ -14,6 +14,7 @@
 // Errors: Errc::fault naming the file.
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -40,7 +41,9 @@ class KeySlots {
   Result<void> sync() { return file_.sync(); }
   // not_found: erased. fault: lost or damaged, or a wrong data key.
   Result<DataKey> get(std::uint32_t slot, const std::string& digest) const;
-  bool is_empty(std::uint32_t slot) const;   // zeros
+  bool is_empty(std::uint32_t slot) const;  // zeros
+  bool is_taken(std::uint32_t slot) const;
+  std::optional<std::uint32_t> find(const std::string& digest) const;  // reads all slots
   Result<void> destroy(std::uint32_t slot);  // durable on return; the slot stays taken until release()
   void clear(std::uint32_t slot);            // and releases it: LMDB does not refer to it any more
   void release(std::uint32_t slot) { free_.push_back(slot); }

@@ -2,6 +2,7 @@
 
 #include <openssl/crypto.h>
 
+#include <algorithm>
 #include <unordered_set>
 #include <utility>
 
@@ -36,8 +37,8 @@ Result<std::unique_ptr<LmdbPayloads>> LmdbPayloads::open(LmdbEnv& env, const Sea
 
 Refusal LmdbPayloads::damaged() const {
   return {Errc::fault, "the event log in " + env_.directory() +
-                           " is damaged: a payload cannot be verified; restore it from a backup, or remove this "
-                           "manager from the swarm and join it again"};
+                           " is damaged: a payload cannot be verified; unless this manager repairs it from "
+                           "the others, restore a backup, or remove it from the swarm and join it again"};
 }
 
 Refusal LmdbPayloads::keys_lost(std::size_t count) const {
@@ -204,19 +205,31 @@ Result<Payload> LmdbPayloads::get(const std::string& digest) const {
   return payload;
 }
 
+// A damaged value may name the slot of another payload, or one that is free or does not exist.
+Result<bool> LmdbPayloads::owns_slot(const std::string& digest, std::uint32_t slot) const {
+  if (slots_->get(slot, digest)) return true;
+  if (!slots_->is_taken(slot)) return false;
+  const auto all = stored();
+  if (!all) return all.refusal();
+  return std::ranges::count(*all, slot, &Stored::slot) == 1;
+}
+
 // The key goes first: once it is gone nothing can bring the payload back, whatever happens to the rest.
 Result<void> LmdbPayloads::erase(const std::string& digest) {
   const auto found = value(digest);
   if (!found) return found.refusal();
   if (!*found) return {};
   if ((*found)->size() < kSlotNumberBytes) return damaged();
-  const std::uint32_t slot = decode_u32(**found);
-  if (auto destroyed = slots_->destroy(slot); !destroyed) return destroyed;
+  std::optional<std::uint32_t> slot = decode_u32(**found);
+  const Result<bool> is_own = owns_slot(digest, *slot);
+  if (!is_own) return is_own.refusal();
+  if (!*is_own) slot = slots_->find(digest);
+  if (auto destroyed = slot ? slots_->destroy(*slot) : Result<void>{}; !destroyed) return destroyed;
   LmdbTxn txn;
   if (auto begun = env_.begin_write(txn); !begun) return begun.refusal();
   if (const int code = txn.del(dbi_, digest); code != 0) return env_.refusal(code);
   if (auto done = env_.commit(txn); !done) return done;
-  slots_->clear(slot);
+  if (slot) slots_->clear(*slot);
   return {};
 }
 

@@ -51,6 +51,7 @@ class LmdbPayloads {
   Refusal keys_lost(std::size_t count) const;
   Result<std::vector<const Payload*>> not_stored(LmdbTxn& txn, const std::vector<Payload>& payloads) const;
   Result<std::optional<std::string>> value(const std::string& digest) const;
+  Result<bool> owns_slot(const std::string& digest, std::uint32_t slot) const;
   Refusal damaged() const;
 
   LmdbEnv& env_;

@@ -240,5 +240,25 @@ TEST_F(DamageTest, ACommitCutByPowerLossLeavesTheLogAsItWasBefore) {
   }
 }
 
+TEST_F(DamageTest, APayloadWithADamagedSlotNumberIsErasedWithItsOwnKey) {
+  constexpr std::size_t kSlotBytes = 64;
+  const auto log = LmdbLog::open(options);
+  AppendGroup more;
+  more.payloads = {payload_of("other", "kept"), payload_of("third", "damaged")};
+  for (const char slot : {'\1', '\77'}) {  // that of the other payload; none
+    ASSERT_TRUE((*log)->append(more));
+    const std::string& digest = more.payloads[1].digest();
+    const std::string data = file_bytes(data_path());
+    std::fstream file{data_path(), std::ios::binary | std::ios::in | std::ios::out};
+    const std::string entry = digest + encode_u32(2);
+    for (std::size_t at = data.find(entry); at != std::string::npos; at = data.find(entry, at + 1))
+      file.seekp(static_cast<std::streamoff>(at + entry.rfind('\2'))).put(slot).flush();
+    ASSERT_FALSE((*log)->payload(digest));
+    ASSERT_TRUE((*log)->erase_payload(digest));
+    EXPECT_TRUE((*log)->payload(more.payloads[0].digest()));
+    EXPECT_EQ(file_bytes(directory.path("log/payload.keys")).substr(2 * kSlotBytes), std::string(kSlotBytes, '\0'));
+  }
+}
+
 }  // namespace
 }  // namespace skein
