@@ -6,6 +6,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -16,13 +17,16 @@
 
 namespace skein {
 
+using PeerWarnings = std::map<std::string, std::string>;  // the code of a problem -> its cause
+
 struct PeerNow {
   std::string id;
   std::string addr;  // host:port
   bool voter = false;
-  bool reachable = false;    // heard of lately, by the leader
-  bool caught_up = false;    // has about everything the leader has; known to the leader only
-  std::string trouble = {};  // why it cannot take part (disk full, log differs); empty: it can, or nobody knows
+  bool reachable = false;      // heard of lately, by the leader
+  bool caught_up = false;      // has about everything the leader has; known to the leader only
+  std::string trouble = {};    // why it cannot take part (disk full, log differs); empty: it can, or nobody knows
+  PeerWarnings warnings = {};  // known to the leader, and to that manager
   bool operator==(const PeerNow&) const = default;
 };
 

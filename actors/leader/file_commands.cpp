@@ -87,8 +87,7 @@ void FileCommands::update(const Submit& submit) {
   const file::Update asked = file::update_in(*submit.command);
   const FilePtr file = admission_.file(aggregate_of(*submit.command), asked.id);
   if (!file) return refuse_file_command(submit, no_such_file(*submit.command, asked.id));
-  Result<std::string> same_as = equal_content(*file, *asked.relabel.data);
-  if (!same_as) return refuse_file_command(submit, same_as.refusal());
+  std::string same_as = equal_content(*file, *asked.relabel.data);
   const bool held = has_held_service(*file, asked.relabel.alone);
   Submit own = submit;
   // The log refuses a new version while a manager of an earlier release takes part; scripts know Swarm's words.
@@ -97,22 +96,22 @@ void FileCommands::update(const Submit& submit) {
     reply(refused(outcome.command_id(), invalid("only updates to Labels are allowed: " + outcome.text())));
   };
   ask(own, asked.id,
-      [kept = submit.command, cluster = admission_.cluster(), same_as = *std::move(same_as), held](
+      [kept = submit.command, cluster = admission_.cluster(), same_as = std::move(same_as), held](
           const File& state, const DecideContext& context) {
         return file::decide_update(file_kind_of(*kept), state, file::update_in(*kept).relabel,
                                    {*cluster, same_as, held}, context.rng);
       });
 }
 
-// A content that a service still uses is not stored again, so that this service need not be restarted.
-Result<std::string> FileCommands::equal_content(const File& file, const std::string& data) const {
+// A content that a service still uses is not stored again, so that this service need not be restarted. One that
+// cannot be read equals nothing, so that an update can replace it.
+std::string FileCommands::equal_content(const File& file, const std::string& data) const {
   std::vector<const Service*> services;
   if (file.has_versions())
     for (const auto& [id, service] : admission_.services()) services.push_back(service.get());
   for (const std::string& content : file_versions::comparable(*admission_.cluster(), file, services, data.size())) {
     const Result<Payload> stored = parts_.world->payload(content);
-    if (!stored) return stored.refusal();
-    if (file::same_data(data, stored->data())) return content;
+    if (stored && file::same_data(data, stored->data())) return content;
   }
   return std::string{};
 }

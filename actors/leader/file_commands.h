@@ -39,7 +39,7 @@ class FileCommands {
   void update(const Submit& submit);
   void restore_now(const Submit& submit);
   void remove_now(const Submit& submit);
-  Result<std::string> equal_content(const File& file, const std::string& data) const;
+  std::string equal_content(const File& file, const std::string& data) const;
   bool has_held_service(const File& file, bool alone) const;
   void ask(const Submit& submit, const std::string& id, Decide decide);
 

@@ -79,6 +79,7 @@ void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unrea
 }
 
 void read_problem_round(ProblemsSelf self) {
+  if (!self->state.answering.empty()) self->state.watch->mark_progressing();
   read_for_problems(self, self->state.watch->take_marked(self->state.args.world->clock->now().ns), 0);
 }
 
@@ -89,6 +90,8 @@ void begin_problem_survey(ProblemsSelf self) {
   for (const PeerNow& peer : peers->peers)
     if (peer.voter)
       survey.managers.push_back({peer.id, peer.addr, peer.id == state.args.node_id, peer.reachable, peer.trouble});
+  for (const PeerNow& peer : peers->peers)
+    for (const auto& [code, why] : peer.warnings) survey.warnings.push_back({peer.id, code, why});
   const Reply reply = [me = ProblemsActor{self}](const Outcome& outcome) {
     caf::anon_send(me, ProblemsSurveyed{outcome});
   };

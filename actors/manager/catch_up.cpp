@@ -29,7 +29,14 @@ bool CatchUp::take(const RaftMessage& message, const std::string& leader) {
     case RaftMessage::kBeginningPart:
       beginning_.part(from, message.beginning_part());
       return true;
+    case RaftMessage::kPayloadsAsk:
+      repair_.asked(from, message.payloads_ask());
+      return true;
+    case RaftMessage::kPayloadsPart:
+      repair_.part(message.payloads_part());
+      return true;
     default:
+      if (message.append_request().omits_payloads()) repair_.check_all_soon();
       return false;
   }
 }
@@ -39,6 +46,7 @@ void CatchUp::tick(const std::vector<std::string>& others) {
   receiver_.tick();
   filler_.tick(others);
   beginning_.tick(others);
+  repair_.tick(others);
 }
 
 void CatchUp::log_begins(const DroppedRecords& dropped, bool lacks_state) {

@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "actors/manager/beginning_transfer.h"
+#include "actors/manager/payload_repair.h"
 #include "events/proto/raft.pb.h"
 #include "events/store/event_log.h"
 #include "events/views/view.h"
@@ -48,6 +49,13 @@ class CatchUpHost {
   virtual void send(const std::string& to, RaftMessage body) = 0;
   // Runs `work` on the disk's second thread, then what it returned on the log actor's.
   virtual void beside(std::function<Then(EventLog&)> work) = 0;
+  // Runs `plan` on the view actor, and the work that it returns on a thread of the disk (log_disk.h). Between appends,
+  // that work follows the erasures of all records that the View has folded, and precedes later ones.
+  enum class Lane : unsigned char { beside, between_appends };
+  using PlanWork = std::function<std::function<Then(EventLog&)>(const View&)>;
+  virtual void with_view(Lane lane, PlanWork plan) = 0;
+  virtual void report_lost_payloads(const std::string& owners) = 0;  // empty: none are lost
+  virtual void note_repaired_payloads() = 0;
   virtual void report_snapshot(const std::string& peer, std::optional<LogIndex> index) = 0;
   virtual bool may_omit_payload(const Refusal& why) = 0;  // see payload_attacher.h
   virtual void restore(Restored restored) = 0;
@@ -146,7 +154,8 @@ class HistoryFiller {
 class CatchUp {
  public:
   CatchUp(CatchUpHost& host, const EventLog& log)
-      : sender_{host}, receiver_{host}, filler_{host, log}, beginning_{host} {}
+      : sender_{host}, receiver_{host}, filler_{host, log}, beginning_{host}, repair_{host} {}
+  PayloadRepair& repair() { return repair_; }
   void wanted_by(const std::string& peer) { sender_.wanted_by(peer); }
   // True: the message was for these and not for Raft. `leader`: as Raft knows it.
   bool take(const RaftMessage& message, const std::string& leader);
@@ -159,6 +168,7 @@ class CatchUp {
   SnapshotReceiver receiver_;
   HistoryFiller filler_;
   BeginningTransfer beginning_;
+  PayloadRepair repair_;
 };
 
 }  // namespace skein

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/manager/catch_up_host.h"
 #include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_state.h"
 #include "actors/manager/raft_peers.h"
@@ -27,18 +28,10 @@ constexpr std::chrono::seconds kDiskPatience{10};  // of a leader, who holds up 
 constexpr unsigned kHastyTries = 12;
 constexpr std::uint64_t kTurn_ms = 30;
 
-using LogSelf = LogActor::stateful_pointer<LogState>;
-
 // ---- proposers -----------------------------------------------------------------------------------------------------
 
 void refuse(LogSelf self, const Propose& propose, Errc code, const std::string& text) {
   if (propose.proposer) self->send(propose.proposer, ProposalResult{propose.ticket, code, text, nullptr});
-}
-
-// From now on the log may hold what only managers of this level can read.
-void follow_log_level(LogSelf self, std::uint32_t level) {
-  self->state.log_level = level;
-  if (level > self->state.args.log_level) self->state.args.give_up({Errc::fault, kLogTooNew});
 }
 
 void hand_out(LogSelf self, const std::vector<RecordPtr>& records) {
@@ -49,7 +42,7 @@ void hand_out(LogSelf self, const std::vector<RecordPtr>& records) {
   for (const RecordPtr& record : records) {
     CommittedRecord& item = committed->emplace_back(CommittedRecord{record, 0, {}});
     for (const Event& event : record->events())
-      if (event.has_log_level_raised()) follow_log_level(self, event.log_level_raised().level());
+      if (event.has_log_level_raised()) state.follow_log_level(event.log_level_raised().level());
     state.waiting.take(item);
   }
   self->send(state.args.view, Committed{std::move(committed), state.leading, ProposalTaker{self}});
@@ -59,6 +52,7 @@ void hand_out(LogSelf self, const std::vector<RecordPtr>& records) {
 
 void follow_role(LogSelf self, const raft::SoftState& soft) {
   LogState& state = self->state;
+  if (!state.raft->leader().empty()) state.catch_up->repair().check_all_soon();
   const Term before = state.leading;
   state.leading = soft.role == raft::Role::leader ? soft.term : Term{};
   if (before == state.leading) return;
@@ -384,7 +378,10 @@ void on_persisted(LogSelf self, const GroupPersisted& told) {
   const bool was_stuck = !disk_trouble(state).empty();
   state.disk_full.clear();
   state.mail->durable(state.group->payloads);
-  if (state.group_view) self->send(state.args.view, StateReplaced{std::exchange(state.group_view, nullptr)});
+  if (state.group_view) {
+    self->send(state.args.view, StateReplaced{std::exchange(state.group_view, nullptr)});
+    state.catch_up->repair().check_all_soon();
+  }
   state.group.reset();
   state.raft->advance(told.persisted);
   send_to_peers(self, std::exchange(state.promises, {}));
@@ -393,49 +390,12 @@ void on_persisted(LogSelf self, const GroupPersisted& told) {
   if (was_stuck) open_another_term(self);
 }
 
-// ---- catching up ---------------------------------------------------------------------------------------------------
-
-class Host final : public CatchUpHost {
- public:
-  explicit Host(LogSelf self) : self_{self} {}
-
-  void send(const std::string& to, RaftMessage body) override {
-    body.set_version(1);
-    body.set_from(self_->state.args.raft.id);
-    body.set_to(to);
-    if (self_->state.args.peers != nullptr) self_->state.args.peers->send({{std::move(body), {}}});
-  }
-  void beside(std::function<Then(EventLog&)> work) override {
-    self_->state.args.disk->beside(
-        [me = LogActor{self_}, work = std::move(work)](EventLog& log) { caf::anon_send(me, DoneBeside{work(log)}); });
-  }
-  void report_snapshot(const std::string& peer, std::optional<LogIndex> index) override {
-    self_->state.raft->report_snapshot(peer, index);
-  }
-  bool may_omit_payload(const Refusal& why) override { return self_->state.mail->may_omit(why); }
-  void restore(Restored restored) override {
-    LogState& state = self_->state;
-    const LogIndex index = restored.at.index;
-    if (state.leading != Term{}) return restored.durable();  // with all records, then
-    const Result<void> begun = state.raft->restore(restored.at, raft::Membership{std::move(restored.managers)});
-    if (!begun) spdlog::info("log: snapshot ignored index={} reason={:?}", index.value(), begun.refusal().text);
-    // Else the log had that record, and those before it.
-    if (!begun || state.raft->applied() != index) return restored.durable();
-    spdlog::info("log: restored snapshot index={}", index.value());
-    follow_log_level(self_, restored.view->log_level());
-    state.restored = std::move(restored);
-  }
-
- private:
-  const LogSelf self_;
-};
-
 void begin(LogSelf self, const LogArgs& args) {
   LogState& state = self->state;
   state.args = args;
   state.rng = args.world->make_rng();
   state.mail.emplace(args.world->payload, args.log_level);
-  state.host = std::make_unique<Host>(self);
+  state.host = make_catch_up_host(self);
   state.catch_up.emplace(*state.host, *args.log);
   state.log_level = args.log_level_in_force;
   state.args.raft.attached_bytes = [&mail = *state.mail](const Record& record) { return mail.bytes_of(record); };
@@ -472,6 +432,8 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
         pump(self);
       },
       [self](const LogBegins& told) { self->state.catch_up->log_begins(told.dropped, told.lacks_state); },
+      [self](const ManagerWarning& warning) { self->state.heard.set_own_warning(warning.code, warning.why); },
+      [self](const PayloadNotRead& failed) { self->state.catch_up->repair().check(failed.digest); },
       [self](const AskBarrier& ask) {
         self->state.reads.add(ask.done);
         pump_soon(self);

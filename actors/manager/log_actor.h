@@ -3,10 +3,12 @@
 // stands for   the replicated log on this node; hosts the Raft machine and keeps its persistence contract
 // receives     Propose           from aggregates' actors: one decision, to become one record
 //              ChangePeers       from the membership actor: the same, and one manager more, less or raised
-//              HandOver          the lead is to go to another manager, for this one stops or is demoted
+//              HandOver          another manager is to lead: this one stops, is demoted, or has repaired payloads
 //              ValuePolicy       whether records hide the values that may be passwords (value_hider.h)
 //              AskBarrier        who is answered once all that was acknowledged before is folded here
 //              LogBegins         from the retention actor: which records were dropped, for catching up
+//              ManagerWarning    from the retention actor: passed on to the leader, for `skein status`
+//              PayloadNotRead    from any reader: starts a repair (payload_repair.h)
 //              GroupPersisted    from the disk: the group handed to it is durable (or could not be written)
 //              FromPeers         from the wire: what other managers' Rafts say
 //              PeerHungUp        from the wire: the connection of another manager broke
@@ -62,10 +64,11 @@ struct LogArgs {
   std::shared_ptr<PeerTable> table;
   ViewActor view;
   WorldPtr world;
-  ClusterClock* clock = nullptr;                // that of `world`, which owns it; this actor sets it
-  std::uint32_t log_level_in_force = 0;         // by the View it starts from (events/store/log_level.h)
-  std::uint32_t log_level = kLogLevel;          // what this manager can read
-  std::function<void(const Refusal&)> give_up;  // the log can no longer be trusted or written: ends the process
+  ClusterClock* clock = nullptr;                      // that of `world`, which owns it; this actor sets it
+  std::uint32_t log_level_in_force = 0;               // by the View it starts from (events/store/log_level.h)
+  std::uint32_t log_level = kLogLevel;                // what this manager can read
+  std::function<void(const Refusal&)> give_up;        // the log can no longer be trusted or written: ends the process
+  std::function<void(const View&)> on_repaired = {};  // on the view actor, after payloads were repaired; may be empty
 };
 
 LogActor spawn_log(caf::actor_system& system, LogArgs args);

@@ -35,13 +35,21 @@ struct LogBegins {  // from the retention actor
   DroppedRecords dropped;
   bool lacks_state = false;  // the snapshot with which the log begins is to be fetched from another manager
 };
+struct ManagerWarning {  // a problem of this manager that does not keep it from taking part
+  std::string code;
+  std::string why;  // empty: it has ended
+};
+struct PayloadNotRead {
+  std::string digest;
+};
 struct AskBarrier {
   ReadQueue::Done done;  // called once, from any thread
 };
 
-using LogActor = serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy), void(GroupPersisted),
-                        void(RaftTick), void(PumpNow), void(FromPeers), void(PeerHungUp), void(StandNow),
-                        void(DoneBeside), void(AskBarrier), void(LogBegins)>;
+using LogActor =
+    serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy), void(GroupPersisted), void(RaftTick),
+           void(PumpNow), void(FromPeers), void(PeerHungUp), void(StandNow), void(DoneBeside), void(AskBarrier),
+           void(LogBegins), void(ManagerWarning), void(PayloadNotRead)>;
 
 }  // namespace skein
 
@@ -54,3 +62,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StandNow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::DoneBeside)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AskBarrier)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LogBegins)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ManagerWarning)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::PayloadNotRead)

@@ -14,6 +14,7 @@
 #include "actors/manager/value_hider.h"
 #include "actors/manager/waiting_proposals.h"
 #include "events/raft/raft.h"
+#include "events/store/log_level.h"
 
 namespace skein {
 
@@ -47,6 +48,14 @@ struct LogState {
   bool pump_queued = false;
   unsigned hasty_tries = 0;
   std::uint64_t hasty = 0;  // generation of StandNow
+
+  // From then on the log may hold what only managers of this level can read.
+  void follow_log_level(std::uint32_t level) {
+    log_level = level;
+    if (level > args.log_level) args.give_up({Errc::fault, kLogTooNew});
+  }
 };
+
+using LogSelf = LogActor::stateful_pointer<LogState>;
 
 }  // namespace skein

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <atomic>
 #include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
@@ -24,10 +25,22 @@ constexpr std::chrono::seconds kHandOverWait{2};
 struct ManagerWorld {
   explicit ManagerWorld(const ManagerArgs& args)
       : clock{*args.clock},
-        world{&clock, args.make_rng, [log = args.parts.log](const std::string& digest) { return log->payload(digest); },
+        world{&clock, args.make_rng,
+              [this, log = args.parts.log](const std::string& digest) { return read_payload(*log, digest); },
               args.parts.certificates} {}
+
+  // A failed read starts the repair.
+  Result<Payload> read_payload(const EventLog& log, const std::string& digest) const {
+    Result<Payload> payload = log.payload(digest);
+    if (const auto address = payload ? nullptr : log_actor.load())
+      caf::anon_send(caf::actor_cast<LogActor>(*address), PayloadNotRead{digest});
+    return payload;
+  }
+
   ClusterClock clock;
   World world;
+  // Set while the actors run already. A weak reference, because that actor keeps this World.
+  std::atomic<std::shared_ptr<const caf::actor_addr>> log_actor;
 };
 
 raft::Config raft_config(const ManagerArgs& args) {
@@ -91,7 +104,8 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   handles.log_actor =
       spawn_log(system, {raft_config(args), std::move(*recovered), log.get(), group->disk_.get(), args.parts.peers,
                          args.managers ? std::make_shared<PeerTable>() : handles.table, handles.view, handles.world,
-                         &owner->clock, log_level, args.parts.log_level, args.give_up});
+                         &owner->clock, log_level, args.parts.log_level, args.give_up, args.parts.on_state});
+  owner->log_actor = std::make_shared<const caf::actor_addr>(handles.log_actor.address());
   handles.forwarder =
       spawn_forwarder(system, {args.node_id, handles.leadership, handles.view, args.parts.peers, handles.table});
   caf::anon_send(handles.retention, LogActorKnown{handles.log_actor});

@@ -249,7 +249,7 @@ Result<LogIndex> ManagerGateway::first_since(WallTime time) {
 }
 
 Result<std::string> ManagerGateway::payload(const std::string& digest) {
-  Result<Payload> payload = manager_.log->payload(digest);
+  Result<Payload> payload = manager_.world->payload(digest);
   if (!payload) return payload.refusal();
   return std::move(*payload->mutable_data());
 }

@@ -33,14 +33,17 @@ Result<Payload> PayloadAttacher::find(const std::string& digest) const {
 std::size_t PayloadAttacher::bytes_of(const Record& record) const {
   std::size_t bytes = 0;
   for (const std::string& digest : payloads_in(record))
-    if (const Result<Payload> payload = find(digest)) bytes += payload->data().size();
+    if (const auto fresh = unsaved_.find(digest); fresh != unsaved_.end())
+      bytes += fresh->second.data().size();
+    else if (const Result<Payload> payload = stored_(digest))
+      bytes += payload->data().size();
   return bytes;
 }
 
 bool PayloadAttacher::may_omit(const Refusal& why) {
   if (why.code == Errc::not_found) return true;
   if (!damage_ticks_) {
-    spdlog::error("log: cannot read payload, withholding it for another leader error={:?}", why.text);
+    spdlog::error("log: cannot read payload, withholding its message error={:?}", why.text);
     damage_ticks_ = 0;
   }
   if (*damage_ticks_ < kWithholdTicks) return false;
@@ -61,7 +64,10 @@ bool PayloadAttacher::add_payloads(raft::Message& message) {
     for (const std::string& digest : payloads_in(*record)) {
       Result<Payload> payload = find(digest);
       if (!payload && !may_omit(payload.refusal())) return false;
-      if (payload) *message.head.mutable_append_request()->add_payloads() = std::move(*payload);
+      if (payload)
+        *message.head.mutable_append_request()->add_payloads() = std::move(*payload);
+      else
+        message.head.mutable_append_request()->set_omits_payloads(true);
     }
   return true;
 }
@@ -76,6 +82,7 @@ std::vector<raft::Message> PayloadAttacher::seal(std::vector<raft::Message> mess
     if (message.head.has_heartbeat_reply()) {
       message.head.mutable_heartbeat_reply()->set_log_level(log_level_);
       message.head.mutable_heartbeat_reply()->set_trouble(trouble);
+      heard.tell(*message.head.mutable_heartbeat_reply());
     }
     out.push_back(std::move(message));
   }

@@ -9,9 +9,9 @@
 // Payloads that are not on the disk yet are kept here until they are, because a leader sends while it writes. Owned by
 // the log actor.
 //
-// A receiver never asks for a payload again. So a message with one that cannot be read is dropped for three seconds, in
-// which a manager with a good copy can take the lead. After that it is sent without it, so that the cluster stays
-// available.
+// A message with a payload that cannot be read is dropped for up to three seconds. In that time the payload is repaired
+// (payload_repair.h), or a manager with a good copy takes the lead: release 0.2 takes no part in repairs. After that
+// the message is sent without it, so that the cluster stays available.
 #pragma once
 #include <cstdint>
 #include <functional>

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/ports/gateway.h"
+#include "events/base/text_encoding.h"
 
 namespace skein {
 
@@ -13,6 +14,7 @@ void PeerHealth::begin_leading(const raft::Membership& peers) {
   heard_.clear();
   log_levels_.clear();  // a manager may have been replaced by an older release
   troubles_.clear();
+  warnings_.clear();
   for (const RaftPeer& peer : peers.peers())
     if (!gone_.contains(peer.id())) heard_[peer.id()] = now_;
 }
@@ -23,6 +25,8 @@ void PeerHealth::note(const RaftMessage& message) {
   if (message.has_heartbeat_reply()) {
     const RaftHeartbeatReply& reply = message.heartbeat_reply();
     log_levels_[message.from()] = reply.log_level();
+    warnings_.erase(message.from());
+    for (const PeerWarning& warning : reply.warnings()) warnings_[message.from()][warning.code()] = warning.why();
     reply.trouble().empty() ? void(troubles_.erase(message.from())) : void(troubles_[message.from()] = reply.trouble());
   }
   if (!message.has_heartbeat()) return;
@@ -41,6 +45,19 @@ void PeerHealth::hung_up(const std::string& peer) {
 void PeerHealth::own_trouble_is(const std::string& id, const std::string& why) {
   own_trouble_ = why;
   why.empty() ? void(troubles_.erase(id)) : void(troubles_[id] = why);
+}
+
+void PeerHealth::set_own_warning(const std::string& code, const std::string& why) {
+  constexpr std::size_t kWarningBytesMax = 500;  // it is sent with each answer to a heartbeat
+  why.empty() ? void(own_warnings_.erase(code)) : void(own_warnings_[code] = bounded_text(why, kWarningBytesMax));
+}
+
+void PeerHealth::tell(RaftHeartbeatReply& reply) const {
+  for (const auto& [code, why] : own_warnings_) {
+    PeerWarning& warning = *reply.add_warnings();
+    warning.set_code(code);
+    warning.set_why(why);
+  }
 }
 
 bool PeerHealth::is_silent(const std::string& peer) const { return std::ranges::binary_search(silent_, peer); }
@@ -83,6 +100,10 @@ PeersNow PeerHealth::table(const raft::Raft& raft) const {
     const auto trouble = troubles_.find(peer.id());
     table.peers.push_back({peer.id(), peer.addr(), !peer.learner(), !is_silent(peer.id()), caught_up,
                            trouble == troubles_.end() ? std::string{} : trouble->second});
+    if (peer.id() == raft.id())
+      table.peers.back().warnings = own_warnings_;
+    else if (const auto said = warnings_.find(peer.id()); said != warnings_.end())
+      table.peers.back().warnings = said->second;
   }
   return table;
 }

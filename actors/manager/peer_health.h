@@ -21,8 +21,10 @@ class PeerHealth {
   void note(const RaftMessage& message);
   void hung_up(const std::string& peer);  // missed until it is heard of again
   void tick(const raft::Raft& raft);
-  void tell(RaftHeartbeat& heartbeat) const;                           // a leader's: who is silent or in trouble
-  void own_trouble_is(const std::string& id, const std::string& why);  // `id`: this manager's. Empty: it can write
+  void tell(RaftHeartbeat& heartbeat) const;                              // a leader's: who is silent or in trouble
+  void own_trouble_is(const std::string& id, const std::string& why);     // `id`: this manager's. Empty: it can write
+  void set_own_warning(const std::string& code, const std::string& why);  // empty: it has ended
+  void tell(RaftHeartbeatReply& reply) const;                             // a follower's: its warnings
 
   bool hopeless() const { return leaderless_ticks_ > kHopeTicks; }
   Refusal no_leader() const;  // names this manager's own trouble, if it has any
@@ -51,6 +53,8 @@ class PeerHealth {
   std::vector<std::string> silent_;              // as the leader has it, sorted; with those in trouble
   std::map<std::string, std::string> troubles_;  // why they cannot take part, as the leader has it; its own too
   std::string own_trouble_;
+  std::map<std::string, PeerWarnings> warnings_;  // by peer, as the leader has them
+  PeerWarnings own_warnings_;
   std::string told_by_;  // whose heartbeat said so last
   std::uint64_t leaderless_ticks_ = 0;
 };

@@ -14,6 +14,9 @@
 namespace skein::problems {
 
 inline constexpr std::string_view kDiskLow = "node-disk-low";  // the code that a node may report of itself
+// The codes that a manager may report of itself.
+inline constexpr const char* kLostPayloads = "manager-payloads";
+inline constexpr const char* kRetentionFails = "manager-retention";
 
 std::string key_of(const Problem& problem);  // equal for the same problem; begins with the object's id
 Event began(Problem problem);

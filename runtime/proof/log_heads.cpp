@@ -388,6 +388,8 @@ Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
   all.deep = deep;
   const Result<LogCheckReport> report = check_log(all, parts_.key, until_stopped(watch));
   parts_.log->forget_ended_readers();
+  if (!report && report.refusal().code == Errc::fault)
+    (void)check_needed_payloads(*parts_.log, *gateway);  // starts their repair
   if (!report) return report.refusal();
   if (report->last < last)  // the remaining records were only in the journal
     if (const auto rest = verify_range(*parts_.log, {next(report->last), last}, {}); !rest) return rest.refusal();

@@ -3,49 +3,9 @@
 #include <openssl/crypto.h>
 
 #include <algorithm>
-#include <cstddef>
 #include <set>
 
-#include "events/domain/payload_refs.h"
-
 namespace skein {
-namespace {
-
-constexpr std::size_t kOwnersNamed = 10;
-
-std::string owners_of(const std::vector<NeededPayload>& payloads) {
-  std::set<std::string> owners;
-  for (const NeededPayload& payload : payloads) owners.insert(payload.owner);
-  std::string text;
-  for (std::size_t named = 0; const std::string& owner : owners)
-    if (named++ < kOwnersNamed) text += (text.empty() ? "" : ", ") + owner;
-  if (owners.size() > kOwnersNamed) text += " and " + std::to_string(owners.size() - kOwnersNamed) + " more";
-  return text;
-}
-
-}  // namespace
-
-std::vector<NeededPayload> needed_payloads(const View& state) {
-  std::vector<NeededPayload> needed;
-  std::set<std::string> seen;
-  const auto add = [&](const std::string& digest, const std::string& owner) {
-    if (!digest.empty() && seen.insert(digest).second) needed.push_back({digest, owner});
-  };
-  for (const FilePtr& secret : state.secrets()) add(secret->spec().payload(), "secret " + secret->spec().name());
-  for (const FilePtr& config : state.configs()) add(config->spec().payload(), "config " + config->spec().name());
-  for (const Object& certificate : state.objects(Aggregate::certificate))
-    for (const std::string& digest : payloads_in_part(certificate.message()))
-      add(digest, "certificate " + certificate.name());
-  const ClusterPtr cluster = state.cluster();
-  if (!cluster) return needed;
-  for (const KeptContent& kept : cluster->kept())
-    add(kept.payload(),
-        (kept.secret() ? "an earlier version of secret " : "an earlier version of config ") + kept.name());
-  add(cluster->worker_token_payload(), "the join token of workers");
-  add(cluster->manager_token_payload(), "the join token of managers");
-  for (const std::string& digest : payloads_in_part(*cluster)) add(digest, "a key of the swarm");
-  return needed;
-}
 
 LostPayloads lost_payloads(const EventLog& log, const std::vector<NeededPayload>& needed) {
   LostPayloads lost;
@@ -65,8 +25,8 @@ Result<void> report_lost(const LostPayloads& lost) {
   if (!lost.damaged.empty()) text += "a payload cannot be verified, of " + owners_of(lost.damaged) + "; ";
   if (!lost.missing.empty()) text += "a payload is missing, of " + owners_of(lost.missing) + "; ";
   return Refusal{Errc::fault, text +
-                                  "if another manager has it, remove this one from the swarm and join it again; "
-                                  "otherwise remove and purge a secret or config, rotate a token, or restore a backup"};
+                                  "a running manager fetches it from the others; if none has it, "
+                                  "remove and purge a secret or config, rotate a token, or restore a backup"};
 }
 
 // A payload is erased after the state has stopped needing it.
@@ -75,6 +35,9 @@ Result<void> check_needed_payloads(const EventLog& log, Gateway& gateway) {
   const auto read_needed = [&needed](const View& state) { needed = needed_payloads(state); };
   gateway.read(read_needed);
   LostPayloads lost = lost_payloads(log, needed);
+  // A failed read through the gateway starts the repair.
+  for (const auto* list : {&lost.damaged, &lost.missing})
+    for (const NeededPayload& one : *list) (void)gateway.payload(one.digest);
   if (lost.missing.empty()) return report_lost(lost);
   gateway.read(read_needed);
   std::set<std::string> still_needed;

@@ -1,22 +1,15 @@
-// The payloads that a state needs, and a check that a log has them. A manager stores the records also when the leader
-// could not send their payloads, so a log can be without one although all that it contains is intact.
-// Registry logins are left out: specs go on naming those that were erased. Threads: any; the check blocks.
+// Checks that a log has the payloads that a state needs. A manager stores the records also when the leader could not
+// send their payloads, so a log can be without one although all that it contains is intact.
+// Threads: any; the check blocks.
 #pragma once
 #include <string>
 #include <vector>
 
 #include "actors/ports/gateway.h"
 #include "events/store/event_log.h"
-#include "events/views/view.h"
+#include "events/views/payload_owners.h"
 
 namespace skein {
-
-struct NeededPayload {
-  std::string digest;
-  std::string owner;  // for people: "secret NAME"
-};
-
-std::vector<NeededPayload> needed_payloads(const View& state);
 
 // Those that `log` has, but cannot read; those that it does not have.
 struct LostPayloads {

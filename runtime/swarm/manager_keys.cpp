@@ -31,6 +31,8 @@ void ManagerKeys::turn_lock(const Cluster& cluster) {
   std::string key;
   if (!payload.empty()) {
     Result<Payload> read = parts_.log.payload(payload);
+    if (!read && read.refusal().code == Errc::not_found)  // a new manager also folds the records of earlier keys
+      return spdlog::info("keys: unlock key is not stored, it may have been replaced");
     if (!read) return spdlog::error("keys: cannot read unlock key error={:?}", read.refusal().text);
     key = read->data();
     OPENSSL_cleanse(read->mutable_data()->data(), read->data().size());

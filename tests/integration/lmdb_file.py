@@ -25,8 +25,7 @@ def flip_value(path, database, number):
 
 def flip_value_by_size(path, database, choose):
     """Flips the byte in the middle of the value of `database` that `choose`, min or max, picks by its size."""
-    with open(path, "rb") as file:
-        data = file.read()
+    data = _between_commits(path)
     tree = struct.unpack_from("<Q", data, _find(data, _main_root(data), lambda key: key == database)[0] + 40)[0]
     keys = []
     _find(data, tree, keys.append)

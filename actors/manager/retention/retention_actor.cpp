@@ -12,6 +12,7 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
 #include "events/domain/log_retention.h"
+#include "events/domain/problems.h"
 
 namespace skein {
 namespace {
@@ -44,6 +45,7 @@ void look_at_log_in(RetentionSelf self, std::chrono::seconds wait) {
 
 void note_retention_trouble(RetentionSelf self, const std::string& why) {
   RetentionTrouble& trouble = self->state.trouble;
+  self->send(self->state.log, ManagerWarning{problems::kRetentionFails, why});
   if (why == trouble.why) return;
   if (why.empty()) spdlog::info("retention: the last error is resolved");
   if (!why.empty()) spdlog::error("retention: old records are kept error={:?}", why);
@@ -105,6 +107,10 @@ void look_at_log(RetentionSelf self) {
   }
   state.busy = true;
   state.busy_since = self->clock().now();
+  const auto report = [self](const RetentionTrouble& trouble) {
+    self->send(self->state.log, ManagerWarning{problems::kRetentionFails, trouble.why});
+  };
+  self->delayed_send(self, args.parts->rules.patience, AskRetention{report});  // the step may hang
   std::function<void()> prepare = [me = RetentionActor{self}, parts = args.parts, facts = std::move(facts)] {
     auto step = std::make_shared<const Result<RetentionStep>>(prepare_retention(*parts, facts));
     caf::anon_send(me, StepPrepared{facts.cluster, std::move(step)});

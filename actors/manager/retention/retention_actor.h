@@ -7,6 +7,7 @@
 //              RetentionTick     from itself; StepPrepared, BeginningMoved, FilesScrubbed: from its steps
 // sends        AskAggregate      to the leadership actor, while this manager leads: a proposal to drop records
 //              LogBegins         to the log actor: which records not to fetch, and whether to fetch the beginning
+//              ManagerWarning    to the log actor: why the last attempt has failed
 // supervised   by the root; its end ends the process
 // restarts as  what the log and the archive hold (retention_steps.h)
 // invariants   one step at a time; no timer runs while the retention is off and nothing is left to do

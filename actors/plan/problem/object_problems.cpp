@@ -53,6 +53,17 @@ void add_manager_problems(const View& view, const std::vector<ManagerSeen>& mana
   }
 }
 
+void add_manager_warning(const View& view, const ProblemSurvey::Warning& warning, FoundProblems& found) {
+  const NodePtr node = view.node(warning.node_id);
+  if (!node) return;
+  if (warning.code == problems::kLostPayloads)
+    found.push_back(as_critical(new_problem(problems::kLostPayloads, node_as_object(*node), "it has lost stored data",
+                                            "missing or damaged, and not repaired: " + warning.why)));
+  if (warning.code == problems::kRetentionFails)
+    found.push_back(new_problem(problems::kRetentionFails, node_as_object(*node),
+                                "it cannot archive or drop old records", warning.why));
+}
+
 void add_volume_problems(const View& view, const VolumeStatusList& statuses, WallTime now, FoundProblems& found) {
   const Cluster& cluster = *view.cluster();
   for (const VolumeStatus& status : statuses.volumes())
@@ -141,6 +152,7 @@ std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurve
   FoundProblems found;
   if (!view.cluster()) return found;
   add_manager_problems(view, survey.managers, found);
+  for (const ProblemSurvey::Warning& warning : survey.warnings) add_manager_warning(view, warning, found);
   add_volume_problems(view, survey.volumes, now, found);
   add_route_problems(view, survey.routes, found);
   add_certificate_problems(view, now, found);

@@ -27,6 +27,10 @@ struct ProblemSurvey {
   std::vector<ManagerSeen> managers;
   VolumeStatusList volumes;
   RouteStatus routes;
+  struct Warning {  // of a manager about itself
+    std::string node_id, code, why;
+  };
+  std::vector<Warning> warnings = {};
 };
 std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurvey& survey, WallTime now);
 

@@ -23,17 +23,14 @@ std::vector<MarkedService> read_services(const View& view, std::vector<MarkedSer
 
 void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
   if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
-    const auto service = services_.find((*task)->service_id());
-    if (service == services_.end()) return;
-    if (!change.removed) service->second.failures.note(*service->second.state, *task);
-    marked_.insert(service->first);
+    follow_task(*task, change.removed, now_ns);
   } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
     if (change.removed) {
       nodes_.erase(change.id);
       return book_.set(change.id, {}, now_ns);
     }
+    const bool was_down = is_down(change.id);
     NodeAndReport& known = nodes_[change.id];
-    const bool was_down = known.state && known.state->status().state() == NodeStatus::DOWN;
     if (was_down != ((*node)->status().state() == NodeStatus::DOWN) && marked_.size() < services_.size())
       for (const auto& [id, service] : services_) marked_.insert(id);  // their tasks may stay as they are
     known.state = *node;
@@ -43,11 +40,45 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
   }
 }
 
+// Progress can only lead to tasks that are missing for 30 s without any change, or that are starting for 5 minutes.
+std::int64_t ProblemWatch::WatchedService::progress_due_ns() const {
+  return std::min(last_progress_ns + 20 * kSecondNs, first_progress_ns + 120 * kSecondNs);
+}
+
+bool ProblemWatch::is_down(const std::string& node_id) const {
+  const auto node = nodes_.find(node_id);
+  return node != nodes_.end() && node->second.state->status().state() == NodeStatus::DOWN;
+}
+
+void ProblemWatch::follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns) {
+  const auto found = services_.find(task->service_id());
+  if (found == services_.end()) return;
+  WatchedService& service = found->second;
+  if (!removed) service.failures.note(*service.state, task);
+  const bool is_progress = !service.has_problems && service.failures.empty() && !ended_by_itself(*task) &&
+                           task->status().error().empty() && !is_down(task->node_id());
+  if (!is_progress) return (void)marked_.insert(found->first);
+  service.last_progress_ns = now_ns;
+  if (service.progress_check_ns != 0) return;
+  service.first_progress_ns = now_ns;
+  check_progress_at(found->first, service, service.progress_due_ns());
+}
+
+void ProblemWatch::check_progress_at(const std::string& id, WatchedService& service, std::int64_t at_ns) {
+  progressing_.erase({std::exchange(service.progress_check_ns, at_ns), id});
+  if (at_ns != 0) progressing_.emplace(at_ns, id);
+}
+
+void ProblemWatch::mark_progressing() {
+  for (const auto& [at_ns, id] : progressing_) marked_.insert(id);
+}
+
 void ProblemWatch::follow_service(const Change& change, std::int64_t now_ns) {
   WatchedService& service = services_[change.id];
   service.state = std::get<ServicePtr>(change.state);
   if (!change.removed) return (void)marked_.insert(change.id);
   look_again_at(change.id, service, 0);
+  check_progress_at(change.id, service, 0);
   services_.erase(change.id);
   marked_.erase(change.id);
   book_.set(change.id, {}, now_ns);
@@ -77,15 +108,26 @@ void ProblemWatch::hear(const std::string& node_id, const ProblemList& reported,
 
 std::int64_t ProblemWatch::next_look_ns(std::int64_t now_ns) const {
   if (!marked_.empty()) return now_ns;
-  return timed_.empty() ? 0 : timed_.begin()->first;
+  if (progressing_.empty()) return timed_.empty() ? 0 : timed_.begin()->first;
+  return timed_.empty() ? progressing_.begin()->first : std::min(timed_.begin()->first, progressing_.begin()->first);
 }
 
 std::vector<MarkedService> ProblemWatch::take_marked(std::int64_t now_ns) {
   while (!timed_.empty() && timed_.begin()->first <= now_ns)
     marked_.insert(timed_.extract(timed_.begin()).value().second);
+  while (!progressing_.empty() && progressing_.begin()->first <= now_ns) {
+    const std::string id = progressing_.extract(progressing_.begin()).value().second;
+    if (WatchedService& service = services_.at(id); now_ns < service.progress_due_ns())
+      check_progress_at(id, service, service.progress_due_ns());
+    else
+      marked_.insert(id);
+  }
   std::vector<MarkedService> taken;
-  for (const std::string& id : std::exchange(marked_, {}))
-    taken.push_back({id, !services_.at(id).failures.empty(), nullptr, std::nullopt});
+  for (const std::string& id : std::exchange(marked_, {})) {
+    WatchedService& service = services_.at(id);
+    check_progress_at(id, service, 0);
+    taken.push_back({id, !service.failures.empty(), nullptr, std::nullopt});
+  }
   return taken;
 }
 
@@ -105,6 +147,8 @@ void ProblemWatch::judge(const std::vector<MarkedService>& read, std::int64_t no
     ServiceFindings found = find_service_problems(*each.service, each.tasks ? &*each.tasks : nullptr,
                                                   service->second.failures, node_of, now_ns);
     look_again_at(each.id, service->second, found.look_again_ns);
+    service->second.has_problems = !found.problems.empty();
+    if (service->second.has_problems && service->second.progress_check_ns != 0) marked_.insert(each.id);
     book_.set(each.id, std::move(found.problems), now_ns);
   }
 }

@@ -2,6 +2,7 @@
 //
 // Nodes are judged as their records arrive. A service is marked, and judged when its owner brings its tasks from the
 // View: take_marked(), read_services() on the View's thread, judge(). Pure: times are handed in.
+// The progress of a sound service's tasks marks it only later, so that a long rollout is not read again and again.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -40,6 +41,7 @@ class ProblemWatch {
 
   // When take_marked() has something; 0: only after a change.
   std::int64_t next_look_ns(std::int64_t now_ns) const;
+  void mark_progressing();  // for an answer that includes every change
   std::vector<MarkedService> take_marked(std::int64_t now_ns);
   void judge(const std::vector<MarkedService>& read, std::int64_t now_ns);
   void set_surveyed(std::vector<Problem> found, std::int64_t now_ns) { book_.set({}, std::move(found), now_ns); }
@@ -51,19 +53,27 @@ class ProblemWatch {
     ServicePtr state;
     ServiceFailures failures;
     std::int64_t look_again_ns = 0;
+    bool has_problems = false;
+    std::int64_t first_progress_ns = 0, last_progress_ns = 0;  // since it was last taken
+    std::int64_t progress_check_ns = 0;                        // not after progress_due_ns(); 0: there was no progress
+    std::int64_t progress_due_ns() const;
   };
   struct NodeAndReport {
     NodePtr state;
     ProblemList reported;
   };
+  void follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns);
+  bool is_down(const std::string& node_id) const;
   void follow_service(const Change& change, std::int64_t now_ns);
+  void check_progress_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
   void look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
 
   ProblemBook book_;
   IndexedIdMap<NodeAndReport> nodes_;
   IndexedIdMap<WatchedService> services_;
   IdSet marked_;
-  std::set<std::pair<std::int64_t, std::string>> timed_;  // look_again_ns, service
+  std::set<std::pair<std::int64_t, std::string>> timed_;        // look_again_ns, service
+  std::set<std::pair<std::int64_t, std::string>> progressing_;  // progress_check_ns, service
 };
 
 }  // namespace skein::plan

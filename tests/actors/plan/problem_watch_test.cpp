@@ -185,6 +185,28 @@ TEST_F(ProblemWatchTest, AServiceThatRunsIsNotLookedAtAgain) {
   EXPECT_EQ(watch.book().next_due_ns(), 0);
 }
 
+TEST_F(ProblemWatchTest, ALongRolloutIsRarelyReadAndItsProblemsAreStillFoundInTime) {
+  create();
+  for (int step = 0; step < 100; ++step) {
+    add_task();
+    pass(1);
+    observe(TASK_RUNNING);
+    pass(1);
+  }
+  EXPECT_EQ(looks, 2U);
+  add_task();
+  pass(299);
+  EXPECT_THAT(present(), IsEmpty());
+  pass(2);
+  EXPECT_THAT(present(), ElementsAre("service-replicas"));
+  observe(TASK_RUNNING);
+  pass(1);
+  EXPECT_THAT(present(), IsEmpty());
+  observe(TASK_FAILED, "task: non-zero exit (3)");
+  pass(1);
+  EXPECT_THAT(present(), ElementsAre("service-replicas"));
+}
+
 TEST_F(ProblemWatchTest, OneFailureIsShownButNotLogged) {
   create();
   add_task();

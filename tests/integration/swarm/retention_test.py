@@ -103,6 +103,8 @@ class RetentionTest(unittest.TestCase):
         cls.new_head = cls.save("new.head", cls.first.skein("log", "head"))
         wait_for_drop(cls.first)
         wait_until(lambda: log_of(cls.failing)["Error"], cls.failing.log)
+        wait_until(lambda: any(cls.failing.name in line and "cannot find the archive" in line
+                               for line in cls.first.skein("status", status=None).splitlines()), "status names it")
         cls.while_failing = (log_of(cls.failing), cls.failing.skein("doctor", status=1),
                              cls.failing.curl("http://127.0.0.1:9323/metrics")[1])
         os.mkdir(cls.failing.home + "/archive")
