@@ -436,8 +436,8 @@ void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
 
 void on_nodes(ServiceSelf self, const NodesChanged& changed) {
   const std::shared_ptr<const NodeTable> before = std::exchange(self->state.args.nodes, changed.nodes);
+  if (changed.changed.empty()) return;  // only nodes without its tasks have changed
   forget_slots(self->state);
-  if (changed.changed.empty()) return;
   self->state.memory.node_changed(changed.changed, before->find(changed.changed), changed.index);
   with_tasks(self, [self] { queue_reconcile(self); });
 }

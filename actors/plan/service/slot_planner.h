@@ -2,7 +2,7 @@
 //
 // A slot is steady if a plan only counts it: its one task runs on a good node, or has completed its part of a job. Such
 // a slot is left out until one of its tasks changes, or a roll-out is about to reach it.
-// A SlotPlanner is valid for one revision of the service and one state of the nodes.
+// A SlotPlanner is valid for one revision of the service and one state of the nodes of its tasks.
 // Pure. It points to the owner's tasks and specs.
 #pragma once
 #include <cstdint>
