@@ -54,6 +54,7 @@ class RevertPreparation {
   Result<PreparedRevert> run();
 
  private:
+  void resolve_service_id(const View& view);
   Result<Moment> find_moment();
   Result<void> read_states(const Moment& moment);
   plan::RevertOptions options() const;
@@ -74,15 +75,18 @@ class RevertPreparation {
   RevertPlan& plan_ = prepared_.plan;
 };
 
+// A text that is shorter than a printed id may be the name of a removed service.
+void RevertPreparation::resolve_service_id(const View& view) {
+  if (scope_.service.size() < kPrintedIdSize) return;
+  if (const Result<ServicePtr> found = view.find_service(scope_.service)) scope_.service = (*found)->spec().name();
+}
+
 Result<Moment> RevertPreparation::find_moment() {
   scope_ = {request_.stack(), request_.service(), {}, request_.nodes()};
   std::uint64_t last = 0;
   gateway_.read([&](const View& view) {
     last = view.index().value();
-    if (scope_.service.empty()) return;
-    if (const Result<ServicePtr> found = view.find_service(scope_.service);
-        found && scope_.service.size() >= kPrintedIdSize)
-      scope_.service = (*found)->spec().name();  // a shorter text may be the name of a removed service
+    resolve_service_id(view);
   });
   if (request_.has_to_index()) return Moment{LogIndex{request_.to_index()}};
   if (request_.has_to_ns()) return Moment{WallTime{request_.to_ns()}};
@@ -98,6 +102,7 @@ Result<Moment> RevertPreparation::find_moment() {
 Result<void> RevertPreparation::read_states(const Moment& moment) {
   const auto into = [this](plan::RevertState& state) {
     return [this, &state](const View& view) {
+      resolve_service_id(view);
       state = plan::revert_state_of(view);
       plan::read_runs(view, scope_, state);
     };

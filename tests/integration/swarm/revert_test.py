@@ -249,3 +249,11 @@ class RevertTest(unittest.TestCase):
         self.write(node, "rules.json", json.dumps({"rules": rules + [{"deny": ["config rm"], "message": mark}]}))
         node.process.send_signal(signal.SIGHUP)
         wait_until(lambda: mark in str(node.http("DELETE", "/configs/none")), "the daemon has read its rules")
+
+    def test_a_removed_service_is_found_by_its_id(self):
+        node, = self.lab.swarm()
+        node.create("web", "--replicas", "0")
+        service = node.get("/services/web")
+        node.docker("service", "rm", "web")
+        node.skein("revert", "--yes", "--service", service["ID"][:12], "--to", str(service["Version"]["Index"]))
+        self.assertEqual(node.get("/services/web")["Spec"], service["Spec"])
