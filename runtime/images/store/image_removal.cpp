@@ -59,10 +59,8 @@ void delete_image(const Removal& removal, std::string id, References& references
 Result<RemovedImage> remove_by_id(const Removal& removal, const std::string& id, References& references) {
   const auto names = all_names(references, id);
   const std::string container = removal.in_use ? removal.in_use(id) : "";
-  if (!container.empty()) {
-    const char* what = removal.force ? "cannot be forced" : "must be forced";
-    return conflict(id, what, "image is being used by running container " + short_id(container));
-  }
+  if (!container.empty())
+    return conflict(id, "cannot be forced", "image is being used by running container " + short_id(container));
   if (!is_single(names) && !removal.force) {
     return conflict(id, "must be forced", "image is referenced in multiple repositories");
   }
