@@ -293,7 +293,10 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
         "for that node, or go on with a copy: skein volume failover {0}",
         name);
   if (has_lost_data(volume, report))
-    return fmt::format("{}, which has lost its data; see skein volume failover and skein volume restore", where);
+    return fmt::format(
+        "{}, which has lost its data; mount its disk and restart skeind there, or see skein volume failover and skein "
+        "volume restore",
+        where);
   if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
     return fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem);

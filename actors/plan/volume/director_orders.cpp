@@ -34,6 +34,9 @@ std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, co
     return fmt::format("its data is only in backup {}, which is fetched when a task uses it", id.substr(0, 8));
   if (report == nullptr) return {};
   if (!report->error().empty()) return report->error();
+  if (volume.spec().availability() == VolumeSpec::PAUSE &&
+      volume.move_failure().find(kPausedByFailure) != std::string::npos)
+    return volume.move_failure();
   if (std::string why = problem_of_options(facts, volume); !why.empty()) return why;
   if (report->short_of_space()) return "its pool is nearly full; remove snapshots, or give it more space";
   for (const VolumeCopyStatus& copy : status.copies()) {

@@ -310,9 +310,8 @@ std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string&
   Event paused = event_for(volume.id());
   *paused.mutable_volume_updated()->mutable_spec() = volume.spec();
   paused.mutable_volume_updated()->mutable_spec()->set_availability(VolumeSpec::PAUSE);
-  return {move_failed(volume, fmt::format("{}; the volume is paused, so that no old program starts with the newer data "
-                                          "(to resume: docker volume update --availability active {})",
-                                          failure, volume.spec().name())),
+  return {move_failed(volume, fmt::format("{}; {} (to resume: docker volume update --availability active {})", failure,
+                                          kPausedByFailure, volume.spec().name())),
           paused};
 }
 

@@ -10,6 +10,10 @@
 
 namespace skein::plan {
 
+// Part of the logged failure of a restore that has paused its volume.
+inline constexpr const char* kPausedByFailure =
+    "the volume is paused, so that no old program starts with the newer data";
+
 // ---- director_nodes.cpp ----
 // Whether the node meets the constraints of the services that need the volume. `is_plain`: it has no pool.
 bool suits_volume(const VolumeFacts& facts, const std::string& name, bool is_plain, const Node& node);

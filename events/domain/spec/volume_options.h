@@ -28,6 +28,7 @@ struct Options {
   std::int64_t size_bytes = 0;  // 0: the pool grows
   std::string from_volume;      // from=VOLUME@NUMBER: the first content
   std::uint64_t from_snapshot = 0;
+  bool operator==(const Options&) const = default;
 
   // The owner calls its copies once in a period. A lease lasts 10 periods, and a copy takes over after 12 silent ones.
   std::int64_t period_ns() const { return (failover_ns != 0 ? failover_ns : Options{}.failover_ns) / 15; }

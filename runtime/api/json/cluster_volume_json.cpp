@@ -61,8 +61,10 @@ std::string copies_with_ages(const ShownVolume& shown) {
     for (const VolumeCopy& copy : shown.state->copies()) add(copy.hostname());
     return text;
   }
+  // The ages come from the owner, which knows none without its pool.
+  const char* no_age = shown.status->pool_bytes() == 0 && !shown.state->has_opening() ? "age unknown" : "no data";
   for (const VolumeCopyStatus& copy : shown.status->copies()) {
-    const std::string age = copy.data_at_ns() == 0 ? "no data" : whole_seconds(copy_age_ns(copy, shown.now));
+    const std::string age = copy.data_at_ns() == 0 ? no_age : whole_seconds(copy_age_ns(copy, shown.now));
     add(copy.hostname() + " (" + age + (copy.reachable() ? ")" : "; unreachable)"));
   }
   return text;

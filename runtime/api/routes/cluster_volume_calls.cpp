@@ -49,6 +49,21 @@ bool has_both_kinds(const ApiContext& context, const std::string& name) {
   return found && found->spec().name() == name && !found->owner().empty() && !found->removing();
 }
 
+// A repeated `volume create` succeeds, as in Docker, unless one of its options would have no effect.
+Result<Response> show_existing_volume(const ApiContext& context, const ClusterVolume& existing,
+                                      const VolumeSpec& wanted) {
+  LabelList merged = wanted.options();
+  for (const Label& option : existing.spec().options())
+    if (std::ranges::count(wanted.options(), option.key(), &Label::key) == 0) *merged.Add() = option;
+  const Result<volume::Options> options = volume::parse_options(merged);
+  if (!options) return options.refusal();
+  if (*options == volume::options_of(existing.spec().options()))
+    return show_cluster_volume(context, existing.id(), 201);
+  return Refusal{Errc::conflict, fmt::format("create {0}: a volume of that name exists with other options; choose "
+                                             "another name, or change them with \"skein volume update {0}\"",
+                                             wanted.name())};
+}
+
 }  // namespace
 
 ClusterVolumePtr cluster_volume_meant(const ApiContext& context, const std::string& typed) {
@@ -106,13 +121,14 @@ Result<Response> create_cluster_volume(const ApiContext& context, const Request&
   const ClusterVolumePtr existing = cluster_volume_at(**gateway, name);
   if (existing && existing->removing())
     return Refusal{Errc::conflict, "create " + name + ": a volume of that name is still being removed"};
-  if (existing) return show_cluster_volume(context, existing->id(), 201);
+  if (existing) return show_existing_volume(context, *existing, spec);
   if (auto adopted = check_adoption(context, **gateway, name); !adopted) return adopted.refusal();
-  const auto outcome = submit(context, **gateway, std::move(command), request);
-  if (!outcome && outcome.refusal().code != Errc::already_exists) return outcome.refusal();
-  if (!outcome)  // another request was quicker
-    if (auto fresh = (*gateway)->barrier(); !fresh) return fresh.refusal();
-  return show_cluster_volume(context, name, 201);
+  const auto outcome = submit(context, **gateway, command, request);
+  if (outcome) return show_cluster_volume(context, name, 201);
+  if (outcome.refusal().code != Errc::already_exists) return outcome.refusal();
+  if (auto fresh = (*gateway)->barrier(); !fresh) return fresh.refusal();
+  const ClusterVolumePtr quicker = cluster_volume_at(**gateway, name);  // of another request
+  return quicker ? show_existing_volume(context, *quicker, spec) : outcome.refusal();
 }
 
 Result<Response> update_cluster_volume(const ApiContext& context, const Request& request) {
@@ -149,9 +165,7 @@ Result<void> remove_cluster_volume(const ApiContext& context, const Request& req
   const auto gateway = manager_of(context);
   if (!gateway) return gateway.refusal();
   if (const ClusterVolumePtr state = cluster_volume_at(**gateway, id))
-    if (const std::string user = standalone_user_of(context, **gateway, *state, request); !user.empty())
-      return Refusal{Errc::conflict, fmt::format("volume {} is in use by container {:.12} on {}", state->spec().name(),
-                                                 user, state->owner_hostname())};
+    if (auto unused = check_no_standalone_user(context, **gateway, *state, request); !unused) return unused;
   Command command;
   command.mutable_remove_volume()->set_volume_id(id);
   const auto outcome = submit(context, **gateway, std::move(command), request);

@@ -40,7 +40,7 @@ void unmount_at(const std::string& point) {
 }
 
 Result<void> flush_folder(const std::string& path) {
-  const UniqueFd folder = open_folder(path);
+  const UniqueFd folder = open_folder(path + "/.");  // it may be a link to another disk
   if (!folder || ::fsync(folder.get()) != 0) return cannot("flush " + path);
   return {};
 }

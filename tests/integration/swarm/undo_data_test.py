@@ -79,6 +79,7 @@ class UndoDataTest(unittest.TestCase):
         undo.result()
         self.end_stopping_task()
         wait_until(lambda: "is paused" in node.docker("service", "ps", "--no-trunc", "slow_db"), "its task waits")
+        self.assertIn("the volume is paused", node.skein("volume", "ls"))
         said = node.skein(*shlex.split(client.stderr.split(advice + ": skein ")[1].splitlines()[0]), "--yes")
         node.docker(*said.split("until: docker ")[1].splitlines()[0].split())
         node.get("/services/unrelated")

@@ -67,6 +67,20 @@ class VolumeGuardsTest(unittest.TestCase):
             owner.docker("rm", container)
             manager.docker("volume", "rm", name)
 
+    def test_removal_needs_force_if_the_owner_does_not_list_its_containers(self):
+        lab = self.enterContext(Lab())
+        manager, = lab.swarm()
+        owner = lab.host(flags=["--remote-calls", "off"]).start()
+        owner.join(manager)
+        wait_until(lambda: "Ready" in manager.nodes().get(owner.name, ()), "the worker is ready")
+        for name, client in (("first", manager.docker), ("second", manager.skein)):
+            manager.docker("volume", "create", "-d", "skein", "-o", "copies=1", "-o", "size=256M", name)
+            manager.skein("volume", "move", name, owner.name)
+            client("volume", "rm", name, status=1)
+            self.assertIn("--force removes the volume", manager.stderr)
+            client("volume", "rm", "--force", name)
+        wait_until(lambda: not manager.docker("volume", "ls", "-q"), "they are removed")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -87,7 +87,8 @@ TEST_F(ClusterVolumes, TakesTheSpecOfDockersClient) {
   EXPECT_EQ(json["ClusterVolume"]["Spec"]["Group"], "g");
   EXPECT_EQ(json["ClusterVolume"]["Spec"]["Availability"], "pause");
   EXPECT_EQ(json["ClusterVolume"]["Info"]["CapacityBytes"], 536870912);
-  EXPECT_EQ(create(R"(,"DriverOpts":{"size":"1G"})").json()["Options"], json["Options"]) << "it stays as it is";
+  EXPECT_EQ(create(R"(,"DriverOpts":{"size":"1G"})").status, 409);
+  EXPECT_EQ(create().json()["Options"], json["Options"]) << "it stays as it is";
 }
 
 TEST_F(ClusterVolumes, RefusesWhatTheDriverCannotDoByName) {
@@ -202,6 +203,15 @@ TEST(VolumeWords, AFailoverStatesItsSnapshotAndItsLoss) {
   EXPECT_THAT(what_happened(event),
               testing::MatchesRegex("on node4 after a failover, from snapshot round-7 with the data of "
                                     "2026-11-20T12:00:00.*Z; 6.5 seconds are lost, and what the former owner .*"));
+}
+
+TEST_F(ClusterVolumes, ARepeatedCreationIsRefusedIfAnOptionWouldHaveNoEffect) {
+  ASSERT_EQ(create(R"(,"DriverOpts":{"copies":"3","size":"1G"})").status, 201);
+  for (const std::string same : {"{}", R"({"copies":"3"})", R"({"size":"1024M","interval":"10s"})"})
+    EXPECT_EQ(create(R"(,"DriverOpts":)" + same).status, 201) << same;
+  for (const std::string other : {R"({"copies":"2"})", R"({"from":"old@3"})"})
+    EXPECT_EQ(create(R"(,"DriverOpts":)" + other).status, 409) << other;
+  EXPECT_EQ(create(R"(,"DriverOpts":{"copys":"3"})").status, 400);
 }
 
 }  // namespace
