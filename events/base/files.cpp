@@ -28,6 +28,8 @@ Result<void> flush_folder_of(const std::string& path) {
 
 }  // namespace
 
+bool is_shortage(int error) { return error == EMFILE || error == ENFILE || error == ENOMEM; }
+
 bool write_all(int fd, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t written = ::write(fd, bytes.data(), bytes.size());

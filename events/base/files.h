@@ -8,6 +8,9 @@
 
 namespace skein {
 
+// Whether this errno means a lack of descriptors or memory, and so says nothing about the file.
+bool is_shortage(int error);
+
 // Both set errno if they fail.
 bool write_all(int fd, std::string_view bytes);
 std::optional<std::string> read_all(int fd);  // from its position to its end

@@ -117,14 +117,25 @@ bool CrunLive::kill(const Container& container) {
   }
   const bool is_sent = kill_container(cgroups_of(container.record, cgroups_), container.record.id, container.init);
   table_.set_paused(container.record.task_id, false);
-  return is_sent;
+  return is_sent || send_later(container, SIGKILL);
+}
+
+// A signal needs a free descriptor. Returns false if it was not sent for another reason.
+bool CrunLive::send_later(const Container& container, int signal_number) {
+  if (const UniqueFd process = open_process(container.init)) return signal_opened(process, signal_number);
+  if (!container.init.alive()) return false;
+  watcher_.after(kNoDescriptorPauseMs,
+                 [this, signal_number, pid = container.init.pid, task = container.record.task_id] {
+                   if (const auto same = table_.get(task); same && same->init.pid == pid) send(*same, signal_number);
+                 });
+  return true;
 }
 
 bool CrunLive::send(const Container& container, int signal_number) {
   if (signal_number == SIGKILL) return kill(container);
   const bool is_sent = signal_process(container.init, signal_number);
   if (!has_frozen_volume(container)) go_on(container);
-  return is_sent;
+  return is_sent || send_later(container, signal_number);
 }
 
 bool CrunLive::has_frozen_volume(const Container& container) const {

@@ -263,9 +263,8 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
     const MutexLock lock{mutex_};
     exec->state.running = true;
   }
-  const auto name = name_process(*crun);
-  streams.ended = open_process(name);
-  watcher_.watch(open_process(name), [this, exec, pid = *crun] { ended(exec, wait_for(pid)); });
+  streams.ended = open_process(name_process(*crun));
+  watcher_.watch_child(*crun, [this, exec, pid = *crun] { ended(exec, wait_for(pid)); });
   if (!request.tty) return streams;
   if (auto taken = take_terminal(*exec, start, streams); !taken) return taken.refusal();
   return streams;

@@ -129,9 +129,10 @@ class CrunExecutor::Core {
   void release_volumes_of_ended();
 
   void watch(const Container& container);
-  void settle(const std::string& task, const ProcessName& monitor);  // records and reports its end
+  // Records and reports its end. Refused: no descriptor is free; it is then tried again.
+  Result<void> settle(const std::string& task, const ProcessName& monitor);
   void report_exit(const ContainerRecord& ended);
-  Container ended(Container container);
+  Result<Container> ended(Container container);
   std::shared_ptr<const TaskFailureDescribed> failure_of(const std::string& task) const;  // null: it has not failed
   static void answer_stops(const Container& container, const Result<ContainerInfo>& answer);
   void rotate_logs();

@@ -40,7 +40,8 @@ Container ended_aside(Container container, const Crun& crun) {
   const std::string exit_file = container.dir + "/" + record.id;
   std::error_code ignored;
   const bool is_readable = std::filesystem::is_regular_file(exit_file, ignored);
-  record.exit_code = is_readable ? crun.exit_code(record.id, container.dir).value_or(kUnknownExit) : kUnknownExit;
+  const Result<int> code = is_readable ? crun.exit_code(record.id, container.dir) : kUnknownExit;
+  record.exit_code = code ? *code : kUnknownExit;
   record.finished = written_at(exit_file, record.started);
   container.set_phase(Phase::ended);
   return container;
@@ -58,20 +59,25 @@ void flush_output_and_record(const Container& container) {
 }  // namespace
 
 void CrunExecutor::Core::watch(const Container& container) {
-  watcher_.watch(open_process(container.monitor), [this, task = container.record.task_id, monitor = container.monitor] {
-    lanes_.post(task, [this, task, monitor](const Turn&) { settle(task, monitor); });
+  watcher_.watch_process(container.monitor, [this, task = container.record.task_id, monitor = container.monitor] {
+    lanes_.post(task, [this, task, monitor](const Turn&) { (void)settle(task, monitor); });
   });
 }
 
 // After a failed start, a container can have new processes before its former monitor has ended.
 // The actor of a standalone container is told first, because a client that sees the end may send a command at once.
-void CrunExecutor::Core::settle(const std::string& task, const ProcessName& monitor) {
+Result<void> CrunExecutor::Core::settle(const std::string& task, const ProcessName& monitor) {
   const auto container = table_.get(task);
   if (!container || container->phase == Phase::ended || container->monitor.pid != monitor.pid ||
       container->monitor.start_time != monitor.start_time)
-    return;
+    return {};
   const bool started = container->phase == Phase::running;
-  const Container after = ended(*container);
+  const Result<Container> found = ended(*container);
+  if (!found) {
+    watcher_.after(kNoDescriptorPauseMs, [this, container] { watch(*container); });
+    return found.refusal();
+  }
+  const Container& after = *found;
   release_volumes(after);  // before anybody sees the end, and mounts them on another node
   const ContainerRecord& record = after.record;
   if (is_standalone(record))
@@ -83,6 +89,7 @@ void CrunExecutor::Core::settle(const std::string& task, const ProcessName& moni
   if (started && !is_standalone(record) && record.set_aside.empty() && after.stops->empty())
     flush_output_and_record(after);
   answer_stops(after, after.info());
+  return {};
 }
 
 void CrunExecutor::Core::report_exit(const ContainerRecord& ended) {
@@ -96,21 +103,22 @@ void CrunExecutor::Core::close_output(const Container& container) {
     spdlog::warn("containers: cannot write the end of a log error={:?}", closed.refusal().text);
 }
 
-Container CrunExecutor::Core::ended(Container container) {
+Result<Container> CrunExecutor::Core::ended(Container container) {
   auto& record = container.record;
   if (!record.set_aside.empty()) return ended_aside(std::move(container), crun_);
   const auto attempt = attempts().begin(container_subject(record.id), "end");
+  const Result<int> code = crun_.exit_code(record.id, container.dir);
+  if (!code && code.refusal().code == Errc::exhausted) return code.refusal();
   close_output(container);  // before anybody sees the end, and stops following the log
-  const auto code = crun_.exit_code(record.id, container.dir);
   if (!code) {
     live_.kill(container);
-    record.error = "the container's monitor was lost; the container has been killed";
+    record.error = code.refusal().text + "; the container has been killed";
     spdlog::error("containers: container failed container={} error={:?}", record.id, record.error);
   }
   if (!kill_remaining(cgroups_of(record, cgroups_), record.id, std::chrono::milliseconds{kEndTimeoutMs}))
     spdlog::error("containers: process does not exit container={}", record.id);
   erase_task_files(container.dir);
-  record.exit_code = code.value_or(kUnknownExit);
+  record.exit_code = code ? *code : kUnknownExit;
   record.oom_killed = cgroups_of(record, cgroups_).oom_kills(record.id) > 0;
   record.finished = written_at(container.dir + "/" + record.id, record.started);
   container.set_phase(Phase::ended);
@@ -146,7 +154,7 @@ void CrunExecutor::Core::stop_now(const std::string& task, Done done) {
   if (container->phase == Phase::ended || !container->start_error.empty()) return done(container->info());
   container->stops->push_back(std::move(done));
   if (container->phase == Phase::created) {  // nothing runs in it yet that could be asked
-    signal_process(container->init, SIGKILL);
+    live_.kill(*container);
     return;
   }
   live_.stop(*container, {});
@@ -188,7 +196,7 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   if (container->has_processes()) {
     live_.kill(*container);
     wait_for_end(*container);
-    settle(task, container->monitor);
+    if (const Result<void> settled = settle(task, container->monitor); !settled) return settled.refusal();
   }
   forwarders_.end(task);
   if (!is_standalone(container->record) && container->record.task && container->record.started.ns != 0)

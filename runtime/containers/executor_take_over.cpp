@@ -146,10 +146,12 @@ void CrunExecutor::Core::on_exit(std::function<void(ContainerExit)> told) {
 
 FoundContainer CrunExecutor::Core::resume(Container container) {
   std::shared_ptr<const TaskFailureDescribed> failure;
-  if (container.has_processes() && container.monitor.alive()) {
+  const bool had_processes = container.has_processes();
+  if (had_processes && !container.monitor.alive())
+    if (Result<Container> after = ended(container)) container = *std::move(after);
+  if (container.has_processes()) {
     watch(container);
-  } else if (container.has_processes()) {
-    container = ended(std::move(container));
+  } else if (had_processes) {
     if (auto saved = table_.put(container); !saved)  // on a full disk: the next start finds the end again
       spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
     failure = failure_of(container.record.task_id);

@@ -18,7 +18,7 @@ constexpr const char* kVolumesWait = "the daemon ended before the volumes of the
 bool still_runs(const ProcessName& name) {
   const UniqueFd process = open_process(name);
   struct pollfd waiting = {process.get(), POLLIN, 0};
-  return process && ::poll(&waiting, 1, 0) == 0;
+  return process ? ::poll(&waiting, 1, 0) == 0 : name.alive();
 }
 
 }  // namespace

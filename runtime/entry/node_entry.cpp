@@ -135,7 +135,7 @@ Result<void> NodeEntry::load() {
 void NodeEntry::watch_master() {
   const ProcessName master = haproxy_.master();
   if (master.pid == 0 || std::exchange(watched_, master.pid) == master.pid) return;
-  watcher_.watch(open_process(master), [this, master] {
+  watcher_.watch_process(master, [this, master] {
     owner_.post([this, master] {
       if (haproxy_.master().pid != master.pid) return;
       spdlog::warn("routes: the proxy has ended, starting it again pid={}", master.pid);

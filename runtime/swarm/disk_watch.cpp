@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 
 namespace skein {
@@ -36,7 +37,7 @@ std::string probe_disk(const std::string& root, bool flush, bool was_full) {
   if (file && ::pwrite(file.get(), "\n", 1, 0) == 1 && (!flush || ::fdatasync(file.get()) == 0)) return {};
   const int error = errno;
   if (error == ENOSPC || error == EDQUOT) return kDiskIsFull;
-  if (error == EMFILE || error == ENFILE || error == ENOMEM) return {};  // says nothing about the disk
+  if (is_shortage(error)) return {};
   return "the disk of the data root cannot be written: " + std::generic_category().message(error);
 }
 

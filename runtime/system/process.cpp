@@ -17,6 +17,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "events/base/files.h"
 #include "runtime/system/host_paths.h"
 
 // ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It does not intercept __clone.
@@ -173,9 +174,10 @@ bool thread_has_children() {
 }
 
 ProcessStat stat_of_process(pid_t pid) {
-  std::ifstream file{"/proc/" + std::to_string(pid) + "/stat"};
-  std::string line;
-  if (!std::getline(file, line)) return {};
+  const std::string path = "/proc/" + std::to_string(pid) + "/stat";
+  const std::optional<std::string> text = read_file(path);
+  if (!text) return {.is_unknown = is_shortage(errno)};
+  const std::string& line = *text;
   const auto name_end = line.rfind(')');  // the name may hold anything, also spaces and brackets
   if (name_end == std::string::npos) return {};
   std::istringstream fields{line.substr(name_end + 1)};
@@ -190,24 +192,37 @@ ProcessStat stat_of_process(pid_t pid) {
   return stat;
 }
 
-std::uint64_t start_time_of(pid_t pid) {
-  const ProcessStat stat = stat_of_process(pid);
+static std::uint64_t start_time_if_alive(const ProcessStat& stat) {
   const bool has_main_thread = stat.state != 'Z' && stat.state != 'X';  // after its pthread_exit(), the others go on
   return has_main_thread || stat.threads > 1 ? stat.start_time : 0;
 }
 
+std::uint64_t start_time_of(pid_t pid) { return start_time_if_alive(stat_of_process(pid)); }
+
+bool ProcessName::alive() const {
+  if (pid <= 0 || start_time == 0) return false;
+  const ProcessStat stat = stat_of_process(pid);
+  return stat.is_unknown ? ::kill(pid, 0) == 0 : start_time_if_alive(stat) == start_time;
+}
+
 ProcessName name_process(pid_t pid) { return {pid, pid > 0 ? start_time_of(pid) : 0}; }
 
+UniqueFd open_child(pid_t pid) { return UniqueFd{static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))}; }
+
 UniqueFd open_process(const ProcessName& name) {
-  if (name.pid <= 0) return {};
-  UniqueFd fd{static_cast<int>(::syscall(SYS_pidfd_open, name.pid, 0))};
-  if (!fd || !name.alive()) return {};  // checked after opening: from here on the descriptor means that process
+  if (name.pid <= 0 || name.start_time == 0) return {};
+  UniqueFd fd = open_child(name.pid);
+  // Checked after opening: from here on the descriptor means that process.
+  if (!fd || start_time_of(name.pid) != name.start_time) return {};
   return fd;
 }
 
+bool signal_opened(const UniqueFd& process, int signal_number) {
+  return process && ::syscall(SYS_pidfd_send_signal, process.get(), signal_number, nullptr, 0) == 0;
+}
+
 bool signal_process(const ProcessName& name, int signal_number) {
-  const UniqueFd fd = open_process(name);
-  return fd && ::syscall(SYS_pidfd_send_signal, fd.get(), signal_number, nullptr, 0) == 0;
+  return signal_opened(open_process(name), signal_number);
 }
 
 std::vector<ProcessName> processes_naming(const std::string& word) {

@@ -48,6 +48,7 @@ struct ProcessStat {
   unsigned flags = 0;  // the kernel's PF_*
   std::uint64_t threads = 0;
   std::uint64_t start_time = 0;
+  bool is_unknown = false;  // the file cannot be opened at the moment
 };
 ProcessStat stat_of_process(pid_t pid);
 
@@ -57,13 +58,15 @@ std::uint64_t start_time_of(pid_t pid);
 struct ProcessName {
   pid_t pid = 0;
   std::uint64_t start_time = 0;
-  bool alive() const { return pid > 0 && start_time != 0 && start_time_of(pid) == start_time; }
+  bool alive() const;  // while /proc cannot be read, true if any process has that pid
 };
 ProcessName name_process(pid_t pid);
-// A descriptor that becomes readable when the process ends; empty if it is not there any more.
+// A descriptor that becomes readable when the process ends; empty if it has gone, or no descriptor is free.
 UniqueFd open_process(const ProcessName& name);
-// Sends a signal to exactly that process; false if it has gone.
+UniqueFd open_child(pid_t pid);  // the same for a child that nobody has waited for
+// Sends a signal to exactly that process; false if it has gone, or no descriptor is free.
 bool signal_process(const ProcessName& name, int signal_number);
+bool signal_opened(const UniqueFd& process, int signal_number);  // the result of open_process()
 
 // Those of which an argument is `word`. For words that are unique, as container ids are.
 std::vector<ProcessName> processes_naming(const std::string& word);

@@ -5,20 +5,23 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include <sys/wait.h>
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <future>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/base/files.h"
 #include "netmesh/base/event_loop.h"
+#include "runtime/system/process.h"
 
 namespace skein {
 namespace {
 
-constexpr std::int64_t kNoDescriptorPauseMs = 100;
 constexpr std::int64_t kDelayMaxMs = std::int64_t{100} * 365 * 24 * 3600 * 1000;  // the clock's range is 292 years
 
 // The new thread inherits the signal mask. Signals for the process must reach the thread that waits for them.
@@ -72,6 +75,21 @@ void Watcher::call(const Callback& work) {
 void Watcher::watch(UniqueFd process, Callback ended) {
   if (!process) return post(std::move(ended));
   watch_once(std::move(process), EPOLLIN, std::move(ended));
+}
+
+void Watcher::watch_process(const ProcessName& process, Callback ended) {
+  UniqueFd fd = open_process(process);
+  if (fd || !process.alive()) return watch(std::move(fd), std::move(ended));
+  after(kNoDescriptorPauseMs, [this, process, ended = std::move(ended)] { watch_process(process, ended); });
+}
+
+void Watcher::watch_child(pid_t pid, Callback ended) {
+  UniqueFd fd = open_child(pid);
+  if (fd || !is_shortage(errno)) return watch(std::move(fd), std::move(ended));
+  siginfo_t end = {};
+  if (::waitid(P_PID, static_cast<id_t>(pid), &end, WEXITED | WNOHANG | WNOWAIT) == 0 && end.si_signo != 0)
+    return post(std::move(ended));
+  after(kNoDescriptorPauseMs, [this, pid, ended = std::move(ended)] { watch_child(pid, ended); });
 }
 
 void Watcher::when_readable(int fd, Callback ready) { when_ready(fd, EPOLLIN, std::move(ready)); }

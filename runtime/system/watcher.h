@@ -22,6 +22,10 @@ class EventLoop;
 // A forked child must not use it.
 mesh::EventLoop& process_loop();
 
+struct ProcessName;
+
+inline constexpr std::int64_t kNoDescriptorPauseMs = 100;
+
 class Watcher {
  public:
   using Callback = std::function<void()>;
@@ -32,6 +36,9 @@ class Watcher {
 
   // Calls `ended` when the process behind `process` (open_process) has ended, or at once if `process` is empty.
   void watch(UniqueFd process, Callback ended);
+  // The same, and they try again while no descriptor is free. Nobody may have waited for the child.
+  void watch_process(const ProcessName& process, Callback ended);
+  void watch_child(pid_t pid, Callback ended);
   // Call `ready` when the socket, pipe or other pollable descriptor is ready or has failed. The caller keeps `fd` and
   // may close it: the watcher holds a duplicate until the call or close(). If no duplicate can be had, `ready` is
   // called after a short pause, so it must not block on `fd`.

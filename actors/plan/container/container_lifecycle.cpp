@@ -161,6 +161,7 @@ bool ContainerLifecycle::expire_wait(std::int64_t now) {
   if (!is_running()) return true;
   if (due->command.kind == Kind::stop || due->command.kind == Kind::restart) {
     effects_.emplace_back(Report{Report::Kind::killed_after_grace});
+    emit(*due, CommandEvent::Kind::kill, SIGKILL);
     begin_step({.kind = ContainerStep::Kind::signal, .signal = SIGKILL});
     return true;
   }

@@ -9,11 +9,13 @@
 #include <array>
 #include <chrono>
 #include <csignal>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -295,10 +297,14 @@ std::string docker_error(const std::string& crun_message, const std::string& pro
 }
 
 // The copy in the bundle survives a reboot; the one in crun's folder is written on a full disk, too.
-std::optional<int> Crun::exit_code(const std::string& id, const std::string& bundle) const {
-  for (const std::string& path : {bundle + "/" + id, folder(id) + "/exit"})
-    if (int code = 0; std::ifstream{path} >> code) return code;
-  return std::nullopt;
+Result<int> Crun::exit_code(const std::string& id, const std::string& bundle) const {
+  for (const std::string& path : {bundle + "/" + id, folder(id) + "/exit"}) {
+    const std::optional<std::string> text = read_file(path);
+    if (!text && is_shortage(errno))
+      return Refusal{Errc::exhausted, std::string{"cannot read the exit code: "} + std::strerror(errno)};
+    if (int code = 0; text && std::istringstream{*text} >> code) return code;
+  }
+  return Refusal{Errc::not_found, "the container's monitor was lost"};
 }
 
 }  // namespace skein

@@ -67,8 +67,8 @@ class Crun {
   std::vector<std::string> ids() const;
   // Exists from create() to remove(). For small files that are needed while the disk is full, too.
   std::string folder(const std::string& id) const { return root_ + "/" + id; }
-  // What conmon has written; nothing if it has not (yet).
-  std::optional<int> exit_code(const std::string& id, const std::string& bundle) const;
+  // What conmon has written; not_found if it has not (yet); exhausted if no descriptor is free.
+  Result<int> exit_code(const std::string& id, const std::string& bundle) const;
 
  private:
   ProcessSpec crun(const std::vector<std::string>& arguments) const;

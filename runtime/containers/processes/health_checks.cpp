@@ -69,6 +69,9 @@ std::string seconds_text(std::int64_t ms) {
 // container's: a full disk must not make a check fail.
 UniqueFd unnamed_file() { return UniqueFd{::memfd_create("health", MFD_CLOEXEC)}; }
 
+// A fault counts as a failed check. It must not if the daemon has no free descriptor.
+Refusal failed_start(const Refusal& why) { return unnamed_file() ? why : Refusal{Errc::exhausted, why.text}; }
+
 std::string beginning_of(const UniqueFd& file) {
   std::string text(kOutputMax + 1, '\0');
   const ssize_t size = file ? ::pread(file.get(), text.data(), text.size(), 0) : 0;
@@ -92,7 +95,8 @@ Result<HealthChecks::CheckPtr> HealthChecks::begin(const Container& container, c
   auto check = std::make_shared<Check>();
   check->process_file = crun_.folder(container.record.id) + "/" + kFilePrefix + random_hex(16) + ".json";
   check->pid_file = check->process_file + ".pid";
-  if (auto written = write_process(container, argv, check->process_file); !written) return written.refusal();
+  if (auto written = write_process(container, argv, check->process_file); !written)
+    return failed_start(written.refusal());
   check->output = unnamed_file();
   ExecCommand command;
   command.id = container.record.id;
@@ -101,7 +105,7 @@ Result<HealthChecks::CheckPtr> HealthChecks::begin(const Container& container, c
   command.out_fd = command.err_fd = check->output.get();
   command.oom_score_adj = container.record.task->spec().container().oom_score_adj();
   const auto pid = crun_.exec(command);
-  if (!pid) return pid.refusal();
+  if (!pid) return failed_start(pid.refusal());
   check->crun = name_process(*pid);
   check->crun.pid = *pid;  // also when it has ended already: it waits to be reaped
   return check;
@@ -124,7 +128,7 @@ void HealthChecks::run(const Container& container, const std::vector<std::string
   if (!begun) return done(begun.refusal(), {});
   const auto& check = *begun;
   check->timeout_ms = timeout_ms;
-  watcher_.watch(open_process(check->crun), [this, check, done = std::move(done)] { ended(check, done); });
+  watcher_.watch_child(check->crun.pid, [this, check, done = std::move(done)] { ended(check, done); });
   watcher_.after(timeout_ms, [this, check] { run_out(check, kLooksMax); });
 }
 
