@@ -13,10 +13,11 @@ import time
 import timeit
 from functools import partial
 
-from cluster_size import SETTLE_SECONDS, Cluster, Workers, poll
+from cluster_size import Cluster, Workers, poll
 from daemons import report
 import lab
 
+SETTLE_SECONDS = 7  # before a step, so that the last one's work ends
 METRICS = "127.0.0.1:9323"
 COMMANDS = ("docker node ls", "docker service ls", "docker service ps s5", "docker stack ps small",
             "docker network inspect n5", "docker network prune -f", "skein status", "skein why s5",
