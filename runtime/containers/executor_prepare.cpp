@@ -324,9 +324,7 @@ void CrunExecutor::Core::create(Container& container) {
   }
   const auto& spec = container.record.task->spec().container();
   for (const auto& mount : container.record.mounts) {  // mounts the runtime's own namespace may not have seen
-    const bool is_mounted_volume = mount.type() == Mount::VOLUME &&
-                                   (is_other_driver(mount.volume_driver()) || volumes_.is_mounted(mount.source()));
-    if (mount.type() != Mount::BIND && !is_mounted_volume) continue;
+    if (mount.type() != Mount::BIND && mount.type() != Mount::VOLUME) continue;
     if (auto renewed = runtime_namespace_->renew(); !renewed) container.start_error = renewed.refusal().text;
     break;
   }
@@ -415,7 +413,7 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
     container->set_phase(Phase::ended);
     erase_task_files(container->dir);
     (void)table_.put(*container);
-    signal_process(container->init, SIGKILL);
+    live_.kill(*container);
     attempt.reset();
     release_volumes(*container);
     return Refusal{Errc::failed_precondition, record.error};

@@ -4,22 +4,24 @@
 #include <signal.h>
 #include <sys/mount.h>
 
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <future>
-#include <sstream>
 #include <vector>
 
 #include "actors/node_actors.h"
 #include "netmesh/kernel/kernel_plane.h"
 #include "runtime/attempts/attempts.h"
 #include "runtime/containers/crun_executor.h"
+#include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/processes/cgroups.h"
+#include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/entry/node_entry.h"
 #include "runtime/images/image_store.h"
 #include "runtime/node/daemon_config.h"
@@ -92,35 +94,35 @@ Result<void> end_networks(const DaemonConfig& config) {
   return plane ? (*plane)->clear() : plane.refusal();
 }
 
-// Decodes a path in mountinfo, where the kernel writes blanks and backslashes as octal numbers.
-std::string unescaped(const std::string& text) {
-  std::string path;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool escaped = text[i] == '\\' && i + 3 < text.size();
-    path += escaped ? static_cast<char>(std::stoi(text.substr(i + 1, 3), nullptr, 8)) : text[i];
-    if (escaped) i += 3;
-  }
-  return path;
-}
-
-// The last mount comes first, because mounts may be stacked.
-std::vector<std::string> mounts_below(const std::string& root) {
-  std::vector<std::string> points;
-  std::ifstream file{"/proc/self/mountinfo"};
-  for (std::string line; std::getline(file, line);) {
-    std::istringstream fields{line};
-    std::string id, parent, device, source, point;
-    fields >> id >> parent >> device >> source >> point;
-    if (point = unescaped(point); point.starts_with(root + "/")) points.insert(points.begin(), point);
-  }
-  return points;
-}
-
 Result<void> unmount_below(const std::string& root) {
-  for (const std::string& point : mounts_below(root))
+  const Result<std::vector<std::string>> points = mounts_inside(root);
+  if (!points) return points.refusal();
+  for (const std::string& point : *points)
     if (::umount2(point.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) != 0 && errno != EINVAL)  // EINVAL: is unmounted
       return Refusal{Errc::fault, fmt::format("cannot unmount {}: {}", point, std::strerror(errno))};
   return {};
+}
+
+// As RuntimeNamespace does. A copy of the parent's mount without its submounts shows the folder beneath the mount.
+bool is_bound_to_itself(const std::string& folder) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::canonical(folder, error);
+  if (error || !is_mount_point(path)) return false;
+  const UniqueFd parent{::open_tree(AT_FDCWD, path.parent_path().c_str(), OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC)};
+  struct stat above = {}, beneath = {};
+  return ::stat(path.c_str(), &above) == 0 && ::fstatat(parent.get(), path.filename().c_str(), &beneath, 0) == 0 &&
+         above.st_dev == beneath.st_dev && above.st_ino == beneath.st_ino;
+}
+
+// Leaves the disks that the user has mounted in the data root.
+Result<void> unmount_own(const std::string& data_root) {
+  std::error_code ignored;
+  for (const auto& folder : std::filesystem::directory_iterator{data_root + "/volumes", ignored})
+    unmount_own_volume(folder.path());
+  const std::string containers = data_root + "/containers";
+  if (Result<void> done = unmount_below(containers); !done) return done;
+  if (is_bound_to_itself(containers)) ::umount2(containers.c_str(), MNT_DETACH);
+  return unmount_below(data_root + "/pools");
 }
 
 Result<void> remove_exec_root(const DaemonConfig& config) {
@@ -152,7 +154,7 @@ Result<void> clean_up(const DaemonConfig& config) {
   entry::end_entry_proxy(config.exec_root);
   const Result<void> ended = end_containers(config);
   unmount_volume_pools(config.data_root);
-  for (const Result<void>& step : {ended, end_networks(config), unmount_below(config.data_root),
+  for (const Result<void>& step : {ended, end_networks(config), unmount_own(config.data_root),
                                    unmount_below(config.exec_root), remove_cgroups(config), remove_exec_root(config)})
     if (!step) problems += (problems.empty() ? "" : "; ") + step.refusal().text;
   if (problems.empty()) return {};

@@ -43,6 +43,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/swarm/agent_half.cpp": {"look_at_host_later": "it calls itself only from a later job"},
     "runtime/swarm/api_orders.cpp": {"copy": "it calls itself only from a later callback"},
     "runtime/swarm/restore_watch.cpp": {"ask_former_managers ask_original": "it calls itself only from a later job"},
+    "runtime/system/watcher.cpp": {"watch_process watch_child": "it calls itself only from a later callback"},
     "runtime/swarm/role_driver.cpp": {"input": "it calls itself only from a later job"},
     "runtime/proof/log_check.cpp": {"check_log": "calls itself once, with one record at a time"},
     "runtime/build/build_words.cpp": {"take_until take_variable take_default take_edit": "kDepthMax"},
@@ -96,8 +97,11 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/volume_absences.cpp": {
         "write forget note_presence note_removal was_present note_restore is_from_backup check": VOLUME_FOLDER},
     "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
+    "runtime/containers/files/volume_disks.cpp": {
+        "note_volume_disks forget_volume_disks lacks_volume_disk": "notes in a folder that only the daemon writes"},
+    "runtime/containers/files/volume_file.cpp": {"write_volume_file read_volume_file": VOLUME_FOLDER},
     "runtime/containers/files/volumes.cpp": {
-        "write_volume make read_volume list copy_up remove_unused give_name finish_removals": VOLUME_FOLDER,
+        "make read_volume list copy_up remove_unused give_name finish_removals delete_removed": VOLUME_FOLDER,
         "mark_as_kept create is_placeholder ensure rename":
             "a fixed name beside _data; mknod and unlink do not follow a link"},
     "runtime/images/archive/archive_loader.cpp": {"add_layers": STAGED_FILE},

@@ -18,6 +18,8 @@
 #include <string_view>
 
 #include "events/base/unique_fd.h"
+#include "runtime/containers/files/volume_file.h"
+#include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/system/process.h"
 
 namespace skein {
@@ -104,12 +106,18 @@ Result<void> resolve(const std::string& type, std::string& device, std::string& 
   return {};
 }
 
+// Unmounting a shared bind would also unmount what is mounted below its source.
+void unmount_without_source(const std::string& target, const MountWords& words) {
+  if ((words.flags & MS_BIND) != 0) (void)::mount(nullptr, target.c_str(), nullptr, MS_REC | MS_SLAVE, nullptr);
+  ::umount2(target.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
+}
+
 // Returns errno; 0: it is mounted.
 int mount_by_kernel(const std::string& type, const std::string& device, const MountWords& words,
                     const std::string& target) {
   constexpr unsigned long kReadOnlyBind = MS_BIND | MS_RDONLY;
   if (::mount(device.c_str(), target.c_str(), type.c_str(), words.flags, words.data.c_str()) != 0) return errno;
-  // Unmounting a shared copy of a tree would also unmount what is mounted below the original.
+  // A tree is a slave by default, so that no other program unmounts its source's mounts with it.
   const bool is_tree = (words.flags & MS_REC) != 0;
   const unsigned long propagation = words.propagation == 0 && is_tree ? MS_REC | MS_SLAVE : words.propagation;
   bool done = propagation == 0 || ::mount(nullptr, target.c_str(), nullptr, propagation, nullptr) == 0;
@@ -117,7 +125,7 @@ int mount_by_kernel(const std::string& type, const std::string& device, const Mo
     done = ::mount(nullptr, target.c_str(), nullptr, words.flags | MS_REMOUNT, nullptr) == 0;
   if (done) return 0;
   const int error = errno;
-  ::umount2(target.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
+  unmount_without_source(target, words);
   return error;
 }
 
@@ -195,6 +203,23 @@ Result<void> mount_volume(const VolumeOptions& options, const std::string& targe
   if (error == 0) return {};
   if (may_need_program(error)) return mount_by_program(options, target, folder);
   return Refusal{Errc::fault, "mount " + device + ":" + target + ": " + ::strerror(error)};
+}
+
+Result<void> check_no_mounts(const std::string& folder) {
+  const auto points = is_mount_point(folder) ? std::vector{folder} : mounts_inside(folder);
+  if (!points) return points.refusal();
+  if (points->empty()) return {};
+  return Refusal{Errc::conflict, "a file system is mounted on " + points->front()};
+}
+
+void unmount_volume(const VolumeOptions& options, const std::string& target) {
+  unmount_without_source(target, mount_words(value_of(options, "o")));
+}
+
+void unmount_own_volume(const std::string& folder) {
+  if (!is_mount_point(folder + "/_data")) return;
+  if (const auto volume = read_volume_file(folder); volume && !volume->options.empty())
+    unmount_volume(volume->options, folder + "/_data");
 }
 
 }  // namespace skein

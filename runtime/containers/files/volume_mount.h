@@ -24,5 +24,12 @@ MountWords mount_words(const std::string& typed);
 
 // `folder`: a directory that only root can read, for temporary files for mount(8).
 Result<void> mount_volume(const VolumeOptions& options, const std::string& target, const std::string& folder);
+void unmount_volume(const VolumeOptions& options, const std::string& target);  // leaves the mounts of a bind's source
+// The same for _data in a volume's folder, if the volume has options. Otherwise a mount there is the user's.
+void unmount_own_volume(const std::string& folder);
+
+// Refused (conflict): something is mounted on or in a volume's folder. Deleting it would empty that file system,
+// and after renaming it, the next boot would mount that file system on other data.
+Result<void> check_no_mounts(const std::string& folder);
 
 }  // namespace skein

@@ -2,7 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/mount.h>
+#include <spdlog/spdlog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,24 +12,23 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "events/base/files.h"
 #include "runtime/containers/drivers/driver_volumes.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/root_fs.h"
+#include "runtime/containers/files/volume_disks.h"
+#include "runtime/containers/files/volume_file.h"
 #include "runtime/containers/files/volume_fill.h"
 #include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/containers/system_time.h"
-#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
 
 namespace fs = std::filesystem;
-using nlohmann::json;
 
 constexpr const char* kRemovedPrefix = ".removed-";         // no name of a volume begins with a dot
 constexpr const char* kKeptMarker = "/kept-for-task";       // an empty file beside _data
@@ -77,15 +76,12 @@ Result<void> check_options(const Volume& volume) {
   return {};
 }
 
-Result<void> write_volume(const Volume& volume, const std::string& dir) {
-  const json about{{"created", volume.created.ns},
-                   {"options", volume.options},
-                   {"labels", volume.labels},
-                   {"anonymous", volume.anonymous}};
-  const std::string text = about.dump(-1, ' ', false, json::error_handler_t::replace);
-  const Flush flush = volume.options.empty() ? Flush::none : Flush::all;
-  const Result<void> written = replace_file(dir + "/volume.json", text, flush);
-  return written ? written : Refusal{Errc::fault, "create " + volume.name + ": " + written.refusal().text};
+// Deletes the folder of a volume whose name is free already.
+Result<void> delete_removed(const std::string& folder) {
+  std::error_code error;
+  fs::remove_all(folder, error);
+  if (error) return Refusal{Errc::fault, "files remain in " + folder + ": " + error.message()};
+  return {};
 }
 
 // Without its options, a volume would be a plain folder, and the data would go to the wrong disk.
@@ -94,26 +90,18 @@ enum class OptionsAre : unsigned char { optional, needed };
 // Does not ask the server of a mounted volume, which may not answer.
 Result<Volume> read_volume(const std::string& name, const std::string& dir, OptionsAre options) {
   if (!is_name(name)) return no_such_volume(name);
-  const auto has_failed = [options] {
-    return options == OptionsAre::needed && errno != ENOENT && errno != ENAMETOOLONG;
-  };
-  const auto fault = [&name] { return failed_on("get", name, {Errc::fault, std::strerror(errno)}); };
   struct statx info = {};
   const std::string data = dir + "/_data";
-  if (::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0)
-    return has_failed() ? fault() : no_such_volume(name);
-  Volume volume{.name = name, .mountpoint = data, .options = {}, .labels = {}};
-  const std::optional<std::string> text = read_file(dir + "/volume.json");
-  if (!text && has_failed()) return fault();
-  const auto about = json_or_null(text.value_or(""), kStoredJson);
-  if (!about.is_object()) {  // made before there was such a file
-    volume.created = {info.stx_mtime.tv_sec * 1'000'000'000 + info.stx_mtime.tv_nsec};
-    return volume;
+  if (::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0) {
+    if (options == OptionsAre::optional || errno == ENOENT || errno == ENAMETOOLONG) return no_such_volume(name);
+    return failed_on("get", name, {Errc::fault, std::strerror(errno)});
   }
-  volume.created = {about.value("created", std::int64_t{0})};
-  volume.options = about.value("options", volume.options);
-  volume.labels = about.value("labels", volume.labels);
-  volume.anonymous = about.value("anonymous", false);
+  Result<Volume> stored = read_volume_file(dir);
+  if (!stored && options == OptionsAre::needed) return failed_on("get", name, stored.refusal());
+  Volume volume = stored ? *std::move(stored) : Volume{};
+  volume.name = name;
+  volume.mountpoint = data;
+  if (volume.created.ns == 0) volume.created = {info.stx_mtime.tv_sec * 1'000'000'000 + info.stx_mtime.tv_nsec};
   return volume;
 }
 
@@ -156,9 +144,13 @@ void Volumes::note_mount(const Volume& volume, bool exists) {
     mounts_.erase(volume.name);
 }
 
-// No service owns an anonymous volume, and a mount has its data elsewhere.
+// No service owns an anonymous volume.
 void Volumes::note_presence(const Volume& volume) const {
-  if (!volume.anonymous && volume.options.empty()) absences_.note_presence(volume.name);
+  if (volume.anonymous) return;
+  absences_.note_presence(volume.name);
+  if (!volume.options.empty()) return;
+  // A volume whose file cannot be read may have options, and then the mount is the daemon's.
+  if (!is_mounted(volume.name) || read_volume_file(dir(volume.name))) note_volume_disks(root_, volume.name);
 }
 
 std::vector<std::string> Volumes::names_of_mounts() const {
@@ -177,6 +169,8 @@ Result<Volume> Volumes::create(Volume wanted) {
   if (volume && is_name(volume->name)) {
     absences_.forget(volume->name);
     ::unlink((dir(volume->name) + kPlaceholderMarker).c_str());
+    forget_volume_disks(root_, volume->name);
+    if (!is_other_driver(volume->driver)) note_presence(*volume);
   }
   return volume;
 }
@@ -206,7 +200,7 @@ Result<Volume> Volumes::make(const Volume& wanted) {
   if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
   if (wanted.options.empty() && absences_.was_present(wanted.name))
     (void)::mknod((folder + kPlaceholderMarker).c_str(), S_IFREG | S_IRUSR, 0);
-  if (auto written = write_volume(wanted, folder); !written) return written.refusal();
+  if (auto written = write_volume_file(wanted, folder); !written) return written.refusal();
   fs::create_directory(folder + "/_data", error);  // last, because the volume exists from then on
   if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
   auto volume = read_volume(wanted.name, folder, OptionsAre::needed);
@@ -273,7 +267,12 @@ std::uint64_t Volumes::size_bytes(const std::string& name) const {
 Result<void> Volumes::check_home(const VolumeOnNode& home) const {
   if (!is_name(home.name)) return {};
   const Result<Volume> volume = find(home.name);  // the record of a built-in one can outlast the cluster's volume
-  return absences_.check(home, volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name));
+  const bool exists = volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name);
+  if (!exists || !lacks_volume_disk(root_, home.name)) return absences_.check(home, exists);
+  return Refusal{Errc::failed_precondition,
+                 fmt::format("volume {0} was on a disk that is not mounted; mount it, or, to use the files that are "
+                             "there without it, type on this node: docker volume create {0}",
+                             home.name)};
 }
 
 bool Volumes::is_placeholder(const std::string& name) const {
@@ -281,7 +280,8 @@ bool Volumes::is_placeholder(const std::string& name) const {
 }
 
 bool Volumes::is_lost(const std::string& name) const {
-  return is_name(name) && absences_.was_present(name) && (!find(name) || is_placeholder(name));
+  return is_name(name) && absences_.was_present(name) &&
+         (!find(name) || is_placeholder(name) || lacks_volume_disk(root_, name));
 }
 
 Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
@@ -294,6 +294,7 @@ Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
   Result<Volume> volume = find_or_make(std::move(wanted));
   if (!volume || is_other_driver(volume->driver)) return volume;
   if (auto mounted = mount_if_needed(*volume); !mounted) return mounted.refusal();
+  note_presence(*volume);
   ::unlink((dir(volume->name) + kKeptMarker).c_str());
   return volume;
 }
@@ -346,7 +347,7 @@ Result<void> Volumes::mount_if_needed(const Volume& volume) {
 }
 
 void Volumes::unmount(const std::string& name) const {
-  if (is_name(name) && is_mounted(name)) ::umount2((dir(name) + "/_data").c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
+  if (is_name(name)) unmount_own_volume(dir(name));
 }
 
 void Volumes::use(const std::string& name, const std::string& container) {
@@ -406,8 +407,11 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
     if (is_prune && fs::exists(dir(name) + kKeptMarker, error))
       return Refusal{Errc::conflict, "remove " + name + ": volume is kept for a task"};
     unmount(name);
-    if (is_mounted(name)) return Refusal{Errc::fault, "remove " + name + ": cannot unmount " + dir(name) + "/_data"};
-    if (!is_placeholder(name)) absences_.note_removal(name);
+    if (const Result<void> own = check_no_mounts(dir(name)); !own) return failed_on("remove", name, own.refusal());
+    if (!is_placeholder(name)) {
+      absences_.note_removal(name);
+      forget_volume_disks(root_, name);
+    }
     fs::rename(dir(name), removed, error);
     if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
@@ -415,8 +419,8 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
     on_change_(volume, false);
     note_mount(volume, false);
   }
-  fs::remove_all(removed, error);
-  return {};
+  const Result<void> deleted = delete_removed(removed);
+  return deleted ? deleted : failed_on("remove", name, deleted.refusal());
 }
 
 Result<void> Volumes::give_name(const std::string& folder, const std::string& name) {
@@ -426,6 +430,7 @@ Result<void> Volumes::give_name(const std::string& folder, const std::string& na
   if (!root || ::rename(folder.c_str(), dir(name).c_str()) != 0 || ::fsync(root.get()) != 0)
     return Refusal{Errc::fault, "cannot rename " + folder + " to " + name + ": " + std::strerror(errno)};
   absences_.forget(name);
+  forget_volume_disks(root_, name);
   if (const Result<Volume> volume = find_local(name)) {
     note_presence(*volume);
     on_change_(*volume, true);
@@ -447,19 +452,27 @@ Result<void> Volumes::rename(const std::string& name, const std::string& new_nam
   const Result<Volume> volume = find_local(name);
   if (!volume) return volume.refusal();
   if (!volume->options.empty()) return Refusal{Errc::failed_precondition, "volume " + name + " has mount options"};
+  if (is_mount_point(dir(name)))
+    return Refusal{Errc::conflict,
+                   dir(name) + " is a mount point, and cannot be renamed; copy its files, and unmount it"};
   if (may)
     if (auto allowed = may((name < new_name ? first : second).users); !allowed) return allowed;
   if (auto named = give_name(dir(name), new_name); !named) return named;
   ::unlink((dir(new_name) + kKeptMarker).c_str());
   absences_.note_removal(name);
+  forget_volume_disks(root_, name);
   on_change_(*volume, false);
   return {};
 }
 
 void Volumes::finish_removals() const {
   std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator{root_, ignored})
-    if (entry.path().filename().string().starts_with(kRemovedPrefix)) fs::remove_all(entry.path(), ignored);
+  for (const auto& entry : fs::directory_iterator{root_, ignored}) {
+    if (!entry.path().filename().string().starts_with(kRemovedPrefix)) continue;
+    Result<void> done = check_no_mounts(entry.path());
+    if (done) done = delete_removed(entry.path());
+    if (!done) spdlog::warn("volumes: cannot delete a removed volume error={:?}", done.refusal().text);
+  }
 }
 
 }  // namespace skein

@@ -55,7 +55,7 @@ class Volumes {
   std::vector<std::string> names_of_mounts() const;
   // Of its files; 0 for what is mounted.
   std::uint64_t size_bytes(const std::string& name) const;
-  // The name is free before the files are deleted. Refused: it has a user (conflict), or cannot be unmounted.
+  // The name is free before the files are deleted. Refused: it has a user, or contains a mount (conflict).
   // `force`: a volume whose driver fails is forgotten.
   Result<void> remove(const std::string& name, bool force = false);
   Result<void> prune(const std::string& name);  // also refused (conflict) after keep_for_task()

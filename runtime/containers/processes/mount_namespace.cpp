@@ -6,10 +6,13 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
+#include "events/base/files.h"
 #include "runtime/system/work_pool.h"
 
 namespace skein {
@@ -37,7 +40,33 @@ Result<void> share(const std::string& dir) {
   return Refusal{Errc::fault, "cannot share the mount " + dir + ": " + ::strerror(errno)};
 }
 
+// Decodes a path in mountinfo, where the kernel writes blanks and backslashes as octal numbers.
+std::string decode_mount_path(const std::string& text) {
+  std::string path;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool escaped = text[i] == '\\' && i + 3 < text.size();
+    path += escaped ? static_cast<char>(std::stoi(text.substr(i + 1, 3), nullptr, 8)) : text[i];
+    if (escaped) i += 3;
+  }
+  return path;
+}
+
 }  // namespace
+
+Result<std::vector<std::string>> mounts_inside(const std::string& folder) {
+  std::error_code error;
+  const std::string prefix = std::filesystem::weakly_canonical(folder, error) / "";
+  if (error) return Refusal{Errc::fault, "cannot resolve " + folder + ": " + error.message()};
+  const std::optional<std::string> table = read_file("/proc/self/mountinfo");
+  if (!table) return Refusal{Errc::fault, std::string{"cannot read the list of mounts: "} + ::strerror(errno)};
+  std::vector<std::string> points;
+  std::istringstream lines{*table};
+  for (std::string id, parent, device, source, point, rest;
+       lines >> id >> parent >> device >> source >> point && std::getline(lines, rest);)
+    if (point = decode_mount_path(point); point.starts_with(prefix)) points.push_back(point);
+  std::ranges::reverse(points);
+  return points;
+}
 
 HostMount mount_below(const std::string& path) {
   struct statx info = {};

@@ -10,6 +10,7 @@
 #pragma once
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
@@ -41,7 +42,10 @@ struct HostMount {
 };
 HostMount mount_below(const std::string& path);
 
-// Whether `path` itself is a mount point, by /proc/self/mountinfo.
+// The mount points at any depth in a folder, without itself. The last mount comes first, because they may be stacked.
+Result<std::vector<std::string>> mounts_inside(const std::string& folder);
+
+// Whether `path` itself is a mount point. Also true if it exists and cannot be examined.
 bool is_mount_point(const std::string& path);
 
 }  // namespace skein

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "events/base/files.h"
+#include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/files/volumes.h"
 #include "runtime/system/watcher.h"
 #include "runtime/volumes/local/changed_files.h"
@@ -36,9 +37,11 @@ Result<void> check_plain(const Volume& volume, const std::string& hostname) {
   if (!volume.options.empty())
     return Refusal{Errc::failed_precondition, which + " has mount options, and only plain volumes can move"};
   std::error_code error;
-  if (std::filesystem::is_symlink(volume.mountpoint, error) ||
-      std::filesystem::is_symlink(std::filesystem::path{volume.mountpoint}.parent_path(), error))
+  const std::string folder = std::filesystem::path{volume.mountpoint}.parent_path();
+  if (std::filesystem::is_symlink(volume.mountpoint, error) || std::filesystem::is_symlink(folder, error))
     return Refusal{Errc::failed_precondition, which + " is a symbolic link, and only plain volumes can move"};
+  if (const Result<void> own = check_no_mounts(folder); !own)
+    return Refusal{Errc::failed_precondition, which + " is not a plain folder: " + own.refusal().text};
   return {};
 }
 

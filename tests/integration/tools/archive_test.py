@@ -147,7 +147,8 @@ class ArchiveTest(InstalledSkeinTest):
         self.assertIn("kept", machine.run("skein volume ls"))
         wait_until(lambda: "running" in machine.run("skein inspect --format '{{.State.Status}}' web"),
                    "the container that restarts always")
-        machine.run("skein-uninstall --purge")
+        machine.run("mkdir -p /srv/disk/rows '/var/lib/skein/ä disk' && mount -B /srv/disk '/var/lib/skein/ä disk'")
+        machine.run("skein-uninstall --purge && rmdir /srv/disk/rows")
         self.assertEqual(machine.run("ls -d /var/lib/skein* /etc/skein 2>/dev/null", status=2), "")
         self.assert_uninstalled(machine, files_before)
 

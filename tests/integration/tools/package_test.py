@@ -52,7 +52,8 @@ class PackageTest(InstalledSkeinTest):
         self.upgrade_beneath_a_container(machine, INSTALL + NEWER)
         self.remove_and_install_again(machine)
         self.take_the_place_of_docker(machine)
-        machine.run("apt-get purge -q -y skein")
+        machine.run("mkdir -p /srv/disk/rows '/var/lib/skein/ä disk' && mount -B /srv/disk '/var/lib/skein/ä disk'")
+        machine.run("apt-get purge -q -y skein && rmdir /srv/disk/rows")
         self.assert_clean(machine)
         self.assertEqual(machine.run("ls -d /var/lib/skein /etc/skein 2>/dev/null", status=2), "")
 

@@ -69,5 +69,40 @@ TEST_F(FileErrorsTest, UnmountingARecursiveBindLeavesTheMountsOfItsSource) {
   ::umount2(source.c_str(), MNT_DETACH);
 }
 
+TEST_F(FileErrorsTest, UnmountingAnyBindLeavesWhatWasMountedInItsSourceLater) {
+  const fs::path source = root_ / "srv", disk = source / "disk", target = root_ / "target";
+  const VolumeOptions shared{{"type", "tmpfs"}, {"device", "tmpfs"}, {"o", "shared"}};
+  for (const char* words : {"bind", "rbind,rshared", "rbind,shared"}) {
+    for (const fs::path& each : {source, target}) fs::create_directories(each);
+    ASSERT_TRUE(mount_volume(shared, source, root_));
+    const VolumeOptions options{{"type", "none"}, {"device", source}, {"o", words}};
+    EXPECT_TRUE(mount_volume(options, target, root_));
+    fs::create_directory(disk);
+    EXPECT_TRUE(mount_volume(shared, disk, root_) && replace_file(disk / "table", "rows"));
+    unmount_volume(options, target);
+    EXPECT_TRUE(fs::is_empty(target)) << words;
+    EXPECT_EQ(read_text(disk / "table"), "rows") << words;
+    ::umount2(source.c_str(), MNT_DETACH);
+  }
+}
+
+TEST_F(FileErrorsTest, AVolumeWithADamagedFileIsListedButNotUsed) {
+  ASSERT_TRUE(create_with_options());
+  const fs::path file = root_ / "data/volumes/remote/volume.json";
+  Mount mount;
+  mount.set_source("remote");
+  for (const char* text : {R"({"options":{"o":"password=sword)", R"({"options":7})", R"({"optiXns":{}})", "[]"}) {
+    ASSERT_TRUE(replace_file(file, text));
+    EXPECT_EQ(executor_->volumes().list().size(), 1U);
+    const Result<Volume> used = executor_->volumes().ensure(mount);
+    ASSERT_FALSE(used) << text;
+    EXPECT_THAT(used.refusal().text, testing::HasSubstr("volume.json is damaged"));
+  }
+  for (const std::size_t zeros : {0U, 60U}) {
+    ASSERT_TRUE(replace_file(file, std::string(zeros, '\0')));
+    EXPECT_TRUE(executor_->volumes().ensure(mount));
+  }
+}
+
 }  // namespace
 }  // namespace skein
