@@ -325,7 +325,8 @@ class RunTest(OneNodeTest):
                            "{{.Type}} {{.Action}} {{.Actor.ID}}")
         container = [line.split()[1].rstrip(":") for line in told.splitlines() if line.startswith("container")]
         self.assertEqual([each for each in container if each != "attach"],
-                         ["create", "start", "exec_create", "exec_start", "exec_die", "kill", "die", "stop", "destroy"])
+                         ["create", "start", "exec_create", "exec_start", "exec_die", "kill", "kill", "die", "stop",
+                          "destroy"])
         self.assertEqual([line.split()[1] for line in told.splitlines() if line.endswith(" tale")],
                          ["create", "mount", "unmount", "destroy"])
 
