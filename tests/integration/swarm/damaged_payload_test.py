@@ -32,7 +32,7 @@ class DamagedPayloadTest(unittest.TestCase):
         damage(self.leader)
         new = self.lab.host().start()
         new.join(self.leader, "manager")
-        wait_until(lambda: has_content(new), "the new manager has it")
+        self.assertTrue(has_content(new), "the payload must arrive with its record, not by a later repair")
         wait_until(lambda: has_content(self.leader), "the leader has repaired it")
 
     def test_the_repair_is_durable_and_a_total_loss_is_a_problem(self):
