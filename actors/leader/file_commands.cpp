@@ -104,7 +104,7 @@ void FileCommands::update(const Submit& submit) {
 }
 
 // A content that a service still uses is not stored again, so that this service need not be restarted. One that
-// cannot be read equals nothing, so that an update can replace it.
+// cannot be read counts as different, so that an update can replace it.
 std::string FileCommands::equal_content(const File& file, const std::string& data) const {
   std::vector<const Service*> services;
   if (file.has_versions())

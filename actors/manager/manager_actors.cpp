@@ -39,7 +39,7 @@ struct ManagerWorld {
 
   ClusterClock clock;
   World world;
-  // Set while the actors run already. A weak reference, because that actor keeps this World.
+  // Atomic, because it is set after the actors have started. Weak, because the log actor owns this World.
   std::atomic<std::shared_ptr<const caf::actor_addr>> log_actor;
 };
 

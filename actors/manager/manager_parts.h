@@ -31,6 +31,7 @@ struct ManagerParts {
   std::uint64_t records_for_snapshot = 50'000;  // a manager that lacks more records than this gets a snapshot first
   std::uint32_t log_level = kLogLevel;          // the newest log format that this manager can read
   // Called with each whole state, before records are folded onto it: at the start, and when a snapshot replaces it.
+  // Also called with the current state after payloads were repaired.
   std::function<void(const View&)> on_state = {};
   // Called with each change of the cluster and its nodes, in order, before a snapshot includes it. A restart repeats
   // some changes. Runs on an actor's thread, so it must return quickly.

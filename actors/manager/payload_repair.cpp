@@ -14,7 +14,7 @@
 namespace skein {
 namespace {
 
-// In Raft's ticks. The first lets the View catch up, and the first commands of a new leader pass.
+// In Raft's ticks. A full check is delayed, so that the View can catch up and a new leader serves commands first.
 constexpr unsigned kRepairSoonTicks = 20, kRepairRetryTicks = 100, kRepairPeriodTicks = 36'000;
 constexpr int kRepairDigestsMax = 16'384;
 constexpr std::size_t kRepairPartBytes = std::size_t{1} << 20U;
@@ -88,7 +88,7 @@ void PayloadRepair::begin_check(bool checks_all) {
       });
 }
 
-// One check proves no loss: the payload may have been erased after the View was read.
+// A loss is reported only after two checks: the payload may have been erased after the View was read.
 void PayloadRepair::checked(std::vector<NeededPayload> unreadable) {
   is_checking_ = false;
   const std::set<std::string> before = std::exchange(lost_, {});

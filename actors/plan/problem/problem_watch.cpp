@@ -40,7 +40,7 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
   }
 }
 
-// Progress can only lead to tasks that are missing for 30 s without any change, or that are starting for 5 minutes.
+// Both delays are below the grace periods of service_problems.cpp: 30 s for missing tasks, 5 minutes for starting ones.
 std::int64_t ProblemWatch::WatchedService::progress_due_ns() const {
   return std::min(last_progress_ns + 20 * kSecondNs, first_progress_ns + 120 * kSecondNs);
 }

@@ -2,7 +2,7 @@
 //
 // Nodes are judged as their records arrive. A service is marked, and judged when its owner brings its tasks from the
 // View: take_marked(), read_services() on the View's thread, judge(). Pure: times are handed in.
-// The progress of a sound service's tasks marks it only later, so that a long rollout is not read again and again.
+// Ordinary task changes mark a healthy service only after a delay, so that a long rollout is read less often.
 #pragma once
 #include <cstddef>
 #include <cstdint>

@@ -117,7 +117,7 @@ int mount_by_kernel(const std::string& type, const std::string& device, const Mo
                     const std::string& target) {
   constexpr unsigned long kReadOnlyBind = MS_BIND | MS_RDONLY;
   if (::mount(device.c_str(), target.c_str(), type.c_str(), words.flags, words.data.c_str()) != 0) return errno;
-  // A tree is a slave by default, so that no other program unmounts its source's mounts with it.
+  // A recursive bind is rslave by default, so that an unmount does not propagate to its source.
   const bool is_tree = (words.flags & MS_REC) != 0;
   const unsigned long propagation = words.propagation == 0 && is_tree ? MS_REC | MS_SLAVE : words.propagation;
   bool done = propagation == 0 || ::mount(nullptr, target.c_str(), nullptr, propagation, nullptr) == 0;

@@ -69,7 +69,7 @@ std::string seconds_text(std::int64_t ms) {
 // container's: a full disk must not make a check fail.
 UniqueFd unnamed_file() { return UniqueFd{::memfd_create("health", MFD_CLOEXEC)}; }
 
-// A fault counts as a failed check. It must not if the daemon has no free descriptor.
+// Returns Errc::exhausted if the daemon has no free descriptor, so that the check does not count as failed.
 Refusal failed_start(const Refusal& why) { return unnamed_file() ? why : Refusal{Errc::exhausted, why.text}; }
 
 std::string beginning_of(const UniqueFd& file) {
