@@ -18,6 +18,7 @@ namespace {
 constexpr unsigned kRepairSoonTicks = 20, kRepairRetryTicks = 100, kRepairPeriodTicks = 36'000;
 constexpr int kRepairDigestsMax = 16'384;
 constexpr std::size_t kRepairPartBytes = std::size_t{1} << 20U;
+constexpr int kRepairPartPayloads = 512;  // appends wait while these are replaced, with two flushes each
 
 std::vector<NeededPayload> repairable_payloads(const View& view) {
   std::vector<NeededPayload> needed = needed_payloads(view);
@@ -116,6 +117,7 @@ void PayloadRepair::asked(const std::string& by, const PayloadsAsk& ask) {
       if (Result<Payload> payload = log.payload(ask.digests(at))) {
         bytes += payload->ByteSizeLong();
         *body->mutable_payloads_part()->add_payloads() = *std::move(payload);
+        if (body->payloads_part().payloads_size() == kRepairPartPayloads) break;
       }
     return [this, by, body] {
       if (body->has_payloads_part()) host_.send(by, std::move(*body));

@@ -26,24 +26,26 @@ std::string erased(bool gone) {
 
 std::uint64_t offset_of(std::uint32_t slot) { return std::uint64_t{slot} * kSlotBytes; }
 
+std::size_t owner_hash(std::string_view digest) { return std::hash<std::string_view>{}(digest) | 1U; }
+
 SealedPlace slot_place(const std::string& digest) { return {"payload.keys", digest}; }
 
 }  // namespace
 
-Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used,
-                                bool read_only) {
+Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, const Owners& used, bool read_only) {
   auto file = DiskFile::open(path, read_only ? O_RDONLY : O_RDWR | O_CREAT);
   if (!file) return file.refusal();
   if (auto synced = read_only ? Result<void>{} : sync_directory_of(path); !synced) return synced.refusal();
   const auto size = file->size();
   if (!size) return size.refusal();
   KeySlots slots{std::move(*file), sealer};
-  slots.count_ = static_cast<std::uint32_t>(*size / kSlotBytes);  // a torn last slot was never referred to
-  if (!used.empty() && *used.rbegin() >= slots.count_)
+  slots.owners_.resize(*size / kSlotBytes);  // a torn last slot was never referred to
+  if (!used.empty() && used.rbegin()->first >= slots.owners_.size())
     return Refusal{Errc::fault, path +
                                     " is missing keys of payloads; restore it from a backup, or remove this manager "
                                     "from the swarm and join it again"};
-  for (std::uint32_t slot = 0; slot < slots.count_; ++slot) {
+  for (const auto& [slot, digest] : used) slots.owners_[slot] = owner_hash(digest);
+  for (std::uint32_t slot = 0; slot < slots.owners_.size(); ++slot) {
     if (!used.contains(slot)) slots.free_.push_back(slot);
   }
   return slots;
@@ -53,7 +55,7 @@ Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, c
 Result<std::vector<std::uint32_t>> KeySlots::put(const std::vector<NewKey>& keys) {
   const std::size_t reused = std::min(keys.size(), free_.size());
   std::vector<std::uint32_t> slots{free_.end() - static_cast<std::ptrdiff_t>(reused), free_.end()};
-  std::uint32_t count = count_;
+  auto count = static_cast<std::uint32_t>(owners_.size());
   while (slots.size() < keys.size()) slots.push_back(count++);
   std::string run;
   for (std::size_t at = 0; at < keys.size(); ++at) {
@@ -65,7 +67,8 @@ Result<std::vector<std::uint32_t>> KeySlots::put(const std::vector<NewKey>& keys
     run.clear();
   }
   free_.resize(free_.size() - reused);
-  count_ = count;
+  owners_.resize(count);
+  for (std::size_t at = 0; at < keys.size(); ++at) owners_[slots[at]] = owner_hash(keys[at].digest);
   return slots;
 }
 
@@ -87,12 +90,12 @@ bool KeySlots::is_empty(std::uint32_t slot) const {
   return file_.read_at(offset_of(slot), bytes) && bytes == erased(false);
 }
 
-bool KeySlots::is_taken(std::uint32_t slot) const { return slot < count_ && std::ranges::count(free_, slot) == 0; }
-
-std::optional<std::uint32_t> KeySlots::find(const std::string& digest) const {
-  for (std::uint32_t slot = 0; slot < count_; ++slot)
-    if (get(slot, digest) && is_taken(slot)) return slot;
-  return std::nullopt;
+std::optional<std::uint32_t> KeySlots::find(std::string_view digest, std::uint32_t expected) const {
+  const std::size_t owner = owner_hash(digest);
+  if (expected < owners_.size() && owners_[expected] == owner) return expected;
+  const auto found = std::ranges::find(owners_, owner);
+  if (found == owners_.end()) return std::nullopt;
+  return static_cast<std::uint32_t>(found - owners_.begin());
 }
 
 Result<void> KeySlots::destroy(std::uint32_t slot) {
@@ -102,6 +105,11 @@ Result<void> KeySlots::destroy(std::uint32_t slot) {
 
 void KeySlots::clear(std::uint32_t slot) {
   (void)file_.write_at(offset_of(slot), erased(false));
+  release(slot);
+}
+
+void KeySlots::release(std::uint32_t slot) {
+  owners_[slot] = 0;
   free_.push_back(slot);
 }
 

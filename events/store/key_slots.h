@@ -14,8 +14,8 @@
 // Errors: Errc::fault naming the file.
 #pragma once
 #include <cstdint>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,8 +28,9 @@ namespace skein {
 
 class KeySlots {
  public:
-  // `used`: the slots LMDB refers to. `sealer` must outlive this.
-  static Result<KeySlots> open(const std::string& path, const Sealer& sealer, const std::set<std::uint32_t>& used,
+  using Owners = std::map<std::uint32_t, std::string_view>;  // the slots LMDB refers to, with their payloads' digests
+  // `sealer` must outlive this.
+  static Result<KeySlots> open(const std::string& path, const Sealer& sealer, const Owners& used,
                                bool read_only = false);
 
   struct NewKey {
@@ -42,11 +43,11 @@ class KeySlots {
   // not_found: erased. fault: lost or damaged, or a wrong data key.
   Result<DataKey> get(std::uint32_t slot, const std::string& digest) const;
   bool is_empty(std::uint32_t slot) const;  // zeros
-  bool is_taken(std::uint32_t slot) const;
-  std::optional<std::uint32_t> find(const std::string& digest) const;  // reads all slots
+  // From memory, so also if the file is damaged. All slots are searched unless it is `expected`. For the writer.
+  std::optional<std::uint32_t> find(std::string_view digest, std::uint32_t expected) const;
   Result<void> destroy(std::uint32_t slot);  // durable on return; the slot stays taken until release()
   void clear(std::uint32_t slot);            // and releases it: LMDB does not refer to it any more
-  void release(std::uint32_t slot) { free_.push_back(slot); }
+  void release(std::uint32_t slot);
   const DiskFile& file() const { return file_; }
 
  private:
@@ -54,7 +55,7 @@ class KeySlots {
   DiskFile file_;
   const Sealer* sealer_;
   std::vector<std::uint32_t> free_;
-  std::uint32_t count_ = 0;  // slots the file has room for
+  std::vector<std::size_t> owners_;  // for each slot of the file: a hash of its digest, or 0 if it is free
 };
 
 }  // namespace skein

@@ -24,9 +24,9 @@ Result<std::unique_ptr<LmdbPayloads>> LmdbPayloads::open(LmdbEnv& env, const Sea
   std::unique_ptr<LmdbPayloads> payloads{new LmdbPayloads{env, sealer, dbi}};
   const auto all = payloads->stored();
   if (!all) return all.refusal();
-  std::set<std::uint32_t> used;
+  KeySlots::Owners used;
   for (const Stored& one : *all)
-    if (!used.insert(one.slot).second) return payloads->damaged();
+    if (!used.emplace(one.slot, one.digest).second) return payloads->damaged();
   auto slots = KeySlots::open(env.directory() + "/payload.keys", sealer, used, env.read_only());
   if (!slots) return slots.refusal();
   payloads->slots_.emplace(std::move(*slots));
@@ -37,8 +37,8 @@ Result<std::unique_ptr<LmdbPayloads>> LmdbPayloads::open(LmdbEnv& env, const Sea
 
 Refusal LmdbPayloads::damaged() const {
   return {Errc::fault, "the event log in " + env_.directory() +
-                           " is damaged: a payload cannot be verified; unless this manager repairs it from "
-                           "the others, restore a backup, or remove it from the swarm and join it again"};
+                           " is damaged: a payload cannot be verified; if no other manager supplies it, "
+                           "restore a backup, or remove this manager from the swarm and join it again"};
 }
 
 Refusal LmdbPayloads::keys_lost(std::size_t count) const {
@@ -205,25 +205,14 @@ Result<Payload> LmdbPayloads::get(const std::string& digest) const {
   return payload;
 }
 
-// A damaged value may name the slot of another payload, or one that is free or does not exist.
-Result<bool> LmdbPayloads::owns_slot(const std::string& digest, std::uint32_t slot) const {
-  if (slots_->get(slot, digest)) return true;
-  if (!slots_->is_taken(slot)) return false;
-  const auto all = stored();
-  if (!all) return all.refusal();
-  return std::ranges::count(*all, slot, &Stored::slot) == 1;
-}
-
 // The key goes first: once it is gone nothing can bring the payload back, whatever happens to the rest.
 Result<void> LmdbPayloads::erase(const std::string& digest) {
   const auto found = value(digest);
   if (!found) return found.refusal();
   if (!*found) return {};
   if ((*found)->size() < kSlotNumberBytes) return damaged();
-  std::optional<std::uint32_t> slot = decode_u32(**found);
-  const Result<bool> is_own = owns_slot(digest, *slot);
-  if (!is_own) return is_own.refusal();
-  if (!*is_own) slot = slots_->find(digest);
+  // A damaged value may name the slot of another payload, or one that is free or does not exist.
+  const std::optional<std::uint32_t> slot = slots_->find(digest, decode_u32(**found));
   if (auto destroyed = slot ? slots_->destroy(*slot) : Result<void>{}; !destroyed) return destroyed;
   LmdbTxn txn;
   if (auto begun = env_.begin_write(txn); !begun) return begun.refusal();

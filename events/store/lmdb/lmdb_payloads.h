@@ -8,7 +8,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -51,7 +50,6 @@ class LmdbPayloads {
   Refusal keys_lost(std::size_t count) const;
   Result<std::vector<const Payload*>> not_stored(LmdbTxn& txn, const std::vector<Payload>& payloads) const;
   Result<std::optional<std::string>> value(const std::string& digest) const;
-  Result<bool> owns_slot(const std::string& digest, std::uint32_t slot) const;
   Refusal damaged() const;
 
   LmdbEnv& env_;

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
+#include <filesystem>
 #include <fstream>
 #include <set>
 
@@ -118,7 +119,7 @@ TEST(KeySlotFile, FreeSlotsAreUsedAgainAndUsedOnesKept) {
     auto slots = KeySlots::open(path, sealer, {});
     for (int i = 0; i < 3; ++i) ASSERT_TRUE(slots->put({{"digest", keys[i]}}));
   }
-  auto slots = KeySlots::open(path, sealer, {0, 2});
+  auto slots = KeySlots::open(path, sealer, {{0, "digest"}, {2, "digest"}});
   ASSERT_TRUE(slots);
   EXPECT_EQ(*slots->put({{"digest", keys[3]}, {"digest", keys[4]}, {"digest", keys[5]}}),
             (std::vector<std::uint32_t>{1, 3, 4}));
@@ -127,7 +128,24 @@ TEST(KeySlotFile, FreeSlotsAreUsedAgainAndUsedOnesKept) {
     EXPECT_EQ(slots->get(slot++, "digest")->bytes(), keys[key].bytes());
     EXPECT_TRUE(different.insert(keys[key].bytes()).second);
   }
-  EXPECT_EQ(KeySlots::open(path, sealer, {9}).refusal().code, Errc::fault) << "a key LMDB refers to is missing";
+  EXPECT_EQ(KeySlots::open(path, sealer, {{9, "digest"}}).refusal().code, Errc::fault)
+      << "a key LMDB refers to is missing";
+}
+
+TEST(KeySlotFile, SlotsAreFoundWithoutTheFile) {
+  const ScratchDirectory directory;
+  const Sealer sealer{DataKey::random()};
+  const std::string path = directory.path("payload.keys");
+  ASSERT_TRUE(KeySlots::open(path, sealer, {})->put({{"old", DataKey::random()}}));
+  auto slots = KeySlots::open(path, sealer, {{0, "old"}});
+  ASSERT_TRUE(slots->put({{"new", DataKey::random()}, {"released", DataKey::random()}}));
+  slots->release(2);
+  std::filesystem::resize_file(path, 0);
+  for (const std::uint32_t expected : {0, 1, 2, 99}) {
+    EXPECT_EQ(slots->find("old", expected), 0U);
+    EXPECT_EQ(slots->find("new", expected), 1U);
+    EXPECT_FALSE(slots->find("released", expected));
+  }
 }
 
 }  // namespace
