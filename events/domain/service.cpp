@@ -15,8 +15,6 @@
 namespace skein::service {
 namespace {
 
-const std::string& auth_of(const ServiceSpec& spec) { return spec.task().container().pull().auth_payload(); }
-
 void set_auth(ServiceSpec& spec, const std::string& digest) {
   if (!spec.task().has_container()) return;
   ContainerSpec& container = *spec.mutable_task()->mutable_container();
@@ -184,6 +182,8 @@ void fold(Service& state, const ServiceRolledBack& rolled, const RecordHead& hea
 }
 
 }  // namespace
+
+const std::string& auth_of(const ServiceSpec& spec) { return spec.task().container().pull().auth_payload(); }
 
 bool is_global(const ServiceSpec& spec) { return spec.has_global() || spec.has_global_job(); }
 

@@ -35,6 +35,8 @@ bool is_replicated(const ServiceSpec& spec);  // replicated service (a spec with
 bool is_job(const ServiceSpec& spec);
 bool has_one_slot(const ServiceSpec& spec);  // one replica, or a job with one completion
 
+const std::string& auth_of(const ServiceSpec& spec);  // the digest of its registry login; empty: none
+
 // The networks the tasks attach to: the task's list, else the legacy one of the service.
 const google::protobuf::RepeatedPtrField<NetworkAttachmentConfig>& networks(const ServiceSpec& spec);
 

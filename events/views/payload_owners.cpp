@@ -4,6 +4,7 @@
 #include <set>
 
 #include "events/domain/payload_refs.h"
+#include "events/domain/service.h"
 
 namespace skein {
 
@@ -44,8 +45,8 @@ std::vector<NeededPayload> needed_payloads(const View& state) {
 
 void add_registry_logins(const View& state, std::vector<NeededPayload>& needed) {
   for (const ServicePtr& service : state.services()) {
-    const auto login_of = [](const ServiceSpec& spec) { return spec.task().container().pull().auth_payload(); };
-    for (const std::string& digest : std::set{login_of(service->spec()), login_of(service->previous_spec())})
+    for (const std::string& digest :
+         std::set{service::auth_of(service->spec()), service::auth_of(service->previous_spec())})
       if (!digest.empty()) needed.push_back({digest, "the registry login of service " + service->spec().name()});
   }
 }

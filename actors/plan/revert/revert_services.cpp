@@ -35,8 +35,6 @@ bool mounts_volumes(const ServiceSpec& spec) {
   return std::ranges::any_of(spec.task().container().mounts(), is_volume);
 }
 
-const std::string& login_of(const ServiceSpec& spec) { return spec.task().container().pull().auth_payload(); }
-
 }  // namespace
 
 // True if the secret or config is outside the revert, and its content was replaced after the moment. A service that is
@@ -168,7 +166,8 @@ void RevertPlanner::add_service_notes(RevertItem& item, const ServiceTarget& tar
                           : "the job does not run, although it was not complete at that moment");
   else if (!was_up)
     item.add_notes("not all of its tasks were running at that moment");
-  if (!login_of(target.past->spec()).empty() && (!target.updated || login_of(target.updated->spec()).empty()))
+  if (!service::auth_of(target.past->spec()).empty() &&
+      (!target.updated || service::auth_of(target.updated->spec()).empty()))
     item.add_notes("its registry login is not restored; \"docker service update --with-registry-auth\" gives it one");
 }
 
@@ -184,7 +183,7 @@ void RevertPlanner::add_needed_image(const ServiceTarget& target) {
   }
   draft_.images.push_back({target.spec.name(), name, image != nullptr ? image->id() : name,
                            image != nullptr ? image->digest() : name,
-                           target.updated ? login_of(target.updated->spec()) : std::string{}});
+                           target.updated ? service::auth_of(target.updated->spec()) : std::string{}});
 }
 
 void RevertPlanner::plan_service(const std::string& name) {
