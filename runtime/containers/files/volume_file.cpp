@@ -35,8 +35,8 @@ Result<Volume> read_volume_file(const std::string& dir) {
     return volume;
   } catch (const nlohmann::json::exception&) {
     return Refusal{Errc::fault, path +
-                                    " is damaged; if the volume has mount options, unmount its _data, remove it and "
-                                    "create it again; otherwise delete only that file"};
+                                    " is damaged; if the volume has mount options, unmount its _data, remove the "
+                                    "volume and create it again; otherwise delete only that file"};
   }
 }
 
