@@ -164,11 +164,15 @@ Result<void> LmdbEnv::scrub() {
   const Result<void> opened = open_again();
   users_ = 0;
   users_.notify_all();
-  return opened ? scrub_pages(*this, *data_) : opened;
+  Result<void> scrubbed = opened ? scrub_pages(*this, *data_) : opened;
+  is_scrub_flushed_ = static_cast<bool>(scrubbed);
+  return scrubbed;
 }
 
 Result<void> LmdbEnv::open_again() {
   if (env_ != nullptr) mdb_env_close(std::exchange(env_, nullptr));
+  // After a failed flush, the kernel's cache has zeros that the disk lacks, and a scrub would skip them.
+  if (!is_scrub_flushed_) ::posix_fadvise(data_->fd(), 0, 0, POSIX_FADV_DONTNEED);
   Result<void> opened = open_map(map_bytes_, 0);
   if (opened) opened = open_known_databases();
   if (!opened && env_ != nullptr) mdb_env_close(std::exchange(env_, nullptr));
