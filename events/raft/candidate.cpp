@@ -9,17 +9,23 @@
 namespace skein::raft {
 
 void Raft::campaign() {
-  if (role_ != Role::leader) stand(true, false);
+  if (role_ != Role::leader && !is_saving_vote()) stand(true, false);
+}
+
+// With a known leader the clock must run, so that a peer whose disk hangs notices the loss of that leader.
+bool Raft::is_saving_vote() const {
+  return leader_.empty() && !hard_.voted_for.empty() && once_vote_is_durable() != Send::at_once;
 }
 
 // Pre-vote first, so that a peer cut off from the others does not come back with a higher term and unseat a leader.
 // A forced election (3.10) skips it: the leader itself asked.
 void Raft::stand(bool pre, bool forced) {
   if (!may_vote() || has_forgotten()) return;
+  auto term_votes = role_ == Role::candidate ? votes_ : term_votes_;
   start_term(pre ? hard_.term : next(hard_.term), {});
+  if (pre) term_votes_ = std::move(term_votes);
   role_ = pre ? Role::pre_candidate : Role::candidate;
   if (!pre) hard_.voted_for = config_.id;
-  forced_ = forced;
   for (const std::string& peer : membership_.now().voters()) {
     if (peer == config_.id) continue;
     RaftMessage ask;
@@ -48,6 +54,15 @@ void Raft::count_vote(const std::string& peer, bool granted) {
   }
 }
 
+// A pre-vote changes neither term, vote nor log, so the election of this term can still be won.
+void Raft::count_late_vote(const std::string& peer, bool granted) {
+  if (!term_votes_.contains(config_.id)) return;
+  term_votes_.emplace(peer, granted);
+  if (tally(membership_.now().voters(), term_votes_) != Tally::won) return;
+  role_ = Role::candidate;
+  become_leader();
+}
+
 void Raft::step_vote_reply(const Message& message) {
   const RaftVoteReply& reply = message.head.vote_reply();
   const Role asked = reply.pre() ? Role::pre_candidate : Role::candidate;
@@ -55,7 +70,9 @@ void Raft::step_vote_reply(const Message& message) {
   // Who has lost records that it acknowledged, and that this peer may not have, would elect a leader without them.
   const LogIndex had = marks_.of(message.from());
   const bool counts = !reply.has_last_index() || LogIndex{reply.last_index()} >= had || commit_ >= had;
-  if (role_ == asked && message.term() == expected) count_vote(message.from(), reply.granted() && counts);
+  if (message.term() != expected) return;
+  if (role_ == asked) return count_vote(message.from(), reply.granted() && counts);
+  if (role_ == Role::pre_candidate) count_late_vote(message.from(), reply.granted() && counts);
 }
 
 // 4.2.3, 6.4.1: while we hear from a leader, or are one that its quorum supports, nobody needs another.
@@ -79,6 +96,7 @@ bool Raft::would_vote(const Message& message) const {
 
 void Raft::on_vote_request(const Message& message) {
   const bool pre = message.head.vote_request().pre();
+  if (pre && is_saving_vote()) return;  // a further candidate would disturb the election that is under way
   const bool granted = would_vote(message);
   RaftMessage head;
   head.mutable_vote_reply()->set_granted(granted);

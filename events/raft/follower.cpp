@@ -13,6 +13,8 @@
 namespace skein::raft {
 namespace {
 
+constexpr unsigned kSlowElectionFactorMax = 20;
+
 Result<void> payloads_match(const RaftAppendRequest& request) {
   for (const Payload& payload : request.payloads()) {
     if (payload.digest() != payload_digest(payload.salt(), payload.data()))
@@ -24,7 +26,10 @@ Result<void> payloads_match(const RaftAppendRequest& request) {
 }  // namespace
 
 void Raft::tick_follower() {
-  if (++election_elapsed_ < election_timeout_) return;
+  // The voters' flushes may take as long as the candidate's own, and follow another one.
+  if (role_ == Role::candidate && is_saving_vote())
+    election_timeout_ = std::min(election_timeout_ + 2, kSlowElectionFactorMax * config_.election_ticks);
+  if (is_saving_vote() || ++election_elapsed_ < election_timeout_) return;
   if (may_vote()) return stand(true, false);
   leader_.clear();
   reset_clock();
@@ -77,16 +82,19 @@ Result<void> Raft::step_follower(Message& message) {
 }
 
 // The leader never says more than what this log was known to have. What is missing of that is asked for again, as the
-// next append may be long in coming.
+// next append may be long in coming. An older copy of the disk may have other records up to that index, which
+// were never committed.
 void Raft::on_heartbeat(const Message& message) {
   const LogIndex commit{message.head.heartbeat().commit()};
   const bool newcomer = membership_.now().empty();  // who may have had more once
   marks_.take(message.head.heartbeat());
   if (!newcomer) marks_.note(config_.id, commit);
-  if (newcomer || !has_forgotten()) follow_commit(std::min(commit, log_.last().index));
-  if (!newcomer && commit > log_.last().index) {
+  const bool matches = log_.last().term == term() || commit <= std::max(commit_, matched_);
+  if (newcomer || (matches && !has_forgotten())) follow_commit(std::min(commit, log_.last().index));
+  if (!newcomer && (!matches || commit > log_.last().index)) {
     Message missing = message;
-    missing.head.mutable_append_request()->set_prev_index(commit.value());
+    // A leader of release 0.2 goes back only to a place before the one that was acknowledged.
+    missing.head.mutable_append_request()->set_prev_index((commit > log_.last().index ? commit : prev(commit)).value());
     missing.head.mutable_append_request()->set_prev_term(term().value());
     refuse_append(missing);
   }
@@ -115,6 +123,7 @@ Result<void> Raft::on_append(Message& message) {
   if (auto taken = take_records(message); !taken) return outbox_.fault ? Result<void>{} : taken;
   trouble_.clear();
   const LogIndex matched{before.value() + message.records.size()};
+  matched_ = std::max(matched_, matched);
   for (Payload& payload : *message.head.mutable_append_request()->mutable_payloads())
     outbox_.payloads.push_back(std::move(payload));
   follow_commit(std::min(LogIndex{request.commit()}, matched));

@@ -159,15 +159,15 @@ void Raft::on_accepted(const std::string& peer, Progress& progress, LogIndex ind
 void Raft::on_refused(const Message& message, Progress& progress) {
   const RaftAppendReply& reply = message.head.append_reply();
   const LogIndex hint = std::min(LogIndex{reply.hint_index()}, log_.last().index);
+  auto meet = last_not_newer_than(log_, hint, Term{reply.hint_term()});
+  if (!meet) return note_fault(meet.refusal());
   // It has lost records since it acknowledged them, and is to get them again. A learner may be new to all of the log.
   const bool voter = membership_.now().is_voter(message.from());
-  if (hint < progress.match() && (!voter || progress.state() != Progress::State::snapshot)) {
+  if (meet->index < progress.match() && (!voter || progress.state() != Progress::State::snapshot)) {
     const LogIndex from = voter ? next(hint) : std::max(membership_.index(), log_.first());
     progress = Progress{from, config_.inflight_max};
     progress.heard();
   }
-  auto meet = last_not_newer_than(log_, hint, Term{reply.hint_term()});
-  if (!meet) return note_fault(meet.refusal());
   if (progress.refused(LogIndex{reply.index()}, meet->index)) appends_due_ = true;
 }
 

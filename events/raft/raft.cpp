@@ -143,14 +143,16 @@ void Raft::become_follower(Term term, const std::string& leader) {
 void Raft::start_term(Term term, const std::string& leader) {
   if (term != hard_.term) {
     hard_.term = term;
+    matched_ = {};
     hard_.voted_for.clear();
   }
   leader_ = leader;
   votes_.clear();
+  term_votes_.clear();
   progress_.clear();
   transferee_.clear();
   reads_ = {};
-  forced_ = appends_due_ = commit_news_ = false;
+  appends_due_ = commit_news_ = false;
   reset_clock();
 }
 

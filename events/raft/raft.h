@@ -18,7 +18,6 @@
 #pragma once
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -64,14 +63,15 @@ class Raft {
   // it would go back: log_time.h); Raft sets index, term and digest. `payloads` go with them into the next group.
   // Refused: not the leader, lead being handed over (unavailable); too much uncommitted (exhausted).
   Result<Proposed> propose(std::vector<Record> drafts, std::vector<Payload> payloads = {});
-  // The same for one record that also changes the membership; `draft` may carry further events.
+  Result<void> may_propose() const;  // the same refusals
+  // Like propose(), for one record that also changes the membership; `draft` may carry further events.
   // Refused: an earlier change, or this term's first record, is not committed yet; nothing would change; no voter left.
   Result<Proposed> propose_change(const MembershipChange& change, Record draft);
   // Asks for a read barrier (6.4); the answer is a ReadState with the same context. Refused: no leader is known.
   Result<void> read_index(std::uint64_t context);
   // 3.10. Refused: not the leader, not a voter. Given up after election_ticks.
   Result<void> transfer_leadership(const std::string& peer);
-  // Stands for election now, without waiting for a timeout; nothing happens unless this peer may vote.
+  // Stands for election without waiting for a timeout, if this peer may vote and is not flushing a vote.
   void campaign();
   // A leader that can no longer do its work becomes a follower in its term; nothing for anybody else.
   void step_down();
@@ -132,10 +132,8 @@ class Raft {
   bool is_ignored(const RaftMessage& head) const;
   bool takes_newer_term(const Message& message);
   void answer_older_term(const Message& message);
-  Result<void> step_role(Message& message);
   void follow_commit(LogIndex commit);
   void note_fault(const Refusal& refusal);
-  Result<void> may_propose() const;
   bool has_peers(const HardState& state) const;
   bool vital_changed() const;
   bool group_due() const;
@@ -160,6 +158,8 @@ class Raft {
   // candidate.cpp
   void stand(bool pre, bool forced);
   void count_vote(const std::string& peer, bool granted);
+  void count_late_vote(const std::string& peer, bool granted);
+  bool is_saving_vote() const;
   void step_vote_reply(const Message& message);
 
   // leader.cpp
@@ -216,17 +216,17 @@ class Raft {
   HardState hard_;  // term and vote now; commit and membership are filled in when it is persisted
   Role role_ = Role::follower;
   std::string leader_;
-  LogIndex commit_;
-  LogIndex applied_;
+  LogIndex commit_, applied_;
   std::int64_t now_ns_ = 0;
   unsigned election_elapsed_ = 0;  // ticks since we heard of a leader (leader: since the last quorum check)
   unsigned election_timeout_ = 0;  // drawn anew for each term and each wait
   unsigned heartbeat_elapsed_ = 0;
 
   std::map<std::string, bool> votes_;         // candidates'
-  bool forced_ = false;                       // this election was asked for by the leader (3.10)
+  std::map<std::string, bool> term_votes_;    // a pre-candidate's, from its timed-out election in this term
   std::map<std::string, Progress> progress_;  // leader's, itself included
   LogIndex term_start_;                       // leader's: index of this term's TermStarted
+  LogIndex matched_;  // followers': up to here, an append of this term has shown that the log equals the leader's
   std::string transferee_;
   LogIndex snapshot_;  // the host's newest
   PeerMarks marks_;
