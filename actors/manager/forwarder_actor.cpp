@@ -61,6 +61,33 @@ std::chrono::milliseconds look_time(ForwarderSelf self, const std::string& with)
 
 Refusal blocked(const PeersNow& now) { return {Errc::exhausted, now.blocked}; }
 
+// A refusal, or an acceptance without a record, follows from this manager's state alone.
+bool needs_quorum_check(const Outcome& outcome) {
+  const auto code = static_cast<Errc>(outcome.code());
+  return outcome.index() == 0 && code != Errc::unavailable && code != Errc::outcome_unknown && code != Errc::exhausted;
+}
+
+// These must be answered even while the leader's disk hangs, which holds up barriers.
+bool is_status_query(const Command& command) {
+  return command.has_read_problems() || command.has_read_route_status() || command.has_read_volume_status();
+}
+
+// Another manager may have been elected and changed the state. A barrier in the same term shows that none has.
+void submit_here(ForwarderSelf self, Submit submit) {
+  const ForwarderArgs& args = self->state.args;
+  const PeersPtr now = args.table->now();
+  if (args.peers != nullptr && now->peers.size() > 1 && !is_status_query(*submit.command))
+    submit.reply = [reply = std::move(submit.reply), log = args.log, table = args.table,
+                    term = now->term](const Outcome& outcome) {
+      if (!needs_quorum_check(outcome)) return reply(outcome);
+      caf::anon_send(log, AskBarrier{[=](const Result<void>& passed) {
+                       if (passed && table->now()->term == term) return reply(outcome);
+                       reply(refused(outcome.command_id(), {Errc::unavailable, kNoLeader}));
+                     }});
+    };
+  self->send(args.leadership, std::move(submit));
+}
+
 // Takes the command to the leader, if one is known.
 void set_out(ForwarderSelf self, std::uint64_t id, PendingCommand& command) {
   const ForwarderArgs& args = self->state.args;
@@ -70,7 +97,7 @@ void set_out(ForwarderSelf self, std::uint64_t id, PendingCommand& command) {
   command.with = leader;
   const Reply reply = answer_to(self, id, ++command.attempt);
   if (leader == args.node_id) {
-    self->send(args.leadership, Submit{command.submit.command, command.submit.caller, reply});
+    submit_here(self, Submit{command.submit.command, command.submit.caller, reply});
   } else {
     args.peers->forward(leader, *command.submit.command, command.submit.caller, reply);
   }
@@ -88,8 +115,7 @@ void take(ForwarderSelf self, const Submit& submit) {
 }
 
 void take_forwarded(ForwarderSelf self, const Submit& submit) {
-  if (self->state.args.table->now()->leader == self->state.args.node_id)
-    return self->send(self->state.args.leadership, submit);
+  if (self->state.args.table->now()->leader == self->state.args.node_id) return submit_here(self, submit);
   submit.reply(refused(submit.command->id(), {Errc::unavailable, "this manager is not the leader"}));
 }
 

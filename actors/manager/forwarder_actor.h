@@ -5,7 +5,7 @@
 //              Forwarded         from another manager's forwarder: carried out here or not at all
 //              CommandAnswered   from the leadership actor here, or from another manager by the wire
 //              ForwarderTick     from itself while a command waits: check again who leads
-// sends        Submit to the leadership actor; commands to the leader through the PeerWire
+// sends        Submit to the leadership actor; AskBarrier to the log actor; commands to the leader through the PeerWire
 // supervised   by the root
 // restarts as  nothing: callers were told that the outcome is unknown
 // invariants   a command is answered once. It keeps its id when it is sent to the next leader: the log remembers what
@@ -23,6 +23,7 @@
 
 #include "actors/base/peer_table.h"
 #include "actors/base/view_messages.h"
+#include "actors/manager/log_messages.h"
 #include "actors/ports/peer_wire.h"
 
 namespace caf {
@@ -54,6 +55,7 @@ struct ForwarderArgs {
   ViewActor view;
   PeerWire* peers = nullptr;  // null: there are no other managers
   std::shared_ptr<const PeerTable> table;
+  LogActor log = {};  // needed with `peers`
 };
 
 ForwarderActor spawn_forwarder(caf::actor_system& system, ForwarderArgs args);

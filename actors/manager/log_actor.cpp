@@ -250,7 +250,7 @@ void propose(LogSelf self, const Propose& propose, Append append) {
   pump_soon(self);
 }
 
-void on_propose(LogSelf self, const Propose& message) {
+void propose_record(LogSelf self, const Propose& message) {
   propose(self, message, [&](Record draft) {
     std::vector<Record> drafts;
     drafts.push_back(std::move(draft));
@@ -258,6 +258,21 @@ void on_propose(LogSelf self, const Propose& message) {
     if (proposed) self->state.mail->proposed(std::move(message.decision->payloads));
     return proposed;
   });
+}
+
+// During a transfer of the lead, or with too many uncommitted records. The term may continue afterwards.
+bool is_paused(const LogState& state) { return state.raft->role() == raft::Role::leader && !state.raft->may_propose(); }
+
+void propose_postponed(LogSelf self) {
+  for (auto& queue = self->state.postponed; !queue.empty() && !is_paused(self->state); queue.pop_front())
+    propose_record(self, queue.front());
+}
+
+// The sender of a refused command can repeat it. The leader's actors do not repeat their decisions.
+void on_propose(LogSelf self, const Propose& message) {
+  propose_postponed(self);
+  if (message.origin.command_id().empty() && is_paused(self->state)) return self->state.postponed.push_back(message);
+  propose_record(self, message);
 }
 
 void hand_over(LogSelf self) {
@@ -335,6 +350,7 @@ void tick(LogSelf self) {
   state.raft->tick(state.args.world->clock->now().ns);
   state.heard.tick(*state.raft);
   give_way(self);
+  propose_postponed(self);
   if (state.mail->wants_other_leader()) hand_over(self);
   state.mail->tick();
   state.reads.tick();
@@ -413,6 +429,7 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
   return {
       [self](const Propose& message) { on_propose(self, message); },
       [self](const ChangePeers& message) {
+        propose_postponed(self);
         propose(self, message.propose,
                 [&](Record draft) { return self->state.raft->propose_change(message.change, std::move(draft)); });
       },

@@ -2,6 +2,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,7 @@ struct LogState {
   std::unique_ptr<Rng> rng;
   std::optional<raft::Raft> raft;
   WaitingProposals waiting;
+  std::list<Propose> postponed;              // of the leader's actors, while Raft takes no proposals
   std::shared_ptr<const AppendGroup> group;  // at the disk
   raft::Persisted group_mark;
   unsigned group_ticks = 0;             // how long it has been there

@@ -106,8 +106,8 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
                          args.managers ? std::make_shared<PeerTable>() : handles.table, handles.view, handles.world,
                          &owner->clock, log_level, args.parts.log_level, args.give_up, args.parts.on_state});
   owner->log_actor = std::make_shared<const caf::actor_addr>(handles.log_actor.address());
-  handles.forwarder =
-      spawn_forwarder(system, {args.node_id, handles.leadership, handles.view, args.parts.peers, handles.table});
+  handles.forwarder = spawn_forwarder(
+      system, {args.node_id, handles.leadership, handles.view, args.parts.peers, handles.table, handles.log_actor});
   caf::anon_send(handles.retention, LogActorKnown{handles.log_actor});
   caf::anon_send(handles.eraser, EraserSources{handles.view, handles.forwarder});
   const auto ended = [latch = group->ended_] { latch->count_down(); };
