@@ -13,7 +13,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kBeginningPartBytes = 1024 * 1024;
-constexpr unsigned kBeginningAgainTicks = 10;
+constexpr unsigned kBeginningRepetitionsMax = 3;
 constexpr unsigned kBeginningPatienceTicks = 100;
 
 // The log may have got a beginning, or a snapshot may have replaced its records, since the transfer began. The sender
@@ -78,9 +78,9 @@ void BeginningTransfer::fetch(const DroppedRecords& dropped) {
 void BeginningTransfer::tick(const std::vector<std::string>& others) {
   if (offered_ && ++unused_ticks_ > kBeginningPatienceTicks) offered_.reset();
   if (!fetch_ || fetch_->storing) return;
-  if (!fetch_->from.empty() && ++fetch_->idle_ticks < kBeginningPatienceTicks) {
-    if (fetch_->idle_ticks % kBeginningAgainTicks == 0) ask();
-    return;
+  if (!fetch_->from.empty()) {
+    if (!fetch_->timer.tick()) return;
+    if (fetch_->timer.repetitions() <= kBeginningRepetitionsMax) return ask();
   }
   if (fetch_->asked >= others.size()) return fetch_.reset();
   fetch_ = Fetch{fetch_->dropped, fetch_->asked + 1, others[fetch_->asked]};
@@ -100,7 +100,7 @@ void BeginningTransfer::part(const std::string& by, const BeginningPart& part) {
     return;
   if (part.data().empty() || part.bytes() > INT_MAX || (part.offset() > 0 && part.digest() != fetch_->digest))
     return fetch_->from.clear();
-  fetch_->idle_ticks = 0;
+  fetch_->timer.answered();
   fetch_->digest = part.digest();
   fetch_->bytes += part.data();
   fetch_->bytes.size() < part.bytes() ? ask() : store();

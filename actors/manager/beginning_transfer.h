@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/manager/request_timer.h"
 #include "events/proto/retention.pb.h"
 #include "events/store/event_log.h"
 
@@ -40,7 +41,7 @@ class BeginningTransfer {
     std::size_t asked = 0;  // managers, so far
     std::string from = {};  // empty: the next one is to be asked
     std::string bytes = {}, digest = {};
-    unsigned idle_ticks = 0;
+    RequestTimer timer = {};
     bool storing = false;
   };
   static std::shared_ptr<const Offered> load(const EventLog& log, std::uint64_t index);

@@ -27,6 +27,7 @@
 
 #include "actors/manager/beginning_transfer.h"
 #include "actors/manager/payload_repair.h"
+#include "actors/manager/request_timer.h"
 #include "events/proto/raft.pb.h"
 #include "events/store/event_log.h"
 #include "events/views/view.h"
@@ -96,7 +97,7 @@ struct Taking {
   std::vector<std::string> wanted;           // payloads, by digest
   std::size_t looked_up = 0;                 // of those
   std::vector<Payload> payloads;
-  unsigned idle_ticks = 0;
+  RequestTimer timer = {};
   bool busy = false;  // something runs beside
 };
 
@@ -141,10 +142,10 @@ class HistoryFiller {
   CatchUpHost& host_;
   const EventLog& log_;
   LogIndex dropped_;
-  std::size_t next_ = 0;      // whose turn it is to be asked
+  std::size_t next_ = 0;      // who is asked, until it fails to supply a part
   bool asked_ = false;        // a question is under way
   bool busy_ = false;         // an answer is being written
-  unsigned idle_ticks_ = 0;   // since the question
+  RequestTimer timer_;        // of that question
   std::size_t in_vain_ = 0;   // answers without records, one after another
   unsigned pause_ticks_ = 0;  // nobody has them: no hurry
   std::vector<std::string> others_;

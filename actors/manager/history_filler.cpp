@@ -10,8 +10,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kRecordsAtOnce = 1000;
-constexpr std::size_t kBytesAtOnce = 4 * 1024 * 1024;  // more only if a single record has more
-constexpr unsigned kFillAgainTicks = 20;
+constexpr std::size_t kBytesAtOnce = 1024 * 1024;  // more only if a single record has more
 constexpr unsigned kPauseTicks = 600;
 
 // An empty part says that they are not here.
@@ -45,7 +44,8 @@ void HistoryFiller::tick(const std::vector<std::string>& others) {
   if (busy_ || others_.empty() || !lacks_records()) return;
   if (pause_ticks_ > 0) {
     --pause_ticks_;
-  } else if (!asked_ || ++idle_ticks_ >= kFillAgainTicks) {
+  } else if (!asked_ || timer_.tick()) {
+    ++next_;
     ask();
   }
 }
@@ -57,16 +57,16 @@ void HistoryFiller::set_dropped(LogIndex last) {
 
 void HistoryFiller::ask() {
   asked_ = true;
-  idle_ticks_ = 0;
   RaftMessage body;
   body.mutable_history_ask()->set_upto(log_.base().index.value());
   body.mutable_history_ask()->set_after(dropped_.value());
-  host_.send(others_[next_++ % others_.size()], std::move(body));
+  host_.send(others_[next_ % others_.size()], std::move(body));
 }
 
 void HistoryFiller::part(const HistoryPart& part) {
   if (!asked_ || busy_ || part.upto() != log_.base().index.value()) return;
   asked_ = false;
+  part.records().empty() ? void(timer_ = {}) : timer_.answered();
   if (!part.records().empty() && part.records(0).index() <= dropped_.value()) return;  // dropped since the question
   if (part.records().empty()) {
     if (++in_vain_ < others_.size()) return;

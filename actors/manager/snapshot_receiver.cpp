@@ -12,15 +12,13 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kPayloadsAtOnce = 256;
-constexpr unsigned kAskAgainTicks = 10;
-constexpr unsigned kPatienceTicks = 100;
+constexpr unsigned kSnapshotRepetitionsMax = 5;
 
 }  // namespace
 
 bool SnapshotReceiver::still_taking(std::uint64_t number) {
   if (!taking_ || taken_ != number) return false;
   taking_->busy = false;
-  taking_->idle_ticks = 0;
   return true;
 }
 
@@ -53,7 +51,7 @@ void SnapshotReceiver::part(const std::string& by, const SnapshotPart& part) {
   if (!taking_ || taking_->busy || by != taking_->from || part.index() != taking_->offer.index()) return;
   if (taking_->snapshot) return take_payloads(part);
   if (part.offset() != taking_->bytes.size() || part.data().empty()) return;  // an answer that came twice
-  taking_->idle_ticks = 0;
+  taking_->timer.answered();
   taking_->bytes += part.data();
   taking_->bytes.size() < taking_->offer.bytes() ? ask() : open();
 }
@@ -94,7 +92,7 @@ void SnapshotReceiver::take_payloads(const SnapshotPart& part) {
     if (std::find(asked, end, payload.digest()) == end) return;  // an answer that came twice
     if (payload.digest() != payload_digest(payload.salt(), payload.data())) return;
   }
-  taking_->idle_ticks = 0;
+  taking_->timer.answered();
   taking_->looked_up += part.payloads_looked_up();
   std::ranges::copy(part.payloads(), std::back_inserter(taking_->payloads));
   taking_->looked_up < taking_->wanted.size() ? ask() : install();
@@ -128,9 +126,8 @@ void SnapshotReceiver::installed(std::shared_ptr<View> view) {
 }
 
 void SnapshotReceiver::tick() {
-  if (!taking_ || taking_->busy) return;
-  if (++taking_->idle_ticks > kPatienceTicks) return taking_.reset();
-  if (taking_->idle_ticks % kAskAgainTicks == 0) ask();
+  if (!taking_ || taking_->busy || !taking_->timer.tick()) return;
+  taking_->timer.repetitions() > kSnapshotRepetitionsMax ? taking_.reset() : ask();
 }
 
 }  // namespace skein

@@ -27,8 +27,7 @@ constexpr std::size_t kDirectBytesMax = std::size_t{64} << 30;
 
 // About what it costs to keep; the exact size is known once it is serialised.
 std::size_t weight(const raft::Message& message) {
-  std::size_t bytes = 64;
-  for (const Payload& payload : message.head.append_request().payloads()) bytes += payload.data().size();
+  std::size_t bytes = 64 + message.head.ByteSizeLong();
   for (const RecordPtr& record : message.records) bytes += 64 + static_cast<std::size_t>(record->GetCachedSize());
   return bytes;
 }

@@ -29,5 +29,26 @@ TEST(PayloadWindow, AReturningFollowerGetsLargeConfigsAWindowAtATime) {
   EXPECT_EQ(stored, before + 50);
 }
 
+TEST(PayloadWindow, ASnapshotArrivesOverASlowLink) {
+  for (const int bytes_per_ms : {500, 125}) {
+    TestSwarm swarm{{.records_for_snapshot = 10}};
+    swarm.found(3);
+    swarm.snapshot_every(5);
+    for (int number = 0; number < 30; ++number) {
+      Command command;
+      command.mutable_create_config()->mutable_spec()->set_name("c" + std::to_string(number));
+      command.mutable_create_config()->set_data(std::string(400'000, 'x'));
+      ASSERT_EQ(swarm.done(*swarm.leader(), command).code(), 0U);
+    }
+    swarm.pass(milliseconds{2000});
+    swarm.net.set_odds({.bytes_per_ms = static_cast<std::size_t>(bytes_per_ms)});
+    TestHost& newcomer = swarm.add();
+    swarm.join(newcomer);
+    swarm.pass(milliseconds{2 * 30 * 400'000 / bytes_per_ms});  // twice the time of the payloads alone
+    EXPECT_EQ(swarm.voters().size(), 4U) << bytes_per_ms;
+    EXPECT_GE(newcomer.log->payload_digests()->size(), 30U);
+  }
+}
+
 }  // namespace
 }  // namespace skein::test

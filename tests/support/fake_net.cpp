@@ -48,7 +48,7 @@ class FakeNet::Peers final : public PeerWire {
         arrived.push_back(raft::from_wire(wire));
         endpoint->deliver(std::move(arrived));
       };
-      net_.post({node_, to, arrive, {}});
+      net_.post({node_, to, arrive, {}, false, message.head.ByteSizeLong()});
     }
   }
 
@@ -220,6 +220,7 @@ void FakeNet::post(Letter letter) {
   Time& last = last_due_[{letter.from, letter.to}];
   const auto delay = 1 + rng_.below(static_cast<std::uint64_t>(odds_.delay_max.count()));
   last = std::max(last, now_ + Time{delay} + slowness(letter.from, letter.to));
+  if (odds_.bytes_per_ms > 0) last += Time{letter.bytes / odds_.bytes_per_ms};
   letters_[{last, ++next_}] = std::move(letter);
 }
 

@@ -25,8 +25,9 @@ class FakeNet {
  public:
   using Time = std::chrono::milliseconds;
   struct Odds {
-    std::uint64_t lose = 0;  // in a thousand letters
-    Time delay_max{2};       // at least one
+    std::uint64_t lose = 0;        // in a thousand letters
+    Time delay_max{2};             // at least one
+    std::size_t bytes_per_ms = 0;  // from one manager to another; 0: no limit
   };
 
   explicit FakeNet(std::uint64_t seed);
@@ -62,6 +63,7 @@ class FakeNet {
     std::function<void(ManagerEndpoint*)> arrive;  // null: nobody is there
     std::function<void()> lost;                    // the sender's side notices that it did not arrive; may be empty
     bool certain = false;                          // news of one's own connection: never lost
+    std::size_t bytes = 0;                         // of a message between managers, without appended records
   };
   struct Question {  // a forwarded command whose answer is out
     std::string from, to;
