@@ -17,6 +17,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kSandboxGroupMin = 8;
+constexpr int kRetryPauseFactor = 30;  // times the duration of an apply: a lasting problem takes 3 % of a core
 
 // Somebody who waits for the kernel to be true to a generation.
 struct WaitingSandbox {
@@ -39,7 +40,8 @@ struct MeshState {
   std::uint64_t true_to = 0;                                   // index of the log that on_true_to has heard
   std::uint64_t generation = 0;
   std::vector<WaitingSandbox> waiting;
-  std::vector<std::string> problems;  // said already
+  std::vector<std::string> problems;        // said already
+  std::chrono::milliseconds apply_time{0};  // of the last one
   bool apply_queued = false;
   std::size_t unapplied = 0;  // sandboxes of tasks that are new since the last apply
   std::uint64_t timer = 0;    // generation of the one live timer
@@ -191,7 +193,11 @@ void apply(MeshSelf self) {
   for (const auto& [task, sandbox] : state.wanted) wanted.sandboxes.push_back(sandbox);
   wanted.state = state.networks;
   wanted.node_id = state.args.node_id;
+  const auto began = self->clock().now();
   const Result<NetworkSeen> seen = state.args.plane->apply(wanted);
+  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(self->clock().now() - began);
+  const auto retry_time = std::min(took, std::exchange(state.apply_time, took));  // one may have had other work
+  const bool is_lasting = seen && seen->problems == state.problems;
   tell_problems(self, seen ? seen->problems : std::vector<std::string>{seen.refusal().text});
   tell_index(self, seen);
   std::erase_if(state.waiting, [&](WaitingSandbox& one) { return answer(self, one, seen); });
@@ -199,7 +205,9 @@ void apply(MeshSelf self) {
   const bool all_well = state.problems.empty() && state.waiting.empty();
   ++state.timer;
   if (all_well && !state.args.is_in_swarm) return;
-  const std::chrono::milliseconds look_again = all_well ? kMeshSweep : kMeshRetry;
+  std::chrono::milliseconds look_again = all_well ? kMeshSweep : kMeshRetry;
+  if (is_lasting && state.waiting.empty())
+    look_again = std::clamp<std::chrono::milliseconds>(retry_time * kRetryPauseFactor, look_again, kMeshSweep);
   self->delayed_send(self, look_again, MeshApply{state.timer});
 }
 

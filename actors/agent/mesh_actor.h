@@ -15,8 +15,8 @@
 // supervised   by the root; blocking, so detached in production. It lives as long as the daemon
 // restarts as  what runners ask for again; the plane reads what the kernel has, so nothing is torn down in between
 // invariants   one apply for all that was asked meanwhile, except that many new sandboxes are made in groups that
-//              double; what could not be made true is tried again every
-//              kMeshRetry, and in a swarm everything is checked every kMeshSweep (a sweep over a right kernel
+//              double; what could not be made true is tried again every kMeshRetry, or less often if that is
+//              slow, and in a swarm everything is checked every kMeshSweep (a sweep over a right kernel
 //              writes nothing). A sandbox is ready when it is on all its networks, and refused if that takes longer
 //              than kMeshPatience
 #pragma once

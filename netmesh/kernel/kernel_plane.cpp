@@ -49,7 +49,8 @@ struct KernelPlane::State {
   std::shared_ptr<const NetworkState> last_word;
   std::string file_problem;
   std::vector<std::string> last_steps;
-  std::map<std::string, mesh::SeenNetns> last_seen;  // empty unless the last apply() has left nothing to do
+  std::map<std::string, mesh::SeenNetns> last_seen;
+  bool is_settled = false;  // the last apply() has left nothing to do
   std::atomic<std::chrono::steady_clock::time_point> swept_at{std::chrono::steady_clock::now()};
 };
 
@@ -78,12 +79,13 @@ Result<mesh::Subnet> subnet_for(mesh::KernelHandles& handles, const mesh::Memory
 std::set<std::string> touched(const std::vector<mesh::Step>& steps) {
   std::set<std::string> spaces;
   for (const mesh::Step& step : steps) {
-    std::visit(overloaded{[](const mesh::SaveMemory&) {}, [](const mesh::ForgetFlowsTo&) {},
-                          [&](const mesh::MakeLeg& s) {
-                            spaces.insert({s.leg.space, s.leg.outside_space});
-                          },
-                          [&](const auto& s) { spaces.insert(s.space); }},
-               step);
+    std::visit(
+        overloaded{[](const mesh::SaveMemory&) {}, [](const mesh::ForgetFlowsTo&) {}, [](const mesh::ForgetFlowsOf&) {},
+                   [&](const mesh::MakeLeg& s) {
+                     spaces.insert({s.leg.space, s.leg.outside_space});
+                   },
+                   [&](const auto& s) { spaces.insert(s.space); }},
+        step);
   }
   return spaces;
 }
@@ -203,9 +205,10 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
   const mesh::Transit transit = state_->firewall.update(bridges);
   state_->handles->listeners.leave_out(state_->proxy.inodes());
   const auto now = std::chrono::steady_clock::now();
-  if (now >= state_->read_all_at + state_->keeps_reading) state_->last_seen.clear();
-  if (state_->last_seen.empty()) state_->read_all_at = now;
+  const bool reads_all = !state_->is_settled || now >= state_->read_all_at + state_->keeps_reading;
+  for (auto& [name, space] : state_->last_seen) space.is_expired = reads_all;
   auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory, std::exchange(state_->last_seen, {}));
+  if (reads_all) state_->read_all_at = std::chrono::steady_clock::now();
   if (seen) seen->transit = transit;
   return seen;
 }
@@ -232,6 +235,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
     state_->memory = std::move(applied.memory);
     state_->firewall.count_own_transactions(node_transactions(plan.steps));
+    mesh::expect_rule_edits(plan.steps, applied.problems.empty() && state_->keeps_reading.count() > 0, *seen);
     append(problems, std::move(applied.problems));
     seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();
@@ -243,7 +247,8 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
   NetworkSeen report_now = report(wanted, plan, *seen);
-  if (plan.steps.empty()) state_->last_seen = std::move(seen->spaces);
+  state_->is_settled = plan.steps.empty();
+  state_->last_seen = std::move(seen->spaces);
   report_now.problems = std::move(problems);
   return report_now;
 }

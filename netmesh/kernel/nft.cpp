@@ -176,15 +176,6 @@ Result<RuleSet> Nft::read() {
   return rules;
 }
 
-Result<RuleSet> Nft::read_at(std::uint32_t generation) {
-  if (generation != 0 && generation == read_generation_) return last_read_;
-  auto rules = read();
-  if (!rules) return rules;
-  read_generation_ = generation;
-  last_read_ = *rules;
-  return rules;
-}
-
 Result<void> Nft::write(const std::vector<RuleEdit>& edits) {
   Commands commands{family_};
   for (const RuleEdit& edit : edits) commands.append(edit);

@@ -26,8 +26,6 @@ class Nft {
   static Result<Nft> open(std::string family);
 
   Result<RuleSet> read();  // no table: an empty RuleSet
-  // Lists the table only if `generation`, which was asked for just before, differs from that of the last call.
-  Result<RuleSet> read_at(std::uint32_t generation);
   Result<void> write(const std::vector<RuleEdit>& edits);
   Result<void> drop();  // the whole table; absent is fine
 
@@ -39,8 +37,6 @@ class Nft {
   Result<std::string> run(const std::string& command);
   std::unique_ptr<nft_ctx, Free> context_;
   std::string family_;
-  std::uint32_t read_generation_ = 0;
-  RuleSet last_read_;
 };
 
 }  // namespace skein::mesh

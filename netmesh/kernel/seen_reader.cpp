@@ -59,11 +59,25 @@ Result<void> read_table(const char* family, RuleSet& into) {
   return {};
 }
 
+// True if no transaction has changed the tables of `before`. They are then moved to `space`.
+bool keep_tables(Netlink& netfilter, SeenNetns& before, SeenNetns& space) {
+  space.rules_generation = nftables_generation(netfilter);
+  if (space.rules_generation == 0 || space.rules_generation != before.rules_generation) return false;
+  space.rules = std::move(before.rules);
+  space.rules6 = std::move(before.rules6);
+  space.bridge_rules = std::move(before.bridge_rules);
+  return true;
+}
+
 // The second table is that of frames in an overlay, that of IPv6 in a task.
-Result<void> read_tables(Balancer balancer, bool frames, SeenNetns& space) {
-  if (auto read = read_table(kIpFamily, space.rules); !read) return read;
-  const auto second = frames ? read_table(kBridgeFamily, space.bridge_rules) : read_table(kIp6Family, space.rules6);
-  if (!second) return second;
+Result<void> read_tables(Balancer balancer, bool frames, SeenNetns& before, SeenNetns& space) {
+  auto netfilter = Netlink::open(NETLINK_NETFILTER);
+  if (!netfilter) return netfilter.refusal();
+  if (!keep_tables(*netfilter, before, space)) {
+    if (auto read = read_table(kIpFamily, space.rules); !read) return read;
+    auto second = frames ? read_table(kBridgeFamily, space.bridge_rules) : read_table(kIp6Family, space.rules6);
+    if (!second) return second;
+  }
   if (balancer != Balancer::ipvs) return {};
   auto ipvs = Ipvs::open();
   if (!ipvs) return ipvs.refusal();
@@ -74,7 +88,7 @@ Result<void> read_tables(Balancer balancer, bool frames, SeenNetns& space) {
 }
 
 // Runs inside the space.
-Result<void> read_inside(Links& inside, Balancer balancer, bool overlay, bool tables, SeenNetns& space) {
+Result<void> read_inside(Links& inside, bool overlay, SeenNetns& space) {
   auto links = inside.links();
   if (!links) return links.refusal();
   space.links = *std::move(links);
@@ -91,7 +105,7 @@ Result<void> read_inside(Links& inside, Balancer balancer, bool overlay, bool ta
     if (!neighbours) return neighbours.refusal();
     space.neighbours = *std::move(neighbours);
   }
-  return tables ? read_tables(balancer, overlay, space) : Result<void>{};
+  return {};
 }
 
 // An address on the loopback or on a dummy link is meant to be reached by other links.
@@ -130,13 +144,13 @@ class Reading {
   // may have.
   Result<void> run(Seen& seen, const std::set<std::string>* changed) {
     std::map<std::string, SeenNetns> known = std::exchange(seen.spaces, {});
-    if (auto read = node(seen); !read) return read;
+    if (auto read = node(seen, known[kNodeSpace]); !read) return read;
     const auto listed = handles_.sandboxes.list();
     if (!listed) return listed.refusal();
     for (const auto& [name, bound] : *listed) {
       if (!is_overlay_space(name)) continue;
       const bool is_known = changed != nullptr && !changed->contains(name) && known.contains(name);
-      seen.spaces[name] = is_known ? known.at(name) : space(name, bound);
+      seen.spaces[name] = is_known ? known.at(name) : space(name, bound, known[name]);
       if (const std::string& why = seen.spaces[name].read_error; !why.empty()) return Refusal{Errc::fault, why};
     }
     VethEnds lost;
@@ -148,10 +162,10 @@ class Reading {
     for (const auto& [name, bound] : *listed) {
       if (is_overlay_space(name)) continue;
       SeenNetns& before = known[name];
-      const bool is_known = bound && before.bound && before.read_error.empty() &&
+      const bool is_known = bound && before.bound && !before.is_expired && before.read_error.empty() &&
                             (changed == nullptr || !changed->contains(name)) && before.read_for == needs_of(name) &&
                             !has_one_of(before, lost);
-      seen.spaces[name] = is_known ? std::move(before) : space(name, bound);
+      seen.spaces[name] = is_known ? std::move(before) : space(name, bound, before);
     }
     return {};
   }
@@ -165,7 +179,7 @@ class Reading {
                        fmt::join(keys_of(name, task->second, handles_.balancer), " "));
   }
 
-  SeenNetns space(const std::string& name, bool bound) {
+  SeenNetns space(const std::string& name, bool bound, SeenNetns& before) {
     SeenNetns space;
     space.bound = bound;
     space.read_for = needs_of(name);
@@ -175,13 +189,27 @@ class Reading {
     if (!bound || (sandbox == nullptr && !overlay)) return space;
     const auto read = handles_.in(name, [&](Links& inside) {
       read_sysctls(keys_of(name, sandbox, handles_.balancer), space);
-      return read_inside(inside, handles_.balancer, overlay, overlay || has_names(*sandbox), space);
+      if (auto inner = read_inside(inside, overlay, space); !inner) return inner;
+      return overlay || has_names(*sandbox) ? read_tables(handles_.balancer, overlay, before, space) : Result<void>{};
     });
-    if (!read) space.read_error = read.refusal().text;
+    if (read) return space;
+    space.read_error = read.refusal().text;
+    space.rules_generation = 0;
     return space;
   }
 
-  Result<void> node(Seen& seen) {
+  Result<void> list_node_tables(SeenNetns& space) {
+    for (const auto& [table, into] :
+         {std::pair{&handles_.nft_ip, &space.rules}, std::pair{&handles_.nft_ip6, &space.rules6},
+          std::pair{&handles_.nft_bridge, &space.bridge_rules}}) {
+      auto rules = table->read();
+      if (!rules) return rules.refusal();
+      *into = *std::move(rules);
+    }
+    return {};
+  }
+
+  Result<void> node(Seen& seen, SeenNetns& before) {
     SeenNetns space;
     auto links = handles_.links.links();
     if (!links) return links.refusal();
@@ -199,16 +227,8 @@ class Reading {
     for (const char* family : {"ipv4", "ipv6"})
       for (const int n : {1, 2, 3}) keys.push_back(fmt::format("net.{}.neigh.default.gc_thresh{}", family, n));
     read_sysctls(keys, space);
-    const std::uint32_t generation = nftables_generation(handles_.netfilter);
-    auto rules = handles_.nft_ip.read_at(generation);
-    if (!rules) return rules.refusal();
-    space.rules = *std::move(rules);
-    auto rules6 = handles_.nft_ip6.read_at(generation);
-    if (!rules6) return rules6.refusal();
-    space.rules6 = *std::move(rules6);
-    auto isolation = handles_.nft_bridge.read_at(generation);
-    if (!isolation) return isolation.refusal();
-    space.bridge_rules = *std::move(isolation);
+    if (!keep_tables(handles_.netfilter, before, space))
+      if (auto listed = list_node_tables(space); !listed) return listed;
     if (handles_.can_seal) {
       auto ipsec = Ipsec::open();
       if (!ipsec) return ipsec.refusal();
@@ -264,6 +284,23 @@ Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, co
   seen.listening = *std::move(listening);
   seen.absent = absent_addresses(wanted);
   return seen;
+}
+
+void expect_rule_edits(const std::vector<Step>& steps, bool is_certain, Seen& seen) {
+  for (const Step& step : steps) {
+    if (const auto* made = std::get_if<MakeSpace>(&step)) {
+      SeenNetns& space = seen.spaces[made->space];
+      space.rules = space.rules6 = space.bridge_rules = {};
+      space.rules_generation = is_certain ? 1 : 0;  // the kernel begins with 1
+    }
+    const auto* edit = std::get_if<EditRules>(&step);
+    if (edit == nullptr || !is_certain) continue;
+    SeenNetns& space = seen.spaces[edit->space];
+    if (space.rules_generation == 0) continue;
+    ++space.rules_generation;
+    RuleSet& second = edit->family == kIp6Family ? space.rules6 : space.bridge_rules;
+    for (const RuleEdit& one : edit->edits) apply_edit(one, edit->family == kIpFamily ? space.rules : second);
+  }
 }
 
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,

@@ -6,19 +6,25 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "actors/ports/network_plane.h"
 #include "events/base/result.h"
 #include "netmesh/plan/seen.h"
+#include "netmesh/plan/step.h"
 
 namespace skein::mesh {
 
 struct KernelHandles;
 
-// Takes the namespaces of tasks from `known`, unless one of their links has lost its other end, or what is wanted
-// needs more of them than was read.
+// Takes the namespaces of tasks from `known`, unless they have expired, one of their links has lost its other end,
+// or what is wanted needs more of them than was read. Takes tables from there if their generation is current.
 Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory,
                          std::map<std::string, SeenNetns> known = {});
+
+// Call it after `steps` were carried out. If they have certainly succeeded, it edits the tables in `seen` likewise, so
+// that these are listed again only if the kernel has counted other transactions, too.
+void expect_rule_edits(const std::vector<Step>& steps, bool is_certain, Seen& seen);
 
 // What has become of these spaces; the others are as `before`.
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -35,6 +36,10 @@ class Allocating {
   Allocating(const WantedTasks& wanted, const NetworkState* state, const Subnet& subnet, const Seen& seen)
       : wanted_{wanted}, state_{state}, subnet_{subnet}, seen_{seen}, next_address_{subnet.base.value + 2} {
     result_.memory.subnet = subnet;
+    if (state == nullptr) return;
+    for (const MeshService& service : state->services())
+      for (const PortConfig& port : service.ports())
+        if (!is_host(port)) of_services_.insert(published_key(port));
   }
 
   Allocated run() {
@@ -105,7 +110,7 @@ class Allocating {
       for (const PortConfig& port : sandbox->ports) {
         if (is_host(port) || !is_port(port.published_port())) continue;
         const PortKey key = published_key(port);
-        const bool is_served = sandbox->serving && (state_ == nullptr || publisher_of(state_, key) != nullptr);
+        const bool is_served = sandbox->serving && (state_ == nullptr || met_by(of_services_, key) != nullptr);
         (is_served ? claimed_ : reserved_).insert(key);
       }
     }
@@ -145,7 +150,7 @@ class Allocating {
   }
 
   bool is_of_routing_mesh(const PortKey& key) const {
-    return publisher_of(state_, key) != nullptr || met_by(reserved_, key) != nullptr;
+    return met_by(of_services_, key) != nullptr || met_by(reserved_, key) != nullptr;
   }
 
   void add_port(const TaskId& task, const PortConfig& port) {
@@ -205,7 +210,8 @@ class Allocating {
     PortKey key = published_key(port);
     const auto [first, last] =
         choice_of(port).value_or(std::pair<std::uint32_t, std::uint32_t>{seen_.first_ephemeral, seen_.last_ephemeral});
-    for (std::uint32_t number = first; number <= last; ++number) {
+    key.number = static_cast<std::uint16_t>(first);
+    for (std::uint32_t& number = searched_.try_emplace(key, first).first->second; number <= last; ++number) {
       key.number = static_cast<std::uint16_t>(number);
       if (met_by(claimed_, key) != nullptr || is_of_routing_mesh(key)) continue;
       if (const auto free = claim(key)) return free;
@@ -224,6 +230,8 @@ class Allocating {
   std::uint32_t next_address_;
   std::set<Ipv4> taken_;
   std::set<PortKey> claimed_;
+  std::set<PortKey> of_services_;              // in the routing mesh
+  std::map<PortKey, std::uint32_t> searched_;  // by the first port of a range: the next number to try
   // Ports of the routing mesh that a local task has in its spec but does not serve. An update or a removal may have
   // released them, so a service's fixed host-mode port may take them.
   std::set<PortKey> reserved_;
@@ -235,18 +243,17 @@ bool is_granted_on(const std::string& address, const HostPort& grant) {
   return grant.published.address == address || (address == kAllIpv4 && grant.published.address.empty());
 }
 
+using GrantsByTarget = std::multimap<std::uint32_t, HostPort>;
+
 // Takes a matching grant out of `grants`: a fixed port by its number, a free one by its target.
-std::optional<HostPort> take_grant(std::vector<HostPort>& grants, const PortConfig& port) {
+std::optional<HostPort> take_grant(GrantsByTarget& grants, const PortConfig& port) {
   const auto fits = [&](const HostPort& grant) {
-    return grant.published.protocol == port.protocol() && grant.target == port.target_port() &&
-           is_granted_on(port.host_ip(), grant) &&
+    return grant.published.protocol == port.protocol() && is_granted_on(port.host_ip(), grant) &&
            (port.published_port() == 0 || grant.published.number == port.published_port());
   };
-  const auto found = std::find_if(grants.begin(), grants.end(), fits);
-  if (found == grants.end()) return std::nullopt;
-  const HostPort grant = *found;
-  grants.erase(found);
-  return grant;
+  for (auto [at, end] = grants.equal_range(port.target_port()); at != end; ++at)
+    if (fits(at->second)) return grants.extract(at).mapped();
+  return std::nullopt;
 }
 
 // Ports of local tasks, for a node that has not heard of the swarm's networks yet.
@@ -285,7 +292,8 @@ std::string publishing_failed(const WantedSandbox& sandbox, const std::string& w
 }
 
 std::vector<PortConfig> granted_ports(const WantedSandbox& sandbox, const Allocation& allocation) {
-  auto grants = allocation.host_ports;
+  GrantsByTarget grants;
+  for (const HostPort& grant : allocation.host_ports) grants.emplace_hint(grants.end(), grant.target, grant);
   std::vector<std::optional<HostPort>> given(sandbox.ports.size());
   // Fixed numbers first, or a port published as 0 could take the grant of one that names it.
   for (const bool fixed : {true, false}) {

@@ -49,33 +49,11 @@ void FakeKernel::dress(SeenLink& link, const Link& wanted) {
 }
 
 void FakeKernel::edit(RuleSet& rules, const RuleEdit& edit) {
-  switch (edit.kind) {
-    case RuleEditKind::drop_table:
-      rules = {};
-      break;
-    case RuleEditKind::add_table:
-      break;
-    case RuleEditKind::add_frame:
-      rules.frame[edit.name] = edit.definition;
-      if (edit.definition.starts_with("{\"chain\"")) rules.chains[edit.name];
-      break;
-    case RuleEditKind::add_chain:
-      rules.chains[edit.name];
-      break;
-    case RuleEditKind::fill_chain:
-      rules.chains.at(edit.name) = edit.rules;
-      break;
-    case RuleEditKind::add_element:
-      CHECK(rules.frame.contains(edit.name));
-      rules.elements[edit.name][edit.key] = edit.value;
-      break;
-    case RuleEditKind::drop_element:
-      CHECK(rules.elements[edit.name].erase(edit.key) == 1);
-      break;
-    case RuleEditKind::drop_chain:
-      CHECK(rules.chains.erase(edit.name) == 1);
-      break;
-  }
+  if (edit.kind == RuleEditKind::fill_chain || edit.kind == RuleEditKind::drop_chain)
+    CHECK(rules.chains.contains(edit.name));
+  if (edit.kind == RuleEditKind::add_element) CHECK(rules.frame.contains(edit.name));
+  if (edit.kind == RuleEditKind::drop_element) CHECK(rules.elements[edit.name].contains(edit.key));
+  apply_edit(edit, rules);
 }
 
 void FakeKernel::edit(Neighbours& entries, const EditNeighbours& step) {

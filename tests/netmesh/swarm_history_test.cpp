@@ -202,6 +202,25 @@ TEST(SwarmHistoryWithKeptReadings, LeavesNothingForAWholeReading) {
   });
 }
 
+TEST(SwarmHistoryWithKeptReadings, ListsTablesThatOthersHaveChanged) {
+  if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
+  in_lab([](Lab& lab) {
+    SwarmLab swarm{lab, 1, "nftables", std::chrono::hours{1}};
+    swarm.add_network(1, "back");
+    swarm.add_service("web", {1});
+    swarm.add_task(1, 11, "web");
+    swarm.apply();
+    for (const std::string& netns : {swarm.netns(11), swarm.node_netns(1)})
+      lab.in(netns, [] { ASSERT_EQ(std::system("nft flush chain ip skein output"), 0); });
+    swarm.add_task(1, 12, "web");
+    EXPECT_FALSE(swarm.problems(1).empty()) << "the task's table is listed after its edit";
+    swarm.apply();
+    swarm.restart(1);
+    swarm.apply();
+    EXPECT_TRUE(swarm.last_steps(1).empty());
+  });
+}
+
 INSTANTIATE_TEST_SUITE_P(By, SwarmHistoryTest, testing::ValuesIn(balancers()),
                          [](const auto& balancer) { return balancer.param; });
 

@@ -1,6 +1,23 @@
 #include "netmesh/plan/rules/expressions.h"
 
+#include <fmt/format.h>
+
 namespace skein::mesh::nft_json {
+namespace {
+
+std::string in_turn(const std::vector<std::string>& targets) {
+  if (targets.size() == 1) return targets[0];
+  std::string text = R"({"map":{"data":{"set":[)";
+  for (std::size_t at = 0; at < targets.size(); ++at)
+    text.append(at == 0 ? "[" : ",[").append(std::to_string(at)).append(",").append(targets[at]).append("]");
+  return text + R"(]},"key":{"numgen":{"mod":)" + std::to_string(targets.size()) + R"(,"mode":"inc","offset":0}}}})";
+}
+
+JsonText dnat_to(const std::string& address, const std::string& more = {}) {
+  return {R"({"dnat":{"addr":)" + address + more + "}}"};
+}
+
+}  // namespace
 
 void add_base_chain(RuleSet& rules, const char* name, const char* type, const char* hook, int priority) {
   const json definition = {{"type", type}, {"hook", hook}, {"prio", priority}, {"policy", "accept"}};
@@ -17,7 +34,7 @@ void add_set(RuleSet& rules, const char* name, const json& key) {
 }
 
 std::string key_of(const PortKey& port) {
-  return json{{"concat", {protocol_number(port.protocol), port.number}}}.dump();
+  return fmt::format(R"({{"concat":[{},{}]}})", protocol_number(port.protocol), port.number);
 }
 
 std::optional<PortKey> port_in(const std::string& key) {
@@ -30,28 +47,20 @@ std::optional<PortKey> port_in(const std::string& key) {
   return std::nullopt;
 }
 
-json in_turn(const std::vector<json>& targets) {
-  if (targets.size() == 1) return targets[0];
-  json choices = json::array();
-  for (const json& target : targets) choices.push_back(json::array({choices.size(), target}));
-  const json counter = {{"numgen", {{"mode", "inc"}, {"mod", targets.size()}, {"offset", 0}}}};
-  return {{"map", {{"key", counter}, {"data", {{"set", choices}}}}}};
+JsonText translation(const std::vector<Backend>& backends) {
+  std::vector<std::string> targets;
+  targets.reserve(backends.size());
+  for (const Backend& backend : backends) targets.push_back(quoted_word(backend.address.text()));
+  if (backends[0].port == 0) return dnat_to(in_turn(targets));
+  if (backends.size() == 1) return dnat_to(targets[0], R"(,"port":)" + std::to_string(backends[0].port));
+  for (std::size_t at = 0; at < targets.size(); ++at)
+    targets[at] = fmt::format(R"({{"concat":[{},{}]}})", targets[at], backends[at].port);
+  return dnat_to(in_turn(targets), R"(,"family":"ip")");
 }
 
-json translation(const std::vector<Backend>& backends) {
-  const auto target = [](const Backend& backend) -> json {
-    if (backend.port == 0) return backend.address.text();
-    return {{"concat", {backend.address.text(), backend.port}}};
-  };
-  if (backends.size() == 1 && backends[0].port == 0) return {{"dnat", {{"addr", target(backends[0])}}}};
-  if (backends.size() == 1) {
-    return {{"dnat", {{"addr", backends[0].address.text()}, {"port", backends[0].port}}}};
-  }
-  std::vector<json> targets;
-  for (const Backend& backend : backends) targets.push_back(target(backend));
-  json dnat = {{"addr", in_turn(targets)}};
-  if (backends[0].port != 0) dnat["family"] = "ip";
-  return {{"dnat", dnat}};
+JsonText translation6(std::vector<std::string> addresses) {
+  for (std::string& address : addresses) address = quoted_word(address);
+  return dnat_to(in_turn(addresses));
 }
 
 void add_refusing_chain(RuleSet& rules, const char* name, const char* icmp) {

@@ -32,17 +32,25 @@ inline json prefix(const Subnet& subnet) {
 }
 inline json to_this_space() { return match({{"fib", {{"result", "type"}, {"flags", {"daddr"}}}}}, "local"); }
 inline json verdict(const char* name) { return {{name, nullptr}}; }
-inline json go_to(const std::string& chain) { return {{"goto", {{"target", chain}}}}; }
 inline json set(const json& key, const json& value) { return {{"mangle", {{"key", key}, {"value", value}}}}; }
 inline json looked_up(const json& key, const char* map) { return {{"map", {{"key", key}, {"data", map}}}}; }
 inline json judged(const json& key, const char* map) { return {{"vmap", {{"key", key}, {"data", map}}}}; }
 inline json port_fields() { return {{"concat", {meta("l4proto"), field("th", "dport")}}}; }
 
+// Serialised JSON. What each service or port has is written as text, because a tree takes many times as long.
+struct JsonText {
+  std::string text;
+  const std::string& dump() const { return text; }
+};
+inline std::string quoted_word(const std::string& word) { return '"' + word + '"'; }  // an address, or a name of ours
+inline JsonText go_to(const std::string& chain) { return {R"({"goto":{"target":")" + chain + R"("}})"}; }
+
 template <class... Parts>
-std::string rule(Parts&&... parts) {
-  json expression = json::array();
-  (expression.push_back(std::forward<Parts>(parts)), ...);
-  return expression.dump();
+std::string rule(const Parts&... parts) {
+  std::string text = "[";
+  (text.append(parts.dump()).append(","), ...);
+  text.back() = ']';
+  return text;
 }
 
 void add_base_chain(RuleSet& rules, const char* name, const char* type, const char* hook, int priority);
@@ -54,8 +62,8 @@ std::string key_of(const PortKey& port);
 std::optional<PortKey> port_in(const std::string& key);
 
 // Translation to one of the backends in turn ("10.0.1.5", or with a port): a counter in the kernel goes round.
-json translation(const std::vector<Backend>& backends);
-json in_turn(const std::vector<json>& targets);  // one of them, by such a counter
+JsonText translation(const std::vector<Backend>& backends);
+JsonText translation6(std::vector<std::string> addresses);
 // The chain `name` refuses what is sent to it: a reset for TCP, unreachable for others.
 void add_refusing_chain(RuleSet& rules, const char* name, const char* icmp = "icmp");
 

@@ -101,6 +101,7 @@ void add_published_ports(RuleSet& rules, const BackendsByPort& ports) {
   const json key = {"inet_proto", "inet_service"};
   add_map(rules, "published", key, "verdict");
   add_set(rules, "refused", key);
+  std::map<std::pair<int, std::string>, JsonText> conditions;  // by protocol and address
   for (const auto& [port, targets] : ports) {
     if (!has_ipv4(port)) continue;
     if (targets.empty()) {
@@ -109,10 +110,12 @@ void add_published_ports(RuleSet& rules, const BackendsByPort& ports) {
     }
     rules.elements["published"][key_of(port)] = go_to(port_chain(port)).dump();
     // The protocol is said again because a translation of ports asks for one.
-    const json protocol = match(meta("l4proto"), protocol_number(port.protocol));
-    const json here = match(field("ip", "daddr"), port.address);
-    rules.chains[port_chain(port)].push_back(is_on_one_address(port) ? rule(protocol, here, translation(targets))
-                                                                     : rule(protocol, translation(targets)));
+    JsonText& condition = conditions[{port.protocol, port.address}];
+    if (condition.text.empty()) {
+      condition.text = match(meta("l4proto"), protocol_number(port.protocol)).dump();
+      if (is_on_one_address(port)) condition.text += "," + match(field("ip", "daddr"), port.address).dump();
+    }
+    rules.chains[port_chain(port)].push_back(rule(condition, translation(targets)));
   }
 }
 

@@ -41,14 +41,14 @@ void add_vips(RuleSet& rules, const SandboxRules& wanted, Balancer balancer) {
   rules.chains["output"].push_back(balancer == Balancer::ipvs ? rule(match(meta("l4proto"), kIcmp), look_up)
                                                               : rule(look_up));
   for (const auto& [vip, backends] : wanted.vips) {
-    const std::string key = json(vip.text()).dump();
+    const std::string address = vip.text(), key = quoted_word(address), chain = vip_chain(address);
     if (backends.empty()) {
       rules.elements["refused"][key];
       continue;
     }
-    rules.elements["vips"][key] = go_to(vip_chain(vip.text())).dump();
-    rules.chains[vip_chain(vip.text())] = {rule(translation(backends))};
-    if (balancer == Balancer::ipvs) rules.elements["marks"][key] = json(vip.value).dump();
+    rules.elements["vips"][key] = go_to(chain).dump();
+    rules.chains[chain] = {rule(translation(backends))};
+    if (balancer == Balancer::ipvs) rules.elements["marks"][key] = std::to_string(vip.value);
   }
 }
 
@@ -148,13 +148,13 @@ RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vi
   rules.chains["leaving"] = {rule(match(target, "@refused"), go_to("refuse"))};
   add_refusing_chain(rules, "refuse", "icmpv6");
   for (const auto& [vip, backends] : vips) {
-    const std::string key = json(vip).dump();
+    const std::string key = quoted_word(vip);
     if (backends.empty()) {
       rules.elements["refused"][key];
       continue;
     }
     rules.elements["vips"][key] = go_to(vip_chain(vip)).dump();
-    rules.chains[vip_chain(vip)] = {rule(json{{"dnat", {{"addr", in_turn({backends.begin(), backends.end()})}}}})};
+    rules.chains[vip_chain(vip)] = {rule(translation6(backends))};
   }
   return rules;
 }
@@ -163,7 +163,8 @@ RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& node
   RuleSet rules;
   // A map, because versions of nftables differ in the byte order with which they copy bits of a frame into a mark.
   add_map(rules, "routers", "ether_addr", "mark");
-  for (const Ipv4 node : nodes) rules.elements["routers"][json(router_mac(node)).dump()] = json(as_mark(node)).dump();
+  for (const Ipv4 node : nodes)
+    rules.elements["routers"][quoted_word(router_mac(node))] = std::to_string(as_mark(node));
   const json sender = looked_up(field("ether", "saddr"), "@routers");
   add_base_chain(rules, "marking", "filter", "prerouting", -150);
   add_base_chain(rules, "prerouting", "nat", "prerouting", -100);
@@ -192,7 +193,8 @@ RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes) {
   add_base_chain(rules, "output", "filter", "output", 0);
   const json target = field("ether", "daddr");
   rules.chains["output"] = {rule(match(target, router_mac({})), set(target, looked_up(meta("mark"), "@routers")))};
-  for (const Ipv4 node : nodes) rules.elements["routers"][json(as_mark(node)).dump()] = json(router_mac(node)).dump();
+  for (const Ipv4 node : nodes)
+    rules.elements["routers"][std::to_string(as_mark(node))] = quoted_word(router_mac(node));
   return rules;
 }
 

@@ -116,6 +116,33 @@ std::vector<RuleEdit> rule_edits(const RuleSet& wanted, const RuleSet& seen) {
   return Edits{wanted, seen}.difference();
 }
 
+void apply_edit(const RuleEdit& edit, RuleSet& rules) {
+  switch (edit.kind) {
+    case RuleEditKind::drop_table:
+      rules = {};
+      break;
+    case RuleEditKind::add_table:
+      break;
+    case RuleEditKind::add_frame:
+      rules.frame[edit.name] = edit.definition;
+      if (edit.definition.starts_with(R"({"chain")")) rules.chains[edit.name];
+      break;
+    case RuleEditKind::add_chain:
+    case RuleEditKind::fill_chain:
+      rules.chains[edit.name] = edit.rules;
+      break;
+    case RuleEditKind::add_element:
+      rules.elements[edit.name][edit.key] = edit.value;
+      break;
+    case RuleEditKind::drop_element:
+      rules.elements[edit.name].erase(edit.key);
+      break;
+    case RuleEditKind::drop_chain:
+      rules.chains.erase(edit.name);
+      break;
+  }
+}
+
 std::string text(const RuleEdit& edit) {
   switch (edit.kind) {
     case RuleEditKind::drop_table:

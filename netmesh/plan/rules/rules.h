@@ -41,6 +41,7 @@ struct RuleEdit {
 
 // Empty when `seen` is right. A wrong frame is rebuilt as a whole, still in one transaction.
 std::vector<RuleEdit> rule_edits(const RuleSet& wanted, const RuleSet& seen);
+void apply_edit(const RuleEdit& edit, RuleSet& rules);  // as the kernel does
 
 std::string text(const RuleEdit& edit);
 
