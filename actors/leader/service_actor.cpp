@@ -331,15 +331,19 @@ std::vector<plan::TaskWithSpec> all_tasks(const ServiceState& state) {
   return tasks;
 }
 
-// Without the tasks.
+std::vector<const Node*> all_nodes(const ServiceState& state) {
+  std::vector<const Node*> nodes;
+  state.args.nodes->each([&](const NodePtr& node) { nodes.push_back(node.get()); });
+  return nodes;
+}
+
+// Without the tasks, and without the nodes for a global service.
 plan::ReconcileInput look(ServiceSelf self) {
   ServiceState& state = self->state;
   plan::ReconcileInput input;
   input.service = state.removed ? nullptr : state.writer->state().get();
   input.find_node = [&nodes = *state.args.nodes](std::string_view id) -> const Node* { return nodes.find(id).get(); };
-  if (input.service != nullptr &&
-      (service::is_global(input.service->spec()) || service::is_rebalanced(input.service->spec())))
-    state.args.nodes->each([&](const NodePtr& node) { input.nodes.push_back(node.get()); });
+  if (input.service != nullptr && service::is_rebalanced(input.service->spec())) input.nodes = all_nodes(state);
   input.now_ns = state.args.world->clock->now().ns;
   input.memory = &state.memory;
   input.verdicts = &state.verdicts;
@@ -355,10 +359,12 @@ plan::ReconcilePlan next_plan(ServiceSelf self) {
       std::exchange(state.planned_revision, input.service->revision()) != input.service->revision()) {
     state.slots.reset();
   } else {
-    if (!state.slots) state.slots.emplace(*input.service, all_tasks(state));
+    if (!state.slots && state.slots.emplace(*input.service, all_tasks(state)).is_global())
+      for (const Node* node : all_nodes(state)) state.slots->node_changed(node->id());
     if (std::optional<plan::ReconcilePlan> plan = state.slots->plan(input)) return *std::move(plan);
   }
   input.tasks = all_tasks(state);
+  if (input.service != nullptr && service::is_global(input.service->spec())) input.nodes = all_nodes(state);
   return plan::reconcile(input);
 }
 
@@ -437,7 +443,8 @@ void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
 void on_nodes(ServiceSelf self, const NodesChanged& changed) {
   const std::shared_ptr<const NodeTable> before = std::exchange(self->state.args.nodes, changed.nodes);
   if (changed.changed.empty()) return;  // only nodes without its tasks have changed
-  forget_slots(self->state);
+  if (!service::is_global(self->state.writer->state()->spec())) forget_slots(self->state);
+  if (self->state.slots) self->state.slots->node_changed(changed.changed);
   self->state.memory.node_changed(changed.changed, before->find(changed.changed), changed.index);
   with_tasks(self, [self] { queue_reconcile(self); });
 }

@@ -43,7 +43,7 @@ struct DesiredChange {
 
 // For slot_planner.h.
 struct SteadySlot {
-  std::uint64_t slot = 0;
+  SlotKey key;
   bool is_outdated = false;
 };
 struct LeftOutSlots {

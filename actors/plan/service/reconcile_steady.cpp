@@ -10,8 +10,9 @@ void Reconciler::find_steady_slots() {
     const auto is_over = [](const TaskWithSpec& entry) { return !wanted(*entry.task) && ended(*entry.task); };
     const auto holder = std::ranges::find_if_not(slot.tasks, is_over);
     if (holder == slot.tasks.end() || !std::all_of(holder + 1, slot.tasks.end(), is_over)) continue;
+    if (!replicated() && home_of(*holder->task, in_.find_node) != Home::good) continue;
     if (job() ? has_completed(slot, *holder) : runs_steadily(slot, *holder))
-      plan_.steady.push_back({slot.key.slot, dirty_(*holder)});
+      plan_.steady.push_back({slot.key, dirty_(*holder) && !is_on_paused_node(slot)});
   }
 }
 

@@ -2,7 +2,8 @@
 //
 // A slot is steady if a plan only counts it: its one task runs on a good node, or has completed its part of a job. Such
 // a slot is left out until one of its tasks changes, or a roll-out is about to reach it.
-// A SlotPlanner is valid for one revision of the service and one state of the nodes of its tasks.
+// A SlotPlanner is valid for one revision of the service and one state of the nodes of its tasks; that of a global
+// service follows the nodes by node_changed().
 // Pure. It points to the owner's tasks and specs.
 #pragma once
 #include <cstdint>
@@ -18,27 +19,35 @@ namespace skein::plan {
 
 class SlotPlanner {
  public:
-  static bool suits(const Service& service);  // it has numbered slots, and no canary
+  static bool suits(const Service& service);
   SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks);
 
   // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
   void remove(const Task& task);
+  // Of a global service: for each node at first, and then for each one that joins, changes or leaves.
+  void node_changed(const std::string& id);
+  bool is_global() const { return is_global_; }
 
-  // Fills in the tasks. nullopt: this decision depends on all slots, so call reconcile() with all tasks.
+  // Fills in the tasks, and the nodes for a global service. nullopt: this decision depends on all slots, so call
+  // reconcile() with all of both.
   std::optional<ReconcilePlan> plan(ReconcileInput& input);
 
  private:
   bool is_of_past_run(const Task& task) const;
-  void open(std::uint64_t slot);
+  SlotKey key_of(const Task& task) const { return is_global_ ? SlotKey{0, task.node_id()} : SlotKey{task.slot(), {}}; }
+  void forget_unfit_nodes(const ReconcileInput& input, const ReconcilePlan& plan);
+  void open(const SlotKey& key);
   void close(const SteadySlot& steady);
 
-  const std::uint64_t run_;                                   // of a job
-  const TaskState past_desired_;                              // for the ended tasks of its earlier runs
-  std::map<std::uint64_t, std::vector<TaskWithSpec>> tasks_;  // by slot; never empty
-  std::set<std::uint64_t> open_;                              // the slots that are not steady
-  std::set<std::uint64_t> outdated_;                          // steady ones whose task a roll-out has to replace
-  std::string is_steady_;                                     // as LeftOutSlots::is_steady
+  const bool is_global_;
+  const std::uint64_t run_;                             // of a job
+  const TaskState past_desired_;                        // for the ended tasks of its earlier runs
+  std::map<SlotKey, std::vector<TaskWithSpec>> tasks_;  // by slot; never empty
+  std::set<SlotKey> open_;                              // the slots that are not steady
+  std::set<SlotKey> outdated_;                          // steady ones whose task a roll-out has to replace
+  std::set<std::string> vacant_;                        // nodes without a task of the global service that may need one
+  std::string is_steady_;                               // as LeftOutSlots::is_steady
 };
 
 }  // namespace skein::plan

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "events/base/rng.h"
+#include "events/domain/service.h"
 #include "tests/actors/plan/service_world.h"
 
 namespace skein::plan {
@@ -23,7 +24,7 @@ std::multiset<std::string> lines_of_plan(const ReconcilePlan& plan) {
   std::multiset<std::string> lines{fmt::format("progress {} due {} again {} calm {}", plan.progress.has_value(),
                                                plan.job_due_at_ns, plan.look_again_at_ns, plan.calm)};
   for (const NewTask& task : plan.new_tasks)
-    lines.insert(fmt::format("new {} {} {} {} {}", task.key.slot, TaskState_Name(task.desired),
+    lines.insert(fmt::format("new {} {} {} {} {} {}", task.key.slot, task.key.node, TaskState_Name(task.desired),
                              task.start_not_before_ns, task.replaces, why(task.grounds)));
   for (const DesiredChange& change : plan.desired_changes)
     lines.insert(
@@ -33,9 +34,12 @@ std::multiset<std::string> lines_of_plan(const ReconcilePlan& plan) {
 
 class SlotHistory {
  public:
-  explicit SlotHistory(std::uint64_t seed) : rng_{seed} {
+  // `global_nodes`: the service is global, on so many nodes.
+  explicit SlotHistory(std::uint64_t seed, std::uint64_t global_nodes = 0)
+      : rng_{seed}, is_global_{global_nodes > 0}, node_count_{is_global_ ? global_nodes : 3} {
     world.now_ns = 1000 * kSecond_ns;
-    for (const char* id : {"n0", "n1", "n2"}) {
+    for (std::uint64_t number = 0; number < node_count_; ++number) {
+      const std::string id = fmt::format("n{}", number);
       world.nodes[id].set_id(id);
       world.nodes[id].mutable_status()->set_state(NodeStatus::READY);
     }
@@ -55,24 +59,25 @@ class SlotHistory {
       label("skein.cron", "* * * * *");
     } else {
       spec.mutable_replicated()->set_replicas(5 + rng_.below(4));
-      label("skein.rebalance", "true");
+      if (!is_global_) label("skein.rebalance", "true");
       label("skein.failover-after", "10s");
       draw_policy(*spec.mutable_update());
       draw_policy(*spec.mutable_rollback());
     }
+    if (is_global_) is_job ? (void)spec.mutable_global_job() : (void)spec.mutable_global();
     TaskSpec& task = *spec.mutable_task();
     task.mutable_container()->set_image(std::to_string(rng_.below(3)));
     task.mutable_restart()->set_condition(static_cast<RestartPolicy::Condition>(rng_.below(3)));
     task.mutable_restart()->set_delay_ns(seconds_below(3));
     task.mutable_restart()->set_max_attempts(rng_.below(3));
     task.mutable_restart()->set_window_ns(seconds_below(20));
-    task.mutable_placement()->set_max_replicas(rng_.below(4));
+    if (!is_global_) task.mutable_placement()->set_max_replicas(rng_.below(4));
     if (one_in(4)) task.mutable_placement()->add_constraints("node.hostname!=bad");
     world.set_spec(spec);
   }
 
   void disturb() {
-    if (one_in(60)) draw_spec(world.service()->spec().has_replicated_job());
+    if (one_in(60)) draw_spec(service::is_job(world.service()->spec()));
     if (one_in(10)) world.reap(static_cast<std::int64_t>(rng_.below(3)));
     for (auto& [id, task] : world.tasks) {
       if (one_in(100) && task.status().state() == TASK_RUNNING) world.observe(id, TASK_FAILED);
@@ -81,13 +86,20 @@ class SlotHistory {
         task.set_revision(task.revision() + 1'000'000);
       }
     }
-    if (!one_in(50)) return;
-    Node& node = world.nodes.at(draw_node());
+    if (one_in(is_global_ ? 15 : 50)) change_node(draw_node());
+  }
+
+  void change_node(const std::string& id) {
+    Node& node = world.nodes[id];
+    node.set_id(id);
     node.mutable_status()->set_state(one_in(2) ? NodeStatus::DOWN : NodeStatus::READY);
     node.set_down_since_ns(world.now_ns);
     node.mutable_spec()->set_availability(one_in(5) ? NodeSpec::DRAIN : NodeSpec::ACTIVE);
     node.mutable_description()->set_hostname(one_in(3) ? "bad" : "good");
-    revision_ = 0;
+    if (!is_global_) return void(revision_ = 0);
+    if (one_in(4)) node.mutable_spec()->set_availability(NodeSpec::PAUSE);
+    if (one_in(6)) world.nodes.erase(id);
+    if (planner_) planner_->node_changed(id);
   }
 
   // Tasks go on, and both ways plan.
@@ -105,17 +117,18 @@ class SlotHistory {
       tasks_read += world.tasks.size();
     }
     tasks_read += input.tasks.size();
+    nodes_read += input.nodes.size();
     tasks_present += world.tasks.size();
     if (!one_in(8)) world.carry_out(expected);  // else the log has refused it
   }
 
   ServiceWorld world;
-  std::size_t tasks_read = 0, tasks_present = 0;  // summed over all plans
+  std::size_t tasks_read = 0, nodes_read = 0, tasks_present = 0;  // summed over all plans
 
  private:
   bool one_in(std::uint64_t count) { return rng_.below(count) == 0; }
   std::int64_t seconds_below(std::uint64_t limit) { return static_cast<std::int64_t>(rng_.below(limit)) * kSecond_ns; }
-  std::string draw_node() { return fmt::format("n{}", rng_.below(3)); }
+  std::string draw_node() { return fmt::format("n{}", rng_.below(node_count_)); }
   void draw_policy(UpdateConfig& config) {
     config.set_parallelism(rng_.below(4));
     config.set_delay_ns(seconds_below(4));
@@ -126,7 +139,7 @@ class SlotHistory {
   }
   void move(const Task& task) {
     const TaskState state = task.status().state();
-    if (state == TASK_PENDING) return (void)world.assign(task.id(), draw_node());
+    if (state == TASK_PENDING) return (void)world.assign(task.id(), is_global_ ? task.node_id() : draw_node());
     const TaskState next = wanted(task) ? task.desired() : TASK_SHUTDOWN;
     if (next > state) world.observe(task.id(), next == TASK_COMPLETE && state < TASK_RUNNING ? TASK_RUNNING : next);
   }
@@ -135,6 +148,8 @@ class SlotHistory {
     if (std::exchange(revision_, world.service()->revision()) != world.service()->revision()) {
       planner_ = std::make_unique<SlotPlanner>(*world.service(), std::vector<TaskWithSpec>{});
       known_.clear();
+      if (is_global_)
+        for (const auto& [id, node] : world.nodes) planner_->node_changed(id);
     }
     std::erase_if(known_, [this](const auto& each) {
       const auto now = world.tasks.find(each.first);
@@ -148,6 +163,8 @@ class SlotHistory {
   }
 
   SeededRng rng_;
+  const bool is_global_;
+  const std::uint64_t node_count_;
   std::map<std::string, Task> known_;
   std::unique_ptr<SlotPlanner> planner_;
   std::uint64_t revision_ = 0;
@@ -155,9 +172,9 @@ class SlotHistory {
 
 TEST(SlotPlannerTest, ItsPlansEqualThoseWithAllTasks) {
   std::size_t read = 0, present = 0;
-  for (std::uint64_t seed = 1; seed <= 2000 && !HasFailure(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= 3000 && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
-    SlotHistory history{seed};
+    SlotHistory history{seed, seed > 2000 ? 7U : 0U};
     history.draw_spec(seed % 3 == 0);
     for (int step = 0; step < 200 && !HasFailure(); ++step) {
       history.disturb();
@@ -169,10 +186,11 @@ TEST(SlotPlannerTest, ItsPlansEqualThoseWithAllTasks) {
   EXPECT_LT(read, present * 4 / 5);
 }
 
-std::size_t tasks_read_by_update(std::uint64_t replicas) {
-  SlotHistory history{1};
+std::size_t tasks_read_by_update(std::uint64_t replicas, bool is_global = false) {
+  SlotHistory history{1, is_global ? replicas : 0};
   ServiceSpec spec;
   spec.mutable_replicated()->set_replicas(replicas);
+  if (is_global) spec.mutable_global();
   spec.mutable_update()->set_parallelism(4);
   history.world.set_spec(spec);
   for (int step = 0; step < 30; ++step) history.step();
@@ -180,7 +198,7 @@ std::size_t tasks_read_by_update(std::uint64_t replicas) {
   history.world.set_spec(spec);
   for (std::uint64_t step = 0; step < 4 * replicas; ++step) history.step();
   EXPECT_EQ(history.world.service()->update_status().state(), UpdateStatus::COMPLETED);
-  return history.tasks_read;
+  return history.tasks_read + (is_global ? history.nodes_read : 0);
 }
 
 std::size_t tasks_read_by_job(std::uint64_t completions) {
@@ -216,6 +234,7 @@ std::size_t tasks_read_by_second_run(std::uint64_t completions) {
 
 TEST(SlotPlannerTest, TenTimesTheSlotsReadAtMostTwelveTimesTheTasks) {
   EXPECT_LE(tasks_read_by_update(400), 12 * tasks_read_by_update(40));
+  EXPECT_LE(tasks_read_by_update(400, true), 12 * tasks_read_by_update(40, true));
   EXPECT_LE(tasks_read_by_job(400), 12 * tasks_read_by_job(40));
   EXPECT_LE(tasks_read_by_second_run(400), 12 * tasks_read_by_second_run(40));
 }
