@@ -109,6 +109,7 @@ struct DerivedImage {
 
 struct RemovedImage {
   std::vector<std::string> untagged, deleted;
+  std::uint64_t freed_bytes = 0;  // of the layers that no other image has
 };
 
 // A root file system to import.
@@ -148,6 +149,7 @@ class ImageStore {
   static Result<std::unique_ptr<ImageStore>> open(Options options);
 
   virtual std::vector<Image> list() const = 0;
+  virtual std::size_t count() const { return list().size(); }
   // By name, name:tag, name@digest, id or unique id prefix. not_found: "No such image: x"; fault: it is set aside,
   // because its configuration cannot be read. Such an image is listed and can be removed, or loaded or pulled again.
   virtual Result<Image> find(const std::string& reference) const = 0;

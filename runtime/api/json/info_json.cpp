@@ -93,7 +93,7 @@ void put_containers(Json& out, const ApiContext& context) {
   out["ContainersRunning"] = running;
   out["ContainersPaused"] = paused;
   out["ContainersStopped"] = static_cast<std::ptrdiff_t>(containers.size()) - running - paused;
-  out["Images"] = context.images.list().size();
+  out["Images"] = context.images.count();
 }
 
 void put_engine(Json& out, const HostFacts& facts) {

@@ -295,7 +295,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
     }
     put_removed(deleted, context, image.id, *removed);
     permit_of(request).note_pruned(object_of(image));
-    if (!removed->deleted.empty()) freed += image.size_bytes;
+    freed += removed->freed_bytes;
   }
   if (fault && deleted.empty()) return *fault;
   Json out{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}};

@@ -134,6 +134,8 @@ std::vector<Image> LocalImageStore::list() const {
   return images;
 }
 
+std::size_t LocalImageStore::count() const { return content_->index()->documents.size(); }
+
 Result<Image> LocalImageStore::find(const std::string& reference) const {
   const auto index = content_->index();
   auto id = index->resolve(reference);
@@ -215,7 +217,9 @@ Result<RemovedImage> LocalImageStore::remove_names(
     }
     const auto& chains = before->documents.at(removed.deleted.front())->chains;
     for (auto chain = chains.rbegin(); chain != chains.rend(); ++chain) {
-      if (!kept.contains(*chain)) removed.deleted.push_back(*chain);
+      if (kept.contains(*chain)) continue;
+      removed.deleted.push_back(*chain);
+      if (const auto size = content_->layers().size_bytes(*chain)) removed.freed_bytes += *size;
     }
     return {};
   });

@@ -23,6 +23,7 @@ class LocalImageStore final : public ImageStore {
   LocalImageStore(Options options, std::unique_ptr<Content> content);
 
   std::vector<Image> list() const override;
+  std::size_t count() const override;
   Result<Image> find(const std::string& reference) const override;
   Result<nlohmann::json> history(const std::string& reference) const override;
   Result<void> load(const ByteSource& archive, const Progress& progress) override;

@@ -70,8 +70,12 @@ TEST_F(ImageNamesTest, RemovingTheLastNameRemovesImageAndUnsharedLayers) {
   ASSERT_TRUE(untagged);
   EXPECT_THAT(untagged->untagged, ElementsAre("y:1"));
   EXPECT_TRUE(untagged->deleted.empty());
+  const Image image = *store->find(one);
   const auto removed = store->remove("x:1", false, nobody_uses);
   ASSERT_TRUE(removed);
+  EXPECT_EQ(removed->freed_bytes, image.layer_bytes.back());
+  EXPECT_LT(removed->freed_bytes, image.size_bytes);
+  EXPECT_EQ(store->count(), 1u);
   EXPECT_EQ(removed->deleted.size(), 2u) << "the image and its own layer, not the shared one";
   EXPECT_EQ(removed->deleted.at(0), one);
   EXPECT_EQ(layers("x:2").size(), 2u);
