@@ -42,6 +42,15 @@ void append_json_line(const LogPiece& piece, std::string_view attrs, std::string
   out.append(R"(,"time":")").append(rfc3339(piece.at)).append("\"}\n");
 }
 
+std::optional<WallTime> time_at_line_end(std::string_view line) {
+  if (!line.starts_with('{') || !line.ends_with("\"}")) return std::nullopt;
+  line.remove_suffix(2);
+  const std::size_t begin = line.rfind('"') + 1;
+  if (!line.substr(0, begin).ends_with(R"(,"time":")")) return std::nullopt;
+  const auto at = parse_rfc3339(line.substr(begin));
+  return at ? std::optional{*at} : std::nullopt;
+}
+
 std::optional<LogPiece> parse_log_line(std::string_view line) {
   if (line.starts_with('{')) return parse_json_line(line);
   const auto time_end = line.find(' ');

@@ -19,6 +19,8 @@ struct LogPiece {
 
 // `line` without its newline; nothing if it has neither format.
 std::optional<LogPiece> parse_log_line(std::string_view line);
+// The time of a line of JSON that ends with it, without parsing the rest.
+std::optional<WallTime> time_at_line_end(std::string_view line);
 
 // Appends one line of Docker's json-file format. `attrs`: a JSON object, or empty. Bytes that are not UTF-8 become
 // U+FFFD, as with Docker.

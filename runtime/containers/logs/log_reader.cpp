@@ -197,7 +197,9 @@ class FileCursor final : public LogCursor {
   void take_lines(const LineSink& sink) {
     std::size_t begin = 0;
     for (std::size_t end = 0; !done_ && (end = buffer_.find('\n', begin)) != std::string::npos; begin = end + 1) {
-      const auto piece = parse_log_line(std::string_view{buffer_}.substr(begin, end - begin));
+      const std::string_view text = std::string_view{buffer_}.substr(begin, end - begin);
+      if (query_.since.ns != 0 && time_at_line_end(text).value_or(query_.since) < query_.since) continue;
+      const auto piece = parse_log_line(text);
       // By piece: the unfinished last line of a run would make the first line of the next run too old.
       if (!piece || (query_.since.ns != 0 && piece->at < query_.since)) continue;
       if (const auto line = joiner_.add(*piece)) give(*line, sink);

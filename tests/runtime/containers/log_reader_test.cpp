@@ -110,6 +110,18 @@ TEST_F(LogReaderTest, SinceAndUntilAreInclusive) {
   EXPECT_EQ(read(query), "2\n3\n4\n");
 }
 
+TEST_F(LogReaderTest, SinceTakesOnlyTheTimeOfTheLineItself) {
+  write(R"({"log":"old\n","stream":"stdout","time":"2023-11-14T22:13:21.999Z"}
+{"log":"a\n","stream":"stdout","time":"2023-11-14T22:13:22Z"}
+{"time":"2023-11-14T22:13:23Z","log":"b\n","attrs":{"x":"","time":"2001-01-01T00:00:00Z"}}
+)");
+  const std::string text = R"({"log":"c","time":"2001-01-01T00:00:00Z"})";
+  write(line(5, "stdout F " + text));
+  LogQuery query;
+  query.since = {1'700'000'002'000'000'000};
+  EXPECT_EQ(read(query), "a\nb\n" + text + "\n");
+}
+
 TEST_F(LogReaderTest, SinceKeepsTheLineAfterAnUnfinishedOne) {
   write(line(1, "stdout P last words"));
   write(line(5, "stdout F next run"));
