@@ -11,11 +11,9 @@
 namespace skein {
 
 FilePtr Admission::route_file(const plan::RouteFile& wanted) const {
-  for (const std::string& name : wanted.names) {
-    if (!names_.contains({wanted.kind(), name})) continue;
-    for (const auto& [id, each] : objects_)
-      if (each.kind() == wanted.kind() && each.name() == name) return each.as<File>();
-  }
+  for (const std::string& name : wanted.names)
+    if (const auto named = names_.find({wanted.kind(), name}); named != names_.end())
+      return file(wanted.kind(), named->second);
   return nullptr;
 }
 

@@ -85,6 +85,7 @@ struct VolumeFacts {
   IdMap<KnownService> services;                                     // by id
   std::map<std::string, std::set<std::string>> mounted_by;          // ids of services, by the name of a volume
   std::map<std::string, std::map<std::string, WaitingTask>> users;  // unfinished tasks by id, likewise
+  std::multiset<std::pair<std::string, std::string>> user_nodes;    // volume and node of each of those
   std::map<std::string, std::set<std::string>> of_stack;            // names of volumes of the driver
   std::map<std::string, VolumeNodeFacts> nodes;                     // those whose agents have said hello
   std::map<std::string, std::set<std::string>> reporters;           // ids of nodes with a report, by the id of a volume

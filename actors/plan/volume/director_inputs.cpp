@@ -23,9 +23,13 @@ bool is_on_draining_node(const VolumeFacts& facts, const std::string& name) {
   const auto is_draining = [&](const VolumeHome* home) { return facts.draining.contains(home->node_id()); };
   if (std::ranges::any_of(volume_homes::of_volume(*facts.cluster, name), is_draining)) return true;
   const auto users = facts.users.find(name);
-  return users != facts.users.end() && std::ranges::any_of(users->second, [&](const auto& user) {
-           return facts.draining.contains(user.second.task->node_id());
-         });
+  if (users == facts.users.end()) return false;
+  if (users->second.size() > facts.draining.size())
+    return std::ranges::any_of(facts.draining, [&](const std::string& node) {
+      return facts.user_nodes.contains({name, node});
+    });
+  return std::ranges::any_of(users->second,
+                             [&](const auto& user) { return facts.draining.contains(user.second.task->node_id()); });
 }
 
 // Workers are not trusted, and their texts reach the log.
@@ -161,6 +165,9 @@ void VolumeDirector::task_is(const TaskPtr& task, const SpecPtr& spec, bool remo
   if (!spec || spec->spec().task().container().mounts().empty()) return;
   for (const volume::Mounted& each : volume::mounted_by(spec->spec(), task->slot())) {
     auto& users = facts_.users[each.name];
+    if (const auto before = users.find(task->id()); before != users.end())
+      facts_.user_nodes.extract({each.name, before->second.task->node_id()});
+    if (!is_over) facts_.user_nodes.emplace(each.name, task->node_id());
     users[task->id()] = {task, spec};
     if (is_over) users.erase(task->id());
     if (users.empty()) facts_.users.erase(each.name);

@@ -29,17 +29,21 @@ ShownNetwork shown(const LocalNetwork& network) {
       {network.id, network.name, network.driver, "local", network.whole.spec().labels(), builtin}, nullptr, network};
 }
 
-// `gateway`: null on a worker, which knows those it takes part in.
-std::vector<ShownNetwork> swarm_networks(const ApiContext& context, Gateway* gateway) {
+// `gateway`: null on a worker, which knows those it takes part in. If one has `typed` as its id or name, a manager
+// leaves out the others.
+std::vector<ShownNetwork> swarm_networks(const ApiContext& context, Gateway* gateway, const std::string& typed) {
+  const auto candidates = [&typed](const View& view) {
+    const NetworkPtr exact = view.network(typed) ? view.network(typed) : view.network_named(typed);
+    return exact ? std::vector{exact} : view.networks();
+  };
   std::vector<ShownNetwork> out;
-  for (NetworkPtr& network :
-       gateway ? read(*gateway, [](const View& view) { return view.networks(); }) : context.networks.carried_networks())
+  for (NetworkPtr& network : gateway ? read(*gateway, candidates) : context.networks.carried_networks())
     out.push_back(shown(std::move(network)));
   return out;
 }
 
-std::vector<ShownNetwork> all_networks(const ApiContext& context, Gateway* gateway) {
-  std::vector<ShownNetwork> out = swarm_networks(context, gateway);
+std::vector<ShownNetwork> all_networks(const ApiContext& context, Gateway* gateway, const std::string& typed = {}) {
+  std::vector<ShownNetwork> out = swarm_networks(context, gateway, typed);
   for (const LocalNetwork& network : context.networks.local_networks()) out.push_back(shown(network));
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return out;
@@ -98,8 +102,8 @@ Result<Response> list_networks(const ApiContext& context, const Request& request
 }
 
 // `--network host` asks with scope=swarm. Every node has these two of its own, so their id is their name everywhere.
-std::vector<ShownNetwork> swarm_scope(const ApiContext& context, Gateway* gateway) {
-  std::vector<ShownNetwork> out = swarm_networks(context, gateway);
+std::vector<ShownNetwork> swarm_scope(const ApiContext& context, Gateway* gateway, const std::string& typed) {
+  std::vector<ShownNetwork> out = swarm_networks(context, gateway, typed);
   for (LocalNetwork network : context.networks.local_networks()) {
     if (network.name != "host" && network.name != "bridge") continue;
     network.id = network.name;
@@ -109,9 +113,10 @@ std::vector<ShownNetwork> swarm_scope(const ApiContext& context, Gateway* gatewa
   return out;
 }
 
-std::vector<ShownNetwork> of_scope(const ApiContext& context, Gateway* gateway, const std::string& scope) {
-  if (scope == "swarm") return swarm_scope(context, gateway);
-  std::vector<ShownNetwork> networks = all_networks(context, gateway);
+std::vector<ShownNetwork> of_scope(const ApiContext& context, Gateway* gateway, const std::string& scope,
+                                   const std::string& typed) {
+  if (scope == "swarm") return swarm_scope(context, gateway, typed);
+  std::vector<ShownNetwork> networks = all_networks(context, gateway, typed);
   if (!scope.empty()) std::erase_if(networks, [&](const ShownNetwork& each) { return each.scope != scope; });
   return networks;
 }
@@ -119,7 +124,8 @@ std::vector<ShownNetwork> of_scope(const ApiContext& context, Gateway* gateway, 
 Result<Response> inspect_network(const ApiContext& context, const Request& request) {
   const Query& query = request.target.query;
   const auto gateway = context.gateway();
-  auto network = find_network(of_scope(context, gateway.get(), query.get("scope")), request.capture("id"));
+  auto network =
+      find_network(of_scope(context, gateway.get(), query.get("scope"), request.capture("id")), request.capture("id"));
   if (!network) return network.refusal();
   // Of a network of the swarm that is not an overlay, only the node knows the subnet and the addresses.
   const bool is_in_log = network->swarm && gateway && network->driver == "overlay";
@@ -251,7 +257,8 @@ Result<void> remove_local(const ApiContext& context, const ShownNetwork& network
 }
 
 Result<Response> remove_network(const ApiContext& context, const Request& request) {
-  auto network = find_network(all_networks(context, context.gateway().get()), request.capture("id"));
+  auto network =
+      find_network(all_networks(context, context.gateway().get(), request.capture("id")), request.capture("id"));
   if (!network) return network.refusal();
   if (!network->swarm) {
     if (auto removed = remove_local(context, *network); !removed) return removed.refusal();
@@ -278,7 +285,7 @@ Result<void> may_rewire(const ContainerRecord& container) {
 // A worker knows the names of those networks of the swarm only that it takes part in; the leader knows all.
 Result<std::string> connectable_id(const ApiContext& context, const std::string& typed) {
   const auto gateway = context.gateway();
-  const auto network = find_network(all_networks(context, gateway.get()), typed);
+  const auto network = find_network(all_networks(context, gateway.get(), typed), typed);
   if (!network && gateway) return network.refusal();
   if (!network) return typed;
   if (network->swarm || !network->local->whole.id().empty()) return attached_id(*network);
@@ -418,7 +425,7 @@ Result<Response> prune_networks(const ApiContext& context, const Request& reques
 }  // namespace
 
 Result<AccessObject> find_network_object(const ApiContext& context, const std::string& typed) {
-  const auto network = find_network(all_networks(context, context.gateway().get()), typed);
+  const auto network = find_network(all_networks(context, context.gateway().get(), typed), typed);
   if (!network) return network.refusal();
   return object_of(*network);
 }

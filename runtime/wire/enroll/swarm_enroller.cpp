@@ -45,13 +45,12 @@ struct SwarmEnroller::Seen {
   ClusterPtr cluster;
   NodePtr node;  // nullptr: none of that id
   NodeRole role = WORKER;
-  IssuedAt at;  // as far as the log was read
-  std::vector<NodePtr> managers;
+  IssuedAt at;   // as far as the log was read
   WallTime now;  // the cluster's time
 };
 
 Result<SwarmEnroller::Seen> SwarmEnroller::look(const std::string& node_id) const {
-  Seen seen{parts_.gateway(), nullptr, nullptr, WORKER, {}, {}, {}};
+  Seen seen{parts_.gateway(), nullptr, nullptr, WORKER, {}, {}};
   if (!seen.gateway) return Refusal{Errc::unavailable, "this node is not a manager of the swarm; try another node"};
   if (seen.gateway->node_id() != node_id)
     if (auto fresh = seen.gateway->barrier(); !fresh) return fresh.refusal();
@@ -60,8 +59,6 @@ Result<SwarmEnroller::Seen> SwarmEnroller::look(const std::string& node_id) cons
     seen.node = view.node(node_id);
     if (seen.node) seen.role = certified_role(view, *seen.node);
     seen.at = {view.term(), view.index()};
-    for (const NodePtr& node : view.nodes())
-      if (node->role() == MANAGER) seen.managers.push_back(node);
   });
   seen.now = seen.gateway->cluster_time().value_or(parts_.clock.now());
   if (!seen.cluster)
@@ -113,11 +110,14 @@ Result<wire::JoinReply> SwarmEnroller::join(const wire::JoinRequest& request, co
   *reply.mutable_certificate() = *std::move(certificate);
   reply.set_addr(addr);
   reply.set_data_path_port(seen->cluster->data_path_port());
-  for (const NodePtr& manager : seen->managers) {
-    wire::ManagerAddress& known = *reply.add_managers();
-    known.set_node_id(manager->id());
-    known.set_addr(manager->manager().addr());
-  }
+  seen->gateway->read([&reply](const View& view) {
+    for (const NodePtr& node : view.nodes()) {
+      if (node->role() != MANAGER) continue;
+      wire::ManagerAddress& known = *reply.add_managers();
+      known.set_node_id(node->id());
+      known.set_addr(node->manager().addr());
+    }
+  });
   return reply;
 }
 

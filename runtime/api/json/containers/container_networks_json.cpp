@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdlib>
+#include <map>
+#include <set>
 
 #include "runtime/api/json/enum_names.h"
 #include "runtime/containers/endpoint_options.h"
@@ -46,11 +48,10 @@ std::vector<std::string> only_exposed(const ContainerRecord& container) {
   std::vector<std::string> out;
   if (!container.task || !container.running) return out;
   const nlohmann::json exposed = run_options(container).value("ExposedPorts", nlohmann::json::object());
-  const Json published = host_ports(container);
+  std::set<std::string> published;
+  for (const Json& port : host_ports(container)) published.insert(port_key(port));
   for (const auto& entry : exposed.items())
-    if (std::none_of(published.begin(), published.end(),
-                     [&](const Json& each) { return port_key(each) == entry.key(); }))
-      out.push_back(entry.key());
+    if (!published.contains(entry.key())) out.push_back(entry.key());
   return out;
 }
 
@@ -139,12 +140,12 @@ Json endpoint_json(const ContainerRecord& container, TaskNetwork network, const 
 }
 
 Json port_map(const ContainerRecord& container) {
-  Json out = Json::object();
+  std::map<std::string, Json> out;  // Json finds a key by a linear search
   for (const Json& port : host_ports(container))
     out[port_key(port)].push_back(
         Json{{"HostIp", port["IP"]}, {"HostPort", std::to_string(port["PublicPort"].get<int>())}});
   for (const std::string& port : only_exposed(container)) out[port] = nullptr;
-  return out;
+  return Json::object_t{out.begin(), out.end()};
 }
 
 }  // namespace

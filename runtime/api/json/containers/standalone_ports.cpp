@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <set>
+#include <utility>
 
 #include "events/domain/ip_prefix.h"
 #include "runtime/containers/standalone_containers.h"
@@ -60,12 +62,6 @@ Result<std::string> node_address(const std::string& typed, PortConfig::Protocol 
   return address;
 }
 
-bool is_published(const Endpoint& endpoint, const PortConfig& wanted) {
-  return std::any_of(endpoint.ports().begin(), endpoint.ports().end(), [&](const PortConfig& each) {
-    return each.target_port() == wanted.target_port() && each.protocol() == wanted.protocol();
-  });
-}
-
 }  // namespace
 
 void read_port_bindings(const JsonReader& host, Endpoint& into) {
@@ -85,10 +81,13 @@ void read_port_bindings(const JsonReader& host, Endpoint& into) {
 
 void expose_ports(const std::vector<std::string>& ports, StandaloneWanted& into) {
   Endpoint& endpoint = *into.spec.common.mutable_endpoint();
+  std::set<std::pair<std::uint32_t, int>> published;
+  for (const PortConfig& port : endpoint.ports()) published.emplace(port.target_port(), port.protocol());
   for (const std::string& typed : ports) {
     into.spec.options["ExposedPorts"][typed] = nlohmann::json::object();
     const auto port = inner_port(typed);
-    if (into.publish_all && port && !is_published(endpoint, *port)) *endpoint.add_ports() = *port;
+    if (into.publish_all && port && published.emplace(port->target_port(), port->protocol()).second)
+      *endpoint.add_ports() = *port;
   }
 }
 
