@@ -4,7 +4,8 @@
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...     (for example: 100 1000)
 
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
-leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times.
+leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times: as measured, and
+at equal speed, for which each is divided by the time of a reference loop during that step (cpu_speed.py).
 A size like 10x100 runs ten clusters at once and adds their CPU times. Together they have as many workers and tasks
 as one cluster of size 1000.
 Needs the target skein_simulated_workers, which shares the machine with the managers.
@@ -20,6 +21,7 @@ import os
 import re
 import resource
 import signal
+import statistics
 import subprocess
 import sys
 import threading
@@ -27,6 +29,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+import cpu_speed
 from daemons import call, start_managers
 import lab
 import takeover_times
@@ -120,7 +123,7 @@ class Cluster:
     def __init__(self, managers: list[lab.Daemon], workers: Workers, size: int) -> None:
         self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
         self.tasks = size * TASKS_OF_A_WORKER
-        self.cpu_seconds: dict[str, float] = {}  # by step; the leader's, unless it names a follower
+        self.costs: dict[str, float] = {}  # CPU time by step; the leader's, unless it names a follower
         self.wait_for_others: Callable[[], object] = lambda: None
 
     @contextlib.contextmanager
@@ -129,14 +132,17 @@ class Cluster:
         time.sleep(SETTLE_SECONDS)
         cpu = {each: takeover_times.cpu(each.process) for each in self.managers}
         received, began = self.workers.bytes_received(), time.monotonic()
-        yield
+        with cpu_speed.sampled() as samples:
+            yield
+        reference = statistics.harmonic_mean(samples)  # the work of a period is proportional to its speed
         seconds, used = time.monotonic() - began, takeover_times.cpu(self.leader.process) - cpu[self.leader]
-        self.cpu_seconds[name] = used
+        self.costs[name] = used
+        self.costs[name + ", at equal speed"] = used / reference
         follower = next(each for each in self.managers if each is not self.leader)
-        self.cpu_seconds[name + ", a follower"] = takeover_times.cpu(follower.process) - cpu[follower]
-        print("%5d workers, %-26s %7.2f s; leader: %6.2f s of CPU, %5d MiB; %6.0f kB to each worker" % (
+        self.costs[name + ", a follower"] = takeover_times.cpu(follower.process) - cpu[follower]
+        print("%5d workers, %-26s %7.2f s; leader: %6.2f s of CPU, %5d MiB; %6.0f kB to each worker; loop: %3.0f us" % (
             self.size, name + ":", seconds, used, anonymous_mib(self.leader),
-            (self.workers.bytes_received() - received) / self.size / 1000), flush=True)
+            (self.workers.bytes_received() - received) / self.size / 1000, reference * 1e6), flush=True)
 
     def for_each_service(self, work: Callable[[int], None]) -> None:
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
@@ -202,7 +208,7 @@ def measure(size: int, barrier: threading.Barrier) -> dict[str, float]:
             cluster.wait_for_others = barrier.wait
             cluster.measure()
             barrier.wait()
-            return cluster.cpu_seconds
+            return cluster.costs
 
 
 def measure_at_once(size: str) -> dict[str, float]:
@@ -221,7 +227,7 @@ def measure_at_once(size: str) -> dict[str, float]:
 def compare(sizes: list[str]) -> None:
     for (few, small), (many, large) in itertools.pairwise([(size, measure_at_once(size)) for size in sizes]):
         for step, seconds in large.items():
-            print("%s to %s workers, %-38s %5.2f times the CPU" % (
+            print("%s to %s workers, %-40s %5.2f times the CPU" % (
                 few, many, step + ":", seconds / max(small[step], 0.01)))
 
 
