@@ -31,7 +31,7 @@ MUTANTS = [
      "theirs.second >= last.index"),
     ("counts its own vote before it is durable", CANDIDATE, "if («pre») count_vote(config_.id, true);", "true"),
     ("asks for votes before its own is durable", CANDIDATE, "«pre ? Send::at_once : Send::promise»", "Send::at_once"),
-    ("keeps votes across terms", RAFT, "«votes_.clear()»;", "void()"),
+    ("keeps votes across terms", RAFT, " «votes_.clear()»;", "void()"),
     ("forgets its vote when it restarts", RAFT, "hard_{«recovered.hard_state»},",
      "HardState{recovered.hard_state.term, {}, recovered.hard_state.commit, recovered.hard_state.membership}"),
     ("forgets its term when it restarts", RAFT, "hard_{«recovered.hard_state»},",
