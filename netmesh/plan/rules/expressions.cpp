@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace skein::mesh::nft_json {
 namespace {
 
@@ -18,6 +20,11 @@ JsonText dnat_to(const std::string& address, const std::string& more = {}) {
 }
 
 }  // namespace
+
+std::string quoted_word(const std::string& word) {
+  const auto needs_escape = [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; };
+  return std::ranges::any_of(word, needs_escape) ? json(word).dump() : '"' + word + '"';
+}
 
 void add_base_chain(RuleSet& rules, const char* name, const char* type, const char* hook, int priority) {
   const json definition = {{"type", type}, {"hook", hook}, {"prio", priority}, {"policy", "accept"}};

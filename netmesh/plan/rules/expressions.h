@@ -37,13 +37,13 @@ inline json looked_up(const json& key, const char* map) { return {{"map", {{"key
 inline json judged(const json& key, const char* map) { return {{"vmap", {{"key", key}, {"data", map}}}}; }
 inline json port_fields() { return {{"concat", {meta("l4proto"), field("th", "dport")}}}; }
 
-// Serialised JSON. What each service or port has is written as text, because a tree takes many times as long.
+// Serialised JSON. Rules for services and ports are written directly as text, because building a tree is slow.
 struct JsonText {
   std::string text;
   const std::string& dump() const { return text; }
 };
-inline std::string quoted_word(const std::string& word) { return '"' + word + '"'; }  // an address, or a name of ours
-inline JsonText go_to(const std::string& chain) { return {R"({"goto":{"target":")" + chain + R"("}})"}; }
+std::string quoted_word(const std::string& word);  // as a JSON string
+inline JsonText go_to(const std::string& chain) { return {R"({"goto":{"target":)" + quoted_word(chain) + "}}"}; }
 
 template <class... Parts>
 std::string rule(const Parts&... parts) {
