@@ -110,7 +110,9 @@ Result<wire::JoinReply> SwarmEnroller::join(const wire::JoinRequest& request, co
   *reply.mutable_certificate() = *std::move(certificate);
   reply.set_addr(addr);
   reply.set_data_path_port(seen->cluster->data_path_port());
-  seen->gateway->read([&reply](const View& view) {
+  bool has_state = false;  // a manager that is stopping reads an empty View
+  seen->gateway->read([&](const View& view) {
+    has_state = view.cluster() != nullptr;
     for (const NodePtr& node : view.nodes()) {
       if (node->role() != MANAGER) continue;
       wire::ManagerAddress& known = *reply.add_managers();
@@ -118,6 +120,7 @@ Result<wire::JoinReply> SwarmEnroller::join(const wire::JoinRequest& request, co
       known.set_addr(node->manager().addr());
     }
   });
+  if (!has_state) return Refusal{Errc::unavailable, "this manager is stopping; try another manager"};
   return reply;
 }
 
