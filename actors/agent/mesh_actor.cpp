@@ -196,7 +196,7 @@ void apply(MeshSelf self) {
   const auto began = self->clock().now();
   const Result<NetworkSeen> seen = state.args.plane->apply(wanted);
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(self->clock().now() - began);
-  const auto retry_time = std::min(took, std::exchange(state.apply_time, took));  // one may have had other work
+  const auto retry_time = std::min(took, std::exchange(state.apply_time, took));  // ignores a single slow apply
   const bool is_lasting = seen && seen->problems == state.problems;
   tell_problems(self, seen ? seen->problems : std::vector<std::string>{seen.refusal().text});
   tell_index(self, seen);

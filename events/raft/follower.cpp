@@ -26,7 +26,7 @@ Result<void> payloads_match(const RaftAppendRequest& request) {
 }  // namespace
 
 void Raft::tick_follower() {
-  // The voters' flushes may take as long as the candidate's own, and follow another one.
+  // Allows for two flushes on each voter: one that is in progress, and that of its vote.
   if (role_ == Role::candidate && is_saving_vote())
     election_timeout_ = std::min(election_timeout_ + 2, kSlowElectionFactorMax * config_.election_ticks);
   if (is_saving_vote() || ++election_elapsed_ < election_timeout_) return;
@@ -93,7 +93,7 @@ void Raft::on_heartbeat(const Message& message) {
   if (newcomer || (matches && !has_forgotten())) follow_commit(std::min(commit, log_.last().index));
   if (!newcomer && (!matches || commit > log_.last().index)) {
     Message missing = message;
-    // A leader of release 0.2 goes back only to a place before the one that was acknowledged.
+    // A leader of release 0.2 resends only if the hint is below its match index.
     missing.head.mutable_append_request()->set_prev_index((commit > log_.last().index ? commit : prev(commit)).value());
     missing.head.mutable_append_request()->set_prev_term(term().value());
     refuse_append(missing);

@@ -43,7 +43,7 @@ class KeySlots {
   // not_found: erased. fault: lost or damaged, or a wrong data key.
   Result<DataKey> get(std::uint32_t slot, const std::string& digest) const;
   bool is_empty(std::uint32_t slot) const;  // zeros
-  // From memory, so also if the file is damaged. All slots are searched unless it is `expected`. For the writer.
+  // Tries `expected`, then all slots. It does not read the file, which may be damaged. Only the writer calls it.
   std::optional<std::uint32_t> find(std::string_view digest, std::uint32_t expected) const;
   Result<void> destroy(std::uint32_t slot);  // durable on return; the slot stays taken until release()
   void clear(std::uint32_t slot);            // and releases it: LMDB does not refer to it any more

@@ -113,7 +113,7 @@ struct SeenNetns : Contents<SeenLink> {
   std::string read_for;                // the reader's note of what it has looked at
   std::string read_error;              // of a task's namespace, whose contents are then unknown
   bool is_expired = false;             // it is to be read again
-  std::uint32_t rules_generation = 0;  // of nftables, at which it has these three tables; 0: unknown
+  std::uint32_t rules_generation = 0;  // nftables' generation number for the three tables; 0: unknown
 };
 
 }  // namespace skein::mesh

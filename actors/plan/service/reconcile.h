@@ -55,7 +55,7 @@ struct ReconcileInput {
   const Service* service = nullptr;  // nullptr: the service was removed, its tasks must go
   std::vector<TaskWithSpec> tasks;
   FindNode find_node;
-  std::vector<const Node*> nodes;  // all, in id order; read for global and rebalanced services only
+  std::vector<const Node*> nodes;  // in id order, for global and rebalanced services; SlotPlanner omits some
   std::int64_t now_ns = 0;
   const CauseMemory* memory = nullptr;  // only for the grounds; it changes no decision
   const CanaryWatch* watch = nullptr;   // nullptr: nothing was counted, and no time has passed

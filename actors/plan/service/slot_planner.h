@@ -25,12 +25,12 @@ class SlotPlanner {
   // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
   void remove(const Task& task);
-  // Of a global service: for each node at first, and then for each one that joins, changes or leaves.
+  // For global services. Call it once for every node, and again when a node joins, changes or leaves.
   void node_changed(const std::string& id);
   bool is_global() const { return is_global_; }
 
   // Fills in the tasks, and the nodes for a global service. nullopt: this decision depends on all slots, so call
-  // reconcile() with all of both.
+  // reconcile() with all tasks and nodes.
   std::optional<ReconcilePlan> plan(ReconcileInput& input);
 
  private:

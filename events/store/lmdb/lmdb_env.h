@@ -140,7 +140,7 @@ class LmdbEnv {
   bool fresh_ = false;
   bool read_only_ = false;
   bool in_service_ = false;
-  bool is_scrub_flushed_ = false;  // the last one; unknown for that of an earlier process
+  bool is_scrub_flushed_ = false;  // this process's last scrub has succeeded
   std::size_t map_bytes_ = 0;
   mutable std::vector<std::pair<std::string, MDB_dbi>> databases_;  // in the order in which they were opened
   mutable std::atomic<int> users_ = 0;                              // negative while env_ is opened again
