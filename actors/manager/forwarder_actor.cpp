@@ -10,6 +10,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/older_leader.h"
+#include "events/domain/status_query.h"
 
 namespace skein {
 namespace {
@@ -67,12 +68,8 @@ bool needs_quorum_check(const Outcome& outcome) {
   return outcome.index() == 0 && code != Errc::unavailable && code != Errc::outcome_unknown && code != Errc::exhausted;
 }
 
-// These must be answered even while the leader's disk hangs, which holds up barriers.
-bool is_status_query(const Command& command) {
-  return command.has_read_problems() || command.has_read_route_status() || command.has_read_volume_status();
-}
-
 // Another manager may have been elected and changed the state. A barrier in the same term shows that none has.
+// Status queries must be answered even while the leader's disk hangs, which holds up barriers.
 void submit_here(ForwarderSelf self, Submit submit) {
   const ForwarderArgs& args = self->state.args;
   const PeersPtr now = args.table->now();

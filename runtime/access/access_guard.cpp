@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "events/domain/status_query.h"
 #include "runtime/access/access_subject.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/api_context.h"
@@ -189,7 +190,7 @@ Result<void> AccessGuard::check_call(const Caller& caller, const Operation& oper
 }
 
 Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
-  if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems()) return {};
+  if (is_status_query(command)) return {};
   std::vector<LabelMap> sets;  // read only if a rule for this user and command has labels
   Result<void> may = check(caller, action_of(command), [&] {
     sets = read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
@@ -217,9 +218,7 @@ AccessChecks AccessGuard::checks() {
 }
 
 void AccessGuard::answered(const Caller& caller, const Command& command, const Outcome& outcome) {
-  if (outcome.code() == 0 || command.has_read_volume_status() || command.has_read_route_status() ||
-      command.has_read_problems())
-    return;
+  if (outcome.code() == 0 || is_status_query(command)) return;
   const Refusal why{static_cast<Errc>(outcome.code()), outcome.text()};
   log_.note(caller, access_of(action_of(command), {{}, {}, subject_name(command), {}}, why));
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "events/domain/settings.h"
+#include "events/domain/status_query.h"
 #include "events/store/hidden_values.h"
 #include "runtime/api/api_context.h"
 
@@ -64,13 +65,11 @@ class ReaderGateway final : public Gateway {
   }
 
   void submit_then(Command command, const Caller& caller, std::function<void(const Outcome&)> reply) override {
-    if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems())
-      return inner_->submit_then(std::move(command), caller, std::move(reply));
+    if (is_status_query(command)) return inner_->submit_then(std::move(command), caller, std::move(reply));
     reply(submit(std::move(command), caller));
   }
   Outcome submit(Command command, const Caller& caller) override {
-    if (command.has_read_volume_status() || command.has_read_route_status() || command.has_read_problems())
-      return inner_->submit(std::move(command), caller);
+    if (is_status_query(command)) return inner_->submit(std::move(command), caller);
     Outcome outcome;
     outcome.set_command_id(command.id());
     outcome.set_code(static_cast<std::uint32_t>(Errc::forbidden));

@@ -1,0 +1,11 @@
+// Status queries: commands that only read what the leader has in memory. They write no record.
+#pragma once
+#include "events/proto/commands.pb.h"
+
+namespace skein {
+
+inline bool is_status_query(const Command& command) {
+  return command.has_read_problems() || command.has_read_route_status() || command.has_read_volume_status();
+}
+
+}  // namespace skein
