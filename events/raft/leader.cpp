@@ -26,8 +26,7 @@ void Raft::become_leader() {
   const bool begun_anew = membership_.index() == LogIndex{} && membership_.now().voters() == std::vector{config_.id};
   if (log_.last().index == LogIndex{} || begun_anew) note_membership(membership_.now(), opening);
   config_.alone = false;
-  tell_wait_ = config_.election_ticks;
-  tell_at_ = 0;
+  notices_.restart_rounds(config_.election_ticks);
   append_own(std::vector<Record>(1, std::move(opening)));
 }
 

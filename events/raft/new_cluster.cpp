@@ -9,11 +9,6 @@
 #include "events/raft/raft.h"
 
 namespace skein::raft {
-namespace {
-
-constexpr std::uint64_t kTellAgainMax = 50;  // ticks
-
-}  // namespace
 
 Result<LogIndex> Raft::epoch_began() const {
   // A restore without an epoch begins anew, too: the record that opens its term names the members.
@@ -32,7 +27,7 @@ Result<bool> Raft::is_of_this_epoch(const Message& message) {
     if (auto taken = on_replaced(message); !taken) return taken.refusal();
     return false;
   }
-  if (head.has_replaced_seen()) told_[message.from()].knows = true;
+  if (head.has_replaced_seen()) notices_.note_confirmed(message.from());
   if (head.has_replaced_seen()) return false;
   if (replaced_in() != Term{}) return answer_replaced(message.from()), false;
   if (head.has_read_request() || head.has_read_reply()) return true;  // these have no term
@@ -75,8 +70,9 @@ void Raft::take_no_part(Term replaced_in) {
 // Tells others about the new epoch only after one of its records is committed: then no crash can undo the epoch.
 bool Raft::may_tell() const {
   if (replaced_in() != Term{}) return has_peers(outbox_.durable);
+  if (!succession_.left_anybody()) return false;
   const auto committed = log_.term_at(commit_);
-  return committed && epoch_of(*committed) == epoch_of(term()) && succession_.left_anybody();
+  return committed && epoch_of(*committed) == epoch_of(term());
 }
 
 void Raft::tell_replaced(const std::string& peer) {
@@ -91,20 +87,14 @@ void Raft::tell_replaced(const std::string& peer) {
 
 // Answers at increasing intervals, because a manager of an earlier release does not understand and asks again.
 void Raft::answer_replaced(const std::string& peer) {
-  Told& told = told_[peer];
-  if (ticks_ < told.again_at || !may_tell()) return;
-  told.again_at = ticks_ + told.wait;
-  told.wait = std::min(2 * told.wait, kTellAgainMax);
-  tell_replaced(peer);
+  if (may_tell() && notices_.take_answer(peer)) tell_replaced(peer);
 }
 
 // Tells them without being asked, too, because they may not know the address of any manager of this cluster.
 void Raft::tell_left_behind() {
-  if (ticks_ < tell_at_ || !may_tell()) return;
-  tell_at_ = ticks_ + tell_wait_;
-  tell_wait_ = std::min(2 * tell_wait_, kTellAgainMax);
+  if (!may_tell() || !notices_.take_round()) return;
   for (const RaftPeer& peer : left_behind())
-    if (!told_[peer.id()].knows) tell_replaced(peer.id());
+    if (!notices_.has_confirmed(peer.id())) tell_replaced(peer.id());
 }
 
 }  // namespace skein::raft

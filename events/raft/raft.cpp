@@ -62,7 +62,7 @@ Raft::Raft(Config config, Recovered recovered, Rng& rng)
 
 void Raft::tick(std::int64_t now_ns) {
   now_ns_ = std::max(now_ns_, now_ns);
-  ++ticks_;
+  notices_.tick();
   role_ == Role::leader ? tick_leader() : tick_follower();
 }
 

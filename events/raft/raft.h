@@ -26,6 +26,7 @@
 #include "events/base/result.h"
 #include "events/base/rng.h"
 #include "events/raft/config.h"
+#include "events/raft/epoch_notices.h"
 #include "events/raft/membership.h"
 #include "events/raft/message.h"
 #include "events/raft/outbox.h"
@@ -216,7 +217,8 @@ class Raft {
   HardState hard_;  // term and vote now; commit and membership are filled in when it is persisted
   Role role_ = Role::follower;
   std::string leader_;
-  LogIndex commit_, applied_;
+  LogIndex commit_;
+  LogIndex applied_;
   std::int64_t now_ns_ = 0;
   unsigned election_elapsed_ = 0;  // ticks since we heard of a leader (leader: since the last quorum check)
   unsigned election_timeout_ = 0;  // drawn anew for each term and each wait
@@ -233,15 +235,7 @@ class Raft {
   std::string trouble_;
   ReadRounds reads_;
   std::vector<RaftPeer> new_managers_;
-  std::uint64_t ticks_ = 0;
-  struct Told {  // a peer of an earlier epoch, of this one
-    bool knows = false;
-    std::uint64_t wait = 1;  // ticks before the next answer
-    std::uint64_t again_at = 0;
-  };
-  std::map<std::string, Told> told_;
-  std::uint64_t tell_at_ = 0;  // leader's: when those left behind are told next, and the time after that
-  std::uint64_t tell_wait_ = 0;
+  EpochNotices notices_;
   bool appends_due_ = false;  // leader's: there may be records to send
   bool commit_news_ = false;  // leader's: commit rose since followers were last told
   Outbox outbox_;
