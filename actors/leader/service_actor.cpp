@@ -355,16 +355,17 @@ plan::ReconcileInput look(ServiceSelf self) {
 plan::ReconcilePlan next_plan(ServiceSelf self) {
   ServiceState& state = self->state;
   plan::ReconcileInput input = look(self);
+  const bool is_global = input.service != nullptr && service::is_global(input.service->spec());
   if (input.service == nullptr || !plan::SlotPlanner::suits(*input.service) ||
       std::exchange(state.planned_revision, input.service->revision()) != input.service->revision()) {
     state.slots.reset();
   } else {
-    if (!state.slots && state.slots.emplace(*input.service, all_tasks(state)).is_global())
-      for (const Node* node : all_nodes(state)) state.slots->node_changed(node->id());
+    if (!state.slots)
+      state.slots.emplace(*input.service, all_tasks(state), is_global ? all_nodes(state) : std::vector<const Node*>{});
     if (std::optional<plan::ReconcilePlan> plan = state.slots->plan(input)) return *std::move(plan);
   }
   input.tasks = all_tasks(state);
-  if (input.service != nullptr && service::is_global(input.service->spec())) input.nodes = all_nodes(state);
+  if (is_global) input.nodes = all_nodes(state);
   return plan::reconcile(input);
 }
 

@@ -10,11 +10,13 @@ bool SlotPlanner::suits(const Service& service) {
   return !(service::is_global(service.spec()) && service::is_rebalanced(service.spec())) && !service.canary().active();
 }
 
-SlotPlanner::SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks)
+SlotPlanner::SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks,
+                         const std::vector<const Node*>& nodes)
     : is_global_{service::is_global(service.spec())},
       run_{service.job_status().iteration()},
       past_desired_{service::cron_of(service.spec()) ? TASK_SHUTDOWN : TASK_REMOVE} {
   for (const TaskWithSpec& entry : tasks) add(entry);
+  for (const Node* node : nodes) node_changed(node->id());
 }
 
 // No plan reads or changes such a task.

@@ -20,14 +20,14 @@ namespace skein::plan {
 class SlotPlanner {
  public:
   static bool suits(const Service& service);
-  SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks);
+  // `nodes`: all of them for a global service, otherwise none.
+  SlotPlanner(const Service& service, const std::vector<TaskWithSpec>& tasks, const std::vector<const Node*>& nodes);
 
   // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
   void remove(const Task& task);
-  // For global services. Call it once for every node, and again when a node joins, changes or leaves.
+  // For global services, when a node joins, changes or leaves.
   void node_changed(const std::string& id);
-  bool is_global() const { return is_global_; }
 
   // Fills in the tasks, and the nodes for a global service. nullopt: this decision depends on all slots, so call
   // reconcile() with all tasks and nodes.

@@ -146,10 +146,9 @@ class SlotHistory {
   // As the service actor does.
   void follow() {
     if (std::exchange(revision_, world.service()->revision()) != world.service()->revision()) {
-      planner_ = std::make_unique<SlotPlanner>(*world.service(), std::vector<TaskWithSpec>{});
+      planner_ = std::make_unique<SlotPlanner>(*world.service(), std::vector<TaskWithSpec>{},
+                                               is_global_ ? world.input().nodes : std::vector<const Node*>{});
       known_.clear();
-      if (is_global_)
-        for (const auto& [id, node] : world.nodes) planner_->node_changed(id);
     }
     std::erase_if(known_, [this](const auto& each) {
       const auto now = world.tasks.find(each.first);
