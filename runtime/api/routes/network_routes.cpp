@@ -42,11 +42,20 @@ std::vector<ShownNetwork> swarm_networks(const ApiContext& context, Gateway* gat
   return out;
 }
 
-std::vector<ShownNetwork> all_networks(const ApiContext& context, Gateway* gateway, const std::string& typed = {}) {
+// Includes every network that `typed` can mean.
+std::vector<ShownNetwork> candidate_networks(const ApiContext& context, Gateway* gateway, const std::string& typed) {
   std::vector<ShownNetwork> out = swarm_networks(context, gateway, typed);
   for (const LocalNetwork& network : context.networks.local_networks()) out.push_back(shown(network));
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return out;
+}
+
+std::vector<ShownNetwork> all_networks(const ApiContext& context, Gateway* gateway) {
+  return candidate_networks(context, gateway, {});
+}
+
+Result<ShownNetwork> look_up_network(const ApiContext& context, Gateway* gateway, const std::string& typed) {
+  return find_network(candidate_networks(context, gateway, typed), typed);
 }
 
 // By what stands in the containers' records.
@@ -116,7 +125,7 @@ std::vector<ShownNetwork> swarm_scope(const ApiContext& context, Gateway* gatewa
 std::vector<ShownNetwork> of_scope(const ApiContext& context, Gateway* gateway, const std::string& scope,
                                    const std::string& typed) {
   if (scope == "swarm") return swarm_scope(context, gateway, typed);
-  std::vector<ShownNetwork> networks = all_networks(context, gateway, typed);
+  std::vector<ShownNetwork> networks = candidate_networks(context, gateway, typed);
   if (!scope.empty()) std::erase_if(networks, [&](const ShownNetwork& each) { return each.scope != scope; });
   return networks;
 }
@@ -257,8 +266,7 @@ Result<void> remove_local(const ApiContext& context, const ShownNetwork& network
 }
 
 Result<Response> remove_network(const ApiContext& context, const Request& request) {
-  auto network =
-      find_network(all_networks(context, context.gateway().get(), request.capture("id")), request.capture("id"));
+  auto network = look_up_network(context, context.gateway().get(), request.capture("id"));
   if (!network) return network.refusal();
   if (!network->swarm) {
     if (auto removed = remove_local(context, *network); !removed) return removed.refusal();
@@ -285,7 +293,7 @@ Result<void> may_rewire(const ContainerRecord& container) {
 // A worker knows the names of those networks of the swarm only that it takes part in; the leader knows all.
 Result<std::string> connectable_id(const ApiContext& context, const std::string& typed) {
   const auto gateway = context.gateway();
-  const auto network = find_network(all_networks(context, gateway.get(), typed), typed);
+  const auto network = look_up_network(context, gateway.get(), typed);
   if (!network && gateway) return network.refusal();
   if (!network) return typed;
   if (network->swarm || !network->local->whole.id().empty()) return attached_id(*network);
@@ -425,7 +433,7 @@ Result<Response> prune_networks(const ApiContext& context, const Request& reques
 }  // namespace
 
 Result<AccessObject> find_network_object(const ApiContext& context, const std::string& typed) {
-  const auto network = find_network(all_networks(context, context.gateway().get(), typed), typed);
+  const auto network = look_up_network(context, context.gateway().get(), typed);
   if (!network) return network.refusal();
   return object_of(*network);
 }
