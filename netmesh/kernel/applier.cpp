@@ -188,13 +188,15 @@ class Applying {
     });
   }
 
-  // Gathered for the node, because one listing of conntrack serves them all.
+  // Gathered for the node, because one listing of conntrack serves them all. Only the node translates flows that come
+  // from other tasks.
   Result<void> carry_out(const ForgetFlowsOf& step) {
     if (step.space == kNodeSpace) {
       flows_.tasks.insert(step.addresses.begin(), step.addresses.end());
       return {};
     }
-    return forget_flows_in(step.space, {step.addresses, {}, step.remaining});
+    return forget_flows_in(step.space,
+                           {.tasks = {}, .ports = {}, .remaining = step.remaining, .targets = step.addresses});
   }
   Result<void> forget_flows_in(const std::string& space, const FlowChoice& choice) {
     return handles_.in(space, [&](Links&) -> Result<void> {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "netmesh/kernel/sysctl.h"
 #include "netmesh/plan/rules/rules.h"
 
 namespace skein::mesh {
@@ -67,6 +68,7 @@ bool is_chosen(const Tuple& original, const Tuple& reply, const FlowChoice& choi
     return vip != choice.remaining.end() && !vip->second.contains(reply.source6);
   }
   if (choice.tasks.contains(original.source) || choice.tasks.contains(reply.source)) return true;
+  if (choice.targets.contains(reply.source)) return true;
   if (original.protocol != protocol_number(PortConfig::UDP)) return false;
   const auto port = choice.ports.find({PortConfig::UDP, original.destination_port});
   return port != choice.ports.end() && (reply.source == original.destination || reply.source == port->second);
@@ -89,6 +91,18 @@ Message deletion(std::uint8_t family, const Entry& entry) {
   return message;
 }
 
+// The kernel skips empty buckets for this. Before Linux 6.12 it refuses the incomplete tuple, and deletes nothing.
+Message filtered_deletion(Ipv4 target) {
+  constexpr std::uint32_t kMatchSource = 1;  // CTA_FILTER_F_CTA_IP_SRC, which no public header has
+  Message message = flow_message(AF_INET, IPCTNL_MSG_CT_DELETE, 0);
+  message.nest(CTA_TUPLE_REPLY | NLA_F_NESTED, [&](Message& tuple) {
+    tuple.nest(CTA_TUPLE_IP | NLA_F_NESTED, [&](Message& ip) { ip.put_u32(CTA_IP_V4_SRC, htonl(target.value)); });
+  });
+  message.nest(CTA_FILTER | NLA_F_NESTED,
+               [](Message& filter) { filter.put_u32(CTA_FILTER_REPLY_FLAGS, kMatchSource); });
+  return message;
+}
+
 }  // namespace
 
 Result<Flows> Flows::open() {
@@ -97,9 +111,13 @@ Result<Flows> Flows::open() {
   return Flows{*std::move(netlink)};
 }
 
+// A filter has one address. In a full table, two filtered deletions take longer than one listing.
 Result<void> Flows::forget(const FlowChoice& choice) {
-  if (auto done = forget(AF_INET, choice); !done || choice.remaining.empty()) return done;
-  return forget(AF_INET6, choice);
+  if (const auto count = read_sysctl("net.netfilter.nf_conntrack_count"); count && *count == "0") return {};
+  const bool fits_filter = choice.targets.size() == 1 && choice.tasks.empty() && choice.ports.empty();
+  if (!fits_filter || !netlink_.request(filtered_deletion(*choice.targets.begin())))
+    if (auto done = forget(AF_INET, choice); !done) return done;
+  return choice.remaining.empty() ? Result<void>{} : forget(AF_INET6, choice);
 }
 
 Result<void> Flows::forget(std::uint8_t family, const FlowChoice& choice) {

@@ -74,7 +74,7 @@ struct EditSealing {  // of IPsec
   std::string space;
   Sealing wanted;
 };
-struct ForgetFlowsOf {  // conntrack entries from and to tasks that are gone
+struct ForgetFlowsOf {  // conntrack entries to tasks that are gone; on the node, also those from them
   std::string space;
   std::set<Ipv4> addresses;
   TasksByVip6 remaining = {};  // entries from these virtual IPs to other tasks are deleted, too

@@ -4,6 +4,7 @@
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/shared_network.py SERVICES...     (for example: 15 60)
 """
 import contextlib
+import subprocess
 import sys
 import time
 from collections.abc import Iterator
@@ -33,6 +34,13 @@ def create(node: lab.Daemon, name: str) -> None:
         "TaskTemplate": {"ContainerSpec": {"Image": "skein/whoami:1"}, "Networks": [{"Target": "shared"}]}})
 
 
+def open_flows(node: lab.Daemon) -> None:
+    """Gives each task a tracked connection for 30 s. The mesh does not search namespaces that have none."""
+    for container in call(node, "GET", "/containers/json"):
+        pid = call(node, "GET", "/containers/%s/json" % container["Id"])["State"]["Pid"]
+        subprocess.run(["nsenter", "-n", "-t", str(pid), "bash", "-c", "echo >/dev/udp/127.0.0.1/9"], check=True)
+
+
 def measure(services: int) -> None:
     with lab.Lab() as place:
         node, = start_managers(place, "skeind", 1)
@@ -47,6 +55,9 @@ def measure(services: int) -> None:
             create(node, "more")
         with step(node, "remove it", 2 * services):
             call(node, "DELETE", "/services/more")
+        open_flows(node)
+        with step(node, "remove a task, with flows", 2 * services - 1):
+            node.docker("service", "scale", "--detach", "s0=1")
 
 
 if __name__ == "__main__":
