@@ -230,12 +230,15 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
   leave_sandboxes(wanted, plan);
   state_->proxy.close_others(plan.relayed);
-  if (!plan.steps.empty()) {
+  const bool keeps_tables = state_->keeps_reading.count() > 0;
+  if (plan.steps.empty()) {
+    mesh::expect_rule_edits(plan, keeps_tables, *seen);
+  } else {
     for (const mesh::Step& step : plan.steps) state_->last_steps.push_back(mesh::text(step));
     auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
     state_->memory = std::move(applied.memory);
     state_->firewall.count_own_transactions(node_transactions(plan.steps));
-    mesh::expect_rule_edits(plan.steps, applied.problems.empty() && state_->keeps_reading.count() > 0, *seen);
+    mesh::expect_rule_edits(plan, applied.problems.empty() && keeps_tables, *seen);
     append(problems, std::move(applied.problems));
     seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();

@@ -63,9 +63,7 @@ Result<void> read_table(const char* family, RuleSet& into) {
 bool keep_tables(Netlink& netfilter, SeenNetns& before, SeenNetns& space) {
   space.rules_generation = nftables_generation(netfilter);
   if (space.rules_generation == 0 || space.rules_generation != before.rules_generation) return false;
-  space.rules = std::move(before.rules);
-  space.rules6 = std::move(before.rules6);
-  space.bridge_rules = std::move(before.bridge_rules);
+  static_cast<Tables&>(space) = std::exchange(static_cast<Tables&>(before), {});
   return true;
 }
 
@@ -286,11 +284,11 @@ Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, co
   return seen;
 }
 
-void expect_rule_edits(const std::vector<Step>& steps, bool is_certain, Seen& seen) {
-  for (const Step& step : steps) {
+void expect_rule_edits(const Plan& plan, bool is_certain, Seen& seen) {
+  for (const Step& step : plan.steps) {
     if (const auto* made = std::get_if<MakeSpace>(&step)) {
       SeenNetns& space = seen.spaces[made->space];
-      space.rules = space.rules6 = space.bridge_rules = {};
+      static_cast<Tables&>(space) = {};
       space.rules_generation = is_certain ? 1 : 0;  // the kernel begins with 1
     }
     const auto* edit = std::get_if<EditRules>(&step);
@@ -300,6 +298,12 @@ void expect_rule_edits(const std::vector<Step>& steps, bool is_certain, Seen& se
     ++space.rules_generation;
     RuleSet& second = edit->family == kIp6Family ? space.rules6 : space.bridge_rules;
     for (const RuleEdit& one : edit->edits) apply_edit(one, edit->family == kIpFamily ? space.rules : second);
+  }
+  for (const auto& [name, rules] : plan.task_rules) {
+    SeenNetns& space = seen.spaces[name];
+    if (!is_certain || space.rules_generation == 0) continue;
+    space.rules = {};
+    space.task_rules = rules;
   }
 }
 

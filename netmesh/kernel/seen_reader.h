@@ -6,12 +6,11 @@
 #include <map>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "actors/ports/network_plane.h"
 #include "events/base/result.h"
+#include "netmesh/plan/plan.h"
 #include "netmesh/plan/seen.h"
-#include "netmesh/plan/step.h"
 
 namespace skein::mesh {
 
@@ -22,9 +21,9 @@ struct KernelHandles;
 Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory,
                          std::map<std::string, SeenNetns> known = {});
 
-// Call it after `steps` were carried out. If they have certainly succeeded, it edits the tables in `seen` likewise, so
+// Call it after the steps of `plan`. If they have certainly succeeded, it edits the tables in `seen` likewise, so
 // that these are listed again only if the kernel has counted other transactions, too.
-void expect_rule_edits(const std::vector<Step>& steps, bool is_certain, Seen& seen);
+void expect_rule_edits(const Plan& plan, bool is_certain, Seen& seen);
 
 // What has become of these spaces; the others are as `before`.
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,

@@ -298,8 +298,8 @@ class LayingOut {
     }
     add_egress(space, name, egress_leg(sandbox));
     if (has_names(sandbox)) {
-      space.rules = sandbox_rules(rules, facts_.balancer);
       space.rules6 = sandbox_rules6(sixth(rules.vips));
+      space.task_rules = std::make_shared<const SandboxRules>(std::move(rules));
       if (facts_.balancer == Balancer::ipvs) add_services(space, sandbox);
     }
     set_up_interfaces(sandbox, space);

@@ -7,6 +7,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -94,17 +95,24 @@ struct Leg {
   std::string outside;
 };
 
+struct SandboxRules;
+
+struct Tables {
+  RuleSet rules;         // table ip skein
+  RuleSet rules6;        // table ip6 skein
+  RuleSet bridge_rules;  // table bridge skein
+  // If set, a task's table ip skein is sandbox_rules() of this, and `rules` is empty.
+  std::shared_ptr<const SandboxRules> task_rules;
+};
+
 template <class LinkType>
-struct Contents {
+struct Contents : Tables {
   std::map<std::string, LinkType> links;
   std::set<Route> routes;
   std::set<MarkRule> mark_rules;
   Neighbours neighbours;                       // of overlays
   VirtualServices services;                    // of IPVS
   std::map<std::string, std::string> sysctls;  // key -> value, white space made single
-  RuleSet rules;                               // table ip skein
-  RuleSet rules6;                              // table ip6 skein
-  RuleSet bridge_rules;                        // table bridge skein
   Sealing sealing;                             // of the node's own namespace
 };
 using Netns = Contents<Link>;

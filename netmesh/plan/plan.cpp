@@ -7,6 +7,7 @@
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/network_index.h"
 #include "netmesh/plan/rules/expressions.h"
+#include "netmesh/plan/rules/overlay_rules.h"
 #include "netmesh/plan/taken_ports.h"
 
 namespace skein::mesh {
@@ -86,6 +87,13 @@ std::set<PortKey> udp_ports(const RuleSet& rules) {
 bool is_published(const RuleSet& rules, const PortKey& port) {
   const auto published = rules.elements.find("published");
   return published != rules.elements.end() && published->second.contains(nft_json::key_of(port));
+}
+
+std::vector<RuleEdit> ip_edits(const Tables& want, const Tables& have, Balancer balancer) {
+  if (want.task_rules && have.task_rules) return sandbox_edits(*want.task_rules, *have.task_rules, balancer);
+  if (want.task_rules) return rule_edits(sandbox_rules(*want.task_rules, balancer), have.rules);
+  if (have.task_rules) return rule_edits(want.rules, sandbox_rules(*have.task_rules, balancer));
+  return rule_edits(want.rules, have.rules);
 }
 
 class Planning {
@@ -313,7 +321,9 @@ class Planning {
 
   void rules(const std::string& name, const Netns& want) {
     const SeenNetns& have = have_[name];
-    edit(name, kIpFamily, want.rules, have.rules);
+    if (auto edits = ip_edits(want, have, ground_.balancer); !edits.empty())
+      add(EditRules{name, kIpFamily, std::move(edits)});
+    if (want.task_rules || have.task_rules) plan_.task_rules[name] = want.task_rules;
     edit(name, kIp6Family, want.rules6, have.rules6);
     if (name != kNodeSpace) edit(name, kBridgeFamily, want.bridge_rules, have.bridge_rules);
     if (want.services != have.services) add(EditServices{name, want.services});

@@ -9,6 +9,7 @@
 // point at and precede the removal of those they pointed at, so that a packet never meets a translation to nowhere.
 #pragma once
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct Plan {
   std::map<std::string, std::vector<std::string>> missing;  // task -> networks it is not on yet
   std::map<TaskId, std::string> refused;                    // why a task cannot have what it asks for
   BackendsByPort relayed;                                   // published ports by IPv6, which no step serves
+  std::map<std::string, std::shared_ptr<const SandboxRules>> task_rules;  // by space, after the steps
 };
 
 // REQUIRES: subnet is chosen (subnet_choice.h). Tasks whose id cannot be a name become problems.

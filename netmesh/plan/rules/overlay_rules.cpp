@@ -115,6 +115,12 @@ void add_marks(RuleSet& rules) {
 // The byte order is that of earlier releases, whose connections outlast an upgrade.
 std::uint32_t as_mark(Ipv4 node) { return htonl(node.value); }
 
+SandboxRules without_equal_vips(const SandboxRules& rules, const SandboxRules& other) {
+  SandboxRules rest{static_cast<const SandboxLinks&>(rules), {}};
+  std::ranges::set_difference(rules.vips, other.vips, std::inserter(rest.vips, rest.vips.end()));
+  return rest;
+}
+
 }  // namespace
 
 RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer) {
@@ -134,6 +140,14 @@ RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer) {
   }
   if (balancer == Balancer::ipvs) add_marks(rules);
   return rules;
+}
+
+// A table with another frame is built again, with all its virtual IPs.
+std::vector<RuleEdit> sandbox_edits(const SandboxRules& wanted, const SandboxRules& before, Balancer balancer) {
+  if (wanted == before) return {};
+  const RuleSet to = sandbox_rules(without_equal_vips(wanted, before), balancer);
+  const RuleSet from = sandbox_rules(without_equal_vips(before, wanted), balancer);
+  return to.frame == from.frame ? rule_edits(to, from) : rule_edits(sandbox_rules(wanted, balancer), from);
 }
 
 RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vips) {

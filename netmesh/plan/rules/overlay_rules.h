@@ -20,8 +20,8 @@ namespace skein::mesh {
 
 inline constexpr int kProxyTtl = 255;  // of the packets that the proxy of routes sends to tasks
 
-struct SandboxRules {
-  std::map<Ipv4, std::vector<Backend>> vips;   // nobody serves: connections are refused
+// What a task's table depends on, other than virtual IPs.
+struct SandboxLinks {
   std::string ingress_link;                    // empty: it is not on the ingress network
   Ipv4 ingress_address;                        // there
   std::map<PortKey, std::uint16_t> published;  // port -> the task's own one behind it: what is reached by that network
@@ -29,9 +29,17 @@ struct SandboxRules {
   Ipv4 outward_address;                        // on the link of its default route
   Subnet entry_nodes;                 // the proxies of routes connect from there; none: its service has no routes
   std::uint16_t route_port_mask = 0;  // with `entry_nodes`; see events/base/route_port.h
+  bool operator==(const SandboxLinks&) const = default;
+};
+
+struct SandboxRules : SandboxLinks {
+  std::map<Ipv4, std::vector<Backend>> vips;  // nobody serves: connections are refused
+  bool operator==(const SandboxRules&) const = default;
 };
 
 RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer);
+// The edits from the table for `before` to that for `wanted`. Writes no rules for virtual IPs that stay the same.
+std::vector<RuleEdit> sandbox_edits(const SandboxRules& wanted, const SandboxRules& before, Balancer balancer);
 // Family ip6: virtual IPs only, balanced by nftables always. By IPv6 address; nothing at all if there are none.
 RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vips);
 // `nodes`: the others.
