@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fcntl.h>
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
@@ -47,6 +48,7 @@ Result<bool> Pool::open(bool creates) {
     if (Result<void> made = file_.create(size != 0 ? size : kFirstPoolBytes, gate_); !made) return made.refusal();
   }
   const bool was_mounted = file_.is_mounted();
+  if (!was_mounted) may_have_unmarked_writes_ = true;
   if (Result<void> mounted = file_.mount(gate_); !mounted) return mounted.refusal();
   const Result<PoolSpace> space = file_.space();
   if (!space) return space.refusal();
@@ -60,7 +62,23 @@ Result<bool> Pool::open(bool creates) {
   if (size != 0) note_growth(size >= space->total_bytes + kPoolMiB ? file_.grow(size, size) : Result<void>{});
   if (size == 0 && cannot_grow_) keep_space_free();
   if (!was_mounted) sweep();
+  if (may_have_unmarked_writes_ && mark_replayed_writes()) may_have_unmarked_writes_ = false;
   return true;
+}
+
+// After a power cut, btrfs replays its log of fsync calls without raising `changed_in`. The data would count as equal
+// to its last snapshot, and a move would lose those writes.
+Result<void> Pool::mark_replayed_writes() const {
+  const std::string folder = live_path(live_epoch());
+  const std::optional<SubvolumeInfo> live = subvolume_info(folder);
+  if (!live) return live_epoch() == 0 ? Result<void>{} : cannot("examine " + folder);
+  std::uint64_t known_write = std::max(live->created_in, live->changed_in);
+  for (const HeldSnapshot& one : snapshots())
+    if (const auto info = subvolume_info(path("snapshots/" + one.name())); info && info->parent_uuid == live->uuid)
+      known_write = std::max(known_write, info->created_in);
+  if (live->written_in <= known_write) return {};
+  if (::utimensat(AT_FDCWD, folder.c_str(), nullptr, 0) != 0) return cannot("touch " + folder);
+  return flush_file_system(folder);
 }
 
 Result<void> Pool::remount() {
@@ -68,6 +86,7 @@ Result<void> Pool::remount() {
   if (is_written()) return Refusal{Errc::fault, trouble + ". It is mounted again when no container uses it"};
   spdlog::warn("volumes: pool is read-only, mounting it again volume={:?}", name_);
   file_.unmount();
+  may_have_unmarked_writes_ = true;
   if (Result<void> mounted = file_.mount(gate_); !mounted) return mounted;
   const Result<PoolSpace> space = file_.space();
   if (space && !space->is_read_only) return {};
@@ -136,7 +155,7 @@ Result<bool> Pool::equals_any(std::uint64_t epoch, const std::vector<HeldSnapsho
              return info && is_same_content(*live, *info);
            });
   };
-  if (!compare()) return false;
+  if (may_have_unmarked_writes_ || !compare()) return false;
   if (!flushes) return true;
   if (Result<void> flushed = flush_file_system(file_.root()); !flushed) return flushed.refusal();
   return compare();
@@ -181,6 +200,10 @@ Result<void> Pool::take(HeldSnapshot snapshot, std::uint64_t epoch) {
   const std::string folder = path("snapshots/" + snapshot.name());
   if (!is_plain_name(snapshot.name())) return bad_snapshot_name(snapshot.name());
   if (receiving_.contains(snapshot.name())) return Refusal{Errc::conflict, folder + " is being received"};
+  if (may_have_unmarked_writes_) {  // after this snapshot they could not be found
+    if (Result<void> marked = mark_replayed_writes(); !marked) return marked;
+    may_have_unmarked_writes_ = false;
+  }
   if (Result<void> free = delete_tree(folder); !free) return free;
   const std::vector<HeldSnapshot> held = snapshots();
   snapshot.set_epoch(epoch);

@@ -77,6 +77,7 @@ class Pool {
   Result<void> take(HeldSnapshot snapshot, std::uint64_t epoch);
   Result<void> check_unused() const;
   Result<void> remount();
+  Result<void> mark_replayed_writes() const;
   void note_growth(const Result<void>& grown);
   void sweep() const;
   Result<void> build_draft(const Fill& build, const std::string& final_path);
@@ -88,6 +89,7 @@ class Pool {
   std::atomic<std::uint64_t> size_bytes_{0};  // 0: it grows
   std::atomic<int> writers_{0};               // other than containers
   std::atomic<bool> cannot_grow_{false};
+  bool may_have_unmarked_writes_ = true;  // see mark_replayed_writes()
   std::set<std::string> receiving_;
 };
 

@@ -62,8 +62,13 @@ std::optional<SubvolumeInfo> subvolume_info(const std::string& path) {
       ::ioctl(folder.get(), BTRFS_IOC_SUBVOL_GETFLAGS, &flags) != 0)
     return std::nullopt;
   const auto bytes = [](const auto& uuid) { return std::string(std::begin(uuid), std::end(uuid)); };
-  return SubvolumeInfo{bytes(info.uuid), bytes(info.parent_uuid), info.ctransid, (flags & BTRFS_SUBVOL_RDONLY) != 0,
-                       bytes(info.received_uuid).find_first_not_of('\0') != std::string::npos};
+  return SubvolumeInfo{bytes(info.uuid),
+                       bytes(info.parent_uuid),
+                       info.ctransid,
+                       (flags & BTRFS_SUBVOL_RDONLY) != 0,
+                       bytes(info.received_uuid).find_first_not_of('\0') != std::string::npos,
+                       info.otransid,
+                       info.generation};
 }
 
 bool is_same_content(const SubvolumeInfo& one, const SubvolumeInfo& other) {

@@ -22,6 +22,7 @@ struct SubvolumeInfo {
   std::string uuid, parent_uuid;  // bytes; the parent is the subvolume of which it is a snapshot
   std::uint64_t changed_in = 0;   // the transaction that last changed a file; a snapshot inherits it
   bool is_read_only = false, is_received = false;
+  std::uint64_t created_in = 0, written_in = 0;  // transactions; taking a snapshot of it is a write, too
 };
 std::optional<SubvolumeInfo> subvolume_info(const std::string& path);  // nullopt: it is no subvolume
 // True if one is a snapshot of the other, and neither has changed since.

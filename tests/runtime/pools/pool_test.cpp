@@ -213,5 +213,33 @@ TEST_F(PoolTest, FindsTheDeviceThatAContainerStillUses) {
   ASSERT_DONE(pool->snapshot(named("s1")));
 }
 
+// A copy of a mounted pool's file has what a power cut leaves.
+TEST_F(PoolTest, WritesThatAMountReplaysCountAsAChange) {
+  const auto pool = active("a");
+  const auto cut_into = [this](const std::string& id) {
+    return run_programs({{"cp", "--sparse=always", folder_ + "/d.b.a.img", scratch_.path(id)}}, gate_);
+  };
+  std::ofstream{data("a") + "/rows"} << "1";
+  ASSERT_DONE(pool->snapshot(named("s1")));
+  ASSERT_DONE(cut_into("idle"));
+  std::ofstream{data("a") + "/rows", std::ios::app} << "2";
+  ASSERT_EQ(::fsync(UniqueFd{::open((data("a") + "/rows").c_str(), O_WRONLY)}.get()), 0);
+  ASSERT_DONE(cut_into("written"));
+  ASSERT_DONE(pool->discard());  // btrfs mounts only one of the copies at a time
+
+  fs::rename(scratch_.path("idle"), folder_ + "/d.b.b.img");
+  EXPECT_FALSE(is_changed(*opened("b")));
+  ASSERT_DONE(opened("b")->discard());
+
+  fs::rename(scratch_.path("written"), folder_ + "/d.b.c.img");
+  ASSERT_DONE(PoolFile(folder_, {"c", "d.b"}).mount(gate_));  // by a daemon that is killed right after it
+  const auto after = opened("c");
+  EXPECT_THAT(outcome(after->retire({})), HasSubstr("is in no snapshot"));
+  ASSERT_DONE(after->snapshot(named("s2", true)));
+  ASSERT_DONE(after->snapshot_folder("s2"));
+  EXPECT_EQ(read_text(*after->snapshot_folder("s2") + "/_data/rows"), "12");
+  EXPECT_FALSE(is_changed(*opened("c")));
+}
+
 }  // namespace
 }  // namespace skein::pools
