@@ -112,6 +112,18 @@ Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const
   return decision;
 }
 
+Decision record_old_copy(const Cluster& state, const VolumeMove& move) {
+  Decision decision;
+  for (const VolumeHome* home : of_volume(state, move.volume())) {
+    if (home->node_id() != move.to()) continue;
+    VolumeHome former = *home;
+    former.set_node_id(move.from());
+    former.set_hostname(move.from_hostname());
+    move_home(state, &former, *home, decision);
+  }
+  return decision;
+}
+
 Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to) {
   std::vector<const VolumeHome*> homes = of_volume(state, command.volume());
   if (!command.service().empty())

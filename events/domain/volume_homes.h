@@ -33,6 +33,8 @@ std::uint64_t index_on_node(const Cluster& state, const std::string& volume, con
 // after that record stays. One that is in both lists moves without leaving data behind. Homes beyond kHomesMax are not
 // logged.
 Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget);
+// Logs that the source of a completed move has kept its data. The homes stay on the receiver.
+Decision record_old_copy(const Cluster& state, const VolumeMove& move);
 // `to`: the node of command.node_id, or nullptr. Refused: no slot owns it, unless the command names service and node;
 // several do, on different nodes.
 Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to);

@@ -58,7 +58,9 @@ class VolumePlacement {
       if (first == nullptr) first = &home;
       if (home.node_id() != first->node_id()) {
         if (!volumes_.waits()) continue;
-        return hold_back(home, {fmt::format("but volume {} is on {}", first->volume(), first->hostname())});
+        const auto& [older, newer] = std::ranges::minmax(home, *first, {}, &VolumeHome::index);
+        return hold_back(home, {fmt::format("but volume {} is on {}; to bring them together: skein volume move {} {}",
+                                            first->volume(), first->hostname(), older.volume(), newer.hostname())});
       }
       const std::optional<Obstacle> obstacle = obstacle_at(volume, home);
       if (!obstacle) continue;

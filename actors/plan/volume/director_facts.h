@@ -31,6 +31,7 @@ struct VolumeNodeFacts {
 // What the director remembers of a name within a term. Without it, a new leader only tries again sooner.
 struct VolumeMemory {
   std::string failure, failed_node;  // of the last move
+  std::uint64_t failed_index = 0;    // of the record that ended it
   std::int64_t retry_at_ns = 0;
   int failures = 0;
   std::string heading_for;       // the node of a decision that is not in the log yet
@@ -96,6 +97,7 @@ struct VolumeFacts {
   std::map<std::string, std::map<std::string, int>> mounted_with;  // by how many slots, for each pair of names
   std::set<std::string> opening_from_snapshot;                     // names
   std::string repository_problem;                                  // BackupPlan.repository_problem
+  std::int64_t first_plan_ns = 0;                                  // of this term
 
   // These keep `reporters` in step with VolumeNodeFacts::volumes. REQUIRES that the node is in `nodes`.
   void set_report(const std::string& node_id, const VolumeReport& report);

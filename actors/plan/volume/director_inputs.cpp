@@ -79,6 +79,7 @@ void VolumeDirector::note_failure(const std::string& name, const VolumeMove& mov
   VolumeMemory& memory = facts_.memory[name];
   memory.failure = failure;
   memory.failed_node = move.to();
+  memory.failed_index = facts_.volume(name) != nullptr ? facts_.volume(name)->revision() : facts_.cluster->revision();
   memory.retry_at_ns = now_ns + (kFirstMoveRetry_ns << std::min(memory.failures++, kMoveRetryDoublingsMax));
 }
 

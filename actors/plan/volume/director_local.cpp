@@ -55,12 +55,21 @@ std::optional<Event> next_of_move(const VolumeFacts& facts, const VolumeMove& mo
   if (std::ranges::none_of(volume_homes::of_volume(*facts.cluster, move.volume()), is_home))
     failure = "it was released";
   if (failure.empty() && move.phase() != VolumeMove::INSTALLING) failure = later_obstacle(facts, move);
+  if (failure.empty()) failure = companion_failure(facts, move.volume(), move);
   if (!failure.empty()) return local_move_ended(facts, move.volume(), failure);
   if (move.phase() == VolumeMove::COPYING && from.copied() && companions_are_copied(facts, move.volume(), move))
     return local_move_advanced(facts, move, VolumeMove::STOPPING);
-  if (move.phase() == VolumeMove::STOPPING && from.delivered() && order_for(facts, move).idle())
+  if (move.phase() == VolumeMove::STOPPING && from.delivered() && order_for(facts, move).idle() &&
+      companions_are_delivered(facts, move.volume(), move))
     return local_move_advanced(facts, move, VolumeMove::INSTALLING);
   return std::nullopt;
+}
+
+// A source that has not renamed its folder still has the old data under the volume's name.
+void note_uncleaned_source(const VolumeFacts& facts, const VolumeMove& move, std::vector<Event>& events) {
+  const MoveReport* report = facts.local_report(move.from(), move);
+  if (report != nullptr && report->cleaned()) return;
+  for (Event& event : volume_homes::record_old_copy(*facts.cluster, move).events) events.push_back(std::move(event));
 }
 
 bool is_owned_by_service(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
@@ -149,6 +158,7 @@ VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns) {
     if (std::optional<Event> next = out.events.empty() ? next_of_move(facts, move) : std::nullopt) {
       out.events.push_back(*std::move(next));
       out.cause = move.index();
+      if (move.phase() == VolumeMove::CLEANING) note_uncleaned_source(facts, move, out.events);
     }
     if (move.phase() != VolumeMove::STOPPING) continue;
     for (const WaitingTask* user : facts.users_on(move.volume(), move.from()))

@@ -38,6 +38,44 @@ bool is_on_node(const VolumeFacts& facts, const std::string& name, const std::st
                              [&](const VolumeHome* home) { return home->node_id() == node_id; });
 }
 
+bool is_copying(const VolumeMove& move) {
+  return move.phase() == VolumeMove::COPYING || move.phase() == VolumeMove::STOPPING;
+}
+
+bool is_stored_on(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
+  return is_on_node(facts, name, node_id) && !facts.plain.nodes_mounting(name).contains(node_id);
+}
+
+const MoveReport& progress_of(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
+  const ClusterVolume* volume = facts.volume(name);
+  const VolumeReport* report = volume == nullptr ? nullptr : facts.owner_report(*volume);
+  const MoveReport* progress = report != nullptr ? &report->move() : facts.local_report(move.from(), move);
+  return progress != nullptr && progress->index() == move.index() ? *progress : MoveReport::default_instance();
+}
+
+// Where a service has the data of a volume; empty: on no single node.
+std::string node_of_volume(const VolumeFacts& facts, const std::string& name, const ServiceSpec& spec) {
+  if (const ClusterVolume* volume = facts.volume(name)) return volume->owner();
+  const VolumeHome* home = volume_homes::find(*facts.cluster, {name, spec.name()});
+  return home == nullptr || facts.plain.nodes_mounting(name).contains(home->node_id()) ? "" : home->node_id();
+}
+
+// After a move that has failed for only some of a task's volumes: the node of the others, unless they must leave it.
+// Volumes of the driver need no such rule among each other, because the waiting task brings them together.
+std::string node_of_separated_companion(const VolumeFacts& facts, const std::string& name, const std::string& from) {
+  for (const std::string& other : facts.companions(name)) {
+    if (from.empty() || (facts.volume(name) != nullptr && facts.volume(other) != nullptr)) continue;
+    for (const VolumeFacts::KnownService* known : facts.services_of(other)) {
+      const ServiceSpec& spec = known->service->spec();
+      std::string node_id = node_of_volume(facts, other, spec);
+      if (node_id != from && facts.placer.node(node_id) != nullptr && !facts.draining.contains(node_id) &&
+          node_of_volume(facts, name, spec) == from && std::ranges::count(facts.services_of(name), known) > 0)
+        return node_id;
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 bool suits_volume(const VolumeFacts& facts, const std::string& name, bool is_plain, const Node& node) {
@@ -66,7 +104,7 @@ std::string obstacle_for_volume(const VolumeFacts& facts, const std::string& nam
 std::string obstacle_for_companions(const VolumeFacts& facts, const std::string& name, const std::string& from,
                                     const std::string& to) {
   for (const std::string& other : from.empty() ? std::set<std::string>{} : facts.companions(name)) {
-    if (!is_on_node(facts, other, from) || facts.plain.nodes_mounting(other).contains(from)) continue;
+    if (!is_stored_on(facts, other, from)) continue;
     const bool is_plain = facts.volume(other) == nullptr;
     std::string obstacle = obstacle_for_volume(facts, other, is_plain, to);
     if (!obstacle.empty()) obstacle = facts.hostname(to) + " " + obstacle;
@@ -78,6 +116,10 @@ std::string obstacle_for_companions(const VolumeFacts& facts, const std::string&
 
 std::string destination_of(const VolumeFacts& facts, const std::string& name, bool is_plain, const std::string& from) {
   std::string companions = companion_destination(facts, name, from);
+  if (companions.empty()) {
+    companions = node_of_separated_companion(facts, name, from);
+    if (!companions.empty() && !obstacle_for_companions(facts, name, from, companions).empty()) return {};
+  }
   if (!companions.empty()) return obstacle_for_volume(facts, name, is_plain, companions).empty() ? companions : "";
   const std::vector<const SpecVersion*> specs = deciding_specs(facts, name, is_plain);
   const std::set<std::string> others = facts.companions(name);
@@ -101,7 +143,7 @@ std::string destination_of(const VolumeFacts& facts, const std::string& name, bo
 std::string companion_destination(const VolumeFacts& facts, const std::string& name, const std::string& from) {
   for (const std::string& other : facts.companions(name)) {
     const VolumeMove* move = move_of(facts, other);
-    if (move != nullptr && move->from() == from) return move->to();
+    if (move != nullptr && move->from() == from && move->phase() != VolumeMove::STOPPING) return move->to();
     const std::string& heading_for = facts.remembered(other).heading_for;
     if (!heading_for.empty() && is_on_node(facts, other, from)) return heading_for;
   }
@@ -111,14 +153,29 @@ std::string companion_destination(const VolumeFacts& facts, const std::string& n
 bool companions_are_copied(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
   return std::ranges::all_of(facts.companions(name), [&](const std::string& other) {
     const VolumeMove* its = move_of(facts, other);
-    if (its == nullptr)
-      return !is_on_node(facts, other, move.from()) || facts.plain.nodes_mounting(other).contains(move.from());
-    if (its->phase() != VolumeMove::COPYING) return true;
-    const ClusterVolume* volume = facts.volume(other);
-    const VolumeReport* report = volume == nullptr ? nullptr : facts.owner_report(*volume);
-    const MoveReport* progress = report != nullptr ? &report->move() : facts.local_report(its->from(), *its);
-    return progress != nullptr && progress->index() == its->index() && progress->copied();
+    if (its == nullptr) return !is_stored_on(facts, other, move.from());
+    return its->phase() != VolumeMove::COPYING || progress_of(facts, other, *its).copied();
   });
+}
+
+bool companions_are_delivered(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
+  return move.has_restores() || std::ranges::all_of(facts.companions(name), [&](const std::string& other) {
+           const VolumeMove* its = move_of(facts, other);
+           if (its == nullptr || its->from() != move.from()) return true;
+           return !is_copying(*its) || progress_of(facts, other, *its).delivered();
+         });
+}
+
+std::string companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
+  if (!is_copying(move) || move.has_restores()) return {};
+  for (const std::string& other : facts.companions(name)) {
+    if (move_of(facts, other) != nullptr || !is_stored_on(facts, other, move.from())) continue;
+    const bool may_begin = move.phase() == VolumeMove::COPYING && facts.remembered(other).failed_index < move.index();
+    if (may_begin) continue;
+    const std::string& cause = facts.remembered(other).failure;
+    return "volume " + other + ", which is mounted with it, has not moved" + (cause.empty() ? "" : ": " + cause);
+  }
+  return {};
 }
 
 VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,

@@ -168,17 +168,18 @@ class VolumeSteps {
     const VolumeMove& move = volume_.move();
     const bool has_report = report_ != nullptr && report_->move().index() == move.index();
     const MoveReport& progress = has_report ? report_->move() : MoveReport::default_instance();
-    const std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
-                                : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
-                                : report_ != nullptr && report_->known() && report_->live_epoch() != volume_.epoch()
-                                    ? move.from_hostname() + " has lost the data"
-                                    : progress.error();
+    std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
+                          : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
+                          : report_ != nullptr && report_->known() && report_->live_epoch() != volume_.epoch()
+                              ? move.from_hostname() + " has lost the data"
+                              : progress.error();
+    if (failure.empty()) failure = companion_failure(facts_, name_, move);
     if (!failure.empty()) {
       out_.events = move_given_up(volume_, failure);
     } else if (move.phase() == VolumeMove::COPYING) {
       if (progress.copied() && companions_are_copied(facts_, name_, move))
         add().mutable_volume_move_advanced()->set_phase(VolumeMove::STOPPING);
-    } else if (progress.delivered() && is_unused(facts_, volume_)) {
+    } else if (progress.delivered() && is_unused(facts_, volume_) && companions_are_delivered(facts_, name_, move)) {
       finish_move(move, progress);
     }
     if (!out_.events.empty()) out_.cause = move.index();

@@ -29,6 +29,10 @@ std::string destination_of(const VolumeFacts& facts, const std::string& name, bo
 std::string companion_destination(const VolumeFacts& facts, const std::string& name, const std::string& from);
 // Whether all volumes that move with this one are so far that their tasks may stop.
 bool companions_are_copied(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
+// Whether the receiver has all their data, so that they can change the node together.
+bool companions_are_delivered(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
+// Not empty: the move of one of those volumes has failed or was cancelled, so this one must end, too.
+std::string companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,
                         const std::string& to);
 

@@ -8,7 +8,7 @@ namespace skein::plan {
 namespace {
 
 constexpr std::int64_t kSnapshotDay_ns = 24 * volume::kHourNs;
-constexpr std::int64_t kUpdateSnapshotWait_ns = 60 * kSecondNs;
+constexpr std::int64_t kUpdateSnapshotWait_ns = 600 * kSecondNs;
 constexpr std::int64_t kPauseAfterRequest_ns = 900 * kSecondNs;
 constexpr std::int64_t kBeforeRestoreKeptAtLeast_ns = 7 * kSnapshotDay_ns;
 constexpr std::int64_t kPauseAfterFreeing_ns = 60 * kSecondNs;  // btrfs frees the space of a snapshot in the background
@@ -24,6 +24,11 @@ void add_dropped(const ClusterVolume& volume, std::uint64_t number, const std::s
   dropped.set_failure(failure);
 }
 
+// The owner could not report while there was no leader.
+std::int64_t deadline_of(const VolumeFacts& facts, const VolumeSnapshot& asked) {
+  return std::max(asked.asked_at_ns(), facts.first_plan_ns) + kUpdateSnapshotWait_ns;
+}
+
 // Why it will not be taken; empty: it may still be.
 std::string why_not_taken(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& asked,
                           std::int64_t now_ns) {
@@ -37,8 +42,8 @@ std::string why_not_taken(const VolumeFacts& facts, const ClusterVolume& volume,
   if (report != nullptr && report->failed_snapshot() == asked.number())
     return report->error().empty() ? "its node could not take it" : report->error();
   if (facts.is_lost(asked.node_id())) return "its node is down";
-  const bool is_late = asked.kind() == VolumeSnapshot::UPDATE && now_ns >= asked.asked_at_ns() + kUpdateSnapshotWait_ns;
-  return is_late ? "its node did not take it within a minute" : "";
+  const bool is_late = asked.kind() == VolumeSnapshot::UPDATE && now_ns >= deadline_of(facts, asked);
+  return is_late ? "its node did not take it within ten minutes" : "";
 }
 
 void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
@@ -57,7 +62,7 @@ void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std:
       add_dropped(volume, asked.number(), asks_again ? "" : why, out);
       out.cause = asked.index();
     } else if (asked.kind() == VolumeSnapshot::UPDATE) {
-      out.look_again(asked.asked_at_ns() + kUpdateSnapshotWait_ns);
+      out.look_again(deadline_of(facts, asked));
     }
   }
 }

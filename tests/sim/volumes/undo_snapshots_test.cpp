@@ -133,5 +133,16 @@ TEST_F(UndoSnapshots, ADrainedNodeIsRemovedWithoutForce) {
   EXPECT_EQ(remove_first(false).text(), "");
 }
 
+TEST_F(UndoSnapshots, TimeWithoutALeaderDoesNotEndTheRequest) {
+  client_writes = false;
+  first->kill_daemon();
+  update("db");
+  ASSERT_TRUE(pass_until([&] { return !volume().snapshots().empty(); }, 5s));
+  for (const auto& one : machines) one->kill_daemon();
+  pass(11min);
+  for (const auto& one : machines) start(*one);
+  expect_snapshot_before_update();
+}
+
 }  // namespace
 }  // namespace skein::sim

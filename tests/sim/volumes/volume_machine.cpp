@@ -358,6 +358,9 @@ void VolumeMachine::copy_plain(const LocalMoveJob& job, const VolumeStore::Done<
 
 void VolumeMachine::run(LocalMoveJob job, OnVolumeBytes, VolumeStore::Done<void> done) {
   using Kind = LocalMoveJob::Kind;
+  const auto held = world_.held_jobs.find(job.order.move().volume());
+  if (held != world_.held_jobs.end() && held->second == job.kind)
+    return after(100 * kMillisecondNs, [this, job, done] { run(job, {}, done); });
   if (job.kind == Kind::copy || job.kind == Kind::last_copy) return copy_plain(job, done);
   const auto does = [this, kind = job.kind, move = job.order.move()]() -> Result<void> {
     if (kind == Kind::install && !installed_.contains(move.index())) {

@@ -29,7 +29,8 @@ struct VolumeWorld {
   std::map<std::string, VolumeMachine*> machines;  // by node id, which is also the host
   std::uint64_t failing_percent = 0;               // of jobs on disks, and of transfers
   std::uint64_t job_ms_max = 40;
-  std::uint64_t whole_sends = 0;  // without a parent
+  std::uint64_t whole_sends = 0;                        // without a parent
+  std::map<std::string, LocalMoveJob::Kind> held_jobs;  // by plain volume: such a job waits until this is removed
 };
 
 class VolumeMachine final : public VolumeStore, public Executor {
