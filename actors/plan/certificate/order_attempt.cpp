@@ -70,6 +70,8 @@ void OrderAttempt::hear(const AcmeAnswer& answer, WallTime now) {
     return read_order_later(answer, now);
   }
   OrderFailure failure = failure_of(order_cause_.value_or(*answer.error), answer.retry_after_ns, start_.host);
+  // The order outlasts a rate limit or a timeout, and its certificate may have been issued.
+  if (!url_.empty() && (answer.error->status == 429 || answer.error->status == 408)) failure.lasting = false;
   if (order_cause_) failure.lasting = true;
   fail(std::move(failure));
 }

@@ -327,5 +327,19 @@ TEST_F(CertifierTest, ARestoredBackupNeverCallsTheAuthority) {
   EXPECT_FALSE(is_term_of_restore(Term{5}) || is_term_of_restore(next(next_epoch(restored))));
 }
 
+TEST_F(CertifierTest, ARateLimitAtTheDownloadKeepsTheOrder) {
+  authority.intercept = [&](const AcmeCall& call) -> std::optional<AcmeAnswer> {
+    if (call.kind != Call::download) return std::nullopt;
+    return AcmeAnswer{.error = AcmeError{"rateLimited", "too many", 429}, .retry_after_ns = 2 * kAcmeMinute_ns};
+  };
+  name_authority();
+  route("web", kShop);
+  pass(kAcmeMinute_ns);
+  authority.intercept = {};
+  pass(5 * kAcmeMinute_ns);
+  EXPECT_EQ(source(), CertificateFacts::AUTHORITY);
+  EXPECT_EQ(authority.orders.size(), 1U);
+}
+
 }  // namespace
 }  // namespace skein::plan
