@@ -1,10 +1,12 @@
 #include "runtime/wire/images/image_client.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstring>
 
 #include "events/proto/images.grpc.pb.h"
+#include "runtime/system/watcher.h"
 #include "runtime/wire/channel.h"
 #include "runtime/wire/live_calls.h"
 
@@ -12,21 +14,53 @@ namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kImageAdviceTime{2};
+constexpr std::int64_t kReadCheckMs = 30'000;
+
+// Cancels a call that is in the same read at two checks. A sender whose disk hangs still answers gRPC's pings.
+class ReadTimeout {
+ public:
+  explicit ReadTimeout(grpc::ClientContext& call) : call_{call} { check_later(); }
+
+  bool read(grpc::ClientReader<wire::ImagePart>& stream, wire::ImagePart& into) {
+    ++steps_;
+    const bool has_part = stream.Read(&into);
+    ++steps_;
+    return has_part;
+  }
+  bool has_expired() const { return has_expired_; }
+
+ private:
+  void check_later() {
+    watcher_.after(kReadCheckMs, [this, before = steps_.load()] {
+      if (steps_ != before || before % 2 == 0) return check_later();
+      has_expired_ = true;
+      call_.TryCancel();
+    });
+  }
+
+  grpc::ClientContext& call_;
+  std::atomic<std::uint64_t> steps_{0};  // odd during a read
+  std::atomic<bool> has_expired_{false};
+  Watcher watcher_;  // last: its destructor ends the checks
+};
 
 // The parts of one stream as an archive that can be read at any pace.
 class PartReader {
  public:
-  PartReader(grpc::ClientReader<wire::ImagePart>& stream, const std::string& addr) : stream_{stream}, addr_{addr} {}
+  PartReader(grpc::ClientReader<wire::ImagePart>& stream, const std::string& addr, ReadTimeout& timeout)
+      : stream_{stream}, addr_{addr}, timeout_{timeout} {}
 
   // Reads the next part if necessary. Returns false at the end of the archive.
   Result<bool> next() {
     while (at_ == part_.archive().size()) {
       at_ = 0;
       if (ended_) return false;
-      if (stream_.Read(&part_)) continue;
+      if (timeout_.read(stream_, part_)) continue;
       ended_ = true;
       part_.Clear();
-      if (const grpc::Status status = stream_.Finish(); !status.ok()) return refusal_of(status, addr_);
+      if (const grpc::Status status = stream_.Finish(); !status.ok())
+        return timeout_.has_expired() ? Refusal{Errc::unavailable, addr_ + " has stopped sending the image"}
+                                      : refusal_of(status, addr_);
     }
     return true;
   }
@@ -46,6 +80,7 @@ class PartReader {
  private:
   grpc::ClientReader<wire::ImagePart>& stream_;
   const std::string& addr_;
+  ReadTimeout& timeout_;
   wire::ImagePart part_;
   std::size_t at_ = 0;
   bool ended_ = false;
@@ -82,7 +117,8 @@ Result<void> ImageClient::fetch(const Sender& from, const Credentials& mine, con
   const LiveCalls::Entry entry{*calls_, context};
   const std::stop_callback cancel{stop, [&context] { context.TryCancel(); }};
   const auto stream = stub->Fetch(&context, wanted);
-  PartReader parts{*stream, addr};
+  ReadTimeout timeout{context};
+  PartReader parts{*stream, addr, timeout};
   const Result<bool> begun = parts.next();
   Result<void> taken = begun ? Result<void>{} : begun.refusal();
   if (begun) {

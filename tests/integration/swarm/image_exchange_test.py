@@ -1,4 +1,5 @@
 """A rollout takes an image from its registry once, and the old tasks run until the new image is there."""
+import glob
 import os
 import re
 import subprocess
@@ -106,6 +107,22 @@ class ImageExchangeTest(unittest.TestCase):
         wait_until(has_given_up, "the end of the update")
         self.assertEqual(self.manager.get("/services/shop")["UpdateStatus"]["State"], "paused")
         self.assertEqual({task["ID"] for task in self.manager.tasks("shop")}, old)
+
+    def test_a_node_pulls_if_the_disk_of_its_sender_hangs(self):
+        self.form(2)
+        sender, late = self.workers
+        image, _ = self.push("one")
+        self.manager.docker("node", "update", "--availability", "pause", late.name)
+        self.manager.create("shop", "--replicas", "2", image=image)
+        self.manager.wait_running("shop", 2)
+        self.addCleanup(sender.kill)
+        for path in glob.glob(sender.data_root + "/image/layers/*.json"):
+            os.unlink(path)
+            os.mkfifo(path)  # opening it blocks
+        self.manager.docker("node", "update", "--availability", "active", late.name)
+        self.manager.docker("service", "scale", "--detach", "shop=3")
+        wait_until(lambda: "has stopped sending" in late.log(), "the end of the transfer", 120)
+        self.manager.wait_running("shop", 3)
 
 
 if __name__ == "__main__":
