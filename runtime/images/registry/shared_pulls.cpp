@@ -4,6 +4,9 @@
 #include <optional>
 #include <vector>
 
+#include "runtime/attempts/caught.h"
+#include "runtime/system/work_pool.h"
+
 namespace skein::images {
 
 struct SharedPulls::Shared {
@@ -27,7 +30,9 @@ Result<std::string> SharedPulls::run(const std::string& key, const Progress& pro
     ++shared->callers;
   }
   const std::stop_callback on_stop{stop, [&] { leave(key, *shared); }};
-  return is_first ? lead(key, *shared, progress, work) : follow(*shared, progress);
+  WorkPool worker{1};
+  if (is_first) worker.post([&] { lead(key, *shared, work); });
+  return follow(*shared, progress);
 }
 
 void SharedPulls::leave(const std::string& key, Shared& shared) {
@@ -39,22 +44,19 @@ void SharedPulls::leave(const std::string& key, Shared& shared) {
   shared.stop.request_stop();
 }
 
-Result<std::string> SharedPulls::lead(const std::string& key, Shared& shared, const Progress& progress,
-                                      const Work& work) {
+void SharedPulls::lead(const std::string& key, Shared& shared, const Work& work) {
   const Progress report = [&](const nlohmann::json& line) {
     {
       const MutexLock lock{mutex_};
       shared.lines.push_back(line);
     }
     shared.changed.notify_all();
-    if (progress) progress(line);
   };
-  auto outcome = work(report, shared.stop.get_token());
+  auto outcome = caught([&] { return work(report, shared.stop.get_token()); });
   const MutexLock lock{mutex_};
   if (shared.callers > 0) running_.erase(key);
   shared.outcome = outcome;
   shared.changed.notify_all();
-  return outcome;
 }
 
 Result<std::string> SharedPulls::follow(Shared& shared, const Progress& progress) {

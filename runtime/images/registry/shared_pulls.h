@@ -1,8 +1,7 @@
 // SharedPulls: two pulls of one thing at one time are one pull; the later caller waits and hears the same lines.
 //
-// Is: the first caller works in its own thread, others replay its lines and take its outcome. Is not: a cache: once
-// done, the next call works again. Threads: any. Each caller's progress is called on that caller's thread only,
-// so `work` reports from the thread on which it was called.
+// The work has its own thread, so that a client that stops reading its progress delays no other caller. Not a cache:
+// once done, the next call works again. Threads: any. Each caller's progress is called on that caller's thread only.
 #pragma once
 #include <functional>
 #include <map>
@@ -28,7 +27,7 @@ class SharedPulls {
   struct Shared;
   void leave(const std::string& key, Shared& shared);
   Result<std::string> follow(Shared& shared, const Progress& progress);
-  Result<std::string> lead(const std::string& key, Shared& shared, const Progress& progress, const Work& work);
+  void lead(const std::string& key, Shared& shared, const Work& work);
 
   Mutex mutex_;  // also guards each Shared
   std::map<std::string, std::shared_ptr<Shared>> running_ GUARDED_BY(mutex_);
