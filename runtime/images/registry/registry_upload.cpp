@@ -8,6 +8,8 @@
 namespace skein::images {
 namespace {
 
+constexpr std::uint32_t kCommitSilenceFactor = 20;  // the registry may hash or copy the whole layer before it answers
+
 HttpRequest request_of(const char* method, std::string url) {
   HttpRequest request;
   request.method = method;
@@ -87,9 +89,12 @@ Result<void> RegistryUpload::send_rest(Upload& upload, const Descriptor& blob, c
   if (const std::string next = patched->header("location"); !next.empty())
     upload.location = resolved_url(upload.location, next);
   const char* joint = upload.location.find('?') == std::string::npos ? "?" : "&";
-  const auto closed =
-      registry_.call(request_of("PUT", upload.location + joint + "digest=" + percent_encode(blob.digest)));
+  HttpRequest closing = request_of("PUT", upload.location + joint + "digest=" + percent_encode(blob.digest));
+  closing.silence_factor = kCommitSilenceFactor;
+  const auto closed = registry_.call(std::move(closing));
   if (!closed) return closed.refusal();
+  if (closed->status == 404)  // also the answer to a repeated request, if the first one has succeeded
+    if (const Result<bool> is_there = has(blob.digest); is_there && *is_there) return {};
   if (closed->status != 201) return failure_of(upload, *closed);
   return {};
 }

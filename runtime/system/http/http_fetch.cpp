@@ -189,7 +189,7 @@ void HttpFetch::prepare(Exchange& exchange, const std::string& url) {
   curl_easy_setopt(curl_, CURLOPT_PROTOCOLS_STR, request.allow_http ? "http,https" : "https");
   curl_easy_setopt(curl_, CURLOPT_CONNECTTIMEOUT, std::min<long>(kConnectSeconds, silence_s_));
   curl_easy_setopt(curl_, CURLOPT_LOW_SPEED_LIMIT, 1L);
-  curl_easy_setopt(curl_, CURLOPT_LOW_SPEED_TIME, static_cast<long>(silence_s_));
+  curl_easy_setopt(curl_, CURLOPT_LOW_SPEED_TIME, static_cast<long>(silence_s_) * request.silence_factor);
   curl_easy_setopt(curl_, CURLOPT_USERAGENT, "skein/" SKEIN_VERSION);
   curl_easy_setopt(curl_, CURLOPT_HEADERFUNCTION, &Exchange::take_header);
   curl_easy_setopt(curl_, CURLOPT_HEADERDATA, &exchange);

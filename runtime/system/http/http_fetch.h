@@ -37,12 +37,13 @@ struct HttpRequest {
   std::function<void(std::uint64_t sent)> sent;  // how much of it is on its way
   std::uint64_t from = 0;                        // Range: bytes=<from>-
   std::string certificates;                      // a directory with *.crt, X.cert, X.key; also for redirects
-  bool allow_http = false;          // registry is insecure: plain http and unverified certificates are fine
-  std::string roots;                // PEM: the only roots that are trusted; empty: the system's
-  bool direct = false;              // uses no proxy
-  bool follows = true;              // redirects
-  std::uint32_t limit_s = 0;        // for each exchange as a whole; 0: none
-  std::function<bool()> cancelled;  // asked about once a second; may be empty
+  bool allow_http = false;           // registry is insecure: plain http and unverified certificates are fine
+  std::string roots;                 // PEM: the only roots that are trusted; empty: the system's
+  bool direct = false;               // uses no proxy
+  bool follows = true;               // redirects
+  std::uint32_t limit_s = 0;         // for each exchange as a whole; 0: none
+  std::uint32_t silence_factor = 1;  // multiplies the time for which the server may be silent
+  std::function<bool()> cancelled;   // asked about once a second; may be empty
   // Takes the body of a 200 or 206; without it the body is collected.
   std::function<Result<void>(const HttpReply& head, std::string_view bytes)> sink;
 };

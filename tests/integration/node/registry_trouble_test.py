@@ -70,6 +70,16 @@ class RegistryTroubleTest(unittest.TestCase):
         self.node.docker("rmi", name)
         self.assertIn("Pull complete", self.node.docker("pull", name))
 
+    def test_a_layer_whose_commit_was_not_confirmed_is_sent_once(self):
+        def hide_first_commit(request):
+            if request.command == "PUT" and sum(line.startswith("PUT") for line in self.front.seen) == 1:
+                answer = request.answer
+                request.answer = lambda *_: answer(504)
+
+        self.front.rule = hide_first_commit
+        self.node.docker("push", self.new_image(self.front.address + "/app:1"))
+        self.assertEqual(sum(line.startswith("PATCH") for line in self.front.seen), 1)
+
     def test_a_refused_push_says_denied(self):
         self.front.rule = lambda request: request.command == "POST" and request.answer(403, errors("DENIED", "no way"))
         self.node.docker("push", self.new_image(self.front.address + "/app:1"), status=1)
