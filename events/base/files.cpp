@@ -17,7 +17,8 @@ Refusal file_fault(const char* doing, const std::string& path) {
   return {Errc::fault, std::string{"cannot "} + doing + " " + path + ": " + std::generic_category().message(errno)};
 }
 
-// Flushes the folder: only then does a new file name survive a power cut.
+}  // namespace
+
 Result<void> flush_folder_of(const std::string& path) {
   const std::size_t slash = path.rfind('/');
   const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
@@ -25,8 +26,6 @@ Result<void> flush_folder_of(const std::string& path) {
   if (!fd || ::fsync(fd.get()) != 0) return file_fault("flush", folder);
   return {};
 }
-
-}  // namespace
 
 bool is_shortage(int error) { return error == EMFILE || error == ENFILE || error == ENOMEM; }
 

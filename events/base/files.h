@@ -23,5 +23,7 @@ enum class Flush : unsigned char { none, content, all };
 // Replaces the content (mode 0600). If the process ends meanwhile, the file has either the old or the new content. Does
 // not follow a link that somebody has put in place of the temporary file. Errc::fault names the path and the reason.
 Result<void> replace_file(const std::string& path, std::string_view content, Flush flush = Flush::all);
+// Only after this does the creation, renaming or removal of `path` survive a power cut.
+Result<void> flush_folder_of(const std::string& path);
 
 }  // namespace skein

@@ -70,6 +70,7 @@ json to_json(const Container& c) {
           {"default_ulimits", ulimits},
           {"restarts", r.restart.count},
           {"stopped_by_hand", r.restart.stopped_by_hand},
+          {"ran_before", r.ran_before},
           {"phase", static_cast<int>(c.phase)},
           {"init", {c.init.pid, c.init.start_time}},
           {"monitor", {c.monitor.pid, c.monitor.start_time}},
@@ -98,6 +99,7 @@ void record_from(const json& j, ContainerRecord& r) {
   r.env = j.at("env").get<std::vector<std::string>>(), r.working_dir = j.at("working_dir");
   r.user = j.at("user"), r.hostname = j.at("hostname");
   r.restart = {j.value("restarts", std::uint64_t{0}), j.value("stopped_by_hand", false), false};
+  r.ran_before = j.value("ran_before", false);
   r.shm_bytes = j.value("shm_bytes", std::int64_t{0});
   for (const json& each : j.value("default_ulimits", json::array())) {
     Ulimit& limit = r.default_ulimits.emplace_back();
@@ -164,7 +166,9 @@ Result<void> save_container(const Container& container) {
     if (auto saved = save_task(container); !saved) return saved;
   }
   const auto text = to_json(container).dump(1, ' ', false, json::error_handler_t::replace);
-  return replace_file(container.dir + "/record.json", text, flush_of(container));
+  // The record of a prepared container is followed by that of its start. Flushing the folder covers task.pb, too.
+  const bool is_final = is_standalone(container.record) && container.phase != Phase::created;
+  return replace_file(container.dir + "/record.json", text, is_final ? Flush::all : flush_of(container));
 }
 
 Result<Container> load_record(const std::string& dir) {

@@ -5,6 +5,7 @@
 #include "runtime/containers/logs/log_reader.h"
 #include "runtime/containers/logs/log_rotation.h"
 #include "runtime/containers/logs/log_spool.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 namespace {
@@ -78,9 +79,26 @@ void ContainerTable::notify(const std::optional<ContainerRecord>& before, const 
   }
 }
 
+Result<void> ContainerTable::save(const Container& container) {
+  Result<void> saved = save_container(container);
+  if (saved || !is_standalone(container.record)) return saved;
+  const MutexLock lock{mutex_};
+  unsaved_.insert(container.record.task_id);
+  return saved;
+}
+
+std::set<std::string> ContainerTable::take_unsaved() {
+  const MutexLock lock{mutex_};
+  return std::exchange(unsaved_, {});
+}
+
+void ContainerTable::save_again(const std::string& task_id) {
+  if (const auto container = get(task_id); container && !*container->is_taken_down) (void)save(*container);
+}
+
 Result<void> ContainerTable::put(const Container& container) {
   const std::optional<ContainerRecord> before = shown_of(container.record.task_id);
-  auto saved = save_container(container);
+  auto saved = save(container);
   put_loaded(container);
   if (container.phase == Phase::ended) wake_followers(container.record.log_path);
   notify(before, container.record.task_id);

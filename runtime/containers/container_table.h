@@ -30,6 +30,9 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
   std::vector<Container> outgrown_logs() const;
   // Saves, then shows. The result is that of saving.
   Result<void> put(const Container& container);
+  // Standalone containers whose last save has failed since the previous call, by task. Call save_again() for each.
+  std::set<std::string> take_unsaved();
+  void save_again(const std::string& task_id);
   void put_loaded(Container container);
   void erase(const std::string& task_id);
   void set_restart(const std::string& task_id, const RestartState& state);  // saved
@@ -58,6 +61,7 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
     OnChange call;
     Gate calls;  // those under way
   };
+  Result<void> save(const Container& container);
   std::optional<ContainerRecord> shown_of(const std::string& task_id) const;
   // `before`: what shown_of() returned before the change.
   void notify(const std::optional<ContainerRecord>& before, const std::string& task_id) const;
@@ -69,6 +73,7 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
   mutable std::vector<std::weak_ptr<ChangeListener>> listeners_ GUARDED_BY(mutex_);
   std::map<std::string, Container> by_task_ GUARDED_BY(mutex_);
   std::set<std::string> paused_ GUARDED_BY(mutex_);                 // tasks
+  std::set<std::string> unsaved_ GUARDED_BY(mutex_);                // likewise
   std::map<std::string, std::uint64_t> pauses_ GUARDED_BY(mutex_);  // by task
   std::map<std::string, HealthRecord> health_ GUARDED_BY(mutex_);   // by task, of those that have a health check
 };

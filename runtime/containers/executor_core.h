@@ -135,7 +135,7 @@ class CrunExecutor::Core {
   Result<Container> ended(Container container);
   std::shared_ptr<const TaskFailureDescribed> failure_of(const std::string& task) const;  // null: it has not failed
   static void answer_stops(const Container& container, const Result<ContainerInfo>& answer);
-  void rotate_logs();
+  void maintain_files();
 
   const Options options_;
   const Cgroups cgroups_;

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <latch>
 
+#include "events/base/files.h"
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/container_cgroups.h"
 #include "runtime/containers/executor_core.h"
@@ -228,6 +229,7 @@ void CrunExecutor::Core::take_down(const Container& container) {
   release_volumes(container);
   volumes_.unmount_unused(options_.claims->release(container.record.id));
   builder_.discard(container.dir, container.anonymous_volumes);
+  if (is_standalone(container.record)) (void)flush_folder_of(container.dir);  // its policy could start it again
 }
 
 void CrunExecutor::Core::exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,

@@ -111,7 +111,7 @@ Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options opt
   if (!space) return space.refusal();
   auto core = std::make_unique<Core>(std::move(options), *cgroups, std::move(*space));
   core->load(*std::move(stored));
-  core->rotate_logs();
+  core->maintain_files();
   return core;
 }
 

@@ -42,6 +42,7 @@ Result<ContainerInfo> CrunExecutor::Core::renew_now(PrepareRequest request) {
   container.record.id = old->record.id;
   container.record.created = old->record.created;
   container.record.restart = old->record.restart;
+  container.record.ran_before = old->record.ran_before || old->record.started.ns != 0;
   container.record.log_path = old->record.log_path;
   container.record.mounts = old->record.mounts;
   container.dir = old->dir;

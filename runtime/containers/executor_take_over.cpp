@@ -173,7 +173,9 @@ FoundContainer CrunExecutor::Core::resume(Container container) {
           std::move(failure),     failure_time_of(record)};
 }
 
-void CrunExecutor::Core::rotate_logs() {
+void CrunExecutor::Core::maintain_files() {
+  for (const std::string& task : table_.take_unsaved())
+    lanes_.post(task, [this, task](const Turn&) { table_.save_again(task); });
   for (auto& container : table_.outgrown_logs()) {
     const std::string task = container.record.task_id;
     lanes_.post(task, [this, container = std::move(container)](const Turn&) {
@@ -181,7 +183,7 @@ void CrunExecutor::Core::rotate_logs() {
       rotate_log(container.log, container.record.log_path, container.dir);
     });
   }
-  watcher_.after(kRotateEveryMs, [this] { rotate_logs(); });
+  watcher_.after(kRotateEveryMs, [this] { maintain_files(); });
 }
 
 }  // namespace skein

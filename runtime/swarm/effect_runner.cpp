@@ -120,6 +120,7 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
       return {};
     case Kind::remove_node_file:
       std::filesystem::remove(node_file(), ignored);
+      (void)sync_directory_of(node_file());  // a node with a failed disk can leave, too
       return {};
     case Kind::remove_folder:
       remove_folder();
@@ -149,6 +150,7 @@ void EffectRunner::remove_folder() {
   std::error_code error;
   std::filesystem::remove_all(parts_.dir(), error);
   if (error) spdlog::error("swarm: cannot remove folder folder={:?} error={:?}", parts_.dir(), error.message());
+  (void)sync_directory_of(parts_.dir());
   kept_key_.reset();
   if (parts_.catalog != nullptr) parts_.catalog->alone();
   if (parts_.entry != nullptr) parts_.entry->clear();

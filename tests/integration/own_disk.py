@@ -1,6 +1,7 @@
-"""A small file system of its own as the data root of a daemon, to be filled or frozen."""
+"""A small file system of its own as the data root of a daemon, to be filled, frozen or cut from power."""
 import contextlib
 import os
+import shutil
 import subprocess
 from typing import Any, Iterator
 
@@ -10,9 +11,10 @@ MKFS = {"ext4": ["mkfs.ext4", "-q", "-m0", "-b4096"], "btrfs": ["mkfs.btrfs", "-
 class OwnDisk:
     """Make it before the daemon starts. The lab unmounts it."""
 
-    def __init__(self, daemon: Any, mib: int = 64, kind: str = "ext4") -> None:
-        self.root = daemon.data_root
-        image = os.path.join(daemon.home, "disk")
+    def __init__(self, daemon: Any, mib: int = 64, kind: str = "ext4", folder: str = "") -> None:
+        self.daemon = daemon
+        self.root = daemon.data_root + folder
+        image = self.image = os.path.join(daemon.home, "disk")
         os.makedirs(self.root)
         for command in (["truncate", "-s", "%dM" % mib, image], [*MKFS[kind], image],
                         ["mount", "-o", "loop", image, self.root]):
@@ -28,6 +30,23 @@ class OwnDisk:
 
     def empty(self) -> None:
         os.remove(self.root + "/ballast")
+
+    def cut_power(self) -> None:
+        """Starts the machine again with what the device has got, without the file system's cache."""
+        self.daemon.kill()
+        subprocess.run(["cp", "--sparse=always", self.image, self.image + ".cut"], check=True)
+        self.daemon.power_off()
+        for point in sorted(self.daemon.mounts(), key=len, reverse=True):
+            subprocess.run(["umount", "-l", point], stderr=subprocess.DEVNULL, check=False)
+        shutil.rmtree(self.daemon.exec_root)
+        os.mkdir(self.daemon.exec_root)
+        os.rename(self.image + ".cut", self.image)
+        subprocess.run(["mount", "-o", "loop,commit=600", self.image, self.root], check=True)
+        self.daemon.start()
+
+    def hold_commits(self) -> None:
+        """Call it before cut_power(), whose copy takes time: ext4 then writes its journal only on request."""
+        subprocess.run(["mount", "-o", "remount,commit=600", self.root], check=True)
 
     @contextlib.contextmanager
     def frozen(self) -> Iterator[None]:

@@ -233,7 +233,7 @@ void ContainerLifecycle::schedule_restart(std::int64_t now) {
   restart_at_ = now + restart_delay_ms_ * 1'000'000;
 }
 
-// Before the container is prepared, because only the count then tells a starting daemon to restart it.
+// Before the container is prepared, because the count then tells a starting daemon to restart it.
 void ContainerLifecycle::count_restart() {
   if (!std::exchange(is_restart_counted_, true)) ++facts_.restart.count;
 }

@@ -14,7 +14,9 @@ constexpr std::int64_t kLongRunNs = 10'000'000'000;  // after a longer run, the 
 bool restarts_with_daemon(const LifecycleFacts& container) {
   const RestartRule& rule = container.policy.restart;
   if (container.is_set_aside || container.processes == Processes::running) return false;
-  if (!container.has_started) return container.restart.count > 0 && !container.restart.stopped_by_hand && rule.is_set();
+  // An attach prepares a container, too. That must not repeat a job that has succeeded.
+  const bool was_restarting = container.restart.count > 0 || (container.ran_before && rule.name != "on-failure");
+  if (!container.has_started) return was_restarting && !container.restart.stopped_by_hand && rule.is_set();
   return rule.name == "always" || rule.restarts(container.restart, container.exit_code);
 }
 

@@ -1,6 +1,13 @@
 // docker cp: a container's files as tar archives, out and in.
+#include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+
+#include "events/domain/spec/volume_options.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/files/container_files.h"
@@ -84,6 +91,23 @@ Result<images::OverRules> rules_of(const ApiContext& context, const Request& req
   return rules;
 }
 
+// `skein migrate` marks a volume as complete when it gets the answer. Other copies are not flushed, as in Docker.
+Result<void> flush_migrated_volume(const ApiContext& context, const Request& request, const FileView& files) {
+  const auto container = context.containers.find(request.capture("id"));
+  if (!container) return container.refusal();
+  if (!container->task ||
+      std::ranges::count(container->task->spec().container().labels(), volume::kUnfinishedLabel, &Label::key) == 0)
+    return {};
+  for (const Mount& mount : container->mounts) {
+    const UniqueFd folder{::open((files.path() + mount.target()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    if (!folder || ::syncfs(folder.get()) != 0) {
+      const std::string why = std::strerror(errno);
+      return Refusal{Errc::fault, "cannot flush volume " + mount.source() + ": " + why};
+    }
+  }
+  return {};
+}
+
 Result<Response> write_archive(const ApiContext& context, const Request& request) {
   const auto wanted = asked(context, request);
   if (!wanted) return wanted.refusal();
@@ -93,6 +117,7 @@ Result<Response> write_archive(const ApiContext& context, const Request& request
   const Result<void> done = write_files(wanted->files.path(), wanted->path, source, std::move(*rules));
   if (auto whole = wanted->files.check_whole(); !whole) return whole.refusal();
   if (!done) return in_container(done.refusal(), request);
+  if (auto flushed = flush_migrated_volume(context, request, wanted->files); !flushed) return flushed.refusal();
   tell_copy(context, request, "extract-to-dir");
   return plain_response(200);
 }

@@ -9,13 +9,15 @@
 
 namespace skein {
 
+bool is_flushed_at_creation(const Volume& volume) { return !volume.anonymous || !volume.options.empty(); }
+
 Result<void> write_volume_file(const Volume& volume, const std::string& dir) {
   const nlohmann::json about{{"created", volume.created.ns},
                              {"options", volume.options},
                              {"labels", volume.labels},
                              {"anonymous", volume.anonymous}};
   const std::string text = about.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  const Flush flush = volume.options.empty() ? Flush::none : Flush::all;
+  const Flush flush = is_flushed_at_creation(volume) ? Flush::all : Flush::none;
   const Result<void> written = replace_file(dir + "/volume.json", text, flush);
   return written ? written : Refusal{Errc::fault, "create " + volume.name + ": " + written.refusal().text};
 }

@@ -203,6 +203,9 @@ Result<Volume> Volumes::make(const Volume& wanted) {
   if (auto written = write_volume_file(wanted, folder); !written) return written.refusal();
   fs::create_directory(folder + "/_data", error);  // last, because the volume exists from then on
   if (error) return Refusal{Errc::fault, "create " + wanted.name + ": " + error.message()};
+  if (is_flushed_at_creation(wanted))
+    for (const std::string& made : {folder + "/_data", folder})
+      if (auto flushed = flush_folder_of(made); !flushed) return failed_on("create", wanted.name, flushed.refusal());
   auto volume = read_volume(wanted.name, folder, OptionsAre::needed);
   if (!volume) return volume;
   note_mount(*volume, true);
@@ -415,6 +418,7 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
     fs::rename(dir(name), removed, error);
     if (error) fs::remove_all(dir(name), error);  // a full disk may have no space for the new name
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
+    (void)flush_folder_of(dir(name));  // a full disk must not prevent the removal
     const Volume volume{.name = name, .options = {}};
     on_change_(volume, false);
     note_mount(volume, false);

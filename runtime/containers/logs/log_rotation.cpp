@@ -55,7 +55,7 @@ void pack(const std::string& path) {
   }
   const bool whole = count == 0 && gzflush(packing.get(), Z_FINISH) == Z_OK;
   keep_time(from, to);
-  if (whole && std::rename(half_made.c_str(), (path + kPacked).c_str()) == 0) {
+  if (whole && ::fsync(to.get()) == 0 && std::rename(half_made.c_str(), (path + kPacked).c_str()) == 0) {
     ::unlink(path.c_str());
     return;
   }

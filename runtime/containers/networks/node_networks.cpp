@@ -185,7 +185,7 @@ Result<void> NodeNetworks::save(std::vector<Network> networks) {
   std::sort(networks.begin(), networks.end(), [](const Network& a, const Network& b) { return a.id() < b.id(); });
   NetworkState state;
   for (const Network& each : networks) *state.add_networks() = each;
-  if (auto saved = replace_file(parts_.path, state.SerializeAsString(), Flush::content); !saved) return saved;
+  if (auto saved = replace_file(parts_.path, state.SerializeAsString()); !saved) return saved;
   networks_ = std::move(networks);
   return {};
 }

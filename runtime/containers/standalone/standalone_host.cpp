@@ -30,6 +30,7 @@ LifecycleFacts facts_of(const ContainerRecord& container) {
           .restart = container.restart,
           .has_started = container.started.ns != 0,
           .has_finished = container.finished.ns != 0,
+          .ran_before = container.ran_before,
           .paused = container.paused,
           .is_set_aside = !container.set_aside.empty(),
           .exit_code = container.exit_code,

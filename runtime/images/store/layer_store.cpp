@@ -1,6 +1,8 @@
 #include "runtime/images/store/layer_store.h"
 
+#include <fcntl.h>
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -51,6 +53,13 @@ ByteSource reporting_damage(ByteSource rebuilt, const std::string& diff_id) {
     if (!n) return report_damage(diff_id, n.refusal());
     return n;
   };
+}
+
+Result<void> flush_and_rename(const std::string& from, const std::string& to) {
+  const auto file = open_file(from, O_RDONLY);
+  if (!file) return file.refusal();
+  if (auto flushed = sync_file(file->get(), from); !flushed) return flushed;
+  return rename_durably(from, to, true);
 }
 
 }  // namespace
@@ -138,7 +147,7 @@ Result<void> LayerStore::keep(const std::string& chain, const std::string& unpac
   const ScratchPath note = scratch_.path("note");
   const nlohmann::json info = {{"size", facts.size_bytes}, {"archive", facts.archive_bytes}};
   if (!record.empty())
-    if (auto r = rename_durably(record, record_path(chain), true); !r) return r;
+    if (auto r = flush_and_rename(record, record_path(chain)); !r) return r;
   if (auto r = replace_file(note.str(), info_path(chain), info.dump()); !r) return r;
   if (has(chain)) return {};
   auto kept = rename_durably(unpacked, directory(chain), false);
@@ -147,7 +156,8 @@ Result<void> LayerStore::keep(const std::string& chain, const std::string& unpac
 }
 
 bool LayerStore::has_archive(const std::string& chain) const {
-  return has(chain) && ::access(record_path(chain).c_str(), R_OK) == 0;
+  struct stat record = {};  // an empty one counts as missing, so that a load or pull repairs it
+  return has(chain) && ::stat(record_path(chain).c_str(), &record) == 0 && record.st_size > 0;
 }
 
 // False: the layer alone does not have all contents.

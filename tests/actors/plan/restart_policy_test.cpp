@@ -39,5 +39,16 @@ TEST(RestartPolicy, DelaysDoubleUntilOneRunsLong) {
   EXPECT_EQ(next_restart_delay_ms(40'000, 10 * kOneSecond), 100);
 }
 
+TEST(RestartPolicy, AnInterruptedStartIsRepeatedOnlyAfterAnEarlierRun) {
+  LifecycleFacts container;
+  container.policy.restart.name = "always";
+  container.processes = Processes::prepared;
+  EXPECT_FALSE(restarts_with_daemon(container));
+  container.ran_before = true;
+  EXPECT_TRUE(restarts_with_daemon(container));
+  container.policy.restart.name = "on-failure";
+  EXPECT_FALSE(restarts_with_daemon(container));
+}
+
 }  // namespace
 }  // namespace skein::plan

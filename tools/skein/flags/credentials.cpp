@@ -35,7 +35,7 @@ Result<void> write_config(const Terminal& console, const Json& config) {
   const std::string path = config_path(console);
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), error);
-  const Result<void> written = replace_file(path, config.dump(1, '\t') + "\n", Flush::none);
+  const Result<void> written = replace_file(path, config.dump(1, '\t') + "\n");
   return written ? written : Refusal{Errc::fault, "Error saving credentials: " + written.refusal().text};
 }
 

@@ -12,6 +12,7 @@
 #include <fstream>
 #include <unordered_set>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/event_stream/log_line.h"
 #include "tools/skein/ship/event_sink.h"
@@ -123,6 +124,7 @@ Result<void> FileSink::append(const std::string& lines, bool may_rotate) const {
     const UniqueFd file{::open(path_.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0600)};
     struct stat info {};
     if (!file || ::flock(file.get(), LOCK_EX) != 0 || ::fstat(file.get(), &info) != 0) return trouble("opening");
+    if (info.st_size == 0) (void)flush_folder_of(path_);  // the user may lack the right to read the folder
     const auto end = unterminated_end(file.get(), info.st_size);
     if (!end) return trouble("reading");
     if (!end->empty()) return write_after(*end, file.get(), info.st_size, lines);
