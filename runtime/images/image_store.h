@@ -16,6 +16,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <set>
+#include <span>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -163,6 +164,14 @@ class ImageStore {
   // forced.
   virtual Result<RemovedImage> remove(const std::string& reference, bool force,
                                       const std::function<std::string(const std::string& image_id)>& in_use) = 0;
+  // Removes these images of list() with all their names, in their order and in one write; a result for each.
+  // Errc::conflict: it is in use, or its tags have changed since it was listed.
+  virtual std::vector<Result<RemovedImage>> remove_listed(
+      std::span<const Image> images, const std::function<std::string(const std::string& image_id)>& in_use) {
+    std::vector<Result<RemovedImage>> results;
+    for (const Image& image : images) results.push_back(remove(image.id, true, in_use));
+    return results;
+  }
   virtual Result<std::string> pull(const PullRequest& request, const Progress& progress) = 0;  // image id
   // All that the registry has of a repository.
   virtual Result<std::vector<std::string>> tags(const PullRequest&) {

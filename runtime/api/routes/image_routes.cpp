@@ -134,25 +134,32 @@ Result<Response> tag(const ApiContext& context, const Request& request) {
   return plain_response(201);
 }
 
-std::string user_of(const ApiContext& context, const std::string& image_id) {
-  for (const ContainerRecord& container : context.containers.list())
-    if (container.image_id == image_id) return container.id;
-  return {};
-}
+// Each image that the store asks about is locked until this ends, unless a container or a build uses it.
+class RemovalLocks {
+ public:
+  explicit RemovalLocks(const ApiContext& context)
+      : context_{context}, removing_{context.claims.lock({NodeResource::Kind::image, "removals"})} {
+    for (const ContainerRecord& each : context.containers.list()) containers_.try_emplace(each.image_id, each.id);
+  }
 
-// Each image that the store asks about is locked until the removal is done, unless a container or a build uses it.
-// `is_kept` may give a further reason to keep one.
-Result<RemovedImage> remove_unused(const ApiContext& context, const std::string& reference, bool force,
-                                   const std::function<bool(const std::string& id)>& is_kept = {}) {
+  // Returns a user of the image. Empty: it has none, and this object holds its lock.
+  std::string lock_unused(const std::string& id) {
+    if (const auto container = containers_.find(id); container != containers_.end()) return container->second;
+    if (!locks_.contains(id)) locks_[id] = context_.claims.lock_unused({NodeResource::Kind::image, id});
+    return locks_[id].held ? std::string{} : locks_[id].users.front();
+  }
+
+ private:
+  const ApiContext& context_;
   // One removal at a time: two would each wait for a lock of the other, the store's and an image's.
-  const ResourceLock removing = context.claims.lock({NodeResource::Kind::image, "removals"});
-  std::map<std::string, ResourceLock> locks;
-  return context.images.remove(reference, force, [&](const std::string& id) {
-    if (is_kept && is_kept(id)) return id;
-    if (std::string container = user_of(context, id); !container.empty()) return container;
-    if (!locks.contains(id)) locks[id] = context.claims.lock_unused({NodeResource::Kind::image, id});
-    return locks[id].held ? std::string{} : locks[id].users.front();
-  });
+  const ResourceLock removing_;
+  std::map<std::string, ResourceLock> locks_;
+  std::map<std::string, std::string> containers_;  // one for each image; later ones have claims
+};
+
+Result<RemovedImage> remove_unused(const ApiContext& context, const std::string& reference, bool force) {
+  RemovalLocks locks{context};
+  return context.images.remove(reference, force, [&](const std::string& id) { return locks.lock_unused(id); });
 }
 
 // Of the image `id`; what was deleted beside it are its layers.
@@ -252,6 +259,39 @@ std::vector<Image> children_first(std::vector<Image> images) {
   return images;
 }
 
+std::vector<Result<RemovedImage>> remove_batch(const ApiContext& context, std::span<const Image> images,
+                                               const KeptReasons& needed) {
+  RemovalLocks locks{context};
+  return context.images.remove_listed(images, [&](const std::string& id) {  // also those that they were built on
+    return needed.contains(image_pins::short_image_id(id)) ? id : locks.lock_unused(id);
+  });
+}
+
+// Returns the freed bytes; or a fault, if the prune has removed nothing.
+// Each batch rewrites the list of all images, so their number is limited. Pulls and other removals run between them.
+Result<std::uint64_t> prune_unused(const ApiContext& context, const Request& request, std::span<const Image> images,
+                                   const KeptReasons& needed, Json& deleted) {
+  constexpr std::size_t kBatchesMax = 16;
+  const std::size_t batch = (images.size() + kBatchesMax - 1) / kBatchesMax;
+  std::uint64_t freed = 0;
+  std::optional<Refusal> fault;
+  for (std::size_t n = 0; n < images.size();) {
+    for (const auto& removed : remove_batch(context, images.subspan(n, std::min(batch, images.size() - n)), needed)) {
+      const Image& image = images[n++];
+      if (!removed) {
+        log_prune_failure("image", image.id, removed.refusal());
+        if (removed.refusal().code == Errc::fault) fault = removed.refusal();
+        continue;
+      }
+      put_removed(deleted, context, image.id, *removed);
+      permit_of(request).note_pruned(object_of(image));
+      freed += removed->freed_bytes;
+    }
+  }
+  if (fault && deleted.empty()) return *fault;
+  return freed;
+}
+
 // Images without a name, or with dangling=false all that no container has, and further names of the others.
 Result<Response> prune_images(const ApiContext& context, const Request& request) {
   auto filters = Filters::parse(request.target.query.get("filters"), {"dangling", "label", "label!", "until"});
@@ -262,8 +302,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   if (!until) return until.refusal();
   Json deleted = Json::array();
   Json spared = Json::array();
-  std::uint64_t freed = 0;
-  std::optional<Refusal> fault;
+  std::vector<Image> unused;
   // In this order: an image is noted as used before its last container is gone.
   std::set<std::string> used;
   for (const ContainerRecord& container : context.containers.list()) used.insert(container.image_id);
@@ -272,7 +311,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   for (const Image& image : children_first(context.images.list())) {
     const bool kept = image.intermediate || (*dangling && !image.tags.empty()) || created_ns(image) >= until->ns;
     if (kept || !filters->labels("label", labels_of(image))) continue;
-    const bool is_used = used.contains(image.id) || !user_of(context, image.id).empty();
+    const bool is_used = used.contains(image.id);
     if (is_used && spare_names(context, image).empty()) continue;
     if (!permit_of(request).ask_to_prune("image rm", object_of(image))) continue;
     if (is_used) {
@@ -283,22 +322,11 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
       spared.push_back(kept_image_json(image, why->second));
       continue;
     }
-    const auto removed = remove_unused(context, image.id, true, [&](const std::string& id) {
-      if (needed->contains(image_pins::short_image_id(id))) return true;  // this one was built on it
-      const auto now = context.images.find(id);
-      return id == image.id && now && now->tags != image.tags;  // it was tagged meanwhile
-    });
-    if (!removed) {
-      log_prune_failure("image", image.id, removed.refusal());
-      if (removed.refusal().code == Errc::fault) fault = removed.refusal();
-      continue;
-    }
-    put_removed(deleted, context, image.id, *removed);
-    permit_of(request).note_pruned(object_of(image));
-    freed += removed->freed_bytes;
+    unused.push_back(image);
   }
-  if (fault && deleted.empty()) return *fault;
-  Json out{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", freed}};
+  const Result<std::uint64_t> freed = prune_unused(context, request, unused, *needed, deleted);
+  if (!freed) return freed.refusal();
+  Json out{{"ImagesDeleted", std::move(deleted)}, {"SpaceReclaimed", *freed}};
   if (!spared.empty()) out["ImagesKept"] = std::move(spared);
   return json_response(out);
 }

@@ -125,7 +125,7 @@ Result<std::string> Content::add(const NewImage& image) {
         references.named[name] = now_rfc3339();
     }
     for (const auto& digest : image.digests) references.digests[digest] = *id;
-    if (!image.parent.empty() && image.parent != *id) references.parents[*id] = image.parent;
+    if (references.images.contains(image.parent) && image.parent != *id) references.parents[*id] = image.parent;
     if (!image.tagged.empty() && !image.names.empty()) references.tagged[*id] = image.tagged;
     return {};
   });

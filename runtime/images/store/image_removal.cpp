@@ -10,13 +10,6 @@
 namespace skein::images {
 namespace {
 
-std::vector<std::string> all_names(const References& references, const std::string& id) {
-  auto names = references.names_of(id);
-  const auto digests = references.digests_of(id);
-  names.insert(names.end(), digests.begin(), digests.end());
-  return names;
-}
-
 std::string repository(const std::string& normal) {
   const auto reference = parse_reference(normal);
   return reference ? reference->name() : normal;
@@ -33,82 +26,95 @@ bool is_single(const std::vector<std::string>& names) {
   return tags <= 1 && repositories.size() == 1;
 }
 
-void untag(References& references, const std::string& name, RemovedImage& removed) {
-  references.names.erase(name);
-  references.digests.erase(name);
-  removed.untagged.push_back(familiar_reference(name));
-}
-
 Refusal conflict(const std::string& id, const std::string& what, const std::string& why) {
   return {Errc::conflict, "conflict: unable to delete " + short_id(id) + " (" + what + ") - " + why};
 }
 
-// With the build steps below it that nothing else needs.
-void delete_image(const Removal& removal, std::string id, References& references, RemovedImage& removed) {
-  while (!id.empty()) {
-    const std::string parent = references.parent_of(id);
-    references.remove(id);
-    removed.deleted.push_back(id);
-    const bool has_others = std::any_of(references.parents.begin(), references.parents.end(),
-                                        [&](const auto& entry) { return entry.second == parent; });
-    const bool is_needed = parent.empty() || has_others || !all_names(references, parent).empty();
-    id = is_needed || (removal.in_use && !removal.in_use(parent).empty()) ? "" : parent;
-  }
+}  // namespace
+
+RemovalPlan::RemovalPlan(const ImageIndex& index, References& references) : index_{index}, references_{references} {
+  for (const auto& [name, id] : references.names) names_[id].push_back(name);
+  for (const auto& [name, id] : references.digests) names_[id].push_back(name);
+  for (const auto& [id, parent] : references.parents) ++children_[parent];
+  for (const auto& [id, document] : index.documents)
+    for (const std::string& chain : document->chains) ++layer_users_[chain];
 }
 
-Result<RemovedImage> remove_by_id(const Removal& removal, const std::string& id, References& references) {
-  const auto names = all_names(references, id);
+std::vector<std::string> RemovalPlan::tags_of(const std::string& id) {
+  std::vector<std::string> tags = names_[id];
+  std::erase_if(tags, is_by_digest);
+  return tags;
+}
+
+void RemovalPlan::untag(const std::string& id, const std::function<bool(const std::string& name)>& goes,
+                        RemovedImage& removed) {
+  for (const std::string& name : names_[id]) {
+    if (!goes(name)) continue;
+    references_.names.erase(name);
+    references_.digests.erase(name);
+    removed.untagged.push_back(familiar_reference(name));
+  }
+  std::erase_if(names_[id], goes);
+}
+
+// With the build steps below it that nothing else needs.
+void RemovalPlan::delete_image(const Removal& removal, std::string id, RemovedImage& removed) {
+  std::vector<std::string> layers;
+  while (!id.empty()) {
+    const std::string parent = references_.parent_of(id);
+    references_.remove(id);
+    removed.deleted.push_back(id);
+    const std::vector<std::string>& chains = index_.documents.at(id)->chains;
+    for (auto chain = chains.rbegin(); chain != chains.rend(); ++chain)
+      if (--layer_users_[*chain] == 0) layers.push_back(*chain);
+    const bool is_needed = parent.empty() || --children_[parent] > 0 || !names_[parent].empty();
+    id = is_needed || (removal.in_use && !removal.in_use(parent).empty()) ? "" : parent;
+  }
+  removed.deleted.insert(removed.deleted.end(), layers.begin(), layers.end());
+}
+
+Result<RemovedImage> RemovalPlan::remove_by_id(const Removal& removal, const std::string& id) {
   const std::string container = removal.in_use ? removal.in_use(id) : "";
   if (!container.empty())
     return conflict(id, "cannot be forced", "image is being used by running container " + short_id(container));
-  if (!is_single(names) && !removal.force) {
+  if (!is_single(names_[id]) && !removal.force) {
     return conflict(id, "must be forced", "image is referenced in multiple repositories");
   }
-  const bool is_base = std::any_of(references.parents.begin(), references.parents.end(),
-                                   [&](const auto& entry) { return entry.second == id; });
-  if (is_base) return conflict(id, "cannot be forced", "image has dependent child images");
+  if (children_[id] > 0) return conflict(id, "cannot be forced", "image has dependent child images");
   RemovedImage removed;
-  for (const auto& name : names) untag(references, name, removed);
-  delete_image(removal, id, references, removed);
+  untag(
+      id, [](const std::string&) { return true; }, removed);
+  delete_image(removal, id, removed);
   return removed;
 }
 
-// Digests of a repository mean nothing to people once its last tag is gone.
-void untag_digests_of(const std::string& name, const std::string& id, References& references, RemovedImage& removed) {
-  const std::string of = repository(name);
-  for (const auto& tag : references.names_of(id)) {
-    if (repository(tag) == of) return;
-  }
-  for (const auto& digest : references.digests_of(id)) {
-    if (repository(digest) == of) untag(references, digest, removed);
-  }
-}
-
-Result<RemovedImage> remove_by_name(const Removal& removal, const std::string& id, References& references) {
+Result<RemovedImage> RemovalPlan::remove_by_name(const Removal& removal, const std::string& id) {
   auto reference = parse_tagged_reference(removal.typed);
   if (!reference) return reference.refusal();
   if (!reference->digest.empty()) reference->tag.clear();
   const std::string container = removal.in_use ? removal.in_use(id) : "";
-  if (!removal.force && !container.empty() && is_single(all_names(references, id))) {
+  if (!removal.force && !container.empty() && is_single(names_[id])) {
     return Refusal{Errc::conflict, "conflict: unable to remove repository reference \"" + removal.typed +
                                        "\" (must force) - container " + short_id(container) +
                                        " is using its referenced image " + short_id(id)};
   }
   RemovedImage removed;
-  untag(references, reference->text(), removed);
-  if (reference->digest.empty()) untag_digests_of(reference->text(), id, references, removed);
-  if (!all_names(references, id).empty() || !container.empty() || references.is_intermediate(id)) return removed;
-  delete_image(removal, id, references, removed);
+  untag(
+      id, [typed = reference->text()](const std::string& name) { return name == typed; }, removed);
+  // Digests of a repository mean nothing to people once its last tag is gone.
+  const auto is_of_repository = [&](const std::string& name) { return repository(name) == reference->name(); };
+  if (reference->digest.empty() && std::ranges::none_of(tags_of(id), is_of_repository))
+    untag(id, is_of_repository, removed);
+  if (!names_[id].empty() || !container.empty() || children_[id] > 0) return removed;
+  delete_image(removal, id, removed);
   return removed;
 }
 
-}  // namespace
-
-Result<RemovedImage> plan_removal(const Removal& removal, const ImageIndex& index, References& references) {
-  auto id = index.resolve(removal.typed);
+Result<RemovedImage> RemovalPlan::remove(const Removal& removal) {
+  auto id = index_.resolve(removal.typed);
   if (!id) return id.refusal();
-  return index.is_id_prefix(removal.typed, *id) ? remove_by_id(removal, *id, references)
-                                                : remove_by_name(removal, *id, references);
+  if (!references_.images.contains(*id)) return no_such_image(removal.typed);
+  return index_.is_id_prefix(removal.typed, *id) ? remove_by_id(removal, *id) : remove_by_name(removal, *id);
 }
 
 }  // namespace skein::images

@@ -21,7 +21,6 @@
 #include "runtime/images/registry/image_push.h"
 #include "runtime/images/registry/registry_trust.h"
 #include "runtime/images/registry/tag_list.h"
-#include "runtime/images/store/image_removal.h"
 #include "runtime/system/either_stop.h"
 
 namespace skein {
@@ -108,7 +107,8 @@ std::map<std::string, LocalImageStore::Names> LocalImageStore::names_by_image(co
   return all;
 }
 
-Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& document, const Names& names) const {
+Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& document, const Names& names,
+                            LayerSizes& sizes) const {
   Image image = document.image;
   image.tags = familiar(names.tags);
   image.digests = familiar(names.digests);
@@ -117,8 +117,10 @@ Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& docume
     image.last_tagged = tagged->second;
   image.intermediate = names.is_base && names.tags.empty() && names.digests.empty();
   for (const auto& chain : document.chains) {
-    const auto size = content_->layers().size_bytes(chain);
-    image.layer_bytes.push_back(size ? *size : 0);  // a layer that went missing is layers()'s to report
+    const auto [known, is_new] = sizes.try_emplace(chain, 0);  // a layer that went missing is layers()'s to report
+    if (is_new)
+      if (const auto size = content_->layers().size_bytes(chain)) known->second = *size;
+    image.layer_bytes.push_back(known->second);
     image.size_bytes += image.layer_bytes.back();
   }
   return image;
@@ -127,8 +129,9 @@ Image LocalImageStore::view(const ImageIndex& index, const ImageDocument& docume
 std::vector<Image> LocalImageStore::list() const {
   const auto index = content_->index();
   auto names = names_by_image(index->references);
+  LayerSizes sizes;
   std::vector<Image> images;
-  for (const auto& [id, document] : index->documents) images.push_back(view(*index, *document, names[id]));
+  for (const auto& [id, document] : index->documents) images.push_back(view(*index, *document, names[id], sizes));
   std::stable_sort(images.begin(), images.end(),
                    [](const Image& a, const Image& b) { return a.created_s > b.created_s; });
   return images;
@@ -142,8 +145,9 @@ Result<Image> LocalImageStore::find(const std::string& reference) const {
   if (!id) return id.refusal();
   if (auto usable = index->check_usable(*id); !usable) return usable.refusal();
   const References& all = index->references;
-  Image image =
-      view(*index, *index->documents.at(*id), {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)});
+  LayerSizes sizes;
+  Image image = view(*index, *index->documents.at(*id),
+                     {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)}, sizes);
   const Result<Reference> name = parse_tagged_reference(reference);
   if (const auto named = name ? all.named.find(name->text()) : all.named.end(); named != all.named.end())
     if (const auto at = parse_rfc3339(named->second)) image.named_at = *at;
@@ -202,38 +206,46 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
   });
 }
 
-Result<RemovedImage> LocalImageStore::remove_names(
-    const std::string& reference, bool force, const std::function<std::string(const std::string& image_id)>& in_use) {
-  RemovedImage removed;
+std::vector<Result<RemovedImage>> LocalImageStore::remove_together(
+    std::size_t count, const std::function<Result<RemovedImage>(RemovalPlan&, std::size_t n)>& remove_nth) {
+  std::vector<Result<RemovedImage>> results;
+  std::vector<std::string> ids;  // of deleted images
   const auto changed = content_->change([&](References& references) -> Result<void> {
     const auto before = content_->index();
-    auto planned = plan_removal({reference, force, in_use}, *before, references);
-    if (!planned) return planned.refusal();
-    removed = *std::move(planned);
-    if (removed.deleted.empty()) return {};
-    std::set<std::string> kept;
-    for (const auto& [id, document] : before->documents) {
-      if (references.images.contains(id)) kept.insert(document->chains.begin(), document->chains.end());
-    }
-    const auto& chains = before->documents.at(removed.deleted.front())->chains;
-    for (auto chain = chains.rbegin(); chain != chains.rend(); ++chain) {
-      if (kept.contains(*chain)) continue;
-      removed.deleted.push_back(*chain);
-      if (const auto size = content_->layers().size_bytes(*chain)) removed.freed_bytes += *size;
+    RemovalPlan plan{*before, references};
+    while (results.size() < count) {
+      Result<RemovedImage>& removed = results.emplace_back(remove_nth(plan, results.size()));
+      if (!removed) continue;
+      for (const std::string& digest : removed->deleted) {
+        if (before->documents.contains(digest))
+          ids.push_back(digest);
+        else if (const auto size = content_->layers().size_bytes(digest))
+          removed->freed_bytes += *size;
+      }
     }
     return {};
   });
-  if (!changed) return changed.refusal();
-  return removed;
+  if (!changed) results.assign(count, changed.refusal());
+  if (!changed || ids.empty()) return results;
+  for (const std::string& id : ids) kept_.forget(id);
+  content_->collect();
+  return results;
 }
 
 Result<RemovedImage> LocalImageStore::remove(const std::string& reference, bool force,
                                              const std::function<std::string(const std::string& image_id)>& in_use) {
-  Result<RemovedImage> removed = remove_names(reference, force, in_use);
-  if (!removed || removed->deleted.empty()) return removed;
-  for (const std::string& id : removed->deleted) kept_.forget(id);
-  content_->collect();
-  return removed;
+  const auto remove_one = [&](RemovalPlan& plan, std::size_t) { return plan.remove({reference, force, in_use}); };
+  return remove_together(1, remove_one).front();
+}
+
+std::vector<Result<RemovedImage>> LocalImageStore::remove_listed(
+    std::span<const Image> images, const std::function<std::string(const std::string& image_id)>& in_use) {
+  return remove_together(images.size(), [&](RemovalPlan& plan, std::size_t n) -> Result<RemovedImage> {
+    const Image& image = images[n];
+    if (familiar(plan.tags_of(image.id)) != image.tags)
+      return Refusal{Errc::conflict, "the tags of image " + short_id(image.id) + " have changed"};
+    return plan.remove({image.id, true, in_use});
+  });
 }
 
 Result<RegistryAccess> LocalImageStore::access(const PullRequest& request) const {

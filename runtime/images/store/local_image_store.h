@@ -12,6 +12,7 @@
 #include "runtime/images/registry/registry_client.h"
 #include "runtime/images/registry/shared_pulls.h"
 #include "runtime/images/store/content.h"
+#include "runtime/images/store/image_removal.h"
 #include "runtime/images/store/kept_images.h"
 #include "runtime/system/mutex.h"
 #include "runtime/system/published.h"
@@ -31,6 +32,8 @@ class LocalImageStore final : public ImageStore {
   Result<void> tag(const std::string& reference, const std::string& repository, const std::string& tag) override;
   Result<RemovedImage> remove(const std::string& reference, bool force,
                               const std::function<std::string(const std::string& image_id)>& in_use) override;
+  std::vector<Result<RemovedImage>> remove_listed(
+      std::span<const Image> images, const std::function<std::string(const std::string& image_id)>& in_use) override;
   Result<std::string> pull(const PullRequest& request, const Progress& progress) override;
   Result<std::vector<std::string>> tags(const PullRequest& request) override;
   Result<void> push(const PushRequest& request, const Progress& progress) override;
@@ -57,15 +60,16 @@ class LocalImageStore final : public ImageStore {
     bool is_base = false;  // others are built on it
   };
   static std::map<std::string, Names> names_by_image(const References& references);
-  Image view(const ImageIndex& index, const ImageDocument& document, const Names& names) const;
+  using LayerSizes = std::map<std::string, std::uint64_t>;  // bytes by chain id, as far as they have been read
+  Image view(const ImageIndex& index, const ImageDocument& document, const Names& names, LayerSizes& sizes) const;
   Result<RegistryAccess> access(const PullRequest& request) const;
   RegistryAccess access_to(Reference reference, const RegistryCredentials& credentials) const;
   std::vector<RegistryAccess> sources_of(const RegistryAccess& home) const;
   template <class Answer>
   Result<Answer> ask_sources(const RegistryAccess& home,
                              const std::function<Result<Answer>(const RegistryAccess&)>& ask) const;
-  Result<RemovedImage> remove_names(const std::string& reference, bool force,
-                                    const std::function<std::string(const std::string& image_id)>& in_use);
+  std::vector<Result<RemovedImage>> remove_together(
+      std::size_t count, const std::function<Result<RemovedImage>(RemovalPlan&, std::size_t n)>& remove_nth);
   Result<void> write_archive(const std::vector<std::string>& references, ArchiveSaver saver);
   Result<void> have_archives(const std::vector<std::string>& ids, const RegistryCredentials& credentials);
 

@@ -57,7 +57,6 @@ void References::remove(const std::string& id) {
   images.erase(id);
   parents.erase(id);
   tagged.erase(id);
-  std::erase_if(parents, [&](const auto& entry) { return entry.second == id; });
 }
 
 Result<References> load_references(const std::string& path) {

@@ -26,7 +26,7 @@ struct References {
   std::vector<std::string> digests_of(const std::string& id) const;  // sorted
   std::string parent_of(const std::string& id) const;                // empty: none
   bool is_intermediate(const std::string& id) const;                 // without a name, and others are built on it
-  void remove(const std::string& id);                                // REQUIRES: it has no name
+  void remove(const std::string& id);                                // REQUIRES: it has no name and no child
   bool operator==(const References&) const = default;
 };
 

@@ -211,5 +211,24 @@ TEST(RegistryAuthHeaderTest, IsBase64UrlJsonAndNeverRepeatedInARefusal) {
   EXPECT_THAT(refusal_text(broken), HasSubstr("invalid X-Registry-Auth header"));
 }
 
+TEST_F(ImageNamesTest, ListedImagesGoTogetherUnlessUsedOrTaggedMeanwhile) {
+  std::vector<Image> listed;
+  for (const std::string tag : {"1", "2", "3", "4"}) listed.push_back(*store->find(load_image("x:" + tag, tag)));
+  ASSERT_TRUE(store->tag("x:2", "y", "1"));
+  auto results = store->remove_listed(listed, [&](const std::string& id) { return id == listed[2].id ? id : ""; });
+  ASSERT_TRUE(results.at(0) && results.at(3));
+  EXPECT_THAT(refusal_text(results[1]), HasSubstr("have changed"));
+  EXPECT_THAT(refusal_text(results[2]), HasSubstr("is being used"));
+  EXPECT_THAT(results[3]->untagged, ElementsAre("x:4"));
+  EXPECT_EQ(entries_in(root() + "/layers"), 9U) << "three layers, their notes and their records";
+
+  listed = store->list();
+  results = store->remove_listed(listed, nobody_uses);
+  ASSERT_TRUE(results.at(0) && results.at(1));
+  EXPECT_EQ(results[0]->freed_bytes, listed[0].layer_bytes.back());
+  EXPECT_EQ(results[1]->freed_bytes, listed[1].size_bytes) << "the shared layer goes with its last image";
+  EXPECT_EQ(entries_in(root() + "/layers"), 0U);
+}
+
 }  // namespace
 }  // namespace skein::images
