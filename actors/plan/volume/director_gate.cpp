@@ -229,8 +229,8 @@ class VolumeGate {
     if (!task_.node_id().empty() && task_.node_id() != out_.node) return wait(where);
     for (const VolumeHome& home : plain_homes_)
       if (home.node_id() != out_.node && (facts_.plain.waits() || !facts_.is_lost(home.node_id())))
-        return wait(
-            fmt::format("{}, but volume {} is on {}; see skein volume move", where, home.volume(), home.hostname()));
+        return wait(fmt::format("{0}, but volume {1} is on {2}; to bring them together: skein volume move {1} {3}",
+                                where, home.volume(), home.hostname(), volume.owner_hostname()));
     const std::optional<Filter> failure = facts_.placer.first_failure(*waiting_.spec, out_.node);
     const bool must_leave =
         facts_.draining.contains(out_.node) || failure == Filter::constraint || failure == Filter::platform;

@@ -2,12 +2,15 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/plan/service/slots.h"
 #include "actors/plan/volume/director_parts.h"
 #include "events/domain/local_moves.h"
 #include "events/domain/service.h"
 
 namespace skein::plan {
 namespace {
+
+constexpr const char* kCompanionStays = ", which is mounted with it, has not moved";
 
 // Services that only read a plain volume do not decide where it is.
 std::vector<const SpecVersion*> deciding_specs(const VolumeFacts& facts, const std::string& name, bool is_plain) {
@@ -173,7 +176,21 @@ std::string companion_failure(const VolumeFacts& facts, const std::string& name,
     const bool may_begin = move.phase() == VolumeMove::COPYING && facts.remembered(other).failed_index < move.index();
     if (may_begin) continue;
     const std::string& cause = facts.remembered(other).failure;
-    return "volume " + other + ", which is mounted with it, has not moved" + (cause.empty() ? "" : ": " + cause);
+    if (cause.find(kCompanionStays) != std::string::npos) return cause;  // it names the volume that failed first
+    return "volume " + other + kCompanionStays + (cause.empty() ? "" : ": " + cause);
+  }
+  return {};
+}
+
+std::string plain_companion_on_owner(const VolumeFacts& facts, const ClusterVolume& volume) {
+  const auto users = facts.users.find(volume.spec().name());
+  if (users == facts.users.end() || !facts.plain.waits()) return {};
+  for (const auto& entry : users->second) {
+    const WaitingTask& user = entry.second;
+    if (!live(*user.task)) continue;
+    const auto is_suitable = [&](const Node& node) { return Filters{*user.spec}.suits(node); };
+    for (const auto& [plain, home] : facts.plain.followed_by(*user.task, *user.spec, is_suitable))
+      if (home.node_id() == volume.owner() && is_stored_on(facts, plain.name, volume.owner())) return plain.name;
   }
   return {};
 }

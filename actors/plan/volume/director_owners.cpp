@@ -347,6 +347,11 @@ Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& 
     if (!best || rank > *best) best = rank;
   }
   if (!best) return Refusal{Errc::unavailable, why};
+  // A failover would lose the last writes, and the task could not start.
+  if (const std::string plain = plain_companion_on_owner(facts, volume); !plain.empty())
+    return Refusal{Errc::unavailable, fmt::format("no copy takes over, because the plain volume {0} is there, too; to "
+                                                  "start without that data: skein volume release {0}",
+                                                  plain)};
   return std::get<3>(*best);
 }
 

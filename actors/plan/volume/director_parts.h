@@ -33,6 +33,8 @@ bool companions_are_copied(const VolumeFacts& facts, const std::string& name, co
 bool companions_are_delivered(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 // Not empty: the move of one of those volumes has failed or was cancelled, so this one must end, too.
 std::string companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
+// A plain volume that keeps one of its tasks on its owner, even if that is down; empty: none.
+std::string plain_companion_on_owner(const VolumeFacts& facts, const ClusterVolume& volume);
 VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,
                         const std::string& to);
 

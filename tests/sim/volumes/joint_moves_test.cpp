@@ -96,6 +96,22 @@ TEST_P(JointMoves, AFolderThatWasNotRenamedIsReported) {
   EXPECT_TRUE(runs_on(receiver));
 }
 
+TEST_P(JointMoves, BothWaitForANodeThatIsDownUntilThePlainOnesAreReleased) {
+  power_off(*source);
+  pass(60s);
+  start(*source);
+  ASSERT_TRUE(runs_on(*source));
+  pass(10s);
+  power_off(*source);
+  pass(60s);
+  for (const std::string name : {"journal", "table"}) {
+    Command command;
+    command.mutable_release_volume()->set_volume(name);
+    EXPECT_EQ(give(command).text().empty(), name == "journal" || GetParam().empty());
+  }
+  EXPECT_TRUE(pass_until([&] { return writer("journal") != nullptr; }, 30s));
+}
+
 INSTANTIATE_TEST_SUITE_P(Drivers, JointMoves, testing::Values("", "skein"));
 
 }  // namespace
