@@ -52,7 +52,7 @@ struct LifecycleFacts {
   Processes processes = Processes::none;
   RestartState restart = {};
   bool has_started = false, has_finished = false;  // since it last got processes
-  bool ran_before = false;                         // with earlier processes
+  bool ran_before = false;                         // it was started before its latest prepare
   bool paused = false;
   bool is_set_aside = false;  // it has no restarts, health checks or automatic removal until a user starts it
   int exit_code = 0;

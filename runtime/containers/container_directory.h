@@ -56,7 +56,7 @@ struct ContainerRecord {
   HealthConfig image_health;           // the image's own check; empty: it has none
   std::optional<HealthRecord> health;  // as this life of the daemon has seen it; unset: no health check
   bool prepared = false;               // has processes, started or not, and its place on the network
-  bool ran_before = false;             // with earlier processes
+  bool ran_before = false;             // it was started before its latest prepare
   RestartState restart;
   std::int64_t shm_bytes = 0;           // the daemon's default when it got its processes; 0: not recorded
   std::vector<Ulimit> default_ulimits;  // likewise

@@ -165,7 +165,7 @@ class ImageStore {
   virtual Result<RemovedImage> remove(const std::string& reference, bool force,
                                       const std::function<std::string(const std::string& image_id)>& in_use) = 0;
   // Removes these images of list() with all their names, in their order and in one write; a result for each.
-  // Errc::conflict: it is in use, or its tags have changed since it was listed.
+  // Errc::conflict: it is in use, or its tags have changed since it was listed. The default, for fakes, calls remove().
   virtual std::vector<Result<RemovedImage>> remove_listed(
       std::span<const Image> images, const std::function<std::string(const std::string& image_id)>& in_use) {
     std::vector<Result<RemovedImage>> results;
