@@ -1,17 +1,14 @@
 // docker cp: a container's files as tar archives, out and in.
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <unistd.h>
-
-#include <algorithm>
-#include <cerrno>
-#include <cstring>
 
 #include "events/domain/spec/volume_options.h"
+#include "runtime/api/json/containers/container_json.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/files/container_files.h"
 #include "runtime/containers/oci/user.h"
+#include "runtime/images/store/files.h"
 
 namespace skein {
 namespace {
@@ -34,6 +31,7 @@ std::uint32_t go_mode(std::uint32_t mode) {
 struct Asked {
   FileView files;
   std::string path;
+  ContainerRecord container;
 };
 
 Result<Asked> asked(const ApiContext& context, const Request& request) {
@@ -43,7 +41,7 @@ Result<Asked> asked(const ApiContext& context, const Request& request) {
   if (!container) return container.refusal();
   auto files = context.live.files(container->id);
   if (!files) return files.refusal();
-  return Asked{std::move(*files), path};
+  return Asked{std::move(*files), path, static_cast<const ContainerRecord&>(*container)};
 }
 
 Refusal in_container(const Refusal& refusal, const Request& request) {
@@ -92,18 +90,12 @@ Result<images::OverRules> rules_of(const ApiContext& context, const Request& req
 }
 
 // `skein migrate` marks a volume as complete when it gets the answer. Other copies are not flushed, as in Docker.
-Result<void> flush_migrated_volume(const ApiContext& context, const Request& request, const FileView& files) {
-  const auto container = context.containers.find(request.capture("id"));
-  if (!container) return container.refusal();
-  if (!container->task ||
-      std::ranges::count(container->task->spec().container().labels(), volume::kUnfinishedLabel, &Label::key) == 0)
-    return {};
-  for (const Mount& mount : container->mounts) {
-    const UniqueFd folder{::open((files.path() + mount.target()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (!folder || ::syncfs(folder.get()) != 0) {
-      const std::string why = std::strerror(errno);
-      return Refusal{Errc::fault, "cannot flush volume " + mount.source() + ": " + why};
-    }
+Result<void> flush_migrated_volume(const ContainerRecord& container, const FileView& files) {
+  if (!container_labels(container).contains(volume::kUnfinishedLabel)) return {};
+  for (const Mount& mount : container.mounts) {
+    const auto folder = images::open_file(files.path() + mount.target(), O_RDONLY | O_DIRECTORY);
+    if (!folder) return folder.refusal();
+    if (auto flushed = images::sync_filesystem(folder->get(), "volume " + mount.source()); !flushed) return flushed;
   }
   return {};
 }
@@ -117,7 +109,7 @@ Result<Response> write_archive(const ApiContext& context, const Request& request
   const Result<void> done = write_files(wanted->files.path(), wanted->path, source, std::move(*rules));
   if (auto whole = wanted->files.check_whole(); !whole) return whole.refusal();
   if (!done) return in_container(done.refusal(), request);
-  if (auto flushed = flush_migrated_volume(context, request, wanted->files); !flushed) return flushed.refusal();
+  if (auto flushed = flush_migrated_volume(wanted->container, wanted->files); !flushed) return flushed.refusal();
   tell_copy(context, request, "extract-to-dir");
   return plain_response(200);
 }
