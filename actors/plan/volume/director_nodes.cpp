@@ -49,13 +49,6 @@ bool is_stored_on(const VolumeFacts& facts, const std::string& name, const std::
   return is_on_node(facts, name, node_id) && !facts.plain.nodes_mounting(name).contains(node_id);
 }
 
-const MoveReport& progress_of(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
-  const ClusterVolume* volume = facts.volume(name);
-  const VolumeReport* report = volume == nullptr ? nullptr : facts.owner_report(*volume);
-  const MoveReport* progress = report != nullptr ? &report->move() : facts.local_report(move.from(), move);
-  return progress != nullptr && progress->index() == move.index() ? *progress : MoveReport::default_instance();
-}
-
 // Where a service has the data of a volume; empty: on no single node.
 std::string node_of_volume(const VolumeFacts& facts, const std::string& name, const ServiceSpec& spec) {
   if (const ClusterVolume* volume = facts.volume(name)) return volume->owner();
@@ -63,8 +56,8 @@ std::string node_of_volume(const VolumeFacts& facts, const std::string& name, co
   return home == nullptr || facts.plain.nodes_mounting(name).contains(home->node_id()) ? "" : home->node_id();
 }
 
-// After a move that has failed for only some of a task's volumes: the node of the others, unless they must leave it.
-// Volumes of the driver need no such rule among each other, because the waiting task brings them together.
+// If only some of a task's volumes have moved, returns their node, unless it is drained.
+// Pairs of cluster volumes are skipped: VolumeGate::choose_node() moves those to one node.
 std::string node_of_separated_companion(const VolumeFacts& facts, const std::string& name, const std::string& from) {
   for (const std::string& other : facts.companions(name)) {
     if (from.empty() || (facts.volume(name) != nullptr && facts.volume(other) != nullptr)) continue;
@@ -151,6 +144,13 @@ std::string companion_destination(const VolumeFacts& facts, const std::string& n
     if (!heading_for.empty() && is_on_node(facts, other, from)) return heading_for;
   }
   return {};
+}
+
+const MoveReport& progress_of(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
+  const ClusterVolume* volume = facts.volume(name);
+  const VolumeReport* report = volume == nullptr ? nullptr : facts.owner_report(*volume);
+  const MoveReport* progress = report != nullptr ? &report->move() : facts.local_report(move.from(), move);
+  return progress != nullptr && progress->index() == move.index() ? *progress : MoveReport::default_instance();
 }
 
 bool companions_are_copied(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {

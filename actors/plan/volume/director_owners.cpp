@@ -166,8 +166,7 @@ class VolumeSteps {
   void follow_move() {
     if (!volume_.has_move()) return;
     const VolumeMove& move = volume_.move();
-    const bool has_report = report_ != nullptr && report_->move().index() == move.index();
-    const MoveReport& progress = has_report ? report_->move() : MoveReport::default_instance();
+    const MoveReport& progress = progress_of(facts_, name_, move);
     std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
                           : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
                           : report_ != nullptr && report_->known() && report_->live_epoch() != volume_.epoch()

@@ -27,13 +27,15 @@ std::string obstacle_for_companions(const VolumeFacts& facts, const std::string&
 std::string destination_of(const VolumeFacts& facts, const std::string& name, bool is_plain, const std::string& from);
 // The node to which a volume is going that a task mounts together with this one, and that was on `from`; or empty.
 std::string companion_destination(const VolumeFacts& facts, const std::string& name, const std::string& from);
+// What the source has reported for this move; empty until it has.
+const MoveReport& progress_of(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 // Whether all volumes that move with this one are so far that their tasks may stop.
 bool companions_are_copied(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 // Whether the receiver has all their data, so that they can change the node together.
 bool companions_are_delivered(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 // Not empty: the move of one of those volumes has failed or was cancelled, so this one must end, too.
 std::string companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
-// A plain volume that keeps one of its tasks on its owner, even if that is down; empty: none.
+// A plain volume on the owner of `volume` that a task mounts together with it, and would wait for; empty: none.
 std::string plain_companion_on_owner(const VolumeFacts& facts, const ClusterVolume& volume);
 VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,
                         const std::string& to);

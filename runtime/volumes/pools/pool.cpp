@@ -62,23 +62,28 @@ Result<bool> Pool::open(bool creates) {
   if (size != 0) note_growth(size >= space->total_bytes + kPoolMiB ? file_.grow(size, size) : Result<void>{});
   if (size == 0 && cannot_grow_) keep_space_free();
   if (!was_mounted) sweep();
-  if (may_have_unmarked_writes_ && mark_replayed_writes()) may_have_unmarked_writes_ = false;
+  (void)mark_replayed_writes();  // a full pool must open; take() reports the failure
   return true;
 }
 
 // After a power cut, btrfs replays its log of fsync calls without raising `changed_in`. The data would count as equal
 // to its last snapshot, and a move would lose those writes.
-Result<void> Pool::mark_replayed_writes() const {
+Result<void> Pool::mark_replayed_writes() {
+  if (may_have_unmarked_writes_ && live_epoch() == 0) may_have_unmarked_writes_ = false;
+  if (!may_have_unmarked_writes_) return {};
   const std::string folder = live_path(live_epoch());
   const std::optional<SubvolumeInfo> live = subvolume_info(folder);
-  if (!live) return live_epoch() == 0 ? Result<void>{} : cannot("examine " + folder);
+  if (!live) return cannot("examine " + folder);
   std::uint64_t known_write = std::max(live->created_in, live->changed_in);
   for (const HeldSnapshot& one : snapshots())
     if (const auto info = subvolume_info(path("snapshots/" + one.name())); info && info->parent_uuid == live->uuid)
       known_write = std::max(known_write, info->created_in);
-  if (live->written_in <= known_write) return {};
-  if (::utimensat(AT_FDCWD, folder.c_str(), nullptr, 0) != 0) return cannot("touch " + folder);
-  return flush_file_system(folder);
+  if (live->written_in > known_write) {
+    if (::utimensat(AT_FDCWD, folder.c_str(), nullptr, 0) != 0) return cannot("touch " + folder);
+    if (Result<void> flushed = flush_file_system(folder); !flushed) return flushed;
+  }
+  may_have_unmarked_writes_ = false;
+  return {};
 }
 
 Result<void> Pool::remount() {
@@ -200,10 +205,7 @@ Result<void> Pool::take(HeldSnapshot snapshot, std::uint64_t epoch) {
   const std::string folder = path("snapshots/" + snapshot.name());
   if (!is_plain_name(snapshot.name())) return bad_snapshot_name(snapshot.name());
   if (receiving_.contains(snapshot.name())) return Refusal{Errc::conflict, folder + " is being received"};
-  if (may_have_unmarked_writes_) {  // after this snapshot they could not be found
-    if (Result<void> marked = mark_replayed_writes(); !marked) return marked;
-    may_have_unmarked_writes_ = false;
-  }
+  if (Result<void> marked = mark_replayed_writes(); !marked) return marked;  // a snapshot would hide them
   if (Result<void> free = delete_tree(folder); !free) return free;
   const std::vector<HeldSnapshot> held = snapshots();
   snapshot.set_epoch(epoch);

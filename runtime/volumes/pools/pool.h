@@ -77,7 +77,7 @@ class Pool {
   Result<void> take(HeldSnapshot snapshot, std::uint64_t epoch);
   Result<void> check_unused() const;
   Result<void> remount();
-  Result<void> mark_replayed_writes() const;
+  Result<void> mark_replayed_writes();
   void note_growth(const Result<void>& grown);
   void sweep() const;
   Result<void> build_draft(const Fill& build, const std::string& final_path);
