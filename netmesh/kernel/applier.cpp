@@ -64,7 +64,7 @@ class Applying {
   Result<void> carry_out(const MakeSpace& step) {
     if (auto cleared = handles_.sandboxes.remove(step.space); !cleared) return cleared;
     if (auto made = handles_.sandboxes.make(step.space); !made || is_overlay_space(step.space)) return made;
-    return handles_.in(step.space, [](Links&) { return start_without_ipv6(); });
+    return handles_.in(step.space, [] { return start_without_ipv6(); });
   }
   Result<void> carry_out(const RemoveSpace& step) { return handles_.sandboxes.remove(step.space); }
 
@@ -133,7 +133,7 @@ class Applying {
   }
 
   Result<void> carry_out(const SetSysctl& step) {
-    return handles_.in(step.space, [&](Links&) { return write_sysctl(step.key, step.value); });
+    return handles_.in(step.space, [&] { return write_sysctl(step.key, step.value); });
   }
   Result<void> carry_out(const AddRoute& step) {
     return routing(step.space, [&](Routing& routing) { return routing.add_route(step.route); });
@@ -148,7 +148,7 @@ class Applying {
     });
   }
   Result<void> routing(const std::string& space, const std::function<Result<void>(Routing&)>& work) {
-    return handles_.in(space, [&](Links&) -> Result<void> {
+    return handles_.in(space, [&]() -> Result<void> {
       auto routing = Routing::open();
       if (!routing) return routing.refusal();
       return work(*routing);
@@ -161,7 +161,7 @@ class Applying {
       return (step.family == kBridgeFamily ? handles_.nft_bridge : handles_.nft_ip).write(step.edits);
     }
     if (edited_.size() == kOpenTablesMax) edited_.clear();
-    return handles_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&]() -> Result<void> {
       auto nft = Nft::open(step.family);
       if (!nft && !edited_.empty()) {  // they may hold the last low descriptors
         edited_.clear();
@@ -173,7 +173,7 @@ class Applying {
   }
 
   Result<void> carry_out(const EditServices& step) {
-    return handles_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&]() -> Result<void> {
       auto ipvs = Ipvs::open();
       if (!ipvs) return ipvs.refusal();
       return ipvs->make(step.wanted);
@@ -181,7 +181,7 @@ class Applying {
   }
 
   Result<void> carry_out(const EditSealing& step) {
-    return handles_.in(step.space, [&](Links&) -> Result<void> {
+    return handles_.in(step.space, [&]() -> Result<void> {
       auto ipsec = Ipsec::open();
       if (!ipsec) return ipsec.refusal();
       return ipsec->make(step.wanted);
@@ -199,7 +199,7 @@ class Applying {
                            {.tasks = {}, .ports = {}, .remaining = step.remaining, .targets = step.addresses});
   }
   Result<void> forget_flows_in(const std::string& space, const FlowChoice& choice) {
-    return handles_.in(space, [&](Links&) -> Result<void> {
+    return handles_.in(space, [&]() -> Result<void> {
       auto flows = Flows::open();
       if (!flows) return flows.refusal();
       return flows->forget(choice);
@@ -231,11 +231,9 @@ class Applying {
 
   bool all_forward(const std::string& space, std::set<std::string>& names) {
     const auto looked = handles_.in(space, [&](Links& inside) -> Result<void> {
-      const auto links = inside.links();
-      if (!links) return links.refusal();
       std::erase_if(names, [&](const std::string& name) {
-        const auto link = links->find(name);
-        return link == links->end() || link->second.forwarding;
+        const Result<bool> forwards = inside.is_forwarding(name);
+        return !forwards || *forwards;
       });
       return {};
     });

@@ -26,6 +26,10 @@ Result<std::unique_ptr<KernelHandles>> open_handles(const std::string& netns_fol
       *std::move(flows), *std::move(listeners), Sandboxes{netns_folder}, memory_path, Balancer::nftables, can_seal()}};
 }
 
+Result<void> KernelHandles::in(const std::string& space, const std::function<Result<void>()>& work) const {
+  return space == kNodeSpace ? work() : in_namespace(sandboxes.path_of(space), work);
+}
+
 Result<void> KernelHandles::in(const std::string& space, const std::function<Result<void>(Links&)>& work) {
   if (space == kNodeSpace) return work(links);
   return in_namespace(sandboxes.path_of(space), [&]() -> Result<void> {

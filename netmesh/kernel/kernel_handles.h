@@ -30,7 +30,8 @@ struct KernelHandles {
   Balancer balancer = Balancer::nftables;
   bool can_seal = false;  // this kernel has IPsec
 
-  // Runs work in a space's namespace, with links of its own; the node's own is this thread's.
+  // Run work in a space's namespace; the node's own is this thread's. The second opens a socket there.
+  Result<void> in(const std::string& space, const std::function<Result<void>()>& work) const;
   Result<void> in(const std::string& space, const std::function<Result<void>(Links&)>& work);
 };
 

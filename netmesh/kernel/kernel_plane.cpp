@@ -132,7 +132,7 @@ void refuse_unmade(const WantedNetwork& wanted, const std::vector<std::string>& 
 
 Result<mesh::DnsSockets> open_resolver(mesh::KernelHandles& handles, const std::string& sandbox) {
   mesh::DnsSockets sockets;
-  const auto entered = handles.in(sandbox, [&sockets](mesh::Links&) -> Result<void> {
+  const auto entered = handles.in(sandbox, [&sockets]() -> Result<void> {
     auto opened = mesh::open_dns_sockets();
     if (!opened) return opened.refusal();
     sockets = *std::move(opened);

@@ -130,6 +130,14 @@ Result<std::map<std::string, SeenLink>> Links::links() {
   return links;
 }
 
+Result<bool> Links::is_forwarding(const std::string& name) {
+  std::map<std::string, SeenLink> links;
+  Message one = link_message(RTM_GETLINK, 0);
+  one.put(IFLA_IFNAME, name).put_u32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+  if (auto asked = netlink_.ask(one, [&](nlmsghdr* h) { read_link(h, links); }); !asked) return asked.refusal();
+  return links[name].forwarding;
+}
+
 Result<void> Links::make_bridge(const std::string& name) {
   Message message = link_message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
   message.put(IFLA_IFNAME, name).nest(IFLA_LINKINFO, [](Message& m) { m.put(IFLA_INFO_KIND, "bridge"); });
@@ -152,13 +160,16 @@ Result<void> Links::make_vxlan(const std::string& name, const Vxlan& vxlan, int 
   return unless(Errc::already_exists, netlink_.request(message));
 }
 
+// By default, the kernel registers queues for all possible processors, and then removes all but one.
 Result<void> Links::make_veth(const VethPair& pair) {
   Message message = link_message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
   message.put(IFLA_IFNAME, pair.outside).put(IFLA_IFALIAS, pair.alias);
+  message.put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
   const auto peer = [&](Message& m) {
     m.header(ifinfomsg{});
     m.put(IFLA_IFNAME, pair.inside).put_bytes(IFLA_ADDRESS, mac_bytes(pair.inside_mac));
     m.put_u32(IFLA_NET_NS_FD, static_cast<std::uint32_t>(pair.inside_netns));
+    m.put_u32(IFLA_NUM_TX_QUEUES, 1).put_u32(IFLA_NUM_RX_QUEUES, 1);
   };
   message.nest(IFLA_LINKINFO, [&](Message& m) {
     m.put(IFLA_INFO_KIND, "veth");

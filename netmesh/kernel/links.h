@@ -27,6 +27,7 @@ class Links {
 
   // Names -> links with their IPv4 addresses.
   Result<std::map<std::string, SeenLink>> links();
+  Result<bool> is_forwarding(const std::string& name);  // as a port of a bridge
 
   Result<void> make_bridge(const std::string& name);
   // In the namespace `netns`, with ARP answered from its neighbour entries, and nothing learned.

@@ -18,23 +18,26 @@ namespace {
 using nlohmann::json;
 
 // libnftables lists a translation to "address . port" without saying so, but wants to be told: add what it leaves out.
-json for_input(json expression) {
+std::string for_input(const std::string& rule) {
+  if (rule.find(R"("family")") == std::string::npos) return rule;
+  json expression = json::parse(rule);
   for (json& statement : expression) {
     if (!statement.contains("dnat")) continue;
     json& dnat = statement["dnat"];
     if (dnat.contains("family")) dnat["type_flags"] = "concat";
   }
-  return expression;
+  return expression.dump();
 }
 
-// Writes edits as libnftables commands for the table of one family.
+// Writes edits as libnftables commands for the table of one family. Their rules and elements are JSON already, and
+// are not parsed again.
 class Commands {
  public:
   explicit Commands(const std::string& family) : family_{family} {}
 
-  std::string text() const { return json{{"nftables", commands_}}.dump(); }
+  std::string text() const { return fmt::format(R"({{"nftables":[{}]}})", fmt::join(commands_, ",")); }
 
-  void table(const char* verb) { add(verb, "table", {{"family", family_}, {"name", kTable}}); }
+  void table(const char* verb) { add(verb, "table", fmt::format(R"("name":"{}")", kTable)); }
 
   void append(const RuleEdit& edit) {
     switch (edit.kind) {
@@ -45,7 +48,7 @@ class Commands {
       case RuleEditKind::add_frame:
         return frame(edit);
       case RuleEditKind::add_chain:
-        return object("add", "chain", {{"name", edit.name}});
+        return object("add", "chain", member("name", edit.name));
       case RuleEditKind::fill_chain:
         return fill(edit);
       case RuleEditKind::add_element:
@@ -53,45 +56,46 @@ class Commands {
       case RuleEditKind::drop_element:
         return element("delete", edit);
       case RuleEditKind::drop_chain:
-        return object("delete", "chain", {{"name", edit.name}});
+        return object("delete", "chain", member("name", edit.name));
     }
   }
 
  private:
-  void add(const char* verb, const std::string& kind, const json& fields) {
-    commands_.push_back({{verb, {{kind, fields}}}});
+  static std::string member(const std::string& key, const json& value) {
+    return fmt::format(R"("{}":{})", key, value.dump());
   }
 
-  void object(const char* verb, const std::string& kind, json fields) {
-    fields["family"] = family_;
-    fields["table"] = kTable;
-    add(verb, kind, fields);
+  void add(const char* verb, const std::string& kind, const std::string& members) {
+    commands_.push_back(fmt::format(R"({{"{}":{{"{}":{{"family":"{}",{}}}}}}})", verb, kind, family_, members));
+  }
+
+  void object(const char* verb, const std::string& kind, const std::string& members) {
+    add(verb, kind, fmt::format(R"("table":"{}",{})", kTable, members));
   }
 
   void element(const char* verb, const RuleEdit& edit) {
-    json element = json::parse(edit.key);
-    if (!edit.value.empty()) element = json::array({element, json::parse(edit.value)});
-    object(verb, "element", {{"name", edit.name}, {"elem", json::array({element})}});
+    const std::string element = edit.value.empty() ? edit.key : fmt::format("[{},{}]", edit.key, edit.value);
+    object(verb, "element", fmt::format(R"({},"elem":[{}])", member("name", edit.name), element));
   }
 
   void fill(const RuleEdit& edit) {
-    object("flush", "chain", {{"name", edit.name}});
+    object("flush", "chain", member("name", edit.name));
     for (const std::string& rule : edit.rules) {
-      object("add", "rule", {{"chain", edit.name}, {"expr", for_input(json::parse(rule))}});
+      object("add", "rule", member("chain", edit.name) + R"(,"expr":)" + for_input(rule));
     }
   }
 
   void frame(const RuleEdit& edit) {
     const json definition = json::parse(edit.definition);
     for (const auto& [kind, fields] : definition.items()) {
-      json named = fields;
-      named["name"] = edit.name;
-      object("add", kind, named);
+      std::string members = member("name", edit.name);
+      for (const auto& [key, value] : fields.items()) members += "," + member(key, value);
+      object("add", kind, members);
     }
   }
 
   const std::string& family_;
-  json commands_ = json::array();
+  std::vector<std::string> commands_;
 };
 
 // What tells one definition from another; handles and names are not part of it.

@@ -44,20 +44,26 @@ class Asked {
 using LinkNames = Asked<int, std::string>;
 using LinkIndexes = Asked<const std::string&, Result<int>>;
 
+// A bridge calls its ports' own MACs permanent, and those that it is told static.
+bool is_configured(const ndmsg& entry, bool has_destination) {
+  const bool permanent = (entry.ndm_state & NUD_PERMANENT) != 0;
+  if (entry.ndm_family != AF_BRIDGE) return permanent;
+  if ((entry.ndm_flags & NTF_SELF) != 0) return permanent && has_destination;
+  return !permanent && (entry.ndm_state & NUD_NOARP) != 0;
+}
+
 void read_neighbour(nlmsghdr* header, LinkNames& names, Neighbours& neighbours) {
   std::array<nlattr*, NDA_MAX + 1> parts{};
   if (nlmsg_parse(header, sizeof(ndmsg), parts.data(), NDA_MAX, nullptr) < 0) return;
   const auto* seen = static_cast<const ndmsg*>(nlmsg_data(header));
+  if (!is_configured(*seen, parts[NDA_DST] != nullptr)) return;
   const std::string& link = names(seen->ndm_ifindex);
   const std::string mac = mac_text(parts[NDA_LLADDR]);
   if (link.empty() || mac.empty()) return;
-  const bool permanent = (seen->ndm_state & NUD_PERMANENT) != 0;
-  if (seen->ndm_family != AF_BRIDGE) {
-    if (permanent) neighbours.macs[{link, address_text(parts[NDA_DST])}] = mac;
-  } else if ((seen->ndm_flags & NTF_SELF) != 0) {
-    if (permanent && parts[NDA_DST] != nullptr) neighbours.forwards[{link, mac}] = host_order(parts[NDA_DST]);
-  } else if (!permanent && (seen->ndm_state & NUD_NOARP) != 0) {
-    neighbours.forwards[{link, mac}] = {};  // a bridge calls its ports' own MACs permanent, and what it is told static
+  if (seen->ndm_family == AF_BRIDGE) {
+    neighbours.forwards[{link, mac}] = host_order(parts[NDA_DST]);
+  } else {
+    neighbours.macs[{link, address_text(parts[NDA_DST])}] = mac;
   }
 }
 

@@ -35,11 +35,14 @@ void add_dns(RuleSet& rules) {
 }
 
 // IPVS knows TCP, UDP and SCTP; an echo request is left to conntrack even there.
-void add_vips(RuleSet& rules, const SandboxRules& wanted, Balancer balancer) {
+void add_vip_look_up(RuleSet& rules, Balancer balancer) {
   const json target = field("ip", "daddr");
   const json look_up = judged(target, "@vips");
   rules.chains["output"].push_back(balancer == Balancer::ipvs ? rule(match(meta("l4proto"), kIcmp), look_up)
                                                               : rule(look_up));
+}
+
+void add_vips(RuleSet& rules, const SandboxRules& wanted, Balancer balancer) {
   for (const auto& [vip, backends] : wanted.vips) {
     const std::string address = vip.text(), key = quoted_word(address), chain = vip_chain(address);
     if (backends.empty()) {
@@ -130,6 +133,7 @@ RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer) {
   add_base_chain(rules, "output", "nat", "output", -100);
   add_base_chain(rules, "leaving", "filter", "output", 0);
   add_dns(rules);
+  add_vip_look_up(rules, balancer);
   add_vips(rules, wanted, balancer);
   rules.chains["leaving"] = {rule(match(field("ip", "daddr"), "@refused"), go_to("refuse"))};
   add_refusing_chain(rules, "refuse");
@@ -145,6 +149,12 @@ RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer) {
 // A table with another frame is built again, with all its virtual IPs.
 std::vector<RuleEdit> sandbox_edits(const SandboxRules& wanted, const SandboxRules& before, Balancer balancer) {
   if (wanted == before) return {};
+  if (static_cast<const SandboxLinks&>(wanted) == static_cast<const SandboxLinks&>(before)) {
+    RuleSet to, from;
+    add_vips(to, without_equal_vips(wanted, before), balancer);
+    add_vips(from, without_equal_vips(before, wanted), balancer);
+    return rule_edits(to, from);
+  }
   const RuleSet to = sandbox_rules(without_equal_vips(wanted, before), balancer);
   const RuleSet from = sandbox_rules(without_equal_vips(before, wanted), balancer);
   return to.frame == from.frame ? rule_edits(to, from) : rule_edits(sandbox_rules(wanted, balancer), from);
