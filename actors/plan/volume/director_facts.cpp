@@ -3,25 +3,13 @@
 #include <algorithm>
 
 #include "events/domain/service.h"
+#include "events/domain/slot_mounts.h"
 #include "events/views/event_targets.h"
 
 namespace skein::plan {
 namespace {
 
 constexpr std::size_t kMountedTogetherMax = 100;  // more volumes of one task move one by one
-
-// Calls `visit` with the named mounts of each slot whose names may differ from those of the others.
-template <class Visit>
-void each_slot_mounts(const ServiceSpec& spec, const Visit& visit) {
-  const auto& mounts = spec.task().container().mounts();
-  const auto has_template = [](const Mount& mount) { return mount.source().find(".Task.Slot") != std::string::npos; };
-  const std::uint64_t first = spec.has_replicated() ? 1 : 0;
-  const std::uint64_t slots = std::ranges::any_of(mounts, has_template)
-                                  ? std::max(spec.replicated().replicas(), spec.replicated_job().total_completions())
-                                  : 1;
-  for (std::uint64_t n = 0; n < std::min<std::uint64_t>(std::max<std::uint64_t>(slots, 1), volume::kVolumesMax); ++n)
-    visit(volume::mounted_by(spec, first + n));
-}
 
 }  // namespace
 
@@ -31,14 +19,14 @@ bool has_lost_data(const ClusterVolume& volume, const VolumeReport* report) {
 
 std::set<std::string> volume_names_of(const ServiceSpec& spec) {
   std::set<std::string> names;
-  each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {
+  volume::each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {
     for (const volume::Mounted& each : mounts) names.insert(each.name);
   });
   return names;
 }
 
 void count_companions(const ServiceSpec& spec, int change, VolumeFacts& facts) {
-  each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {
+  volume::each_slot_mounts(spec, [&](const std::vector<volume::Mounted>& mounts) {
     if (mounts.size() > kMountedTogetherMax) return;
     for (const volume::Mounted& one : mounts) {
       std::map<std::string, int>& others = facts.mounted_with[one.name];

@@ -22,7 +22,7 @@ if [ -e /test/hold-last ]; then mv /test/hold-last /test/hold; fi"""
 RSYNC = """#!/bin/sh
 for _ in $(seq 1200); do
   [ "$1" = --server ] && [ -e {test}/hold ] || break
-  touch {test}/held; sleep 0.05
+  echo $$ >> {test}/held; sleep 0.05
 done
 exec {rsync} "$@"
 """
@@ -112,7 +112,7 @@ class VolumeMoveTest(unittest.TestCase):
         self.home.docker("container", "prune", "--force")
         self.home.docker("volume", "prune", "--all", "--force")
         self.release()
-        self.assertEqual(moved.result(), "data has moved")
+        self.assertEqual(moved.result(), "data has moved\njournal has moved")
         wait_until(lambda: self.home.docker("volume", "ls", "--quiet") == "data.moved-away\njournal.moved-away",
                    self.shown)
         self.other.stop()
@@ -139,9 +139,21 @@ class VolumeMoveTest(unittest.TestCase):
                    self.shown)
         self.has_no_leftovers()
         self.set_availability(self.home, "active")
-        self.assertEqual(self.move(self.home), "data has moved")
+        self.assertEqual(self.move(self.home), "data has moved\njournal has moved")
         self.has_every_row(self.home)
         self.assertIn("equals the live state", self.home.skein("log", "replay"))
+
+    def test_the_command_fails_if_only_the_named_volume_has_moved(self):
+        self.start()
+        moving = self.hold("hold-last", lambda: self.background.submit(self.move, self.other, status=1))
+        wait_until(lambda: len(set((self.test / "held").read_text().split())) == len(VOLUMES), "both last passes wait")
+        self.other.docker("run", "--detach", "--name", "user", "-v", "journal:/j", shell_image.NAME, "sleep", "600")
+        self.release()
+        self.assertEqual(moving.result(), "data has moved")
+        self.assertRegex(self.home.stderr, "journal: .*user")
+        self.other.docker("rm", "--force", "user")
+        self.home.skein("volume", "move", "journal", self.other.name)
+        self.has_every_row(self.other)
 
     def test_a_drain_goes_on_when_the_receiver_has_been_killed(self):
         self.start()

@@ -10,6 +10,7 @@
 #include "runtime/api/json/cluster_volume_json.h"
 #include "runtime/api/json/volume_words.h"
 #include "tools/skein/commands/cluster_state.h"
+#include "tools/skein/commands/volume_move_wait.h"
 #include "tools/skein/commands/volume_requests.h"
 #include "tools/skein/flags/typed_words.h"
 
@@ -39,13 +40,7 @@ int move_plain_volume(Session& session, const VolumeChangeFlags& flags, const st
   const auto outcome = submit_to_newer_leader(session, std::move(command));
   if (!outcome) return session.fail(outcome.refusal());
   if (flags.cancel || flags.detach || outcome->index() == 0) return print_volume_name(session, flags.name);
-  const auto verdict = [&](const Event& event) -> std::optional<Result<std::string>> {
-    const LocalMoveEnded& ended = event.local_move_ended();
-    if (!event.has_local_move_ended() || ended.volume() != flags.name) return std::nullopt;
-    if (!ended.failure().empty()) return Result<std::string>{Refusal{Errc::fault, ended.failure()}};
-    return Result<std::string>{flags.name + " has moved"};
-  };
-  return await_volume(session, flags.name, outcome->index(), verdict);
+  return await_move(session, flags.name, nullptr, outcome->index(), node_id);
 }
 
 int move_any_volume(Session& session, const VolumeChangeFlags& flags) {
@@ -63,7 +58,7 @@ int move_any_volume(Session& session, const VolumeChangeFlags& flags) {
   const auto outcome = session.client->submit(std::move(command));
   if (!outcome) return session.fail(outcome.refusal());
   if (flags.cancel || flags.detach || outcome->index() == 0) return print_volume_name(session, flags.name);
-  return await_opening(session, *state, outcome->index(), VolumeOpening::MOVED, *node_id);
+  return await_move(session, state->spec().name(), &*state, outcome->index(), *node_id);
 }
 
 std::string failover_consequence(const ClusterVolume& state, const VolumeStatusList& list, const std::string& node_id) {

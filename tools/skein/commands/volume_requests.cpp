@@ -124,7 +124,9 @@ int await_volume(Session& session, const std::string& name, std::uint64_t index,
     if (!looked) {
       line.clear();
       session.fail(looked.refusal());
-      return session.complain("The cluster goes on with it; \"skein volume ls\" shows the result");
+      return session.complain(
+          "The cluster goes on with it; \"skein volume ls\" shows the result, or \"skein volume owners\" for a plain "
+          "volume");
     }
     if (looks % kLooksForStatus == 0) show_volume_progress(session, name, line, last_problem);
     session.console.pause(kVolumeLookEvery);
