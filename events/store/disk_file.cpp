@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <filesystem>
 #include <system_error>
 #include <utility>
 
@@ -89,14 +88,6 @@ Result<void> DiskFile::check_in_place() const {
   return Refusal{Errc::fault, path_ + " was replaced by another file while it was in use"};
 }
 
-Result<void> sync_directory_of(const std::string& path) {
-  const auto parent = std::filesystem::path{path}.parent_path();
-  auto directory = DiskFile::open(parent.empty() ? "." : parent.string(), O_RDONLY | O_DIRECTORY);
-  if (!directory) return directory.refusal();
-  if (fsync(directory->fd()) != 0) return directory->fault("flush", errno);
-  return {};
-}
-
 Result<std::string> read_whole_file(const std::string& path) {
   auto file = DiskFile::open(path, O_RDONLY);
   if (!file) return file.refusal();
@@ -128,7 +119,7 @@ Result<void> remove_secret_file(const std::string& path) {
     if (auto synced = file->sync(); !synced) return synced;
   }
   if (::unlink(path.c_str()) != 0) return fault_at(path, "remove", errno);
-  return sync_directory_of(path);
+  return flush_folder_of(path);
 }
 
 Result<void> clear_replaced_secrets(const std::string& path) {

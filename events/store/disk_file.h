@@ -39,9 +39,6 @@ class DiskFile {
   std::string path_;
 };
 
-// A new name in a directory survives a power loss only after this.
-Result<void> sync_directory_of(const std::string& path);
-
 Result<std::string> read_whole_file(const std::string& path);  // a small one
 // For keys: what the file held is overwritten in place, so that neither the disk nor who has it open keeps it.
 Result<void> replace_secret_file(const std::string& path, std::string_view content);

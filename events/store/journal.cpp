@@ -31,7 +31,7 @@ Result<std::unique_ptr<Journal>> Journal::create(const std::string& path, const 
   if (!file) return file.refusal();
   std::unique_ptr<Journal> journal{new Journal{std::move(*file), sealer, last}};
   if (auto cleared = journal->clear(); !cleared) return cleared.refusal();
-  if (auto synced = sync_directory_of(path); !synced) return synced.refusal();
+  if (auto synced = flush_folder_of(path); !synced) return synced.refusal();
   return journal;
 }
 

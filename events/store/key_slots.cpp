@@ -35,7 +35,7 @@ SealedPlace slot_place(const std::string& digest) { return {"payload.keys", dige
 Result<KeySlots> KeySlots::open(const std::string& path, const Sealer& sealer, const Owners& used, bool read_only) {
   auto file = DiskFile::open(path, read_only ? O_RDONLY : O_RDWR | O_CREAT);
   if (!file) return file.refusal();
-  if (auto synced = read_only ? Result<void>{} : sync_directory_of(path); !synced) return synced.refusal();
+  if (auto synced = read_only ? Result<void>{} : flush_folder_of(path); !synced) return synced.refusal();
   const auto size = file->size();
   if (!size) return size.refusal();
   KeySlots slots{std::move(*file), sealer};

@@ -89,7 +89,7 @@ void PositionFile::note(const LogPosition& last, const HardState& state) {
 Result<void> PositionFile::clear(const HardState& state) { return put({owner_, log_start(), state}); }
 
 Result<void> PositionFile::remove(const std::string& path) {
-  if (::unlink(path.c_str()) == 0) return sync_directory_of(path);
+  if (::unlink(path.c_str()) == 0) return flush_folder_of(path);
   if (errno == ENOENT) return {};
   return Refusal{Errc::fault, "cannot remove " + path + ": " + std::generic_category().message(errno)};
 }

@@ -80,7 +80,7 @@ class Draft {
   Result<void> publish(const std::string& file) const {
     const std::string self = "/proc/self/fd/" + std::to_string(fd_);
     if (::fsync(fd_) == 0 && ::linkat(AT_FDCWD, self.c_str(), AT_FDCWD, file.c_str(), AT_SYMLINK_FOLLOW) == 0)
-      return sync_directory_of(file);
+      return flush_folder_of(file);
     return Refusal{errno == EEXIST ? Errc::already_exists : Errc::fault,
                    "cannot write " + file + ": " + std::generic_category().message(errno)};
   }
@@ -217,7 +217,7 @@ Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir
   if (::rename(draft.path.c_str(), swarm_dir.c_str()) != 0)
     return Refusal{Errc::fault, "cannot rename " + draft.path + " to " + swarm_dir};
   draft.path.clear();
-  return sync_directory_of(swarm_dir);
+  return flush_folder_of(swarm_dir);
 }
 
 void discard_backup_folders(const std::string& swarm_dir) {

@@ -57,7 +57,7 @@ Result<void> remove_log(const std::string& swarm_dir) {
   std::filesystem::rename(log, log + ".removed", error);
   if (error && error != std::errc::no_such_file_or_directory)
     return Refusal{Errc::fault, "cannot remove " + log + ": " + error.message()};
-  if (Result<void> synced = sync_directory_of(log); !synced) return synced;
+  if (Result<void> synced = flush_folder_of(log); !synced) return synced;
   discard_removed_log(swarm_dir);
   return {};
 }
@@ -120,7 +120,7 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
       return {};
     case Kind::remove_node_file:
       std::filesystem::remove(node_file(), ignored);
-      (void)sync_directory_of(node_file());  // a node with a failed disk can leave, too
+      (void)flush_folder_of(node_file());  // a node with a failed disk can leave, too
       return {};
     case Kind::remove_folder:
       remove_folder();
@@ -150,7 +150,7 @@ void EffectRunner::remove_folder() {
   std::error_code error;
   std::filesystem::remove_all(parts_.dir(), error);
   if (error) spdlog::error("swarm: cannot remove folder folder={:?} error={:?}", parts_.dir(), error.message());
-  (void)sync_directory_of(parts_.dir());
+  (void)flush_folder_of(parts_.dir());
   kept_key_.reset();
   if (parts_.catalog != nullptr) parts_.catalog->alone();
   if (parts_.entry != nullptr) parts_.entry->clear();

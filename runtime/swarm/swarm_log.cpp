@@ -56,7 +56,7 @@ Result<std::string> keep_aside(const std::string& dir, WallTime now) {
   if (!error) fs::rename(dir + "/log", folder + "/log", error);
   if (error) return Refusal{Errc::fault, fmt::format("{}/log cannot be moved to {}: {}", dir, folder, error.message())};
   for (const std::string& name : {folder, folder + "/log", dir + "/log"})
-    if (Result<void> synced = sync_directory_of(name); !synced) return synced.refusal();
+    if (Result<void> synced = flush_folder_of(name); !synced) return synced.refusal();
   return folder;
 }
 

@@ -63,7 +63,7 @@ Result<std::string> open_cluster_folder(const LogArchivePlace& place) {
   if (::mkdir(folder.c_str(), S_IRWXU) != 0 && errno != EEXIST) return archive_fault("create", folder, errno);
   if (::lstat(folder.c_str(), &facts) != 0) return archive_fault("find", folder, errno);
   if (!S_ISDIR(facts.st_mode)) return archive_fault("write to", folder, ENOTDIR);
-  if (Result<void> synced = sync_directory_of(folder); !synced) return synced.refusal();
+  if (Result<void> synced = flush_folder_of(folder); !synced) return synced.refusal();
   return folder;
 }
 
@@ -72,7 +72,7 @@ Result<Digests> confirm_archived(const std::string& path, const LogArchiveHeader
   Result<DiskFile> file = DiskFile::open(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW);
   if (!file) return file.refusal();
   if (Result<void> synced = file->sync(); !synced) return synced.refusal();
-  if (Result<void> synced = sync_directory_of(path); !synced) return synced.refusal();
+  if (Result<void> synced = flush_folder_of(path); !synced) return synced.refusal();
   Result<LogArchiveContent> content = read_log_archive(path, {}, 0);
   if (!content) return content.refusal();
   const LogArchiveHeader& has = content->header;

@@ -124,7 +124,7 @@ Result<std::unique_ptr<LmdbEnv>> LmdbEnv::open(const std::string& directory, std
   std::unique_ptr<LmdbEnv> env{new LmdbEnv{directory, std::move(*lock)}};
   if (auto opened = env->open_map(map_bytes_for(directory, map_bytes), 0); !opened) return opened.refusal();
   if (auto whole = env->check_size(); !whole) return whole.refusal();
-  if (auto synced = sync_directory_of(directory + "/data.mdb"); !synced) return synced.refusal();
+  if (auto synced = flush_folder_of(directory + "/data.mdb"); !synced) return synced.refusal();
   return env;
 }
 

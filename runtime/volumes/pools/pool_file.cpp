@@ -15,6 +15,7 @@
 #include <cstdio>
 
 #include "events/base/ascii.h"
+#include "events/base/files.h"
 #include "events/base/in_place_writes.h"
 #include "events/base/sizes.h"
 #include "runtime/containers/processes/mount_namespace.h"
@@ -37,12 +38,6 @@ void unmount_at(const std::string& point) {
   while (::umount2(point.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) {
   }
   ::rmdir(point.c_str());
-}
-
-Result<void> flush_folder(const std::string& path) {
-  const UniqueFd folder = open_folder(path + "/.");  // it may be a link to another disk
-  if (!folder || ::fsync(folder.get()) != 0) return cannot("flush " + path);
-  return {};
 }
 
 }  // namespace
@@ -108,6 +103,7 @@ Result<void> PoolFile::reserve(int file, std::uint64_t bytes, std::uint64_t leas
 Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {
   if (Result<void> supported = check_support(); !supported) return supported;
   if (::mkdir(folder_.c_str(), 0700) != 0 && errno != EEXIST) return cannot("create " + folder_);
+  if (Result<void> flushed = flush_folder_of(folder_); !flushed) return flushed;
   ::unlink(draft_.c_str());
   const UniqueFd file{::open(draft_.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
   if (!file) return cannot("create " + draft_);
@@ -120,7 +116,7 @@ Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {
   if (made) made = run_programs({mkfs}, gate);
   if (made && (::fsync(file.get()) != 0 || ::rename(draft_.c_str(), image_.c_str()) != 0))
     made = cannot("create " + image_);
-  if (made) return flush_folder(folder_);
+  if (made) return flush_folder_of(image_);
   ::unlink(draft_.c_str());
   return made;
 }
@@ -143,7 +139,7 @@ void PoolFile::unmount() const { unmount_at(root_); }
 Result<void> PoolFile::remove() const {
   unmount();
   ::unlink(draft_.c_str());
-  if (::unlink(image_.c_str()) == 0) return flush_folder(folder_);
+  if (::unlink(image_.c_str()) == 0) return flush_folder_of(image_);
   return errno == ENOENT ? Result<void>{} : cannot("delete " + image_);
 }
 
