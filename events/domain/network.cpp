@@ -95,7 +95,7 @@ bool is_encrypted(const NetworkSpec& spec) {
 }
 
 Result<Decision> decide(const Network& state, const CreateNetwork& command, const NetworkFacts& facts,
-                        const DecideContext&) {
+                        const DecideContext& context) {
   NetworkSpec spec = with_defaults(command.spec());
   if (auto valid = validate(spec); !valid) return valid.refusal();
   if (state.revision() != 0)
@@ -109,7 +109,9 @@ Result<Decision> decide(const Network& state, const CreateNetwork& command, cons
   }
   auto ipam = plan_subnets(spec, facts);
   if (!ipam) return ipam.refusal();
-  const auto vni = plan_vni(spec, facts);
+  // Not the lowest free one: a node whose daemon is stopped still sends with the ids of removed networks.
+  const std::uint64_t skipped = spec.ingress() ? 0 : context.rng.below(kVniMax - kVniMin);
+  const auto vni = plan_vni(spec, facts, kVniMin + static_cast<std::uint32_t>(skipped));
   if (!vni) return vni.refusal();
   const bool has_v6 = std::any_of(ipam->begin(), ipam->end(), [](const IpamConfig& config) {
     return config.subnet().find(':') != std::string::npos;

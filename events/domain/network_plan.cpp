@@ -157,7 +157,7 @@ IpamConfig own_v6_subnet(std::uint32_t vni) {
   return config;
 }
 
-Result<std::uint32_t> plan_vni(const NetworkSpec& spec, const NetworkFacts& facts) {
+Result<std::uint32_t> plan_vni(const NetworkSpec& spec, const NetworkFacts& facts, std::uint32_t from) {
   std::vector<std::uint32_t> used = facts.used_vnis;
   std::sort(used.begin(), used.end());
   for (const Label& option : spec.driver_options()) {
@@ -168,10 +168,11 @@ Result<std::uint32_t> plan_vni(const NetworkSpec& spec, const NetworkFacts& fact
       return Refusal{Errc::forbidden, "vxlan id " + std::to_string(*wished) + " is in use by another network"};
     return *wished;
   }
-  std::uint32_t free = kVniMin;
-  for (const std::uint32_t id : used) free += id == free ? 1 : 0;
-  if (free > kVniMax) return Refusal{Errc::exhausted, "no free vxlan id"};
-  return free;
+  for (std::uint32_t free : {from, kVniMin}) {
+    for (const std::uint32_t id : used) free += id == free ? 1 : 0;
+    if (free <= kVniMax) return free;
+  }
+  return Refusal{Errc::exhausted, "no free vxlan id"};
 }
 
 }  // namespace skein::network

@@ -16,7 +16,7 @@ namespace skein::network {
 Result<std::vector<IpamConfig>> plan_subnets(const NetworkSpec& spec, const NetworkFacts& facts);
 // The IPv6 subnet of an overlay that wants IPv6 and names none: a /64 of its own, told apart by the VXLAN id.
 IpamConfig own_v6_subnet(std::uint32_t vni);
-// Refused: the wished id is taken or out of range, or none is left.
-Result<std::uint32_t> plan_vni(const NetworkSpec& spec, const NetworkFacts& facts);
+// Without a wish, the first free id from `from` on. Refused: the wished id is taken or out of range, or none is left.
+Result<std::uint32_t> plan_vni(const NetworkSpec& spec, const NetworkFacts& facts, std::uint32_t from = kVniMin);
 
 }  // namespace skein::network

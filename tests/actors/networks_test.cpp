@@ -147,8 +147,12 @@ TEST_F(NetworksTest, VirtualIpsAreOfBothFamiliesWhereTheNetworkIs) {
   command.mutable_create_network()->mutable_spec()->set_ipv6(true);
   ASSERT_EQ(node.done(std::move(command)).code(), 0U);
   const std::string web = create_on("web", {"both"});
-  EXPECT_EQ(virtual_ips(web), "both=10.0.1.2/24 both=fd73:6b65:6900:1001::2/64");
-  EXPECT_EQ(addresses(web), (Texts{"both=10.0.1.3/24", "both=fd73:6b65:6900:1001::3/64"}));
+  std::string six;
+  node.read([&](const View& view) { six = view.network_named("both")->ipam(1).subnet(); });
+  ASSERT_TRUE(six.starts_with("fd73:6b65:69") && six.ends_with("::/64")) << six;
+  six.resize(six.find('/'));
+  EXPECT_EQ(virtual_ips(web), "both=10.0.1.2/24 both=" + six + "2/64");
+  EXPECT_EQ(addresses(web), (Texts{"both=10.0.1.3/24", "both=" + six + "3/64"}));
 }
 
 TEST_F(NetworksTest, PublishedPortsPutAServiceOnTheIngressNetwork) {
