@@ -80,6 +80,7 @@ class Applying {
       return with_namespace(step.space,
                             [&](int netns) { return handles_.links.make_child(step.name, step.link, netns); });
     if (!step.link.vxlan) return handles_.in(step.space, [&](Links& links) { return links.make_bridge(step.name); });
+    if (step.link.vxlan->port == unprotected_port_) return Refusal{Errc::fault, "its IPsec policies are missing"};
     return with_namespace(step.space,
                           [&](int netns) { return handles_.links.make_vxlan(step.name, *step.link.vxlan, netns); });
   }
@@ -181,10 +182,14 @@ class Applying {
   }
 
   Result<void> carry_out(const EditSealing& step) {
+    unprotected_port_ = step.wanted.port;
     return handles_.in(step.space, [&]() -> Result<void> {
       auto ipsec = Ipsec::open();
       if (!ipsec) return ipsec.refusal();
-      return ipsec->make(step.wanted);
+      Result<void> made = ipsec->make(step.wanted);
+      const Result<Sealing> now = made ? step.wanted : ipsec->read();
+      if (now && now->port == step.wanted.port) unprotected_port_ = 0;
+      return made;
     });
   }
 
@@ -248,6 +253,7 @@ class Applying {
   }
 
   KernelHandles& handles_;
+  std::uint16_t unprotected_port_ = 0;  // of encrypted overlays, if its policies could not be set
   FlowChoice flows_;
   std::map<std::string, FlowChoice> flows_inside_;          // by space
   std::map<std::string, std::vector<std::string>> doomed_;  // space -> links

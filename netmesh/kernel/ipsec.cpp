@@ -3,8 +3,10 @@
 #include <arpa/inet.h>
 #include <linux/xfrm.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
+#include <vector>
 
 #include "netmesh/kernel/attributes.h"
 
@@ -41,6 +43,12 @@ std::string key_in(const nlattr* cipher) {
   if (cipher == nullptr || nla_len(cipher) < static_cast<int>(sizeof(xfrm_algo_aead))) return {};
   const auto* start = static_cast<const char*>(nla_data(cipher));
   return {start + sizeof(xfrm_algo_aead), static_cast<std::size_t>(nla_len(cipher)) - sizeof(xfrm_algo_aead)};
+}
+
+// The kernel stops sending when the 32-bit sequence number is used up.
+bool has_used_half_its_numbers(const nlattr* counters) {
+  if (counters == nullptr || nla_len(counters) < static_cast<int>(sizeof(xfrm_replay_state))) return false;
+  return static_cast<const xfrm_replay_state*>(nla_data(counters))->oseq > UINT32_MAX / 2;
 }
 
 // VXLAN packets to `port`, between whichever nodes.
@@ -90,8 +98,8 @@ Result<Sealing> Ipsec::read() {
     const auto* info = static_cast<const xfrm_usersa_info*>(nlmsg_data(header));
     std::array<nlattr*, XFRMA_MAX + 1> parts{};
     if (info->reqid != kReqid || nlmsg_parse(header, sizeof *info, parts.data(), XFRMA_MAX, nullptr) < 0) return;
-    seen.seals.insert(
-        {{ntohl(info->saddr.a4)}, {ntohl(info->id.daddr.a4)}, ntohl(info->id.spi), key_in(parts[XFRMA_ALG_AEAD])});
+    const std::string key = has_used_half_its_numbers(parts[XFRMA_REPLAY_VAL]) ? "" : key_in(parts[XFRMA_ALG_AEAD]);
+    seen.seals.insert({{ntohl(info->saddr.a4)}, {ntohl(info->id.daddr.a4)}, ntohl(info->id.spi), key});
   });
   if (!seals) return seals.refusal();
   std::array<std::uint16_t, XFRM_POLICY_MAX> ports{};
@@ -110,24 +118,31 @@ Result<Sealing> Ipsec::read() {
 Result<void> Ipsec::make(const Sealing& wanted) {
   const auto seen = read();
   if (!seen) return seen.refusal();
-  for (const EspKey& seal : seen->seals) {  // another key by the same name has to go first
-    const bool stays = wanted.seals.contains(seal);
-    const auto renamed = [&](const EspKey& one) { return one.spi == seal.spi && one.to == seal.to; };
-    if (stays || std::none_of(wanted.seals.begin(), wanted.seals.end(), renamed)) continue;
-    if (auto removed = remove(seal); !removed) return removed;
+  if (wanted.port != 0 && seen->port != wanted.port) {
+    if (auto set = set_policies(wanted.port, wanted.spi); !set) return set;
   }
+  std::vector<EspKey> unwanted;
+  for (const EspKey& seal : seen->seals) {  // another key by the same name has to go first
+    if (wanted.seals.contains(seal)) continue;
+    const auto renamed = [&](const EspKey& one) { return one.spi == seal.spi && one.to == seal.to; };
+    if (std::ranges::none_of(wanted.seals, renamed))
+      unwanted.push_back(seal);
+    else if (auto removed = remove(seal); !removed)
+      return removed;
+  }
+  Result<void> all_added;
   for (const EspKey& seal : wanted.seals) {
     if (seen->seals.contains(seal)) continue;
-    if (auto added = add(seal); !added) return added;
+    if (auto added = add(seal); !added) all_added = added;
   }
+  if (!all_added) return all_added;
   if (wanted.port != 0) {
     if (auto set = set_policies(wanted.port, wanted.spi); !set) return set;
   }
   if (seen->port != 0 && seen->port != wanted.port) {
     if (auto dropped = drop_policies(seen->port); !dropped) return dropped;
   }
-  for (const EspKey& seal : seen->seals) {
-    if (wanted.seals.contains(seal)) continue;
+  for (const EspKey& seal : unwanted) {
     if (auto removed = remove(seal); !removed) return removed;
   }
   return {};
@@ -190,7 +205,8 @@ bool can_seal() {
   if (!ipsec) return false;
   const Ipv4 loopback{INADDR_LOOPBACK};
   const EspKey trial{loopback, loopback, kReqid, std::string(20, 'x')};
-  return ipsec->add(trial) && ipsec->remove(trial);
+  // A killed daemon may have left its trial.
+  return unless(Errc::already_exists, ipsec->add(trial)) && ipsec->remove(trial);
 }
 
 }  // namespace skein::mesh

@@ -13,8 +13,10 @@ class Ipsec {
  public:
   static Result<Ipsec> open();
 
+  // An association that has used half of its sequence numbers is shown without its key, so that make() replaces it.
   Result<Sealing> read();
-  // By difference, in an order in which every packet finds a key: new ones, policies, removals.
+  // By difference, in an order in which every packet finds a key: new ones, policies, removals. A port that has no
+  // policies gets them first, so that nothing is sent in the clear if a key fails.
   Result<void> make(const Sealing& wanted);
 
  private:

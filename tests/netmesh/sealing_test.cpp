@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <linux/if_ether.h>
+#include <linux/xfrm.h>
 #include <netinet/ip.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -48,6 +49,21 @@ class Tap {
  private:
   int socket_;
 };
+
+void use_up_sequence_numbers() {
+  const Sealing sealing = *Ipsec::open()->read();
+  for (const EspKey& key : sealing.seals) {
+    xfrm_aevent_id id{};
+    id.sa_id.daddr.a4 = htonl(key.to.value);
+    id.sa_id.spi = htonl(key.spi);
+    id.sa_id.family = AF_INET;
+    id.sa_id.proto = IPPROTO_ESP;
+    const xfrm_replay_state counters{UINT32_MAX, 0, 0};
+    Message message{XFRM_MSG_NEWAE, NLM_F_REPLACE};
+    message.header(id).put_bytes(XFRMA_REPLAY_VAL, {reinterpret_cast<const char*>(&counters), sizeof counters});
+    EXPECT_TRUE(Netlink::open(NETLINK_XFRM)->request(message));
+  }
+}
 
 class SealingTest : public testing::Test {
  protected:
@@ -96,9 +112,16 @@ TEST_F(SealingTest, NothingPassesInTheClear) {
     EXPECT_TRUE(swarm.last_steps(1).empty());
     // Without keys nothing gets through, rather than in the clear; the next sweep mends it.
     tap.protocols();
-    lab.in(swarm.node_netns(2), [] { EXPECT_TRUE(Ipsec::open()->make({4790, 0, {}})); });
+    lab.in(swarm.node_netns(2), [] {
+      EXPECT_TRUE(Ipsec::open()->make({}));
+      EXPECT_FALSE(Ipsec::open()->make({4790, 0, {{Ipv4{1}, Ipv4{2}, 1000, "too short"}}}));
+    });
     EXPECT_EQ(ask_once(lab, swarm.netns(21), swarm.address(11, 1), 80), "");
     EXPECT_FALSE(tap.protocols().contains(kUdp));
+    swarm.apply();
+    EXPECT_EQ(ask_once(lab, swarm.netns(21), swarm.address(11, 1), 80), "t11 10.0.1.21");
+    lab.in(swarm.node_netns(2), use_up_sequence_numbers);
+    EXPECT_EQ(ask_once(lab, swarm.netns(21), swarm.address(11, 1), 80), "");
     swarm.apply();
     EXPECT_EQ(ask_once(lab, swarm.netns(21), swarm.address(11, 1), 80), "t11 10.0.1.21");
   });
