@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstring>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -20,8 +21,10 @@
 #include "netmesh/kernel/kernel_handles.h"
 #include "netmesh/kernel/routing.h"
 #include "netmesh/kernel/seen_reader.h"
+#include "netmesh/kernel/zones_probe.h"
 #include "netmesh/plan/allocate.h"
 #include "netmesh/plan/bridge_networks.h"
+#include "netmesh/plan/egress_need.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/plan.h"
@@ -47,6 +50,8 @@ struct KernelPlane::State {
   std::uint64_t index = 0;  // of the network state
   std::string state_path;
   std::shared_ptr<const NetworkState> last_word;
+  mesh::AddressesBySpace reassigned;  // not yet given to the planner
+  std::optional<bool> has_zones;      // probed for the first ingress network
   std::string file_problem;
   std::vector<std::string> last_steps;
   std::map<std::string, mesh::SeenNetns> last_seen;
@@ -190,6 +195,7 @@ WantedNetwork KernelPlane::with_last_word(WantedNetwork wanted) {
   if (wanted.state == nullptr) {
     wanted.state = state_->last_word;
   } else if (state_->last_word == nullptr || state_->last_word->index() != wanted.state->index()) {
+    if (state_->last_word) mesh::add_reassigned_addresses(*state_->last_word, *wanted.state, state_->reassigned);
     state_->last_word = wanted.state;
     const auto saved = mesh::save_network_state(state_->state_path, *wanted.state);
     if (!saved) state_->file_problem = saved.refusal().text;
@@ -209,7 +215,12 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
   for (auto& [name, space] : state_->last_seen) space.is_expired = reads_all;
   auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory, std::exchange(state_->last_seen, {}));
   if (reads_all) state_->read_all_at = std::chrono::steady_clock::now();
-  if (seen) seen->transit = transit;
+  if (!seen) return seen;
+  if (!state_->has_zones && !mesh::ingress_sandbox(wanted).empty())
+    state_->has_zones = mesh::probe_zones(state_->handles->balancer);
+  seen->transit = transit;
+  seen->has_zones = state_->has_zones.value_or(false);
+  seen->reassigned = std::exchange(state_->reassigned, {});
   return seen;
 }
 
@@ -219,7 +230,7 @@ bool KernelPlane::is_sweep_due() const {
 }
 
 Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
-  const WantedNetwork wanted = mesh::without_needless_egress(with_last_word(asked));
+  const WantedNetwork wanted = mesh::without_needless_egress(with_last_word(asked), state_->memory);
   state_->last_steps.clear();
   state_->swept_at = std::chrono::steady_clock::now();
   auto seen = read(wanted);
@@ -240,6 +251,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     state_->firewall.count_own_transactions(node_transactions(plan.steps));
     mesh::expect_rule_edits(plan, applied.problems.empty() && keeps_tables, *seen);
     append(problems, std::move(applied.problems));
+    seen->reassigned.clear();
     seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();
     plan = mesh::plan(wanted, state_->subnet, balancer, *seen);

@@ -259,6 +259,7 @@ class LayingOut {
     BackendsByPort ports;
     for (const auto& [port, backends] : ingress_ports_) ports[port] = serving(backends);
     space.rules = ingress_rules(ports, others, facts_.balancer);
+    if (facts_.uses_zones) separate_entry_nodes(space.rules, facts_.balancer);
     space.bridge_rules = ingress_frame_rules(others);
     if (facts_.balancer == Balancer::ipvs) add_services(space);
     if (has_routes_) add_entry(space);
@@ -293,6 +294,8 @@ class LayingOut {
       if (add_node_leg(sandbox, i) || add_overlay_leg(sandbox, i, rules)) continue;
       const std::string& network = sandbox.networks[i].network_id();
       layout_.missing[name].push_back(network);
+      if (const Subnet subnet = subnet_of(sandbox.networks[i]); !subnet.none() && !rules.outward_address.none())
+        rules.disconnected.insert(subnet);
       if (const auto why = impossible_.find(network); why != impossible_.end())
         layout_.refused.emplace(sandbox.task, why->second);
     }
@@ -462,27 +465,6 @@ class LayingOut {
 Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts) {
   CHECK(!facts.subnet.none(), "no subnet chosen");
   return LayingOut{wanted, tasks, memory, facts}.run();
-}
-
-WantedNetwork without_needless_egress(WantedNetwork wanted) {
-  std::set<std::string> internal;
-  std::vector<std::string> told_elsewhere;
-  const BridgeNetworks own = bridge_networks(wanted.own, told_elsewhere);
-  for (const auto& [id, network] : own)
-    if (network.internal) internal.insert(id);
-  if (wanted.state != nullptr) {
-    for (const Network& network : wanted.state->networks()) {
-      if (network.spec().internal()) internal.insert(network.id());
-    }
-  }
-  for (WantedSandbox& sandbox : wanted.sandboxes) {
-    const auto& networks = sandbox.networks;
-    const bool closed = !networks.empty() && std::all_of(networks.begin(), networks.end(), [&](const TaskNetwork& one) {
-      return internal.contains(one.network_id());
-    });
-    sandbox.egress = sandbox.egress && !closed && way_out(sandbox, own) == nullptr;
-  }
-  return wanted;
 }
 
 std::vector<WantedSandbox> ingress_sandbox(const WantedNetwork& wanted) {

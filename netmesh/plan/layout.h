@@ -42,13 +42,10 @@ struct KernelFacts {
   BridgeNetworks networks = {};                     // the node's own, beside docker_gwbridge
   Transit transit = Transit::allowed;
   std::map<std::string, Subnet> uplinks = {};  // as in Seen
+  bool uses_zones = false;                     // of conntrack, in the ingress namespace
 };
 
 Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts);
-
-// Without a leg on docker_gwbridge for whoever reaches the outside by a network of the node's own, and for a task whose
-// networks are all internal: it has no way outside.
-WantedNetwork without_needless_egress(WantedNetwork wanted);
 
 // The ingress network as the sandbox it is on docker_gwbridge; empty: there is none.
 std::vector<WantedSandbox> ingress_sandbox(const WantedNetwork& wanted);

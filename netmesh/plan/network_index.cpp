@@ -58,6 +58,12 @@ Ipv4 address_in(const std::string& cidr) {
   return address ? *address : Ipv4{};
 }
 
+Subnet subnet_of(const TaskNetwork& attachment) {
+  const std::string cidr = attachment.addresses().empty() ? "" : attachment.addresses(0);
+  const Result<Subnet> sized = Subnet::parse("0.0.0.0/" + cidr.substr(cidr.find('/') + 1));
+  return sized && !address_in(cidr).none() ? Subnet::around(address_in(cidr), sized->prefix) : Subnet{};
+}
+
 std::string six_in(const google::protobuf::RepeatedPtrField<std::string>& addresses) {
   const auto six = std::find_if(addresses.begin(), addresses.end(), is_v6);
   return six == addresses.end() ? std::string{} : *six;

@@ -64,6 +64,7 @@ struct NetworkIndex {
 
 // "10.0.1.5/24" -> 10.0.1.5; none if it is not an address.
 Ipv4 address_in(const std::string& cidr);
+Subnet subnet_of(const TaskNetwork& attachment);  // of its IPv4 address; none if it has no such address
 // The one IPv6 address with its prefix length; empty if there is none.
 std::string six_in(const google::protobuf::RepeatedPtrField<std::string>& addresses);
 

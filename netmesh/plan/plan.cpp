@@ -156,10 +156,18 @@ class Planning {
     }
   }
 
+  // A table keeps its choice, because a change of zone would end the connections that it carries.
+  bool uses_zones() const {
+    const auto space = ingress_.empty() ? have_.end() : have_.find(ingress_.front().task.str());
+    if (space == have_.end() || space->second.rules.frame.empty()) return seen_.has_zones;
+    return space->second.rules.frame.contains(kZonesChain);
+  }
+
   // The ingress network's own leg is part of its overlay, not a task.
   void tasks_lay_out() {
     WantedTasks tasks = tasks_;
     for (const WantedSandbox& sandbox : ingress_) tasks.erase(sandbox.task);
+    ground_.uses_zones = uses_zones();
     layout_ = lay_out(wanted_, tasks, plan_.memory, ground_);
     append(layout_.problems);
     plan_.missing = layout_.missing;
@@ -419,6 +427,8 @@ class Planning {
       if (!dead.empty()) forget_in_all(name, dead);
       add(EditNeighbours{name, gone, {}});
     }
+    for (const auto& [name, addresses] : seen_.reassigned)
+      if (layout_.spaces.contains(name)) forget_in_all(name, addresses);
   }
 
   void forget_in_all(const std::string& overlay, const std::set<Ipv4>& dead) {
@@ -446,7 +456,7 @@ class Planning {
 
   const WantedNetwork& wanted_;
   Plan plan_;
-  const KernelFacts ground_;
+  KernelFacts ground_;
   const Seen& seen_;
   std::map<std::string, SeenNetns> have_;  // as it will be, once the steps so far are carried out
   const std::vector<WantedSandbox> ingress_;

@@ -9,6 +9,7 @@
 
 #include "netmesh/plan/memory.h"
 #include "netmesh/plan/netns.h"
+#include "netmesh/plan/reassigned_addresses.h"
 
 namespace skein::mesh {
 
@@ -24,6 +25,8 @@ struct Seen {
   std::uint16_t last_ephemeral = 60999;
   bool filters_bridged = false;  // br_netfilter is there
   bool can_seal = false;         // ESP is there
+  bool has_zones = false;        // of conntrack
+  AddressesBySpace reassigned;   // tracked connections may still be meant for their former tasks
   Transit transit = Transit::allowed;
   std::map<std::string, Subnet> uplinks;  // the node's IPv4 addresses on links to other machines -> their subnets
 };

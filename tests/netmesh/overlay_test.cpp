@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <list>
 #include <map>
 #include <set>
 
@@ -145,6 +146,60 @@ TEST_P(OverlayTest, PublishedPortsAnswerOnEveryNodeAndKeepTheClientsAddress) {
       for (int i = 0; i < 3; ++i) own.insert(ask_once(lab, swarm.node_netns(node), "127.0.0.1", 8080).substr(0, 3));
       EXPECT_THAT(own, ElementsAre("t11", "t12", "t13")) << "node " << node;
     }
+  });
+}
+
+// A load balancer uses the same port for connections to different nodes, and all loopback clients have one address.
+TEST_P(OverlayTest, EqualClientPortsAtDifferentNodesDoNotCollide) {
+  in_swarm([](Lab& lab, SwarmLab& swarm) {
+    for (const int number : {12, 13}) swarm.remove_task(number);
+    swarm.apply();
+    const EchoServer tcp{lab, swarm.netns(11), "t11", 80};
+    const EchoServer udp{lab, swarm.netns(11), "t11", 53, PortConfig::UDP};
+    for (const auto& [protocol, port] : {std::pair{PortConfig::TCP, 8080}, std::pair{PortConfig::UDP, 5353}})
+      for (int first = 0; first < 3; ++first) {
+        std::list<EchoClient> clients;
+        for (int n = first; n < first + 3; ++n) {
+          clients.emplace_back(lab, "", swarm.node_address(n % 3 + 1), port, protocol, 20000 + first);
+          for (EchoClient& client : clients)
+            ASSERT_EQ(client.ask(), "t11 10.9.1.100") << port << " " << first << " " << n;
+        }
+      }
+  });
+}
+
+TEST_P(OverlayTest, DatagramsDoNotFollowAnAddressToAnotherService) {
+  in_swarm([](Lab& lab, SwarmLab& swarm) {
+    Web web{lab, swarm};
+    for (const int number : {11, 13}) swarm.serve(number, false);
+    swarm.apply();
+    EchoClient client{lab, swarm.netns(21), kVip, 53, PortConfig::UDP};
+    ASSERT_EQ(client.ask(), "t12 10.0.1.21");
+    web.servers.erase(12);
+    web.datagrams.erase(12);
+    swarm.remove_task(12);
+    swarm.add_task(2, 12 + kNextLife, "cli");
+    swarm.serve(13, true);
+    swarm.apply();
+    const EchoServer other{lab, swarm.netns(12 + kNextLife), "other", 53, PortConfig::UDP};
+    EXPECT_EQ(client.ask(), "t13 10.0.1.21");
+  });
+}
+
+TEST_P(OverlayTest, TasksOfARemovedNetworkGetNoNewWayOut) {
+  in_swarm([](Lab& lab, SwarmLab& swarm) {
+    Network& closed = swarm.add_network(3, "closed");
+    closed.mutable_spec()->set_internal(true);
+    swarm.add_service("db", {3});
+    swarm.add_task(1, 31, "db");
+    swarm.apply();
+    swarm.forget_network("closed");
+    swarm.forget_network("blue");
+    swarm.problems(1);
+    const EchoServer outside{lab, "", "outside", 80};
+    EXPECT_EQ(ask_once(lab, swarm.netns(21), kClientAddress, 80), "outside 10.9.1.1");
+    EXPECT_EQ((EchoClient{lab, swarm.netns(21), "10.0.1.12", 80}.error()), ECONNREFUSED);
+    EXPECT_EQ((EchoClient{lab, swarm.netns(31), kClientAddress, 80}.error()), ENETUNREACH);
   });
 }
 

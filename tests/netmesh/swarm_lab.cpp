@@ -149,6 +149,11 @@ std::string SwarmLab::six(int network, int last) const {
   return network == 0 ? fmt::format("fd00::{}/64", last) : fmt::format("fd00:0:0:{}::{}/64", network, last);
 }
 
+void SwarmLab::forget_network(const std::string& name) {
+  auto& all = *state_.mutable_networks();
+  all.erase(std::find_if(all.begin(), all.end(), [&](const Network& one) { return one.spec().name() == name; }));
+}
+
 void SwarmLab::set_keys(const std::vector<std::uint32_t>& numbers) {
   state_.clear_keys();
   for (const std::uint32_t number : numbers) {

@@ -25,6 +25,7 @@ class SwarmLab {
   // "blue" on 10.0.<number>.0/24; number 0 is the ingress network.
   Network& add_network(int number, const std::string& name, bool encrypted = false);
   void add_network_with_ipv6(int number, const std::string& name);  // and on fd00:0:0:<number>::/64
+  void forget_network(const std::string& name);                     // its tasks keep running
   void set_keys(const std::vector<std::uint32_t>& numbers);         // of encrypted networks, newest first
   MeshService& add_service(const std::string& name, const std::vector<int>& networks, bool vip = true);
   void publish(const std::string& service, std::uint32_t published, std::uint32_t target,

@@ -136,6 +136,9 @@ RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer) {
   add_vip_look_up(rules, balancer);
   add_vips(rules, wanted, balancer);
   rules.chains["leaving"] = {rule(match(field("ip", "daddr"), "@refused"), go_to("refuse"))};
+  for (const Subnet& subnet : wanted.disconnected)
+    rules.chains["leaving"].push_back(rule(is_original(), match(field("ip", "saddr"), wanted.outward_address.text()),
+                                           match(field("ip", "daddr"), prefix(subnet)), go_to("refuse")));
   add_refusing_chain(rules, "refuse");
   if (!wanted.ingress_link.empty()) {
     add_ingress_filter(rules, wanted);
@@ -207,6 +210,25 @@ RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& node
   const json greatest_segment = {{"tcp option", {{"name", "maxseg"}, {"field", "size"}}}};
   rules.chains["forward"] = {rule(begins, set(greatest_segment, {{"rt", {{"key", "mtu"}}}}))};
   return rules;
+}
+
+void separate_entry_nodes(RuleSet& rules, Balancer balancer) {
+  const json zone = {{"ct", {{"key", "zone"}, {"dir", "original"}}}};
+  const json of_sender = {
+      {"jhash", {{"expr", field("ether", "saddr")}, {"mod", UINT16_MAX}, {"offset", 1}, {"seed", 1}}}};
+  add_base_chain(rules, kZonesChain, "filter", "prerouting", -300);
+  rules.chains[kZonesChain] = {rule(match(meta("iifname"), kOverlayBridge), set(zone, of_sender))};
+  if (balancer != Balancer::ipvs) return;
+  // IPVS has no zones, and would translate answers for other nodes that look like those of its own connections. They
+  // pass its hook, at priority 100, with another source address.
+  constexpr const char* kNoTask = "169.254.0.2";
+  const json source = field("ip", "saddr");
+  add_base_chain(rules, "before_ipvs", "filter", "forward", 90);
+  add_base_chain(rules, "after_ipvs", "filter", "forward", 110);
+  rules.chains["before_ipvs"] = {rule(is_reply(), match(ct("mark"), kByThisNodeMark, "!="),
+                                      match(ct("state"), "established", "in"), set(source, kNoTask))};
+  rules.chains["after_ipvs"] = {
+      rule(is_reply(), match(source, kNoTask), set(source, {{"ct", {{"key", "ip saddr"}, {"dir", "reply"}}}}))};
 }
 
 RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes) {

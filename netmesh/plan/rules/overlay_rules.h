@@ -10,6 +10,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ struct SandboxLinks {
   Ipv4 outward_address;                        // on the link of its default route
   Subnet entry_nodes;                 // the proxies of routes connect from there; none: its service has no routes
   std::uint16_t route_port_mask = 0;  // with `entry_nodes`; see events/base/route_port.h
+  std::set<Subnet> disconnected;      // of networks whose links it lacks; their packets must not take the default route
   bool operator==(const SandboxLinks&) const = default;
 };
 
@@ -44,6 +46,10 @@ std::vector<RuleEdit> sandbox_edits(const SandboxRules& wanted, const SandboxRul
 RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vips);
 // `nodes`: the others.
 RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& nodes, Balancer balancer);
+// Adds to those rules. Connections that enter at different nodes can have the same addresses and ports when they reach
+// the task's node. Each entry node gets a conntrack zone, and the kernel then gives the later connection another port.
+void separate_entry_nodes(RuleSet& rules, Balancer balancer);
+inline constexpr char kZonesChain[] = "zones";
 // Family bridge: answers to the other nodes; nothing of IPv6, by which no port is published.
 RuleSet ingress_frame_rules(const std::vector<Ipv4>& nodes);
 // Keeps tasks from passing for the proxy of an entry node, whose connections the tasks behind routes accept.

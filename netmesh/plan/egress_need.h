@@ -1,0 +1,12 @@
+// Which sandboxes get a leg on docker_gwbridge. Pure.
+#pragma once
+#include "actors/ports/network_plane.h"
+#include "netmesh/plan/memory.h"
+
+namespace skein::mesh {
+
+// No leg for a task that reaches the outside by a network of the node's own, or whose networks are all internal. A
+// network that the node does not know any more gives no leg to a task that had none.
+WantedNetwork without_needless_egress(WantedNetwork wanted, const Memory& memory);
+
+}  // namespace skein::mesh
