@@ -1,29 +1,19 @@
 #include "actors/plan/service/restart.h"
 
 #include <algorithm>
+#include <string_view>
+#include <unordered_map>
 
 #include "events/domain/service.h"
 
 namespace skein::plan {
 namespace {
 
-const Task* find(const Slot& slot, const std::string& id) {
-  for (const TaskWithSpec& entry : slot.tasks)
-    if (entry.task->id() == id) return entry.task;
-  return nullptr;
-}
-
-// Restarts so far: tasks of this spec (a job: of this run) in the slot that replaced one that had ended by itself,
-// inside the window. One whose predecessor is no longer shown need not count: then as many as are allowed came after it
-// (retention.h).
-std::uint64_t restarts(const Service& service, const Slot& slot, std::int64_t now_ns) {
+std::uint64_t restarts_in_window(const Service& service, const Slot& slot, std::int64_t now_ns) {
   const std::int64_t window = service.spec().task().restart().window_ns();
   const std::int64_t since = window > 0 ? now_ns - window : 0;
-  return static_cast<std::uint64_t>(std::count_if(slot.tasks.begin(), slot.tasks.end(), [&](const TaskWithSpec& entry) {
-    const Task* before = find(slot, entry.task->replaces());
-    const bool counts = service::is_job(service.spec()) || entry.task->spec_version() == service.spec_version();
-    return counts && entry.task->created_at_ns() >= since && before != nullptr && ended_by_itself(*before);
-  }));
+  const auto is_inside = [since](const SlotRestart& each) { return each.next->created_at_ns() >= since; };
+  return static_cast<std::uint64_t>(std::ranges::count_if(latest_restarts(service, slot), is_inside));
 }
 
 // A job that completed is done, whatever the policy says.
@@ -41,10 +31,25 @@ bool may_still_run(const Task& task, const FindNode& find_node) {
 
 }  // namespace
 
+std::vector<SlotRestart> latest_restarts(const Service& service, const Slot& slot) {
+  const std::uint64_t attempts = service.spec().task().restart().max_attempts();
+  if (attempts == 0) return {};
+  std::unordered_map<std::string_view, const Task*> ended_by_id;  // for look-up only
+  for (const TaskWithSpec& entry : slot.tasks)
+    if (ended_by_itself(*entry.task)) ended_by_id.emplace(entry.task->id(), entry.task);
+  std::vector<SlotRestart> found;
+  for (const TaskWithSpec& entry : slot.tasks) {
+    const bool counts = service::is_job(service.spec()) || entry.task->spec_version() == service.spec_version();
+    const auto before = ended_by_id.find(entry.task->replaces());
+    if (counts && before != ended_by_id.end() && found.size() < attempts) found.push_back({before->second, entry.task});
+  }
+  return found;
+}
+
 bool may_restart(const Service& service, const Slot& slot, const Task& ended, std::int64_t now_ns) {
   const RestartPolicy& policy = service.spec().task().restart();
   if (!condition_holds(service.spec(), ended)) return false;
-  return policy.max_attempts() == 0 || restarts(service, slot, now_ns) < policy.max_attempts();
+  return policy.max_attempts() == 0 || restarts_in_window(service, slot, now_ns) < policy.max_attempts();
 }
 
 std::int64_t restart_delay_ns(const ServiceSpec& spec) {

@@ -1,7 +1,9 @@
 #include "actors/plan/service/retention.h"
 
 #include <algorithm>
+#include <set>
 
+#include "actors/plan/service/restart.h"
 #include "actors/plan/service/roll_out.h"
 
 namespace skein::plan {
@@ -21,6 +23,12 @@ bool is_needed(const Task& task, const Slot& slot, const Service& service) {
   return tells_when || slot.tasks.front().task == &task;
 }
 
+std::set<const Task*> tasks_of_attempts(const Slot& slot, const Service& service) {
+  std::set<const Task*> tasks;
+  for (const SlotRestart& restart : latest_restarts(service, slot)) tasks.insert({restart.ended, restart.next});
+  return tasks;
+}
+
 }  // namespace
 
 bool removable(const Task& task) {
@@ -32,10 +40,12 @@ std::vector<std::string> to_reap(const Slot& slot, const Service* service, std::
   std::vector<std::string> ids;
   std::int64_t surplus = static_cast<std::int64_t>(slot.tasks.size()) - limit_of(service, history_limit);
   if (history_limit < 0) surplus = 0;
+  const auto attempts = service != nullptr && surplus > 0 ? tasks_of_attempts(slot, *service) : std::set<const Task*>{};
   for (auto entry = slot.tasks.rbegin(); entry != slot.tasks.rend(); ++entry) {  // oldest first
     const Task& task = *entry->task;
     const bool history = !wanted(task) && (ended(task) || task.status().state() < TASK_ASSIGNED);
-    const bool too_many = history && surplus > 0 && !(service != nullptr && is_needed(task, slot, *service));
+    const bool too_many =
+        history && surplus > 0 && !attempts.contains(&task) && !(service != nullptr && is_needed(task, slot, *service));
     if (!removable(task) && !too_many) continue;
     ids.push_back(task.id());
     --surplus;

@@ -2,8 +2,8 @@
 //
 // Source: swarmkit manager/orchestrator/taskreaper. Per slot at most `history_limit` tasks are kept, counting the
 // running one; a restart policy with max_attempts keeps max_attempts + 1; a negative limit keeps all. Whatever the
-// limit, a task stays that the planner still needs: the newest of its slot, and the first that a roll-out under way
-// made there. Pure.
+// limit, a task stays that the planner still needs: the newest of its slot, the first that a roll-out under way
+// made there, and those by which it counts attempts (restart.h). Pure.
 #pragma once
 #include <cstdint>
 #include <string>

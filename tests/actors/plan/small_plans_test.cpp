@@ -4,6 +4,7 @@
 #include "actors/plan/network/port_table.h"
 #include "actors/plan/service/assignment.h"
 #include "actors/plan/service/health_watch.h"
+#include "actors/plan/service/restart.h"
 #include "actors/plan/service/retention.h"
 #include "actors/plan/service/task_files.h"
 
@@ -63,6 +64,19 @@ TEST_F(RetentionTest, MaxAttemptsKeepsOneMoreThanThatWhateverTheLimit) {
          {TASK_FAILED, TASK_SHUTDOWN},
          {TASK_RUNNING, TASK_RUNNING}});
   EXPECT_EQ(to_reap(slot, &service, 1), Ids{"t1"});
+}
+
+TEST_F(RetentionTest, ADrainDoesNotPushCountedAttemptsOut) {
+  service.mutable_spec()->mutable_task()->mutable_restart()->set_max_attempts(2);
+  given({{TASK_FAILED, TASK_SHUTDOWN},
+         {TASK_FAILED, TASK_SHUTDOWN},
+         {TASK_SHUTDOWN, TASK_SHUTDOWN},
+         {TASK_SHUTDOWN, TASK_SHUTDOWN},
+         {TASK_FAILED, TASK_RUNNING}});
+  for (std::size_t n = 1; n < tasks.size(); ++n) tasks[n].set_replaces(tasks[n - 1].id());
+  ASSERT_EQ(to_reap(slot, &service, 1), Ids{"t4"});
+  std::erase_if(slot.tasks, [](const TaskWithSpec& entry) { return entry.task->id() == "t4"; });
+  EXPECT_FALSE(may_restart(service, slot, tasks.back(), 100));
 }
 
 TEST_F(RetentionTest, HowASlotEndedIsKeptWhateverTheLimit) {
