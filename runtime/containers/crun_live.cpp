@@ -143,6 +143,7 @@ Result<ProcessStreams> CrunLive::attach(const std::string& container) {
     return Refusal{Errc::fault, "cannot attach to container " + found->record.id + ": " + ::strerror(errno)};
   ProcessStreams streams;
   streams.tagged = true;
+  streams.first_process = open_process(found->init);
   if (found->record.task->spec().container().open_stdin()) streams.input.reset(::fcntl(fd.get(), F_DUPFD_CLOEXEC, 3));
   streams.output = std::move(fd);
   return streams;

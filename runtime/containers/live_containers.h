@@ -60,11 +60,12 @@ struct ExecState {
 
 // The ends of a process's streams that are ours; all of them do not block.
 struct ProcessStreams {
-  UniqueFd input;       // what the process reads; empty: nothing
-  UniqueFd output;      // what it writes; of a terminal: all of it
-  UniqueFd error;       // its second stream; empty: there is none of its own
-  UniqueFd ended;       // readable once it has ended; empty: the end of its output says so
-  bool tagged = false;  // output comes in packets whose first byte is the stream, 2 or 3 (conmon's attach socket)
+  UniqueFd input;          // what the process reads; empty: nothing
+  UniqueFd output;         // what it writes; of a terminal: all of it
+  UniqueFd error;          // its second stream; empty: there is none of its own
+  UniqueFd ended;          // readable once it has ended; empty: the end of its output says so
+  bool tagged = false;     // output comes in packets whose first byte is the stream, 2 or 3 (conmon's attach socket)
+  UniqueFd first_process;  // with `tagged`: readable once it has ended; output may still follow
 };
 
 struct InterfaceCounters {

@@ -7,6 +7,7 @@
 #include "events/views/log_times.h"
 #include "runtime/api/api_context.h"
 #include "runtime/event_stream/log_search.h"
+#include "runtime/http/stream_cut.h"
 
 namespace skein {
 namespace {
@@ -98,7 +99,7 @@ Result<EventStream::Going> EventStream::run_range(LogRange range) {
     at_ = next(*seeded);
   }
   while (at_ <= range.last) {
-    if (ports_.gone()) return Going::over;
+    if (ports_.gone()) return question_.follow && !question_.to ? Result<Going>{Going::over} : stream_cut();
     const auto batch = next_batch();
     if (!batch) return batch.refusal();
     if (*batch ? send(**batch, range.last) == Going::over : is_over()) return Going::over;

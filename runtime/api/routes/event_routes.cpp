@@ -8,6 +8,7 @@
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/event_narrator.h"
 #include "runtime/api/streams/node_notices.h"
+#include "runtime/http/stream_cut.h"
 #include "runtime/query/filters.h"
 
 namespace skein {
@@ -179,7 +180,7 @@ Result<void> tell_all(const ApiContext& context, const EventQuestion& question, 
     }
     if (records->empty() && (!telling.tell_local(kNoWait) || late)) return {};
   }
-  return {};
+  return question.until ? stream_cut() : Result<void>{};
 }
 
 // A node that is no manager knows only what happens on it.
@@ -190,7 +191,7 @@ Result<void> tell_local(const ApiContext& context, const EventQuestion& question
     const bool late = telling.late();
     if (!telling.tell_local(late ? kNoWait : kEventsEvery) || late) return {};
   }
-  return {};
+  return question.until ? stream_cut() : Result<void>{};
 }
 
 Result<Response> events(const ApiContext& context, const Request& request) {

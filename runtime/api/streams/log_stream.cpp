@@ -6,6 +6,7 @@
 #include "runtime/api/json/record_json.h"
 #include "runtime/api/reader_gateway.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/http/stream_cut.h"
 
 namespace skein {
 namespace {
@@ -82,7 +83,7 @@ Result<void> stream_records(Gateway& gateway, const LogStreamQuestion& question,
       at = next(LogIndex{record->index()});
     }
   }
-  return {};
+  return question.follow || at > end ? Result<void>{} : stream_cut();
 }
 
 ApiRoutes record_routes() {

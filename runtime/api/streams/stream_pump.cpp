@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <vector>
 
 #include "runtime/api/streams/log_frames.h"
 
@@ -15,6 +16,7 @@ namespace {
 constexpr int kLookMs = 250;  // whether the server stops
 constexpr std::size_t kBlockBytes = 32 * 1024;
 constexpr int kBlocksMax = 64;  // a turn: who writes without end must not keep the other way waiting
+constexpr std::size_t kRestBytesMax = std::size_t{8} << 20;  // more than conmon's socket and two pipes hold
 constexpr const char* kDetachKeys = "ctrl-p,ctrl-q";
 constexpr char kTaggedOut = 2;  // conmon's attach socket
 
@@ -139,17 +141,44 @@ bool StreamPump::copy(UniqueFd& from, Source source) {
       from.reset();
       return true;
     }
-    std::string_view bytes{block.data(), static_cast<std::size_t>(count)};
-    if (streams_.tagged) {
-      source = bytes.front() == kTaggedOut ? Source::out : Source::err;
-      bytes.remove_prefix(1);
-    }
+    const std::string_view bytes{block.data(), static_cast<std::size_t>(count)};
+    if (has_ended_before_client_reads()) return copy_rest(bytes);
     if (!give(source, bytes)) return false;
   }
   return true;
 }
 
+// Waits until the client has room for a packet, or the container's first process has ended.
+bool StreamPump::has_ended_before_client_reads() {
+  if (!streams_.first_process) return false;
+  std::array<pollfd, 2> fds{{{client_.fd(), POLLOUT, 0}, {streams_.first_process.get(), POLLIN, 0}}};
+  while (::poll(fds.data(), fds.size(), kLookMs) <= 0)
+    if (client_.gone()) return false;
+  return fds[0].revents == 0;
+}
+
+// conmon reports the container's end only after all output was read, so that must not wait for the client.
+bool StreamPump::copy_rest(std::string_view first_packet) {
+  streams_.first_process.reset();
+  std::vector<std::string> packets{std::string{first_packet}};
+  std::array<char, kBlockBytes> block;
+  for (std::size_t bytes = 0; streams_.output && bytes < kRestBytesMax && !client_.gone();) {
+    pollfd output{streams_.output.get(), POLLIN, 0};
+    ::poll(&output, 1, kLookMs);
+    const auto count = ::read(output.fd, block.data(), block.size());
+    if (count > 0)
+      bytes += packets.emplace_back(block.data(), static_cast<std::size_t>(count)).size();
+    else if (count == 0 || (errno != EINTR && errno != EAGAIN))
+      streams_.output.reset();
+  }
+  return std::ranges::all_of(packets, [this](const std::string& packet) { return give(Source::out, packet); });
+}
+
 bool StreamPump::give(Source source, std::string_view bytes) {
+  if (streams_.tagged) {
+    source = bytes.front() == kTaggedOut ? Source::out : Source::err;
+    bytes.remove_prefix(1);
+  }
   if (!(source == Source::out ? options_.out : options_.err)) return true;
   return client_.write(options_.tty ? std::string{bytes} : stream_frame(source == Source::err, bytes));
 }

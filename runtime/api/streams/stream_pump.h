@@ -51,6 +51,8 @@ class StreamPump {
   bool take_from_client();  // false: it has gone, or detached
   void feed_process();
   bool copy(UniqueFd& from, Source source);  // what is there now; false: the client has gone
+  bool has_ended_before_client_reads();
+  bool copy_rest(std::string_view first_packet);
   bool give(Source source, std::string_view bytes);
 
   Duplex& client_;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "runtime/api/streams/log_merger.h"
+#include "runtime/containers/system_time.h"
 
 namespace skein {
 namespace {
@@ -96,8 +97,9 @@ class SwarmFollower {
     LogPlace place;
     std::unique_ptr<LogInflow> inflow;  // null: it has no order
     LinePositions seen;
-    int failures = 0;       // orders in a row that have ended because the node or the leader has gone
-    bool is_first = false;  // its order counts against kOrdersAhead
+    int failures = 0;         // orders in a row that have ended because the node or the leader has gone
+    bool is_first = false;    // its order counts against kOrdersAhead
+    bool needs_tail = false;  // it had tasks or output at the start, and no order has reached it yet
   };
 
   // The manager's log stays open as long as its gateway is in use.
@@ -114,6 +116,7 @@ class SwarmFollower {
       const auto [entry, is_new] = nodes_.try_emplace({place.node_id, place.only_service});
       RemoteNode& node = entry->second;
       node.place = place;
+      node.needs_tail = is_new ? is_first_look_ : node.needs_tail && !node.inflow;
       if (node.inflow)
         node.failures = 0;
       else if (place.has_tasks || node.failures > 0)
@@ -121,6 +124,7 @@ class SwarmFollower {
       else if (is_new)
         unread_.push_back(&node);
     }
+    is_first_look_ = false;
   }
 
   void order_unread() {
@@ -136,6 +140,10 @@ class SwarmFollower {
   // From where each task was left.
   void place_order(RemoteNode& node) {
     wire::LogOrder order = order_of(node.place, scope_, query_);
+    if (query_.tail && !node.needs_tail) {  // it would leave out lines that were written since the start
+      order.clear_tail();
+      order.set_since_ns(std::max(query_.since, began_).ns);
+    }
     for (const auto& [task, position] : node.seen) {
       wire::LogSeen& seen = *order.add_seen();
       seen.set_task_id(task);
@@ -163,6 +171,7 @@ class SwarmFollower {
       return true;
     }
     node.failures = lines->error().empty() ? 0 : node.failures + 1;
+    if (node.failures == 0 || node.failures == kSilentAfterOrders) node.needs_tail = false;
     if (node.failures == kSilentAfterOrders) merger_.node_is_silent(node.place.node_id, lines->error());
     return true;
   }
@@ -177,6 +186,8 @@ class SwarmFollower {
   std::map<std::pair<std::string, std::string>, RemoteNode> nodes_;  // by node and LogPlace::only_service
   std::deque<RemoteNode*> unread_;                                   // nodes without tasks
   std::size_t first_orders_ = 0;
+  const WallTime began_ = system_time();
+  bool is_first_look_ = true;
 };
 
 }  // namespace

@@ -100,7 +100,10 @@ LogCursor::Progress ScopeLogs::read(LogTaker& taker) {
   }
   // Output is kept before its container is removed, so in this order no task is missed.
   if (!std::exchange(listed_, true)) list_removed(list_containers(taker), taker);
-  if (query_.follow) take_changes(taker);
+  if (query_.follow) {
+    query_.tail.reset();  // all output of later containers is new
+    take_changes(taker);
+  }
   if (read_removed(taker)) return LogCursor::Progress::more;
   if (due_.empty() && !unopened_.empty()) {
     add(unopened_.front(), taker);

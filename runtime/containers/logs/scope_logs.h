@@ -116,7 +116,7 @@ class ScopeLogs {
   const LogScope scope_;
   const std::set<std::string> services_;
   const Result<LineFilter> filter_;
-  const LogQuery query_;
+  LogQuery query_;
   bool listed_ = false;
   std::deque<Listed> unopened_;            // without follow
   std::map<std::string, Source> sources_;  // by container, until it is removed
