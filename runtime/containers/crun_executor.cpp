@@ -18,7 +18,7 @@ void CrunExecutor::gateways_are(std::string of_tasks, std::string of_own) {
   core_->gateways_are(std::move(of_tasks), std::move(of_own));
 }
 void CrunExecutor::cancel_prepares() { core_->cancel_prepares(); }
-void CrunExecutor::suspend_pulls() { core_->suspend_pulls(); }
+void CrunExecutor::suspend() { core_->suspend(); }
 void CrunExecutor::remove_tasks() { core_->remove_tasks(); }
 void CrunExecutor::start(const TaskId& task, Done done) { core_->start(task.str(), std::move(done)); }
 void CrunExecutor::stop(const TaskId& task, Done done) { core_->stop(task.str(), std::move(done)); }

@@ -87,8 +87,8 @@ class CrunExecutor final : public Executor {
   void cancel_prepares();
   // Calls cancel_prepares(), stops the pulls of tasks, and removes their containers and kept output. Blocks.
   void remove_tasks();
-  // The daemon ends: stops the pulls of tasks, and leaves these tasks to the next daemon.
-  void suspend_pulls();
+  // The daemon ends: stops the pulls of tasks and the sending of logs, and leaves both to the next daemon.
+  void suspend();
 
   // For standalone containers. lay_out() creates everything but processes, and so needs no network.
   void lay_out(PrepareRequest request, Done done);

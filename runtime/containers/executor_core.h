@@ -39,7 +39,10 @@ class CrunExecutor::Core {
 
   void prepare(PrepareRequest request, Done done);
   void cancel_prepares();
-  void suspend_pulls() { pulls_.suspend(); }
+  void suspend() {
+    pulls_.suspend();
+    forwarders_.suspend();
+  }
   void remove_tasks();
   void start(const std::string& task, Done done);
   void stop(const std::string& task, Done done);

@@ -199,7 +199,7 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
     wait_for_end(*container);
     if (const Result<void> settled = settle(task, container->monitor); !settled) return settled.refusal();
   }
-  forwarders_.end(task);
+  if (const Result<void> sent = forwarders_.end(*container); !sent) return sent.refusal();
   if (!is_standalone(container->record) && container->record.task && container->record.started.ns != 0)
     options_.images->note_task_use(container->record.image_id, container->record.task->service_name(), system_time());
   if (!is_standalone(container->record)) kept_.keep(table_.get(task).value_or(*container));  // with its end

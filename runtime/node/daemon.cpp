@@ -458,7 +458,7 @@ void Daemon::stop() {
   if (attempts_) attempts_->stop();
   manager_.stopping();
   if (executor_) executor_->volumes().drivers().stop();  // the steps below wait for calls that need a plugin
-  if (executor_) executor_->suspend_pulls();
+  if (executor_) executor_->suspend();
   if (images_) images_->stop_transfers();
   if (node_) node_->stop();  // first: calls that wait for the cluster are answered
   if (control_) control_->stop();

@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::int64_t kTurnBytes = std::int64_t{256} << 10;  // of one container, before the others have their turn
 constexpr std::chrono::milliseconds kCopyAgainAfter{250};
+constexpr std::chrono::milliseconds kBusyPause{10};
 
 }  // namespace
 
@@ -49,7 +50,11 @@ void LogCopier::copy(const std::string& dir) {
   if (found == followed_.end()) return;
   Followed& followed = found->second;
   followed.has_turn = false;
-  const Result<bool> more = copy_spool(followed.log, kTurnBytes);
+  const Result<bool> more = try_copy_spool(followed.log, kTurnBytes);
+  if (!more && more.refusal().code == Errc::conflict) {  // a reader copies all that is left, which can take long
+    followed.has_turn = true;
+    return owner_.post_after(kBusyPause, turn_of(dir));
+  }
   if (!more && !followed.failing)
     spdlog::warn("containers: cannot write log, retrying error={:?}", more.refusal().text);
   followed.failing = !more;

@@ -63,6 +63,11 @@ std::optional<LogPiece> parse_log_line(std::string_view line) {
   return LogPiece{!out, rest[7] == 'F', *at, std::string{rest.substr(9)}};
 }
 
+void append_conmon_line(const LogPiece& piece, std::string& out) {
+  out.append(rfc3339(piece.at)).append(piece.error_stream ? " stderr " : " stdout ").append(piece.full ? "F " : "P ");
+  out.append(piece.text).append("\n");
+}
+
 std::optional<LogLine> LineJoiner::add(const LogPiece& piece) {
   auto& line = begun_[piece.error_stream ? 1 : 0];
   if (!line) line = LogLine{piece.error_stream, piece.at, {}};

@@ -25,6 +25,7 @@ std::optional<WallTime> time_at_line_end(std::string_view line);
 // Appends one line of Docker's json-file format. `attrs`: a JSON object, or empty. Bytes that are not UTF-8 become
 // U+FFFD, as with Docker.
 void append_json_line(const LogPiece& piece, std::string_view attrs, std::string& out);
+void append_conmon_line(const LogPiece& piece, std::string& out);
 
 class LineJoiner {
  public:

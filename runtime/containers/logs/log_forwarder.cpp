@@ -21,6 +21,7 @@ constexpr std::size_t kConnectsToOneCollector = 4;  // at once
 
 struct LogForwarders::Forwarder {
   std::string task_id, container_id;
+  WallTime started;  // the latest run
   std::string lane;  // of collectors_
   std::chrono::milliseconds retry_delay{0};
   Gate running;  // any thread; closed by stop()
@@ -57,7 +58,13 @@ void LogForwarders::begin(const Container& container) {
   if (const Gate::Pass pass = gate_.enter()) owner_.post([this, container] { open(container); });
 }
 
-void LogForwarders::end(const std::string& task_id) {
+Result<void> LogForwarders::end(const Container& container) {
+  await_rest(container.record.task_id);
+  if (!gate_.is_closed() || !container.log.forwarded() || LogSender::has_sent_all(container)) return {};
+  return Refusal{Errc::unavailable, "the daemon is stopping, and the container's log is not delivered yet"};
+}
+
+void LogForwarders::await_rest(const std::string& task_id) {
   const Gate::Pass pass = gate_.enter();
   if (!pass || !has_begun_) return;
   const ForwarderPtr forwarder = owner_.call([&]() -> ForwarderPtr {
@@ -79,11 +86,20 @@ void LogForwarders::end(const std::string& task_id) {
   owner_.call([&] { stop(forwarder); });
 }
 
+void LogForwarders::suspend() {
+  gate_.refuse();
+  if (has_begun_) owner_.post([this] { stop_all(); });
+}
+
+void LogForwarders::stop_all() {
+  while (!by_task_.empty()) stop(ForwarderPtr{by_task_.begin()->second});
+}
+
 void LogForwarders::close() {
   gate_.close();
   owner_.post([this] {
     folders_.stop();
-    while (!by_task_.empty()) stop(ForwarderPtr{by_task_.begin()->second});
+    stop_all();
   });
   owner_.close();
   collectors_.wait_until_idle();
@@ -92,11 +108,15 @@ void LogForwarders::close() {
 
 void LogForwarders::open(const Container& container) {
   const std::string& task_id = container.record.task_id;
-  if (by_task_.contains(task_id)) return;
+  if (const auto sending = by_task_.find(task_id); sending != by_task_.end()) {
+    sending->second->started = container.record.started;
+    return;
+  }
   const auto destination = log_destination(container.record.task->spec().log_driver());
   if (!destination) return;  // it was valid when the container was created
   const auto forwarder = by_task_[task_id] = std::make_shared<Forwarder>();
   forwarder->task_id = task_id;
+  forwarder->started = container.record.started;
   forwarder->container_id = container.record.id;
   forwarder->lane = fmt::format("{}:{} {}", destination->host, destination->port,
                                 std::hash<std::string>{}(task_id) % kConnectsToOneCollector);
@@ -176,7 +196,7 @@ void LogForwarders::provide(const ForwarderPtr& forwarder, const Result<Need>& n
                                }));
     case Need::no_step:
       forwarder->sender->save_position();
-      return stop(forwarder);
+      return forwarder->sender->continue_with_run(forwarder->started) ? schedule(forwarder) : stop(forwarder);
   }
 }
 

@@ -30,13 +30,17 @@ class LogForwarders {
   void begin(const Container& container);
   // For a container that is about to be removed: waits until the rest is sent. Gives up, with an error in the daemon's
   // log, after five seconds in which the collector took nothing, or after five minutes.
-  void end(const std::string& task_id);
+  // Refused after suspend() if lines are left: the container must stay, so that the next daemon sends them.
+  Result<void> end(const Container& container);
+  void suspend();  // stops all sending; does not block
   void close();
 
  private:
   struct Forwarder;
   using ForwarderPtr = std::shared_ptr<Forwarder>;
   using Need = LogSender::Need;
+
+  void await_rest(const std::string& task_id);
 
   // All of these are jobs of owner_.
   void open(const Container& container);
@@ -47,6 +51,7 @@ class LogForwarders {
   void wait_for_room(const ForwarderPtr& forwarder);
   void save_later(const ForwarderPtr& forwarder);
   void stop(const ForwarderPtr& forwarder);
+  void stop_all();
   static WorkPool::Job if_alive(const ForwarderPtr& forwarder, std::function<void(const ForwarderPtr&)> job);
 
   const ContainerTable& table_;

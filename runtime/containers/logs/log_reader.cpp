@@ -119,7 +119,7 @@ class FileCursor final : public LogCursor {
   Progress read(const LineSink& sink) override {
     if (done_) return Progress::ended;
     const bool grows = query_.follow && source_.running();  // asked before reading: what came until then is in the file
-    if (read_block(sink) || next_file()) return done_ ? Progress::ended : Progress::more;
+    if (!has_read_all_asked() && (read_block(sink) || next_file())) return done_ ? Progress::ended : Progress::more;
     buffer_.shrink_to_fit();
     if (grows) return Progress::waiting;
     for (auto line = joiner_.rest(); line && !done_; line = joiner_.rest()) give(*line, sink);
@@ -143,6 +143,8 @@ class FileCursor final : public LogCursor {
 
   void go_to_start() {
     auto files = open_all();
+    if (struct stat info = {}; !query_.follow && !files.empty() && ::fstat(files.front().get(), &info) == 0)
+      end_ = {Inode{info.st_dev, info.st_ino}, info.st_size};
     TailFinder finder{query_.tail.value_or(0)};
     for (std::size_t n = 0; n < files.size(); ++n) {
       if (!query_.tail && n + 1 < files.size()) {
@@ -156,6 +158,11 @@ class FileCursor final : public LogCursor {
       if (start || n + 1 == files.size()) return;
       newer_.push_back(std::move(fd_));
     }
+  }
+
+  // A reader that is slower than the container would never reach the end.
+  bool has_read_all_asked() const {
+    return end_ && end_->first == inode_of(fd_.get()) && ::lseek(fd_.get(), 0, SEEK_CUR) >= end_->second;
   }
 
   // Returns false at the end of the file.
@@ -247,6 +254,7 @@ class FileCursor final : public LogCursor {
   const LogQuery query_;
   UniqueFd fd_;
   std::vector<UniqueFd> newer_;  // those that were there at the start and come after fd_, the next one last
+  std::optional<std::pair<Inode, off_t>> end_;  // without follow: the newest file and its size at the start
   std::string buffer_;
   std::string last_read_;  // the bytes before the position of fd_
   LineJoiner joiner_;

@@ -1,5 +1,5 @@
 // Rotation of a container's log: path becomes path.1, path.1 becomes path.2, and so on up to the number kept; from .2
-// on they may be packed as .gz. A json-file log is rotated as it is written (log_spool.h). One that conmon writes is
+// on they may be packed as .gz. A log is rotated as it is written (log_spool.h). One that conmon writes itself is
 // looked at twice a second, so a file may exceed max-size by what is written in that time. With one file conmon itself
 // starts it over at the bound. conmon's own, much wider bound then only guards the disk while the daemon is away, and
 // what lies before it is lost.

@@ -12,14 +12,15 @@ namespace {
 
 struct SentPosition {
   LinePosition lines;
-  bool done = false;  // the container has ended, and all has been sent
+  bool done = false;        // the container has ended, and all has been sent
+  std::int64_t run_ns = 0;  // when the container had started; 0: release 0.2 has written this
 };
 
 std::string sent_position_path(const Container& container) { return container.dir + "/log-sent"; }
 
 SentPosition read_sent_position(const std::string& path) {
   SentPosition position;
-  std::ifstream{path} >> position.lines.at >> position.lines.lines >> position.done;
+  std::ifstream{path} >> position.lines.at >> position.lines.lines >> position.done >> position.run_ns;
   return position;
 }
 
@@ -30,22 +31,40 @@ LogSender::LogSender(const LogDestination& destination, const Container& contain
     : format_{destination, container.record, host},
       wire_{destination},
       position_path_{sent_position_path(container)},
-      position_{read_sent_position(position_path_).lines},
-      skip_{position_} {
+      source_{std::move(source)},
+      run_{container.record.started} {
+  const SentPosition sent = read_sent_position(position_path_);
+  position_ = sent.lines;
+  open_cursor(sent.done);
+}
+
+// The last line of a run may have no end. Read again, it would be joined with the next run's first, and both skipped.
+void LogSender::open_cursor(bool after_run) {
+  if (after_run) position_ = {position_.at + 1, 0};
+  skip_ = LineSkip{position_};
   LogQuery query;
   query.follow = true;
   query.since.ns = position_.at;
-  cursor_ = open_log_cursor(std::move(source), query);
+  cursor_ = open_log_cursor(source_, query);
+  progress_ = LogCursor::Progress::more;
+}
+
+bool LogSender::continue_with_run(WallTime started) {
+  if (std::exchange(run_, started) == started) return false;
+  open_cursor(true);
+  return true;
 }
 
 bool LogSender::has_sent_all(const Container& container) {
-  return read_sent_position(sent_position_path(container)).done;
+  const SentPosition sent = read_sent_position(sent_position_path(container));
+  return sent.done && (sent.run_ns == 0 ? !container.has_processes() : sent.run_ns == container.record.started.ns);
 }
 
 // If it cannot be written, some lines are sent twice after a restart.
 void LogSender::save_position() {
   const bool done = progress_ == LogCursor::Progress::ended && lines_.empty();
-  (void)replace_file(position_path_, fmt::format("{} {} {:d}\n", position_.at, position_.lines, done), Flush::none);
+  (void)replace_file(position_path_, fmt::format("{} {} {:d} {}\n", position_.at, position_.lines, done, run_.ns),
+                     Flush::none);
   unsaved_ = false;
 }
 

@@ -32,6 +32,8 @@ class LogSender {
 
   Need step();
   Need connect();
+  // After Need::no_step. Returns false if the run that has started at that time is the one that was sent.
+  bool continue_with_run(WallTime started);
   int socket() const { return wire_.fd(); }
   std::string folder() const { return cursor_->folder(); }
 
@@ -40,6 +42,7 @@ class LogSender {
   void save_position();
 
  private:
+  void open_cursor(bool after_run);
   Need send_lines();
   bool next_piece();
   Need failed(const Refusal& why);
@@ -47,6 +50,8 @@ class LogSender {
   const LogMessages format_;
   LogWire wire_;
   const std::string position_path_;
+  const LogSource source_;
+  WallTime run_;  // when the container has started
   LinePosition position_;
   bool unsaved_ = false;
   std::uint64_t sent_messages_ = 0;

@@ -73,7 +73,7 @@ Result<void> apply(LogSettings& settings, const std::string& key, const std::str
 // Numbers are moby's: of the local driver, which its cache is made of, too.
 LogSettings defaults_of(const std::string& driver) {
   if (driver == "json-file" || driver == "none") return {.driver = driver, .spooled = driver == "json-file"};
-  return {.driver = driver, .max_size = 20 << 20, .max_file = 5, .compress = true};
+  return {.driver = driver, .max_size = 20 << 20, .max_file = 5, .compress = true, .spooled = true};
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ struct LogSettings {
   int max_file = 1;
   bool compress = false;
   bool readable = true;  // by `logs`; false: the file is only for the forwarder
-  bool spooled = false;  // the daemon writes the file (log_spool.h); false: conmon does
+  bool spooled = false;  // the daemon writes the file (log_spool.h); false: conmon does, as earlier releases told it
 
   bool kept() const { return driver != "none"; }
   bool forwarded() const { return driver == "syslog" || driver == "journald" || driver == "gelf"; }

@@ -32,12 +32,15 @@ struct SpoolPosition {
   std::uint64_t number = 0;
   std::int64_t offset = 0, log_size = 0;
   std::array<LogPiece, 2> begun{LogPiece{false, false, {}, {}}, LogPiece{true, false, {}, {}}};  // stdout, stderr
+  std::array<bool, 2> is_split{};  // the log has the beginning of that line
 };
+
+WallTime latest_time(const SpoolPosition& at) { return std::max(at.begun[0].at, at.begun[1].at); }
 
 std::string encode_position(const SpoolPosition& at) {
   const auto& [out, err] = at.begun;
-  return fmt::format("{} {} {} {} {} {} {}\n{}{}", at.number, at.offset, at.log_size, out.at.ns, out.text.size(),
-                     err.at.ns, err.text.size(), out.text, err.text);
+  return fmt::format("{} {} {} {} {} {} {} {:d} {:d}\n{}{}", at.number, at.offset, at.log_size, out.at.ns,
+                     out.text.size(), err.at.ns, err.text.size(), at.is_split[0], at.is_split[1], out.text, err.text);
 }
 
 // A damaged one, after a power failure, reads as the beginning.
@@ -49,6 +52,7 @@ SpoolPosition decode_position(const std::string& text) {
   std::istringstream numbers{text.substr(0, texts)};
   numbers >> at.number >> at.offset >> at.log_size >> out.at.ns >> out_size >> err.at.ns >> err_size;
   if (!numbers || at.offset < 0 || out_size > text.size() - texts) return {};
+  numbers >> at.is_split[0] >> at.is_split[1];
   out.text = text.substr(texts, out_size);
   err.text = text.substr(texts + out_size, err_size);
   return at;
@@ -71,21 +75,29 @@ Refusal spool_fault(const std::string& path) {
   return {Errc::fault, "cannot write " + path + ": " + std::generic_category().message(errno)};
 }
 
-// conmon cuts lines wherever a read ends. An entry of the log is a whole line, or 16 KiB of it, as with Docker.
-void add_piece(LogPiece piece, std::string_view attrs, SpoolPosition& at, std::string& out) {
+bool is_json(const SpooledLog& log) { return log.settings.driver == std::string_view{"json-file"}; }
+
+void append_entry(const LogPiece& piece, const SpooledLog& log, std::string& out) {
+  is_json(log) ? append_json_line(piece, log.attrs, out) : append_conmon_line(piece, out);
+}
+
+// conmon cuts lines wherever a read ends. An entry of the log is a whole line, or 16 KiB of it, as with Docker. It has
+// the time of its last piece, so times rise, as LinePosition needs. All entries of a split line have the same time.
+void add_piece(LogPiece piece, const SpooledLog& log, SpoolPosition& at, std::string& out) {
   LogPiece& begun = at.begun[piece.error_stream ? 1 : 0];
-  if (!begun.text.empty()) {
-    piece.text.insert(0, std::exchange(begun.text, {}));
-    piece.at = begun.at;
-  }
+  bool& is_split = at.is_split[piece.error_stream ? 1 : 0];
+  if (!begun.text.empty()) piece.text.insert(0, std::exchange(begun.text, {}));
+  if (is_split) piece.at = begun.at;
+  is_split = !piece.full && (is_split || piece.text.size() > kEntryTextMax);
+  begun.at = piece.at;
   while (piece.text.size() > kEntryTextMax) {
     std::size_t size = kEntryTextMax;  // not within a character of UTF-8
     while (size > kEntryTextMax - 3 && (static_cast<unsigned char>(piece.text[size]) & 0xc0U) == 0x80) --size;
-    append_json_line({piece.error_stream, false, piece.at, piece.text.substr(0, size)}, attrs, out);
+    append_entry({piece.error_stream, false, piece.at, piece.text.substr(0, size)}, log, out);
     piece.text.erase(0, size);
   }
   if (piece.full)
-    append_json_line(piece, attrs, out);
+    append_entry(piece, log, out);
   else
     begun = std::move(piece);
 }
@@ -106,27 +118,36 @@ std::size_t after_torn_write(std::string_view line, std::int64_t offset) {
   return 0;
 }
 
-void add_spooled_line(std::string_view line, std::int64_t offset, std::string_view attrs, SpoolPosition& at,
+bool is_whole_line(std::string_view line) {
+  const std::string_view rest = line.substr(line.find(' ') + 1);
+  return rest.starts_with("stdout F ") || rest.starts_with("stderr F ");
+}
+
+void add_spooled_line(std::string_view line, std::int64_t offset, const SpooledLog& log, SpoolPosition& at,
                       std::string& out) {
   while (const std::size_t cut = after_torn_write(line, offset)) {
-    if (auto torn = parse_log_line(line.substr(0, cut))) add_piece(*std::move(torn), attrs, at, out);
+    if (auto torn = parse_log_line(line.substr(0, cut))) add_piece(*std::move(torn), log, at, out);
     for (const LogPiece& begun : at.begun)
-      if (!begun.text.empty()) add_piece({begun.error_stream, true, {}, {}}, attrs, at, out);
+      if (!begun.text.empty()) add_piece({begun.error_stream, true, latest_time(at), {}}, log, at, out);
     line.remove_prefix(cut);
     offset += static_cast<std::int64_t>(cut);
-    append_json_line({true, true, parse_log_line(line)->at, "skein: output is missing here: the disk was full"}, attrs,
-                     out);
+    append_entry({true, true, parse_log_line(line)->at, "skein: output is missing here: the disk was full"}, log, out);
   }
-  if (auto piece = parse_log_line(line)) add_piece(*std::move(piece), attrs, at, out);
+  if (!is_json(log) && at.begun[0].text.empty() && at.begun[1].text.empty() && is_whole_line(line))
+    out.append(line).push_back('\n');  // parsing it would take most of the time
+  else if (auto piece = parse_log_line(line))
+    add_piece(*std::move(piece), log, at, out);
 }
 
 // Holds the lock of one container's spool while it lives.
 class SpoolCopy {
  public:
-  SpoolCopy(const SpooledLog& log, int create)
+  SpoolCopy(const SpooledLog& log, int create, int lock = LOCK_EX)
       : log_{log}, position_file_{::open(position_path().c_str(), O_RDWR | O_CLOEXEC | create, 0600)} {
     if (!position_file_) return;
-    while (::flock(position_file_.get(), LOCK_EX) != 0 && errno == EINTR) continue;
+    int locked = 0;
+    while ((locked = ::flock(position_file_.get(), lock)) != 0 && errno == EINTR) continue;
+    is_busy_ = locked != 0 && errno == EWOULDBLOCK;
     at_ = decode_position(read_range(position_file_, 0, std::min(size_of_file(position_file_), kPositionBytesMax)));
   }
   SpoolCopy(const SpoolCopy&) = delete;
@@ -147,6 +168,7 @@ class SpoolCopy {
 
   Result<bool> copy(std::int64_t bytes_max) {
     if (!position_file_) return false;
+    if (is_busy_) return Refusal{Errc::conflict, "the spool is being copied"};
     for (;;) {
       const UniqueFd spool{::open(link_path(at_.number).c_str(), O_RDWR | O_CLOEXEC)};
       const bool replaced = is_replaced(spool);  // asked first: then the size is final
@@ -169,11 +191,12 @@ class SpoolCopy {
     SpoolPosition next = at_;
     std::string out;
     for (LogPiece& begun : next.begun) {
-      if (!begun.text.empty()) append_json_line(begun, log_.attrs, out);
+      if (!next.is_split[begun.error_stream ? 1 : 0]) begun.at = latest_time(next);
+      if (!begun.text.empty()) append_entry(begun, log_, out);
       begun.text.clear();
     }
     if (!out.empty()) {
-      if (auto ready = make_room(); !ready) return ready;
+      if (auto ready = make_room(0); !ready) return ready;
       if (auto written = write(out, std::move(next)); !written) return written;
     }
     ::unlink(spool_path().c_str());
@@ -215,14 +238,15 @@ class SpoolCopy {
     const std::string block = read_range(spool, at_.offset, std::min(spool_size - at_.offset, kSpoolBlockBytes));
     const bool is_damaged = block.find('\n') == std::string::npos;
     if (is_damaged && std::ssize(block) < kSpoolBlockBytes) return {};
-    if (auto ready = make_room(); !ready) return ready;
+    const std::int64_t backlog = spool_size - at_.offset - std::ssize(block);
+    if (auto ready = make_room(backlog); !ready) return ready;
     SpoolPosition next = at_;
     std::string out;
     std::size_t begin = is_damaged ? block.size() : 0;
     for (std::size_t end = 0; (end = block.find('\n', begin)) != std::string::npos; begin = end + 1) {
-      if (is_full(at_.log_size + std::ssize(out))) break;
+      if (is_full(at_.log_size + std::ssize(out), backlog)) break;
       add_spooled_line(std::string_view{block}.substr(begin, end - begin),
-                       at_.offset + static_cast<std::int64_t>(begin), log_.attrs, next, out);
+                       at_.offset + static_cast<std::int64_t>(begin), log_, next, out);
     }
     next.offset += static_cast<std::int64_t>(begin);
     const std::int64_t freed = at_.offset / kHoleBytes * kHoleBytes, unused = next.offset / kHoleBytes * kHoleBytes;
@@ -231,7 +255,13 @@ class SpoolCopy {
     return {};
   }
 
-  bool is_full(std::int64_t log_size) const { return log_.settings.max_size > 0 && log_size >= log_.settings.max_size; }
+  // `backlog`: bytes of the spool after the present block. Copying is faster than sending to a collector, so a large
+  // backlog goes into one file: rotation would delete lines that were not sent.
+  bool is_full(std::int64_t log_size, std::int64_t backlog) const {
+    const LogSettings& settings = log_.settings;
+    const bool stays_whole = settings.forwarded() && backlog > settings.max_size / 2;
+    return settings.max_size > 0 && log_size >= (stays_whole ? settings.monitor_bound() : settings.max_size);
+  }
 
   // By its name each time, because logrotate may have renamed it.
   Result<void> open_log_file() {
@@ -240,9 +270,9 @@ class SpoolCopy {
   }
 
   // Opens the log, and rotates it if it is full.
-  Result<void> make_room() {
+  Result<void> make_room(std::int64_t backlog) {
     if (auto opened = open_log_file(); !opened) return opened;
-    if (is_full(std::min(at_.log_size, size_of_file(file_)))) {
+    if (is_full(std::min(at_.log_size, size_of_file(file_)), backlog)) {
       shift_log_files(log_.settings, log_.path);
       if (auto opened = open_log_file(); !opened) return opened;
       pack_log_files(log_.settings, log_.path);
@@ -284,6 +314,7 @@ class SpoolCopy {
   const UniqueFd position_file_;
   UniqueFd file_;  // the log
   SpoolPosition at_;
+  bool is_busy_ = false;  // LOCK_NB has failed
 };
 
 }  // namespace
@@ -297,6 +328,9 @@ SpooledLog spooled_log_of(const Container& container) {
 
 Result<void> open_spool(const SpooledLog& log) { return SpoolCopy{log, O_CREAT}.open(); }
 Result<bool> copy_spool(const SpooledLog& log, std::int64_t bytes_max) { return SpoolCopy{log, 0}.copy(bytes_max); }
+Result<bool> try_copy_spool(const SpooledLog& log, std::int64_t bytes_max) {
+  return SpoolCopy{log, 0, LOCK_EX | LOCK_NB}.copy(bytes_max);
+}
 Result<void> close_spool(const SpooledLog& log) { return SpoolCopy{log, 0}.close(); }
 
 std::uint64_t log_disk_bytes(const std::string& path) {

@@ -1,4 +1,4 @@
-// LogSpool: turns what conmon writes into the file of Docker's json-file driver, and rotates that file.
+// LogSpool: copies what conmon writes to a container's log, and rotates that. For json-file it converts the format.
 //
 // conmon has its own format, and runs while the daemon does not. So it writes to a spool, which the daemon copies from:
 //   output.log       the spool. At LogSettings::monitor_bound() conmon replaces it by an empty file
@@ -30,6 +30,8 @@ SpooledLog spooled_log_of(const Container& container);
 Result<void> open_spool(const SpooledLog& log);
 // Copies what the spool has at this moment, but not much more than `bytes_max`. True: there may be more.
 Result<bool> copy_spool(const SpooledLog& log, std::int64_t bytes_max = INT64_MAX);
+// The same, but refused with Errc::conflict while another call works on this container.
+Result<bool> try_copy_spool(const SpooledLog& log, std::int64_t bytes_max);
 // After conmon has ended: copies the rest, with lines that have no end, and removes the spool.
 Result<void> close_spool(const SpooledLog& log);
 

@@ -158,7 +158,8 @@ void BundleBuilder::fill_record(const PrepareRequest& request, const Image& imag
   record.tty = spec.tty();
   record.address = request.address;
   if (container.log.kept() && record.log_path.empty())  // log shippers take every *-json.log for JSON
-    record.log_path = container.dir + "/" + record.id + (container.log.spooled ? "-json.log" : "-local.log");
+    record.log_path =
+        container.dir + "/" + record.id + (container.log.driver == "json-file" ? "-json.log" : "-local.log");
   container.netns_path = request.netns_path;
   container.image_health = parse_image_health(image.config.healthcheck_json);
 }

@@ -162,7 +162,7 @@ class LogDriverTest(unittest.TestCase):
 
     def test_a_server_that_was_away_gets_all_that_the_files_still_hold(self):
         path = os.path.join(self.node.exec_root, "late")
-        container = self.run_with("syslog", "syslog-address=unix://" + path, "cache-max-size=10k", "cache-max-file=20",
+        container = self.run_with("syslog", "syslog-address=unix://" + path, "cache-max-size=40k", "cache-max-file=20",
                                   script="for i in 1 2 3 4 5 6 7 8; do seq ${i}000 ${i}999; sleep 0.7; done; sleep 99")
         whole_id, shown = self.node.docker("inspect", "-f", "{{.Id}}|{{.LogPath}}", container).split("|")
         self.assertEqual(shown, "", "only the file of json-file is for other programs")

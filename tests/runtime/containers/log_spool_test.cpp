@@ -1,7 +1,9 @@
 // Copying a spool to Docker's JSON lines, with the test in conmon's place.
 #include "runtime/containers/logs/log_spool.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/file.h>
 #include <sys/resource.h>
 
 #include <csignal>
@@ -9,6 +11,7 @@
 #include <fstream>
 
 #include "events/base/files.h"
+#include "events/base/unique_fd.h"
 #include "runtime/containers/logs/log_reader.h"
 
 namespace skein {
@@ -63,6 +66,55 @@ TEST_F(LogSpoolTest, AnEntryIsAWholeLineOfOneStream) {
                                       "{\"log\":\"gr\u00fcn\\n\",\"stream\":\"stdout\"" + rest +
                                       R"({"log":"no end","stream":"stdout")" + rest);
   EXPECT_FALSE(fs::exists(spool()));
+}
+
+TEST_F(LogSpoolTest, OtherDriversKeepAllBytesAndTimesRise) {
+  log_.settings.driver = "local";
+  std::ofstream{spool(), std::ios::app} << "2026-01-02T03:04:01Z stdout P a\xff\n"
+                                           "2026-01-02T03:04:02Z stderr F b\n"
+                                           "2026-01-02T03:04:03Z stdout F c\n"
+                                           "2026-01-02T03:04:04Z stdout F d\n"
+                                           "2026-01-02T03:04:05Z stdout P e\n"
+                                           "2026-01-02T03:04:06Z stderr F f\n";
+  ASSERT_TRUE(close_spool(log_));
+  std::string lines;
+  const auto sink = [&](const LogLine& line) { return !(lines += rfc3339(line.at)[18] + line.text).empty(); };
+  read_to_end(*open_log_cursor({log_.path, [] { return false; }}, {}), sink, [] { return false; });
+  EXPECT_EQ(lines, "2b\n3a\377c\n4d\n6f\n6e");
+}
+
+TEST_F(LogSpoolTest, RotationKeepsABacklogForTheCollector) {
+  log_.settings = {.driver = "syslog", .max_size = 100'000, .max_file = 3, .spooled = true};
+  const std::string backlog = write_numbers(0, 40'000);
+  ASSERT_TRUE(copy_spool(log_));
+  EXPECT_TRUE(shown() == backlog);
+  for (int round = 0; round < 8; ++round) {
+    write_numbers(0, 1000);
+    ASSERT_TRUE(copy_spool(log_));
+  }
+  for (const char* age : {"", ".1", ".2"}) EXPECT_LT(fs::file_size(log_.path + age), 100'100U) << age;
+}
+
+TEST_F(LogSpoolTest, TheCopierDoesNotWaitForAReader) {
+  write("stdout F a");
+  UniqueFd position{::open((log_.dir + "/output.position").c_str(), O_RDONLY | O_CLOEXEC)};
+  ASSERT_EQ(::flock(position.get(), LOCK_EX), 0);
+  EXPECT_EQ(try_copy_spool(log_, 1000).refusal().code, Errc::conflict);
+  position.reset();
+  ASSERT_TRUE(try_copy_spool(log_, 1000));
+  EXPECT_EQ(shown(), "a\n");
+}
+
+TEST_F(LogSpoolTest, AReadingWithoutFollowEndsAlthoughTheLogGrows) {
+  write("stdout F a");
+  ASSERT_TRUE(copy_spool(log_));
+  int lines = 0;
+  const auto sink = [&](const LogLine&) {
+    write("stdout F later");
+    return copy_spool(log_) && ++lines < 10;
+  };
+  read_to_end(*open_log_cursor({log_.path, [] { return true; }}, {}), sink, [] { return false; });
+  EXPECT_EQ(lines, 1);
 }
 
 TEST_F(LogSpoolTest, AWriteThatAFullDiskHasCutIsSeparatedFromTheNext) {

@@ -3,6 +3,7 @@
 #include <fstream>
 #include <thread>
 
+#include "runtime/containers/logs/log_spool.h"
 #include "tests/runtime/containers/fixture.h"
 
 namespace skein {
@@ -17,15 +18,27 @@ class RotationTest : public ExecutorTest {
     option.set_key(key);
     option.set_value(value);
   }
+  // Leaves a prepared container as earlier releases do: conmon writes its log, and there is no spool.
+  void drop_spool(const AssignedTask& task) {
+    const fs::path dir = fs::path{record(task).log_path}.parent_path();
+    drop_executor();
+    auto stored = nlohmann::json::parse(read_text(dir / "record.json"));
+    stored["log_path"] = dir / kSpoolName;
+    stored["log"].erase("spooled");
+    std::ofstream{dir / "record.json"} << stored;
+    open_executor();
+    ASSERT_TRUE(executor_->recover());
+  }
 };
 
 TEST_F(RotationTest, FollowerSeesEveryLineAndOldFilesAreKeptToTheirNumber) {
   auto task = script_task("i=0; while true; do seq $i $((i+99)); i=$((i+100)); done");
-  task.mutable_spec()->mutable_log_driver()->set_name("local");  // json-file: log_spool_test.cpp
+  task.mutable_spec()->mutable_log_driver()->set_name("local");
   add_option(task, "max-size", "10k");
   add_option(task, "max-file", "3");
   task.mutable_spec()->mutable_container()->set_stop_signal("KILL");
   ASSERT_TRUE(prepare(task));
+  drop_spool(task);  // with a spool: log_spool_test.cpp
   ASSERT_TRUE(start(task));
   const auto path = record(task).log_path;
   LogQuery query;
@@ -42,7 +55,7 @@ TEST_F(RotationTest, FollowerSeesEveryLineAndOldFilesAreKeptToTheirNumber) {
   EXPECT_FALSE(fs::exists(path + ".3"));
 }
 
-// Every driver whose file conmon writes: named max-size and so on, or, where lines are sent away, cache-max-size.
+// The options are named max-size and so on, or, where lines are sent away, cache-max-size.
 TEST_F(RotationTest, PackedFilesAreReadBack) {
   for (const auto& [driver, prefix] : {std::pair{"local", ""}, {"gelf", "cache-"}}) {
     fs::create_directories(root_ / driver);
@@ -57,6 +70,7 @@ TEST_F(RotationTest, PackedFilesAreReadBack) {
     for (const auto& [key, value] : {std::pair{"max-size", "10k"}, {"max-file", "5"}, {"compress", "true"}})
       add_option(task, std::string{prefix} + key, value);
     ASSERT_TRUE(prepare(task)) << driver;
+    drop_spool(task);
     ASSERT_TRUE(start(task));
     const auto path = record(task).log_path;
     std::string written;
@@ -73,14 +87,17 @@ TEST_F(RotationTest, PackedFilesAreReadBack) {
   }
 }
 
-TEST_F(RotationTest, PackedJsonFilesAreReadBack) {
-  auto task = script_task("seq 1000 1999");
-  for (const auto& [key, value] : {std::pair{"max-size", "10k"}, {"max-file", "9"}, {"compress", "true"}})
-    add_option(task, key, value);
-  std::string written;
-  for (int n = 1000; n < 2000; ++n) written += std::to_string(n) + "\n";
-  EXPECT_EQ(output_of(task), written);
-  EXPECT_TRUE(fs::exists(record(task).log_path + ".4.gz"));
+TEST_F(RotationTest, PackedFilesOfASpoolAreReadBack) {
+  for (const char* driver : {"json-file", "local"}) {
+    auto task = script_task("seq 1000 1999");
+    task.mutable_spec()->mutable_log_driver()->set_name(driver);
+    for (const auto& [key, value] : {std::pair{"max-size", "10k"}, {"max-file", "9"}, {"compress", "true"}})
+      add_option(task, key, value);
+    std::string written;
+    for (int n = 1000; n < 2000; ++n) written += std::to_string(n) + "\n";
+    EXPECT_EQ(output_of(task), written) << driver;
+    EXPECT_TRUE(fs::exists(record(task).log_path + ".4.gz")) << driver;
+  }
 }
 
 TEST_F(RotationTest, OneFileStaysWithinItsSize) {
