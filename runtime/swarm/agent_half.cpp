@@ -8,6 +8,7 @@
 #include "events/domain/problems.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/task_sandboxes.h"
+#include "runtime/volumes/drill_pools.h"
 
 namespace skein {
 namespace {
@@ -68,6 +69,8 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
     const auto status = role_.status().get();
     return status->file.restore && status->file.restore->status.mode != plan::RestoreMode::replace;
   };
+  if (file.restore && file.restore->status.mode != plan::RestoreMode::replace)  // it is a drill, or may become one
+    note_pools_before_drill(parts_.settings.data_root, parts_.dir());
   volumes_ = NodeVolumeStore::open({parts_.settings.data_root, file.node_id, file.listen_addr, parts_.executor,
                                     [this] { return credentials(); }, std::move(write_backup), is_drill});
   NodeParts node;

@@ -16,6 +16,7 @@
 #include "runtime/swarm/restored_folder.h"
 #include "runtime/swarm/swarm_log.h"
 #include "runtime/system/host_address.h"
+#include "runtime/volumes/drill_pools.h"
 
 namespace skein {
 namespace {
@@ -60,6 +61,11 @@ Result<void> remove_log(const std::string& swarm_dir) {
   if (Result<void> synced = flush_folder_of(log); !synced) return synced;
   discard_removed_log(swarm_dir);
   return {};
+}
+
+bool is_of_drill(const std::string& node_file) {
+  const auto file = read_node_file(node_file);
+  return file && *file && (*file)->restore && (*file)->restore->status.mode == plan::RestoreMode::drill;
 }
 
 template <class T, class Field>
@@ -119,6 +125,7 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
         spdlog::error("log: cannot remove position file error={:?}", gone.refusal().text);
       return {};
     case Kind::remove_node_file:
+      if (is_of_drill(node_file())) set_drill_pools_aside(parts_.settings.data_root, parts_.dir());
       std::filesystem::remove(node_file(), ignored);
       (void)flush_folder_of(node_file());  // a node with a failed disk can leave, too
       return {};

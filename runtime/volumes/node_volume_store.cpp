@@ -30,8 +30,6 @@ constexpr const char* kNoteSuffix = ".note";
 constexpr std::size_t kLeaseCallsMax = 8192;
 constexpr std::size_t kLeaseStackBytes = std::size_t{512} << 10;
 
-std::string pools_folder(const std::string& data_root) { return data_root + "/pools"; }
-
 class DiskVolumeStore final : public NodeVolumeStore {
  public:
   explicit DiskVolumeStore(Options options) : options_{std::move(options)} { discard_cluster_backup(backup_scratch_); }
@@ -78,7 +76,7 @@ class DiskVolumeStore final : public NodeVolumeStore {
   const std::shared_ptr<Gate> gate_ = std::make_shared<Gate>();
   Published<std::shared_ptr<VolumeAuthority>> authority_{nullptr};
   VolumeUsers users_{options_.executor.directory(), options_.executor.live(), volumes(), *gate_};
-  PoolSet pools_{{pools_folder(options_.data_root), backup_scratch_, volumes(), users_, *gate_}};
+  PoolSet pools_{{pools::folder_in(options_.data_root), backup_scratch_, volumes(), users_, *gate_}};
   VolumePeerClient peers_{options_.credentials};
   LocalMoves moves_{{options_.data_root + "/volumes", volumes(), peers_,
                      [this](const std::string& volume) { return users_of_plain(volume); }}};
@@ -108,7 +106,7 @@ void DiskVolumeStore::stop() {
 // ---- notes ---------------------------------------------------------------------------------------------------------
 
 VolumeStore::Found DiskVolumeStore::found() {
-  Found found{pools::pools_in(pools_folder(options_.data_root)), {}};
+  Found found{pools::pools_in(pools::folder_in(options_.data_root)), {}};
   for (const std::string& name : pools::names_in(notes_)) {
     if (!name.ends_with(kNoteSuffix)) continue;
     VolumeNote note;
@@ -226,7 +224,7 @@ void DiskVolumeStore::serve(std::shared_ptr<VolumeAuthority> authority) {
   BuiltInDriver& driver = volumes().drivers().built_in();
   if (authority)
     driver.attach(std::make_shared<ClusterVolumeSource>(ClusterVolumeSource::Options{
-        std::move(authority), gate_, pools_, pools_folder(options_.data_root), options_.node_id}));
+        std::move(authority), gate_, pools_, pools::folder_in(options_.data_root), options_.node_id}));
   else if (was_served)
     driver.attach(nullptr);
 }
@@ -278,7 +276,7 @@ std::string volume_notes_folder(const std::string& data_root) { return data_root
 
 Result<void> check_can_keep_volumes() { return pools::check_support(); }
 
-void unmount_volume_pools(const std::string& data_root) { pools::unmount_pools(pools_folder(data_root)); }
+void unmount_volume_pools(const std::string& data_root) { pools::unmount_pools(pools::folder_in(data_root)); }
 
 std::unique_ptr<NodeVolumeStore> NodeVolumeStore::open(Options options) {
   return std::make_unique<DiskVolumeStore>(std::move(options));

@@ -107,20 +107,28 @@ bool precedes_revert_of(const ClusterVolume& volume, const RevertData& data) {
   });
 }
 
+bool is_paused_by_failure(const ClusterVolume& volume, const RevertData& data) {
+  return volume.spec().availability() == VolumeSpec::PAUSE &&
+         std::ranges::any_of(data.record_at(volume.spec_index()).events(), &Event::has_volume_move_failed);
+}
+
 // The restore of the revert that is undone has failed and paused the volume, so its data is still that of the moment.
 bool is_unchanged_by_revert(const ClusterVolume& volume, const RevertData& data) {
   const auto is_of_restore = [&](const VolumeSnapshot& each) {
     return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.state_index() >= data.moment.index;
   };
-  return volume.spec().availability() == VolumeSpec::PAUSE && std::ranges::none_of(volume.snapshots(), is_of_restore) &&
-         precedes_revert_of(volume, data) &&
-         std::ranges::any_of(data.record_at(volume.spec_index()).events(), &Event::has_volume_move_failed);
+  return is_paused_by_failure(volume, data) && std::ranges::none_of(volume.snapshots(), is_of_restore) &&
+         precedes_revert_of(volume, data);
 }
 
 Result<const VolumeSnapshot*> snapshot_to_restore(const RevertState& past, const RevertState& now,
                                                   const ClusterVolume& present, const RevertData& data) {
   const StatePtr<ClusterVolume> then = object_named(past.volumes, present.spec().name());
   if (!then || then->id() != present.id()) return invalid("it was created after that moment");
+  if (is_paused_by_failure(*then, data) && present.spec().availability() == VolumeSpec::ACTIVE)
+    return invalid(
+        "at that moment a revert had failed to restore it, so its data did not match the specs; undo that "
+        "revert instead, or pause the volume first");
   const VolumeSnapshot* snapshot = volume::snapshot_for(present, *then, data.moment, data.record_at);
   if (snapshot == nullptr) return invalid("it has no snapshot of that moment or an earlier one");
   if (snapshot->state_index() < data.moment.index && precedes_revert_of(present, data))

@@ -23,6 +23,16 @@ Event copies_changed(const ClusterVolume& volume, const std::vector<VolumeCopy>&
   return event;
 }
 
+// Only the restore of a revert has a state_index, which its snapshot takes over.
+bool is_being_reverted(const ClusterVolume& volume) {
+  if (volume.has_move()) return volume.move().state_index() != 0;
+  return !volume.opening().source().snapshot().empty() &&
+         std::ranges::any_of(volume.snapshots(), [&](const VolumeSnapshot& each) {
+           return each.kind() == VolumeSnapshot::BEFORE_RESTORE && each.index() > volume.restored_index() &&
+                  each.state_index() < volume.restored_index();
+         });
+}
+
 class VolumeSteps {
  public:
   VolumeSteps(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns)
@@ -252,7 +262,7 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
   VolumeOwnerChanged& changed = *events.front().mutable_volume_owner_changed();
   changed.set_node_id(to);
   changed.set_hostname(facts.hostname(to));
-  changed.set_epoch(epoch_after(volume, epoch));
+  changed.set_epoch(epoch_after(volume, opening, epoch));
   *changed.mutable_opening() = opening;
   if (keeps_former && facts.placer.node(volume.owner()) != nullptr)
     events.push_back(snapshot_request(volume, *keeps_former, volume.move().state_index()));
@@ -283,7 +293,12 @@ std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& vo
   opening.set_from_hostname(volume.has_opening() ? volume.opening().from_hostname() : volume.owner_hostname());
   const std::int64_t earlier_ns = volume.opening().silent_since_ns();
   opening.set_silent_since_ns(earlier_ns != 0 ? earlier_ns : silent_since_ns);
-  return owner_change(facts, volume, to, opening, VolumeSnapshot::LEFT_BEHIND);
+  std::vector<Event> events;
+  if (volume.opening().reason() == VolumeOpening::RESTORED)
+    events = move_given_up(volume, "a failover has ended the restore");
+  for (Event& event : owner_change(facts, volume, to, opening, VolumeSnapshot::LEFT_BEHIND))
+    events.push_back(std::move(event));
+  return events;
 }
 
 std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move) {
@@ -303,9 +318,8 @@ Event move_failed(const ClusterVolume& volume, const std::string& failure) {
   return event;
 }
 
-// Only the restore of a revert has a state_index.
 std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string& failure) {
-  if (volume.move().state_index() == 0 || volume.spec().availability() != VolumeSpec::ACTIVE)
+  if (!is_being_reverted(volume) || volume.spec().availability() != VolumeSpec::ACTIVE)
     return {move_failed(volume, failure)};
   Event paused = event_for(volume.id());
   *paused.mutable_volume_updated()->mutable_spec() = volume.spec();

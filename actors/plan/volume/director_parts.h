@@ -79,7 +79,7 @@ bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so th
 VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 
 // ---- director_restored.cpp ----
-std::uint64_t epoch_after(const ClusterVolume& volume, std::uint64_t highest_reported);
+std::uint64_t epoch_after(const ClusterVolume& volume, const VolumeOpening& opening, std::uint64_t highest_reported);
 // The node may have writable data for which the log has no snapshot. It gets no order, which would delete that data.
 bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id);
 // Of the writable data that the node has reported.

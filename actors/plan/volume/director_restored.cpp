@@ -12,16 +12,23 @@ constexpr std::uint64_t kEpochsOfGeneration = 100'000;
 
 std::uint64_t generation_of(std::uint64_t epoch) { return epoch / kEpochsOfGeneration; }
 
+// `skein restore --with-data` orders this before any node has reported to the restored manager.
+bool replaces_lost_owner(const VolumeOpening& opening) {
+  return !opening.source().backup().empty() && opening.from().empty();
+}
+
 }  // namespace
 
-std::uint64_t epoch_after(const ClusterVolume& volume, std::uint64_t highest_reported) {
-  return highest_reported > volume.epoch() ? (generation_of(highest_reported) + 1) * kEpochsOfGeneration
-                                           : volume.epoch() + 1;
+std::uint64_t epoch_after(const ClusterVolume& volume, const VolumeOpening& opening, std::uint64_t highest_reported) {
+  const bool is_new_generation =
+      highest_reported > volume.epoch() || (replaces_lost_owner(opening) && !volume.owner().empty());
+  return is_new_generation ? (generation_of(highest_reported) + 1) * kEpochsOfGeneration : volume.epoch() + 1;
 }
 
 bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id) {
   const VolumeReport* report = facts.report(node_id, volume);
-  if (report == nullptr || node_id == volume.owner() || volume.removing() ||
+  const bool continues_with_it = node_id == volume.owner() && !replaces_lost_owner(volume.opening());
+  if (report == nullptr || continues_with_it || volume.removing() ||
       generation_of(report->epoch()) >= generation_of(volume.epoch()))
     return false;
   const auto keeps_it = [&](const VolumeSnapshot& snapshot) {

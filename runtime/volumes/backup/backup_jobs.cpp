@@ -165,7 +165,9 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
 
 Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
   if (site.is_drill && order.kind() != BackupOrder::OPEN)
-    return Refusal{Errc::failed_precondition, "a drill or an unconfirmed restore writes no backups to the repository"};
+    return Refusal{Errc::failed_precondition,
+                   "a drill or an unconfirmed restore writes no backups to the repository; to confirm a restore, run "
+                   "\"docker swarm init --force-new-cluster\" on the restored manager"};
   const Restic restic{std::vector<std::string>(order.environment().begin(), order.environment().end()), site.scratch,
                       [&gate] { return gate.is_closed(); }};
   // Without a host, `forget` would apply to all snapshots of the repository.

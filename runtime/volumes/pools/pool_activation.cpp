@@ -1,6 +1,7 @@
 // The steps that give a pool its writable data. That gets its name only when it is complete and on the disk.
 #include <unistd.h>
 
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <string>
@@ -15,6 +16,18 @@ namespace {
 Result<void> rename_and_flush(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) return cannot("rename " + from);
   return flush_file_system(to);
+}
+
+// btrfs frees a deleted subvolume in the background. Until then the pool is full: writes of tasks would fail, and the
+// leader would drop snapshots.
+void await_free_space(const PoolFile& file, std::uint64_t bytes, const Gate& gate) {
+  constexpr int kLooksMax = 120;
+  constexpr std::chrono::milliseconds kPause{500};
+  for (int look = 0; look < kLooksMax; ++look) {
+    const Result<PoolSpace> space = file.space();
+    if (!space || space->free_bytes >= bytes) return;
+    if (!run_programs({{"btrfs", "filesystem", "sync", file.root()}}, gate) || !gate.wait_for(kPause)) return;
+  }
 }
 
 }  // namespace
@@ -37,11 +50,13 @@ Result<void> Pool::build_draft(const Fill& build, const std::string& final_path)
   if (Result<void> free = delete_tree(folder); !free) return free;
   std::error_code ignored;  // `build` reports it
   std::filesystem::create_directory(folder, ignored);
+  const Result<PoolSpace> before = file_.space();
   Result<void> built = build(draft);
   if (built && !open_folder(draft + "/_data")) built = cannot("open the new data of volume " + name_);
   if (built) built = flush_file_system(folder);
   if (built) built = rename_and_flush(draft, final_path);
   (void)delete_tree(folder);
+  if (!built && before) await_free_space(file_, before->free_bytes / 4 * 3, gate_);
   return built;
 }
 

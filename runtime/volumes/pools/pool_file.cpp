@@ -143,6 +143,12 @@ Result<void> PoolFile::remove() const {
   return errno == ENOENT ? Result<void>{} : cannot("delete " + image_);
 }
 
+Result<void> PoolFile::set_aside(const char* suffix) const {
+  unmount();
+  return ::rename(image_.c_str(), (image_ + suffix).c_str()) == 0 ? flush_folder_of(image_)
+                                                                  : cannot("rename " + image_);
+}
+
 // The folder of a pool that is not mounted belongs to the node's file system, which may be a btrfs too.
 Result<UniqueFd> PoolFile::open_root() const {
   UniqueFd root = open_folder(root_);

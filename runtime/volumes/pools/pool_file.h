@@ -23,6 +23,7 @@ bool is_plain_name(const std::string& name);
 std::vector<PoolName> pools_in(const std::string& folder);  // without sizes
 // Containers that have a pool keep it until they end.
 void unmount_pools(const std::string& folder);
+inline std::string folder_in(const std::string& data_root) { return data_root + "/pools"; }
 
 struct PoolSpace {
   std::uint64_t total_bytes = 0, free_bytes = 0;
@@ -44,6 +45,7 @@ class PoolFile {
   // Of a new pool, so that one whose files have taken all other space still gets snapshots.
   Result<void> reserve_metadata() const;
   Result<void> remove() const;
+  Result<void> set_aside(const char* suffix) const;  // unmounts it, and adds this to the name of its file
   void unmount() const;
 
   Result<PoolSpace> space() const;

@@ -6,6 +6,7 @@ import subprocess
 import unittest
 
 import shell_image
+from backup_steps import use_repository
 from lab import Lab, wait_until
 
 OF_CLUSTER = ",dst=/data,volume-driver=skein,volume-opt=size=256M,volume-opt=interval=1s,volume-opt=copies=1"
@@ -115,6 +116,50 @@ class RestoredVolumesTest(unittest.TestCase):
         wait_until(lambda: has_newest(last, "s*"), lambda: self.manager.skein("volume", "snapshot", "ls"))
         self.assertRegex(self.manager.skein("volume", "snapshot", "ls"), "left-behind.*" + last.name)
         self.has_copy("db")
+
+    def back_up_to_repository(self):
+        repository = use_repository(self.manager, "backups", "RESTIC_REPOSITORY=" + self.backup)
+        self.manager.skein("backup", "--now")
+        return repository
+
+    def test_a_rebuild_keeps_data_of_an_epoch_that_no_node_has_reported_yet(self):
+        manager, worker = self.begin(workers=1)
+        self.create("copied", "--constraint", "node.role==worker")
+        self.inside(worker, "copied", "echo kept >/data/rows")
+        snapshot = manager.skein("volume", "snapshot", "create", "copied")
+        repository = self.back_up_to_repository()
+        manager.skein("volume", "restore", "--yes", snapshot)
+        self.inside(worker, "copied", "echo newest >>/data/rows; sync")
+        worker.power_off()
+        manager.docker("swarm", "leave", "--force")
+        manager.skein("restore", "--repository", repository, "--with-data", status=125)
+        self.assertIn("needs --replace", manager.stderr)
+        manager.skein("restore", "--repository", repository, "--replace", "--with-data")
+        worker.start()
+        self.assertEqual(self.inside(worker, "copied", "cat /data/rows"), "kept")
+        self.assertTrue(has_newest(worker, "s*"))
+
+    def test_the_data_of_a_drill_does_not_count_afterwards(self):
+        manager, = self.begin(workers=0)
+        self.create("copied")
+        self.inside(manager, "copied", "echo kept >/data/rows")
+        repository = self.back_up_to_repository()
+        manager.power_off()
+        self.manager = spare = self.lab.host().start()
+        shell_image.load(spare)
+        spare.skein("restore", "--repository", repository, "--drill", "--with-data", "--advertise-addr", spare.address)
+        self.inside(spare, "copied", "echo drill >/data/rows")
+        spare.stop()
+        spare.start().docker("swarm", "leave", "--force")
+        self.assertRegex(" ".join(os.listdir(spare.data_root + "/pools")), r"^copied\.\w+\.img\.drill$")
+
+    def test_a_backup_that_does_not_fit_leaves_the_volume_writable(self):
+        manager, = self.begin(workers=0)
+        self.create("copied")
+        self.inside(manager, "copied", "head -c 130000000 /dev/urandom >/data/large")
+        self.back_up_to_repository()
+        manager.skein("volume", "restore", "copied", "--from-backup", "--yes", status=1)
+        self.inside(manager, "copied", "head -c 10000000 /dev/urandom >/data/more")
 
     def test_volumes_that_have_moved_since_the_backup(self):
         manager, first, second, third = self.begin(workers=3)

@@ -83,10 +83,13 @@ class UndoDataTest(unittest.TestCase):
         said = node.skein(*shlex.split(client.stderr.split(advice + ": skein ")[1].splitlines()[0]), "--yes")
         node.docker(*said.split("until: docker ")[1].splitlines()[0].split())
         node.get("/services/unrelated")
+        self.undo_words = shlex.split(said.split("To undo this: skein ")[1].splitlines()[0])
         return self.shell("slow_db", "echo $V; cat /store/rows").split()
 
     def test_a_failed_restore_starts_no_task_and_can_be_repeated(self):
         self.assertEqual(self.follow_advice_after_failed_restore("To try again"), ["1", "1"])
+        said = self.node.skein(*self.undo_words, "--yes", status=1)
+        self.assertIn("a revert had failed to restore it", said + self.node.stderr)
 
     def test_undoing_a_revert_whose_restore_has_failed_keeps_the_data(self):
         self.assertEqual(self.follow_advice_after_failed_restore("To undo that"), ["2", "1", "2"])

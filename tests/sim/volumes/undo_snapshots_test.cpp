@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "events/domain/volume.h"
+#include "events/proto/revert.pb.h"
 #include "tests/sim/volumes/volume_cluster.h"
 
 namespace skein::sim {
@@ -57,6 +58,25 @@ struct UndoSnapshots : testing::Test, VolumeCluster {
     command.mutable_remove_node()->set_node_id(first->host.id());
     command.mutable_remove_node()->set_force(force);
     return give(command);
+  }
+  Command restore_of_new_snapshot() {
+    update("db");
+    pass(5s);
+    expect_snapshot_before_update();
+    Command restore;
+    restore.mutable_restore_volume()->set_volume_id(volume().id());
+    restore.mutable_restore_volume()->set_number(volume().last_snapshot());
+    return restore;
+  }
+  void fail_over_while_opening(const Command& restore) {
+    world.job_ms_max = 2000;
+    ASSERT_EQ(give(restore).text(), "");
+    ASSERT_TRUE(pass_until([&] { return volume().has_opening(); }, 60s));
+    power_off(*first);
+    pass(60s);
+    Command failover;
+    failover.mutable_fail_over_volume()->set_volume_id(volume().id());
+    ASSERT_EQ(give(failover).text(), "");
   }
 
   VolumeMachine* first = nullptr;
@@ -142,6 +162,27 @@ TEST_F(UndoSnapshots, TimeWithoutALeaderDoesNotEndTheRequest) {
   pass(11min);
   for (const auto& one : machines) start(*one);
   expect_snapshot_before_update();
+}
+
+TEST_F(UndoSnapshots, AFailoverReportsTheRestoreThatItEnds) {
+  fail_over_while_opening(restore_of_new_snapshot());
+  EXPECT_EQ(volume().move_failure(), "a failover has ended the restore");
+  EXPECT_EQ(volume().spec().availability(), VolumeSpec::ACTIVE);
+}
+
+TEST_F(UndoSnapshots, AFailoverThatEndsTheRestoreOfARevertPausesTheVolume) {
+  RevertSteps steps;
+  RevertStep& step = *steps.add_steps();
+  *step.mutable_command() = restore_of_new_snapshot();
+  step.set_name(volume().spec().name());
+  step.set_object_id(volume().id());
+  Command revert;
+  revert.mutable_begin_revert()->mutable_intent()->set_to_index(volume().snapshots().rbegin()->state_index());
+  revert.mutable_begin_revert()->mutable_intent()->add_volumes(volume().id());
+  revert.mutable_begin_revert()->set_steps(steps.SerializeAsString());
+  fail_over_while_opening(revert);
+  EXPECT_THAT(volume().move_failure(), testing::StartsWith("a failover has ended the restore"));
+  EXPECT_EQ(volume().spec().availability(), VolumeSpec::PAUSE);
 }
 
 }  // namespace

@@ -101,6 +101,9 @@ int run_backup_command(Session& session, const BackupFlags& flags) {
 
 int run_restore_command(Session& session, RestoreFlags flags) {
   if (flags.file.empty() && flags.from.repository.empty()) return session.misuse("a file is required, or --repository");
+  // An unconfirmed restore would replace the data of workers that may return to their real cluster.
+  if (flags.from.with_data && !flags.drill && !flags.replace)
+    return session.misuse("--with-data replaces the data of all volumes, so it needs --replace, or --drill to try it");
   bool is_open = false;
   const auto restore_file = [&](const std::string& file) {
     flags.file = file;

@@ -119,7 +119,9 @@ int restore_all_volumes(Session& session) {
     }
   }
   if (!answer->volumes().empty())
-    session.console.out << "A volume is fetched when a task needs it; `skein volume ls` shows what is missing.\n";
+    session.console.out << "A volume is fetched when a task needs it; `skein volume ls` shows what is missing.\n"
+                           "Nodes delete their snapshots from after this backup, also left-behind ones of an earlier "
+                           "restore.\n";
   return code;
 }
 

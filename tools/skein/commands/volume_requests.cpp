@@ -141,13 +141,15 @@ int await_opening(Session& session, const ClusterVolume& state, std::uint64_t in
                   const std::string& node_id) {
   const std::string& name = state.spec().name();
   std::optional<std::string> owner;  // of the new epoch
+  std::string ended;                 // a line about the move or restore that a failover has ended
   const auto verdict = [&](const Event& event) -> std::optional<Result<std::string>> {
     const auto failed = [](std::string why) { return Result<std::string>{Refusal{Errc::fault, std::move(why)}}; };
     if (event.id() != state.id()) return std::nullopt;
     if (event.has_volume_removal_begun() || event.has_volume_removed()) return failed("the volume was removed");
-    // The command may have ended an earlier move.
-    if (event.has_volume_move_failed() && !(state.has_move() && reason == VolumeOpening::FAILED_OVER))
-      return failed(event.volume_move_failed().failure());
+    if (const std::string& failure = event.volume_move_failed().failure(); event.has_volume_move_failed()) {
+      if (reason != VolumeOpening::FAILED_OVER) return failed(failure);
+      ended = "\n" + name + ": " + failure;
+    }
     if (event.has_volume_owner_changed()) owner = event.volume_owner_changed().node_id();
     if (const VolumeOpening& opening = event.volume_owner_changed().opening(); owner == "" && !opening.from().empty())
       return failed(opening.from_hostname() +
@@ -160,7 +162,7 @@ int await_opening(Session& session, const ClusterVolume& state, std::uint64_t in
     const VolumeOpening::Reason found = event.volume_opened().reason();
     if ((found != reason && found != VolumeOpening::CREATED) || (!node_id.empty() && *owner != node_id))
       return failed("instead, the volume was opened " + words);
-    return Result<std::string>{name + " is " + words};
+    return Result<std::string>{name + " is " + words + ended};
   };
   return await_volume(session, name, index, verdict);
 }
