@@ -3,6 +3,7 @@ import concurrent.futures
 import os
 import pathlib
 import shutil
+import subprocess
 import tempfile
 import unittest
 
@@ -145,13 +146,14 @@ class VolumeMoveTest(unittest.TestCase):
 
     def test_the_command_fails_if_only_the_named_volume_has_moved(self):
         self.start()
-        moving = self.hold("hold-last", lambda: self.background.submit(self.move, self.other, status=1))
-        wait_until(lambda: len(set((self.test / "held").read_text().split())) == len(VOLUMES), "both last passes wait")
-        self.other.docker("run", "--detach", "--name", "user", "-v", "journal:/j", shell_image.NAME, "sleep", "600")
-        self.release()
-        self.assertEqual(moving.result(), "data has moved")
-        self.assertRegex(self.home.stderr, "journal: .*user")
-        self.other.docker("rm", "--force", "user")
+        self.other.docker("volume", "create", "journal")
+        in_the_way = self.folder(self.other, "journal").parent
+        subprocess.run(["chattr", "+i", in_the_way], check=True)  # only the last step fails, which renames this folder
+        try:
+            self.assertEqual(self.move(self.other, status=1), "data has moved")
+        finally:
+            subprocess.run(["chattr", "-i", in_the_way], check=True)
+        self.assertRegex(self.home.stderr, "journal: .*not permitted")
         self.home.skein("volume", "move", "journal", self.other.name)
         self.has_every_row(self.other)
 
