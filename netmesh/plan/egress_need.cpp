@@ -17,7 +17,9 @@ WantedNetwork without_needless_egress(WantedNetwork wanted, const Memory& memory
   }
   for (WantedSandbox& sandbox : wanted.sandboxes) {
     const auto before = memory.allocations.find(sandbox.task);
-    const bool was_closed = before != memory.allocations.end() && before->second.address.none();
+    // A standalone container, which has names, may just have been connected to a network that is not known yet.
+    const bool is_of_service = sandbox.names.empty();
+    const bool was_closed = is_of_service && before != memory.allocations.end() && before->second.address.none();
     const auto& networks = sandbox.networks;
     const bool closed = !networks.empty() && std::all_of(networks.begin(), networks.end(), [&](const TaskNetwork& one) {
       const auto known = is_internal.find(one.network_id());
