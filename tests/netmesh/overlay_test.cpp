@@ -198,7 +198,10 @@ TEST_P(OverlayTest, TasksOfARemovedNetworkGetNoNewWayOut) {
     swarm.problems(1);
     const EchoServer outside{lab, "", "outside", 80};
     EXPECT_EQ(ask_once(lab, swarm.netns(21), kClientAddress, 80), "outside 10.9.1.1");
-    EXPECT_EQ((EchoClient{lab, swarm.netns(21), "10.0.1.12", 80}.error()), ECONNREFUSED);
+    int error = EINPROGRESS;  // until the kernel has deleted the overlay's namespace, and with it the task's link
+    for (int tries = 0; tries < 20 && error == EINPROGRESS; ++tries)
+      error = EchoClient{lab, swarm.netns(21), "10.0.1.12", 80}.error();
+    EXPECT_EQ(error, ECONNREFUSED);
     EXPECT_EQ((EchoClient{lab, swarm.netns(31), kClientAddress, 80}.error()), ENETUNREACH);
   });
 }

@@ -233,7 +233,7 @@ class RestoredVolumesTest(unittest.TestCase):
         self.create("second", mount=MOUNTS["plain"])
         self.says("second", "has lost its folder on this node")
         node.docker("service", "rm", "second")
-        shutil.rmtree(volumes + "/plain")
+        os.rename(volumes + "/plain", node.home + "/placeholder")  # in one step: each attempt of the task writes there
         os.rename(node.home + "/unmounted/plain", volumes + "/plain")
         self.assertEqual(self.inside(node, "plain", "cat /data/rows"), "kept")
         self.starts_anew_after_its_removal(node)
