@@ -1,5 +1,5 @@
 skein_python_test(tidy ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${PROJECT_SOURCE_DIR})
-skein_time_limit(tidy 300)  # it reads every source, which takes 70 to 120 s beside other tests on a slow machine
+set_tests_properties(tidy PROPERTIES RUN_SERIAL ON)  # beside other tests, a slow machine needs nearly its time limit
 skein_python_test(tidy_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py)
 
 find_program(SKEIN_CLANG_FORMAT clang-format)
