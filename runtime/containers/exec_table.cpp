@@ -235,10 +235,6 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
                                         TerminalSize size) {
   const std::string folder = crun_.folder(container.record.id);
   exec->path = folder + "/exec-" + exec->state.id.substr(0, 16);
-  {
-    const MutexLock lock{mutex_};
-    if (exec->wanted.rows == 0) exec->wanted = size;  // crun 1.8 has no size for the terminal of an exec
-  }
   ExecRequest request = exec->state.request;
   request.tty = request.tty && attached;  // a terminal that nobody reads would stop whoever writes to it
   const auto process = process_of(container, request, size);
@@ -264,9 +260,10 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
     exec->state.running = true;
   }
   streams.ended = open_process(name_process(*crun));
+  const Result<void> taken = request.tty ? take_terminal(*exec, start, streams) : Result<void>{};
+  if (request.tty) end_real_time(*crun);  // before it is waited for, which frees the pid
   watcher_.watch_child(*crun, [this, exec, pid = *crun] { ended(exec, wait_for(pid)); });
-  if (!request.tty) return streams;
-  if (auto taken = take_terminal(*exec, start, streams); !taken) return taken.refusal();
+  if (!taken) return taken.refusal();
   return streams;
 }
 

@@ -47,6 +47,7 @@ struct ChildPlan {
   int err_fd;
   std::string_view oom_score_adj;
   bool outlives;
+  bool is_real_time;
   int network_namespace;
   const std::vector<UniqueFd>* passed;  // copies with numbers above those that they get
   int failed_errno;                     // written by the child; its memory is ours until exec
@@ -67,6 +68,8 @@ void default_signals() {
   if (::getppid() != plan->parent) ::_exit(127);  // it died before that took hold
   default_signals();
   ::setsid();
+  const sched_param lowest{.sched_priority = 1};
+  if (plan->is_real_time) ::sched_setscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, &lowest);
   if (!plan->oom_score_adj.empty()) {  // the parent keeps its own: the kernel makes an exception for vfork
     const long score = ::syscall(SYS_openat, AT_FDCWD, "/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
     ::syscall(SYS_write, score, plan->oom_score_adj.data(), plan->oom_score_adj.size());
@@ -144,6 +147,7 @@ Result<pid_t> spawn(const ProcessSpec& command) {
                  .err_fd = given(command.err_fd, written),
                  .oom_score_adj = command.oom_score_adj,
                  .outlives = command.outlives,
+                 .is_real_time = command.is_real_time,
                  .network_namespace = command.network_namespace,
                  .passed = &passed,
                  .failed_errno = 0};
@@ -152,6 +156,11 @@ Result<pid_t> spawn(const ProcessSpec& command) {
   if (plan.failed_errno == 0) return pid;
   wait_for(pid);
   return fault_of(program, plan.failed_errno);
+}
+
+void end_real_time(pid_t pid) {
+  const sched_param normal{.sched_priority = 0};
+  ::sched_setscheduler(pid, SCHED_OTHER | SCHED_RESET_ON_FORK, &normal);
 }
 
 int wait_for(pid_t pid) {

@@ -32,10 +32,13 @@ struct ProcessSpec {
   bool outlives = false;                     // does not die with the thread that started it
   int network_namespace = -1;                // enter this one first; -1: stay
   std::vector<int> passed_fds = {};          // become 3, 4 and so on, in place of sync_fd
+  bool is_real_time = false;                 // SCHED_FIFO if the kernel allows it; its children do not inherit that
 };
 
 // The child's pid; the caller must wait for it.
 Result<pid_t> spawn(const ProcessSpec& command);
+// Gives a child with `is_real_time` the normal scheduling policy.
+void end_real_time(pid_t pid);
 // Waits for the end: the exit code, or 128 + n for signal n.
 int wait_for(pid_t pid);
 Result<int> run(const ProcessSpec& command);

@@ -269,6 +269,8 @@ Result<pid_t> Crun::exec(const ExecCommand& exec) const {
   command.in_fd = exec.in_fd, command.out_fd = exec.out_fd, command.err_fd = exec.err_fd;
   command.oom_score_adj = std::to_string(exec.oom_score_adj);
   command.outlives = exec.outlives;
+  // crun sets the size of the terminal while its child, which does not wait for that, starts the program.
+  command.is_real_time = !exec.console_socket.empty();
   return spawn(command);
 }
 

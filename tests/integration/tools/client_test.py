@@ -91,6 +91,8 @@ class ClientTest(unittest.TestCase):
                               text=True, stdin=subprocess.DEVNULL, check=True)
         self.assertIn("/dev/pts/0\n33 99\n", done.stdout.replace("^@", ""))  # script types the end of its own input
         self.assertIn("code 3", done.stdout)
+        stat = self.node.docker("exec", "-t", container, "cat", "/proc/self/stat").split()
+        self.assertEqual(int(stat[40]), os.SCHED_OTHER, "the program has inherited the scheduling policy of crun")
 
     def test_a_shell_may_ask_what_comes_next(self):
         self.run_service("offered")
