@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "netmesh/plan/allocate.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "netmesh/plan/interfaces.h"
 
@@ -17,9 +18,8 @@ WantedNetwork without_needless_egress(WantedNetwork wanted, const Memory& memory
   }
   for (WantedSandbox& sandbox : wanted.sandboxes) {
     const auto before = memory.allocations.find(sandbox.task);
-    // A standalone container, which has names, may just have been connected to a network that is not known yet.
-    const bool is_of_service = sandbox.names.empty();
-    const bool was_closed = is_of_service && before != memory.allocations.end() && before->second.address.none();
+    const bool was_closed =
+        !is_standalone(sandbox) && before != memory.allocations.end() && before->second.address.none();
     const auto& networks = sandbox.networks;
     const bool closed = !networks.empty() && std::all_of(networks.begin(), networks.end(), [&](const TaskNetwork& one) {
       const auto known = is_internal.find(one.network_id());

@@ -6,7 +6,8 @@
 namespace skein::mesh {
 
 // No leg for a task that reaches the outside by a network of the node's own, or whose networks are all internal. A
-// network that the node does not know any more gives no leg to a task that had none.
+// network that the node does not know gives no leg to a task of a service that had none. A standalone container gets
+// one, because it may just have been connected to that network.
 WantedNetwork without_needless_egress(WantedNetwork wanted, const Memory& memory);
 
 }  // namespace skein::mesh
