@@ -198,7 +198,7 @@ void print_events(Terminal& console, const Record& record) {
 }
 
 int tail_log(Session& session, const LogTailFlags& flags) {
-  if (flags.to && flags.follow) return session.misuse("give --to or --follow, not both");
+  if (flags.to && flags.follow) return session.misuse("give --follow or an end (--to, --until), not both");
   warn_of_dropped_records(session, flags);
   if (is_line_format(flags.format)) return tail_lines(session, flags);
   const auto format = parse_format(flags.format);
