@@ -1,5 +1,7 @@
 #include "events/domain/volume.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -64,8 +66,10 @@ void change_spec(ClusterVolume& state, const VolumeSpec& spec) {
   *state.mutable_spec() = spec;
 }
 
-void add_snapshot(ClusterVolume& state, const VolumeSnapshot& asked, const RecordHead& head) {
+void add_snapshot(ClusterVolume& state, const VolumeSnapshotRequested& requested, const RecordHead& head) {
+  const VolumeSnapshot& asked = requested.snapshot();
   VolumeSnapshot& snapshot = *state.add_snapshots() = asked;
+  if (requested.unique_name()) snapshot.set_name(fmt::format("s{}-{}-{:x}", asked.number(), head.index, head.at_ns));
   snapshot.set_index(head.index);
   snapshot.set_asked_at_ns(head.at_ns);
   if (snapshot.state_index() == 0) snapshot.set_state_index(head.index);
@@ -73,15 +77,21 @@ void add_snapshot(ClusterVolume& state, const VolumeSnapshot& asked, const Recor
   if (asked.kind() == VolumeSnapshot::UPDATE) state.set_covered_index(head.index);
 }
 
-// Without a failure, a request UPDATE is withdrawn: the next task of its spec asks again.
+// Without a failure, a request UPDATE is withdrawn: the next task of its spec asks again. After a failure, a node may
+// still have a protected snapshot, and keeps it.
 void drop_snapshots(ClusterVolume& state, const VolumeSnapshotsDropped& dropped) {
-  const auto is_dropped = [&](const VolumeSnapshot& each) {
+  const auto is_named = [&](const VolumeSnapshot& each) {
     return std::ranges::count(dropped.numbers(), each.number()) > 0;
   };
-  for (const VolumeSnapshot& each : state.snapshots())
-    if (is_dropped(each) && each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0 && dropped.failure().empty())
+  auto& names = *state.mutable_dropped_snapshots();
+  for (const VolumeSnapshot& each : state.snapshots()) {
+    if (!is_named(each) || !dropped.failure().empty()) continue;
+    if (each.kind() == VolumeSnapshot::UPDATE && each.at_ns() == 0)
       state.set_covered_index(std::min(state.covered_index(), each.state_index()));
-  erase_items(*state.mutable_snapshots(), is_dropped);
+    if (is_protected(each) && each.at_ns() != 0) *names.Add() = each.name();
+  }
+  if (names.size() > kSnapshotsMax) names.DeleteSubrange(0, names.size() - kSnapshotsMax);
+  erase_items(*state.mutable_snapshots(), is_named);
 }
 
 void end_backup(ClusterVolume& state, const VolumeBackup& ended) {
@@ -93,7 +103,7 @@ void end_backup(ClusterVolume& state, const VolumeBackup& ended) {
 void evolve_snapshots(ClusterVolume& state, const Event& event, const RecordHead& head) {
   switch (event.body_case()) {
     case Event::kVolumeSnapshotRequested:
-      return add_snapshot(state, event.volume_snapshot_requested().snapshot(), head);
+      return add_snapshot(state, event.volume_snapshot_requested(), head);
     case Event::kVolumeSnapshotTaken:
       for (VolumeSnapshot& snapshot : *state.mutable_snapshots())
         if (snapshot.number() == event.volume_snapshot_taken().number())
@@ -194,7 +204,28 @@ const VolumeCopy* find_copy(const ClusterVolume& state, const std::string& node_
 }
 
 std::string snapshot_name(const VolumeSnapshot& snapshot) {
-  return "s" + std::to_string(snapshot.number()) + "-" + std::to_string(snapshot.index());
+  return snapshot.name().empty() ? fmt::format("s{}-{}", snapshot.number(), snapshot.index()) : snapshot.name();
+}
+
+bool is_protected(const VolumeSnapshot& snapshot) {
+  return !snapshot.name().empty() && (snapshot.kind() == VolumeSnapshot::MANUAL || ends_epoch(snapshot));
+}
+
+bool is_dropped(const ClusterVolume& state, const std::string& protected_name) {
+  return std::ranges::find(state.dropped_snapshots(), protected_name) != state.dropped_snapshots().end();
+}
+
+Event snapshot_request(const ClusterVolume& state, VolumeSnapshot::Kind kind, std::uint64_t state_index) {
+  Event event = event_for(state.id());
+  event.mutable_volume_snapshot_requested()->set_unique_name(true);
+  VolumeSnapshot& snapshot = *event.mutable_volume_snapshot_requested()->mutable_snapshot();
+  snapshot.set_number(state.last_snapshot() + 1);
+  snapshot.set_kind(kind);
+  snapshot.set_state_index(state_index);
+  snapshot.set_node_id(state.owner());
+  snapshot.set_hostname(state.owner_hostname());
+  snapshot.set_epoch(state.epoch());
+  return event;
 }
 
 bool ends_epoch(const VolumeSnapshot& snapshot) {

@@ -26,8 +26,13 @@ void evolve(ClusterVolume& state, const Event& event, const RecordHead& head);
 inline Options options_of(const ClusterVolume& state) { return options_of(state.spec().options()); }
 const VolumeSnapshot* find_snapshot(const ClusterVolume& state, std::uint64_t number);  // nullptr: there is none
 const VolumeCopy* find_copy(const ClusterVolume& state, const std::string& node_id);    // likewise
-// Its name in the pools. It has the index, because a log that was restored from a backup may use a number again.
+// Its name in the pools. It has the time, because a log that was restored from a backup uses numbers and indexes again.
 std::string snapshot_name(const VolumeSnapshot& snapshot);
+// True if nodes keep it until the log names it as dropped. It is not enough that the log does not list it.
+bool is_protected(const VolumeSnapshot& snapshot);
+bool is_dropped(const ClusterVolume& state, const std::string& protected_name);
+// Of the owner's data, with the next number.
+Event snapshot_request(const ClusterVolume& state, VolumeSnapshot::Kind kind, std::uint64_t state_index);
 // True for the kinds that are taken of the data of an epoch that has ended.
 bool ends_epoch(const VolumeSnapshot& snapshot);
 

@@ -278,13 +278,7 @@ class BackupPlanner::Pass {
     if (busy_ >= kVolumesAtOnce || drop_leftovers(state)) return;
     if (state.snapshots_size() >= volume::kSnapshotsMax) return fail(state, "it has too many snapshots; remove some");
     ++busy_;
-    VolumeSnapshot& snapshot = *add_event(state).mutable_volume_snapshot_requested()->mutable_snapshot();
-    snapshot.set_number(state.last_snapshot() + 1);
-    snapshot.set_kind(VolumeSnapshot::BACKUP);
-    snapshot.set_state_index(run_.index);
-    snapshot.set_node_id(state.owner());
-    snapshot.set_hostname(state.owner_hostname());
-    snapshot.set_epoch(state.epoch());
+    add_event(state) = volume::snapshot_request(state, VolumeSnapshot::BACKUP, run_.index);
   }
 
   void store(const BackupVolume& each, const VolumeSnapshot& snapshot) {

@@ -130,7 +130,6 @@ void VolumeDirector::gather_orders(VolumePlan& plan) {
 }
 
 VolumePlan VolumeDirector::plan(std::int64_t now_ns) {
-  if (facts_.first_plan_ns == 0) facts_.first_plan_ns = now_ns;
   for (auto* times : {&due_, &refused_until_})
     std::erase_if(*times, [&](const auto& entry) {
       if (entry.second > now_ns) return false;

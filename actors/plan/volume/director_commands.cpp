@@ -111,7 +111,7 @@ VolumeEvents decide_snapshot(const VolumeFacts& facts, const ClusterVolume& volu
   if (const Result<void> open = check_open(facts, volume); !open) return open.refusal();
   if (volume.snapshots_size() >= volume::kSnapshotsMax)
     return Refusal{Errc::exhausted, fmt::format("a volume has at most {} snapshots", volume::kSnapshotsMax)};
-  return std::vector{snapshot_request(volume, VolumeSnapshot::MANUAL, 0)};
+  return std::vector{volume::snapshot_request(volume, VolumeSnapshot::MANUAL, 0)};
 }
 
 Result<const VolumeSnapshot*> taken_snapshot(const ClusterVolume& volume, std::uint64_t number) {

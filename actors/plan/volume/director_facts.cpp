@@ -84,7 +84,7 @@ std::string VolumeFacts::later_owner(const ClusterVolume& volume) const {
   std::uint64_t epoch = volume.epoch();
   for (const std::string& node_id : reporters_of(volume)) {
     const VolumeReport* said = report(node_id, volume);
-    if (said->live_epoch() <= epoch || said->live_epoch() > said->epoch() || said->epoch() >= UINT32_MAX)
+    if (said->live_epoch() <= epoch || said->live_epoch() > said->epoch() || said->epoch() >= kReportedEpochsEnd)
       continue;  // owner_change() would not exceed the epoch of such a report
     found = node_id;
     epoch = said->live_epoch();

@@ -20,6 +20,8 @@ namespace skein::plan {
 
 using ClusterVolumePtr = StatePtr<ClusterVolume>;
 
+inline constexpr std::uint64_t kReportedEpochsEnd = std::uint64_t{1} << 52U;  // higher ones are ignored
+
 struct VolumeNodeFacts {
   bool keeps = false;                           // its agent carries out orders
   bool reported = false;                        // in this term
@@ -97,7 +99,7 @@ struct VolumeFacts {
   std::map<std::string, std::map<std::string, int>> mounted_with;  // by how many slots, for each pair of names
   std::set<std::string> opening_from_snapshot;                     // names
   std::string repository_problem;                                  // BackupPlan.repository_problem
-  std::int64_t first_plan_ns = 0;                                  // of this term
+  std::int64_t began_ns = 0;                                       // when this term was first told of a volume
 
   // These keep `reporters` in step with VolumeNodeFacts::volumes. REQUIRES that the node is in `nodes`.
   void set_report(const std::string& node_id, const VolumeReport& report);

@@ -105,6 +105,7 @@ void VolumeDirector::cluster_is(ClusterPtr cluster) {
 }
 
 void VolumeDirector::volume_is(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns) {
+  if (facts_.began_ns == 0) facts_.began_ns = now_ns;
   const std::string& name = volume->spec().name();
   const ClusterVolumePtr before = std::exchange(facts_.volumes[name], volume);
   names_[volume->id()] = name;

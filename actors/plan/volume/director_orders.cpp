@@ -15,12 +15,13 @@ std::string host_of_node(const VolumeFacts& facts, const std::string& node_id) {
 }
 
 // Never with writable data, or of an epoch that the log does not know: a restored log may have forgotten them. And only
-// while the owner has the data.
+// while the holders have the data and the protected snapshots.
 bool is_surplus_pool(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeReport& report) {
   if (!report.known() || report.live_epoch() != 0 || report.epoch() > volume.epoch() || report.pool_bytes() == 0)
     return false;
   const VolumeReport* own = facts.owner_report(volume);
-  return volume.removing() || (own != nullptr && own->mountable() && facts.is_ready(volume.owner()));
+  return volume.removing() || (own != nullptr && own->mountable() && facts.is_ready(volume.owner()) &&
+                               !has_only_copy_of_snapshot(facts, volume, report));
 }
 
 std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeStatus& status,

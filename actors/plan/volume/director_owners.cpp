@@ -256,16 +256,17 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
                                 const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former) {
   std::uint64_t epoch = volume.epoch();
   for (const auto& [node_id, node] : facts.nodes)
-    if (const VolumeReport* report = facts.report(node_id, volume); report != nullptr && report->epoch() < UINT32_MAX)
+    if (const VolumeReport* report = facts.report(node_id, volume);
+        report != nullptr && report->epoch() < kReportedEpochsEnd)
       epoch = std::max(epoch, report->epoch());
   std::vector<Event> events{event_for(volume.id())};
   VolumeOwnerChanged& changed = *events.front().mutable_volume_owner_changed();
   changed.set_node_id(to);
   changed.set_hostname(facts.hostname(to));
-  changed.set_epoch(epoch_after(volume, opening, epoch));
+  changed.set_epoch(epoch_after(facts, volume, opening, epoch));
   *changed.mutable_opening() = opening;
   if (keeps_former && facts.placer.node(volume.owner()) != nullptr)
-    events.push_back(snapshot_request(volume, *keeps_former, volume.move().state_index()));
+    events.push_back(volume::snapshot_request(volume, *keeps_former, volume.move().state_index()));
   for (const auto& [node_id, node] : facts.nodes) {
     const VolumeReport* report = facts.report(node_id, volume);
     if (report == nullptr || report->live_epoch() <= volume.epoch() || report->live_epoch() > epoch || node_id == to)

@@ -46,10 +46,13 @@ std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVol
                                       VolumeDecision& decision);
 
 // ---- director_snapshots.cpp ----
-Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, std::uint64_t state_index);
 void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& decision);
+// Those of `nodes` that are ready and have it.
+std::set<std::string> with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, std::set<std::string> nodes,
+                                    const std::string& name);
+// Among the holders, or else among the other nodes.
 std::set<std::string> nodes_with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume,
-                                          const std::string& name);  // that are ready
+                                          const std::string& name);
 bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot);
 
 // ---- director_options.cpp ----
@@ -79,13 +82,18 @@ bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so th
 VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 
 // ---- director_restored.cpp ----
-std::uint64_t epoch_after(const ClusterVolume& volume, const VolumeOpening& opening, std::uint64_t highest_reported);
+std::uint64_t epoch_after(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeOpening& opening,
+                          std::uint64_t highest_reported);
 // The node may have writable data for which the log has no snapshot. It gets no order, which would delete that data.
 bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id);
 // Of the writable data that the node has reported.
 Event left_behind_request(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id,
                           std::uint64_t number);
 void decide_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision);
+// Whether the report has a protected snapshot that was not dropped, and that no holder which is ready has.
+bool has_only_copy_of_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeReport& report);
+// REQUIRES a decision without events.
+void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision);
 
 // ---- director_local.cpp ----
 // Why the plain volume cannot leave that node; empty: it can.

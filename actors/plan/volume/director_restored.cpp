@@ -1,7 +1,9 @@
 // Keeps data that was written after the backup from which the log was restored. Epochs are grouped into generations.
 // If a node reports a later epoch than the log's, the next epoch begins a new generation. A node that returns with
-// writable data of an earlier generation then gets a snapshot LEFT_BEHIND.
+// writable data of an earlier generation then gets a snapshot LEFT_BEHIND. Protected snapshots that the log does not
+// know are listed with that kind, too.
 #include <algorithm>
+#include <string_view>
 
 #include "actors/plan/volume/director_parts.h"
 
@@ -9,6 +11,9 @@ namespace skein::plan {
 namespace {
 
 constexpr std::uint64_t kEpochsOfGeneration = 100'000;
+// With as many snapshots, a volume lists no further found ones. So a worker cannot displace the others.
+constexpr int kListsFoundBelow = volume::kSnapshotsMax / 2;
+constexpr std::size_t kSnapshotNameBytesMax = 64;
 
 std::uint64_t generation_of(std::uint64_t epoch) { return epoch / kEpochsOfGeneration; }
 
@@ -17,12 +22,47 @@ bool replaces_lost_owner(const VolumeOpening& opening) {
   return !opening.source().backup().empty() && opening.from().empty();
 }
 
+// The name comes from a worker, and reaches the log.
+bool is_snapshot_name(const std::string& name) {
+  return name.starts_with('s') && name.size() <= kSnapshotNameBytesMax &&
+         name.find_first_not_of("0123456789abcdef-", 1) == std::string::npos;
+}
+
+// The protected ones that the log neither lists nor has dropped.
+std::vector<const HeldSnapshot*> unlisted_snapshots(const ClusterVolume& volume, const VolumeReport& report) {
+  std::vector<const HeldSnapshot*> unlisted;
+  if (std::ranges::none_of(report.snapshots(), &HeldSnapshot::is_protected)) return unlisted;
+  std::set<std::string_view> known{volume.dropped_snapshots().begin(), volume.dropped_snapshots().end()};
+  for (const VolumeSnapshot& listed : volume.snapshots()) known.insert(listed.name());
+  for (const HeldSnapshot& held : report.snapshots())
+    if (held.is_protected() && is_snapshot_name(held.name()) && known.insert(held.name()).second)
+      unlisted.push_back(&held);
+  return unlisted;
+}
+
+Event found_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id,
+                     const HeldSnapshot& held, std::uint64_t number) {
+  Event event = event_for(volume.id());
+  VolumeSnapshot& found = *event.mutable_volume_snapshot_requested()->mutable_snapshot();
+  found.set_number(number);
+  found.set_kind(VolumeSnapshot::LEFT_BEHIND);
+  found.set_at_ns(std::max<std::int64_t>(held.at_ns(), 1));
+  found.set_node_id(node_id);
+  found.set_hostname(facts.hostname(node_id));
+  found.set_name(held.name());
+  return event;
+}
+
 }  // namespace
 
-std::uint64_t epoch_after(const ClusterVolume& volume, const VolumeOpening& opening, std::uint64_t highest_reported) {
+// A generation is at least the Unix time of the term, so two restores of one backup begin different ones.
+std::uint64_t epoch_after(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeOpening& opening,
+                          std::uint64_t highest_reported) {
   const bool is_new_generation =
       highest_reported > volume.epoch() || (replaces_lost_owner(opening) && !volume.owner().empty());
-  return is_new_generation ? (generation_of(highest_reported) + 1) * kEpochsOfGeneration : volume.epoch() + 1;
+  if (!is_new_generation) return volume.epoch() + 1;
+  const auto seconds = static_cast<std::uint64_t>(std::max<std::int64_t>(facts.began_ns / kSecondNs, 0));
+  return std::max(generation_of(highest_reported) + 1, seconds) * kEpochsOfGeneration;
 }
 
 bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id) {
@@ -39,7 +79,7 @@ bool may_have_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volum
 
 Event left_behind_request(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id,
                           std::uint64_t number) {
-  Event event = snapshot_request(volume, VolumeSnapshot::LEFT_BEHIND, 0);
+  Event event = volume::snapshot_request(volume, VolumeSnapshot::LEFT_BEHIND, 0);
   VolumeSnapshot& kept = *event.mutable_volume_snapshot_requested()->mutable_snapshot();
   kept.set_number(number);
   kept.set_node_id(node_id);
@@ -55,6 +95,35 @@ void decide_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume,
     decision.events.push_back(left_behind_request(facts, volume, node_id, volume.last_snapshot() + 1));
     decision.cause = volume.revision();
     return;
+  }
+}
+
+bool has_only_copy_of_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeReport& report) {
+  const std::set<std::string> holders = holders_of(volume);
+  return std::ranges::any_of(report.snapshots(), [&](const HeldSnapshot& held) {
+    return held.is_protected() && !volume::is_dropped(volume, held.name()) &&
+           with_snapshot(facts, volume, holders, held.name()).empty();
+  });
+}
+
+// The owner comes first, because a snapshot is restored there. A listed snapshot makes its node a holder, whose order
+// would delete writable data, or be ignored for its lower epoch. Such a node keeps its pool in any case.
+void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision) {
+  const std::set<std::string> holders = holders_of(volume);
+  std::vector<std::string> nodes{volume.owner()};
+  nodes.insert(nodes.end(), facts.reporters_of(volume).begin(), facts.reporters_of(volume).end());
+  for (const std::string& node_id : nodes) {
+    const VolumeReport* report = facts.report(node_id, volume);
+    if (report == nullptr) continue;
+    const bool has_unknown_epoch = report->live_epoch() != 0 || report->epoch() > volume.epoch();
+    if (has_unknown_epoch && !holders.contains(node_id)) continue;
+    for (const HeldSnapshot* held : unlisted_snapshots(volume, *report)) {
+      const std::size_t added = decision.events.size();
+      if (volume.snapshots_size() + static_cast<int>(added) >= kListsFoundBelow) break;
+      decision.events.push_back(found_snapshot(facts, volume, node_id, *held, volume.last_snapshot() + added + 1));
+      decision.cause = volume.revision();
+    }
+    if (!decision.events.empty()) return;
   }
 }
 

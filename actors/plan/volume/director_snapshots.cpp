@@ -26,7 +26,7 @@ void add_dropped(const ClusterVolume& volume, std::uint64_t number, const std::s
 
 // The owner could not report while there was no leader.
 std::int64_t deadline_of(const VolumeFacts& facts, const VolumeSnapshot& asked) {
-  return std::max(asked.asked_at_ns(), facts.first_plan_ns) + kUpdateSnapshotWait_ns;
+  return std::max(asked.asked_at_ns(), facts.began_ns) + kUpdateSnapshotWait_ns;
 }
 
 // Why it will not be taken; empty: it may still be.
@@ -139,7 +139,8 @@ void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t n
   if (demand != facts.demands.end() && demand->second.snapshot_index != 0 &&
       demand->second.by.task->spec_version() > volume.covered_index()) {
     out.cause = demand->second.by.task->spec_version();
-    return out.events.push_back(snapshot_request(volume, VolumeSnapshot::UPDATE, demand->second.snapshot_index));
+    return out.events.push_back(
+        volume::snapshot_request(volume, VolumeSnapshot::UPDATE, demand->second.snapshot_index));
   }
   const volume::Options options = volume::options_of(volume);
   const VolumeSnapshot* newest = newest_kept(volume);
@@ -154,32 +155,25 @@ void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t n
                                        std::min(asked_ns, now_ns) + kPauseAfterRequest_ns);
   if (now_ns < due_ns) return out.look_again(due_ns);
   asked_ns = now_ns;
-  out.events.push_back(snapshot_request(volume, VolumeSnapshot::PERIODIC, 0));
+  out.events.push_back(volume::snapshot_request(volume, VolumeSnapshot::PERIODIC, 0));
 }
 
 }  // namespace
 
-Event snapshot_request(const ClusterVolume& volume, VolumeSnapshot::Kind kind, std::uint64_t state_index) {
-  Event event = event_for(volume.id());
-  VolumeSnapshot& snapshot = *event.mutable_volume_snapshot_requested()->mutable_snapshot();
-  snapshot.set_number(volume.last_snapshot() + 1);
-  snapshot.set_kind(kind);
-  snapshot.set_state_index(state_index);
-  snapshot.set_node_id(volume.owner());
-  snapshot.set_hostname(volume.owner_hostname());
-  snapshot.set_epoch(volume.epoch());
-  return event;
-}
-
-std::set<std::string> nodes_with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume,
-                                          const std::string& name) {
-  std::set<std::string> nodes = holders_of(volume);
+std::set<std::string> with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, std::set<std::string> nodes,
+                                    const std::string& name) {
   std::erase_if(nodes, [&](const std::string& node_id) {
     const VolumeReport* report = facts.report(node_id, volume);
     return report == nullptr || !facts.is_ready(node_id) ||
            std::ranges::count(report->snapshots(), name, &HeldSnapshot::name) == 0;
   });
   return nodes;
+}
+
+std::set<std::string> nodes_with_snapshot(const VolumeFacts& facts, const ClusterVolume& volume,
+                                          const std::string& name) {
+  const std::set<std::string> holders = with_snapshot(facts, volume, holders_of(volume), name);
+  return holders.empty() ? with_snapshot(facts, volume, facts.reporters_of(volume), name) : holders;
 }
 
 bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSnapshot& snapshot) {
@@ -193,6 +187,7 @@ bool is_snapshot_needed(const VolumeFacts& facts, const ClusterVolume& volume, c
 
 void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& decision) {
   settle_requests(facts, volume, now_ns, decision);
+  if (decision.events.empty()) decide_unlisted_snapshots(facts, volume, decision);
   if (decision.events.empty()) request_due(facts, volume, now_ns, decision);
   if (decision.events.empty()) drop_expired(facts, volume, now_ns, decision);
 }

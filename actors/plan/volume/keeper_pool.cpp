@@ -17,6 +17,13 @@ constexpr int kReceivesBeforeMakingRoom = 2;  // that have failed in a row
 void name_after(const VolumeSnapshot& requested, HeldSnapshot& snapshot) {
   snapshot.set_name(volume::snapshot_name(requested));
   snapshot.set_number(requested.number());
+  snapshot.set_is_protected(volume::is_protected(requested));
+}
+
+// Of a snapshot that the order does not list. A copy can receive one before the order that lists it.
+bool is_given_up(const ClusterVolume& volume, const HeldSnapshot& snapshot) {
+  return snapshot.is_protected() ? volume::is_dropped(volume, snapshot.name())
+                                 : snapshot.number() <= volume.last_snapshot();
 }
 
 }  // namespace
@@ -179,7 +186,7 @@ std::vector<std::string> VolumeKeeper::unneeded_snapshots() const {
   int rounds = 0;
   for (auto one = contents_.snapshots.rbegin(); one != contents_.snapshots.rend(); ++one) {
     const bool is_kept = one->number() == 0 ? !makes_room && (++rounds <= kRoundsKept || keeps_all_rounds)
-                                            : one->number() > volume().last_snapshot() || listed_.contains(one->name());
+                                            : listed_.contains(one->name()) || !is_given_up(volume(), *one);
     if (!is_kept && !needed.contains(one->name())) names.push_back(one->name());
   }
   return names;

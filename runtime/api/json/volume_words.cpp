@@ -156,8 +156,8 @@ std::string volume_event_words(const Event& event) {
     case Event::kVolumeCopiesChanged:
       return copies_change_words(event.volume_copies_changed());
     case Event::kVolumeSnapshotRequested:
-      return fmt::format("snapshot {} ({}) on {}", requested.number(), snapshot_kind_name(requested.kind()),
-                         requested.hostname());
+      return fmt::format("snapshot {} ({}) {}on {}", requested.number(), snapshot_kind_name(requested.kind()),
+                         requested.at_ns() != 0 ? "was found " : "", requested.hostname());
     case Event::kVolumeSnapshotTaken:
       return fmt::format("snapshot {} has the data of {}", event.volume_snapshot_taken().number(),
                          rfc3339(WallTime{event.volume_snapshot_taken().at_ns()}));

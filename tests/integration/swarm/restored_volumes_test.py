@@ -6,12 +6,8 @@ import subprocess
 import unittest
 
 import shell_image
-from backup_steps import use_repository
-from lab import Lab, wait_until
-
-OF_CLUSTER = ",dst=/data,volume-driver=skein,volume-opt=size=256M,volume-opt=interval=1s,volume-opt=copies=1"
-MOUNTS = {"plain": "src=plain,dst=/data",
-          "copied": "src=copied" + OF_CLUSTER}
+from lab import wait_until
+from restore_steps import MOUNTS, OF_CLUSTER, RestoreSteps
 
 
 def has_newest(host, snapshots):
@@ -19,44 +15,7 @@ def has_newest(host, snapshots):
     return files and subprocess.run(["grep", "-qs", "newest", *files], check=False).returncode == 0
 
 
-class RestoredVolumesTest(unittest.TestCase):
-    def begin(self, workers):
-        self.lab = Lab()
-        self.addCleanup(self.lab.clean)
-        hosts = self.lab.swarm(workers=workers)
-        self.manager = hosts[0]
-        self.backup = os.path.join(self.manager.home, "backup")
-        for host in hosts:
-            shell_image.load(host)
-        return hosts
-
-    def create(self, name, *flags, mount=None):
-        self.manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--restart-delay",
-                            "200ms", "--stop-grace-period", "0s", "--mount", mount or MOUNTS[name], *flags,
-                            shell_image.NAME, "sleep", "1000")
-
-    def errors(self, name):
-        return self.manager.docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name, status=None)
-
-    def says(self, name, text):
-        wait_until(lambda: text in self.errors(name), lambda: self.errors(name), 60)
-
-    def inside(self, host, name, script):
-        words = ("ps", "-q", "-f", r"name=^%s\." % name, "-f", "status=running")
-        container = wait_until(lambda: host.docker(*words), lambda: self.errors(name), 60)
-        return host.docker("exec", container, "sh", "-c", script)
-
-    def has_copy(self, name):
-        wait_until(lambda: any(copy["Standby"] for copy in self.manager.get("/volumes/" + name)["Status"]["Copies"]),
-                   lambda: self.manager.skein("volume", "ls"))
-
-    def restore_elsewhere(self, *workers):
-        self.manager.power_off()
-        self.manager = self.lab.host().start()
-        self.manager.skein("restore", "--replace", "--advertise-addr", self.manager.address, self.backup)
-        for host in workers:
-            wait_until(lambda h=host: h.skein("swarm", "reconnect", self.manager.address, status=None), "it returns")
-
+class RestoredVolumesTest(RestoreSteps):
     def test_volumes_whose_later_epochs_the_log_does_not_know(self):
         manager, worker = self.begin(workers=1)
         manager.docker("node", "update", "--availability", "pause", manager.name)
@@ -116,11 +75,6 @@ class RestoredVolumesTest(unittest.TestCase):
         wait_until(lambda: has_newest(last, "s*"), lambda: self.manager.skein("volume", "snapshot", "ls"))
         self.assertRegex(self.manager.skein("volume", "snapshot", "ls"), "left-behind.*" + last.name)
         self.has_copy("db")
-
-    def back_up_to_repository(self):
-        repository = use_repository(self.manager, "backups", "RESTIC_REPOSITORY=" + self.backup)
-        self.manager.skein("backup", "--now")
-        return repository
 
     def test_a_rebuild_keeps_data_of_an_epoch_that_no_node_has_reported_yet(self):
         manager, worker = self.begin(workers=1)

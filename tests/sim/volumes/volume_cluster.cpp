@@ -204,6 +204,21 @@ void VolumeCluster::start(VolumeMachine& machine) {
   apply_cuts();
 }
 
+std::string VolumeCluster::add_unlisted_snapshot(VolumeMachine& machine, std::uint64_t number) {
+  HeldSnapshot held;
+  held.set_name(fmt::format("s{}-1-abc", number));
+  held.set_number(number);
+  held.set_epoch(1);
+  held.set_at_ns(began_ns_);
+  held.set_is_protected(true);
+  unlisted_.insert(held.name());
+  const std::string id = volume().id();
+  machine.kill_daemon();
+  machine.pools.try_emplace(id, VolumeMachine::Pool{{id, "data"}}).first->second.add({held, {}});
+  start(machine);
+  return held.name();
+}
+
 void VolumeCluster::heal() {
   note("healing");
   world.failing_percent = 0;
@@ -249,6 +264,20 @@ void VolumeCluster::follow(const Event& event) {
   if (event.has_local_move_advanced() && event.local_move_advanced().phase() == VolumeMove::CLEANING)
     ++counts["plain moves"];
   check_snapshot_before_update(event);
+  check_found_snapshot(event);
+}
+
+// Only a snapshot that this log has never listed as taken may be found.
+void VolumeCluster::check_found_snapshot(const Event& event) {
+  const VolumeSnapshot& requested = event.volume_snapshot_requested().snapshot();
+  if (requested.at_ns() != 0) {
+    if (!taken_.insert(requested.name()).second) violate("snapshot " + requested.name() + " is listed a second time");
+    ++counts["snapshots found"];
+  }
+  if (!event.has_volume_snapshot_taken()) return;
+  const ClusterVolume& now = *view_.objects(Aggregate::volume).front().as<ClusterVolume>();
+  if (const VolumeSnapshot* snapshot = volume::find_snapshot(now, event.volume_snapshot_taken().number()))
+    taken_.insert(snapshot->name());
 }
 
 void VolumeCluster::check_snapshot_before_update(const Event& event) {
@@ -311,7 +340,11 @@ std::string VolumeCluster::unsettled() {
     if (pool->live_epoch != (id == now.owner() ? now.epoch() : 0)) return short_name(*one) + " has old writable data";
     if (std::ssize(pool->snapshots) > now.snapshots_size() + 4) return short_name(*one) + " has too many snapshots";
     const bool has_left_behind = std::ranges::count(now.snapshots(), id, &VolumeSnapshot::node_id) > 0;
-    if (id != now.owner() && volume::find_copy(now, id) == nullptr && !has_left_behind)
+    const bool has_more = std::ranges::any_of(now.snapshots(), [&](const VolumeSnapshot& each) {
+      return volume::is_protected(each) && pool->find(each.name()) != nullptr &&
+             machine(now.owner()).pool_named("data")->find(each.name()) == nullptr;
+    });
+    if (id != now.owner() && volume::find_copy(now, id) == nullptr && !has_left_behind && !has_more)
       return short_name(*one) + " has a pool without a use";
   }
   return containers == 2 ? "" : "too many containers run";
@@ -332,18 +365,23 @@ void VolumeCluster::check_rows() {
   const ClusterVolume now = volume();
   const VolumeRows& live = machine(now.owner()).pool_named("data")->live;
   if (std::ranges::adjacent_find(live, std::greater_equal{}) != live.end()) violate("rows are out of order");
+  for (const std::string& name : unlisted_)
+    if (!taken_.contains(name)) violate("snapshot " + name + " of another log was not found");
   std::set<std::uint32_t> left_behind, before_restore;
   for (const VolumeSnapshot& logged : now.snapshots()) {
     const bool is_left = logged.kind() == VolumeSnapshot::LEFT_BEHIND;
     const VolumeMachine::Pool* const pool = machine(is_left ? logged.node_id() : now.owner()).pool_named("data");
     const VolumeMachine::Snapshot* const held = pool != nullptr ? pool->find(volume::snapshot_name(logged)) : nullptr;
     // A failover leaves behind the snapshots that were not yet copied.
+    bool is_anywhere = false;
     for (const auto& one : machines) {
       const VolumeMachine::Pool* const any = one->pool_named("data");
       const VolumeMachine::Snapshot* const found = any != nullptr ? any->find(volume::snapshot_name(logged)) : nullptr;
+      is_anywhere = is_anywhere || found != nullptr;
       if (found != nullptr && volume::ends_epoch(logged))
         (is_left ? left_behind : before_restore).insert(found->rows.begin(), found->rows.end());
     }
+    if (volume::is_protected(logged) && !is_anywhere) violate(fmt::format("no node has snapshot {}", logged.number()));
     if (held == nullptr && (is_left || counts["FAILED_OVER"] == 0))
       violate(fmt::format("snapshot {} is in the log, but not in its pool", logged.number()));
   }

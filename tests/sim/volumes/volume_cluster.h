@@ -47,6 +47,8 @@ class VolumeCluster {
   void power_off(VolumeMachine& machine);
   void start(VolumeMachine& machine);
   void mend_network();
+  // Restarts the daemon with a protected snapshot of "data" that another log has asked for. Returns its name.
+  std::string add_unlisted_snapshot(VolumeMachine& machine, std::uint64_t number);
   void heal();  // ends all faults and drains
 
   // By the records that are committed.
@@ -81,6 +83,7 @@ class VolumeCluster {
   void violate(const std::string& rule);
   void follow(const Event& event);
   void check_snapshot_before_update(const Event& event);
+  void check_found_snapshot(const Event& event);
   void apply_cuts();
 
   Plan plan_;
@@ -92,6 +95,7 @@ class VolumeCluster {
   View view_;
   std::uint64_t logged_epoch_ = 0;
   std::uint64_t saved_before_ = 0;  // the data from before older specs has a snapshot, needs none, or a job has failed
+  std::set<std::string> unlisted_, taken_;  // names of snapshots: of another log; listed as taken by this one
   std::vector<std::string> story_;
 };
 

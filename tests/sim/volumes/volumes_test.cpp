@@ -176,6 +176,66 @@ TEST_F(VolumeScenario, ARestoreKeepsThePresent) {
   EXPECT_GE(rows[live.size()].at_ns, taken.at_ns());
 }
 
+// As after a restore of the log. The copy is off while the user removes one of them.
+TEST_F(VolumeScenario, SnapshotsOfAnotherLogStayUntilTheyAreRemoved) {
+  const auto has = [](VolumeMachine& node, const std::string& name) {
+    return node.pool_named("data") != nullptr && node.pool_named("data")->find(name) != nullptr;
+  };
+  const auto listed = [&](const std::string& name) {
+    const ClusterVolume now = volume();
+    const auto found = std::ranges::find(now.snapshots(), name, &VolumeSnapshot::name);
+    return found == now.snapshots().end() ? VolumeSnapshot{} : *found;
+  };
+  VolumeMachine &first = owner(), &second = standby(), &third = *machines[leader() == machines[0].get() ? 1 : 0];
+  const std::string on_both = add_unlisted_snapshot(first, 1), on_third = add_unlisted_snapshot(third, 2);
+  ASSERT_TRUE(settle());
+  add_unlisted_snapshot(second, 1);
+  ASSERT_TRUE(settle());
+  Command command;
+  command.mutable_snapshot_volume()->set_volume_id(volume().id());
+  for (int i = 0; i < 3; ++i) ASSERT_EQ(give(command).code(), 0U);
+  pass(10s);
+  EXPECT_TRUE(has(first, on_both) && has(second, on_both) && has(third, on_third));
+  EXPECT_EQ(listed(on_both).node_id(), first.host.id());
+  EXPECT_EQ(listed(on_third).node_id(), third.host.id());
+
+  power_off(second);
+  for (const std::string& name : {on_both, on_third}) {
+    command.mutable_remove_volume_snapshot()->set_volume_id(volume().id());
+    command.mutable_remove_volume_snapshot()->set_number(listed(name).number());
+    ASSERT_EQ(give(command).code(), 0U);
+  }
+  leader()->kill_daemon();
+  heal();
+  pass(10s);
+  EXPECT_FALSE(has(first, on_both) || has(second, on_both) || has(third, on_third));
+  EXPECT_EQ(counts["snapshots found"], 2U);
+}
+
+TEST_F(VolumeScenario, ANodeCannotFillTheListOfSnapshots) {
+  VolumeMachine& other = *machines[leader() == machines[0].get() ? 1 : 0];
+  const std::string id = volume().id();
+  other.kill_daemon();
+  VolumeMachine::Pool& pool = other.pools.try_emplace(id, VolumeMachine::Pool{{id, "data"}}).first->second;
+  for (std::uint64_t number = 1; number <= 600; ++number) {
+    HeldSnapshot held;
+    held.set_name((number % 2 == 0 ? "s" : "../") + std::to_string(number));
+    held.set_number(number);
+    held.set_is_protected(true);
+    pool.add({held, {}});
+  }
+  start(other);
+  pass(10s);
+  const ClusterVolume now = volume();
+  EXPECT_EQ(now.snapshots_size(), 250);
+  for (const VolumeSnapshot& each : now.snapshots()) EXPECT_TRUE(each.name().starts_with('s')) << each.name();
+  EXPECT_EQ(pool.snapshots.size(), 600U);
+  // TearDown() accepts no unlisted ones.
+  std::erase_if(pool.snapshots, [&](const VolumeMachine::Snapshot& one) {
+    return std::ranges::count(now.snapshots(), one.held.name(), &VolumeSnapshot::name) == 0;
+  });
+}
+
 TEST(VolumeOfARemovedNode, FailsOverWhetherItsMachineAnswersOrNot) {
   for (const bool is_off : {false, true}) {
     VolumeCluster cluster{{.on_workers = true}};
@@ -382,6 +442,9 @@ TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     VolumeCluster cluster{{.seed = seed, .copies = seed % 3 == 0 ? 3 : 2, .starts_first = seed % 4 == 1}};
     cluster.world.job_ms_max = cluster.world.happens(30) ? 400 : 40;
+    if (seed % 5 == 0 && cluster.settle())
+      for (std::uint64_t number = 1; number <= 3; ++number)
+        cluster.add_unlisted_snapshot(some_machine(cluster), number);
     if (cluster.settle()) cluster.world.happens(50) ? disturb_at_random(cluster) : disturb_changes(cluster);
     cluster.heal();
     if (cluster.violation.empty() && cluster.settle()) cluster.check_rows();
@@ -391,7 +454,8 @@ TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
   }
   for (const auto& [what, count] : counts) std::cout << what << ": " << count << '\n';
   if (seeds < 60) return;
-  for (const char* what : {"MOVED", "FAILED_OVER", "RESTORED", "plain moves", "freezes", "rows left behind"})
+  for (const char* what :
+       {"MOVED", "FAILED_OVER", "RESTORED", "plain moves", "freezes", "rows left behind", "snapshots found"})
     EXPECT_GT(counts[what], 0U) << what;
 }
 

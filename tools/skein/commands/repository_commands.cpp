@@ -119,9 +119,7 @@ int restore_all_volumes(Session& session) {
     }
   }
   if (!answer->volumes().empty())
-    session.console.out << "A volume is fetched when a task needs it; `skein volume ls` shows what is missing.\n"
-                           "Nodes delete their snapshots from after this backup, also left-behind ones of an earlier "
-                           "restore.\n";
+    session.console.out << "A volume is fetched when a task needs it; `skein volume ls` shows what is missing.\n";
   return code;
 }
 
