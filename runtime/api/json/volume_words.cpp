@@ -53,7 +53,7 @@ std::string opened_words(const VolumeOpened& opened) {
   if (!opened.snapshot().empty()) text += ", from snapshot " + opened.snapshot();
   if (opened.reason() != VolumeOpening::FAILED_OVER) return text;
   return fmt::format(
-      "{} with the data of {}; {:.1f} seconds are lost, and what the former owner wrote after it went silent", text,
+      "{} with the data of {}; {:.1f} seconds are lost, and what the former owner may have written later", text,
       rfc3339(WallTime{opened.data_at_ns()}), static_cast<double>(opened.lost_ns()) / 1e9);
 }
 

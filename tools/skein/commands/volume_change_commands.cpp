@@ -69,7 +69,8 @@ std::string failover_consequence(const ClusterVolume& state, const VolumeStatusL
           (newest == nullptr || copy.data_at_ns() > newest->data_at_ns()))
         newest = &copy;
   const std::string kept =
-      state.owner().empty() ? "" : fmt::format(" What {} has is kept as a snapshot.", state.owner_hostname());
+      state.owner().empty() ? ""
+                            : fmt::format(" If {} has other data, that is kept as a snapshot.", state.owner_hostname());
   if (newest == nullptr) return "The age of the copy is not known: all that it lacks will be missing." + kept;
   return fmt::format("{} has the data of {} ({} ago): what was written later will be missing.{}", newest->hostname(),
                      rfc3339(WallTime{newest->data_at_ns()}), whole_seconds(list.now_ns() - newest->data_at_ns()),
