@@ -11,7 +11,7 @@ namespace skein::plan {
 namespace {
 
 constexpr std::uint64_t kEpochsOfGeneration = 100'000;
-// With as many snapshots, a volume lists no further found ones. So a worker cannot displace the others.
+// Unlisted snapshots are added only while the volume has fewer than this, so that a worker cannot fill the list.
 constexpr int kListsFoundBelow = volume::kSnapshotsMax / 2;
 constexpr std::size_t kSnapshotNameBytesMax = 64;
 
@@ -106,8 +106,9 @@ bool has_only_copy_of_snapshot(const VolumeFacts& facts, const ClusterVolume& vo
   });
 }
 
-// The owner comes first, because a snapshot is restored there. A listed snapshot makes its node a holder, whose order
-// would delete writable data, or be ignored for its lower epoch. Such a node keeps its pool in any case.
+// The owner comes first, because snapshots are restored there. Listing a snapshot makes its node a holder, which gets
+// orders. So other nodes are skipped if they have writable data, which an order could delete, or a later epoch than the
+// log's, because they would ignore the order. Their pools are never discarded.
 void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision) {
   const std::set<std::string> holders = holders_of(volume);
   std::vector<std::string> nodes{volume.owner()};
