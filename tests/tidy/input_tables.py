@@ -25,6 +25,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/wire/handshake_queue.cpp": {"start_some": "each round is a new job of the pool"},
     "runtime/volumes/pools/pool_set.cpp": {"check_space": "each round is a new job of the pool"},
     "runtime/containers/drivers/driver_mounts.cpp": {"retry_later retry_now": "each round is a new job of the pool"},
+    "runtime/containers/oci/seccomp_ranges.cpp": {"prepend_search": "each call halves at most 8,193 ranges"},
     "runtime/containers/logs/kept_output.cpp": {"drop_expired": "each round is a new job of the pool"},
     "runtime/api/streams/named_tasks.cpp": {"forget_old": "each round is a new job of the pool"},
     "runtime/containers/executor_prepare.cpp": {"answer_when_listening": "it calls itself only from a later job"},

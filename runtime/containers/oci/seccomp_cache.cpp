@@ -1,17 +1,18 @@
 #include "runtime/containers/oci/seccomp_cache.h"
 
+#include <cstring>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "events/base/files.h"
 #include "events/base/text_encoding.h"
+#include "runtime/containers/oci/seccomp_ranges.h"
 
 namespace skein {
 namespace {
 
 constexpr std::size_t kCachedFiltersMax = 16;
 constexpr std::size_t kCachedProfileBytesMax = std::size_t{64} * 1024;
-constexpr std::size_t kBpfInstructionBytes = 8;
 
 // With these, a user decides what crun leaves in its folder. No other container may get that.
 bool has_seccomp_annotation(const nlohmann::json& config) {
@@ -20,6 +21,15 @@ bool has_seccomp_annotation(const nlohmann::json& config) {
   const auto& all = annotations->get_ref<const nlohmann::json::object_t&>();
   const auto first = all.lower_bound("run.oci.seccomp");
   return first != all.end() && first->first.starts_with("run.oci.seccomp");
+}
+
+std::string shortened_filter(std::string bytes) {
+  BpfProgram program(bytes.size() / sizeof(sock_filter));
+  std::memcpy(program.data(), bytes.data(), bytes.size());
+  program = with_merged_ranges(program);
+  bytes.resize(program.size() * sizeof(sock_filter));
+  std::memcpy(bytes.data(), program.data(), bytes.size());
+  return bytes;
 }
 
 }  // namespace
@@ -38,10 +48,10 @@ std::string SeccompCache::apply(nlohmann::json& config, const std::string& runti
 
 void SeccompCache::learn(const std::string& key, const std::string& state_folder) {
   const std::string filter = key.empty() ? std::string{} : read_text(state_folder + "/seccomp.bpf");
-  if (filter.empty() || filter.size() % kBpfInstructionBytes != 0) return;
+  if (filter.empty() || filter.size() % sizeof(sock_filter) != 0) return;
   Filters filters = *filters_.get();
   if (filters.size() >= kCachedFiltersMax) filters.clear();
-  filters[key] = base64(filter);
+  filters[key] = base64(shortened_filter(filter));
   filters_.set(std::move(filters));
 }
 

@@ -1,4 +1,4 @@
-// SeccompCache: the filters that crun has compiled, so that it compiles each profile once.
+// SeccompCache: the filters that crun has compiled, so that it compiles each profile once. They are shortened.
 //
 // crun leaves a container's filter in its state folder, and takes a compiled one from an annotation. The profile stays
 // in the configuration: a crun that ignored the annotation would compile it. Threads: any at once.

@@ -1,6 +1,9 @@
 """A seccomp filter is compiled once for each profile, and no container gets that of another profile."""
 import base64
+import ctypes
+import itertools
 import json
+import socket
 import struct
 import unittest
 
@@ -9,6 +12,28 @@ from lab import Lab
 
 ALLOW_ALL = base64.b64encode(struct.pack("HBBI", 0x06, 0, 0, 0x7fff0000)).decode()
 TRY = "unshare -U true 2>/dev/null && echo unshare; mkdir /tmp/a 2>/dev/null && echo mkdir; rmdir /tmp/a 2>&-; echo end"
+SO_ATTACH_FILTER, BPF_RETURN = 26, 0x06
+ARCHITECTURES = (0xc000003e, 0x40000003, 0xc00000b7, 0x40000028, 0)  # x86 and ARM with 64 and 32 bits; none
+CALLS = [base + number for base in (0, 0x40000000, 0xf0000) for number in range(600)] + [0xffffffff]
+ARGUMENTS = (0, 8, 37, 38, 39, 40, 41, 0x20008, 0x10000000, 0xffffffff, 1 << 32)
+
+
+def actions_by_kernel(program):
+    """Runs a seccomp filter as a socket filter, which reads big-endian words and returns the length of the packet."""
+    instructions = list(struct.iter_unpack("HBBI", program))
+    actions = sorted({value for code, _, _, value in instructions if code == BPF_RETURN})
+    changed = ctypes.create_string_buffer(b"".join(
+        struct.pack("HBBI", code, yes, no, actions.index(value) + 1 if code == BPF_RETURN else value)
+        for code, yes, no, value in instructions))
+    sender, receiver = socket.socketpair(type=socket.SOCK_DGRAM)
+    with sender, receiver:
+        attached = struct.pack("HP", len(instructions), ctypes.addressof(changed))
+        receiver.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, attached)
+        found = {}
+        for architecture, call, argument in itertools.product(ARCHITECTURES, CALLS, ARGUMENTS):
+            sender.send(struct.pack(">II8xII40x", call, architecture, argument & 0xffffffff, argument >> 32))
+            found[architecture, call, argument] = actions[len(receiver.recv(64, socket.MSG_DONTWAIT)) - 1]
+    return found
 
 
 class CompiledFiltersTest(unittest.TestCase):
@@ -38,6 +63,18 @@ class CompiledFiltersTest(unittest.TestCase):
             self.assertEqual(self.run_with(), (["mkdir"], known))
             self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["unshare"], known))
         self.assertEqual(self.run_with("--security-opt", "seccomp=unconfined"), (["unshare", "mkdir"], False))
+
+    def test_the_shortened_filter_decides_each_call_as_that_of_libseccomp(self):
+        filters = []
+        for _ in range(2):
+            name = self.node.docker("run", "-d", "--network", "none", shell_image.NAME, "sleep", "99")
+            with open("%s/crun/%s/seccomp.bpf" % (self.node.exec_root, name), "rb") as file:
+                filters.append(file.read())
+        compiled, shortened = filters
+        self.assertLess(len(shortened), len(compiled) / 2)
+        expected = actions_by_kernel(compiled)
+        self.assertEqual(len(set(expected.values())), 4)  # allow, EPERM, ENOSYS, kill
+        self.assertEqual(actions_by_kernel(shortened).items() - expected.items(), set())
 
     def test_a_filter_of_a_user_is_given_to_no_other_container(self):
         own_filter = ("--annotation", "run.oci.seccomp_bpf_data=" + ALLOW_ALL)
