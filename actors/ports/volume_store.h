@@ -51,6 +51,7 @@ struct PoolJob {
   HeldSnapshot snapshot = {};                // its name and number
   bool only_if_changed = false;              // snapshot: not if the newest one has this epoch and the same content
   bool needs_unused = false;                 // snapshot: refused (conflict), with the users' names, if it is mounted
+  bool is_dated_by_data = false;             // retire: at_ns of the snapshot is the time of the last change of a file
   std::vector<std::string> names = {};
   std::string node_id = {};      // activate: this node's
   std::uint64_t home_index = 0;  // activate: as in VolumeOrder. Refused: the node lacks the data of that plain volume

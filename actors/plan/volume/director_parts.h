@@ -92,8 +92,9 @@ Event left_behind_request(const VolumeFacts& facts, const ClusterVolume& volume,
 void decide_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision);
 // Whether the report has a protected snapshot that was not dropped, and that no holder which is ready has.
 bool has_only_copy_of_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeReport& report);
-// REQUIRES a decision without events.
+// These two REQUIRE a decision without events.
 void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision);
+void decide_missing_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision);
 
 // ---- director_local.cpp ----
 // Why the plain volume cannot leave that node; empty: it can.

@@ -1,9 +1,11 @@
 // Keeps data that was written after the backup from which the log was restored. Epochs are grouped into generations.
 // If a node reports a later epoch than the log's, the next epoch begins a new generation. A node that returns with
 // writable data of an earlier generation then gets a snapshot LEFT_BEHIND. Protected snapshots that the log does not
-// know are listed with that kind, too.
+// know are listed with that kind, too. Those that it lists although they were removed are dropped.
 #include <algorithm>
+#include <iterator>
 #include <string_view>
+#include <utility>
 
 #include "actors/plan/volume/director_parts.h"
 
@@ -51,6 +53,15 @@ Event found_snapshot(const VolumeFacts& facts, const ClusterVolume& volume, cons
   found.set_hostname(facts.hostname(node_id));
   found.set_name(held.name());
   return event;
+}
+
+// Whether the node's report shows all that it has. A node that was removed has nothing.
+bool is_pool_known(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& node_id) {
+  if (facts.placer.node(node_id) == nullptr) return true;
+  const auto node = facts.nodes.find(node_id);
+  const VolumeReport* report = facts.report(node_id, volume);
+  return facts.is_ready(node_id) && node != facts.nodes.end() && node->second.reported &&
+         (report == nullptr || report->known());
 }
 
 }  // namespace
@@ -112,7 +123,7 @@ bool has_only_copy_of_snapshot(const VolumeFacts& facts, const ClusterVolume& vo
 void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision) {
   const std::set<std::string> holders = holders_of(volume);
   std::vector<std::string> nodes{volume.owner()};
-  nodes.insert(nodes.end(), facts.reporters_of(volume).begin(), facts.reporters_of(volume).end());
+  std::ranges::remove_copy(facts.reporters_of(volume), std::back_inserter(nodes), volume.owner());
   for (const std::string& node_id : nodes) {
     const VolumeReport* report = facts.report(node_id, volume);
     if (report == nullptr) continue;
@@ -126,6 +137,28 @@ void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& vo
     }
     if (!decision.events.empty()) return;
   }
+}
+
+// Only kinds that do not expire. If a node returns with one of them, it is listed again.
+void decide_missing_snapshots(const VolumeFacts& facts, const ClusterVolume& volume, VolumeDecision& decision) {
+  const VolumeReport* own = facts.owner_report(volume);
+  if (std::ranges::none_of(volume.snapshots(), volume::is_protected)) return;
+  const auto is_known = [&](const std::string& node_id) { return is_pool_known(facts, volume, node_id); };
+  if (own == nullptr || !own->mountable() || volume.has_opening() || !facts.later_owner(volume).empty() ||
+      !std::ranges::all_of(holders_of(volume), is_known))
+    return;
+  std::set<std::string_view> held;
+  for (const std::string& node_id : facts.reporters_of(volume))
+    for (const HeldSnapshot& each : facts.report(node_id, volume)->snapshots()) held.insert(each.name());
+  VolumeSnapshotsDropped missing;
+  for (const VolumeSnapshot& each : volume.snapshots())
+    if (volume::is_protected(each) && each.kind() != VolumeSnapshot::BEFORE_RESTORE && each.at_ns() != 0 &&
+        !held.contains(each.name()) && is_known(each.node_id()) && !is_snapshot_needed(facts, volume, each))
+      missing.add_numbers(each.number());
+  if (missing.numbers().empty()) return;
+  missing.set_failure("no node has the data");
+  *decision.events.emplace_back(event_for(volume.id())).mutable_volume_snapshots_dropped() = std::move(missing);
+  decision.cause = volume.revision();
 }
 
 }  // namespace skein::plan

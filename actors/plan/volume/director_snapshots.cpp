@@ -189,6 +189,7 @@ void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int6
   settle_requests(facts, volume, now_ns, decision);
   if (decision.events.empty()) decide_unlisted_snapshots(facts, volume, decision);
   if (decision.events.empty()) request_due(facts, volume, now_ns, decision);
+  if (decision.events.empty()) decide_missing_snapshots(facts, volume, decision);
   if (decision.events.empty()) drop_expired(facts, volume, now_ns, decision);
 }
 

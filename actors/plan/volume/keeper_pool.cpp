@@ -113,7 +113,10 @@ std::optional<PoolJob> VolumeKeeper::next_opening_job(KeeperTime& time) {
 
   PoolJob job = job_of(retires ? PoolJobKind::retire : PoolJobKind::activate);
   if (retires) {
-    if (const VolumeSnapshot* const snapshot = pending_snapshot(true)) name_after(*snapshot, job.snapshot);
+    if (const VolumeSnapshot* const snapshot = pending_snapshot(true)) {
+      name_after(*snapshot, job.snapshot);
+      job.is_dated_by_data = snapshot->kind() == VolumeSnapshot::LEFT_BEHIND;  // its node may have been away for days
+    }
     return job;
   }
   if (volume().opening().reason() != VolumeOpening::FAILED_OVER) {

@@ -15,6 +15,7 @@
 
 #include "events/base/text_encoding.h"
 #include "runtime/containers/system_time.h"
+#include "runtime/volumes/pools/last_change.h"
 #include "runtime/volumes/pools/subvolumes.h"
 
 namespace skein::pools {
@@ -201,7 +202,8 @@ Result<void> Pool::write_marker(const HeldSnapshot& snapshot) const {
 }
 
 // The marker comes first: the snapshot is made in one step, whose commit includes the marker.
-Result<void> Pool::take(HeldSnapshot snapshot, std::uint64_t epoch) {
+Result<void> Pool::take(const PoolJob& job, std::uint64_t epoch) {
+  HeldSnapshot snapshot = job.snapshot;
   const std::string folder = path("snapshots/" + snapshot.name());
   if (!is_plain_name(snapshot.name())) return bad_snapshot_name(snapshot.name());
   if (receiving_.contains(snapshot.name())) return Refusal{Errc::conflict, folder + " is being received"};
@@ -213,6 +215,7 @@ Result<void> Pool::take(HeldSnapshot snapshot, std::uint64_t epoch) {
   for (const HeldSnapshot& one : held) snapshot.set_sequence(std::max(snapshot.sequence(), one.sequence() + 1));
   snapshot.set_at_ns(system_time().ns);
   snapshot.set_changed_at_ns(snapshot.at_ns());
+  if (job.is_dated_by_data) snapshot.set_at_ns(last_change_ns(live_path(epoch)).value_or(snapshot.at_ns()));
   if (Result<void> marked = write_marker(snapshot); !marked) return marked;
   if (Result<void> taken = snapshot_subvolume(live_path(epoch), folder, true); !taken) return taken;
   if (held.empty()) return {};
@@ -238,7 +241,7 @@ Result<void> Pool::snapshot(const PoolJob& job) {
     if (!is_same) return is_same.refusal();
     if (*is_same) return {};
   }
-  return take(job.snapshot, epoch);
+  return take(job, epoch);
 }
 
 // A snapshot of this name that an earlier attempt has taken is of the same data: nothing mounts it in between.
@@ -247,7 +250,7 @@ Result<void> Pool::retire(const PoolJob& job) {
   if (epoch == 0) return {};
   if (Result<void> unused = check_unused(); !unused) return unused;
   if (!job.snapshot.name().empty() && !read_marker(job.snapshot.name()))
-    if (Result<void> taken = take(job.snapshot, epoch); !taken) return taken;
+    if (Result<void> taken = take(job, epoch); !taken) return taken;
   const Result<bool> is_saved = equals_any(epoch, snapshots(), true);
   const Result<bool> is_nested = is_saved ? contains_subvolume(live_path(epoch)) : is_saved;
   if (!is_nested) return is_nested.refusal();

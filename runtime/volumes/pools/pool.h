@@ -74,7 +74,7 @@ class Pool {
   std::optional<HeldSnapshot> read_marker(const std::string& snapshot) const;
   Result<void> write_marker(const HeldSnapshot& snapshot) const;
   Result<bool> equals_any(std::uint64_t epoch, const std::vector<HeldSnapshot>& held, bool flushes) const;
-  Result<void> take(HeldSnapshot snapshot, std::uint64_t epoch);
+  Result<void> take(const PoolJob& job, std::uint64_t epoch);
   Result<void> check_unused() const;
   Result<void> remount();
   Result<void> mark_replayed_writes();

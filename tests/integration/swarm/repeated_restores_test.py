@@ -54,6 +54,7 @@ class RepeatedRestoresTest(RestoreSteps):
         self.inside(worker, "copied", "echo kept >/data/rows")
         repository = self.back_up_to_repository()
         self.inside(worker, "copied", "echo newest >/data/rows; sync")
+        written = self.inside(worker, "copied", "date -u -r /data/rows +%Y-%m-%dT%H:%M:%SZ")
         worker.power_off()
         backup = self.restore_with_data(repository)
         worker.start()
@@ -67,7 +68,28 @@ class RepeatedRestoresTest(RestoreSteps):
         words = ("volume", "snapshot", "ls", "copied")
         wait_until(lambda: sum("left-behind" in line and "not yet" not in line
                                for line in manager.skein(*words).splitlines()) == 2, lambda: manager.skein(*words), 60)
-        self.assertEqual(sorted(self.rows_by_snapshot(worker, "copied")), ["later", "newest"])
+        rows = self.rows_by_snapshot(worker, "copied")
+        self.assertEqual(sorted(rows), ["later", "newest"])
+        self.assertIn("%s %s" % (rows["newest"], written), manager.skein(*words, "--format", "{{.Name}} {{.DataAt}}"))
+
+    def test_a_snapshot_that_was_removed_after_the_backup_does_not_stay_listed(self):
+        manager, = self.begin(workers=0)
+        self.create("copied")
+        snapshots = []
+        for row in ("removed", "kept"):
+            self.inside(manager, "copied", "echo %s >/data/rows" % row)
+            snapshots.append(manager.skein("volume", "snapshot", "create", "copied"))
+        repository = self.back_up_to_repository()
+        markers = manager.data_root + "/pools/%s/markers/s1-*" % manager.get("/volumes/copied")["ClusterVolume"]["ID"]
+        self.assertTrue(glob.glob(markers))
+        manager.skein("volume", "snapshot", "rm", snapshots[0])
+        wait_until(lambda: not glob.glob(markers), "the node deletes it")
+        self.restore_with_data(repository)
+
+        def listed():
+            return manager.skein("volume", "snapshot", "ls", "-q", "copied").split()
+        wait_until(lambda: snapshots[0] not in listed(), listed, 60)
+        self.assertIn(snapshots[1], listed())
 
 
 if __name__ == "__main__":

@@ -11,8 +11,10 @@
 
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <memory>
 
+#include "events/base/clock.h"
 #include "events/base/files.h"
 #include "runtime/volumes/pools/pool_programs.h"
 #include "runtime/volumes/pools/subvolumes.h"
@@ -239,6 +241,38 @@ TEST_F(PoolTest, WritesThatAMountReplaysCountAsAChange) {
   ASSERT_DONE(after->snapshot_folder("s2"));
   EXPECT_EQ(read_text(*after->snapshot_folder("s2") + "/_data/rows"), "12");
   EXPECT_FALSE(is_changed(*opened("c")));
+}
+
+// The file times are the truth. The first copy has only committed writes, the second also some that a mount replays.
+TEST_F(PoolTest, DataThatWasLeftBehindHasTheTimeOfItsLastChange) {
+  const auto pool = active("a");
+  const auto append = [this](const std::string& name) {
+    std::ofstream{data("a") + "/" + name, std::ios::app} << "1";
+    const UniqueFd file{::open((data("a") + "/" + name).c_str(), O_WRONLY)};
+    struct stat info = {};
+    EXPECT_EQ(::fsync(file.get()) + ::fstat(file.get(), &info), 0);
+    return info.st_ctim.tv_sec * kSecondNs + info.st_ctim.tv_nsec;
+  };
+  for (int file = 0; file < 300; ++file) std::ofstream{data("a") + "/" + std::to_string(file)} << "0";
+  std::map<std::string, std::int64_t> changed_ns;
+  for (const auto& [id, name] : {std::pair{"b", "250"}, std::pair{"c", "100"}}) {
+    changed_ns[id] = append(name);
+    for (int round = 0; round < 8 && changed_ns.size() == 1; ++round)
+      ASSERT_DONE(pool->snapshot(named("s" + std::to_string(round))));
+    ASSERT_DONE(run_programs({{"cp", "--sparse=always", folder_ + "/d.b.a.img", scratch_.path(id)}}, gate_));
+  }
+  ASSERT_DONE(pool->discard());
+
+  for (const auto& [id, expected_ns] : changed_ns) {
+    fs::rename(scratch_.path(id), folder_ + "/d.b." + id + ".img");
+    const auto returned = opened(id);
+    ASSERT_DONE(returned->snapshot(named("round", true)));  // it does not know of the failover yet
+    PoolJob job = named("left");
+    job.is_dated_by_data = true;
+    ASSERT_DONE(returned->retire(job));
+    EXPECT_EQ(returned->contents(true)->snapshots.back().at_ns(), expected_ns) << id;
+    ASSERT_DONE(returned->discard());
+  }
 }
 
 }  // namespace

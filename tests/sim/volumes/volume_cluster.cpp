@@ -263,6 +263,7 @@ void VolumeCluster::follow(const Event& event) {
   }
   if (event.has_local_move_advanced() && event.local_move_advanced().phase() == VolumeMove::CLEANING)
     ++counts["plain moves"];
+  if (event.volume_snapshots_dropped().failure() == "no node has the data") ++counts["snapshots missing"];
   check_snapshot_before_update(event);
   check_found_snapshot(event);
 }

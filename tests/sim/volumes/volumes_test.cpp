@@ -212,6 +212,29 @@ TEST_F(VolumeScenario, SnapshotsOfAnotherLogStayUntilTheyAreRemoved) {
   EXPECT_EQ(counts["snapshots found"], 2U);
 }
 
+TEST_F(VolumeScenario, ASnapshotIsDroppedOnlyWhenAllItsNodesHaveReportedWithoutIt) {
+  Command command;
+  command.mutable_snapshot_volume()->set_volume_id(volume().id());
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(give(command).code(), 0U);
+  pass(10s);
+  const VolumeSnapshot lost = volume().snapshots(volume().snapshots_size() - 2);
+  const auto is_listed = [&] { return volume::find_snapshot(volume(), lost.number()) != nullptr; };
+  const auto restart_without_it = [&](VolumeMachine& node) {
+    node.kill_daemon();
+    const auto is_lost = [&](const VolumeMachine::Snapshot& one) { return one.held.name() == lost.name(); };
+    EXPECT_EQ(std::erase_if(node.pools.at(volume().id()).snapshots, is_lost), 1U);
+    start(node);
+    pass(20s);
+  };
+  VolumeMachine& copy = standby();
+  copy.kill_daemon();
+  restart_without_it(owner());
+  EXPECT_TRUE(is_listed());
+  restart_without_it(copy);
+  EXPECT_FALSE(is_listed());
+  EXPECT_NE(volume::find_snapshot(volume(), lost.number() + 1), nullptr);
+}
+
 TEST_F(VolumeScenario, ANodeCannotFillTheListOfSnapshots) {
   VolumeMachine& other = *machines[leader() == machines[0].get() ? 1 : 0];
   const std::string id = volume().id();
@@ -453,6 +476,7 @@ TEST(RandomVolumeFaults, LoseOnlyWhatAFailoverHasStated) {
     for (const auto& machine : cluster.machines) counts["freezes"] += machine->freezes;
   }
   for (const auto& [what, count] : counts) std::cout << what << ": " << count << '\n';
+  EXPECT_EQ(counts["snapshots missing"], 0U);  // no disk is lost
   if (seeds < 60) return;
   for (const char* what :
        {"MOVED", "FAILED_OVER", "RESTORED", "plain moves", "freezes", "rows left behind", "snapshots found"})
