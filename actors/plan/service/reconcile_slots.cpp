@@ -32,6 +32,13 @@ std::uint64_t Reconciler::slots_wanted() const {
 void Reconciler::fit_replicas() {
   const std::uint64_t replicas = slots_wanted();
   std::vector<Slot*> counted;
+  if (owns_volumes_ && !job()) {  // a slot whose task was stopped has its data, and goes only if its number is too high
+    for (Slot& slot : slots_)
+      if (counts(slot) || last_holder(slot) != nullptr) counted.push_back(&slot);
+    const std::uint64_t held = counted.size() + slots_left_out();
+    if (held > replicas && require_all_slots()) drop_slots(counted, held - replicas);
+    counted.clear();
+  }
   for (Slot& slot : slots_)
     if (counts(slot)) counted.push_back(&slot);
   const std::uint64_t filled = counted.size() + slots_left_out();
@@ -113,6 +120,7 @@ void Reconciler::remove_slot(Slot& slot, const Grounds& grounds) {
   for (const TaskWithSpec& entry : slot.tasks) desire(*entry.task, TASK_REMOVE, grounds);
   if (new_keys_.erase(slot.key) > 0)
     std::erase_if(plan_.new_tasks, [&](const NewTask& b) { return b.key == slot.key; });
+  resting_.erase(slot.key);
   slot.tasks.clear();  // so the roll-out ignores the slot
 }
 

@@ -125,6 +125,13 @@ void PlannerScript::service_line(Words& words) {
   }
   if (words.has("force")) spec.mutable_task()->set_force_update(spec.task().force_update() + 1);
   if (words.has("rebalance")) replace_labels(spec, "skein.rebalance", "true");
+  if (words.has("volumes")) {
+    Mount& mount = *spec.mutable_task()->mutable_container()->add_mounts();
+    mount.set_type(Mount::VOLUME);
+    mount.set_source("part{{.Task.Slot}}");
+    mount.set_target("/data");
+    mount.set_volume_driver("skein");
+  }
   if (words.take("image", value)) spec.mutable_task()->mutable_container()->set_image(value);
   if (words.take("env", value)) {
     spec.mutable_task()->mutable_container()->clear_env();

@@ -4,7 +4,7 @@
 //   at 100                     it is second 100 now
 //   service WORD...            the service's spec from here on: what is not named stays. The first creates it.
 //     replicas=N | global | job=TOTAL at-once=N | global-job   cron=M_H_D_M_W  rebalance   image=I  env=V
-//     constraint=E  spread=LABEL
+//     constraint=E  spread=LABEL  volumes (one for each slot)
 //     restart=any|on-failure|none  delay=S  attempts=N  window=S
 //     [rollback-]parallelism=N  -pause=S  -monitor=S  -failure=pause|continue|rollback  -ratio=R
 //     -order=stop-first|start-first
