@@ -8,16 +8,21 @@
 namespace skein::volume {
 namespace {
 
+constexpr std::uint64_t kSearchedRecordsMax = 10'000;
+
 bool can_stand_for_moment(const VolumeSnapshot& snapshot) {
   return snapshot.at_ns() != 0 && snapshot.kind() != VolumeSnapshot::LEFT_BEHIND;
+}
+
+bool precedes_change(const VolumeSnapshot& snapshot) {
+  return snapshot.kind() == VolumeSnapshot::UPDATE || snapshot.kind() == VolumeSnapshot::BEFORE_RESTORE;
 }
 
 const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const DataMoment& moment,
                                              const RecordByIndex& record_at) {
   const VolumeSnapshot* first = nullptr;
   for (const VolumeSnapshot& each : now.snapshots()) {
-    const bool precedes_change = each.kind() == VolumeSnapshot::UPDATE || each.kind() == VolumeSnapshot::BEFORE_RESTORE;
-    if (!precedes_change || !can_stand_for_moment(each) || each.state_index() < moment.index) continue;
+    if (!precedes_change(each) || !can_stand_for_moment(each) || each.state_index() < moment.index) continue;
     if (first == nullptr || each.state_index() < first->state_index()) first = &each;
   }
   if (first == nullptr || moment.next_at_ns == 0) return nullptr;
@@ -33,9 +38,9 @@ const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const Dat
 }
 
 // A snapshot that a user took just before tagging the moment is the one that was meant.
-bool is_tagged(const VolumeSnapshot& snapshot, const DataMoment& moment, const RecordByIndex& record_at) {
-  return snapshot.kind() == VolumeSnapshot::MANUAL && moment.next_at_ns - snapshot.at_ns() <= kBeforeChangeNs &&
-         moment.next_at_ns != 0 && std::ranges::any_of(record_at(moment.index + 1).events(), &Event::has_tag_created);
+bool is_tagged(const VolumeSnapshot& snapshot, const DataMoment& moment) {
+  return snapshot.kind() == VolumeSnapshot::MANUAL && !moment.by_time && moment.tagged_at_ns != 0 &&
+         moment.tagged_at_ns - snapshot.at_ns() <= kBeforeChangeNs;
 }
 
 // A restore that has replaced the data has such a snapshot; one that has failed has none. If the owner was given up, it
@@ -64,6 +69,13 @@ const VolumeSnapshot* snapshot_restored_by(const ClusterVolume& now, const Recor
 
 }  // namespace
 
+std::int64_t tagged_at_ns(const Cluster& now, std::uint64_t index) {
+  std::int64_t first_ns = 0;
+  for (const Tag& tag : now.tags())
+    if (tag.index() == index && (first_ns == 0 || tag.created_at_ns() < first_ns)) first_ns = tag.created_at_ns();
+  return first_ns;
+}
+
 const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume& then, const DataMoment& moment,
                                    const RecordByIndex& record_at) {
   const auto ends_that_restore = [&](const VolumeSnapshot& each) {
@@ -73,19 +85,49 @@ const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume
   if (then.move().has_restores() && std::ranges::any_of(now.snapshots(), ends_that_restore))
     return snapshot_restored_by(now, record_at(then.move().index()));
   const VolumeSnapshot* discarded = last_before_restore(then, record_at);
-  const VolumeSnapshot* newest = nullptr;
+  const VolumeSnapshot *newest = nullptr, *newest_unscheduled = nullptr;
   for (const VolumeSnapshot& each : now.snapshots()) {
     const bool is_before = moment.by_time ? each.at_ns() <= moment.at_ns : each.state_index() <= moment.index;
     if (!is_before || !can_stand_for_moment(each) || (discarded != nullptr && each.epoch() <= discarded->epoch()))
       continue;
     if (newest == nullptr || each.at_ns() >= newest->at_ns()) newest = &each;
+    if (each.kind() == VolumeSnapshot::MANUAL || (precedes_change(each) && each.state_index() < moment.index))
+      newest_unscheduled = &each;
   }
-  if (newest != nullptr && is_tagged(*newest, moment, record_at)) return newest;
+  if (newest_unscheduled != nullptr && is_tagged(*newest_unscheduled, moment)) return newest_unscheduled;
   if (const VolumeSnapshot* exact = moment.by_time ? nullptr : snapshot_before_change(now, moment, record_at))
     return exact;
   if (newest != nullptr || discarded == nullptr || discarded->kind() == VolumeSnapshot::LEFT_BEHIND) return newest;
   if (then.restored_index() > discarded->index()) return nullptr;  // that is of a later restore, which has not ended
   return snapshot_restored_by(now, record_at(then.restored_index()));
+}
+
+// A request that was withdrawn does not count, because no task has started in the meantime.
+bool follows_lost_snapshot(const ClusterVolume& now, const ClusterVolume& then, const VolumeSnapshot& chosen,
+                           const DataMoment& moment, const RecordByIndex& record_at) {
+  const auto is_between = [&](const VolumeSnapshot& each) {
+    return each.number() > then.last_snapshot() && each.number() < chosen.number();
+  };
+  const auto listed = static_cast<std::uint64_t>(std::ranges::count_if(now.snapshots(), is_between));
+  if (chosen.index() <= moment.index || then.last_snapshot() + listed + 1 >= chosen.number()) return false;
+  if (chosen.index() - moment.index > kSearchedRecordsMax) return true;
+  std::set<std::uint64_t> asked;
+  for (std::uint64_t index = moment.index + 1; index < chosen.index(); ++index) {
+    const Record record = record_at(index);
+    for (const Event& event : record.events()) {
+      if (event.id() != now.id()) continue;
+      const VolumeSnapshot& request = event.volume_snapshot_requested().snapshot();
+      const std::uint64_t state_index = request.state_index() != 0 ? request.state_index() : index;
+      if (precedes_change(request) && state_index >= moment.index && state_index < chosen.state_index())
+        asked.insert(request.number());
+      const VolumeSnapshotsDropped& dropped = event.volume_snapshots_dropped();
+      const auto was_asked = [&](std::uint64_t number) { return asked.contains(number); };
+      if (was_asked(event.volume_snapshot_taken().number()) ||
+          (!dropped.failure().empty() && std::ranges::any_of(dropped.numbers(), was_asked)))
+        return true;
+    }
+  }
+  return false;
 }
 
 std::string snapshot_age_text(const VolumeSnapshot& snapshot, const DataMoment& moment) {
@@ -125,10 +167,11 @@ Result<void> check_owner_has(const ClusterVolume& volume, const Node* owner, con
   if (volume.owner().empty()) return Refusal{Errc::failed_precondition, "it has no owner"};
   if (owner == nullptr || owner->status().state() != NodeStatus::READY)
     return Refusal{Errc::failed_precondition, "its owner " + volume.owner_hostname() + " is down"};
-  for (const VolumeStatus& status : statuses.volumes()) {
-    const auto& held = status.owner_snapshots();
-    if (status.volume_id() == volume.id() && std::find(held.begin(), held.end(), number) != held.end()) return {};
-  }
+  const auto status = std::ranges::find(statuses.volumes(), volume.id(), &VolumeStatus::volume_id);
+  if (status == statuses.volumes().end() || status->pool_bytes() == 0)
+    return Refusal{Errc::failed_precondition, "its owner " + volume.owner_hostname() +
+                                                  " has not reported its data; try again, or see skein volume ls"};
+  if (std::ranges::count(status->owner_snapshots(), number) > 0) return {};
   return Refusal{Errc::failed_precondition,
                  "its owner " + volume.owner_hostname() + " does not have snapshot " + std::to_string(number)};
 }

@@ -228,6 +228,10 @@ void add_data_to_revert(const RevertState& past, const RevertState& now, const R
     if (std::string note = note_of_manual_snapshot(present, **snapshot, data); !note.empty())
       item.add_notes(std::move(note));
     item.add_notes("what was written later is discarded, but kept in a new snapshot");
+    if (volume::follows_lost_snapshot(present, *past.volumes.at(name), **snapshot, data.moment, data.record_at))
+      draft.warnings.push_back("Volume " + name +
+                               " has no snapshot from before the first change since that moment. The chosen one may "
+                               "contain what the changed services wrote.");
     for (const auto& [service_name, then] : past.services) {
       if (!scope_has_service(scope, *then)) continue;
       if (std::string text = warning_of_other_spec(past, now, *then, name, **snapshot); !text.empty())

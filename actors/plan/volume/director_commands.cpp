@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "actors/plan/volume/director_parts.h"
 #include "events/domain/backup.h"
@@ -63,7 +64,8 @@ VolumeEvents decide_move(const VolumeFacts& facts, const ClusterVolume& volume, 
   if (command.cancel()) return move_given_up(volume, "it was cancelled");
   if (volume.has_move() && !volume.move().has_restores() && command.node_id() == volume.move().to())
     return std::vector<Event>{};
-  if (volume.has_move()) return not_now("volume " + name + " is being moved or restored");
+  if (volume.has_move() || facts.restoring_since(volume) != 0)
+    return not_now("volume " + name + " is being moved or restored");
   if (!volume.owner().empty() && command.node_id() == volume.owner()) return std::vector<Event>{};
   if (const Result<void> open = check_open(facts, volume); !open && !volume.owner().empty()) return open.refusal();
   const Result<std::string> to = chosen_node(facts, name, false, volume.owner(), command.node_id());
@@ -162,6 +164,14 @@ Result<VolumeSource> source_of_restore(const VolumeFacts& facts, const ClusterVo
                   volume.owner_hostname(), volume.spec().name(), command.number(), facts.hostname(*nodes.begin())));
 }
 
+VolumeMove restoring_move(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeSource& source) {
+  VolumeMove move = move_between(facts, volume.spec().name(), volume.owner(), volume.owner());
+  move.set_phase(VolumeMove::STOPPING);
+  *move.mutable_restores() = source;
+  if (const std::uint64_t revert = facts.restoring_since(volume); revert != 0) move.set_state_index(revert - 1);
+  return move;
+}
+
 VolumeEvents decide_restore(const VolumeFacts& facts, const ClusterVolume& volume, const RestoreVolume& command) {
   const Result<VolumeSource> source = source_of_restore(facts, volume, command);
   if (!source) return source.refusal();
@@ -181,11 +191,23 @@ VolumeEvents decide_restore(const VolumeFacts& facts, const ClusterVolume& volum
   }
   if (const Result<void> open = check_open(facts, volume); !open) return open.refusal();
   if (volume.has_move()) return not_now("volume " + volume.spec().name() + " is being moved or restored");
-  VolumeMove move = move_between(facts, volume.spec().name(), volume.owner(), volume.owner());
-  move.set_phase(VolumeMove::STOPPING);
-  *move.mutable_restores() = *source;
-  if (const std::uint64_t revert = facts.restoring_since(volume); revert != 0) move.set_state_index(revert - 1);
-  return move_begun(volume, move);
+  return move_begun(volume, restoring_move(facts, volume, *source));
+}
+
+// A refusal would end the revert, and its old specs would start with the newer data. So the restore begins and fails.
+VolumeEvents decide_restore_or_pause(const VolumeFacts& facts, const ClusterVolume& volume,
+                                     const RestoreVolume& command) {
+  VolumeEvents events = decide_restore(facts, volume, command);
+  const VolumeSnapshot* snapshot = volume::find_snapshot(volume, command.number());
+  const bool is_of_revert = snapshot != nullptr && volume.restored_index() < facts.restoring_since(volume);
+  if (events || !is_of_revert) return events;
+  VolumeSource source;
+  source.set_snapshot(volume::snapshot_name(*snapshot));
+  ClusterVolume restoring = volume;
+  *restoring.mutable_move() = restoring_move(facts, volume, source);
+  std::vector<Event> failed = move_begun(volume, restoring.move());
+  for (Event& event : move_given_up(restoring, events.refusal().text)) failed.push_back(std::move(event));
+  return failed;
 }
 
 VolumeEvents decide_local_move(const VolumeFacts& facts, const MoveLocalVolume& command) {
@@ -236,7 +258,7 @@ VolumeEvents decide_on(const VolumeFacts& facts, const ClusterVolume& volume, co
     case Command::kRemoveVolumeSnapshot:
       return decide_snapshot_removal(facts, volume, command.remove_volume_snapshot().number());
     default:
-      return decide_restore(facts, volume, command.restore_volume());
+      return decide_restore_or_pause(facts, volume, command.restore_volume());
   }
 }
 

@@ -176,6 +176,7 @@ Result<void> RevertPreparation::add_data(plan::RevertDraft& draft) {
   plan::RevertData data;
   const std::int64_t typed_ns = request_.has_to_index() ? request_.data_to_ns() : request_.to_ns();
   data.moment = {past_.index, typed_ns != 0 ? typed_ns : past_.at_ns, typed_ns != 0};
+  data.moment.tagged_at_ns = volume::tagged_at_ns(*now_.cluster, past_.index);
   if (past_.index < now_.index) {
     const Result<RecordPtr> following = gateway_.record(LogIndex{past_.index + 1});
     if (!following) return following.refusal();

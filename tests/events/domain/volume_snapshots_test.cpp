@@ -1,7 +1,10 @@
 // The snapshot that stands for a moment. In these tests, record N has the time N seconds.
 #include "events/domain/volume_snapshots.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include <map>
 
 namespace skein::volume {
 namespace {
@@ -33,13 +36,15 @@ class SnapshotChoiceTest : public testing::Test {
     for (const VolumeSnapshot& each : now.snapshots())
       if (each.index() <= index) *then.add_snapshots() = each;
     if (restore.index() <= index) then.set_restored_index(restore.index());
-    const DataMoment moment{index, time_of_record(index), by_time, time_of_record(index + 1)};
+    const DataMoment moment{index, time_of_record(index), by_time, time_of_record(index + 1),
+                            tagged_at_ns(cluster, index)};
     const VolumeSnapshot* snapshot = snapshot_for(
         now, then, moment, [this](std::uint64_t at) { return at == restore.index() ? restore : Record{}; });
     return snapshot == nullptr ? 0 : snapshot->number();
   }
 
   ClusterVolume now;
+  Cluster cluster;
   Record restore;
 };
 
@@ -53,6 +58,61 @@ TEST_F(SnapshotChoiceTest, AnIndexShortlyBeforeADeploymentGetsItsSnapshot) {
   EXPECT_EQ(chosen(199), 3U);
   EXPECT_EQ(chosen(300), 3U);
   EXPECT_EQ(chosen(9), 0U);
+}
+
+TEST_F(SnapshotChoiceTest, NoticesThatTheSnapshotOfAnEarlierDeploymentIsLost) {
+  std::map<std::uint64_t, Record> records;
+  const auto log = [&](std::uint64_t index) -> Event& {
+    Event& event = *records[index].add_events();
+    event.set_id(now.id());
+    return event;
+  };
+  *log(200).mutable_volume_snapshot_requested()->mutable_snapshot() = add(VolumeSnapshot::UPDATE, 200, 198);
+  const VolumeSnapshot second = add(VolumeSnapshot::UPDATE, 210, 208);
+  now.mutable_snapshots()->DeleteSubrange(0, 1);
+  const auto is_lost_since = [&](std::uint64_t index) {
+    return follows_lost_snapshot(now, {}, second, {index}, [&](std::uint64_t at) { return records[at]; });
+  };
+  VolumeSnapshotsDropped& dropped = *log(202).mutable_volume_snapshots_dropped();
+  dropped.add_numbers(1);
+  EXPECT_FALSE(is_lost_since(198)) << "it was withdrawn, so no task of the first deployment has run";
+  dropped.set_failure("no space");
+  EXPECT_TRUE(is_lost_since(198));
+  dropped.clear_failure();
+  log(201).mutable_volume_snapshot_taken()->set_number(1);
+  EXPECT_TRUE(is_lost_since(198));
+  EXPECT_FALSE(is_lost_since(199));
+}
+
+TEST_F(SnapshotChoiceTest, ATagGetsTheManualSnapshotFromJustBeforeIt) {
+  add(VolumeSnapshot::MANUAL, 100, 100);
+  add(VolumeSnapshot::PERIODIC, 103, 103);
+  add(VolumeSnapshot::UPDATE, 122, 120);
+  add(VolumeSnapshot::UPDATE, 142, 140);
+  Tag& tag = *cluster.add_tags();
+  const auto chosen_for_tag = [&](std::uint64_t index, std::uint64_t set_by) {
+    tag.set_index(index);
+    tag.set_created_at_ns(time_of_record(set_by));
+    return chosen(index);
+  };
+  EXPECT_EQ(chosen_for_tag(105, 111), 1U);
+  EXPECT_EQ(chosen(106), 3U);
+  EXPECT_EQ(chosen_for_tag(120, 123), 1U);
+  EXPECT_EQ(chosen_for_tag(105, 170), 3U);
+  EXPECT_EQ(chosen_for_tag(130, 131), 4U) << "the manual one is of other specs";
+}
+
+TEST_F(SnapshotChoiceTest, AnOwnerThatHasNotReportedIsNotSaidToLackIt) {
+  now.set_owner("one");
+  Node owner;
+  owner.mutable_status()->set_state(NodeStatus::READY);
+  VolumeStatusList list;
+  list.add_volumes()->set_volume_id(now.id());
+  EXPECT_THAT(check_owner_has(now, &owner, list, 1).refusal().text, testing::HasSubstr("has not reported"));
+  list.mutable_volumes(0)->set_pool_bytes(1);
+  EXPECT_THAT(check_owner_has(now, &owner, list, 1).refusal().text, testing::HasSubstr("does not have snapshot 1"));
+  list.mutable_volumes(0)->add_owner_snapshots(1);
+  EXPECT_TRUE(check_owner_has(now, &owner, list, 1));
 }
 
 TEST_F(SnapshotChoiceTest, ATimeNeverGetsLaterWrites) {

@@ -18,9 +18,9 @@ BAD_MIGRATION = "until timeout 2 wget -q -O - http://db/cgi-bin/drop; do sleep 0
 
 class UndoDataTest(unittest.TestCase):
     def setUp(self):
-        lab = Lab()
-        self.addCleanup(lab.clean)
-        self.node = lab.daemon().start().swarm()
+        self.lab = Lab()
+        self.addCleanup(self.lab.clean)
+        (self.node,) = self.lab.swarm()
         shell_image.load(self.node)
 
     def deploy(self, script):
@@ -95,6 +95,36 @@ class UndoDataTest(unittest.TestCase):
         self.assertEqual(self.follow_advice_after_failed_restore("To undo that"), ["2", "1", "2"])
         self.assertNotIn("before-restore", self.node.skein("volume", "snapshot", "ls"))
 
+    def test_a_restore_that_cannot_begin_pauses_its_volume(self):
+        node, worker = self.node, self.lab.host().start()
+        worker.join(node)
+        shell_image.load(worker)
+        create = ("service", "create", "-d", "--no-resolve-image", "--label", "com.docker.stack.namespace=shop")
+        node.docker(*create, "--name", "db", "--stop-signal", "KILL", "--constraint", "node.role==worker", "--mount",
+                    "src=data,dst=/store,volume-driver=skein,volume-opt=size=256M,volume-opt=copies=1",
+                    shell_image.NAME, "sleep", "1000")
+        node.wait_running("db", 1, 60)
+        node.skein("tag", "good")
+        node.docker("service", "update", "--update-monitor", "1ms", "-q", "--env-add", "V=2", "db")
+        node.docker(*create, "--name", "slow", "--stop-grace-period", "50s", "--constraint", "node.role==manager",
+                    shell_image.NAME, "sleep", "1000")
+        node.wait_running("slow", 1, 60)
+        client = copy.copy(node)  # for a stderr of its own
+        with ThreadPoolExecutor() as background:
+            undo = background.submit(client.skein, "revert", "--stack", "shop", "--to", "good", "--with-data", "--yes",
+                                     status=1)
+            wait_until(lambda: "slow" not in node.docker("service", "ls"), "the revert waits for that service's task")
+            node.skein("volume", "move", "data", node.name, status=1)
+            self.assertIn("is being moved or restored", node.stderr)
+            worker.power_off()
+            wait_until(lambda: node.nodes()[worker.name][0] == "Down", node.nodes, 45)
+            node.docker("kill", node.docker("ps", "-q", "-f", "name=slow"))
+            undo.result()
+        self.assertIn("the volume is paused", client.stderr)
+        worker.start()
+        wait_until(lambda: "is paused" in node.docker("service", "ps", "--no-trunc", "db"), "its task waits")
+        self.assertEqual(worker.docker("ps", "-q"), "")
+
     def test_undoing_an_update_during_a_restore_keeps_the_restore(self):
         node = self.node
         self.begin_slow_database()
@@ -130,6 +160,7 @@ class UndoDataTest(unittest.TestCase):
         self.assertNotIn("The snapshot of", node.skein(*words))
         node.skein("volume", "snapshot", "rm", "shop_data@1")
         self.assertIn("may contain what service shop_app wrote after its update", node.skein(*words))
+        self.assertIn("shop_data has no snapshot from before the first change since that moment", node.skein(*words))
 
     def test_the_plan_warns_of_a_snapshot_from_before_the_spec(self):
         node = self.node

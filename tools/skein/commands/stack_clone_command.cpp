@@ -105,6 +105,7 @@ Result<void> CloneRun::read_states() {
   now_ = *std::move(now);
   pin_images_that_ran(past_, flags_.stack);
   moment_ = {past_.index(), at.has_time_ns() ? at.time_ns() : past_.at_ns(), at.has_time_ns()};
+  moment_.tagged_at_ns = volume::tagged_at_ns(now_.cluster(), past_.index());
   if (past_.index() >= now_.index()) return {};
   moment_.next_at_ns = record_for_clone(session_, past_.index() + 1).at_ns();
   if (moment_.next_at_ns != 0) return {};
@@ -130,14 +131,16 @@ Result<void> CloneRun::choose_source(const ClonedVolume& cloned, const VolumeSta
     if (owner == nullptr || owner->status().state() != NodeStatus::READY) return refuse("its owner is down");
     return {};
   }
-  const VolumeSnapshot* snapshot = volume::snapshot_for(
-      present, *then, moment_, [this](std::uint64_t index) { return record_for_clone(session_, index); });
+  const auto record_at = [this](std::uint64_t index) { return record_for_clone(session_, index); };
+  const VolumeSnapshot* snapshot = volume::snapshot_for(present, *then, moment_, record_at);
   if (snapshot == nullptr) return refuse("it has no snapshot of that moment or an earlier one");
   source.number = snapshot->number();
   if (const Result<void> held = volume::check_owner_has(present, owner, statuses, source.number); !held)
     return refuse(held.refusal().text);
   clone_.notes.push_back("volume " + cloned.spec.name() + " has the data of " + cloned.original + " from " +
                          volume::snapshot_age_text(*snapshot, moment_));
+  if (volume::follows_lost_snapshot(present, *then, *snapshot, moment_, record_at))
+    clone_.notes.back() += "; it may contain what was written after an earlier change, which has no snapshot";
   return {};
 }
 
