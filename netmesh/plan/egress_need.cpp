@@ -18,8 +18,8 @@ WantedNetwork without_needless_egress(WantedNetwork wanted, const Memory& memory
   }
   for (WantedSandbox& sandbox : wanted.sandboxes) {
     const auto before = memory.allocations.find(sandbox.task);
-    const bool was_closed =
-        !is_standalone(sandbox) && before != memory.allocations.end() && before->second.address.none();
+    const bool needs_leg_at_once = is_standalone(sandbox) && !sandbox.ports.empty();
+    const bool was_closed = !needs_leg_at_once && before != memory.allocations.end() && before->second.address.none();
     const auto& networks = sandbox.networks;
     const bool closed = !networks.empty() && std::all_of(networks.begin(), networks.end(), [&](const TaskNetwork& one) {
       const auto known = is_internal.find(one.network_id());

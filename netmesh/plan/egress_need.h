@@ -6,8 +6,9 @@
 namespace skein::mesh {
 
 // No leg for a task that reaches the outside by a network of the node's own, or whose networks are all internal. A
-// network that the node does not know gives no leg to a task of a service that had none. A standalone container gets
-// one, because it may just have been connected to that network.
+// network that the node does not know may be an internal one that was removed, so it gives no leg to a sandbox that had
+// none. A standalone container with published ports gets one: it may just have been connected to that network, and one
+// that has only internal networks has no such ports.
 WantedNetwork without_needless_egress(WantedNetwork wanted, const Memory& memory);
 
 }  // namespace skein::mesh

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "netmesh/plan/allocate.h"
 #include "runtime/containers/networks/network_choice.h"
 
 namespace skein {
@@ -23,7 +24,7 @@ std::vector<AddressRequest> address_requests(std::vector<WantedSandbox>& sandbox
     for (const Network& network : sandbox.node_networks)
       for (TaskNetwork& attachment : sandbox.networks)
         if (attachment.network_id() == network.id())
-          requests.push_back({sandbox.task, &network, &attachment, sandbox.names.empty()});
+          requests.push_back({sandbox.task, &network, &attachment, !mesh::is_standalone(sandbox)});
   return requests;
 }
 
