@@ -17,6 +17,7 @@ ContainerLifecycle::Effects ContainerLifecycle::recover(std::int64_t now) {
   if (facts_.is_set_aside) return advance(now);
   if (facts_.restart.waiting) {
     facts_.restart.stopped_by_hand = false;
+    starts_with_daemon_ = true;
     schedule_restart(now);
   }
   if (is_running())
@@ -198,6 +199,7 @@ void ContainerLifecycle::apply_result(const ContainerStep& step, const StepResul
     facts_.processes = Processes::running;
     facts_.ran_ns = 0;
     facts_.is_set_aside = facts_.restart.waiting = saved_restart_.waiting = false;
+    if (std::exchange(starts_with_daemon_, false)) facts_.restart.count = 0;  // reboots use up no tries
     watch_health(now);
   } else if (step.kind == Step::remove) {
     is_gone_ = true;

@@ -125,6 +125,7 @@ class ContainerLifecycle {
   std::set<CommandNumber> waits_after_end_;  // for the exit that follows the unfinished end
   std::int64_t restart_at_ = 0, restart_delay_ms_ = 0;
   bool is_restart_counted_ = false;  // the pending one
+  bool starts_with_daemon_ = false;  // recover() has scheduled a restart, and no start has succeeded since
   std::optional<HealthWatch> health_;
   std::uint64_t run_ = 0;  // counts starts
   Effects effects_;

@@ -73,6 +73,17 @@ class AfterTheDaemonTest(unittest.TestCase):
             wait_until(lambda: set(node.docker("ps", "--format", "{{.Names}}").split()) == {"aa", "aa-stopped", "uu"},
                        lambda: node.docker("ps", "-a"))
 
+    def test_reboots_use_up_no_tries(self):
+        with Lab() as lab:
+            node = lab.daemon().start()
+            shell_image.load(node)
+            node.docker("run", "-d", "--name", "once", "--restart", "on-failure:1", SHELL, "sleep", "99")
+            words = ("inspect", "-f", "{{.State.Status}} {{.RestartCount}}", "once")
+            for _ in range(2):
+                node.power_off()
+                node.start()
+                wait_until(lambda: node.docker(*words) == "running 0", lambda: node.docker(*words))
+
     def test_an_interrupted_restart_leaves_the_policy_on(self):
         with Lab() as lab, concurrent.futures.ThreadPoolExecutor(1) as pool:
             node = lab.daemon().start()
