@@ -169,11 +169,12 @@ class Reading {
   }
 
  private:
-  // All that decides what space() reads of a task's namespace.
+  // All that decides what space() reads of a task's namespace, and its networks: a change of those must start from the
+  // routes that the container has now.
   std::string needs_of(const std::string& name) const {
     const auto task = tasks_.find(name);
     if (task == tasks_.end()) return {};
-    return fmt::format("{} {}", has_names(*task->second),
+    return fmt::format("{} {} {}", has_names(*task->second), task->second->networks.size(),
                        fmt::join(keys_of(name, task->second, handles_.balancer), " "));
   }
 

@@ -21,7 +21,9 @@ const InterfaceSettings& settings_for(const WantedSandbox& sandbox, const std::s
 // Names are counted without the interfaces that have one of their own, as Docker does.
 std::string interface_name(const WantedSandbox& sandbox, std::size_t number) {
   if (sandbox.interfaces.empty()) return leg_name(number);
-  std::set<std::string> chosen;
+  const std::string& egress = settings_for(sandbox, kBridgeNetworkName).name;
+  if (number == sandbox.networks.size() && !egress.empty()) return egress;
+  std::set<std::string> chosen{egress};
   std::size_t before = 0;
   for (std::size_t i = 0; i < sandbox.networks.size(); ++i) {
     const std::string& name = settings_for(sandbox, sandbox.networks[i].network_id()).name;

@@ -10,7 +10,8 @@
 namespace skein::mesh {
 
 const InterfaceSettings& settings_for(const WantedSandbox& sandbox, const std::string& network_id);
-// The interface on the sandbox's network with this number. One number more: the leg on docker_gwbridge.
+// The interface on the sandbox's network with this number. One number more: the leg on docker_gwbridge, whose
+// settings have that name as their key.
 std::string interface_name(const WantedSandbox& sandbox, std::size_t number);
 // Settings that name one of the interfaces.
 std::map<std::string, std::string> interface_sysctls(const WantedSandbox& sandbox);

@@ -28,10 +28,12 @@ bool has_right_addresses(const std::string& space, const Link& want, const SeenL
   return is_task_space(space) ? std::ranges::includes(have.addresses, readable) : readable == have.addresses;
 }
 
+// The MTU is set together with `up`. Afterwards, a container with NET_ADMIN may change it.
 bool is_right(const std::string& space, const Link& want, const SeenLink& have) {
+  const bool has_mtu = want.mtu == 0 || want.mtu == have.mtu || is_task_space(space);
   const bool at_place = want.master.empty() || (want.master == have.master && want.port == have.port);
-  return have.up && (want.mtu == 0 || want.mtu == have.mtu) && (want.mac.empty() || want.mac == have.mac) && at_place &&
-         want.parent == have.parent && has_right_addresses(space, want, have);
+  return have.up && has_mtu && (want.mac.empty() || want.mac == have.mac) && at_place && want.parent == have.parent &&
+         has_right_addresses(space, want, have);
 }
 
 // The container has put a default route of its own in the place of ours.

@@ -68,9 +68,8 @@ Result<void> write_secretly(const std::string& path, const std::string& text) {
 Result<nlohmann::json> process_of(const Container& container, const ExecRequest& request, TerminalSize size) {
   auto config = json_or_null(read_text(container.dir + "/config.json"), kStoredJson);
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
-  const auto& groups = container.record.task->spec().container().groups();
   return exec_process_of(std::move(config["process"]), request, size,
-                         "/proc/" + std::to_string(container.init.pid) + "/root", {groups.begin(), groups.end()});
+                         "/proc/" + std::to_string(container.init.pid) + "/root", container.record);
 }
 
 Result<UniqueFd> listen_on(const std::string& path) {

@@ -91,7 +91,7 @@ Result<ContainerInfo> CrunExecutor::Core::rewire_now(const PrepareRequest& reque
     return changed.refusal();
   set_spec(container->record, *request.standalone);
   container->record.address = request.address;
-  if (auto written = write_resolv_conf(request, options_.defaults.dns, container->dir); !written)
+  if (auto written = change_resolv_conf(before, request, options_.defaults.dns, container->dir); !written)
     return written.refusal();
   if (auto saved = save_task(*container); !saved) return saved.refusal();
   if (auto saved = table_.put(*container); !saved) return saved.refusal();

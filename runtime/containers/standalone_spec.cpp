@@ -24,7 +24,8 @@ void take_typed_options(StandaloneSpec& spec) {
   for (const nlohmann::json& link : options.value("Links", nlohmann::json::array()))
     spec.links.push_back(ContainerLink::parse(link.get<std::string>()));
   spec.endpoints = options.value("Endpoints", spec.endpoints);
-  for (const char* key : {"RestartPolicy", "Links", "Endpoints"}) options.erase(key);
+  spec.interface_names = options.value("InterfaceNames", spec.interface_names);
+  for (const char* key : {"RestartPolicy", "Links", "Endpoints", "InterfaceNames"}) options.erase(key);
 }
 
 template <class Holder>
@@ -51,6 +52,7 @@ AssignedTask stored_task(const StandaloneSpec& spec) {
     options["RestartPolicy"] = {{"Name", spec.restart.name}, {"MaximumRetryCount", spec.restart.tries_max}};
   if (!spec.links.empty()) options["Links"] = typed_links(&spec);
   if (!spec.endpoints.empty()) options["Endpoints"] = spec.endpoints;
+  if (!spec.interface_names.empty()) options["InterfaceNames"] = spec.interface_names;
   if (options.empty()) return task;
   Label& label = *task.add_service_labels();
   label.set_key(kStoredOptions);

@@ -32,7 +32,9 @@ struct StandaloneSpec {
   bool stdin_once = false;  // the end of the first client's input ends the process's input
   RestartRule restart;
   std::vector<ContainerLink> links;
-  std::map<std::string, nlohmann::json> endpoints;    // by network (endpoint_options.h)
+  std::map<std::string, nlohmann::json> endpoints;  // by network (endpoint_options.h)
+  // By network: the names that its interfaces had when its networks were last changed. They last until its next start.
+  std::map<std::string, std::string> interface_names;
   nlohmann::json options = nlohmann::json::object();  // the other fields of Docker's HostConfig (oci/run_options.h)
 };
 

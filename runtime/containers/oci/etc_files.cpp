@@ -196,7 +196,15 @@ Result<void> write_etc_files(const PrepareRequest& request, const EtcFacts& fact
   if (!hosts) return hosts.refusal();
   if (auto done = write_file(dir + "/hosts", *hosts, 0644); !done) return done;
   if (auto done = write_file(dir + "/hostname", facts.hostname + "\n", 0644); !done) return done;
-  return write_resolv_conf(request, facts.dns, dir);
+  return write_file(dir + "/resolv.conf", resolv_text(request, facts.dns), 0644);
+}
+
+// The request has the texts that the owner sees. They differ from its files if it has mounted others over them.
+std::string etc_file_source(const PrepareRequest& request, const std::string& dir, const std::string& name) {
+  const std::string owner = network_owner(*request.task);
+  if (owner.empty() || name == "hostname") return dir + "/" + name;
+  const std::string of_owner = dir.substr(0, dir.rfind('/') + 1) + owner + "/" + name;
+  return read_file(of_owner) == (name == "hosts" ? request.hosts : request.resolv_conf) ? of_owner : dir + "/" + name;
 }
 
 // What the container itself has written there stays.
@@ -224,8 +232,10 @@ Result<void> change_link(const std::string& alias, const std::string& address, c
   return text == before ? Result<void>{} : write_file(dir + "/hosts", text, 0644);
 }
 
-Result<void> write_resolv_conf(const PrepareRequest& request, const DnsConfig& defaults, const std::string& dir) {
-  return write_file(dir + "/resolv.conf", resolv_text(request, defaults), 0644);
+Result<void> change_resolv_conf(const PrepareRequest& before, const PrepareRequest& now, const DnsConfig& defaults,
+                                const std::string& dir) {
+  if (has_names(*before.task) == has_names(*now.task)) return {};
+  return write_file(dir + "/resolv.conf", resolv_text(now, defaults), 0644);
 }
 
 Result<std::vector<std::string>> write_task_files(const std::vector<TaskFile>& files, const std::string& dir) {

@@ -19,11 +19,15 @@ struct EtcFacts {
 
 // <dir>/hosts, <dir>/hostname, <dir>/resolv.conf.
 Result<void> write_etc_files(const PrepareRequest& request, const EtcFacts& facts, const std::string& dir);
+// What to mount as /etc/NAME. With the network of another container, it shares that one's hosts and resolv.conf.
+std::string etc_file_source(const PrepareRequest& request, const std::string& dir, const std::string& name);
 // The next two write in place: a running container has these files mounted.
 // The container's own name, and those of its links.
 Result<void> change_names(const PrepareRequest& before, const PrepareRequest& now, const std::string& hostname,
                           const std::string& dir);
-Result<void> write_resolv_conf(const PrepareRequest& request, const DnsConfig& defaults, const std::string& dir);
+// Only if it gains or loses the node's resolver; otherwise what the container has written there stays.
+Result<void> change_resolv_conf(const PrepareRequest& before, const PrepareRequest& now, const DnsConfig& defaults,
+                                const std::string& dir);
 // One path a file, in their order.
 Result<std::vector<std::string>> write_task_files(const std::vector<TaskFile>& files, const std::string& dir);
 // The line of a link in /etc/hosts gets another address.

@@ -78,15 +78,25 @@ Result<void> check_directory(const std::string& dir, const std::string& root) {
                      "\") set in config.json failed: no such file or directory: unknown"};
 }
 
-// A user of its own brings its home, unless the caller gave one.
-Result<void> put_user(json& process, Texts& env, const ExecRequest& request, const std::string& root,
-                      const Texts& groups) {
-  if (request.user.empty()) return {};
-  const auto user = resolve_user(request.user, groups, read_accounts(root));
-  if (!user) return user.refusal();
+// A record without the size of /dev/shm may be of release 0.1, whose variables always include the user's home.
+bool has_own_home(const ContainerRecord& container) {
+  const auto sets_it = [](const auto& env) { return std::ranges::count(env, "HOME", key_of) > 0; };
+  return container.shm_bytes == 0 ? sets_it(container.task->spec().container().env()) : sets_it(container.env);
+}
+
+// The container's own user stays as it was at the start if its account has been removed since.
+Result<void> put_user(json& process, const std::string& typed, const ContainerRecord& container,
+                      const std::string& root) {
+  const auto& groups = container.task->spec().container().groups();
+  const auto user =
+      resolve_user(typed.empty() ? container.user : typed, {groups.begin(), groups.end()}, read_accounts(root));
+  if (!user) return typed.empty() ? Result<void>{} : user.refusal();
   process["user"] = {{"uid", user->uid}, {"gid", user->gid}};
   if (!user->additional_gids.empty()) process["user"]["additionalGids"] = user->additional_gids;
+  if (has_own_home(container)) return {};
+  auto env = process.value("env", Texts{});
   replace_variable(env, "HOME=" + user->home);
+  process["env"] = env;
   return {};
 }
 
@@ -100,10 +110,10 @@ Result<void> give_privileges(json& process) {
 }
 
 Result<json> exec_process_of(json process, const ExecRequest& request, TerminalSize size, const std::string& root,
-                             const Texts& groups) {
+                             const ContainerRecord& container) {
+  if (auto put = put_user(process, request.user, container, root); !put) return put.refusal();
   auto env = process.value("env", Texts{});
   if (request.tty) replace_variable(env, "TERM=xterm");
-  if (auto put = put_user(process, env, request, root, groups); !put) return put.refusal();
   for (const auto& entry : request.env) {
     if (entry.find('=') != std::string::npos)
       replace_variable(env, entry);
@@ -121,6 +131,13 @@ Result<json> exec_process_of(json process, const ExecRequest& request, TerminalS
   process["terminal"] = request.tty;
   process.erase("consoleSize");
   if (request.tty && size.rows > 0) process["consoleSize"] = {{"height", size.rows}, {"width", size.columns}};
+  return process;
+}
+
+json check_process_of(json process, const Texts& argv, const std::string& root, const ContainerRecord& container) {
+  (void)put_user(process, {}, container, root);
+  process["args"] = argv;
+  process["terminal"] = false;
   return process;
 }
 

@@ -7,6 +7,7 @@
 #include "runtime/containers/oci/capabilities.h"
 #include "runtime/containers/oci/masked_paths.h"
 #include "runtime/containers/oci/seccomp.h"
+#include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 namespace {
@@ -82,7 +83,7 @@ json namespaces(const ContainerFacts& facts) {
 
 json sysctls(const ContainerFacts& facts) {
   json out = json::object();
-  if (!facts.netns_path.empty()) {
+  if (!facts.netns_path.empty() && network_owner(facts.task).empty()) {
     out["net.ipv4.ip_unprivileged_port_start"] = "0";
     out["net.ipv4.ping_group_range"] = "0 2147483647";
   }
@@ -156,13 +157,6 @@ Result<json> oci_spec(const ContainerFacts& facts) {
               {"linux", linux_part(facts)}};
   if (!seccomp->is_null()) out["linux"]["seccomp"] = *std::move(seccomp);
   for (const auto& label : facts.annotations) out["annotations"][label.key()] = label.value();
-  return out;
-}
-
-json exec_process(const json& config, const std::vector<std::string>& argv) {
-  json out = config.at("process");
-  out["args"] = argv;
-  out["terminal"] = false;
   return out;
 }
 

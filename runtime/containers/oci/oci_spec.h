@@ -36,7 +36,5 @@ struct ContainerFacts {
 Result<nlohmann::json> oci_spec(const ContainerFacts& facts);
 // Its limits of CPU, memory and processes alone, as linux.resources has them.
 nlohmann::json oci_limits(const AssignedTask& task, bool swap_accounting);
-// The process part alone, for running `argv` inside a container with that config.json.
-nlohmann::json exec_process(const nlohmann::json& config, const std::vector<std::string>& argv);
 
 }  // namespace skein

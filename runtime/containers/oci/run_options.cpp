@@ -185,6 +185,15 @@ bool is_writable_below(const json& options, const std::string& target) {
   return std::find(targets.begin(), targets.end(), json(target)) != targets.end();
 }
 
+std::optional<bool> no_new_privileges_of(std::string_view option) {
+  constexpr std::string_view kName = "no-new-privileges";
+  if (option == kName) return true;
+  if (!option.starts_with(kName) || (option[kName.size()] != '=' && option[kName.size()] != ':')) return std::nullopt;
+  const std::string_view value = option.substr(kName.size() + 1);
+  if (value == "true" || value == "1") return true;
+  return value == "false" || value == "0" ? std::optional{false} : std::nullopt;
+}
+
 bool has_node_name(const json& options) { return text_of(options, "UTSMode") == "host"; }
 
 json changeable_limits(const StandaloneSpec& spec, bool swap_accounting) {
@@ -215,6 +224,8 @@ Result<void> apply_run_options(const json& options, bool swap_accounting, json& 
     if (options.contains(option)) config[json::json_pointer{pointer}] = options[option];
   if (has_no_quota(options)) config["linux"]["resources"]["cpu"].erase("quota");
   if (!swap_accounting && options.contains("MemorySwap")) config["linux"]["resources"]["memory"].erase("swap");
+  for (const std::string option : options.value("SecurityOpt", json::array()))  // also against the daemon's default
+    if (const std::optional<bool> is_set = no_new_privileges_of(option)) config["process"]["noNewPrivileges"] = *is_set;
   put_namespaces(options, config);
   put_tmpfs(options, config);
   put_rest(options, config);

@@ -8,7 +8,9 @@
 // daemon/oci_linux.go, pkg/oci.
 #pragma once
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "events/base/result.h"
@@ -21,6 +23,9 @@ std::string cgroup_parent(const nlohmann::json& options);
 
 // Whether what is mounted below the read-only bind at `target` can be written to.
 bool is_writable_below(const nlohmann::json& options, const std::string& target);
+
+// Of one `--security-opt`; nullopt: it is another option.
+std::optional<bool> no_new_privileges_of(std::string_view option);
 
 // Whether the container has the node's host name: `--uts host`.
 bool has_node_name(const nlohmann::json& options);

@@ -14,7 +14,7 @@
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/attempts/caught.h"
-#include "runtime/containers/oci/oci_spec.h"
+#include "runtime/containers/oci/exec_process.h"
 #include "runtime/containers/processes/container_kill.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/input/json_text.h"
@@ -84,7 +84,8 @@ Result<void> write_process(const Container& container, const std::vector<std::st
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
   std::ofstream out{path};
   ::chmod(path.c_str(), 0600);
-  out << exec_process(config, argv).dump() << std::flush;
+  const std::string root = "/proc/" + std::to_string(container.init.pid) + "/root";
+  out << check_process_of(config.at("process"), argv, root, container.record).dump() << std::flush;
   if (out) return {};
   return Refusal{Errc::fault, "cannot write " + path};
 }

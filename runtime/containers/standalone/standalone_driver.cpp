@@ -54,6 +54,7 @@ void StandaloneDriver::run(const std::string& key, const ContainerStep& step, Do
 // A port that the user has not chosen is chosen again at each start.
 Result<PrepareRequest> StandaloneDriver::connect(const ContainerRecord& container) {
   StandaloneSpec spec = *container.standalone;
+  spec.interface_names.clear();
   if (const auto& wanted = spec.common.endpoint().spec().ports(); !wanted.empty())
     *spec.common.mutable_endpoint()->mutable_ports() = wanted;
   // An end of the daemon during a long wait for the leader says nothing about the container.

@@ -139,17 +139,21 @@ Result<void> StandaloneHost::set_networks(const ContainerTurn& container, Standa
                                         ", which cannot be combined with other networks"};
   if (Result<void> resolved = networking_.resolve(spec); !resolved) return resolved;
   if (attached_container(spec).networks().empty()) networking_.leave(*container.standalone);
+  keep_interface_names(container, spec);
   return rewire(container, std::move(spec));
 }
 
 Result<void> StandaloneHost::rewire(const ContainerTurn& container, StandaloneSpec spec) {
   for (TaskNetwork& network : *spec.common.mutable_networks())
     if (is_network_of_swarm(network.network_id())) network.clear_addresses();  // so that the leader is asked
-  // The list is empty if no earlier network could publish them.
-  if (const Endpoint& endpoint = spec.common.endpoint(); endpoint.ports().empty())
-    *spec.common.mutable_endpoint()->mutable_ports() = endpoint.spec().ports();
-  const Result<PrepareRequest> request =
-      container.prepared ? networking_.attach(std::move(spec), container.id) : networking_.join(std::move(spec));
+  auto& ports = *spec.common.mutable_endpoint()->mutable_ports();
+  const auto& typed_ports = spec.common.endpoint().spec().ports();
+  if (ports.empty()) ports = typed_ports;  // no earlier network could publish them
+  if (ports.size() == typed_ports.size())  // a network may have given them its default address
+    for (int i = 0; i < ports.size(); ++i) ports[i].set_host_ip(typed_ports[i].host_ip());
+  const Result<PrepareRequest> request = container.prepared && has_sandbox(spec)
+                                             ? networking_.attach(std::move(spec), container.id)
+                                             : networking_.join(std::move(spec));
   Result<void> done = request
                           ? wait_for_executor([&](Executor::Done made) { executor_.rewire(*request, std::move(made)); })
                           : request.refusal();

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "actors/plan/network/task_sandbox.h"
+#include "netmesh/plan/interfaces.h"
+#include "netmesh/plan/names.h"
 #include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/networks/network_choice.h"
 
@@ -36,7 +38,28 @@ WantedSandbox standalone_sandbox(const StandaloneSpec& spec, const std::string& 
   for (const TaskNetwork& network : wanted.networks)
     if (const auto options = endpoint_options(&spec, network.network_id()); !options.empty())
       if (const auto settings = interface_settings(options)) wanted.interfaces[network.network_id()] = *settings;
+  for (const auto& [network, name] : spec.interface_names) wanted.interfaces[network].name = name;
   return wanted;
+}
+
+void keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec) {
+  spec.interface_names.clear();
+  if (!container.prepared) return;
+  const WantedSandbox before = standalone_sandbox(*container.standalone, container.id);
+  const WantedSandbox after = standalone_sandbox(spec, container.id);
+  const auto keep = [&](const std::string& network, std::size_t number) {
+    const std::string name = mesh::interface_name(before, number);
+    const auto is_chosen = [&](const auto& settings) { return settings.second.name == name; };
+    if (mesh::settings_for(after, network).name.empty() && std::ranges::none_of(after.interfaces, is_chosen))
+      spec.interface_names[network] = name;
+  };
+  bool has_egress = !container.address.empty();
+  for (std::size_t number = 0; number < before.networks.size(); ++number) {
+    const TaskNetwork& network = before.networks[number];
+    if (is_on(spec.common, network.network_id())) keep(network.network_id(), number);
+    has_egress = has_egress && std::ranges::count(network.addresses(), container.address, without_length) == 0;
+  }
+  if (has_egress && after.egress) keep(mesh::kBridgeNetworkName, before.networks.size());
 }
 
 std::vector<WantedSandbox> standalone_sandboxes(const ContainerDirectory& containers) {

@@ -12,6 +12,8 @@ namespace skein {
 // False for a container that shares the node's network or another container's.
 bool has_sandbox(const StandaloneSpec& spec);
 WantedSandbox standalone_sandbox(const StandaloneSpec& spec, const std::string& container_id);
+// For a change of its networks to those of `spec`: the interfaces that stay keep their names, and so their routes.
+void keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec);
 // Of the containers that have processes.
 std::vector<WantedSandbox> standalone_sandboxes(const ContainerDirectory& containers);
 

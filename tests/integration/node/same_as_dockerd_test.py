@@ -170,6 +170,36 @@ PORTS = {
     "ports: stopped": "docker kill web; docker wait web; docker port web; get 127.0.0.1:8080/seed; docker start second",
 }
 
+# What a running container sees, and keeps of its own changes.
+INSIDE = {
+    "inside: networks": """docker network create --subnet 10.1.0.0/24 b1; docker network create --subnet 10.2.0.0/24 b2
+        docker network create --subnet 10.3.0.0/24 -o com.docker.network.bridge.host_binding_ipv4=127.0.0.1 a0
+        docker run -d --name own --cap-add NET_ADMIN --network b1 sh:1 sleep 1000; docker network connect b2 own
+        docker exec own sh -c 'ip route add 192.0.2.0/24 via 10.2.0.9; ip route replace default via 10.2.0.9
+            ip link set eth1 mtu 1300; echo nameserver 10.2.0.53 >/etc/resolv.conf'""",
+    "inside: disconnected": """docker network disconnect b1 own; docker rename own own2; docker rename own2 own
+        docker exec own sh -c 'ip route; cat /sys/class/net/eth1/mtu /etc/resolv.conf'""",
+    "inside: restarted": "docker restart -t 0 own; docker exec own ls /sys/class/net | grep eth",
+    "inside: default address of ports": """docker run -d --name web --network b1 -p 8080:80 sh:1 sleep 1000
+        docker network connect a0 web; docker network disconnect a0 web; docker port web | grep -c 0.0.0.0""",
+    "inside: shared network":
+        """docker run -d --name vpn --sysctl net.ipv4.ip_unprivileged_port_start=80 sh:1 sleep 1000
+        docker run -d --name behind --network container:vpn sh:1 sleep 1000
+        docker exec vpn sh -c 'echo nameserver 10.2.0.53 >/etc/resolv.conf; echo 10.2.0.7 peer >>/etc/hosts'
+        docker exec behind sh -c 'cat /proc/sys/net/ipv4/ip_unprivileged_port_start /etc/resolv.conf
+            grep peer /etc/hosts'""",
+    "inside: renamed without the owner": "docker kill vpn; docker wait vpn; docker rename behind behind2",
+    "inside: read-only": """docker run --rm --read-only sh:1 sh -c 'for name in hosts hostname resolv.conf; do
+        echo >>/etc/$name; done'""",
+    "inside: home":
+        """docker run -d --name ana -u ana -e HOME=/h --health-cmd 'id -G | grep 77' --health-interval 300ms \\
+            --health-retries 100 sh:1 sleep 1000
+        docker exec -u root ana env | grep ^HOME; docker exec -u ana own env | grep ^HOME""",
+    "inside: new group":
+        """docker exec -u 0 ana sh -c 'echo new:x:77:ana >>/etc/group'; docker exec ana id -G | grep -cw 77
+        wait_for 'has ana State.Health.Status \\"healthy\\"'""",
+}
+
 SETTINGS = {
     "bip": "10.7.0.1/24", "fixed-cidr": "10.7.0.128/25", "mtu": 1400, "ip": "127.0.0.1", "icc": False,
     "default-address-pools": [{"base": "10.6.0.0/16", "size": 26}], "host-gateway-ip": "10.7.0.77",
@@ -186,6 +216,8 @@ DAEMON_JSON = {
     "daemon.json: host gateway": "docker exec one grep gate /etc/hosts",
     "daemon.json: limits": """docker exec one sh -c 'ulimit -Hn; grep NoNewPrivs /proc/self/status
         stat -f -c %b /dev/shm'""",
+    "daemon.json: new privileges":
+        "docker run --rm --security-opt no-new-privileges:false sh:1 grep NoNewPrivs /proc/self/status",
     "daemon.json: port": "docker port one",
     "daemon.json: inspect":
         "field one HostConfig | jq '{LogConfig, ShmSize, Ulimits, Dns, DnsSearch, SecurityOpt, ExtraHosts}'",
@@ -237,6 +269,9 @@ class DefaultSettingsTest(Engines):
 
     def test_inspect(self):
         self.compare(INSPECT)
+
+    def test_inside(self):
+        self.compare(INSIDE)
 
     def test_links(self):
         self.compare(LINKS)

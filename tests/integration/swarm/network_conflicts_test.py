@@ -1,4 +1,6 @@
 """Ports and subnets that the leader accepts, but that conflict with something on a node."""
+import json
+import subprocess
 import unittest
 
 from lab import Lab, wait_until
@@ -123,6 +125,41 @@ class NetworkConflictsTest(unittest.TestCase):
             self.worker.docker("network", "disconnect", "bridge", "plain")
             self.assertEqual(self.worker.docker("port", "plain"), "")
             self.worker.docker("rm", "-f", "plain")
+
+    def test_interfaces_keep_their_names_when_overlays_are_connected(self):
+        self.create_overlay("--attachable")
+        self.manager.docker("network", "create", "-d", "overlay", "--attachable", "second")
+        self.worker.docker("run", "-d", "--name", "plain", "--network", "over", IMAGE)
+        pid = str(self.worker.get("/containers/plain/json")["State"]["Pid"])
+
+        def indexes():
+            links = json.loads(subprocess.check_output(["nsenter", "-t", pid, "-n", "ip", "-json", "link"]))
+            return {link["ifname"]: link["ifindex"] for link in links if link["ifname"].startswith("eth")}
+        first = indexes()
+        self.assertEqual(sorted(first), ["eth0", "eth1"])
+        self.worker.docker("network", "connect", "second", "plain")
+        expected = indexes()
+        self.assertEqual(expected, {**first, "eth2": expected["eth2"]})
+        self.worker.docker("network", "disconnect", "over", "plain")
+        del expected["eth0"]
+        self.assertEqual(indexes(), expected)
+        self.worker.kill()
+        self.worker.start()
+        self.worker.docker("run", "-d", IMAGE)  # returns after the node has applied all of its networks
+        self.assertEqual(indexes(), expected)
+
+    def test_a_container_on_an_internal_network_gets_no_way_out_when_its_node_leaves(self):
+        self.create_overlay("--internal", "--attachable")
+        self.worker.docker("run", "-d", "--name", "plain", "--network", "over", IMAGE)
+        pid = self.worker.get("/containers/plain/json")["State"]["Pid"]
+
+        def links():
+            with open("/proc/%d/net/dev" % pid, encoding="utf-8") as file:
+                return [line.split(":")[0].strip() for line in file if line.strip().startswith("eth")]
+        self.assertEqual(links(), ["eth0"])
+        self.worker.docker("swarm", "leave")
+        self.worker.docker("run", "-d", IMAGE)  # returns after the node has applied all of its networks
+        self.assertEqual(links(), [])
 
 
 if __name__ == "__main__":

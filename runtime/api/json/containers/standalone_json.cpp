@@ -16,6 +16,7 @@
 #include "runtime/api/json/unsupported.h"
 #include "runtime/containers/endpoint_options.h"
 #include "runtime/containers/logs/log_settings.h"
+#include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/runtime_names.h"
 #include "runtime/input/json_text.h"
 
@@ -215,8 +216,8 @@ class Reading {
 
   void read_security(const std::string& option) {
     Privileges& privileges = *spec().mutable_privileges();
-    if (option == "no-new-privileges" || option == "no-new-privileges:true" || option == "no-new-privileges=true")
-      privileges.set_no_new_privileges(true);
+    if (const std::optional<bool> is_set = no_new_privileges_of(option))
+      privileges.set_no_new_privileges(*is_set);
     else if (option == "seccomp=unconfined" || option == "seccomp:unconfined")
       privileges.set_seccomp_mode("unconfined");
     else if (option.starts_with("seccomp=")) {  // the client has read the file
