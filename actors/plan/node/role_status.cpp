@@ -9,7 +9,8 @@ constexpr const char* kSwarmIsLocked =
     "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock "
     "it.";
 constexpr const char* kNodeWasRemoved =
-    "This node was removed from the swarm. Run \"docker swarm leave\" before it joins a swarm again.";
+    "This node was removed from the swarm. Run \"docker swarm leave\" before it joins a swarm again. If the swarm was "
+    "restored, the node may have joined after the backup.";
 constexpr const char* kNoManagerFound =
     "This node cannot reach the leader of its swarm ({}). Its containers keep running. If a manager has a new "
     "address, run \"skein swarm reconnect ADDRESS\" on this node.";
@@ -22,6 +23,10 @@ constexpr const char* kDrillWarning =
 constexpr const char* kUnconfirmedWarning =
     "this manager was restored from a backup, and gives way if the old managers work again. If they are lost, confirm "
     "that with \"docker swarm init --force-new-cluster\"";
+constexpr const char* kSharedUnconfirmedWarning =
+    "this manager was restored from a backup, and that is not confirmed: while it leads, the swarm writes no backups, "
+    "archives no records and orders no certificates. If the old managers are lost, run \"docker swarm init "
+    "--force-new-cluster\" here, and then promote the other managers again";
 
 }  // namespace
 
@@ -30,7 +35,8 @@ std::vector<std::string> warnings_of(const MemberStatus& member) {
   std::vector<std::string> all;
   if (!member.warning.empty()) all.push_back(member.warning);
   if (restore && restore->status.mode == RestoreMode::drill) all.emplace_back(kDrillWarning);
-  if (restore && restore->status.gives_way()) all.emplace_back(kUnconfirmedWarning);
+  if (restore && restore->status.mode == RestoreMode::unconfirmed)
+    all.emplace_back(restore->status.gives_way() ? kUnconfirmedWarning : kSharedUnconfirmedWarning);
   if (member.original_leads) all.push_back(fmt::format(kOriginalWarning, member.file.original_addr));
   return all;
 }

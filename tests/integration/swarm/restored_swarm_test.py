@@ -119,6 +119,21 @@ class RestoredSwarmTest(unittest.TestCase):
         wait_until(lambda: "old swarm" not in warnings(new), "the warning ends", 60)
         self.assertNotIn("two swarms", "\n".join(doctor_says(new)))
 
+    def test_the_warning_of_an_unconfirmed_restore_stays_when_a_manager_joins(self):
+        (one,) = self.lab.swarm()
+        new, second = self.spare(), self.spare()
+        file = os.path.join(one.home, "backup")
+        one.skein("backup", file)
+        one.kill()
+        new.skein("restore", "--advertise-addr", new.address, file)
+        second.join(new, "manager")
+        wait_until(lambda: "writes no backups" in warnings(new), lambda: warnings(new))
+        new.docker("swarm", "init", "--force-new-cluster")
+        self.assertNotIn("backup", warnings(new))
+        wait_until(lambda: is_worker(second), "the other manager becomes a worker", 60)
+        new.docker("node", "promote", second.name)
+        wait_until(lambda: new.nodes()[second.name][2] == "Reachable", new.nodes, 60)
+
     def test_a_task_that_ended_after_the_backup(self):
         one, worker = self.lab.swarm(workers=1)
         one.create("db", "--constraint", "node.hostname==" + worker.name, "--restart-delay=0s")
