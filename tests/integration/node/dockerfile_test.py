@@ -471,7 +471,8 @@ class SkeinBuildTest(Builds):
         folder = self.folder({"Dockerfile": file_of(FROM_SHELL + 'RUN test "$(ulimit -c)" = 0')})
         self.node.skein("build", "--platform", "linux/amd64,linux/arm64", folder, status=1)
         self.assertIn("name one platform", self.node.stderr)
-        self.node.skein("build", "--progress=plain", "--load", "-f", "none", "-f", folder + "/Dockerfile", folder)
+        self.node.skein("build", "--progress=plain", "--load", "--rm", "--force-rm", "-f", "none", "-f",
+                        folder + "/Dockerfile", folder)
 
     def test_the_doctor_names_the_command_for_buildx(self):
         folder = self.folder({"cli-plugins/docker-buildx": B})

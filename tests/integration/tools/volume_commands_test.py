@@ -32,6 +32,11 @@ class VolumeCommandsTest(unittest.TestCase):
         with open(path, encoding="ascii") as file:
             return file.read()
 
+    def test_the_name_of_a_new_volume_can_be_a_flag(self):
+        self.assertEqual(self.node.skein("volume", "create", "--name", "flagged"), "flagged")
+        self.node.skein("volume", "create", "--name", "one", "other", status=125)
+        self.assertEqual(self.node.docker("volume", "rm", "flagged"), "flagged")
+
     def test_dockers_commands_for_cluster_volumes(self):
         node = self.node
         create = ("volume", "create", "-d", "skein", "--group", "g", "--limit-bytes", "256M", "unused")

@@ -98,6 +98,7 @@ void add_build_command(CLI::App& parent, Session& session) {
   command->add_flag("-q,--quiet", order.quiet, "Suppress the build output and print image ID on success");
   command->add_option("--progress")->description("Accepted for scripts: the output is always plain");
   command->add_flag("--load")->description("Accepted for scripts: the image is always stored on the node");
+  command->add_flag("--rm,--force-rm")->description("Accepted for scripts: a build leaves no containers");
   command->add_option("--iidfile", flags->id_file, "Write the image ID to the file");
   command->add_option("path", order.context, "A folder, or the URL of a Git repository, an archive or a Dockerfile")
       ->required();

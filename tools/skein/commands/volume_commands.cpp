@@ -105,7 +105,8 @@ void add_create_volume(CLI::App& parent, Session& session) {
   command->add_option("-d,--driver", flags->driver, "Specify volume driver name");
   command->add_option("-o,--opt", flags->options, "Set driver specific options")->allow_extra_args(false);
   command->add_option("--label", flags->labels, "Set metadata for a volume")->allow_extra_args(false);
-  command->add_option("volume", flags->name);
+  command->add_option("--name", flags->name, "The name, in place of the argument")
+      ->excludes(command->add_option("volume", flags->name));
   command->callback([=, &session] {
     session.action = [=, &session] {
       const auto made = session.engine().post("/volumes/create", Json{{"Name", flags->name},
