@@ -105,6 +105,7 @@ Result<Response> write_archive(const ApiContext& context, const Request& request
   if (!wanted) return wanted.refusal();
   auto rules = rules_of(context, request, wanted->files.path());
   if (!rules) return rules.refusal();
+  rules->keep_mounts = true;
   const auto source = [&](char* into, std::size_t size) { return request.body->read(into, size); };
   const Result<void> done = write_files(wanted->files.path(), wanted->path, source, std::move(*rules));
   if (auto whole = wanted->files.check_whole(); !whole) return whole.refusal();

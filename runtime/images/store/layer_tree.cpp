@@ -152,7 +152,6 @@ Result<void> set_node(int folder, const std::string& name, mode_t mode, uid_t ui
   return {};
 }
 
-// Directories only: a file on which another one is mounted cannot be removed.
 bool holds_mounts(int folder, const std::string& name) {
   namespace fs = std::filesystem;
   const auto mount_of = [](int at, const char* path) {
@@ -162,12 +161,12 @@ bool holds_mounts(int folder, const std::string& name) {
   };
   const auto above = mount_of(folder, "");
   if (mount_of(folder, name.c_str()) != above) return true;
+  struct stat st {};
+  if (::fstatat(folder, name.c_str(), &st, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISDIR(st.st_mode)) return false;
   std::error_code error;
   const std::string top = "/proc/self/fd/" + std::to_string(folder) + "/" + name;
   for (fs::recursive_directory_iterator at{top, error}, end; !error && at != end; at.increment(error)) {
-    std::error_code gone;
-    const bool is_folder = at->symlink_status(gone).type() == fs::file_type::directory;
-    if (is_folder && mount_of(AT_FDCWD, at->path().c_str()) != above) return true;
+    if (mount_of(AT_FDCWD, at->path().c_str()) != above) return true;
   }
   return static_cast<bool>(error);  // what cannot be looked at stays
 }

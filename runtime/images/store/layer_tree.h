@@ -49,7 +49,7 @@ Result<void> make_opaque(int folder_fd, const std::string& path);
 // Owner and mode of a device or FIFO that has just been made. `mode` has its kind, too: whatever else has the name by
 // now is refused, because in a directory in use somebody may have put a link there.
 Result<void> set_node(int folder, const std::string& name, mode_t mode, uid_t uid, gid_t gid);
-// Whether something is mounted on a directory or below it.
+// Whether something is mounted on a file or directory, or below it.
 bool holds_mounts(int folder, const std::string& name);
 
 }  // namespace skein::images

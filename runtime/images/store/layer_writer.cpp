@@ -156,8 +156,11 @@ Result<void> LayerWriter::may_replace(int folder, const LayerPath& path, bool by
   struct stat there {};
   if (!over_ || ::fstatat(folder, path.name.c_str(), &there, AT_SYMLINK_NOFOLLOW) != 0) return {};
   const bool is_folder = S_ISDIR(there.st_mode);
-  if (is_folder == by_folder) return {};
+  const bool is_mounted_file = over_->keep_mounts && !is_folder && holds_mounts(folder, path.name);
+  if (is_folder == by_folder && !is_mounted_file) return {};
   const std::string name = "\"" + (over_->shown == "/" ? "" : over_->shown) + "/" + path.text() + "\"";
+  if (is_mounted_file)
+    return Refusal{Errc::conflict, "cannot replace mounted file " + name + ": device or resource busy"};
   if (over_->keep_kinds && is_folder)
     return Refusal{Errc::invalid,
                    "cannot overwrite directory " + name + " with non-directory \"" + over_->shown + "\""};

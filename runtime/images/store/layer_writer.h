@@ -34,6 +34,7 @@ struct OverRules {
   std::optional<Owner> owner{};  // of everything that is unpacked; unset: as the archive says
   std::string shown{};           // the directory's name in error messages
   bool confine = false;          // "../x" means x, instead of being refused
+  bool keep_mounts = false;      // a mounted file is not replaced: in another mount namespace, that would detach it
 };
 
 class LayerWriter {
