@@ -68,8 +68,7 @@ Result<void> write_secretly(const std::string& path, const std::string& text) {
 Result<nlohmann::json> process_of(const Container& container, const ExecRequest& request, TerminalSize size) {
   auto config = json_or_null(read_text(container.dir + "/config.json"), kStoredJson);
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
-  return exec_process_of(std::move(config["process"]), request, size,
-                         "/proc/" + std::to_string(container.init.pid) + "/root", container.record);
+  return exec_process_of(std::move(config["process"]), request, size, container);
 }
 
 Result<UniqueFd> listen_on(const std::string& path) {

@@ -189,27 +189,32 @@ std::string first_name(const std::string& line) {
   return name;
 }
 
+// With the network of another container, the file is a hard link to that one's. `text` is what that container sees,
+// which differs from its file if it has mounted another over it.
+Result<void> write_or_share(const PrepareRequest& request, const std::string& dir, const std::string& name,
+                            const std::string& text) {
+  const std::string path = dir + "/" + name, owner = network_owner(*request.task);
+  if (owner.empty()) return write_file(path, text, 0644);
+  ::unlink(path.c_str());
+  const std::string of_owner = dir + "/../" + owner + "/" + name;
+  if (read_file(of_owner) == text && ::link(of_owner.c_str(), path.c_str()) == 0) return {};
+  return write_file(path, text, 0644);
+}
+
 }  // namespace
 
 Result<void> write_etc_files(const PrepareRequest& request, const EtcFacts& facts, const std::string& dir) {
   const auto hosts = hosts_text(request, facts.hostname, facts.host_gateway);
   if (!hosts) return hosts.refusal();
-  if (auto done = write_file(dir + "/hosts", *hosts, 0644); !done) return done;
+  if (auto done = write_or_share(request, dir, "hosts", *hosts); !done) return done;
   if (auto done = write_file(dir + "/hostname", facts.hostname + "\n", 0644); !done) return done;
-  return write_file(dir + "/resolv.conf", resolv_text(request, facts.dns), 0644);
-}
-
-// The request has the texts that the owner sees. They differ from its files if it has mounted others over them.
-std::string etc_file_source(const PrepareRequest& request, const std::string& dir, const std::string& name) {
-  const std::string owner = network_owner(*request.task);
-  if (owner.empty() || name == "hostname") return dir + "/" + name;
-  const std::string of_owner = dir.substr(0, dir.rfind('/') + 1) + owner + "/" + name;
-  return read_file(of_owner) == (name == "hosts" ? request.hosts : request.resolv_conf) ? of_owner : dir + "/" + name;
+  return write_or_share(request, dir, "resolv.conf", resolv_text(request, facts.dns));
 }
 
 // What the container itself has written there stays.
 Result<void> change_names(const PrepareRequest& before, const PrepareRequest& now, const std::string& hostname,
                           const std::string& dir) {
+  if (!network_owner(*now.task).empty()) return {};
   const auto old = own_lines(before, hostname);
   const auto unlinked = removed_aliases(before, now);
   std::istringstream lines{read_text(dir + "/hosts")};

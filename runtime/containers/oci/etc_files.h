@@ -19,8 +19,6 @@ struct EtcFacts {
 
 // <dir>/hosts, <dir>/hostname, <dir>/resolv.conf.
 Result<void> write_etc_files(const PrepareRequest& request, const EtcFacts& facts, const std::string& dir);
-// What to mount as /etc/NAME. With the network of another container, it shares that one's hosts and resolv.conf.
-std::string etc_file_source(const PrepareRequest& request, const std::string& dir, const std::string& name);
 // The next two write in place: a running container has these files mounted.
 // The container's own name, and those of its links.
 Result<void> change_names(const PrepareRequest& before, const PrepareRequest& now, const std::string& hostname,

@@ -84,16 +84,23 @@ bool has_own_home(const ContainerRecord& container) {
   return container.shm_bytes == 0 ? sets_it(container.task->spec().container().env()) : sets_it(container.env);
 }
 
-// The container's own user stays as it was at the start if its account has been removed since.
-Result<void> put_user(json& process, const std::string& typed, const ContainerRecord& container,
-                      const std::string& root) {
-  const auto& groups = container.task->spec().container().groups();
-  const auto user =
-      resolve_user(typed.empty() ? container.user : typed, {groups.begin(), groups.end()}, read_accounts(root));
+std::string root_of_processes(const Container& container) {
+  return "/proc/" + std::to_string(container.init.pid) + "/root";
+}
+
+// The container's own user is read from the same files as at its start, which are those without its mounts. It stays as
+// it was if they do not have it.
+Result<void> put_user(json& process, const std::string& typed, const Container& container) {
+  const ContainerRecord& record = container.record;
+  if (typed.empty() && record.user.empty()) return {};
+  const AccountFiles accounts = read_accounts(typed.empty() ? container.dir + "/merged" : root_of_processes(container));
+  if (typed.empty() && accounts.passwd.empty()) return {};
+  const auto& groups = record.task->spec().container().groups();
+  const auto user = resolve_user(typed.empty() ? record.user : typed, {groups.begin(), groups.end()}, accounts);
   if (!user) return typed.empty() ? Result<void>{} : user.refusal();
   process["user"] = {{"uid", user->uid}, {"gid", user->gid}};
   if (!user->additional_gids.empty()) process["user"]["additionalGids"] = user->additional_gids;
-  if (has_own_home(container)) return {};
+  if (has_own_home(record)) return {};
   auto env = process.value("env", Texts{});
   replace_variable(env, "HOME=" + user->home);
   process["env"] = env;
@@ -109,9 +116,9 @@ Result<void> give_privileges(json& process) {
   return {};
 }
 
-Result<json> exec_process_of(json process, const ExecRequest& request, TerminalSize size, const std::string& root,
-                             const ContainerRecord& container) {
-  if (auto put = put_user(process, request.user, container, root); !put) return put.refusal();
+Result<json> exec_process_of(json process, const ExecRequest& request, TerminalSize size, const Container& container) {
+  if (auto put = put_user(process, request.user, container); !put) return put.refusal();
+  const std::string root = root_of_processes(container);
   auto env = process.value("env", Texts{});
   if (request.tty) replace_variable(env, "TERM=xterm");
   for (const auto& entry : request.env) {
@@ -134,8 +141,8 @@ Result<json> exec_process_of(json process, const ExecRequest& request, TerminalS
   return process;
 }
 
-json check_process_of(json process, const Texts& argv, const std::string& root, const ContainerRecord& container) {
-  (void)put_user(process, {}, container, root);
+json check_process_of(json process, const Texts& argv, const Container& container) {
+  (void)put_user(process, {}, container);
   process["args"] = argv;
   process["terminal"] = false;
   return process;

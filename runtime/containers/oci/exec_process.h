@@ -9,17 +9,17 @@
 #include <vector>
 
 #include "events/base/result.h"
-#include "runtime/containers/container_directory.h"
+#include "runtime/containers/container.h"
 #include "runtime/containers/live_containers.h"
 
 namespace skein {
 
-// `process`: the container's, of its config.json. `root`: a directory that shows the container's files.
+// `process`: the container's, of its config.json.
 Result<nlohmann::json> exec_process_of(nlohmann::json process, const ExecRequest& request, TerminalSize size,
-                                       const std::string& root, const ContainerRecord& container);
+                                       const Container& container);
 // The same for a health check.
-nlohmann::json check_process_of(nlohmann::json process, const std::vector<std::string>& argv, const std::string& root,
-                                const ContainerRecord& container);
+nlohmann::json check_process_of(nlohmann::json process, const std::vector<std::string>& argv,
+                                const Container& container);
 // What a shell would say of a refusal made above: 127 for a program that is not there, else 126.
 int refused_exit_code(const Refusal& refusal);
 

@@ -334,7 +334,7 @@ class Planner {
       const auto destination = std::string{"/etc/"} + name;
       const auto taken = [&](const auto& each) { return each.destination == destination; };
       if (std::any_of(plan_.oci.begin(), plan_.oci.end(), taken)) continue;
-      OciMount mount{destination, "bind", etc_file_source(input_.request, input_.dir, name), {"rbind", "rprivate"}};
+      OciMount mount{destination, "bind", input_.dir + "/" + name, {"rbind", "rprivate"}};
       if (input_.request.task->spec().container().read_only()) mount.options.emplace_back("ro");
       put(plan_.oci, std::move(mount));
     }

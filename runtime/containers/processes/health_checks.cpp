@@ -84,8 +84,7 @@ Result<void> write_process(const Container& container, const std::vector<std::st
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
   std::ofstream out{path};
   ::chmod(path.c_str(), 0600);
-  const std::string root = "/proc/" + std::to_string(container.init.pid) + "/root";
-  out << check_process_of(config.at("process"), argv, root, container.record).dump() << std::flush;
+  out << check_process_of(config.at("process"), argv, container).dump() << std::flush;
   if (out) return {};
   return Refusal{Errc::fault, "cannot write " + path};
 }

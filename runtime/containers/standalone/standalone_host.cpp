@@ -138,8 +138,8 @@ Result<void> StandaloneHost::set_networks(const ContainerTurn& container, Standa
                                         before.networks(0).network_id() +
                                         ", which cannot be combined with other networks"};
   if (Result<void> resolved = networking_.resolve(spec); !resolved) return resolved;
+  if (Result<void> kept = keep_interface_names(container, spec); !kept) return kept;
   if (attached_container(spec).networks().empty()) networking_.leave(*container.standalone);
-  keep_interface_names(container, spec);
   return rewire(container, std::move(spec));
 }
 

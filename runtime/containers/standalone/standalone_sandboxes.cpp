@@ -42,16 +42,14 @@ WantedSandbox standalone_sandbox(const StandaloneSpec& spec, const std::string& 
   return wanted;
 }
 
-void keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec) {
+Result<void> keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec) {
   spec.interface_names.clear();
-  if (!container.prepared) return;
+  if (!container.prepared) return {};
   const WantedSandbox before = standalone_sandbox(*container.standalone, container.id);
   const WantedSandbox after = standalone_sandbox(spec, container.id);
   const auto keep = [&](const std::string& network, std::size_t number) {
-    const std::string name = mesh::interface_name(before, number);
-    const auto is_chosen = [&](const auto& settings) { return settings.second.name == name; };
-    if (mesh::settings_for(after, network).name.empty() && std::ranges::none_of(after.interfaces, is_chosen))
-      spec.interface_names[network] = name;
+    if (mesh::settings_for(after, network).name.empty())
+      spec.interface_names[network] = mesh::interface_name(before, number);
   };
   bool has_egress = !container.address.empty();
   for (std::size_t number = 0; number < before.networks.size(); ++number) {
@@ -60,6 +58,10 @@ void keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec
     has_egress = has_egress && std::ranges::count(network.addresses(), container.address, without_length) == 0;
   }
   if (has_egress && after.egress) keep(mesh::kBridgeNetworkName, before.networks.size());
+  for (const auto& [network, chosen] : after.interfaces)
+    if (std::ranges::count(spec.interface_names, chosen.name, &std::pair<const std::string, std::string>::second) > 0)
+      return Refusal{Errc::conflict, "container " + container.name + " already has an interface " + chosen.name};
+  return {};
 }
 
 std::vector<WantedSandbox> standalone_sandboxes(const ContainerDirectory& containers) {

@@ -13,7 +13,8 @@ namespace skein {
 bool has_sandbox(const StandaloneSpec& spec);
 WantedSandbox standalone_sandbox(const StandaloneSpec& spec, const std::string& container_id);
 // For a change of its networks to those of `spec`: the interfaces that stay keep their names, and so their routes.
-void keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec);
+// Refused: the new network asks for one of those names.
+Result<void> keep_interface_names(const ContainerRecord& container, StandaloneSpec& spec);
 // Of the containers that have processes.
 std::vector<WantedSandbox> standalone_sandboxes(const ContainerDirectory& containers);
 

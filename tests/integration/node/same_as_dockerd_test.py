@@ -188,6 +188,10 @@ INSIDE = {
         docker exec vpn sh -c 'echo nameserver 10.2.0.53 >/etc/resolv.conf; echo 10.2.0.7 peer >>/etc/hosts'
         docker exec behind sh -c 'cat /proc/sys/net/ipv4/ip_unprivileged_port_start /etc/resolv.conf
             grep peer /etc/hosts'""",
+    "inside: shared in a chain": """docker run -d --name third --network container:behind sh:1 sleep 1000
+        echo 10.2.0.8 later >>$(field behind HostsPath | jq -r .); docker exec third grep later /etc/hosts
+        docker restart -t 0 third; docker kill third; docker wait third
+        docker cp third:/etc/hosts - | tar xO | grep later""",
     "inside: renamed without the owner": "docker kill vpn; docker wait vpn; docker rename behind behind2",
     "inside: read-only": """docker run --rm --read-only sh:1 sh -c 'for name in hosts hostname resolv.conf; do
         echo >>/etc/$name; done'""",
@@ -195,6 +199,11 @@ INSIDE = {
         """docker run -d --name ana -u ana -e HOME=/h --health-cmd 'id -G | grep 77' --health-interval 300ms \\
             --health-retries 100 sh:1 sleep 1000
         docker exec -u root ana env | grep ^HOME; docker exec -u ana own env | grep ^HOME""",
+    "inside: mounted accounts": """echo bob:x:5:6::/b:/bin/sh >accounts
+        docker run -d --name bob -u 5 -v $PWD/accounts:/etc/passwd:ro sh:1 sleep 1000; docker exec bob id -g""",
+    "inside: copy over a mounted file": """echo other >other
+        for name in passwd hosts; do docker cp other bob:/etc/$name 2>&1 | grep -c busy; done
+        docker cp other bob:/etc/group >/dev/null 2>&1; docker exec bob cat /etc/passwd /etc/group""",
     "inside: new group":
         """docker exec -u 0 ana sh -c 'echo new:x:77:ana >>/etc/group'; docker exec ana id -G | grep -cw 77
         wait_for 'has ana State.Health.Status \\"healthy\\"'""",

@@ -137,6 +137,9 @@ class NetworkConflictsTest(unittest.TestCase):
             return {link["ifname"]: link["ifindex"] for link in links if link["ifname"].startswith("eth")}
         first = indexes()
         self.assertEqual(sorted(first), ["eth0", "eth1"])
+        self.worker.docker("network", "connect", "--driver-opt", "com.docker.network.endpoint.ifname=eth1", "second",
+                           "plain", status=1)
+        self.assertIn("already has an interface eth1", self.worker.stderr)
         self.worker.docker("network", "connect", "second", "plain")
         expected = indexes()
         self.assertEqual(expected, {**first, "eth2": expected["eth2"]})
