@@ -235,7 +235,8 @@ class RestoredSwarmTest(unittest.TestCase):
         one.start()
         two.create("web")
         one.wait_running("web", 1, 60)
-        self.assertNotIn("backup", warnings(one))
+        self.assertNotIn("gives way", warnings(one))
+        self.assertIn("writes no backups", warnings(one))
 
     def test_a_copy_of_a_worker_is_reported(self):
         manager, worker = self.lab.swarm(workers=1)
