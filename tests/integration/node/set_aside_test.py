@@ -3,6 +3,7 @@
 A named pipe in place of a file makes the daemon wait at that file, where the test kills it.
 """
 import contextlib
+import fnmatch
 import glob
 import json
 import os
@@ -53,7 +54,7 @@ class SetAsideTest(unittest.TestCase):
     def is_at(self, subject, step, ends):
         for path in glob.glob("%s/attempts/*.%d.running" % (self.node.exec_root, ends)):
             with contextlib.suppress(FileNotFoundError), open(path, encoding="ascii") as marker:
-                if marker.read() == "%s\n%s\n" % (subject, step):
+                if fnmatch.fnmatchcase(marker.read(), "%s\n%s\n" % (subject, step)):
                     return True
         return False
 
@@ -205,7 +206,7 @@ class SetAsideTest(unittest.TestCase):
         container = task["Status"]["ContainerStatus"]["ContainerID"]
         log = os.path.join(self.node.data_root, "containers", container, container + "-local.log")
         self.node.stop()
-        self.end_twice_at(log, "container " + container, "forward")
+        self.end_twice_at(log, "service *", "forward")  # this marker is written after that of the container
         self.node.start()
         self.assertIn("is set aside", self.field(container, ".State.Error"))
         self.node.docker("service", "scale", "-d", "bad=2")
