@@ -237,7 +237,10 @@ Result<ProcessStreams> ExecTable::begin(const ExecPtr& exec, const Container& co
   request.tty = request.tty && attached;  // a terminal that nobody reads would stop whoever writes to it
   const auto process = process_of(container, request, size);
   if (!process) return process.refusal();
-  if (auto written = write_secretly(exec->path + ".json", process->dump()); !written) return written.refusal();
+  if (auto written =
+          write_secretly(exec->path + ".json", process->dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+      !written)
+    return written.refusal();
   Start start;
   ProcessStreams streams;
   if (attached) {

@@ -88,8 +88,8 @@ std::string root_of_processes(const Container& container) {
   return "/proc/" + std::to_string(container.init.pid) + "/root";
 }
 
-// The container's own user is read from the same files as at its start, which are those without its mounts. It stays as
-// it was if they do not have it.
+// Without a typed user, the container's user is looked up in its root file system without mounts, as at its start. If
+// that fails, `process` is not changed.
 Result<void> put_user(json& process, const std::string& typed, const Container& container) {
   const ContainerRecord& record = container.record;
   if (typed.empty() && record.user.empty()) return {};

@@ -84,7 +84,9 @@ Result<void> write_process(const Container& container, const std::vector<std::st
   if (!config.is_object()) return Refusal{Errc::fault, "cannot read " + container.dir + "/config.json"};
   std::ofstream out{path};
   ::chmod(path.c_str(), 0600);
-  out << check_process_of(config.at("process"), argv, container).dump() << std::flush;
+  out << check_process_of(config.at("process"), argv, container)
+             .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
+      << std::flush;
   if (out) return {};
   return Refusal{Errc::fault, "cannot write " + path};
 }

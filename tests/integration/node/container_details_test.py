@@ -2,6 +2,7 @@
 import unittest
 
 import shell_image
+from lab import wait_until
 from one_node import OneNodeTest
 
 SHELL = shell_image.NAME
@@ -26,6 +27,17 @@ class ContainerDetailsTest(OneNodeTest):
         self.assertEqual(node.docker("exec", "app", "grep", "store", "/etc/hosts").split()[0], address)
         self.assertEqual(self.shown("app", "{{.HostConfig.Links}}"), "[/db2:/app/store]")
         node.docker("restart", "-t", "0", "app")
+
+    def test_a_home_that_is_not_utf8_stops_no_exec_and_no_health_check(self):
+        self.sleeper("latin", "-u", "ana")
+        self.node.docker("exec", "-u", "0", "latin", "sh", "-c",
+                         r"printf 'ana:x:1000:1001::/home/\344:/bin/sh\n' >/etc/passwd")
+        self.assertEqual(self.node.docker("exec", "latin", "id", "-u"), "1000")
+        self.node.docker("commit", "latin", "latin:1")
+        self.node.docker("run", "-d", "--name", "checked", "--health-cmd", "true", "--health-interval", "100ms",
+                         "latin:1")
+        wait_until(lambda: self.shown("checked", "{{.State.Health.Status}}") == "healthy", "it is healthy")
+        self.node.docker("rm", "-f", "latin", "checked")
 
     def test_exec_keeps_added_groups_and_refuses_a_missing_folder(self):
         self.sleeper("box", "--group-add", "77")
