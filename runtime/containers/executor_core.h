@@ -18,6 +18,7 @@
 #include "runtime/containers/logs/log_copier.h"
 #include "runtime/containers/logs/log_forwarder.h"
 #include "runtime/containers/oci/bundle_builder.h"
+#include "runtime/containers/processes/cgroup_lock.h"
 #include "runtime/containers/processes/cgroups.h"
 #include "runtime/containers/processes/crun.h"
 #include "runtime/containers/processes/health_checks.h"
@@ -142,6 +143,7 @@ class CrunExecutor::Core {
 
   const Options options_;
   const Cgroups cgroups_;
+  CgroupLock cgroup_lock_{cgroups_};
   const std::unique_ptr<RuntimeNamespace> runtime_namespace_;
   Volumes volumes_;
   Crun crun_;

@@ -278,6 +278,7 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
 
 Result<ContainerInfo> CrunExecutor::Core::make_in_place(const PrepareRequest& request, const Image& image,
                                                         Container& container, bool with_processes) {
+  if (with_processes) cgroup_lock_.prime();
   auto attempt = attempts().begin(start_subject(*request.task, container.record.id), "create");
   Result<ContainerInfo> made = caught([&] { return build_in_place(request, image, container, with_processes); });
   attempt.reset();

@@ -111,6 +111,14 @@ std::vector<std::string> Cgroups::folders_of(const std::string& container_id, co
   return folders;
 }
 
+// A line of /proc/self/cgroup is "4:memory:/path", or "0::/path" with v2.
+std::string Cgroups::own_folder() const {
+  const std::string groups = read_text("/proc/self/cgroup"), mark = mode_ == CgroupMode::v2 ? "0::" : ":memory:";
+  const std::size_t at = groups.find(mark);
+  const std::string rest = at == std::string::npos ? "" : groups.substr(at + mark.size());
+  return dir("memory", rest.substr(0, rest.find('\n')));
+}
+
 void Cgroups::lift_limit(const std::string& container_id, const std::string& controller) const {
   const bool cpu_of_v1 = controller == "cpu" && mode_ != CgroupMode::v2;
   const std::string file = cpu_of_v1 ? "cpu.cfs_quota_us" : controller + ".max";

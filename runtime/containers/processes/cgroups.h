@@ -37,6 +37,8 @@ class Cgroups {
                                   const std::string& file) const;
   // The container's group, and those that it has made below, as systemd and dockerd do.
   std::vector<std::string> folders_of(const std::string& container_id, const std::string& controller) const;
+  // Of the daemon's own group. If only a part of the hierarchy is mounted, it may be missing or another group's.
+  std::string own_folder() const;
   // Removes a container's limit of processor time ("cpu") or of processes ("pids").
   void lift_limit(const std::string& container_id, const std::string& controller) const;
   // How often the kernel killed for want of memory in that container; 0 when its group is gone.

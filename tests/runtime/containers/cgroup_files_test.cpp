@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "events/base/files.h"
+#include "runtime/containers/processes/cgroup_lock.h"
 #include "runtime/containers/processes/cgroup_support.h"
 #include "runtime/containers/processes/usage.h"
 
@@ -25,6 +27,21 @@ class CgroupFiles : public ::testing::Test {
 
   std::string mount_;
 };
+
+TEST(OwnCgroup, IsRejoinedWithoutAChange) {
+  const std::string before = read_text("/proc/self/cgroup");
+  EXPECT_TRUE(rejoin_own_cgroup(*Cgroups::detect("/skein")));
+  EXPECT_EQ(read_text("/proc/self/cgroup"), before);
+}
+
+TEST_F(CgroupFiles, OfAnotherGroupAtTheOwnPathAreNotWritten) {
+  add("memory/memory.limit_in_bytes");
+  const Cgroups cgroups = *Cgroups::detect("/skein", mount_);
+  const std::string file = cgroups.own_folder() + "/cgroup.procs", others = "1" + std::to_string(::getpid()) + "\n";
+  add(file.substr(mount_.size()), others);
+  EXPECT_FALSE(rejoin_own_cgroup(cgroups));
+  EXPECT_EQ(read_text(file), others);
+}
 
 TEST_F(CgroupFiles, OfVersion1TellWhatIsSupported) {
   for (const char* file : {"memory/memory.limit_in_bytes", "memory/memory.soft_limit_in_bytes",

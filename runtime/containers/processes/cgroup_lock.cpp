@@ -1,0 +1,26 @@
+#include "runtime/containers/processes/cgroup_lock.h"
+
+#include <unistd.h>
+
+#include <fstream>
+
+#include "events/base/files.h"
+
+namespace skein {
+
+bool rejoin_own_cgroup(const Cgroups& cgroups) {
+  const std::string file = cgroups.own_folder() + "/cgroup.procs";
+  const std::string pid = std::to_string(::getpid());
+  if (("\n" + read_file(file).value_or("")).find("\n" + pid + "\n") == std::string::npos) return false;
+  return static_cast<bool>(std::ofstream{file} << pid << std::flush);
+}
+
+void CgroupLock::prime() {
+  if (is_priming_.exchange(true)) return;
+  pool_.post([this] {
+    rejoin_own_cgroup(cgroups_);
+    is_priming_ = false;
+  });
+}
+
+}  // namespace skein

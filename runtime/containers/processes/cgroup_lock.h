@@ -1,0 +1,32 @@
+// CgroupLock: starts the kernel's wait for the lock of cgroups early, so that crun need not wait.
+//
+// To move a process into a cgroup, Linux takes a global lock. After an idle period that takes an RCU grace period,
+// 10 to 20 ms; shortly after another move it takes no time. So the daemon moves itself into the cgroup that it is in,
+// which changes nothing, while it writes a container's files and conmon starts. If that fails, crun waits as usual.
+// Threads: prime from any.
+#pragma once
+#include <atomic>
+#include <string>
+
+#include "runtime/containers/processes/cgroups.h"
+#include "runtime/system/work_pool.h"
+
+namespace skein {
+
+// Blocks. False: the daemon's cgroup is not visible in the mounted hierarchy, or cannot be written.
+bool rejoin_own_cgroup(const Cgroups& cgroups);
+
+class CgroupLock {
+ public:
+  explicit CgroupLock(const Cgroups& cgroups) : cgroups_{cgroups} {}
+
+  // Returns at once.
+  void prime();
+
+ private:
+  const Cgroups& cgroups_;
+  std::atomic<bool> is_priming_ = false;
+  WorkPool pool_{1};
+};
+
+}  // namespace skein
