@@ -26,7 +26,10 @@ void bound(std::string& text, std::size_t size_max) { text = bounded_text(text, 
 template <class Texts>
 void bound_all(Texts& texts) {
   constexpr int kTextsMax = 20;
-  if (texts.size() > kTextsMax) texts.DeleteSubrange(kTextsMax, texts.size() - kTextsMax);
+  if (const int beyond = texts.size() - kTextsMax; beyond > 0) {
+    texts.DeleteSubrange(kTextsMax, beyond);
+    texts[kTextsMax - 1] = "(" + std::to_string(beyond + 1) + " more)";
+  }
   for (std::string& text : texts) bound(text, kTextMax);
 }
 

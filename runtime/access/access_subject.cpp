@@ -6,10 +6,10 @@
 
 #include "events/domain/kept_contents.h"
 #include "events/domain/spec/volume_options.h"
+#include "runtime/access/widening_options.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/remote/remote_calls.h"
 #include "runtime/api/routes/routes.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
 
 namespace skein {
@@ -17,18 +17,6 @@ namespace {
 
 void add_labels(const Labels& labels, LabelMap& into) {
   for (const Label& label : labels) into[label.key()] = label.value();
-}
-
-// What lets the container do more than others.
-void add_options(const ContainerRecord& container, AccessLogged& access) {
-  const AssignedTask& task = *container.task;
-  const nlohmann::json& options = run_options(container);
-  if (options.is_object() && options.value("Privileged", false)) access.add_options("privileged");
-  for (const auto& [key, word] : {std::pair{"PidMode", "pid"}, {"IpcMode", "ipc"}, {"UTSMode", "uts"}})
-    if (options.is_object() && options.value(key, std::string{}) == "host")
-      access.add_options(std::string{word} + "=host");
-  if (is_on(task, kHostNetwork)) access.add_options("network=host");
-  for (const std::string& capability : task.spec().container().cap_add()) access.add_options("cap-add=" + capability);
 }
 
 template <class Ptr>
@@ -98,7 +86,8 @@ NodeAccess access_to(const ContainerRecord& container) {
   access.set_image(container.image);
   for (const Mount& mount : container.mounts)
     access.add_mounts(mount.source() + ":" + mount.target() + (mount.read_only() ? ":ro" : ""));
-  if (standalone && container.task) add_options(container, access);
+  if (standalone && container.task)
+    for (std::string& word : widening_options(container)) access.add_options(std::move(word));
   return out;
 }
 

@@ -86,6 +86,20 @@ class AccessTest(unittest.TestCase):
         self.noted("container rm", name="box")
         self.assertNotIn("-secret", json.dumps(self.events("AccessLogged")))
 
+    def test_options_that_weaken_confinement_are_named(self) -> None:
+        flags = ("--pid=container:first --security-opt=seccomp=unconfined --security-opt=systempaths=unconfined "
+                 "--security-opt=no-new-privileges=false --device=/dev/null:/dev/other").split()
+        first = self.worker.docker("run", "-d", "--name", "first", shell_image.NAME, "sleep", "1000")
+        self.worker.docker("create", "--name", "wide", *flags, "--device-cgroup-rule", "b 8:* rw",
+                           *("--volume=/tmp:/m%d" % number for number in range(24)), shell_image.NAME, "true")
+        made = self.noted("container create", name="wide")["event"]
+        self.assertEqual(made["options"], [
+            "pid=container:" + first, "seccomp=unconfined", "systempaths=unconfined", "no-new-privileges=false",
+            "device=/dev/null", "device-cgroup-rule=b 8:* rw"])
+        self.assertEqual(made["mounts"][19:], ["(5 more)"])
+        self.assertFalse(self.noted("container create", name="first")["event"].get("options"))
+        self.worker.docker("rm", "-f", "wide", "first")
+
     def test_reading_tokens_and_keys_and_a_backup_are_noted(self) -> None:
         manager = self.manager
         manager.docker("swarm", "join-token", "-q", "worker")

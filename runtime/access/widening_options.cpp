@@ -1,0 +1,60 @@
+#include "runtime/access/widening_options.h"
+
+#include <nlohmann/json.hpp>
+
+#include "runtime/containers/oci/masked_paths.h"
+#include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/standalone_containers.h"
+#include "runtime/containers/standalone_spec.h"
+
+namespace skein {
+namespace {
+
+using nlohmann::json;
+using Words = std::vector<std::string>;
+
+void add_namespaces(const json& options, const AssignedTask& task, Words& words) {
+  for (const auto& [key, word] :
+       {std::pair{"PidMode", "pid="}, {"IpcMode", "ipc="}, {"UTSMode", "uts="}, {"CgroupnsMode", "cgroupns="}})
+    if (const std::string mode = options.value(key, ""); mode == "host" || mode.starts_with("container:"))
+      words.push_back(word + mode);
+  if (is_on(task, kHostNetwork)) words.emplace_back("network=host");
+  if (const std::string owner = network_owner(task); !owner.empty()) words.push_back("network=container:" + owner);
+}
+
+void add_confinement(const json& options, const Privileges& privileges, Words& words) {
+  if (!privileges.seccomp_mode().empty()) words.push_back("seccomp=" + privileges.seccomp_mode());
+  if (privileges.apparmor_mode() == "disabled") words.emplace_back("apparmor=unconfined");
+  if (privileges.apparmor_mode() == "custom") words.push_back("apparmor=" + privileges.apparmor_profile());
+  const Words usual = masked_paths(), masked = options.value("MaskedPaths", usual);
+  if (masked != usual || options.value("ReadonlyPaths", json{}) == json::array())
+    words.emplace_back(masked.empty() ? "systempaths=unconfined" : "systempaths=custom");
+  for (const std::string option : options.value("SecurityOpt", json::array()))
+    if (!no_new_privileges_of(option).value_or(true)) words.emplace_back("no-new-privileges=false");
+  const json annotations = options.value("Annotations", json::object());
+  for (const auto& [key, value] : annotations.items())
+    if (key.starts_with("run.oci.")) words.push_back("annotation=" + key);  // crun's, which can replace the filter
+}
+
+void add_devices(const json& options, Words& words) {
+  for (const json& device : options.value("Devices", json::array()))
+    words.push_back("device=" + device.value("PathOnHost", ""));
+  for (const std::string rule : options.value("DeviceCgroupRules", json::array()))
+    words.push_back("device-cgroup-rule=" + rule);
+}
+
+}  // namespace
+
+std::vector<std::string> widening_options(const ContainerRecord& container) {
+  const json options = run_options(container).is_object() ? run_options(container) : json::object();
+  const ContainerSpec& spec = container.task->spec().container();
+  Words words;
+  if (options.value("Privileged", false)) words.emplace_back("privileged");
+  add_namespaces(options, *container.task, words);
+  add_confinement(options, spec.privileges(), words);
+  for (const std::string& capability : spec.cap_add()) words.push_back("cap-add=" + capability);
+  add_devices(options, words);
+  return words;
+}
+
+}  // namespace skein
