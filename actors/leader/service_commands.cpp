@@ -9,7 +9,6 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/kept_contents.h"
 #include "events/domain/service.h"
-#include "events/domain/spec/label_warnings.h"
 #include "events/domain/update_warnings.h"
 
 namespace skein {
@@ -156,8 +155,7 @@ void ServiceCommands::begin_creation(Submit submit) {
   if (admitted) admitted = admission_.claim_name(command, Aggregate::service, spec->name());
   if (admitted) admitted = admission_.check_routes({}, *spec, *parts_.world);
   if (!admitted) return submit.reply(refused(command, admitted.refusal()));
-  submit.reply =
-      with_warnings(std::move(submit.reply), service::warnings_of_labels(ServiceSpec::default_instance(), *spec));
+  submit.reply = with_warnings(std::move(submit.reply), service::warnings_of_creation(*spec));
   const NewService service{submit, creator_.new_id()};
   service_of_[command] = service.id;
   admission_.claims().refer(command, spec);

@@ -6,6 +6,8 @@
 #include <string_view>
 
 #include "events/domain/canary.h"
+#include "events/domain/network.h"
+#include "events/domain/service.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/label_warnings.h"
 #include "events/domain/spec/volume_options.h"
@@ -53,6 +55,19 @@ void warn_of_lost_snapshots(const ServiceSpec& present, const ServiceSpec& wante
       warnings.push_back("volume " + mount.source() + " gets keep=off, which removes its automatic snapshots for good");
 }
 
+bool has_host_and_other_network(const ServiceSpec& spec) {
+  const auto& all = networks(spec);
+  return all.size() > 1 && std::ranges::count(all, network::kHost, &NetworkAttachmentConfig::target) > 0;
+}
+
+std::vector<std::string> warnings_of_spec(const ServiceSpec& present, const ServiceSpec& wanted) {
+  std::vector<std::string> warnings = warnings_of_labels(present, wanted);
+  if (has_host_and_other_network(wanted) && !has_host_and_other_network(present))
+    warnings.push_back("service " + wanted.name() +
+                       " has the network host, so its tasks cannot use its other networks, and do not answer there");
+  return warnings;
+}
+
 bool changes_labels_or_scale(const ServiceSpec& present, const ServiceSpec& wanted) {
   return !same_list(present.labels(), wanted.labels()) ||
          (wanted.has_replicated() && present.replicated().replicas() != wanted.replicated().replicas());
@@ -60,10 +75,14 @@ bool changes_labels_or_scale(const ServiceSpec& present, const ServiceSpec& want
 
 }  // namespace
 
+std::vector<std::string> warnings_of_creation(const ServiceSpec& wanted) {
+  return warnings_of_spec(ServiceSpec::default_instance(), wanted);
+}
+
 std::vector<std::string> warnings_of_update(const Service& present, const ServiceSpec& wanted) {
   std::vector<std::string> warnings = warnings_of_mounts(present.spec(), wanted);
   warn_of_lost_snapshots(present.spec(), wanted, warnings);
-  std::ranges::move(warnings_of_labels(present.spec(), wanted), std::back_inserter(warnings));
+  std::ranges::move(warnings_of_spec(present.spec(), wanted), std::back_inserter(warnings));
   if (!changes_labels_or_scale(present.spec(), wanted) || tasks_differ(present.spec(), wanted)) return warnings;
   const std::string& name = present.spec().name();
   if (present.canary().active()) {

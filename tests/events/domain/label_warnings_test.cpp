@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "events/domain/update_warnings.h"
+
 namespace skein::service {
 namespace {
 
@@ -18,6 +20,17 @@ std::string warning_of_label(const std::string& key, const std::string& value, b
   EXPECT_THAT(warnings_of_labels(spec, spec), testing::IsEmpty());
   const std::vector<std::string> warnings = warnings_of_labels({}, spec);
   return warnings.empty() ? "" : warnings.front();
+}
+
+TEST(NetworkWarnings, NameNetworksBesideThatOfTheHost) {
+  Service service;
+  service.mutable_spec()->mutable_task()->add_networks()->set_target("host");
+  ServiceSpec wanted = service.spec();
+  EXPECT_THAT(warnings_of_creation(wanted), testing::IsEmpty());
+  wanted.mutable_task()->add_networks()->set_target("overlay");
+  const auto is_warning = testing::ElementsAre(testing::HasSubstr("cannot use its other networks"));
+  EXPECT_THAT(warnings_of_creation(wanted), is_warning);
+  EXPECT_THAT(warnings_of_update(service, wanted), is_warning);
 }
 
 TEST(LabelWarnings, NameTheMistake) {
