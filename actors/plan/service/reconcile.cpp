@@ -207,7 +207,8 @@ bool Reconciler::replace(const Slot& slot, const TaskWithSpec& entry) {
   if (!is_interrupted && !may_restart(*in_.service, slot, task, in_.now_ns)) return false;
   const bool at_once = astray(entry);  // the node is the cause, not the task: no delay
   if (!replicated() && (at_once || !node_fits(slot.key.node))) return false;  // global: if the node fits
-  const std::int64_t delay = at_once ? 0 : restart_delay_ns(spec_);
+  const bool is_rolled_back = in_.service->update_status().state() == UpdateStatus::ROLLBACK_STARTED && dirty_(entry);
+  const std::int64_t delay = at_once || is_rolled_back ? 0 : restart_delay_ns(spec_);
   create(slot.key, TASK_READY, in_.now_ns + delay, &task, why_lost(entry));
   return true;
 }
