@@ -1,12 +1,14 @@
 #include "netmesh/dns/dns_forwarder.h"
 
 #include <arpa/inet.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
+#include <charconv>
 #include <cstring>
 #include <fstream>
 #include <sstream>
@@ -24,7 +26,15 @@ struct Address {
   socklen_t size = 0;
 };
 
+// Of the zone in "fe80::1%eth0" or "fe80::1%2".
+std::uint32_t interface_number(const std::string& zone) {
+  std::uint32_t number = ::if_nametoindex(zone.c_str());
+  if (number == 0) std::from_chars(zone.data(), zone.data() + zone.size(), number);
+  return number;
+}
+
 Address address_of_server(const std::string& text) {
+  const std::size_t zone = text.find('%');
   Address address;
   auto* four = reinterpret_cast<sockaddr_in*>(&address.storage);
   auto* six = reinterpret_cast<sockaddr_in6*>(&address.storage);
@@ -32,7 +42,8 @@ Address address_of_server(const std::string& text) {
     four->sin_family = AF_INET;
     four->sin_port = htons(kPort);
     address.size = sizeof *four;
-  } else if (::inet_pton(AF_INET6, text.c_str(), &six->sin6_addr) == 1) {
+  } else if (::inet_pton(AF_INET6, text.substr(0, zone).c_str(), &six->sin6_addr) == 1) {
+    if (zone != std::string::npos) six->sin6_scope_id = interface_number(text.substr(zone + 1));
     six->sin6_family = AF_INET6;
     six->sin6_port = htons(kPort);
     address.size = sizeof *six;

@@ -4,6 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "events/domain/ip_prefix.h"
+#include "netmesh/dns/dns_forwarder.h"
+#include "netmesh/plan/subnet_choice.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/node/config/network_settings.h"
@@ -18,6 +21,22 @@ bool has_processes_on_bridge(const ContainerDirectory& containers) {
                      [](const ContainerRecord& one) { return one.prepared && is_on(*one.task, kBridgeNetwork); });
 }
 
+// A bridge in the subnet of a DNS server would make that server unreachable for the whole node.
+// An empty pool stands for Docker's. A pool is not changed if no subnet would remain.
+std::vector<std::string> without_resolver_subnets(const std::vector<std::string>& pool) {
+  std::vector<std::string> left = pool.empty() ? mesh::default_bridge_pool() : pool;
+  if (pool.empty()) left.insert(left.begin(), "172.17.0.0/16");
+  const std::size_t size_before = left.size();
+  for (const char* file : {"/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"})
+    for (const std::string& server : mesh::node_resolvers(file))
+      if (const auto address = IpPrefix::parse_address(server))
+        std::erase_if(left, [&](const std::string& text) {
+          const auto subnet = IpPrefix::parse(text);
+          return subnet && subnet->contains(*address);
+        });
+  return left.empty() || left.size() == size_before ? pool : left;
+}
+
 }  // namespace
 
 Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const std::string& id,
@@ -26,6 +45,7 @@ Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const st
   if (!resolvers) return resolvers.refusal();
   Result<std::vector<std::string>> pool = subnet_pool(config);
   if (!pool) return pool.refusal();
+  *pool = without_resolver_subnets(*pool);
   // The first subnet of a pool is for the default bridge, as Docker has it.
   const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
   Result<std::unique_ptr<KernelPlane>> plane =

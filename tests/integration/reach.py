@@ -31,23 +31,23 @@ class Reach:
         self._maker.shutdown()
         os.close(self._own)
 
-    def _make(self, netns, kind):
+    def _make(self, netns, kind, family):
         with open(netns, "rb") as space:
             if LIBC.setns(space.fileno(), CLONE_NEWNET):
                 raise OSError(ctypes.get_errno(), "cannot enter " + netns)
         try:
-            made = socket.socket(socket.AF_INET, kind)
+            made = socket.socket(family, kind)
             made.settimeout(TIMEOUT)
             return made
         finally:
             LIBC.setns(self._own, CLONE_NEWNET)
 
-    def _socket(self, netns, kind):
-        return self._maker.submit(self._make, netns, kind).result()
+    def _socket(self, netns, kind, family=socket.AF_INET):
+        return self._maker.submit(self._make, netns, kind, family).result()
 
-    def datagrams(self, netns):
+    def datagrams(self, netns, family=socket.AF_INET):
         """-> a UDP socket, which the caller closes"""
-        return self._socket(netns, socket.SOCK_DGRAM)
+        return self._socket(netns, socket.SOCK_DGRAM, family)
 
     def connect(self, netns, address, port):
         """-> a connected TCP socket, which the caller closes"""

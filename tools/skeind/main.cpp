@@ -4,6 +4,7 @@
 #include <absl/synchronization/mutex.h>
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
 
 #include <cstdio>
 #include <string_view>
@@ -32,6 +33,7 @@ skein::Result<skein::DaemonConfig> read_again(int argc, const char* const* argv)
 }  // namespace
 
 int main(int argc, char** argv) {
+  ::umask(022);  // as dockerd: every user of a container must be able to read the files and folders that it gets
   // Debian's Abseil records the order of gRPC's locks at each use unless it is told not to.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   if (argc > 1 && std::string_view{argv[1]} == skein::kCheckLogWord)

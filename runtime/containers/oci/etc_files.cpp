@@ -16,6 +16,7 @@
 
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
+#include "runtime/containers/oci/resolv_conf.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/containers/standalone_spec.h"
@@ -113,35 +114,18 @@ Result<std::string> hosts_text(const PrepareRequest& request, const std::string&
   return text;
 }
 
-std::string host_resolv_conf() { return read_text("/etc/resolv.conf"); }
-
-// The node's lines that begin with this word, each with its end.
-std::string host_lines(const std::string& word) {
-  std::istringstream in{host_resolv_conf()};
-  std::string found;
-  for (std::string line; std::getline(in, line);) {
-    if (line.rfind(word, 0) == 0) found += line + "\n";
-  }
-  return found;
-}
-
-// On any network but the default bridge its own server answers, and asks the outside in the task's name
-// (netmesh/dns/dns_server.h).
-std::string embedded_resolv_text(const DnsConfig& dns) {
-  std::string search, options;
-  for (const auto& domain : dns.search()) search += " " + domain;
-  for (const auto& option : dns.options()) options += " " + option;
-  std::string text = "nameserver 127.0.0.11\n";
-  text += search.empty() ? host_lines("search") : "search" + search + "\n";
-  if (options.find("ndots:") == std::string::npos) options += " ndots:0";
-  return text + "options" + options + "\n";
-}
-
 // Words for the node's own network have no addresses, and the default bridge has no names.
 bool has_names(const AssignedTask& task) {
   const auto& networks = task.networks();
   return std::any_of(networks.begin(), networks.end(),
                      [](const auto& one) { return !one.addresses().empty() && one.network_id() != kBridgeNetwork; });
+}
+
+Resolver resolver_of(const PrepareRequest& request) {
+  if (is_on(*request.task, kHostNetwork)) return Resolver::of_node;
+  if (has_names(*request.task)) return Resolver::embedded;
+  const auto is_ipv6 = [](const std::string& address) { return address.find(':') != std::string::npos; };
+  return std::ranges::any_of(own_addresses(request), is_ipv6) ? Resolver::direct_with_ipv6 : Resolver::direct;
 }
 
 DnsConfig with_defaults(DnsConfig dns, const DnsConfig& defaults) {
@@ -155,16 +139,7 @@ DnsConfig with_defaults(DnsConfig dns, const DnsConfig& defaults) {
 std::string resolv_text(const PrepareRequest& request, const DnsConfig& defaults) {
   if (!request.resolv_conf.empty()) return request.resolv_conf;
   const DnsConfig dns = with_defaults(request.task->spec().container().dns(), defaults);
-  if (has_names(*request.task)) return embedded_resolv_text(dns);
-  if (dns.nameservers_size() + dns.search_size() + dns.options_size() == 0) return host_resolv_conf();
-  std::string text = dns.nameservers_size() == 0 ? host_resolv_conf() : "";
-  for (const auto& server : dns.nameservers()) text += "nameserver " + server + "\n";
-  std::string search, options;
-  for (const auto& domain : dns.search()) search += " " + domain;
-  for (const auto& option : dns.options()) options += " " + option;
-  if (!search.empty()) text += "search" + search + "\n";
-  if (!options.empty()) text += "options" + options + "\n";
-  return text;
+  return resolv_conf_text(NodeResolvConf::read(), dns, resolver_of(request));
 }
 
 Result<void> mount_files(const std::string& dir) {
