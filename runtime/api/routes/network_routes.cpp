@@ -296,7 +296,8 @@ Result<std::string> connectable_id(const ApiContext& context, const std::string&
   const auto network = look_up_network(context, gateway.get(), typed);
   if (!network && gateway) return network.refusal();
   if (!network) return typed;
-  if (network->swarm || !network->local->whole.id().empty()) return attached_id(*network);
+  if (network->swarm || !network->local->whole.id().empty() || network->name == kNoNetwork)
+    return attached_id(*network);
   if (network->name == "host")
     return Refusal{Errc::invalid, "container cannot be disconnected from host network or connected to host network"};
   return Refusal{Errc::forbidden, "containers cannot be connected to network " + network->name + " directly"};

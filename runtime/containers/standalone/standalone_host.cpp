@@ -133,10 +133,14 @@ Result<void> StandaloneHost::update(const ContainerTurn&, StandaloneSpec spec) {
 
 Result<void> StandaloneHost::set_networks(const ContainerTurn& container, StandaloneSpec spec) {
   const AssignedTask& before = *container.task;
-  if (is_on(before, kHostNetwork) || is_on(before, kNoNetwork) || !network_owner(before).empty())
+  if (!has_sandbox(*container.standalone))
     return Refusal{Errc::forbidden, "container " + container.name + " is on network " +
                                         before.networks(0).network_id() +
                                         ", which cannot be combined with other networks"};
+  if (is_on(spec.common, kNoNetwork) && spec.common.networks_size() > 1)
+    return Refusal{
+        Errc::forbidden,
+        "container cannot be connected to multiple networks with one of the networks in private (none) mode"};
   if (Result<void> resolved = networking_.resolve(spec); !resolved) return resolved;
   if (Result<void> kept = keep_interface_names(container, spec); !kept) return kept;
   if (attached_container(spec).networks().empty()) networking_.leave(*container.standalone);

@@ -146,15 +146,19 @@ Result<SandboxSeen> StandaloneNetworking::attach_sandbox(StandaloneSpec& spec, c
   return actors_.attach(standalone_sandbox(spec, container_id));
 }
 
-// A container that is only on macvlan, ipvlan and internal networks, or on none, has no bridge for
-// published ports, as with Docker.
+// Published ports need a bridge network that is not internal, or docker_gwbridge. As with Docker, an overlay gives the
+// latter only if no macvlan or ipvlan network has the default route.
 bool StandaloneNetworking::has_bridge(const AssignedTask& task) const {
-  return std::any_of(task.networks().begin(), task.networks().end(), [&](const TaskNetwork& each) {
-    if (is_network_of_swarm(each.network_id()) && is_internal(each.network_id(), actors_.swarm_networks().get()))
-      return false;
-    const auto network = networks_.find(each.network_id());
-    return each.network_id() != kNoNetwork && (!network || (mesh::is_bridge(*network) && !network->spec().internal()));
-  });
+  bool has_overlay = false, has_lan = false;
+  for (const TaskNetwork& each : task.networks()) {
+    const std::string& id = each.network_id();
+    if (id == kNoNetwork || is_internal(id, actors_.swarm_networks().get())) continue;
+    const Result<Network> network = networks_.find(id);
+    if (network && network->spec().internal()) continue;
+    if (network && mesh::is_bridge(*network)) return true;
+    (network ? has_lan : has_overlay) = true;
+  }
+  return has_overlay && !has_lan;
 }
 
 Result<PrepareRequest> StandaloneNetworking::join(StandaloneSpec spec) {

@@ -186,6 +186,10 @@ class OnTheNodesWireTest(unittest.TestCase):
             node.kill()
             node.start()
             self.assertEqual(node.docker(*ask), "from the image")
+            node.swarm().docker("network", "create", "-d", "overlay", "--attachable", "over")
+            node.docker("network", "connect", "over", "web")
+            self.assertEqual(node.docker("port", "web"), "")
+            self.assertEqual(node.docker(*ask[:3], "over", *ask[4:]), "from the image")
             for options, said in (((), "--opt parent="), (("-o", "parent=nope"), "has no interface nope"),
                                   (("-o", "parent=lan0"), "already using parent interface lan0"),
                                   (("-o", "parent=lan1", "-o", "macvlan_mode=x"), "unknown macvlan mode 'x'")):
