@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -63,6 +64,15 @@ void add_read_only(const Mount& mount, bool writable_below, Options& options) {
   if (mount.read_only()) options.emplace_back(recursive ? "rro" : "ro");
 }
 
+// crun mounts each bind again with exactly its options, which would lift the restrictions of the source.
+void add_restrictions_of(const std::string& source, Options& options) {
+  struct statvfs info = {};
+  if (::statvfs(source.c_str(), &info) != 0) return;  // crun reports that
+  for (const auto& [flag, option] :
+       {std::pair{ST_RDONLY, "ro"}, {ST_NOSUID, "nosuid"}, {ST_NODEV, "nodev"}, {ST_NOEXEC, "noexec"}})
+    if ((info.f_flag & flag) != 0) options.emplace_back(option);
+}
+
 // Without the r where only one mount is bound: to crun, "rprivate" makes a "bind" recursive.
 std::string propagation_of(const Mount& mount) {
   const std::string typed = mount.propagation().empty() ? "rprivate" : mount.propagation();
@@ -103,6 +113,7 @@ Result<OciMount> bind_mount(const Mount& mount, bool writable_below) {
   if (auto possible = check_propagation(mount); !possible) return possible.refusal();
   Options options{mount.non_recursive() ? "bind" : "rbind", propagation_of(mount)};
   add_read_only(mount, writable_below, options);
+  add_restrictions_of(mount.source(), options);
   return OciMount{mount.target(), "bind", mount.source(), options};
 }
 
@@ -270,6 +281,7 @@ class Planner {
     }
     Options options{"rbind", "rprivate"};
     add_read_only(mount, false, options);
+    add_restrictions_of(*data, options);
     put(plan_.oci, {mount.target(), "bind", *data, options});
     plan_.shown.push_back(std::move(mount));
     return {};
