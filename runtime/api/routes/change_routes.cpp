@@ -38,7 +38,7 @@ Result<Response> export_files(const ApiContext& context, const Request& request)
   response.stream = [files = std::make_shared<const FileView>(std::move(*files))](OutStream& out) -> Result<void> {
     const ArchivePacker::Sink sink = [&](std::string_view bytes) { return out.write(bytes); };
     const UniqueFd root = open_in_root(files->path(), "/", O_RDONLY | O_DIRECTORY);
-    ArchivePacker packer{sink};
+    ArchivePacker packer{sink, {.keeps_links = true}};
     if (auto added = packer.add_content(root.get()); !added) return added;
     if (auto whole = files->check_whole(); !whole) return whole;
     return packer.finish();

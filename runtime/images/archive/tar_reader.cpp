@@ -2,9 +2,13 @@
 
 #include <archive.h>
 #include <archive_entry.h>
+#include <fmt/format.h>
 #include <locale.h>
 
 #include <algorithm>
+#include <cstring>
+#include <numeric>
+#include <utility>
 
 #include "events/base/check.h"
 #include "runtime/images/archive/archive_feed.h"
@@ -32,18 +36,49 @@ class BytesLocale {
 
 std::string text_or_empty(const char* text) { return text ? text : ""; }
 
+constexpr std::size_t kHeaderBlock = 512;
+constexpr std::size_t kMagicAt = 257;
+
+// The ustar header of a symbolic link. libarchive 3.6 loses a link's target if only a pax record has it, unless it has
+// read a link before. Go's archive/tar writes such links for targets without an ASCII character.
+std::string leading_link() {
+  constexpr std::size_t kChecksumAt = 148, kKindAt = 156;
+  std::string header(kHeaderBlock, '\0');
+  header.front() = 'l';
+  header.replace(kKindAt, 2, "2t");  // the target follows the kind
+  header.replace(kMagicAt, 8, std::string{"ustar"} + '\0' + "00");
+  header.replace(kChecksumAt, 8, 8, ' ');
+  return header.replace(kChecksumAt, 7, fmt::format("{:07o}", std::accumulate(header.begin(), header.end(), 0)));
+}
+
 }  // namespace
 
 // Supplies the padding after the last file if the archive lacks it. Go's archive/tar, and so Docker, accepts that.
+// Puts leading_link() before an archive that can have pax records.
 struct TarReader::Feed : ArchiveFeed {
-  static constexpr std::uint64_t kBlock = 512;
+  bool has_leading_link = false;  // which has not been skipped yet
   std::uint64_t position = 0;
   std::uint64_t content_end = 0;  // of the current entry; 0: not known
 
+  Result<std::size_t> read_first(const ByteSource& plain, char* into, std::size_t size_max) {
+    CHECK(size_max >= 2 * kHeaderBlock);
+    std::size_t size = 0;
+    while (size < kHeaderBlock) {
+      const auto more = plain(into + size, size_max - kHeaderBlock - size);
+      if (!more) return more;
+      if (*more == 0) return size;
+      size += *more;
+    }
+    has_leading_link = std::string_view{into + kMagicAt, 5} == "ustar";
+    if (!has_leading_link) return size;
+    std::memmove(into + kHeaderBlock, into, size);
+    return leading_link().copy(into, kHeaderBlock) + size;
+  }
+
   Result<std::size_t> read(const ByteSource& plain, char* into, std::size_t size_max) {
-    auto size = plain(into, size_max);
+    auto size = position == 0 ? read_first(plain, into, size_max) : plain(into, size_max);
     if (!size) return size;
-    const std::uint64_t padding_end = (content_end + kBlock - 1) / kBlock * kBlock;
+    const std::uint64_t padding_end = (content_end + kHeaderBlock - 1) / kHeaderBlock * kHeaderBlock;
     if (*size == 0 && position >= content_end && position < padding_end) {
       *size = std::min<std::uint64_t>(size_max, padding_end - position);
       std::fill_n(into, *size, '\0');
@@ -73,6 +108,8 @@ Result<struct archive_entry*> TarReader::next() {
   }
   opened_ = true;
   struct archive_entry* entry = nullptr;
+  if (std::exchange(feed_->has_leading_link, false) && archive_read_next_header(archive_, &entry) != ARCHIVE_OK)
+    return feed->why(archive_);
   const int code = archive_read_next_header(archive_, &entry);
   if (code == ARCHIVE_EOF) return static_cast<struct archive_entry*>(nullptr);
   if (code != ARCHIVE_OK && code != ARCHIVE_WARN) return feed->why(archive_);

@@ -109,7 +109,7 @@ Result<void> pack(ByteQueue& queue, const std::string& local, const std::string&
   const UniqueFd folder{::open(source.folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!folder) return Refusal{Errc::not_found, "cannot open " + source.folder + ": " + std::strerror(errno)};
   const ArchivePacker::Sink sink = [&](std::string_view bytes) { return queue.write(bytes); };
-  ArchivePacker packer{sink};
+  ArchivePacker packer{sink, {.keeps_links = true}};
   const std::string own_name = content ? "." : split_path(local).name;
   if (auto added = packer.add(folder.get(), source.name, name.empty() ? own_name : name); !added) return added;
   return packer.finish();
