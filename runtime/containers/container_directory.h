@@ -19,6 +19,8 @@
 
 namespace skein {
 
+struct ImageConfig;
+
 // One answer of a health check.
 struct HealthResult {
   WallTime begun, ended;
@@ -62,6 +64,7 @@ struct ContainerRecord {
   std::vector<Ulimit> default_ulimits;  // likewise
   // Why the daemon leaves it alone: no restarts, health checks or copying of logs. Not saved; empty: it does not.
   std::string set_aside;
+  std::shared_ptr<const ImageConfig> image_config;  // not saved; null: its image cannot be read
   bool is_partial = false;  // set aside, and one of its two files was not read; they are not written
 };
 inline bool is_standalone(const ContainerRecord& container) { return container.standalone != nullptr; }

@@ -12,6 +12,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/ports/start_failure.h"
 #include "events/base/files.h"
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/copied_root.h"
@@ -409,7 +410,7 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   record.restart.waiting = false;
   if (!why.empty()) {
     record.error = "starting container failed: " + why;
-    record.exit_code = why.find("permission denied") != std::string::npos ? 126 : 127;  // as a shell says it
+    record.exit_code = exit_code_of_failed_start(why);
     record.finished = system_time();
     container->set_phase(Phase::ended);
     erase_task_files(container->dir);

@@ -98,6 +98,8 @@ void CrunExecutor::Core::adopt(Container container) {
     record.restart.waiting = false;
     (void)save_container(container);  // on a full disk, the next daemon finds the start again
   }
+  if (const auto image = options_.images->find(record.image_id))
+    record.image_config = std::make_shared<const ImageConfig>(image->config);
   const auto layers = options_.images->layers(record.image_id);
   if (const Result<void> linked = layers ? link_layers(container.dir, *layers) : layers.refusal(); !linked)
     spdlog::warn("containers: layers not found container={} error={:?}", record.id, linked.refusal().text);

@@ -7,6 +7,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "events/base/ascii.h"
@@ -302,6 +303,7 @@ Result<void> check_trigger(std::string_view instruction) {
 Result<void> apply_changes(const std::vector<std::string>& changes, nlohmann::json& config) {
   if (auto fine = prepare_for_changes(config); !fine) return fine;
   ChangedConfig changed{config};
+  std::set<std::string> applied;
   for (const auto& change : changes) {
     if (!is_utf8(change)) return invalid("a change is not UTF-8");
     const std::string line = trimmed(change);
@@ -319,7 +321,10 @@ Result<void> apply_changes(const std::vector<std::string>& changes, nlohmann::js
       return invalid(name + " requires at least one argument");
     }
     if (auto r = instruction->second(changed, arguments); !r) return r;
+    applied.insert(name);
   }
+  // As in a Dockerfile, the earlier command is not meant for a new entrypoint.
+  if (applied.contains("entrypoint") && !applied.contains("cmd") && !config["Entrypoint"].empty()) config.erase("Cmd");
   set_variables(changed.variables, config);
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "events/base/ascii.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
@@ -57,6 +58,10 @@ Result<Filters> Filters::parse(const std::string& json, const std::vector<std::s
       return Refusal{Errc::invalid, "invalid filter '" + key + "'"};
     auto values = values_of(element);
     if (!values) return values.refusal();
+    if (key == "desired-state" || key == "role" || key == "membership") {  // tables show them with a capital
+      for (std::string& value : *values) value = lower_case(value);
+      std::ranges::sort(*values);
+    }
     filters.values_.emplace(key, std::move(*values));
   }
   // An unset variable in `label!=$KEEP` would let a prune remove everything.

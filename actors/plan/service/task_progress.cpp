@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/ports/start_failure.h"
 #include "events/base/check.h"
 #include "events/domain/network.h"
 
@@ -177,7 +178,10 @@ void TaskProgress::prepared(const Result<ContainerInfo>& info, std::int64_t now_
 
 void TaskProgress::started(const Result<ContainerInfo>& info, std::int64_t now_ns) {
   if (phase_ != Phase::starting) return;
-  if (!info) return fail(TASK_FAILED, info.refusal().text, now_ns);
+  if (!info) {
+    status_.set_exit_code(exit_code_of_failed_start(info.refusal().text));
+    return fail(TASK_FAILED, info.refusal().text, now_ns);
+  }
   note_container(*info);
   if (info->exit_code) {  // it has ended before this daemon began, or was killed while it was ready
     has_ended_ = true;

@@ -58,6 +58,9 @@ Json image_to_json(const Image& image) {
   out["DockerVersion"] = "";
   out["Author"] = image.author;
   out["Config"] = config_json(image.config);
+  const Json stored = ordered_json_or_null(image.config_json, kStoredJson);
+  for (const char* of_builds : {"OnBuild", "Shell"})
+    if (stored.contains(of_builds) && stored[of_builds].is_array()) out["Config"][of_builds] = stored[of_builds];
   out["Architecture"] = image.architecture;
   put(out, "Variant", image.variant);
   out["Os"] = image.os;

@@ -8,7 +8,7 @@
 
 #include "runtime/api/json/containers/container_networks_json.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/standalone_containers.h"
 
 namespace skein {
 namespace {
@@ -156,8 +156,7 @@ bool ContainerFilters::has_port(const ContainerRecord& container) const {
       return true;
     if (covers(exposed_, port.target_port(), protocol)) return true;
   }
-  const nlohmann::json exposed = run_options(container).value("ExposedPorts", nlohmann::json::object());
-  for (const auto& [port, unused] : exposed.items()) {
+  for (const std::string& port : exposed_ports(container)) {
     std::uint32_t number = 0;
     std::string protocol;
     static const RE2 kPort{R"((\d+)(?:/(\w+))?)"};

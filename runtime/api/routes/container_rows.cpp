@@ -70,6 +70,9 @@ LinkedNames linked_names(const ApiContext& context, const std::vector<ContainerR
 Json container_row(const ApiContext& context, const ContainerRecord& container, const NetworkNames& names) {
   Json out = container_summary(container, context.clock.now(), names);
   put_volume_paths(out, context);
+  // The name has moved to another image. A task may run an image that never had the name of its spec here.
+  const auto named = context.images.find(container.image);
+  if (named ? named->id != container.image_id : is_standalone(container)) out["Image"] = container.image_id;
   return out;
 }
 

@@ -13,6 +13,7 @@
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/logs/log_spool.h"
 #include "runtime/containers/oci/masked_paths.h"
+#include "runtime/containers/oci/process_plan.h"
 #include "runtime/images/manifest.h"
 #include "runtime/query/filters.h"
 
@@ -63,13 +64,9 @@ void add_texts(const std::vector<std::string>& texts, Texts& into) {
 // Docker's merge: the image's command goes with its entrypoint, and labels of `docker run` win.
 void add_of_image(const ImageConfig& image, StandaloneWanted& wanted) {
   ContainerSpec& spec = *wanted.spec.common.mutable_spec()->mutable_container();
-  if (wanted.no_entrypoint && spec.args_size() > 0) {
-    *spec.add_command() = spec.args(0);
-    spec.mutable_args()->DeleteSubrange(0, 1);
-  } else if (spec.command().empty()) {
-    if (spec.args().empty()) add_texts(image.cmd, *spec.mutable_args());
-    if (!wanted.no_entrypoint) add_texts(image.entrypoint, *spec.mutable_command());
-  }
+  const bool has_entrypoint = !spec.command().empty() && !clears_entrypoint(spec);
+  if (!has_entrypoint && spec.args().empty()) add_texts(image.cmd, *spec.mutable_args());
+  if (spec.command().empty()) add_texts(image.entrypoint, *spec.mutable_command());
   for (const auto& [key, value] : image.labels) {
     const auto same = [&key = key](const Label& label) { return label.key() == key; };
     if (std::any_of(spec.labels().begin(), spec.labels().end(), same)) continue;

@@ -150,6 +150,7 @@ void BundleBuilder::fill_record(const PrepareRequest& request, const Image& imag
   record.standalone = request.standalone;
   record.image = spec.image();
   record.image_id = image.id;
+  record.image_config = std::make_shared<const ImageConfig>(image.config);
   record.argv = process.argv;
   record.env = process.env;
   record.working_dir = process.working_dir;

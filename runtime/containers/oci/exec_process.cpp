@@ -80,7 +80,7 @@ Result<void> check_directory(const std::string& dir, const std::string& root) {
 
 // A record without the size of /dev/shm may be of release 0.1, whose variables always include the user's home.
 bool has_own_home(const ContainerRecord& container) {
-  const auto sets_it = [](const auto& env) { return std::ranges::count(env, "HOME", key_of) > 0; };
+  const auto sets_it = [](const auto& env) { return !value_in({env.begin(), env.end()}, "HOME").empty(); };
   return container.shm_bytes == 0 ? sets_it(container.task->spec().container().env()) : sets_it(container.env);
 }
 
@@ -127,6 +127,7 @@ Result<json> exec_process_of(json process, const ExecRequest& request, TerminalS
     else
       std::erase_if(env, [&](const auto& each) { return key_of(each) == entry; });
   }
+  std::erase(env, "HOME=");  // crun then sets the user's, as runc does for an empty one
   if (!request.working_dir.empty()) process["cwd"] = request.working_dir;
   const auto dir = process.value("cwd", std::string{"/"});
   if (auto fine = check_directory(dir, root); !fine) return fine.refusal();

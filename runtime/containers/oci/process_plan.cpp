@@ -57,6 +57,7 @@ std::vector<std::string> plan_argv(const ContainerSpec& spec, const ImageConfig&
   std::vector<std::string> argv(spec.command().begin(), spec.command().end());
   const bool own_entrypoint = !argv.empty();
   if (!own_entrypoint) argv = image.entrypoint;
+  if (clears_entrypoint(spec)) argv.clear();
   if (spec.args_size() > 0) {
     argv.insert(argv.end(), spec.args().begin(), spec.args().end());
   } else if (!own_entrypoint) {
@@ -71,6 +72,8 @@ std::string plan_working_dir(const std::string& spec_dir, const std::string& ima
 }
 
 }  // namespace
+
+bool clears_entrypoint(const ContainerSpec& spec) { return spec.command_size() == 1 && spec.command(0).empty(); }
 
 Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& image, const std::string& container_id,
                                  const NodeFacts& node, bool shares_uts) {
@@ -102,6 +105,7 @@ Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& im
 }
 
 void add_home(std::vector<std::string>& env, const std::string& home) {
+  std::erase(env, "HOME=");  // runc takes an empty one as missing
   const auto is_home = [](const std::string& each) { return each.starts_with("HOME="); };
   if (std::none_of(env.begin(), env.end(), is_home)) env.push_back("HOME=" + home);
 }

@@ -24,6 +24,8 @@ struct ProcessPlan {
   std::string stop_signal;  // as typed; empty: SIGTERM
 };
 
+// Its command is one empty word, which means that the image's entrypoint is not run.
+bool clears_entrypoint(const ContainerSpec& spec);
 Result<ProcessPlan> plan_process(const AssignedTask& task, const ImageConfig& image, const std::string& container_id,
                                  const NodeFacts& node, bool shares_uts = false);
 // HOME, unless the environment has one.

@@ -199,6 +199,17 @@ INSIDE = {
         """docker run -d --name ana -u ana -e HOME=/h --health-cmd 'id -G | grep 77' --health-interval 300ms \\
             --health-retries 100 sh:1 sleep 1000
         docker exec -u root ana env | grep ^HOME; docker exec -u ana own env | grep ^HOME""",
+    "inside: empty home": """docker run -d --name homeless -u ana -e HOME= sh:1 sleep 1000
+        for flag in -e=A=b -e=HOME= -u=root; do docker exec $flag homeless env | grep ^HOME; done
+        docker run --rm -e HOME= sh:1 env | grep ^HOME""",
+    "inside: connected to none": """docker run -d --name late --network none -p 8081:80 sh:1 sleep 1000
+        docker network connect b1 late; docker network connect none own""",
+    "inside: connected later": """docker network disconnect none late; docker network connect b2 late
+        docker exec late sh -c 'ip route | grep default; grep ^name /etc/resolv.conf'
+        docker port late | grep -c 0.0.0.0; docker restart -t 0 late
+        field late NetworkSettings.Networks | jq -c keys""",
+    "inside: back to none": """docker network disconnect b2 late; docker network connect none late
+        docker exec late ip route; docker port late; field late NetworkSettings.Networks | jq -c keys""",
     "inside: mounted accounts": """echo bob:x:5:6::/b:/bin/sh >accounts
         docker run -d --name bob -u 5 -v $PWD/accounts:/etc/passwd:ro sh:1 sleep 1000; docker exec bob id -g""",
     "inside: copy over a mounted file": """echo other >other

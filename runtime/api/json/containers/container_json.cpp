@@ -10,8 +10,10 @@
 #include "runtime/api/json/container_spec_json.h"
 #include "runtime/api/json/containers/host_config_json.h"
 #include "runtime/api/json/enum_names.h"
+#include "runtime/containers/oci/process_plan.h"
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
+#include "runtime/images/image_store.h"
 
 namespace skein {
 namespace {
@@ -19,6 +21,11 @@ namespace {
 const ContainerSpec& spec_of(const ContainerRecord& container) {
   static const ContainerSpec kNone;
   return container.task ? container.task->spec().container() : kNone;
+}
+
+const ImageConfig& image_of(const ContainerRecord& container) {
+  static const ImageConfig kNone;
+  return container.image_config ? *container.image_config : kNone;
 }
 
 std::string health_text(const HealthRecord& health) {
@@ -119,8 +126,21 @@ Json env_json(const ContainerRecord& container) {
   return out;
 }
 
+// The image's command goes with its entrypoint.
+Json command_json(const ContainerSpec& spec, const ImageConfig& image) {
+  return spec.args().empty() && spec.command().empty() && !image.cmd.empty() ? Json(image.cmd)
+                                                                             : texts_json(spec.args());
+}
+
+Json entrypoint_json(const ContainerSpec& spec, const ImageConfig& image) {
+  if (clears_entrypoint(spec)) return nullptr;
+  if (!spec.command().empty()) return texts_json(spec.command());
+  return image.entrypoint.empty() ? Json(nullptr) : Json(image.entrypoint);
+}
+
 Json config_json(const ContainerRecord& container) {
   const ContainerSpec& spec = spec_of(container);
+  const ImageConfig& image = image_of(container);
   const nlohmann::json& options = run_options(container);
   Json out{{"Hostname", container.hostname},
            {"Domainname", options.value("Domainname", "")},
@@ -132,16 +152,18 @@ Json config_json(const ContainerRecord& container) {
            {"OpenStdin", spec.open_stdin()},
            {"StdinOnce", container.standalone && container.standalone->stdin_once},
            {"Env", env_json(container)},
-           {"Cmd", texts_json(spec.args())}};
+           {"Cmd", command_json(spec, image)}};
   if (container.task && !container.task->networks().empty()) put(out, "MacAddress", container.task->networks(0).mac());
-  if (options.contains("ExposedPorts")) out["ExposedPorts"] = options["ExposedPorts"];
-  if (spec.has_healthcheck()) out["Healthcheck"] = health_to_json(spec.healthcheck());
+  for (const std::string& port : exposed_ports(container)) out["ExposedPorts"][port] = Json::object();
+  if (spec.has_healthcheck() || !container.image_health.test().empty())
+    out["Healthcheck"] = health_to_json(spec.has_healthcheck() ? spec.healthcheck() : container.image_health);
   out["Image"] = container.image;
   out["Volumes"] = options.value("Volumes", nlohmann::json());
+  for (const std::string& target : image.volumes) out["Volumes"][target] = Json::object();
   out["WorkingDir"] = container.working_dir;
-  out["Entrypoint"] = spec.command().empty() ? Json(nullptr) : texts_json(spec.command());
+  out["Entrypoint"] = entrypoint_json(spec, image);
   out["OnBuild"] = nullptr;
-  put(out, "StopSignal", spec.stop_signal());
+  put(out, "StopSignal", spec.stop_signal().empty() ? image.stop_signal : spec.stop_signal());
   if (spec.has_stop_grace_ns() && is_standalone(container)) out["StopTimeout"] = spec.stop_grace_ns() / kSecondNs;
   out["Labels"] = container_labels(container);
   return out;
@@ -159,7 +181,8 @@ std::string command_line(const ContainerRecord& container) {
 std::map<std::string, std::string> container_labels(const ContainerRecord& container) {
   std::map<std::string, std::string> labels;
   for (const Label& label : spec_of(container).labels()) labels[label.key()] = label.value();
-  if (!container.task || is_standalone(container)) return labels;
+  if (!container.task || is_standalone(container)) return labels;  // it got those of its image when it was created
+  labels.insert(image_of(container).labels.begin(), image_of(container).labels.end());
   labels["com.docker.swarm.node.id"] = container.task->node_id();
   labels["com.docker.swarm.service.id"] = container.task->service_id();
   labels["com.docker.swarm.service.name"] = container.task->service_name();

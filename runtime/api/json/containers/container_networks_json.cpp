@@ -13,6 +13,7 @@
 #include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/images/digest.h"
+#include "runtime/images/image_store.h"
 
 namespace skein {
 namespace {
@@ -47,11 +48,10 @@ Json host_ports(const ContainerRecord& container) {
 std::vector<std::string> only_exposed(const ContainerRecord& container) {
   std::vector<std::string> out;
   if (!container.task || !container.running) return out;
-  const nlohmann::json exposed = run_options(container).value("ExposedPorts", nlohmann::json::object());
   std::set<std::string> published;
   for (const Json& port : host_ports(container)) published.insert(port_key(port));
-  for (const auto& entry : exposed.items())
-    if (!published.contains(entry.key())) out.push_back(entry.key());
+  for (std::string& port : exposed_ports(container))
+    if (!published.contains(port)) out.push_back(std::move(port));
   return out;
 }
 
@@ -150,6 +150,14 @@ Json port_map(const ContainerRecord& container) {
 
 }  // namespace
 
+std::vector<std::string> exposed_ports(const ContainerRecord& container) {
+  if (!is_standalone(container) && container.image_config) return container.image_config->exposed_ports;
+  const nlohmann::json exposed = run_options(container).value("ExposedPorts", nlohmann::json::object());
+  std::vector<std::string> ports;
+  for (const auto& entry : exposed.items()) ports.push_back(entry.key());
+  return ports;
+}
+
 bool is_task_without_bridge(const ContainerRecord& container) {
   return !is_standalone(container) && container.address.empty() &&
          std::ranges::any_of(container.task->networks(),
@@ -193,11 +201,15 @@ Json container_networks(const ContainerRecord& container, const NetworkNames& na
     const KnownNetwork of = known(names, network.network_id());
     out[of.name] = endpoint_json(container, network, of);
   }
-  if (!out.empty() || !is_on_bridge(container)) return out;
+  const auto has_addresses = [](const TaskNetwork& each) { return !each.addresses().empty(); };
+  const bool has_only_gateway = !is_standalone(container) && !container.address.empty() &&
+                                std::ranges::none_of(container.task->networks(), has_addresses);
+  if (!has_only_gateway && (!out.empty() || !is_on_bridge(container))) return out;
   TaskNetwork bridge;
   bridge.set_network_id(std::string{kBridgeNetwork});
   bridge.add_addresses(container.address);
-  out[bridge.network_id()] = endpoint_json(container, bridge, known(names, bridge.network_id()));
+  const std::string name = has_only_gateway ? "docker_gwbridge" : bridge.network_id();
+  out[name] = endpoint_json(container, bridge, known(names, name));
   return out;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 #include <map>
 #include <string>
+#include <vector>
 
 #include "runtime/api/json/json_out.h"
 #include "runtime/containers/container_directory.h"
@@ -22,7 +23,8 @@ std::string network_mode(const ContainerRecord& container, const NetworkNames& n
 Json container_networks(const ContainerRecord& container, const NetworkNames& names);  // by name
 Json network_settings(const ContainerRecord& container, const NetworkNames& names);
 std::string endpoint_id(const std::string& container_id, const std::string& network_id);
-Json container_ports(const ContainerRecord& container);  // in `ps`
+Json container_ports(const ContainerRecord& container);                    // in `ps`
+std::vector<std::string> exposed_ports(const ContainerRecord& container);  // "80/tcp"; with those of its image
 // For example, a task whose overlays are all internal. No port of the node leads to it.
 bool is_task_without_bridge(const ContainerRecord& container);  // REQUIRES container.task
 

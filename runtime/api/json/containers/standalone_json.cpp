@@ -168,12 +168,17 @@ class Reading {
       host_.complain(fine.refusal().text);
   }
 
+  // A string is one word.
+  void read_words(const char* key, Texts* into) const {
+    if (config_.has(key) && config_.find(key)->is_string()) return into->Add(config_.text(key));
+    config_.texts(key, into);
+  }
+
   void read_process() {
     spec().set_image(config_.text("Image"));
-    config_.texts("Entrypoint", spec().mutable_command());
-    out_.no_entrypoint = spec().command_size() == 1 && spec().command(0).empty();  // --entrypoint ""
-    if (out_.no_entrypoint) spec().clear_command();
-    config_.texts("Cmd", spec().mutable_args());
+    read_words("Entrypoint", spec().mutable_command());
+    if (config_.has("Entrypoint") && spec().command().empty()) spec().add_command("");  // Compose sends [] for none
+    read_words("Cmd", spec().mutable_args());
     config_.texts("Env", spec().mutable_env());
     for (const std::string& variable : spec().env())
       if (variable.empty() || variable.front() == '=') config_.complain("invalid environment variable: " + variable);

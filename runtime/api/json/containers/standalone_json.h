@@ -16,7 +16,6 @@ struct StandaloneWanted {
   StandaloneSpec spec;                    // without an id and a name
   std::vector<std::string> volumes_from;  // "container[:ro]": whose volumes it has, too
   std::vector<std::string> links;         // "container[:alias]" of others that must be there: HostConfig.Links
-  bool no_entrypoint = false;             // the image's is not wanted, either
   bool publish_all = false;               // also what the image exposes: expose_ports() (standalone_ports.h)
   std::vector<std::string> warnings;
 };
