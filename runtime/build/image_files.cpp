@@ -8,6 +8,7 @@
 #include <cerrno>
 
 #include "runtime/containers/files/archive_packer.h"
+#include "runtime/containers/files/overlay_redirects.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/archive/byte_pipe.h"
 #include "runtime/images/store/files.h"
@@ -19,7 +20,7 @@ namespace {
 // Moves the calling thread into a mount namespace of its own. The layers have short names relative to "lower", because
 // the options must fit into a page. Without "volatile", the end of the mount would flush the whole disk.
 Result<UniqueFd> mount_overlay(const std::string& folder, std::size_t layers) {
-  std::string options = "volatile,upperdir=../upper,workdir=../work,lowerdir=";
+  std::string options = std::string{kPlainOverlay} + ",volatile,upperdir=../upper,workdir=../work,lowerdir=";
   while (layers-- > 0) options += std::to_string(layers) + (layers > 0 ? ":" : "");
   if (::unshare(CLONE_FS | CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0 ||
       ::chdir((folder + "/lower").c_str()) != 0 || ::mount("overlay", "../merged", "overlay", 0, options.c_str()) != 0)

@@ -15,6 +15,7 @@
 #include "runtime/containers/files/archive_packer.h"
 #include "runtime/containers/files/docker_files.h"
 #include "runtime/containers/files/file_view.h"
+#include "runtime/containers/files/overlay_redirects.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/archive/byte_pipe.h"
 #include "runtime/input/json_text.h"
@@ -138,6 +139,10 @@ Result<std::vector<FileChange>> changes_of(const std::string& dir) {
 }
 
 Result<ByteSource> layer_of_changes(const std::string& dir) {
+  if (are_redirects_default() && has_redirects(dir + "/upper"))
+    return Refusal{Errc::failed_precondition,
+                   "the container's changes refer to files of its image (overlayfs's metacopy or redirect_dir), so "
+                   "they cannot be a layer; use docker export and docker import"};
   return images::piped([dir](const ArchivePacker::Sink& sink) { return pack(dir, sink); });
 }
 

@@ -21,6 +21,7 @@
 #include <iterator>
 #include <memory>
 
+#include "runtime/containers/files/overlay_redirects.h"
 #include "runtime/containers/processes/mount_namespace.h"
 
 namespace skein {
@@ -64,11 +65,16 @@ Result<void> mount_links(const std::string& dir, std::size_t layers) {
   const std::string names = names_of_links(layers);
   const auto lower = dir + "/lower";  // from there the names are short: a mount's options must fit into a page
   if (!own_working_directory() || ::chdir(lower.c_str()) != 0) return fault("cannot enter " + lower, errno);
-  const auto options = "lowerdir=" + names + ",upperdir=../upper,workdir=../work";
+  const bool is_plain = !are_redirects_default() || !has_redirects(dir + "/upper");
+  const auto options =
+      "lowerdir=" + names + ",upperdir=../upper,workdir=../work," + (is_plain ? kPlainOverlay : "index=off");
   const int mounted = ::mount("overlay", "../merged", "overlay", 0, options.c_str());
   const int error = errno;
   if (::chdir("/") != 0 || mounted == 0) return {};
-  return fault("cannot mount the root file system " + dir + "/merged", error);
+  Refusal refusal = fault("cannot mount the root file system " + dir + "/merged", error);
+  if (error == EINVAL)
+    refusal.text += "; the data root needs a file system that supports overlayfs, such as ext4, XFS or btrfs";
+  return refusal;
 }
 
 }  // namespace

@@ -3,12 +3,14 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
+#include "runtime/containers/files/overlay_redirects.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "tests/runtime/containers/fixture.h"
 
@@ -47,6 +49,30 @@ TEST_F(RootFsTest, AsManyLayersAsOverlayfsTakesMountAndTheTopOneWins) {
   EXPECT_TRUE(is_mount_point(dir_ / "c/merged"));
   unmount_root(dir_ / "c");
   EXPECT_FALSE(is_mount_point(dir_ / "c/merged"));
+}
+
+// Later options win, so those in front stand for the defaults of a kernel.
+TEST_F(RootFsTest, OnlyPlainOptionsKeepChangesWholeInTheUpperFolder) {
+  fs::create_directories(dir_ / "layer/folder");
+  fs::create_directories(dir_ / "c/merged");
+  for (const char* file : {"layer/file", "layer/folder/inner"}) std::ofstream{dir_ / file} << "text";
+  int round = 0;
+  for (const std::string feature : {"metacopy=on", "redirect_dir=on"}) {
+    for (const bool is_plain : {false, true}) {
+      const fs::path upper = dir_ / ("upper" + std::to_string(++round)), work = upper.string() + "-work";
+      for (const fs::path& folder : {upper, work}) fs::create_directories(folder);
+      const std::string options = feature + "," + (is_plain ? kPlainOverlay : "index=off") +
+                                  ",lowerdir=" + (dir_ / "layer").string() + ",upperdir=" + upper.string() +
+                                  ",workdir=" + work.string();
+      ASSERT_EQ(::mount("overlay", (dir_ / "c/merged").c_str(), "overlay", 0, options.c_str()), 0) << options;
+      fs::permissions(dir_ / "c/merged/file", fs::perms::owner_all);
+      const bool is_renamed = ::rename((dir_ / "c/merged/folder").c_str(), (dir_ / "c/merged/moved").c_str()) == 0;
+      unmount_root(dir_ / "c");
+      EXPECT_EQ(has_redirects(upper), !is_plain) << options;
+      EXPECT_EQ(is_renamed, !is_plain) << options;  // programs then copy the folder
+      EXPECT_EQ(read_text(upper / "file") == "text", is_plain || feature != "metacopy=on") << options;
+    }
+  }
 }
 
 TEST_F(RootFsTest, LinksAreResolvedInsideTheRoot) {
