@@ -105,6 +105,7 @@ void Pool::note_growth(const Result<void>& grown) {
 }
 
 void Pool::keep_space_free() {
+  file_.fill_holes();
   if (size_bytes_ != 0) return;
   const Result<PoolSpace> space = file_.space();
   if (!space || space->is_read_only) return;

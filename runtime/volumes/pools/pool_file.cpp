@@ -40,6 +40,10 @@ void unmount_at(const std::string& point) {
   ::rmdir(point.c_str());
 }
 
+std::uint64_t left_to_others(const struct statvfs& disk) {
+  return std::min<std::uint64_t>(kHostKeepsBytesMax, disk.f_blocks * disk.f_frsize / 20);
+}
+
 }  // namespace
 
 bool is_plain_name(const std::string& name) {
@@ -83,7 +87,7 @@ Result<void> PoolFile::reserve(int file, std::uint64_t bytes, std::uint64_t leas
   const auto units = [](std::uint64_t count) { return count / kFileUnitBytes * kFileUnitBytes; };
   const auto has = static_cast<std::uint64_t>(info.st_size);
   const std::uint64_t free = disk.f_bavail * disk.f_frsize;
-  const std::uint64_t kept = std::min<std::uint64_t>(kHostKeepsBytesMax, disk.f_blocks * disk.f_frsize / 20);
+  const std::uint64_t kept = left_to_others(disk);
   const std::uint64_t gets = units(std::min(bytes, has + free - std::min(free, kept)));
   if (has >= units(bytes)) return {};
   if (gets < units(least_bytes))
@@ -98,6 +102,18 @@ Result<void> PoolFile::reserve(int file, std::uint64_t bytes, std::uint64_t leas
   }
   if (::fsync(file) != 0) return cannot("flush " + image_);
   return {};
+}
+
+// Not posix_fallocate(), which may write into the mounted file.
+void PoolFile::fill_holes() const {
+  constexpr off_t kBlockBytes = 512;
+  struct stat info = {};
+  struct statvfs disk = {};
+  if (::stat(image_.c_str(), &info) != 0 || info.st_blocks * kBlockBytes >= info.st_size) return;
+  const auto missing = static_cast<std::uint64_t>(info.st_size - info.st_blocks * kBlockBytes);
+  const UniqueFd file{::open(image_.c_str(), O_RDWR | O_CLOEXEC)};
+  if (file && ::fstatvfs(file.get(), &disk) == 0 && disk.f_bavail * disk.f_frsize >= missing + left_to_others(disk))
+    (void)::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, info.st_size);
 }
 
 Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {

@@ -48,6 +48,8 @@ class PoolFile {
   Result<void> set_aside(const char* suffix) const;  // unmounts it, and adds this to the name of its file
   void unmount() const;
 
+  // Reserves again what `fstrim` has given back to the node's disk, if the disk can spare it.
+  void fill_holes() const;
   Result<PoolSpace> space() const;
   // To `bytes`, or to as much as the disk can spare, if that is at least `least_bytes`.
   Result<void> grow(std::uint64_t bytes, std::uint64_t least_bytes) const;

@@ -67,6 +67,15 @@ class VolumeGuardsTest(unittest.TestCase):
             owner.docker("rm", container)
             manager.docker("volume", "rm", name)
 
+    def test_space_that_fstrim_has_released_is_reserved_again(self):
+        node = self.begin(workers=0)[0]
+        node.docker("volume", "create", "-d", "skein", "-o", "size=256M", "kept")
+        node.docker("run", "-d", "--network", "none", "-v", "kept:/data", shell_image.NAME, "sleep", "999")
+        image = glob.glob(node.data_root + "/pools/*.img")[0]
+        trimmed = subprocess.check_output(["fstrim", "-v", os.path.join(node.data_root, "pools", image.split(".")[-2])])
+        self.assertRegex(trimmed, rb"\(\d{9} bytes")
+        wait_until(lambda: os.stat(image).st_blocks * 512 >= os.stat(image).st_size, "the file has no holes")
+
     def test_removal_needs_force_if_the_owner_does_not_list_its_containers(self):
         lab = self.enterContext(Lab())
         manager, = lab.swarm()
