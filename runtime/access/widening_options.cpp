@@ -1,5 +1,6 @@
 #include "runtime/access/widening_options.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "runtime/containers/oci/masked_paths.h"
@@ -22,13 +23,24 @@ void add_namespaces(const json& options, const AssignedTask& task, Words& words)
   if (const std::string owner = network_owner(task); !owner.empty()) words.push_back("network=container:" + owner);
 }
 
+// Clients and migrations repeat the lists of their Docker, which lack the paths that later releases have added.
+bool opens_system_paths(const json& options) {
+  const auto lacks = [&options](const char* key, const std::string& path) {
+    const auto list = options.find(key);
+    return list != options.end() && list->is_array() && std::find(list->begin(), list->end(), path) == list->end();
+  };
+  for (const std::string& path : masked_paths())
+    if (path != "/proc/interrupts" && !path.starts_with("/sys/devices/") && lacks("MaskedPaths", path)) return true;
+  return std::ranges::any_of(kReadOnlyPaths, [&](const char* path) { return lacks("ReadonlyPaths", path); });
+}
+
 void add_confinement(const json& options, const Privileges& privileges, Words& words) {
   if (!privileges.seccomp_mode().empty()) words.push_back("seccomp=" + privileges.seccomp_mode());
   if (privileges.apparmor_mode() == "disabled") words.emplace_back("apparmor=unconfined");
   if (privileges.apparmor_mode() == "custom") words.push_back("apparmor=" + privileges.apparmor_profile());
-  const Words usual = masked_paths(), masked = options.value("MaskedPaths", usual);
-  if (masked != usual || options.value("ReadonlyPaths", json{}) == json::array())
-    words.emplace_back(masked.empty() ? "systempaths=unconfined" : "systempaths=custom");
+  if (opens_system_paths(options))
+    words.emplace_back(options.value("MaskedPaths", json{}) == json::array() ? "systempaths=unconfined"
+                                                                             : "systempaths=custom");
   for (const std::string option : options.value("SecurityOpt", json::array()))
     if (!no_new_privileges_of(option).value_or(true)) words.emplace_back("no-new-privileges=false");
   const json annotations = options.value("Annotations", json::object());

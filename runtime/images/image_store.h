@@ -154,6 +154,11 @@ class ImageStore {
   // By name, name:tag, name@digest, id or unique id prefix. not_found: "No such image: x"; fault: it is set aside,
   // because its configuration cannot be read. Such an image is listed and can be removed, or loaded or pulled again.
   virtual Result<Image> find(const std::string& reference) const = 0;
+  // Reads no file. Empty: there is no such image. The default, for fakes, calls find().
+  virtual std::string id_of(const std::string& reference) const {
+    const Result<Image> image = find(reference);
+    return image ? image->id : "";
+  }
   virtual Result<nlohmann::json> history(const std::string& reference) const = 0;  // GET /images/x/history
 
   virtual Result<void> load(const ByteSource& archive,

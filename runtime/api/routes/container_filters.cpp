@@ -126,6 +126,7 @@ bool ContainerFilters::is_of_image(const ContainerRecord& container) const {
 bool ContainerFilters::is_on_network(const ContainerRecord& container) const {
   if (!filters_.has("network")) return true;
   if (!container.task) return false;
+  if (is_only_on_gateway_bridge(container) && filters_.exact("network", kGatewayBridgeName)) return true;
   const auto& all = container.task->networks();
   if (all.empty() && is_standalone(container))
     return is_on_bridge(container) && filters_.exact("network", kBridgeNetwork);

@@ -71,8 +71,9 @@ Json container_row(const ApiContext& context, const ContainerRecord& container, 
   Json out = container_summary(container, context.clock.now(), names);
   put_volume_paths(out, context);
   // The name has moved to another image. A task may run an image that never had the name of its spec here.
-  const auto named = context.images.find(container.image);
-  if (named ? named->id != container.image_id : is_standalone(container)) out["Image"] = container.image_id;
+  const std::string named = context.images.id_of(container.image);
+  const bool has_moved = named.empty() ? is_standalone(container) : named != container.image_id;
+  if (has_moved && !container.image_id.empty()) out["Image"] = container.image_id;
   return out;
 }
 

@@ -110,7 +110,7 @@ json linux_part(const ContainerFacts& facts) {
               {"rootfsPropagation", root_propagation(facts.mounts)}};
   if (auto set = sysctls(facts); !set.empty()) out["sysctl"] = std::move(set);
   out["maskedPaths"] = masked_paths();
-  out["readonlyPaths"] = {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"};
+  out["readonlyPaths"] = kReadOnlyPaths;
   return out;
 }
 

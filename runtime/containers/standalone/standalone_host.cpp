@@ -141,6 +141,8 @@ Result<void> StandaloneHost::set_networks(const ContainerTurn& container, Standa
     return Refusal{
         Errc::forbidden,
         "container cannot be connected to multiple networks with one of the networks in private (none) mode"};
+  // Release 0.1 stored no mode, and a container without mode and networks gets the default bridge.
+  if (is_on(before, kNoNetwork)) spec.options.emplace("NetworkMode", kNoNetwork);
   if (Result<void> resolved = networking_.resolve(spec); !resolved) return resolved;
   if (Result<void> kept = keep_interface_names(container, spec); !kept) return kept;
   if (attached_container(spec).networks().empty()) networking_.leave(*container.standalone);

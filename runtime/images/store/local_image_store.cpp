@@ -154,6 +154,11 @@ Result<Image> LocalImageStore::find(const std::string& reference) const {
   return image;
 }
 
+std::string LocalImageStore::id_of(const std::string& reference) const {
+  const auto id = content_->index()->resolve(reference);
+  return id ? *id : "";
+}
+
 Result<nlohmann::json> LocalImageStore::history(const std::string& reference) const {
   const auto index = content_->index();
   auto id = index->resolve(reference);

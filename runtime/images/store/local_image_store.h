@@ -26,6 +26,7 @@ class LocalImageStore final : public ImageStore {
   std::vector<Image> list() const override;
   std::size_t count() const override;
   Result<Image> find(const std::string& reference) const override;
+  std::string id_of(const std::string& reference) const override;
   Result<nlohmann::json> history(const std::string& reference) const override;
   Result<void> load(const ByteSource& archive, const Progress& progress) override;
   Result<std::string> import(const ByteSource& archive, const ImageImport& wanted) override;

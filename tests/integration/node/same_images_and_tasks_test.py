@@ -35,6 +35,8 @@ IMAGES = {
         docker run --rm -v $(docker volume inspect -f '{{.Mountpoint}}' fixed):/m sh:1 touch /m/f; ls source""",
     "restricted source": """docker volume create -o type=tmpfs -o device=tmpfs -o o=noexec,nosuid,nodev restricted
         docker run --rm -v restricted:/m sh:1 grep ' /m ' /proc/mounts | grep -o 'no[a-z]*'""",
+    "folder mounted on a file": """docker run --name wrong -v $PWD:/etc/passwd sh:1 true 2>/dev/null
+        field wrong State.ExitCode""",
     "own DNS server": "docker run --rm --dns 192.0.2.53 --dns-search . sh:1 grep '^[a-z]' /etc/resolv.conf | sort",
 }
 

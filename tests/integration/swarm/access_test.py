@@ -98,7 +98,14 @@ class AccessTest(unittest.TestCase):
             "device=/dev/null", "device-cgroup-rule=b 8:* rw"])
         self.assertEqual(made["mounts"][19:], ["(5 more)"])
         self.assertFalse(self.noted("container create", name="first")["event"].get("options"))
-        self.worker.docker("rm", "-f", "wide", "first")
+        lists = self.worker.get("/containers/first/json")["HostConfig"]
+        older = {"MaskedPaths": [path for path in reversed(lists["MaskedPaths"]) if path != "/proc/interrupts"]}
+        for name, config, options in (("older", older, None),
+                                      ("open", {"ReadonlyPaths": ["/proc/bus"]}, ["systempaths=custom"])):
+            self.worker.http("POST", "/containers/create?name=" + name,
+                             {"Image": shell_image.NAME, "Cmd": ["true"], "HostConfig": config})
+            self.assertEqual(self.noted("container create", name=name)["event"].get("options") or None, options)
+        self.worker.docker("rm", "-f", "wide", "first", "older", "open")
 
     def test_reading_tokens_and_keys_and_a_backup_are_noted(self) -> None:
         manager = self.manager

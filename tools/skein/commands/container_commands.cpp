@@ -68,7 +68,10 @@ void add_row(Listing& out, const Json& container, const ReadFlags& flags, WallTi
   std::string mounts;
   for (const Json& mount : container.value("Mounts", Json::array()))
     mounts += (mounts.empty() ? "" : ",") + mount.value("Name", mount.value("Source", std::string{}));
-  out.add({flags.no_trunc ? id : short_id(id), container.value("Image", std::string{}), in_quotes(command),
+  constexpr std::string_view kIdBegins = "sha256:";
+  std::string image = container.value("Image", std::string{});
+  if (!flags.no_trunc && image.starts_with(kIdBegins)) image = short_id(image.substr(kIdBegins.size()));
+  out.add({flags.no_trunc ? id : short_id(id), image, in_quotes(command),
            human_duration(std::max<std::int64_t>(0, now.ns - created)) + " ago",
            container.value("Status", std::string{}), ports_of(container.value("Ports", Json::array())), names,
            size_of(container), go_time(created), container.value("State", std::string{}),

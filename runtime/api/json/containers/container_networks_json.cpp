@@ -158,6 +158,12 @@ std::vector<std::string> exposed_ports(const ContainerRecord& container) {
   return ports;
 }
 
+bool is_only_on_gateway_bridge(const ContainerRecord& container) {
+  const auto has_addresses = [](const TaskNetwork& each) { return !each.addresses().empty(); };
+  return !is_standalone(container) && !container.address.empty() &&
+         std::ranges::none_of(container.task->networks(), has_addresses);
+}
+
 bool is_task_without_bridge(const ContainerRecord& container) {
   return !is_standalone(container) && container.address.empty() &&
          std::ranges::any_of(container.task->networks(),
@@ -201,14 +207,12 @@ Json container_networks(const ContainerRecord& container, const NetworkNames& na
     const KnownNetwork of = known(names, network.network_id());
     out[of.name] = endpoint_json(container, network, of);
   }
-  const auto has_addresses = [](const TaskNetwork& each) { return !each.addresses().empty(); };
-  const bool has_only_gateway = !is_standalone(container) && !container.address.empty() &&
-                                std::ranges::none_of(container.task->networks(), has_addresses);
+  const bool has_only_gateway = is_only_on_gateway_bridge(container);
   if (!has_only_gateway && (!out.empty() || !is_on_bridge(container))) return out;
   TaskNetwork bridge;
   bridge.set_network_id(std::string{kBridgeNetwork});
   bridge.add_addresses(container.address);
-  const std::string name = has_only_gateway ? "docker_gwbridge" : bridge.network_id();
+  const std::string name = has_only_gateway ? kGatewayBridgeName : bridge.network_id();
   out[name] = endpoint_json(container, bridge, known(names, name));
   return out;
 }

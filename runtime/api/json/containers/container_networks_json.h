@@ -25,6 +25,8 @@ Json network_settings(const ContainerRecord& container, const NetworkNames& name
 std::string endpoint_id(const std::string& container_id, const std::string& network_id);
 Json container_ports(const ContainerRecord& container);                    // in `ps`
 std::vector<std::string> exposed_ports(const ContainerRecord& container);  // "80/tcp"; with those of its image
+inline constexpr char kGatewayBridgeName[] = "docker_gwbridge";
+bool is_only_on_gateway_bridge(const ContainerRecord& container);  // REQUIRES container.task
 // For example, a task whose overlays are all internal. No port of the node leads to it.
 bool is_task_without_bridge(const ContainerRecord& container);  // REQUIRES container.task
 
