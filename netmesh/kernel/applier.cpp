@@ -79,7 +79,8 @@ class Applying {
     if (!step.link.parent.empty())
       return with_namespace(step.space,
                             [&](int netns) { return handles_.links.make_child(step.name, step.link, netns); });
-    if (!step.link.vxlan) return handles_.in(step.space, [&](Links& links) { return links.make_bridge(step.name); });
+    if (!step.link.vxlan)
+      return handles_.in(step.space, [&](Links& links) { return links.make_bridge(step.name, step.link.mac); });
     if (step.link.vxlan->port == unprotected_port_) return Refusal{Errc::fault, "its IPsec policies are missing"};
     return with_namespace(step.space,
                           [&](int netns) { return handles_.links.make_vxlan(step.name, *step.link.vxlan, netns); });

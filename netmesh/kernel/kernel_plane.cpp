@@ -15,6 +15,7 @@
 
 #include "events/base/overloaded.h"
 #include "netmesh/kernel/applier.h"
+#include "netmesh/kernel/egress_subnet.h"
 #include "netmesh/kernel/host_firewall.h"
 #include "netmesh/kernel/ipsec.h"
 #include "netmesh/kernel/ipvs.h"
@@ -29,6 +30,7 @@
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/plan.h"
 #include "netmesh/plan/subnet_choice.h"
+#include "netmesh/plan/unmade_links.h"
 #include "netmesh/proxy/proxy_client.h"
 #include "netmesh/relay/relay_socket.h"
 
@@ -44,7 +46,7 @@ struct KernelPlane::State {
   const std::chrono::seconds keeps_reading;
   std::chrono::steady_clock::time_point read_all_at;
   std::unique_ptr<mesh::KernelHandles> handles;
-  mesh::Subnet subnet;
+  std::shared_ptr<mesh::EgressSubnet> subnet;
   mesh::Memory memory;  // as on disk
   std::uint64_t generation = 0;
   std::uint64_t index = 0;  // of the network state
@@ -65,19 +67,6 @@ constexpr std::chrono::seconds kShortestSweepPause{2};
 
 void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
-}
-
-Result<mesh::Subnet> subnet_for(mesh::KernelHandles& handles, const mesh::Memory& memory,
-                                std::vector<std::string> pool) {
-  if (!memory.subnet.none()) return memory.subnet;
-  const auto links = handles.links.links();
-  if (!links) return links.refusal();
-  auto routing = mesh::Routing::open();
-  if (!routing) return routing.refusal();
-  const auto routes = routing->routes();
-  if (!routes) return routes.refusal();
-  if (pool.empty()) pool = mesh::default_bridge_pool();
-  return mesh::choose_subnet(pool, *links, *routes);
 }
 
 // The spaces that steps have worked in: what is to be read back.
@@ -108,31 +97,6 @@ bool has_address(const mesh::SeenNetns& space, mesh::Ipv4 address) {
     const auto& addresses = entry.second.addresses;
     return std::any_of(addresses.begin(), addresses.end(), [&](const auto& one) { return one.starts_with(begins); });
   });
-}
-
-// The task whose own interface the step makes or configures; empty: it does something else.
-std::string task_of(const WantedNetwork& wanted, const mesh::Step& step) {
-  if (const auto* make = std::get_if<mesh::MakeLink>(&step)) return make->link.parent.empty() ? "" : make->space;
-  const auto* set = std::get_if<mesh::SetSysctl>(&step);
-  if (set == nullptr) return {};
-  const bool is_asked = std::any_of(wanted.sandboxes.begin(), wanted.sandboxes.end(), [&](const WantedSandbox& each) {
-    return each.task.str() == set->space && mesh::interface_sysctls(each).contains(set->key);
-  });
-  return is_asked ? set->space : "";
-}
-
-// A task whose own interface is not as it was asked for does not start.
-void refuse_unmade(const WantedNetwork& wanted, const std::vector<std::string>& problems, mesh::Plan& plan) {
-  for (const mesh::Step& step : plan.steps) {
-    // Its MAC address is in use until the kernel has destroyed the namespace of the address's last holder.
-    if (const auto* dress = std::get_if<mesh::DressLink>(&step); dress != nullptr && !dress->link.parent.empty())
-      plan.missing[dress->space].push_back("on " + dress->link.parent);
-    const std::string task = task_of(wanted, step);
-    if (task.empty()) continue;
-    const auto why = std::find_if(problems.begin(), problems.end(),
-                                  [&](const std::string& problem) { return problem.starts_with(mesh::text(step)); });
-    if (why != problems.end()) plan.refused.emplace(TaskId{task}, *why);
-  }
 }
 
 Result<mesh::DnsSockets> open_resolver(mesh::KernelHandles& handles, const std::string& sandbox) {
@@ -170,8 +134,6 @@ Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   if (!handles) return handles.refusal();
   auto memory = mesh::load_memory((*handles)->memory_path);
   if (!memory) return memory.refusal();
-  const auto subnet = subnet_for(**handles, *memory, std::move(options.bridge_subnet_pool));
-  if (!subnet) return subnet.refusal();
   if (options.balancer != mesh::name_of(mesh::Balancer::nftables)) (*handles)->balancer = mesh::probe_balancer();
   if (!options.balancer.empty() && options.balancer != mesh::name_of((*handles)->balancer)) {
     return Refusal{Errc::invalid, fmt::format("this kernel does not support load balancing with {}", options.balancer)};
@@ -181,7 +143,9 @@ Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   state->memory = *std::move(memory);
   state->state_path = options.data_root + "/network.state";
   state->last_word = mesh::load_network_state(state->state_path);
-  state->subnet = *subnet;
+  auto subnet = mesh::EgressSubnet::open(std::move(options.bridge_subnet_pool), state->memory, state->last_word.get());
+  if (!subnet) return subnet.refusal();
+  state->subnet = *std::move(subnet);
   return std::unique_ptr<KernelPlane>{new KernelPlane{std::move(state)}};
 }
 
@@ -233,10 +197,11 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   const WantedNetwork wanted = mesh::without_needless_egress(with_last_word(asked), state_->memory);
   state_->last_steps.clear();
   state_->swept_at = std::chrono::steady_clock::now();
+  state_->subnet->follow(wanted, state_->memory);
   auto seen = read(wanted);
   if (!seen) return seen.refusal();
   const mesh::Balancer balancer = state_->handles->balancer;
-  mesh::Plan plan = mesh::plan(wanted, state_->subnet, balancer, *seen);
+  mesh::Plan plan = mesh::plan(wanted, state_->subnet->get(), balancer, *seen);
   std::vector<std::string> problems = std::move(plan.problems);
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
   leave_sandboxes(wanted, plan);
@@ -248,14 +213,15 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     for (const mesh::Step& step : plan.steps) state_->last_steps.push_back(mesh::text(step));
     auto applied = mesh::apply_steps(*state_->handles, plan.steps, state_->memory);
     state_->memory = std::move(applied.memory);
+    state_->subnet->note_use(state_->memory, wanted.state.get());
     state_->firewall.count_own_transactions(node_transactions(plan.steps));
     mesh::expect_rule_edits(plan, applied.problems.empty() && keeps_tables, *seen);
     append(problems, std::move(applied.problems));
     seen->reassigned.clear();
     seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
     if (!seen) return seen.refusal();
-    plan = mesh::plan(wanted, state_->subnet, balancer, *seen);
-    refuse_unmade(wanted, problems, plan);
+    plan = mesh::plan(wanted, state_->subnet->get(), balancer, *seen);
+    mesh::hold_back_unconnected(wanted, problems, plan);
     for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text(step));
   }
   append(problems, update_proxy(wanted, *seen, plan));
@@ -335,15 +301,18 @@ NetworkSeen KernelPlane::report(const WantedNetwork& wanted, const mesh::Plan& p
 }
 
 Result<BridgeInfo> KernelPlane::bridge() const {
-  return BridgeInfo{mesh::kBridgeNetworkName, state_->subnet.text(), state_->subnet.gateway().text()};
+  const mesh::Subnet subnet = state_->subnet->get();
+  return BridgeInfo{mesh::kBridgeNetworkName, subnet.text(), subnet.gateway().text()};
 }
+
+std::shared_ptr<const mesh::EgressSubnet> KernelPlane::egress_subnet() const { return state_->subnet; }
 
 Result<std::vector<std::string>> KernelPlane::used_subnets() const {
   auto own = mesh::Links::open();  // apply() may be using the other one
   if (!own) return own.refusal();
   const auto links = own->links();
   if (!links) return links.refusal();
-  std::vector<std::string> used{state_->subnet.text()};
+  std::vector<std::string> used{state_->subnet->get().text()};
   for (const mesh::Subnet& each : mesh::link_subnets(*links)) used.push_back(each.text());
   return used;
 }

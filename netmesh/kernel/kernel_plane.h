@@ -21,6 +21,7 @@
 namespace skein {
 
 namespace mesh {
+class EgressSubnet;
 struct Plan;
 struct Seen;
 }  // namespace mesh
@@ -48,6 +49,7 @@ class KernelPlane final : public NetworkPlane {
 
   Result<NetworkSeen> apply(const WantedNetwork& wanted) override;
   Result<BridgeInfo> bridge() const override;  // known from open() on, also before the bridge is made
+  std::shared_ptr<const mesh::EgressSubnet> egress_subnet() const;
   // Those of the node's addresses, and of its routes. Any thread, also while apply() runs.
   Result<std::vector<std::string>> used_subnets() const override;
   static Result<std::vector<std::string>> routed_subnets();

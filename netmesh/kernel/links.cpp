@@ -138,8 +138,9 @@ Result<bool> Links::is_forwarding(const std::string& name) {
   return links[name].forwarding;
 }
 
-Result<void> Links::make_bridge(const std::string& name) {
+Result<void> Links::make_bridge(const std::string& name, const std::string& mac) {
   Message message = link_message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
+  if (!mac.empty()) message.put_bytes(IFLA_ADDRESS, mac_bytes(mac));
   message.put(IFLA_IFNAME, name).nest(IFLA_LINKINFO, [](Message& m) { m.put(IFLA_INFO_KIND, "bridge"); });
   return unless(Errc::already_exists, netlink_.request(message));
 }

@@ -29,7 +29,8 @@ class Links {
   Result<std::map<std::string, SeenLink>> links();
   Result<bool> is_forwarding(const std::string& name);  // as a port of a bridge
 
-  Result<void> make_bridge(const std::string& name);
+  // udev may replace an address that the kernel has chosen. So a bridge gets `mac`, if given, from the start.
+  Result<void> make_bridge(const std::string& name, const std::string& mac = {});
   // In the namespace `netns`, with ARP answered from its neighbour entries, and nothing learned.
   Result<void> make_vxlan(const std::string& name, const Vxlan& vxlan, int netns);
   Result<void> make_veth(const VethPair& pair);

@@ -186,13 +186,14 @@ Result<void> Routing::add_mark_rule(const MarkRule& rule) {
 Result<void> Routing::each(const Neighbours& entries, int type, int flags) {
   LinkIndexes indexes{index_of};
   const Errc fine = type == RTM_DELNEIGH ? Errc::not_found : Errc::already_exists;
+  Result<void> all_done;  // a kernel without IPv6 still gets the other entries
   for (const auto& [key, mac] : entries.macs) {
     const Result<int>& index = indexes(key.first);
     if (!index && type == RTM_DELNEIGH) continue;  // went with its link
     if (!index) return index.refusal();
     Message message = neighbour_message(type, flags, is_v6(key.second) ? AF_INET6 : AF_INET, *index, mac);
     message.put_bytes(NDA_DST, network_order(key.second));
-    if (auto done = unless(fine, netlink_.request(message)); !done) return done;
+    if (auto done = unless(fine, netlink_.request(message)); !done) all_done = done;
   }
   for (const auto& [key, node] : entries.forwards) {
     const Result<int>& index = indexes(key.first);
@@ -201,7 +202,7 @@ Result<void> Routing::each(const Neighbours& entries, int type, int flags) {
     const Message message = forward_message(type, flags, *index, key.second, node);
     if (auto done = unless(fine, netlink_.request(message)); !done) return done;
   }
-  return {};
+  return all_done;
 }
 
 Result<void> Routing::add(const Neighbours& entries) {

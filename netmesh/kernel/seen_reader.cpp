@@ -117,6 +117,17 @@ std::map<std::string, Subnet> uplinks_of(const std::map<std::string, SeenLink>& 
   return uplinks;
 }
 
+bool is_behind_nat(const WantedNetwork& wanted, const std::map<std::string, SeenLink>& links) {
+  if (wanted.state == nullptr) return false;
+  const auto own = std::ranges::find(wanted.state->nodes(), wanted.node_id, &MeshNode::id);
+  if (own == wanted.state->nodes().end() || own->addr().starts_with("127.")) return false;
+  const std::string begins = own->addr() + "/";
+  for (const auto& [name, link] : links)
+    for (const std::string& cidr : link.addresses)
+      if (cidr.starts_with(begins)) return false;
+  return true;
+}
+
 using VethEnds = std::set<std::pair<int, int>>;  // index inside, index outside
 
 // Those that `before` has and `now` lacks.
@@ -134,7 +145,7 @@ bool has_one_of(const SeenNetns& space, const VethEnds& lost) {
 
 class Reading {
  public:
-  Reading(KernelHandles& handles, const WantedNetwork& wanted) : handles_{handles} {
+  Reading(KernelHandles& handles, const WantedNetwork& wanted) : handles_{handles}, wanted_{wanted} {
     for (const WantedSandbox& sandbox : wanted.sandboxes) tasks_.emplace(sandbox.task.str(), &sandbox);
   }
 
@@ -213,6 +224,7 @@ class Reading {
     auto links = handles_.links.links();
     if (!links) return links.refusal();
     seen.uplinks = uplinks_of(*links);
+    seen.is_behind_nat = is_behind_nat(wanted_, *links);
     for (auto& [name, link] : *links) {
       if (is_our_link_name(name) || seen.memory.bridges.contains(name)) space.links.emplace(name, std::move(link));
     }
@@ -241,6 +253,7 @@ class Reading {
   }
 
   KernelHandles& handles_;
+  const WantedNetwork& wanted_;
   std::map<std::string, const WantedSandbox*> tasks_;
 };
 

@@ -14,6 +14,7 @@
 #include "netmesh/plan/rules/overlay_rules.h"
 #include "netmesh/plan/sysctl_name.h"
 #include "netmesh/plan/taken_ports.h"
+#include "netmesh/plan/transport_problem.h"
 
 namespace skein::mesh {
 namespace {
@@ -156,7 +157,6 @@ class LayingOut {
 
   // Otherwise a container could become the node's IPv6 router (CVE-2020-13401). A link with a small MTU has no IPv6.
   void ignore_router_advertisements(const std::vector<BridgeNetwork>& bridges, Netns& space) const {
-    constexpr std::uint32_t kLeastIpv6Mtu = 1280;
     if (!facts_.sysctls.contains("net.ipv6.conf.default.accept_ra")) return;
     for (const BridgeNetwork& bridge : bridges)
       if (bridge.mtu >= kLeastIpv6Mtu) space.sysctls[fmt::format("net.ipv6.conf.{}.accept_ra", bridge.link)] = "0";
@@ -214,19 +214,20 @@ class LayingOut {
     Link& vxlan = space.links[kOverlayVxlan];
     vxlan = bridge_port(kOverlayBridge, overlay.mtu, {false, true, false});
     vxlan.kind = "vxlan";
-    vxlan.vxlan = Vxlan{overlay.network->vni(), vxlan_port(overlay.encrypted), index_.node};
+    vxlan.vxlan =
+        Vxlan{overlay.network->vni(), vxlan_port(overlay.encrypted), facts_.is_behind_nat ? Ipv4{} : index_.node};
     if (facts_.filters_bridged) space.sysctls["net.bridge.bridge-nf-call-iptables"] = "0";
     for (const OverlayTask& task : overlay.tasks) {
-      if (!task.local) add_remote(space.neighbours, task, index_.sixes);
+      if (!task.local) add_remote(space.neighbours, task, overlay.mtu >= kLeastIpv6Mtu);
     }
     if (overlay.network->spec().ingress()) add_ingress(space, overlay);
   }
 
   // ARP for it is answered here, and its frames go to its node.
-  static void add_remote(Neighbours& neighbours, const OverlayTask& task, const std::map<Ipv4, std::string>& sixes) {
+  void add_remote(Neighbours& neighbours, const OverlayTask& task, bool with_ipv6) const {
     const std::string mac = mac_of(task.address);
     neighbours.macs[{kOverlayVxlan, task.address.text()}] = mac;
-    if (const auto six = sixes.find(task.address); six != sixes.end())
+    if (const auto six = index_.sixes.find(task.address); with_ipv6 && six != index_.sixes.end())
       neighbours.macs[{kOverlayVxlan, six->second}] = mac;
     neighbours.forwards[{kOverlayVxlan, mac}] = task.node;
   }
@@ -385,10 +386,14 @@ class LayingOut {
     const std::string& name = sandbox.task.str();
     // A task whose end is in the log may still have its sandbox here, and another task its address.
     if (!overlay.is_held_by(name, address, sandbox.since)) return false;
-    const std::string overlap = overlap_problem(*wanted_.state, overlay, address, facts_.subnet, rules.egress_address);
-    if (!overlap.empty()) {  // a container that runs already stays connected
-      layout_.refused.emplace(sandbox.task, overlap);
-      layout_.problems.push_back(fmt::format("task {}: {}", name, overlap));
+    const std::string six = six_in(attachment.addresses());
+    const bool crosses_nat = facts_.is_behind_nat && index_.nodes.size() > 1;
+    for (const std::string& why :
+         {overlap_problem(*wanted_.state, overlay, address, facts_.subnet, rules.egress_address),
+          transport_problem(overlay, !six.empty(), crosses_nat ? index_.node : Ipv4{})}) {
+      if (why.empty()) continue;
+      layout_.refused.emplace(sandbox.task, why);  // a container that runs already stays connected
+      layout_.problems.push_back(fmt::format("task {}: {}", name, why));
     }
     const std::string inside = interface_name(sandbox, number);
     const std::string outside = task_link_name(name);
@@ -398,8 +403,9 @@ class LayingOut {
     Link& leg = layout_.spaces[name].links[inside] = inside_end(address, own.subnet, overlay.mtu);
     for (const OverlaySubnet& other : overlay.subnets) {
       if (other.subnet != own.subnet) layout_.spaces[name].routes.insert({other.subnet, {}, inside});
+      if (!other.subnet.overlaps(facts_.subnet)) rules.overlay_sources[other.subnet] = address;
     }
-    if (const std::string six = six_in(attachment.addresses()); !six.empty()) leg.addresses.insert(six);
+    if (!six.empty() && overlay.mtu >= kLeastIpv6Mtu) leg.addresses.insert(six);
     layout_.spaces[room].links[outside] = bridge_port(kOverlayBridge, overlay.mtu, {false, false, false});
     layout_.spaces[room].neighbours.forwards[{outside, mac_of(address)}] = {};
     if (overlay.network->spec().ingress()) {

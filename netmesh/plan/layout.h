@@ -42,6 +42,7 @@ struct KernelFacts {
   BridgeNetworks networks = {};                     // the node's own, beside docker_gwbridge
   Transit transit = Transit::allowed;
   std::map<std::string, Subnet> uplinks = {};  // as in Seen
+  bool is_behind_nat = false;                  // likewise
   bool uses_zones = false;                     // of conntrack, in the ingress namespace
 };
 

@@ -25,7 +25,7 @@ namespace skein::mesh {
 struct Vxlan {
   std::uint32_t vni = 0;
   std::uint16_t port = 0;
-  Ipv4 local;  // of this node
+  Ipv4 local;  // of this node; none: the kernel chooses by the route
   bool operator==(const Vxlan&) const = default;
 };
 

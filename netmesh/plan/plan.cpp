@@ -110,7 +110,8 @@ class Planning {
                 taken_ports(seen),
                 bridge_networks(wanted.own, plan_.problems),
                 seen.transit,
-                seen.uplinks},
+                seen.uplinks,
+                seen.is_behind_nat},
         seen_{seen},
         have_{seen.spaces},
         ingress_{ingress_sandbox(wanted)} {
@@ -140,6 +141,7 @@ class Planning {
     published_ports();
     redirect_udp_clients();
     removals();
+    plan_.legs = std::move(layout_.legs);
     return std::move(plan_);
   }
 

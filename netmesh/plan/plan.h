@@ -28,6 +28,7 @@ struct Plan {
   Memory memory;                                            // what each wanted task has
   std::map<std::string, std::vector<std::string>> missing;  // task -> networks it is not on yet
   std::map<TaskId, std::string> refused;                    // why a task cannot have what it asks for
+  std::vector<Leg> legs;                                    // all that are wanted
   BackendsByPort relayed;                                   // published ports by IPv6, which no step serves
   std::map<std::string, std::shared_ptr<const SandboxRules>> task_rules;  // by space, after the steps
 };

@@ -29,6 +29,7 @@ struct Seen {
   AddressesBySpace reassigned;   // tracked connections may still be meant for their former tasks
   Transit transit = Transit::allowed;
   std::map<std::string, Subnet> uplinks;  // the node's IPv4 addresses on links to other machines -> their subnets
+  bool is_behind_nat = false;  // none of its links has the address by which other nodes send overlay packets to it
 };
 
 }  // namespace skein::mesh

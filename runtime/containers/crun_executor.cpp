@@ -14,7 +14,7 @@ CrunExecutor::CrunExecutor(std::unique_ptr<Core> core) : core_{std::move(core)} 
 CrunExecutor::~CrunExecutor() = default;
 
 void CrunExecutor::prepare(PrepareRequest request, Done done) { core_->prepare(std::move(request), std::move(done)); }
-void CrunExecutor::gateways_are(std::string of_tasks, std::string of_own) {
+void CrunExecutor::gateways_are(std::function<std::string()> of_tasks, std::string of_own) {
   core_->gateways_are(std::move(of_tasks), std::move(of_own));
 }
 void CrunExecutor::cancel_prepares() { core_->cancel_prepares(); }

@@ -80,7 +80,7 @@ class CrunExecutor final : public Executor {
 
   // The node's addresses that `--add-host NAME:host-gateway` stands for, in tasks and in standalone containers. Before
   // the first container is made.
-  void gateways_are(std::string of_tasks, std::string of_own);
+  void gateways_are(std::function<std::string()> of_tasks, std::string of_own);
 
   // The agent that asked for containers has ended: those not made yet never will be, and those being made are in the
   // directory when this returns. Standalone ones are not affected. Waits for no pull.

@@ -63,7 +63,7 @@ class CrunExecutor::Core {
   void health_is(const std::string& task, Health health, std::uint64_t failing) {
     table_.health_is(task, health, failing);
   }
-  void gateways_are(std::string of_tasks, std::string of_own) {
+  void gateways_are(std::function<std::string()> of_tasks, std::string of_own) {
     builder_.gateways_are(std::move(of_tasks), std::move(of_own));
   }
   void on_exit(std::function<void(ContainerExit)> told);

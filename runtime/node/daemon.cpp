@@ -265,9 +265,8 @@ Result<void> Daemon::open_components() {
   Result<std::vector<FoundContainer>> found = executor_->recover();
   if (!found) return found.refusal();
   if (Result<void> opened = open_networks(*id); !opened) return opened;
-  const Result<BridgeInfo> bridge = plane_->bridge();
   const std::string& gateway = config_.host_gateway;
-  executor_->gateways_are(!gateway.empty() || !bridge ? gateway : bridge->gateway,
+  executor_->gateways_are(gateway_of_tasks(config_, *plane_),
                           gateway.empty() ? networks_->default_bridge().ipam(0).gateway() : gateway);
   start_mesh(*id);
   facts.labels.push_back(std::string{"skein.balancer="} + plane_->balancer());  // for `info`, and for constraints

@@ -6,6 +6,7 @@
 
 #include "events/domain/ip_prefix.h"
 #include "netmesh/dns/dns_forwarder.h"
+#include "netmesh/kernel/egress_subnet.h"
 #include "netmesh/plan/subnet_choice.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/standalone_containers.h"
@@ -22,10 +23,10 @@ bool has_processes_on_bridge(const ContainerDirectory& containers) {
 }
 
 // A bridge in the subnet of a DNS server would make that server unreachable for the whole node.
-// An empty pool stands for Docker's. A pool is not changed if no subnet would remain.
-std::vector<std::string> without_resolver_subnets(const std::vector<std::string>& pool) {
-  std::vector<std::string> left = pool.empty() ? mesh::default_bridge_pool() : pool;
-  if (pool.empty()) left.insert(left.begin(), "172.17.0.0/16");
+// An empty pool stands for `usual`. A pool is not changed if no subnet would remain.
+std::vector<std::string> without_resolver_subnets(const std::vector<std::string>& pool,
+                                                  const std::vector<std::string>& usual) {
+  std::vector<std::string> left = pool.empty() ? usual : pool;
   const std::size_t size_before = left.size();
   for (const char* file : {"/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"})
     for (const std::string& server : mesh::node_resolvers(file))
@@ -45,24 +46,35 @@ Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const st
   if (!resolvers) return resolvers.refusal();
   Result<std::vector<std::string>> pool = subnet_pool(config);
   if (!pool) return pool.refusal();
-  *pool = without_resolver_subnets(*pool);
+  Result<NetworkSpec> bridge = default_bridge(config);
+  if (!bridge) return bridge.refusal();
   // The first subnet of a pool is for the default bridge, as Docker has it.
-  const std::vector<std::string> others{pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()};
+  std::vector<std::string> usual = mesh::default_bridge_pool();
+  const std::vector<std::string> others =
+      without_resolver_subnets({pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()}, usual);
+  if (config.bridge_address.empty() && config.fixed_cidr.empty()) usual.insert(usual.begin(), "172.17.0.0/16");
   Result<std::unique_ptr<KernelPlane>> plane =
       KernelPlane::open({config.exec_root, config.data_root, others, config.balancer, *resolvers, config.allows_routing,
                          run_host_program, start_network_proxy, std::chrono::seconds{10}});
   if (!plane) return plane.refusal();
-  Result<NetworkSpec> bridge = default_bridge(config);
-  if (!bridge) return bridge.refusal();
   NodeNetworks::Parts parts{config.data_root + "/node-networks.pb", id,
                             [kernel = plane->get()] { return kernel->used_subnets(); }, clock};
   parts.bridge = std::move(*bridge);
-  parts.subnet_pool = std::move(*pool);
+  parts.subnet_pool = without_resolver_subnets(*pool, usual);
+  parts.yielding_subnet = [egress = (*plane)->egress_subnet()](const std::vector<std::string>& wanted) {
+    return egress->can_make_room(wanted) ? egress->get().text() : "";
+  };
   parts.routed_subnets = KernelPlane::routed_subnets;
   parts.bridge_is_used = has_processes_on_bridge(containers);
   Result<std::unique_ptr<NodeNetworks>> networks = NodeNetworks::open(std::move(parts));
   if (!networks) return networks.refusal();
   return DaemonNetworks{std::move(*plane), std::move(*networks)};
+}
+
+std::function<std::string()> gateway_of_tasks(const DaemonConfig& config, const KernelPlane& plane) {
+  return [typed = config.host_gateway, egress = plane.egress_subnet()] {
+    return typed.empty() ? egress->get().gateway().text() : typed;
+  };
 }
 
 }  // namespace skein

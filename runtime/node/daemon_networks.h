@@ -1,5 +1,6 @@
 // Opens the kernel's networking and the node's own networks, as the daemon's configuration says.
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -18,5 +19,8 @@ struct DaemonNetworks {
 // `id`: the engine's. REQUIRES recovered containers.
 Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const std::string& id,
                                             const ContainerDirectory& containers, const Clock& clock);
+
+// Returns the address that `host-gateway` stands for in a task. Any thread; it may outlive both arguments.
+std::function<std::string()> gateway_of_tasks(const DaemonConfig& config, const KernelPlane& plane);
 
 }  // namespace skein

@@ -2,12 +2,16 @@
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <linux/ethtool.h>
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sys/ioctl.h>
 
 #include <algorithm>
+#include <array>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "events/base/unique_fd.h"
@@ -25,7 +29,24 @@ bool is_link_local(const in_addr& address) { return (ntohl(address.s_addr) >> 16
 
 // Those that containers use, ours and Docker's.
 bool is_for_containers(const std::string& interface) {
-  return interface.starts_with("sk") || interface.starts_with("docker");
+  constexpr std::size_t kWithNetworkId = 15;
+  return interface.starts_with("sk") || interface.starts_with("docker") ||
+         (interface.starts_with("br-") && interface.size() == kWithNetworkId);
+}
+
+// By its driver's name: a bridge, a VPN, a VLAN and the like. /sys may be that of another network namespace.
+bool is_virtual(const std::string& interface) {
+  constexpr std::array<std::string_view, 11> kDrivers{
+      "802.1Q VLAN Support", "bonding", "bridge", "dummy", "ipvlan",   "macvlan",
+      "openvswitch",         "tun",     "veth",   "vxlan", "wireguard"};
+  const UniqueFd socket{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
+  ethtool_drvinfo info{};
+  info.cmd = ETHTOOL_GDRVINFO;
+  ifreq request{};
+  interface.copy(request.ifr_name, IFNAMSIZ - 1);
+  request.ifr_data = reinterpret_cast<char*>(&info);
+  if (::ioctl(socket.get(), SIOCETHTOOL, &request) != 0) return true;  // a tunnel without a driver
+  return std::ranges::find(kDrivers, std::string_view{info.driver}) != kDrivers.end();
 }
 
 std::vector<Found> addresses() {
@@ -92,6 +113,8 @@ Result<std::string> choose_address() {
   std::vector<Found> found = addresses();
   std::erase_if(found, [](const Found& one) { return !one.global || is_for_containers(one.interface); });
   if (found.empty()) return Refusal{Errc::invalid, "could not find the system's IP address"};
+  const auto is_on_virtual = [](const Found& one) { return is_virtual(one.interface); };
+  if (!std::ranges::all_of(found, is_on_virtual)) std::erase_if(found, is_on_virtual);  // as in Docker
   if (found.size() > 1) return cannot_choose(found[0], found[1]);
   return found.front().address;
 }

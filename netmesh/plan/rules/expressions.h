@@ -35,6 +35,11 @@ inline json verdict(const char* name) { return {{name, nullptr}}; }
 inline json set(const json& key, const json& value) { return {{"mangle", {{"key", key}, {"value", value}}}}; }
 inline json looked_up(const json& key, const char* map) { return {{"map", {{"key", key}, {"data", map}}}}; }
 inline json judged(const json& key, const char* map) { return {{"vmap", {{"key", key}, {"data", map}}}}; }
+inline json is_syn() { return match(field("tcp", "flags"), "syn", "in"); }
+// Lowers the largest segment that a SYN announces to what the MTU of its route allows.
+inline json segments_fit_route() {
+  return set({{"tcp option", {{"name", "maxseg"}, {"field", "size"}}}}, {{"rt", {{"key", "mtu"}}}});
+}
 inline json port_fields() { return {{"concat", {meta("l4proto"), field("th", "dport")}}}; }
 
 // Serialised JSON. Rules for services and ports are written directly as text, because building a tree is slow.

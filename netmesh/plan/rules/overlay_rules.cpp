@@ -75,10 +75,15 @@ void add_own_ports(RuleSet& rules, const SandboxRules& wanted) {
   if (!wanted.entry_nodes.none()) add_route_ports(rules, wanted);
   for (const auto& [port, own] : wanted.published) {
     const bool by_egress = port.protocol != PortConfig::TCP && !wanted.outward_address.none();
-    rules.chains["prerouting"].push_back(
-        rule(match(meta("iifname"), wanted.ingress_link), from_router(),
-             match(field(protocol_name(port.protocol).c_str(), "dport"), port.number),
-             translation({{by_egress ? wanted.outward_address : wanted.ingress_address, own}})));
+    const json by_ingress = match(meta("iifname"), wanted.ingress_link);
+    const json to_port = match(field(protocol_name(port.protocol).c_str(), "dport"), port.number);
+    auto& prerouting = rules.chains["prerouting"];
+    if (by_egress)  // the client's own network may have the same subnet as an overlay
+      for (const auto& [subnet, source] : wanted.overlay_sources)
+        prerouting.push_back(rule(by_ingress, from_router(), match(field("ip", "saddr"), prefix(subnet)), to_port,
+                                  translation({{source, own}})));
+    prerouting.push_back(rule(by_ingress, from_router(), to_port,
+                              translation({{by_egress ? wanted.outward_address : wanted.ingress_address, own}})));
   }
 }
 
@@ -206,9 +211,7 @@ RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& node
     rules.chains["prerouting"] = {rule(from_node, judged(port_fields(), "@published"))};
   }
   // The overlay's frames are shorter than the client's network may know.
-  const json begins = match(field("tcp", "flags"), "syn", "in");
-  const json greatest_segment = {{"tcp option", {{"name", "maxseg"}, {"field", "size"}}}};
-  rules.chains["forward"] = {rule(begins, set(greatest_segment, {{"rt", {{"key", "mtu"}}}}))};
+  rules.chains["forward"] = {rule(is_syn(), segments_fit_route())};
   return rules;
 }
 

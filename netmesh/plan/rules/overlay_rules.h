@@ -31,6 +31,7 @@ struct SandboxLinks {
   Subnet entry_nodes;                 // the proxies of routes connect from there; none: its service has no routes
   std::uint16_t route_port_mask = 0;  // with `entry_nodes`; see events/base/route_port.h
   std::set<Subnet> disconnected;      // of networks whose links it lacks; their packets must not take the default route
+  std::map<Subnet, Ipv4> overlay_sources;  // its address for destinations in the subnets of its overlays
   bool operator==(const SandboxLinks&) const = default;
 };
 

@@ -147,10 +147,13 @@ std::string of_family(const google::protobuf::RepeatedPtrField<std::string>& add
 std::string without_length(const std::string& cidr) { return cidr.substr(0, cidr.find('/')); }
 
 Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
+  SubnetFacts for_typed = facts;
+  std::erase(for_typed.used, facts.yielding);
+  std::erase(for_typed.routed, facts.yielding);
   *network.mutable_ipam() = network.spec().ipam();
   for (IpamConfig& config : *network.mutable_ipam())
     if (!config.subnet().empty())
-      if (auto fine = check_config(facts, config); !fine) return fine;
+      if (auto fine = check_config(for_typed, config); !fine) return fine;
   for (const bool v4 : {true, false}) {
     if (config_of(network, v4) != nullptr || (!v4 && !network.spec().ipv6())) continue;
     const auto subnet =

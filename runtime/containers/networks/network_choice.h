@@ -14,6 +14,7 @@ struct SubnetFacts {
   std::string unique_local;              // a /48 for this node, for IPv6
   std::vector<std::string> pool = {};    // IPv4 subnets in the order in which they are used; empty: Docker's
   std::vector<std::string> routed = {};  // CIDRs of the node's routes. A subnet may be a part of one, if it has to
+  std::string yielding = {};             // one of both lists that a subnet of the user's may overlap
 };
 
 // Adds what the network's spec leaves open: a subnet that does not overlap with a used one, gateways, and with IPv6 a

@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "events/base/files.h"
+#include "events/domain/ip_prefix.h"
 #include "events/proto/mesh.pb.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "runtime/containers/networks/abandoned_bridge.h"
@@ -128,6 +129,18 @@ Result<void> NodeNetworks::change_default(const Network& old, const NetworkSpec&
   return save(std::move(after));
 }
 
+std::string NodeNetworks::yielding_subnet(const Network& network) const {
+  if (!parts_.yielding_subnet || network.spec().ipam().empty()) return {};
+  std::vector<std::string> others;
+  for (const Network& other : networks_)
+    for (const IpamConfig& config : other.ipam()) others.push_back(config.subnet());
+  std::vector<std::string> all = others;
+  for (const IpamConfig& config : network.spec().ipam())
+    if (const auto typed = IpPrefix::parse(config.subnet())) all.push_back(typed->network().text());
+  const std::string yielding = parts_.yielding_subnet(all);
+  return std::ranges::count(others, yielding) == 0 ? yielding : "";  // another network may just have taken it
+}
+
 Result<Network> NodeNetworks::made(const NetworkSpec& spec, const std::string& id, const Network* before) const {
   Network network;
   network.set_id(id);
@@ -140,6 +153,7 @@ Result<Network> NodeNetworks::made(const NetworkSpec& spec, const std::string& i
   if (!used) return used.refusal();
   auto routed = is_shared || !parts_.routed_subnets ? none : parts_.routed_subnets();
   if (!routed) return routed.refusal();
+  const std::string yielding = is_shared ? "" : yielding_subnet(network);
   if (before != nullptr) {
     for (const IpamConfig& config : before->ipam()) {
       std::erase(*used, config.subnet());
@@ -150,9 +164,8 @@ Result<Network> NodeNetworks::made(const NetworkSpec& spec, const std::string& i
     for (const IpamConfig& config : other.ipam()) used->push_back(config.subnet());
   for (const IpamConfig& config : default_.ipam()) used->push_back(config.subnet());
   network.set_created_at_ns(parts_.clock.now().ns);
-  if (auto chosen = choose_subnets({*used, unique_local(parts_.node_id), parts_.subnet_pool, *routed}, network);
-      !chosen)
-    return chosen.refusal();
+  const SubnetFacts facts{*used, unique_local(parts_.node_id), parts_.subnet_pool, *routed, yielding};
+  if (auto chosen = choose_subnets(facts, network); !chosen) return chosen.refusal();
   return network;
 }
 

@@ -33,6 +33,8 @@ class NodeNetworks {
     std::vector<std::string> subnet_pool = {};  // CIDRs; the first free one is used; empty: Docker's
     bool bridge_is_used = false;                // running containers use it, so its settings are not changed
     std::function<Result<std::vector<std::string>>()> routed_subnets = {};  // of the node's routes; may be empty
+    // The used subnet that is given up if networks with these are there; empty: none is. May be empty.
+    std::function<std::string(const std::vector<std::string>&)> yielding_subnet = {};
   };
   static Result<std::unique_ptr<NodeNetworks>> open(Parts parts);
 
@@ -53,6 +55,8 @@ class NodeNetworks {
   Result<NetworkSpec> with_config(NetworkSpec spec) const REQUIRES(mutex_);
   Result<Network> add(const NetworkSpec& spec, const std::string& id) REQUIRES(mutex_);
   Result<void> save(std::vector<Network> networks) REQUIRES(mutex_);
+  // The used subnet that is given up if this network needs it; empty: none is.
+  std::string yielding_subnet(const Network& network) const REQUIRES(mutex_);
   // `before`: the network that the new one replaces, if any.
   Result<Network> made(const NetworkSpec& spec, const std::string& id, const Network* before = nullptr) const
       REQUIRES(mutex_);

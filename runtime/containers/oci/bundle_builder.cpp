@@ -69,6 +69,7 @@ Result<void> BundleBuilder::make(const PrepareRequest& request, const Image& ima
   container.log = *log;
   NodeFacts node = settings_.node;
   node.id = request.task->node_id();  // the daemon can join another swarm
+  if (task_gateway_) node.task_gateway = task_gateway_();
   auto process =
       plan_process(*request.task, image.config, container.record.id, node, has_node_name(run_options(request)));
   if (!process) return process.refusal();

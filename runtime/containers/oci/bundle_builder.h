@@ -5,6 +5,7 @@
 // task; `start_error` is kept until it is started (a user or program that the image does not have).
 // Threads: one container, one thread (a pool's; see root_fs.h).
 #pragma once
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -33,8 +34,8 @@ class BundleBuilder {
                 const Crun& crun)
       : settings_{std::move(settings)}, images_{images}, cgroups_{cgroups}, volumes_{volumes}, crun_{crun} {}
 
-  void gateways_are(std::string of_tasks, std::string of_own) {  // before make()
-    settings_.node.task_gateway = std::move(of_tasks);
+  void gateways_are(std::function<std::string()> of_tasks, std::string of_own) {  // before make()
+    task_gateway_ = std::move(of_tasks);
     settings_.node.own_gateway = std::move(of_own);
   }
   // Fills a container whose id and dir are set; dir exists. On a refusal the caller calls discard(). For the start of
@@ -51,6 +52,7 @@ class BundleBuilder {
                    Container& container) const;
 
   BundleSettings settings_;
+  std::function<std::string()> task_gateway_;  // it can change outside a swarm; empty: not known
   const ImageStore& images_;
   const Cgroups& cgroups_;
   Volumes& volumes_;

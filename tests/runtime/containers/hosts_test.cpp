@@ -58,7 +58,7 @@ TEST_F(HostsTest, HostGatewayIsTheNodesAddress) {
   PrepareRequest request;
   request.task = std::make_shared<AssignedTask>(task);
   EXPECT_EQ(prepare_request(request).refusal().text, "unable to derive the IP value for host-gateway");
-  executor_->gateways_are("172.18.0.1", "172.17.0.1");
+  executor_->gateways_are([] { return "172.18.0.1"; }, "172.17.0.1");
   EXPECT_THAT(hosts_of(task, ""), HasSubstr("\n172.18.0.1\thost.docker.internal\n"));
 }
 

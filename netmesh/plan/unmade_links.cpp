@@ -1,0 +1,60 @@
+#include "netmesh/plan/unmade_links.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "netmesh/plan/interfaces.h"
+#include "netmesh/plan/names.h"
+
+namespace skein::mesh {
+namespace {
+
+// The task whose own interface the step makes or configures; empty: it does something else.
+std::string task_of(const WantedNetwork& wanted, const Step& step) {
+  if (const auto* make = std::get_if<MakeLink>(&step)) return make->link.parent.empty() ? "" : make->space;
+  const auto* setting = std::get_if<SetSysctl>(&step);
+  if (setting == nullptr) return {};
+  const bool is_asked = std::ranges::any_of(wanted.sandboxes, [&](const WantedSandbox& each) {
+    return each.task.str() == setting->space && interface_sysctls(each).contains(setting->key);
+  });
+  return is_asked ? setting->space : "";
+}
+
+void refuse_if_failed(const std::string& task, const Step& step, const std::vector<std::string>& problems, Plan& plan) {
+  const std::string begins = text(step) + ": ";
+  const auto why = std::ranges::find_if(problems, [&](const std::string& each) { return each.starts_with(begins); });
+  if (why != problems.end()) plan.refused.emplace(TaskId{task}, *why);
+}
+
+// An overlay's devices may wait for those of its predecessor to be destroyed, so its tasks wait too.
+void hold_back_legs(const WantedNetwork& wanted, const std::vector<std::string>& problems, Plan& plan) {
+  std::map<std::pair<std::string, std::string>, const Step*> undressed;  // by space and link
+  for (const Step& step : plan.steps)
+    if (const auto* dress = std::get_if<DressLink>(&step)) undressed[{dress->space, dress->name}] = &step;
+  if (undressed.empty()) return;
+  const bool has_other_nodes = wanted.state != nullptr && wanted.state->nodes_size() > 1;
+  for (const Leg& leg : plan.legs) {
+    const auto outside = undressed.find({leg.outside_space, leg.outside});
+    if (leg.outside_space == kNodeSpace) {
+      if (outside != undressed.end()) refuse_if_failed(leg.space, *outside->second, problems, plan);
+    } else if (outside != undressed.end() || undressed.contains({leg.space, leg.inside}) ||
+               (has_other_nodes && undressed.contains({leg.outside_space, kOverlayVxlan}))) {
+      plan.missing[leg.space].push_back(leg.outside_space.substr(overlay_space("").size()));
+    }
+  }
+}
+
+}  // namespace
+
+void hold_back_unconnected(const WantedNetwork& wanted, const std::vector<std::string>& problems, Plan& plan) {
+  for (const Step& step : plan.steps) {
+    // Its MAC address is in use until the kernel has destroyed the namespace of the address's last holder.
+    if (const auto* dress = std::get_if<DressLink>(&step); dress != nullptr && !dress->link.parent.empty())
+      plan.missing[dress->space].push_back("on " + dress->link.parent);
+    if (const std::string task = task_of(wanted, step); !task.empty()) refuse_if_failed(task, step, problems, plan);
+  }
+  hold_back_legs(wanted, problems, plan);
+}
+
+}  // namespace skein::mesh
