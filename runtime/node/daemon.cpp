@@ -477,6 +477,8 @@ void Daemon::stop() {
 }  // namespace
 
 Result<void> run_daemon(const DaemonConfig& config, const ReadConfig& read) {
+  if (config.data_root.find(':') != std::string::npos)  // cleanup accepts it, so that the folder can be moved
+    return invalid("--data-root must not contain ':', because conmon would write containers' output to another file");
   set_up_log(config);
   for (const std::string& remark : config.remarks) spdlog::info("config: {}", remark);
   keep_memory_off_the_disk();

@@ -52,6 +52,12 @@ void join_others(const PrepareRequest& request, nlohmann::json& config) {
       if (each["type"] == kind) each["path"] = path;
 }
 
+// A container may have been created before its node changed to cgroups v2, where crun refuses these.
+void erase_limits_of_v1(nlohmann::json& resources) {
+  if (!resources.contains("memory")) return;
+  for (const char* key : {"swappiness", "disableOOMKiller"}) resources["memory"].erase(key);
+}
+
 // What is kept with the container for years must not hold what was meant for its start only.
 AssignedTaskPtr without_secrets(const AssignedTask& task) {
   auto kept = std::make_shared<AssignedTask>(task);
@@ -135,6 +141,7 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
                           .annotations = request.standalone ? std::vector<Label>{} : swarm_labels(*request.task)});
   if (!config) return config.refusal();
   if (auto applied = apply_run_options(options, cgroups_.swap_accounting(), *config); !applied) return applied;
+  if (is_v2) erase_limits_of_v1((*config)["linux"]["resources"]);
   join_others(request, *config);
   container.seccomp_key = crun_.add_compiled_filter(*config);
   return write_text(container.dir + "/config.json",

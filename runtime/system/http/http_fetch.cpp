@@ -12,10 +12,12 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <sstream>
 #include <utility>
 
 #include "events/base/ascii.h"
 #include "events/base/check.h"
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/system/host_paths.h"
 
@@ -69,11 +71,41 @@ HttpProxies& own_proxies() {
   return proxies;
 }
 
+// libcurl ignores entries with a port. Those for the port of this URL are given to it without one.
+std::string without_own_port(std::string hosts, const std::string& url) {
+  const std::string ending = ":" + url_part(url, CURLUPART_PORT, CURLU_DEFAULT_PORT) + ",";
+  std::ranges::replace(hosts, ' ', ',');
+  hosts += ",";
+  for (std::size_t at = hosts.find(ending); at != std::string::npos; at = hosts.find(ending, at))
+    hosts.erase(at, ending.size() - 1);
+  return hosts;
+}
+
+// Those that SSL_CERT_FILE and SSL_CERT_DIR name, as for Go's clients. Read once.
+const std::string& authorities_of_environment() {
+  static const std::string all = [] {
+    const auto variable = [](const char* name) {
+      const char* value = ::secure_getenv(name);
+      return std::string{value != nullptr ? value : ""};
+    };
+    std::string found = read_text(variable("SSL_CERT_FILE"));
+    std::istringstream folders{variable("SSL_CERT_DIR")};
+    std::error_code absent;
+    for (std::string folder; std::getline(folders, folder, ':');)
+      for (const auto& entry : std::filesystem::directory_iterator{folder, absent})
+        if (entry.is_regular_file(absent)) found += "\n" + read_text(entry.path());
+    return found.empty() ? found : found + "\n";
+  }();
+  return all;
+}
+
 void use_proxy(CURL* curl, const std::string& url) {
   const HttpProxies& proxies = own_proxies();
   const std::string& proxy = url.starts_with("https:") ? proxies.https : proxies.http;
   if (!proxy.empty()) curl_easy_setopt(curl, CURLOPT_PROXY, proxy.c_str());
-  if (!proxies.none.empty()) curl_easy_setopt(curl, CURLOPT_NOPROXY, proxies.none.c_str());
+  const std::string direct =
+      proxies.none.find(':') == std::string::npos ? proxies.none : without_own_port(proxies.none, url);
+  if (!direct.empty()) curl_easy_setopt(curl, CURLOPT_NOPROXY, direct.c_str());
   if (is_loopback_host(host_of(url))) curl_easy_setopt(curl, CURLOPT_PROXY, "");
 }
 
@@ -201,7 +233,7 @@ void HttpFetch::prepare(Exchange& exchange, const std::string& url) {
     curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYPEER, 0L);
     curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYHOST, 0L);
   }
-  if (!request.certificates.empty()) use_certificates(request.certificates);
+  use_certificates(request.certificates);
   if (!request.roots.empty()) {
     std::string roots = request.roots;
     curl_blob blob{roots.data(), roots.size(), CURL_BLOB_COPY};
@@ -246,7 +278,7 @@ Result<void> HttpFetch::prepare_upload(Exchange& exchange) {
 // Docker's files in certs.d/<host>: every *.crt is a CA's certificate, good beside those of the system; X.cert with
 // X.key is ours.
 void HttpFetch::use_certificates(const std::string& directory) {
-  std::string authorities;
+  std::string authorities = authorities_of_environment();
   std::error_code absent;
   for (const auto& entry : std::filesystem::directory_iterator{directory, absent}) {
     const std::filesystem::path& path = entry.path();
@@ -260,6 +292,7 @@ void HttpFetch::use_certificates(const std::string& directory) {
     curl_easy_setopt(curl_, CURLOPT_SSLKEY, key.c_str());
   }
   if (authorities.empty()) return;
+  authorities += read_text(system_authorities_file());  // the blob replaces that file
   curl_blob blob{authorities.data(), authorities.size(), CURL_BLOB_COPY};
   curl_easy_setopt(curl_, CURLOPT_CAINFO_BLOB, &blob);
   curl_easy_setopt(curl_, CURLOPT_CAPATH, "/etc/ssl/certs");

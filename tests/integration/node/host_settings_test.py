@@ -1,10 +1,14 @@
-"""Hosts that differ from the lab's: their DNS servers, and the umask of the daemon."""
+"""Hosts that differ from the lab's: their DNS servers, the daemon's umask and variables, and its data root."""
 import concurrent.futures
+import os
 import socket
 import struct
 import subprocess
 import unittest
 
+import certificates
+import registry
+import registry_front
 import shell_image
 from lab import Lab
 from reach import Reach
@@ -41,7 +45,13 @@ class HostSettingsTest(unittest.TestCase):
         self.node.docker("network", "create", "--subnet", "172.19.0.0/24", "typed")
         subnets = self.node.docker("network", "inspect", "-f", "{{range .IPAM.Config}}{{.Subnet}}{{end}}", "bridge",
                                    "docker_gwbridge", "chosen", "typed")
-        self.assertEqual(subnets.split(), ["172.18.0.0/16", "172.20.0.0/16", "172.21.0.0/16", "172.19.0.0/24"])
+        self.assertEqual(subnets.split(), ["172.20.0.0/16", "172.18.0.0/16", "172.21.0.0/16", "172.19.0.0/24"])
+
+    def test_a_dns_server_does_not_free_the_subnet_that_bip_avoids(self):
+        self.node.flags += ["--bip", "10.200.0.1/24"]
+        self.start_with_servers("192.168.1.1")
+        self.node.docker("network", "create", "chosen")
+        self.assertIn('"172.19.0.0/16"', self.node.docker("network", "inspect", "chosen"))
 
     def test_a_link_local_dns_server_is_asked(self):
         subprocess.run(["ip", "-n", self.node.netns, "address", "add", "fe80::53/64", "dev", "lo", "nodad"], check=True)
@@ -66,6 +76,39 @@ class HostSettingsTest(unittest.TestCase):
         modes = self.node.docker("run", "--rm", "-u", "ana", "-v", "new:/volume", shell_image.NAME, "stat", "-c", "%a",
                                  "/", "/etc/hosts", "/volume")
         self.assertEqual(modes.split(), ["755", "644", "755"])
+
+    def test_no_proxy_with_a_port_and_authorities_of_the_environment(self):
+        node, host = self.node, "10.5.5.5"
+        subprocess.run(["ip", "-n", node.netns, "address", "add", host + "/32", "dev", "lo"], check=True)
+        certificates.make(node.home, host)
+        registry.start(self, node)
+        direct, other = (registry_front.start(self, node, host, node.home) for _ in range(2))
+        node.wrapper = ["env", "SSL_CERT_FILE=%s/ca.pem" % node.home, "HTTPS_PROXY=http://127.0.0.1:1",
+                        "NO_PROXY=a.test:80, " + direct.address]
+        shell_image.load(node.start(), name=registry.ADDRESS + "/app:1")
+        node.docker("push", registry.ADDRESS + "/app:1")
+        for front, status in ((direct, 0), (other, 1)):
+            node.docker("pull", front.address + "/app:1", status=status)
+        self.assertEqual(other.seen, [])
+
+    def test_a_volume_that_links_to_an_empty_folder_is_filled(self):
+        shell_image.load(self.node.start())
+        self.node.docker("volume", "create", "linked")
+        data = self.node.docker("volume", "inspect", "-f", "{{.Mountpoint}}", "linked")
+        os.rename(data, self.node.home + "/disk")
+        os.symlink(self.node.home + "/disk", data)
+        self.node.docker("run", "--rm", "-v", "linked:/data", shell_image.NAME, "true")
+        self.assertEqual(os.listdir(self.node.home + "/disk"), ["seed"])
+
+    def test_the_name_of_a_slice_as_cgroup_parent_gets_a_warning(self):
+        shell_image.load(self.node.start())
+        self.node.docker("create", "--cgroup-parent", "limited.slice", shell_image.NAME, "true")
+        self.assertIn("the limits of systemd's slice do not apply", self.node.stderr)
+
+    def test_a_colon_in_the_data_root_is_refused(self):
+        self.node.data_root += ":1"
+        self.assertNotEqual(self.node.start(wait=False).process.wait(timeout=30), 0)
+        self.assertIn("--data-root must not contain ':'", self.node.log())
 
 
 if __name__ == "__main__":

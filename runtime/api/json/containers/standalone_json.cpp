@@ -324,6 +324,12 @@ nlohmann::json endpoint_options_from_json(const JsonReader& endpoint) {
 StandaloneWanted standalone_from_json(const JsonReader& from, const CgroupSupport& cgroups) {
   StandaloneWanted wanted = Reading{from}.run();
   discard_limits(cgroups, wanted);
+  const std::string parent = wanted.spec.options.value("CgroupParent", "");
+  if (parent.ends_with(".slice") && parent.find('/') == std::string::npos)
+    wanted.warnings.push_back("CgroupParent " + parent +
+                              " is a cgroup below the daemon's parent, so the limits of systemd's slice do not apply. "
+                              "For those, give its path: systemctl show -p ControlGroup " +
+                              parent);
   return wanted;
 }
 
