@@ -89,12 +89,12 @@ class AccessTest(unittest.TestCase):
     def test_options_that_weaken_confinement_are_named(self) -> None:
         flags = ("--pid=container:first --security-opt=seccomp=unconfined --security-opt=systempaths=unconfined "
                  "--security-opt=no-new-privileges=false --device=/dev/null:/dev/other").split()
-        first = self.worker.docker("run", "-d", "--name", "first", shell_image.NAME, "sleep", "1000")
+        self.worker.docker("run", "-d", "--name", "first", shell_image.NAME, "sleep", "1000")
         self.worker.docker("create", "--name", "wide", *flags, "--device-cgroup-rule", "b 8:* rw",
                            *("--volume=/tmp:/m%d" % number for number in range(24)), shell_image.NAME, "true")
         made = self.noted("container create", name="wide")["event"]
         self.assertEqual(made["options"], [
-            "pid=container:" + first, "seccomp=unconfined", "systempaths=unconfined", "no-new-privileges=false",
+            "pid=container:first", "seccomp=unconfined", "systempaths=unconfined", "no-new-privileges=false",
             "device=/dev/null", "device-cgroup-rule=b 8:* rw"])
         self.assertEqual(made["mounts"][19:], ["(5 more)"])
         self.assertFalse(self.noted("container create", name="first")["event"].get("options"))

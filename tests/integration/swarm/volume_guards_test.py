@@ -70,6 +70,7 @@ class VolumeGuardsTest(unittest.TestCase):
     def test_space_that_fstrim_has_released_is_reserved_again(self):
         node = self.begin(workers=0)[0]
         node.docker("volume", "create", "-d", "skein", "-o", "size=256M", "kept")
+        node.skein("volume", "move", "kept", node.name)
         node.docker("run", "-d", "--network", "none", "-v", "kept:/data", shell_image.NAME, "sleep", "999")
         image = glob.glob(node.data_root + "/pools/*.img")[0]
         trimmed = subprocess.check_output(["fstrim", "-v", os.path.join(node.data_root, "pools", image.split(".")[-2])])
