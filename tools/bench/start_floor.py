@@ -5,10 +5,10 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/start_floor.py [ROUNDS]   
 
 Without a daemon, eight threads start crun: with its example configuration; with that of a task, whose seccomp filter is
 compiled already; and the same under conmon. These containers share one root file system, and their network namespaces
-have no links. Nothing else may run meanwhile, because CPU time is that of the whole machine. Prints median (min - max).
+have no links. In a fourth way, each also gets a root and a link. Nothing else may run meanwhile, because CPU time is
+that of the whole machine. Prints median (min - max).
 """
 import collections
-import ctypes
 import json
 import os
 import subprocess
@@ -21,11 +21,11 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import bare_isolation
 from daemons import machine_cpu_seconds, report
 import lab
 from task_times import MANY, Bench
 
-CLONE_NEWNS = 0x20000
 UNIFIED = "/sys/fs/cgroup/unified"
 SETTLE_SECONDS = 2  # the kernel frees namespaces and cgroups in the background
 COLUMNS = ("time", "CPU", "kernel", "skeind")  # the last two are parts of the CPU time; skeind's is in user mode
@@ -42,7 +42,8 @@ def by_crun(bundle: Path) -> None:
     run(["crun", *crun_options(bundle), "run", "-d", "--bundle", bundle, bundle.name], stderr=subprocess.DEVNULL)
 
 
-def by_conmon(bundle: Path) -> None:
+def create_by_conmon(bundle: Path) -> int:
+    """-> the id of the first process"""
     ours, theirs = os.pipe()
     run(["conmon", "--api-version", "1", "-c", bundle.name, "-u", bundle.name, "-r", "/usr/bin/crun", "-b", bundle,
          "-p", bundle / "pid", "--full-attach", "--no-sync-log", "-l", "k8s-file:%s/log" % bundle,
@@ -53,17 +54,28 @@ def by_conmon(bundle: Path) -> None:
         answer = json.loads(pipe.readline())
     if answer["data"] <= 0:
         raise RuntimeError(answer)
+    return int(answer["data"])
+
+
+def start_created(bundle: Path) -> None:
     (bundle.parent / "state" / bundle.name / "exec.fifo").write_bytes(b"\0")
 
 
-def hide_unified_tree() -> None:
-    """crun refuses hybrid cgroups."""
-    if not os.path.ismount(UNIFIED):
-        return
-    if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
-        raise OSError("cannot create a mount namespace")
-    run(["mount", "--make-rslave", "/"])
-    run(["mount", "-t", "tmpfs", "tmpfs", UNIFIED])
+def by_conmon(bundle: Path) -> None:
+    create_by_conmon(bundle)
+    start_created(bundle)
+
+
+def with_root_and_link(layers: list[Path], bundle: Path) -> None:
+    bare_isolation.mount_root(bundle, layers)
+    bare_isolation.connect(create_by_conmon(bundle), int(bundle.name.removeprefix("floor")))
+    start_created(bundle)
+
+
+def set_apart() -> None:
+    bare_isolation.enter_own_namespaces()
+    if os.path.ismount(UNIFIED):  # crun refuses hybrid cgroups
+        run(["mount", "-t", "tmpfs", "tmpfs", UNIFIED])
 
 
 def ticks_as_seconds(path: str, *fields: int) -> float:
@@ -72,9 +84,9 @@ def ticks_as_seconds(path: str, *fields: int) -> float:
 
 
 def counters(daemon_pid: int) -> Seconds:
-    """In the order of COLUMNS. This process does not count."""
-    kernel = ticks_as_seconds("/proc/stat", 3, 6, 7) - os.times().system
-    return [time.monotonic(), machine_cpu_seconds(), kernel, ticks_as_seconds("/proc/%d/stat" % daemon_pid, 13)]
+    """In the order of COLUMNS. Of this process, only the time in the kernel counts."""
+    return [time.monotonic(), machine_cpu_seconds() + os.times().system, ticks_as_seconds("/proc/stat", 3, 6, 7),
+            ticks_as_seconds("/proc/%d/stat" % daemon_pid, 13)]
 
 
 def measured(work: Callable[[], object], daemon_pid: int) -> Seconds:
@@ -117,9 +129,14 @@ def one_round() -> dict[str, Seconds]:
         bench.remove("first")
         bench.create("model", 1)
         example, task = configurations(daemon)
-        ways = {"crun, its example": (example, by_crun), "crun, confined as a task": (task, by_crun),
-                "the same under conmon": (task, by_conmon)}
-        with ProcessPoolExecutor(1, initializer=hide_unified_tree) as apart:
+        links = Path(task["root"]["path"]).with_name("lower").iterdir()
+        layers = [link.resolve() for link in sorted(links, key=lambda link: -int(link.name))]
+        ways: dict[str, tuple[Any, Start]] = {
+            "crun, its example": (example, by_crun), "crun, confined as a task": (task, by_crun),
+            "the same under conmon": (task, by_conmon),
+            "the same with a root and a link": (task | {"root": {"path": "merged"}},
+                                                partial(with_root_and_link, layers))}
+        with ProcessPoolExecutor(1, initializer=set_apart) as apart:
             rows = {what: apart.submit(without_daemon, config, start, daemon.home, daemon.cgroup, pid).result()
                     for what, (config, start) in ways.items()}
         bench.remove("model")
