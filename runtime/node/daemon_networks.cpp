@@ -38,6 +38,24 @@ std::vector<std::string> without_resolver_subnets(const std::vector<std::string>
   return left.empty() || left.size() == size_before ? pool : left;
 }
 
+bool overlaps_bridge(const NetworkSpec& bridge, const std::string& cidr) {
+  const auto subnet = IpPrefix::parse(cidr);
+  return subnet && std::ranges::any_of(bridge.ipam(), [&](const IpamConfig& config) {
+           const auto own = IpPrefix::parse(config.subnet());
+           return own && own->overlaps(*subnet);
+         });
+}
+
+// For docker_gwbridge. The first subnet of a pool is for the default bridge, as Docker has it. So is the one in its
+// settings, also while running containers keep these from being applied.
+std::vector<std::string> egress_pool(const std::vector<std::string>& pool, const NetworkSpec& bridge) {
+  std::vector<std::string> all{pool.begin() + (pool.size() > 1 ? 1 : 0), pool.end()};
+  if (all.empty()) all = mesh::default_bridge_pool();
+  std::vector<std::string> left = all;
+  std::erase_if(left, [&](const std::string& cidr) { return overlaps_bridge(bridge, cidr); });
+  return without_resolver_subnets(left.empty() ? all : left, {});
+}
+
 }  // namespace
 
 Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const std::string& id,
@@ -48,10 +66,8 @@ Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const st
   if (!pool) return pool.refusal();
   Result<NetworkSpec> bridge = default_bridge(config);
   if (!bridge) return bridge.refusal();
-  // The first subnet of a pool is for the default bridge, as Docker has it.
+  const std::vector<std::string> others = egress_pool(*pool, *bridge);
   std::vector<std::string> usual = mesh::default_bridge_pool();
-  const std::vector<std::string> others =
-      without_resolver_subnets({pool->begin() + (pool->size() > 1 ? 1 : 0), pool->end()}, usual);
   if (config.bridge_address.empty() && config.fixed_cidr.empty()) usual.insert(usual.begin(), "172.17.0.0/16");
   Result<std::unique_ptr<KernelPlane>> plane =
       KernelPlane::open({config.exec_root, config.data_root, others, config.balancer, *resolvers, config.allows_routing,
@@ -59,7 +75,7 @@ Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const st
   if (!plane) return plane.refusal();
   NodeNetworks::Parts parts{config.data_root + "/node-networks.pb", id,
                             [kernel = plane->get()] { return kernel->used_subnets(); }, clock};
-  parts.bridge = std::move(*bridge);
+  parts.bridge = *bridge;
   parts.subnet_pool = without_resolver_subnets(*pool, usual);
   parts.yielding_subnet = [egress = (*plane)->egress_subnet()](const std::vector<std::string>& wanted) {
     return egress->can_make_room(wanted) ? egress->get().text() : "";
@@ -67,6 +83,9 @@ Result<DaemonNetworks> open_daemon_networks(const DaemonConfig& config, const st
   parts.routed_subnets = KernelPlane::routed_subnets;
   parts.bridge_is_used = has_processes_on_bridge(containers);
   Result<std::unique_ptr<NodeNetworks>> networks = NodeNetworks::open(std::move(parts));
+  if (const std::string egress = (*plane)->egress_subnet()->get().text(); !networks && overlaps_bridge(*bridge, egress))
+    return invalid(networks.refusal().text + ": --bip or --fixed-cidr overlaps " + egress +
+                   " of docker_gwbridge, which keeps its subnet while the node is in a swarm");
   if (!networks) return networks.refusal();
   return DaemonNetworks{std::move(*plane), std::move(*networks)};
 }

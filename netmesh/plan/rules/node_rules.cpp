@@ -76,7 +76,7 @@ void add_forward(RuleSet& rules, const BridgeNetwork& bridge) {
   auto& forward = rules.chains["forward"];
   if (!bridge.isolated) forward.push_back(rule(from(bridge), into(bridge), verdict("accept")));
   // The node's uplink may have a smaller MTU than the bridge, and the ICMP message about that is often filtered.
-  forward.push_back(rule(from(bridge), is_syn(), segments_fit_route()));
+  for (const json& way : {from(bridge), into(bridge)}) forward.push_back(rule(way, is_syn(), segments_fit_route()));
   forward.push_back(rule(into(bridge), match(ct("state"), {"established", "related"}, "in"), verdict("accept")));
   forward.push_back(rule(into(bridge), was_translated(), verdict("accept")));
   forward.push_back(rule(into(bridge), verdict("drop")));

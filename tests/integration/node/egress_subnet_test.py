@@ -52,6 +52,20 @@ class EgressSubnetTest(unittest.TestCase):
         node.docker("network", "rm", "mine")
         self.assertEqual([create("10.5.0.0/" + length) for length in ("", "x", "33")], [400] * 3)
 
+    def test_it_avoids_a_bip_that_waits_for_running_containers(self):
+        node = self.node.start()
+        shell_image.load(node)
+        node.docker("run", "-d", "--name", "web", shell_image.NAME, "sleep", "999")
+        self.restart("--bip", "172.18.0.1/16")
+        node.docker("swarm", "init")
+        node.docker("rm", "-f", "web")
+        self.restart()
+        self.assertEqual(self.routes()["docker0"], USUAL)
+        node.stop()
+        node.flags[-1] = "172.19.0.1/24"
+        self.assertEqual(node.start(wait=False).process.wait(timeout=30), 1)
+        self.assertIn("overlaps 172.19.0.0/16 of docker_gwbridge", node.log())
+
     def test_the_default_bridge_and_the_pool_move_it(self):
         self.node.flags += ["--bip", "172.18.0.1/16"]
         shell_image.load(self.node.start())

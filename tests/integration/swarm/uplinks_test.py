@@ -62,8 +62,9 @@ class UplinksTest(unittest.TestCase):
         plain = self.manager.docker("run", "-d", "skein/whoami:1")
         for container in (host_name_of(task), plain):
             netns = "/proc/%s/ns/net" % self.manager.docker("inspect", "-f", "{{.State.Pid}}", container)
-            with self.reach.connect(netns, address, 80), server.accept()[0] as accepted:
-                self.assertIn(accepted.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG), range(1300, 1361))
+            with self.reach.connect(netns, address, 80) as client, server.accept()[0] as accepted:
+                for end in (client, accepted):
+                    self.assertIn(end.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG), range(1300, 1361))
 
     def test_udp_clients_in_the_subnets_of_overlays_are_answered(self):
         outside, manager = self.lab.outside(), self.manager
