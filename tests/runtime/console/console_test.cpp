@@ -195,6 +195,15 @@ TEST_F(ConsoleTest, TimelineCountsAllRecordsOnce) {
   EXPECT_LE(line->starts.back(), data("/data/cluster")["index"].get<std::uint64_t>() + 1);
 }
 
+TEST_F(ConsoleTest, TimelineAfterTheNewestRecordIsEmpty) {
+  const Result<Timeline> whole = timeline(*world_.gateway, {}, {}, 10);
+  ASSERT_TRUE(whole);
+  const Result<Timeline> line = timeline(*world_.gateway, WallTime{whole->end.ns + 5'000'000'000}, {}, 10);
+  ASSERT_TRUE(line);
+  EXPECT_EQ(line->begin, line->end);
+  EXPECT_EQ(line->starts.front(), line->starts.back());
+}
+
 TEST_F(ConsoleTest, ServesThePageCompressedAndNothingThatChanges) {
   const Response page = ask(get("/"));
   EXPECT_EQ(page.content_type, "text/html; charset=utf-8");
