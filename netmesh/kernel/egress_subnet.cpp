@@ -52,7 +52,7 @@ void EgressSubnet::note_use(const Memory& memory, const NetworkState* state) {
   is_used_ = (state != nullptr && state->index() > 0) || std::ranges::any_of(memory.allocations, has_address);
 }
 
-// A network that was admitted just before the bridge got its first user makes it move all the same.
+// An overlap also moves a bridge that is in use, because a network may be created just before its first task starts.
 void EgressSubnet::follow(const WantedNetwork& wanted, const Memory& memory) {
   note_use(memory, wanted.state.get());
   const Subnet now = subnet_;

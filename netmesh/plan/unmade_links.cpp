@@ -27,19 +27,20 @@ void refuse_if_failed(const std::string& task, const Step& step, const std::vect
   if (why != problems.end()) plan.refused.emplace(TaskId{task}, *why);
 }
 
-// An overlay's devices may wait for those of its predecessor to be destroyed, so its tasks wait too.
+// A failed port of a node's bridge refuses the task. On an overlay the task waits instead, because the kernel may still
+// be destroying an earlier VXLAN device with the same number.
 void hold_back_legs(const WantedNetwork& wanted, const std::vector<std::string>& problems, Plan& plan) {
-  std::map<std::pair<std::string, std::string>, const Step*> undressed;  // by space and link
+  std::map<std::pair<std::string, std::string>, const Step*> unconfigured;  // by space and link
   for (const Step& step : plan.steps)
-    if (const auto* dress = std::get_if<DressLink>(&step)) undressed[{dress->space, dress->name}] = &step;
-  if (undressed.empty()) return;
+    if (const auto* dress = std::get_if<DressLink>(&step)) unconfigured[{dress->space, dress->name}] = &step;
+  if (unconfigured.empty()) return;
   const bool has_other_nodes = wanted.state != nullptr && wanted.state->nodes_size() > 1;
   for (const Leg& leg : plan.legs) {
-    const auto outside = undressed.find({leg.outside_space, leg.outside});
+    const auto outside = unconfigured.find({leg.outside_space, leg.outside});
     if (leg.outside_space == kNodeSpace) {
-      if (outside != undressed.end()) refuse_if_failed(leg.space, *outside->second, problems, plan);
-    } else if (outside != undressed.end() || undressed.contains({leg.space, leg.inside}) ||
-               (has_other_nodes && undressed.contains({leg.outside_space, kOverlayVxlan}))) {
+      if (outside != unconfigured.end()) refuse_if_failed(leg.space, *outside->second, problems, plan);
+    } else if (outside != unconfigured.end() || unconfigured.contains({leg.space, leg.inside}) ||
+               (has_other_nodes && unconfigured.contains({leg.outside_space, kOverlayVxlan}))) {
       plan.missing[leg.space].push_back(leg.outside_space.substr(overlay_space("").size()));
     }
   }

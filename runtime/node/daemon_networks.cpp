@@ -46,8 +46,8 @@ bool overlaps_bridge(const NetworkSpec& bridge, const std::string& cidr) {
          });
 }
 
-// For docker_gwbridge. The first subnet of a pool is for the default bridge, as Docker has it. So is the one in its
-// settings, also while running containers keep these from being applied.
+// The subnets that docker_gwbridge may use. The pool's first one is reserved for the default bridge, as in Docker.
+// So is the subnet of --bip, even while running containers postpone that setting.
 std::vector<std::string> egress_pool(const std::vector<std::string>& pool, const NetworkSpec& bridge) {
   std::vector<std::string> all{pool.begin() + (pool.size() > 1 ? 1 : 0), pool.end()};
   if (all.empty()) all = mesh::default_bridge_pool();

@@ -370,8 +370,9 @@ Result<void> Volumes::copy_up(const std::string& name, const std::string& data_d
   const ResourceLock lock = claims_.lock(volume_resource(name));
   const auto source = open_in_root(root, target, O_RDONLY | O_DIRECTORY);
   if (!source) return {};
-  const int follows = data_dir == dir(name) + "/_data" ? 0 : O_NOFOLLOW;  // only an administrator can link that one
-  const UniqueFd data{::open(data_dir.c_str(), O_RDONLY | O_DIRECTORY | follows | O_CLOEXEC)};
+  // Only an administrator can replace _data itself by a link. A container can do that to a subpath.
+  const int no_follow = data_dir == dir(name) + "/_data" ? 0 : O_NOFOLLOW;
+  const UniqueFd data{::open(data_dir.c_str(), O_RDONLY | O_DIRECTORY | no_follow | O_CLOEXEC)};
   std::error_code error;
   if (!data && (!fs::is_empty(data_dir, error) || error)) return {};
   if (!data) return Refusal{Errc::fault, "cannot open the folder of volume " + data_dir};
