@@ -192,6 +192,11 @@ class Daemon:
         return self.docker("swarm", "join", "--token", token, "--advertise-addr", self.address,
                            *flags, manager.address + ":2377")
 
+    def is_worker(self):
+        """False while the daemon does not answer. The client then prints the values of an empty answer."""
+        state = "{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}"
+        return self.docker("info", "--format", state, status=None) == "active false"
+
     def nodes(self):
         """What `node ls` says, by host name: (status, availability, manager status)."""
         rows = self.docker("node", "ls", "--format", "{{.Hostname}}|{{.Status}}|{{.Availability}}|{{.ManagerStatus}}")

@@ -9,11 +9,6 @@ from lab import Lab, wait_until
 NO_MANAGER = "This node is not a swarm manager"
 
 
-def is_worker(host):
-    """A daemon that does not answer yet is none."""
-    return host.docker("info", "--format", "{{.Swarm.ControlAvailable}}", status=None) == "false"
-
-
 def kept_logs(host):
     return glob.glob(host.data_root + "/swarm.left-behind-*")
 
@@ -31,7 +26,7 @@ class NewClusterTest(unittest.TestCase):
         wait_until(lambda: all(leader.nodes()[name] == ("Ready", "Active", "") for name in names),
                    lambda: "the others attend %s as workers: %s" % (leader.name, leader.nodes()), 120)
         for host in others:
-            wait_until(lambda h=host: is_worker(h), "%s is no manager" % host.name, 60)
+            wait_until(host.is_worker, "%s is no manager" % host.name, 60)
             host.docker("node", "ls", status=1)
             self.assertIn(NO_MANAGER, host.stderr)
 
@@ -49,6 +44,7 @@ class NewClusterTest(unittest.TestCase):
         three.wait_running("web", 3, 60)
         self.assertEqual(sorted(three.docker("service", "ls", "--format", "{{.Name}}").split()), ["after", "web"])
         for host in (one, two):
+            wait_until(lambda h=host: "its own copy of the log is kept" in h.log(), host.log)
             (kept,) = kept_logs(host)
             self.assertIn(kept, host.log(), "the log names the folder")
             self.assertTrue(os.path.exists(kept + "/log/data.mdb") and os.path.exists(kept + "/data.key"))
@@ -94,7 +90,7 @@ class NewClusterTest(unittest.TestCase):
         three.start()
         wait_until(lambda: one.nodes()["node3"] == ("Ready", "Active", "Reachable"), "it is back", 60)
         one.docker("node", "demote", "node3")
-        wait_until(lambda: is_worker(three), "it is a worker", 60)
+        wait_until(three.is_worker, "it is a worker", 60)
         wait_until(lambda: "this node has a new certificate" in three.log(), "it has a worker's certificate", 60)
         three.stop()
         for path in glob.glob(three.data_root + "/swarm*"):
@@ -111,7 +107,7 @@ class NewClusterTest(unittest.TestCase):
         for name in ("node1", "node2"):
             self.assertEqual(after[name], before[name], "the lead did not change")
         self.assertEqual(after["node3"][2], "")
-        self.assertFalse(is_worker(two))
+        self.assertFalse(two.is_worker())
 
 
 if __name__ == "__main__":

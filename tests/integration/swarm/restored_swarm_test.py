@@ -10,10 +10,6 @@ from lab import binary, wait_until
 from wrong_clock import DAY, ShiftedLab, doctor_says
 
 
-def is_worker(host):
-    return host.docker("info", "--format", "{{.Swarm.ControlAvailable}}", status=None) == "false"
-
-
 def warnings(host):
     return str(host.get("/info")["Warnings"])
 
@@ -80,7 +76,7 @@ class RestoredSwarmTest(unittest.TestCase):
         wait_until(lambda: {name: new.nodes()[name] for name in workers} == workers,
                    lambda: "they attend the restored manager as workers: %s" % new.nodes(), 120)
         for host in (two, three):
-            wait_until(lambda h=host: is_worker(h), "%s is no manager" % host.name, 60)
+            wait_until(host.is_worker, "%s is no manager" % host.name, 60)
         new.create("after", "--replicas", "1")
         new.wait_running("after", 1, 60)
 
@@ -130,7 +126,7 @@ class RestoredSwarmTest(unittest.TestCase):
         wait_until(lambda: "writes no backups" in warnings(new), lambda: warnings(new))
         new.docker("swarm", "init", "--force-new-cluster")
         self.assertNotIn("backup", warnings(new))
-        wait_until(lambda: is_worker(second), "the other manager becomes a worker", 60)
+        wait_until(second.is_worker, "the other manager becomes a worker", 60)
         new.docker("node", "promote", second.name)
         wait_until(lambda: new.nodes()[second.name][2] == "Reachable", new.nodes, 60)
 
