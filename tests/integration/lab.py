@@ -84,10 +84,10 @@ class Daemon:
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, stdin=subprocess.DEVNULL)
         if wait:
-            wait_until(self._ready, lambda: "skeind is ready; its log:\n" + self.log())
+            wait_until(self.is_ready, lambda: "skeind is ready; its log:\n" + self.log())
         return self
 
-    def _ready(self):
+    def is_ready(self):
         if self.process.poll() is not None:
             raise AssertionError("skeind ended with status %d:\n%s" % (self.process.returncode, self.log()))
         return READY in self.log(self._log_from)

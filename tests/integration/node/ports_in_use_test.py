@@ -41,8 +41,8 @@ class PortsInUseTest(unittest.TestCase):
         self.one.create("web", "--publish", "%d:80" % PORT)
         self.one.wait_running("web", 1, 90)
         wait_until(lambda: self.answer(self.two) == "Hostname", "the service answers on the other node", 60)
+        wait_until(lambda: "published port %d/tcp: address already in use" % PORT in self.one.log(), self.one.log)
         self.assertEqual(self.answer(self.one), "of the machine")
-        self.assertIn("published port %d/tcp: address already in use" % PORT, self.one.log())
 
 
 if __name__ == "__main__":

@@ -87,7 +87,7 @@ class ComebackTest(unittest.TestCase):
         self.assertEqual(state(), "pending")
         subprocess.run(["ip", "-n", one.netns, "addr", "add", "10.77.0.99/24", "dev", "eth0"], check=True)
         wait_until(lambda: state() == "active", "it has joined", 60)
-        self.assertEqual(one.nodes()["node2"][0], "Ready")
+        wait_until(lambda: "Ready" in one.nodes().get("node2", ()), one.nodes)
 
     def test_a_swarm_is_founded_anew_at_another_address(self):
         one, two = self.lab.swarm(managers=1), self.lab.host().start()

@@ -24,6 +24,7 @@ class DamagedPayloadTest(unittest.TestCase):
         for host in managers:  # empties the journals
             host.stop()
             host.start()
+        wait_until(lambda: all(host.http("GET", "/v1.44/nodes")[0] == 200 for host in managers), "both answer", 60)
         self.leader, = wait_until(lambda: [host for host in managers if "Leader" in host.nodes().get(host.name, ())],
                                   "there is a leader", 60)
         self.follower, = set(managers) - {self.leader}

@@ -29,7 +29,7 @@ class ImageExchangeTest(unittest.TestCase):
         self.manager, *self.workers = [lab.host(flags=["--insecure-registry", REGISTRY]).start(wait=False)
                                        for _ in range(1 + workers)]
         for node in lab.daemons:
-            wait_until(lambda node=node: os.path.exists(node.socket), "the daemon's socket")
+            wait_until(node.is_ready, node.log)
         self.manager.docker("swarm", "init", "--advertise-addr", self.manager.address, "--availability", "drain")
         for worker in self.workers:
             worker.join(self.manager)

@@ -120,10 +120,10 @@ class ServiceTest(unittest.TestCase):
                                "up")
         self.assertRegex(out, "overall progress: 2 out of 2 tasks")
         self.assertEqual(version(), {"2"})
-        self.assertEqual(self.update_state("up"), "completed")
+        wait_until(lambda: self.update_state("up") == "completed", lambda: self.update_state("up"))
         self.node.docker("service", "rollback", "--detach=false", "up")
         self.assertEqual(version(), {"1"})
-        self.assertEqual(self.update_state("up"), "rollback_completed")
+        wait_until(lambda: self.update_state("up") == "rollback_completed", lambda: self.update_state("up"))
         history = self.node.docker("service", "ps", "up", "--format", "{{.Name}} {{.Image}} {{.DesiredState}}")
         self.assertEqual(history.count("skein/whoami:2 Shutdown"), 2, history)
 

@@ -29,7 +29,9 @@ class SessionTest(unittest.TestCase):
         two.kill()
         two.start()
         wait_until(lambda: two.get("/v1.44/info")["Swarm"]["LocalNodeState"] == "active", "it is back", 60)
-        wait_until(lambda: one.nodes()["node2"][0] == "Ready", "it is ready", 60)
+        one.create("after", "--constraint", "node.hostname==node2")  # by its start, the node has reported the others
+        one.wait_running("after", 1, 60)
+        self.assertEqual({task["ID"] for task in one.tasks("far")}, before)
         ended = [t for t in one.tasks("far", running=False) if t["Status"]["State"] in ("failed", "rejected")]
         self.assertEqual(ended, [], "a crash of the daemon ends no task")
 

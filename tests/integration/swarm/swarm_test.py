@@ -91,7 +91,8 @@ class SwarmTest(unittest.TestCase):
 
         self.assertIn("promoted to a manager", three.docker("node", "promote", "node2"))
         everybody = {"node1": ("Ready", "Leader"), "node2": ("Ready", "Reachable"), "node3": ("Ready", "Reachable")}
-        wait_until(lambda: two.docker("info", "--format", "{{.Swarm.ControlAvailable}}") == "true", "node2 manages")
+        wait_until(lambda: two.http("GET", "/v1.44/nodes")[0] == 200, "node2 manages", 60)
+        self.assertEqual(two.docker("info", "--format", "{{.Swarm.ControlAvailable}}"), "true")
         self.wait_nodes(two, everybody)
         self.assertEqual(two.docker("info", "--format", "{{.Swarm.Managers}} {{.Swarm.Nodes}}"), "3 3")
         two.docker("swarm", "leave", status=1)

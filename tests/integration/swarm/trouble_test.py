@@ -39,7 +39,7 @@ class Troublemaker:
         """One that answers."""
         def answering():
             for host in self.hosts[:MANAGERS]:
-                if not self.away(host) and host.http("GET", "/v1.44/nodes", timeout=30)[0] == 200:
+                if not self.away(host) and host.is_ready() and host.http("GET", "/v1.44/nodes", timeout=30)[0] == 200:
                     return host
             return None
         return wait_until(answering, "a manager answers", 60)
@@ -104,6 +104,8 @@ class Troublemaker:
     def heal(self):
         while self.help():
             pass
+        for host in self.hosts:
+            wait_until(host.is_ready, host.log, 60)
         for host in list(self.drained):
             self.manager().docker("node", "update", "--availability", "active", host.name)
 
