@@ -143,10 +143,10 @@ void add_stream_options(const CreateCommand& command, std::vector<std::string>& 
 }  // namespace
 
 Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, RuntimeNamespace& runtime_namespace)
-    : crun_path_{std::move(crun_path)},
-      conmon_path_{std::move(conmon_path)},
+    : conmon_path_{std::move(conmon_path)},
       root_{std::move(root)},
-      runtime_namespace_{runtime_namespace} {}
+      runtime_namespace_{runtime_namespace},
+      sealed_{std::move(crun_path), root_ + "-program"} {}
 
 std::string Crun::add_compiled_filter(nlohmann::json& config) const {
   return filters_.apply(config, sealed_.current()->version);
@@ -154,10 +154,6 @@ std::string Crun::add_compiled_filter(nlohmann::json& config) const {
 
 Result<Created> Crun::create(const CreateCommand& command) const {
   const auto program = sealed_.current();
-  const std::string link = command.bundle + "/crun";  // gives its processes their name
-  ::unlink(link.c_str());
-  const bool has_link = program->memory && ::symlink(program->path.c_str(), link.c_str()) == 0;
-  const std::shared_ptr<void> unlinks{nullptr, [&link](void*) { ::unlink(link.c_str()); }};
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return Refusal{Errc::fault, "cannot create a pipe for conmon"};
   const UniqueFd ours{ends[0]};
@@ -173,7 +169,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "-n",
                               command.id,
                               "-r",
-                              has_link ? link : program->path,
+                              program->path,
                               "-b",
                               command.bundle,
                               "-p",
@@ -209,19 +205,19 @@ Result<Created> Crun::create(const CreateCommand& command) const {
   return Created{name_process(*pid), name_process(read_pid(command.bundle + "/conmon.pid"))};
 }
 
-ProcessSpec Crun::crun(const std::vector<std::string>& arguments) const {
-  ProcessSpec command;
-  command.argv = {crun_path_, "--root", root_, "--cgroup-manager", "cgroupfs"};
-  command.argv.insert(command.argv.end(), arguments.begin(), arguments.end());
-  return command;
+Crun::Call Crun::crun(const std::vector<std::string>& arguments) const {
+  Call call{sealed_.current(), runtime_namespace_.current(), {}};
+  call.process.argv = {call.program->path, "--root", root_, "--cgroup-manager", "cgroupfs"};
+  call.process.argv.insert(call.process.argv.end(), arguments.begin(), arguments.end());
+  call.process.mount_namespace = call.mount_namespace->get();
+  return call;
 }
 
 Result<void> Crun::start(const std::string& id, const std::string& bundle, const ProcessName& init) const {
   const auto runtime = program_of(init.pid);
   if (!init.alive() || !release_first_process(folder(id), init)) {  // then crun says why
-    const auto space = runtime_namespace_.current();
-    auto command = crun({"start", id});
-    command.mount_namespace = space->get();
+    Call call = crun({"start", id});
+    ProcessSpec& command = call.process;
     command.output_path = bundle + "/crun.log";
     const auto code = run(command);
     if (!code) return code.refusal();
@@ -239,9 +235,8 @@ bool Crun::finish_interrupted_start(const std::string& id, const ProcessName& in
 }
 
 Result<void> Crun::update(const std::string& id, const std::string& resources_file) const {
-  const auto space = runtime_namespace_.current();
-  auto command = crun({"update", "--resources", resources_file, id});
-  command.mount_namespace = space->get();
+  Call call = crun({"update", "--resources", resources_file, id});
+  ProcessSpec& command = call.process;
   command.output_path = resources_file + ".log";
   const auto code = run(command);
   if (!code) return code.refusal();
@@ -252,20 +247,17 @@ Result<void> Crun::update(const std::string& id, const std::string& resources_fi
 void Crun::remove(const std::string& id) const {
   std::error_code ignored;
   if (!fs::exists(root_ + "/" + id, ignored)) return;
-  const auto space = runtime_namespace_.current();
-  auto command = crun({"delete", "--force", id});
-  command.mount_namespace = space->get();
-  (void)run(command);  // whatever is left afterwards is swept up by cgroup and directory
+  (void)run(
+      crun({"delete", "--force", id}).process);  // whatever is left afterwards is swept up by cgroup and directory
   fs::remove_all(root_ + "/" + id, ignored);
 }
 
 Result<pid_t> Crun::exec(const ExecCommand& exec) const {
-  const auto space = runtime_namespace_.current();
   std::vector<std::string> arguments{"exec", "--process", exec.process_file, "--pid-file", exec.pid_file};
   if (!exec.console_socket.empty()) arguments.insert(arguments.end(), {"--console-socket", exec.console_socket});
   arguments.push_back(exec.id);
-  auto command = crun(arguments);
-  command.mount_namespace = space->get();
+  Call call = crun(arguments);
+  ProcessSpec& command = call.process;
   command.in_fd = exec.in_fd, command.out_fd = exec.out_fd, command.err_fd = exec.err_fd;
   command.oom_score_adj = std::to_string(exec.oom_score_adj);
   command.outlives = exec.outlives;

@@ -7,6 +7,7 @@
 // Threads: any at once. Errors: Errc::fault; create and start carry the text for the user.
 #pragma once
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -71,11 +72,17 @@ class Crun {
   Result<int> exit_code(const std::string& id, const std::string& bundle) const;
 
  private:
-  ProcessSpec crun(const std::vector<std::string>& arguments) const;
+  // A command, with what must stay open until it has been started.
+  struct Call {
+    std::shared_ptr<const SealedProgram::Copy> program;
+    std::shared_ptr<const UniqueFd> mount_namespace;
+    ProcessSpec process;
+  };
+  Call crun(const std::vector<std::string>& arguments) const;
 
-  const std::string crun_path_, conmon_path_, root_;
+  const std::string conmon_path_, root_;
   RuntimeNamespace& runtime_namespace_;
-  const SealedProgram sealed_{crun_path_};
+  const SealedProgram sealed_;
   mutable SeccompCache filters_;
 };
 

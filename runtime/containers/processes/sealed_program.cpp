@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <filesystem>
+
 #include "events/base/files.h"
 
 namespace skein {
@@ -28,13 +30,26 @@ UniqueFd sealed_copy_of(const std::string& path) {
   return memory;  // with vm.memfd_noexec it would have one more seal, and could not be executed
 }
 
+// Each descriptor has a folder, so that a new copy does not change the link to one that is in use. Without a link, the
+// name of a process is the descriptor's number.
+std::string path_of_copy(const UniqueFd& memory, const std::string& program, const std::string& links) {
+  namespace fs = std::filesystem;
+  const std::string target = fmt::format("/proc/{}/fd/{}", ::getpid(), memory.get());
+  const fs::path link = fs::path{links} / std::to_string(memory.get()) / fs::path{program}.filename();
+  std::error_code error;
+  fs::create_directories(link.parent_path(), error);
+  fs::remove(link, error);
+  fs::create_symlink(target, link, error);
+  return error ? target : link.string();
+}
+
 }  // namespace
 
 std::shared_ptr<const SealedProgram::Copy> SealedProgram::current() const {
   std::string version = version_of_file(path_);
   if (auto known = copy_.get(); known && known->version == version) return known;
   UniqueFd memory = sealed_copy_of(path_);
-  std::string path = memory ? fmt::format("/proc/{}/fd/{}", ::getpid(), memory.get()) : path_;
+  std::string path = memory ? path_of_copy(memory, path_, links_) : path_;
   auto made = std::make_shared<const Copy>(Copy{std::move(path), std::move(version), std::move(memory)});
   copy_.set_shared(made);
   return made;

@@ -21,11 +21,12 @@ class SealedProgram {
     UniqueFd memory;
   };
 
-  explicit SealedProgram(std::string path) : path_{std::move(path)} {}
+  // `links`: a folder for links to the copies, by which their processes get the program's name.
+  SealedProgram(std::string path, std::string links) : path_{std::move(path)}, links_{std::move(links)} {}
   std::shared_ptr<const Copy> current() const;
 
  private:
-  const std::string path_;
+  const std::string path_, links_;
   mutable Published<Copy> copy_;  // two threads may both make one; either will do
 };
 
