@@ -8,6 +8,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/plan/network/network_fold.h"
@@ -116,11 +117,15 @@ void send_sandbox(MeshSelf self, const WaitingSandbox& waiting, Result<SandboxSe
     self->send(waiting.user, SandboxReady{std::move(sandbox)});
 }
 
+// Only then do rules or names depend on whether it serves.
+bool is_reachable(const WantedSandbox& sandbox) { return !sandbox.ports.empty() || !sandbox.networks.empty(); }
+
 void serve(MeshSelf self, const MeshServe& message) {
   MeshState& state = self->state;
   const auto wanted = state.wanted.find(message.task);
-  if (wanted != state.wanted.end() && wanted->second.serving != message.serving) {
-    wanted->second.serving = message.serving;
+  const bool changes =
+      wanted != state.wanted.end() && std::exchange(wanted->second.serving, message.serving) != message.serving;
+  if (changes && is_reachable(wanted->second)) {
     want(self);
     if (message.user) state.waiting.push_back({state.generation, message.task, message.user, false});
   } else if (message.user) {

@@ -356,8 +356,8 @@ void CrunExecutor::Core::start(const std::string& task, Done done) {
     Result<ContainerInfo> started = caught([&] { return start_now(task); });
     const auto container = started ? table_.get(task) : std::nullopt;
     if (!container || is_standalone(container->record)) return done(std::move(started));
-    const auto image = options_.images->find(container->record.image_id);
-    const std::vector<std::string> exposed = image ? image->config.exposed_ports : std::vector<std::string>{};
+    const std::shared_ptr<const ImageConfig>& image = container->record.image_config;
+    const std::vector<std::string> exposed = image ? image->exposed_ports : std::vector<std::string>{};
     const AssignedTask& assigned = *container->record.task;
     Started waiting{std::move(*started), container->init, route_ports_of(assigned)};
     waiting.has_routes = !waiting.ports.empty();

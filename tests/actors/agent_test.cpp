@@ -44,6 +44,7 @@ class AgentTest : public testing::Test {
     task.set_id(id);
     task.set_desired(desired);
     task.mutable_status()->set_state(status);
+    task.mutable_endpoint()->add_ports()->set_target_port(80);
     return task;
   }
   void assign(const std::vector<AssignedTask>& tasks, bool complete, const std::vector<std::string>& removed = {}) {
@@ -243,8 +244,9 @@ class MeshTest : public testing::Test {
     actors.run();
     plane.applied.clear();
   }
-  void attach(const std::string& id) {
+  void attach(const std::string& id, std::size_t ports = 1) {
     WantedSandbox sandbox;
+    sandbox.ports.resize(ports);
     sandbox.task = TaskId{id};
     caf::anon_send(mesh, MeshAttach{sandbox, user});
   }
@@ -294,6 +296,16 @@ TEST_F(MeshTest, QuietIsToldOnceTheKernelIsTrueToIt) {
   const std::size_t applied = plane.applied.size();
   actors.tell(mesh, MeshServe{TaskId{"t1"}, false, user});
   EXPECT_EQ(heard.size(), 2U) << "it is so already: answered without an apply";
+  EXPECT_EQ(plane.applied.size(), applied);
+}
+
+TEST_F(MeshTest, ATaskWithoutPortsOrNetworksServesWithoutAnApply) {
+  attach("t1", 0);
+  actors.run();
+  const std::size_t applied = plane.applied.size();
+  actors.tell(mesh, MeshServe{TaskId{"t1"}, true, {}});
+  actors.tell(mesh, MeshServe{TaskId{"t1"}, false, user});
+  EXPECT_EQ(heard.back(), "quiet");
   EXPECT_EQ(plane.applied.size(), applied);
 }
 
