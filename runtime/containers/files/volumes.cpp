@@ -105,6 +105,13 @@ Result<Volume> read_volume(const std::string& name, const std::string& dir, Opti
   return volume;
 }
 
+Refusal missing_disk(const std::string& name) {
+  return {Errc::failed_precondition,
+          fmt::format("volume {0} was on a disk that is not mounted; mount it, or, to use the files that are "
+                      "there without it, type on this node: docker volume create {0}",
+                      name)};
+}
+
 }  // namespace
 
 bool has_other_driver(const std::vector<Mount>& mounts) {
@@ -272,10 +279,17 @@ Result<void> Volumes::check_home(const VolumeOnNode& home) const {
   const Result<Volume> volume = find(home.name);  // the record of a built-in one can outlast the cluster's volume
   const bool exists = volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name);
   if (!exists || !lacks_volume_disk(root_, home.name)) return absences_.check(home, exists);
+  return missing_disk(home.name);
+}
+
+Result<void> Volumes::check_present(const std::string& name) const {
+  const Result<Volume> volume = find(name);
+  if (volume && (is_placeholder(name) || !lacks_volume_disk(root_, name))) return {};
+  if (volume) return missing_disk(name);
   return Refusal{Errc::failed_precondition,
-                 fmt::format("volume {0} was on a disk that is not mounted; mount it, or, to use the files that are "
-                             "there without it, type on this node: docker volume create {0}",
-                             home.name)};
+                 fmt::format("get {0}: no such volume; put its folder back, or, to start with an empty one, type: "
+                             "docker volume create {0}",
+                             name)};
 }
 
 bool Volumes::is_placeholder(const std::string& name) const {

@@ -83,6 +83,9 @@ class Volumes {
 
   // Call before ensure() for a task. Refused, until create() is called: the data is not on this node.
   Result<void> check_home(const VolumeOnNode& home) const;
+  // Call before ensure() for a container that has used the volume. Refused, until create() is called: its folder or its
+  // disk is missing.
+  Result<void> check_present(const std::string& name) const;
   // True if the volume was not removed, but its folder is missing or is a placeholder: a new volume that ensure() has
   // created under that name. create() ends this state.
   bool is_lost(const std::string& name) const;

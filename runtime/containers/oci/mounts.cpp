@@ -228,6 +228,8 @@ class Planner {
     if (earlier != input_.earlier.end() && earlier->type() == Mount::VOLUME) {
       mount = *earlier;
       if (is_other_driver(mount.volume_driver())) return start_driver_volume(std::move(mount));
+      if (auto there = input_.request.standalone ? volumes_.check_present(mount.source()) : Result<void>{}; !there)
+        return there;
     }
     if (!input_.request.standalone && mount.volume_driver().empty()) {  // the cluster's comes before a local one
       const Result<bool> is_built_in = volumes_.is_built_in(mount.source());
