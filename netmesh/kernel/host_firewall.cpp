@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "events/base/boot_id.h"
 #include "events/base/files.h"
 #include "netmesh/kernel/netlink.h"
 #include "netmesh/kernel/nft.h"
@@ -21,8 +22,6 @@ constexpr std::chrono::seconds kShortestListingPause{2};  // while rules change 
 constexpr std::chrono::steady_clock::time_point kNoTime{};
 constexpr std::chrono::seconds kOthersReloadTime{10};
 constexpr std::chrono::seconds kLongestListingPause{25};  // less than the time between two sweeps
-
-std::string boot_id() { return read_text("/proc/sys/kernel/random/boot_id"); }
 
 bool has_legacy_table() {
   return read_text("/proc/thread-self/net/ip_tables_names").find("filter") != std::string::npos;

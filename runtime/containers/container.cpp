@@ -13,6 +13,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "events/base/boot_id.h"
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/standalone_spec.h"
@@ -72,6 +73,7 @@ json to_json(const Container& c) {
           {"stopped_by_hand", r.restart.stopped_by_hand},
           {"ran_before", r.ran_before},
           {"phase", static_cast<int>(c.phase)},
+          {"boot_id", boot_id()},
           {"init", {c.init.pid, c.init.start_time}},
           {"monitor", {c.monitor.pid, c.monitor.start_time}},
           {"start_error", c.start_error},
@@ -118,6 +120,9 @@ Container from_json(const json& j) {
   record_from(j, c.record);
   c.phase = static_cast<Phase>(j.at("phase").get<int>());
   c.init = process_from(j.at("init")), c.monitor = process_from(j.at("monitor"));
+  // Process ids and start times repeat in each boot. Records of release 0.2 have no id.
+  if (const std::string boot = j.value("boot_id", ""); !boot.empty() && !boot_id().empty() && boot != boot_id())
+    c.init.start_time = c.monitor.start_time = 0;
   c.start_error = j.at("start_error"), c.netns_path = j.at("netns_path");
   c.anonymous_volumes = j.at("anonymous_volumes").get<std::vector<std::string>>();
   const auto& log = j.at("log");
