@@ -172,7 +172,8 @@ void judge_machine(const MachineFacts& facts, std::vector<Finding>& out) {
   if (facts.inotify_instances < kInotifyInstances)
     out.push_back({false, fmt::format("fs.inotify.max_user_instances is {}", facts.inotify_instances),
                    "programs in containers that watch files fail when there are many of them",
-                   "echo fs.inotify.max_user_instances=8192 > /etc/sysctl.d/60-skein.conf; sysctl --system"});
+                   "echo fs.inotify.max_user_instances=8192 > /etc/sysctl.d/60-skein.conf; "
+                   "sysctl -p /etc/sysctl.d/60-skein.conf"});
 }
 
 }  // namespace
