@@ -42,6 +42,7 @@ class NodeSystem::Impl final : public SwarmAttachments, public std::enable_share
   }
   void stop_manager();
   void leave() { caf::anon_send(session_, LeaveSwarm{}); }
+  void announce_shutdown();
   void show(NodeDescription now);
   void show_problems(ProblemList all) {
     caf::anon_send(caf::actor_cast<OwnProblemsTaker>(session_),
@@ -86,6 +87,7 @@ class NodeSystem::Impl final : public SwarmAttachments, public std::enable_share
   std::mutex telling_;        // taken before mutex_
   mutable std::mutex mutex_;  // guards those below, parts_.description, and session_ until it is set
   std::string manager_addr_;  // empty: no manager
+  bool shuts_down_ = false;
   std::shared_ptr<Gateway> gateway_;
   std::shared_ptr<ManagerEndpoint> endpoint_;
   bool stopped_ = false;
@@ -142,6 +144,7 @@ wire::AgentHello NodeSystem::Impl::hello() const {
   *hello.mutable_description() = parts_.description;
   hello.set_addr(parts_.addr);
   hello.set_manager_addr(manager_addr_);
+  hello.set_shuts_down(shuts_down_);
   for (AttachedContainer& container : attached_.all()) *hello.add_attached() = std::move(container);
   return hello;
 }
@@ -150,6 +153,14 @@ wire::AgentHello NodeSystem::Impl::hello() const {
 void NodeSystem::Impl::tell_hello() {
   const std::lock_guard lock{telling_};
   caf::anon_send(session_, HelloChanged{hello()});
+}
+
+void NodeSystem::Impl::announce_shutdown() {
+  {
+    const std::lock_guard lock{mutex_};
+    shuts_down_ = true;
+  }
+  tell_hello();
 }
 
 void NodeSystem::Impl::show(NodeDescription now) {
@@ -241,6 +252,7 @@ void NodeSystem::stop_manager() { impl_->stop_manager(); }
 std::shared_ptr<Gateway> NodeSystem::gateway() const { return impl_->gateway(); }
 std::shared_ptr<ManagerEndpoint> NodeSystem::endpoint() const { return impl_->endpoint(); }
 void NodeSystem::leave() { impl_->leave(); }
+void NodeSystem::announce_shutdown() { impl_->announce_shutdown(); }
 void NodeSystem::show(NodeDescription now) { impl_->show(std::move(now)); }
 void NodeSystem::show_problems(ProblemList all) { impl_->show_problems(std::move(all)); }
 void NodeSystem::stop() { impl_->stop(); }

@@ -85,6 +85,7 @@ class NodeSystem {
   void show(NodeDescription now);       // what this machine and its certificate are now; the leader hears of changes
   void show_problems(ProblemList all);  // that this node finds in itself; any thread
   void leave();                         // tells the leader that this node leaves for good; stop() is to follow
+  void announce_shutdown();             // tells it that the containers are about to be stopped; any thread
   void stop();                          // ends all actors and waits for them; containers run on
 
  private:

@@ -8,6 +8,7 @@
 #include "events/domain/access.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/node.h"
+#include "events/domain/node_shutdown.h"
 #include "events/domain/task.h"
 #include "events/views/access_memory.h"
 
@@ -99,6 +100,15 @@ static void describe(Self self, const wire::AgentHello& hello) {
   self->send(state.args.networks, AttachContainers{node_of(self).id(), attached, state.to_agent});
 }
 
+// A disconnected node gets no new tasks or connections, and keeps its tasks. The caller writes the status to the log.
+static void note_shutdown(Self self) {
+  NodeState& state = self->state;
+  if (!node::is_shutting_down(state.status)) spdlog::info("nodes: node is shutting down node={}", node_of(self).id());
+  state.liveness->shuts_down();
+  state.status.set_state(NodeStatus::DISCONNECTED);
+  state.status.set_message(node::kNodeShutsDown);
+}
+
 static void on_hello(Self self, const wire::AgentHello& hello) {
   NodeState& state = self->state;
   if (hello.description().ByteSizeLong() > kDescriptionMax) {
@@ -107,9 +117,13 @@ static void on_hello(Self self, const wire::AgentHello& hello) {
     return hang_up(self, {Errc::invalid, "the description of this node is too long"});
   }
   state.liveness->opened(steady_ns(self));
-  state.status.set_state(NodeStatus::READY);
   state.status.clear_early();
-  state.status.clear_message();
+  if (hello.shuts_down()) {
+    note_shutdown(self);
+  } else {
+    state.status.set_state(NodeStatus::READY);
+    state.status.clear_message();
+  }
   if (state.budget.may_say_hello(hello, steady_ns(self))) {
     describe(self, hello);
   } else {

@@ -7,6 +7,7 @@
 
 #include "actors/base/origin.h"
 #include "events/domain/node.h"
+#include "events/domain/node_shutdown.h"
 #include "events/domain/task.h"
 
 namespace skein::node_actor {
@@ -70,7 +71,8 @@ void settle_status(Self self) {
   SetNodeStatus change;
   *change.mutable_status() = self->state.status;
   if (change.status().state() == NodeStatus::READY) change.mutable_status()->set_message(self->state.warnings.text());
-  const std::string who = change.status().state() == NodeStatus::READY ? "node " + node_of(self).id() : "skein";
+  const bool is_own_report = change.status().state() == NodeStatus::READY || node::is_shutting_down(change.status());
+  const std::string who = is_own_report ? "node " + node_of(self).id() : "skein";
   const auto decide = [change = std::move(change)](const Node& node, const DecideContext& context) {
     return node::decide(node, change, context);
   };
@@ -152,6 +154,8 @@ void stand(Self self) {
 void on_machine(Self self, const MachineVerdict& machine) {
   NodeState& state = self->state;
   if (machine.session != state.session || state.liveness->down()) return;
+  const bool shuts_down = node::is_shutting_down(state.status);
+  if (shuts_down && machine.state != plan::Suspect::State::gone) return;
   const bool silent = state.status.state() == NodeStatus::DISCONNECTED;
   switch (machine.state) {
     case plan::Suspect::State::silent:
@@ -161,7 +165,7 @@ void on_machine(Self self, const MachineVerdict& machine) {
       return silent ? conclude(self, {state.otherwise, {}}) : void();
     case plan::Suspect::State::gone:
       hang_up(self, {Errc::unavailable, kSilentMachine});
-      conclude(self, state.liveness->gone(kSilentMachine, steady_ns(self)));
+      conclude(self, state.liveness->gone(shuts_down ? node::kNodeHasShutDown : kSilentMachine, steady_ns(self)));
       return arm(self);
   }
 }

@@ -33,6 +33,7 @@ struct ContainerInfo {
   std::optional<int> exit_code = {};  // once it has ended
   bool oom_killed = false;
   std::shared_ptr<const ExactImage> image = {};  // from prepare() and recover(); null: unknown
+  bool was_shut_down = false;                    // it was stopped with its node, so its exit code means nothing
 };
 
 struct ContainerExit {

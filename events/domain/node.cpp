@@ -152,7 +152,8 @@ Result<Decision> decide(const Node& state, const RemoveNode& command, const Node
                        " is a cluster manager and is a member of the raft cluster. It must be demoted to worker "
                        "before removal"};
   }
-  if (!command.force() && state.status().state() == NodeStatus::READY)
+  const NodeStatus::State status = state.status().state();
+  if (!command.force() && (status == NodeStatus::READY || status == NodeStatus::DISCONNECTED))
     return Refusal{Errc::failed_precondition, "node " + state.id() + " is not down and can't be removed"};
   Event event = event_for(state.id());
   event.mutable_node_removed();

@@ -87,6 +87,7 @@ json to_json(const Container& c) {
             {"readable", c.log.readable},
             {"spooled", c.log.spooled}}},
           {"stop_signal", c.stop_signal},
+          {"was_shut_down", c.was_shut_down},
           {"image_health", health_json(c.image_health)}};
 }
 
@@ -133,6 +134,7 @@ Container from_json(const json& j) {
            log.value("readable", true),
            log.value("spooled", false)};
   c.stop_signal = j.at("stop_signal");
+  c.was_shut_down = j.value("was_shut_down", false);
   (void)pbutil::JsonStringToMessage(j.at("image_health").dump(), &c.image_health);
   c.set_phase(c.phase);
   return c;
@@ -146,6 +148,7 @@ Flush flush_of(const Container& container) { return is_standalone(container.reco
 ContainerInfo Container::info() const {
   ContainerInfo info{record.id, record.started.ns == 0 ? 0 : init.pid, image_health, {}, record.oom_killed};
   if (phase == Phase::ended) info.exit_code = record.exit_code;
+  info.was_shut_down = was_shut_down;
   return info;
 }
 

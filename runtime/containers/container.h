@@ -35,6 +35,7 @@ struct Container {
   std::vector<std::string> anonymous_volumes;
   LogSettings log;
   int stop_signal = 15;
+  bool was_shut_down = false;  // of a task: see ContainerInfo
   HealthConfig image_health;
   // Not saved. Ready when the start that is in progress has ended; invalid: it was not started by this daemon.
   std::shared_future<void> starting;

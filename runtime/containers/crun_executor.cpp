@@ -19,6 +19,9 @@ void CrunExecutor::gateways_are(std::function<std::string()> of_tasks, std::stri
 }
 void CrunExecutor::cancel_prepares() { core_->cancel_prepares(); }
 void CrunExecutor::suspend() { core_->suspend(); }
+void CrunExecutor::shut_down(const TaskId& task, std::chrono::milliseconds grace, Done done) {
+  core_->shut_down(task.str(), grace, std::move(done));
+}
 void CrunExecutor::remove_tasks() { core_->remove_tasks(); }
 void CrunExecutor::start(const TaskId& task, Done done) { core_->start(task.str(), std::move(done)); }
 void CrunExecutor::stop(const TaskId& task, Done done) { core_->stop(task.str(), std::move(done)); }

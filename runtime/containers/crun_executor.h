@@ -15,6 +15,7 @@
 // Threads: all calls from any thread; `done` and `told` run on the executor's threads and must not block.
 // Linux 5.11 or later, root. Errors: see Executor.
 #pragma once
+#include <chrono>
 #include <memory>
 #include <stop_token>
 #include <string>
@@ -89,6 +90,9 @@ class CrunExecutor final : public Executor {
   void remove_tasks();
   // The daemon ends: stops the pulls of tasks and the sending of logs, and leaves both to the next daemon.
   void suspend();
+  // As stop(), for a node that shuts down. A task is marked (ContainerInfo::was_shut_down). A container that is frozen
+  // for a volume is killed, because another node may have taken the volume over.
+  void shut_down(const TaskId& task, std::chrono::milliseconds grace, Done done);
 
   // For standalone containers. lay_out() creates everything but processes, and so needs no network.
   void lay_out(PrepareRequest request, Done done);

@@ -48,6 +48,7 @@ class CrunLive final : public LiveContainers {
   void stop(const Container& container, const StopOrder& order);  // REQUIRES that it runs
   bool kill(const Container& container);                          // false: it had ended
   void recover_pause(const Container& container);                 // of an earlier daemon
+  bool is_paused_for(const Container& container, PauseCause cause) const { return causes_of(container).has(cause); }
 
  private:
   bool send(const Container& container, int signal_number);  // false: it had ended

@@ -47,6 +47,7 @@ class CrunExecutor::Core {
   void remove_tasks();
   void start(const std::string& task, Done done);
   void stop(const std::string& task, Done done);
+  void shut_down(const std::string& task, std::chrono::milliseconds grace, Done done);
   void remove(const std::string& task, AnonymousVolumes volumes, Done done);
   void lay_out(PrepareRequest request, Done done);
   void renew(PrepareRequest request, Done done);
@@ -121,7 +122,7 @@ class CrunExecutor::Core {
     bool has_routes = false;
   };
   void answer_when_listening(Started started, Done done);
-  void stop_now(const std::string& task, Done done);
+  void stop_now(const std::string& task, const StopOrder& order, Done done);
   Result<ContainerInfo> remove_now(const std::string& task, AnonymousVolumes volumes);
   void wait_for_end(const Container& container);
   void take_down(const Container& container);

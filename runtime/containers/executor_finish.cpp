@@ -144,11 +144,25 @@ void CrunExecutor::Core::stop(const std::string& task, Done done) {
   pulls_.begin_cancel(task);  // a prepare keeps the task's turn while it waits for the image
   lanes_.post(task, [this, task, done = std::move(done)](const Turn&) {
     pulls_.end_cancel(task);
-    stop_now(task, done);
+    stop_now(task, {}, done);
   });
 }
 
-void CrunExecutor::Core::stop_now(const std::string& task, Done done) {
+// The mark is stored before the signal is sent, because the machine may lose power at any moment.
+void CrunExecutor::Core::shut_down(const std::string& task, std::chrono::milliseconds grace, Done done) {
+  lanes_.post(task, [this, task, grace, done = std::move(done)](const Turn&) {
+    StopOrder order{.grace_ms = grace.count()};
+    if (auto container = table_.get(task); container && container->has_processes()) {
+      if (live_.is_paused_for(*container, PauseCause::volume)) order.signal = SIGKILL;
+      container->was_shut_down = !is_standalone(container->record);
+      if (const Result<void> saved = container->was_shut_down ? table_.put(*container) : Result<void>{}; !saved)
+        spdlog::error("containers: record not saved error={:?}", saved.refusal().text);
+    }
+    stop_now(task, order, done);
+  });
+}
+
+void CrunExecutor::Core::stop_now(const std::string& task, const StopOrder& order, Done done) {
   const auto container = table_.get(task);
   if (!container) return done(ContainerInfo{});
   if (!container->start_error.empty()) erase_task_files(container->dir);  // no process will end
@@ -158,7 +172,7 @@ void CrunExecutor::Core::stop_now(const std::string& task, Done done) {
     live_.kill(*container);
     return;
   }
-  live_.stop(*container, {});
+  live_.stop(*container, order);
 }
 
 // Whoever waits for a container to start or to stop goes first: a hundred removals take seconds.

@@ -19,14 +19,15 @@
 namespace skein {
 namespace {
 
-// See FoundContainer::failed_at. A shutdown of the machine sends SIGTERM and then SIGKILL.
-WallTime failure_time_of(const ContainerRecord& record) {
+// See FoundContainer::failed_at. Without a daemon, a shutdown of the machine sends SIGTERM and then SIGKILL.
+WallTime failure_time_of(const Container& container) {
+  const ContainerRecord& record = container.record;
   timespec uptime = {};
   ::clock_gettime(CLOCK_BOOTTIME, &uptime);
   const bool is_of_this_boot = record.finished.ns > system_time().ns - (uptime.tv_sec + 1) * kSecondNs;
   const int code = record.exit_code;
   const bool was_stopped = code == 0 || code == 128 + SIGTERM || (code == 128 + SIGKILL && !record.oom_killed);
-  return is_of_this_boot && !was_stopped ? record.finished : WallTime{};
+  return is_of_this_boot && !was_stopped && !container.was_shut_down ? record.finished : WallTime{};
 }
 
 constexpr std::int64_t kRotateEveryMs = 500;
@@ -170,9 +171,9 @@ FoundContainer CrunExecutor::Core::resume(Container container) {
     table_.set_paused(record.task_id, cgroups_of(record, cgroups_).is_frozen(record.id));
     if (record.started.ns != 0) forwarders_.begin(container);
   }
-  return {TaskId{record.task_id}, container.info(),       container.phase == Phase::running,
-          record.exit_code,       record.oom_killed,      container.netns_path,
-          std::move(failure),     failure_time_of(record)};
+  return {TaskId{record.task_id}, container.info(),          container.phase == Phase::running,
+          record.exit_code,       record.oom_killed,         container.netns_path,
+          std::move(failure),     failure_time_of(container)};
 }
 
 void CrunExecutor::Core::maintain_files() {

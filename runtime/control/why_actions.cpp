@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "events/domain/node_shutdown.h"
 #include "events/views/event_targets.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/event_words.h"
@@ -167,6 +168,7 @@ std::string Narrator::node_action(const Record& record, const Event& event, cons
       const NodeStatus& status = event.node_status_changed().status();
       if (status.state() == NodeStatus::DOWN)
         return noun + " went down" + (status.message().empty() ? "" : " (" + status.message() + ")");
+      if (node::is_shutting_down(status)) return noun + " began to shut down";
       const NodePtr before = facts_.node_at(record.index() - 1, event.id());
       const bool is_first = before && before->status().state() == NodeStatus::UNKNOWN &&
                             status.state() == NodeStatus::READY &&

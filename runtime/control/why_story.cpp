@@ -8,6 +8,7 @@
 
 #include "actors/plan/service/roll_out.h"
 #include "events/domain/canary.h"
+#include "events/domain/node_shutdown.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "runtime/api/json/enum_names.h"
@@ -127,8 +128,9 @@ std::string node_story(Narrator& narrator, const Node& node, const std::string& 
   };
   const bool is_down = node.status().state() == NodeStatus::DOWN;
   const std::string down = is_down ? because(Cause::NODE_DOWN) : "";
-  std::string text = fmt::format("{} is {}{}", node.description().hostname(), name_of(node.status().state()),
-                                 down.empty() ? "" : ": " + down);
+  const std::string_view state =
+      node::is_shutting_down(node.status()) ? "shutting down" : name_of(node.status().state());
+  std::string text = fmt::format("{} is {}{}", node.description().hostname(), state, down.empty() ? "" : ": " + down);
   if (node.spec().availability() == NodeSpec::ACTIVE) {
     if (is_down) return text;
     const FoundCause since = narrator.facts().find({Cause::NODE_DRAINED, node.id(), {}, node.revision()});

@@ -1,89 +1,32 @@
 #include "runtime/node/cleanup.h"
 
 #include <fmt/format.h>
-#include <signal.h>
 #include <sys/mount.h>
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <algorithm>
 #include <cerrno>
-#include <chrono>
+#include <cstdint>
 #include <cstring>
 #include <filesystem>
-#include <future>
 #include <vector>
 
-#include "actors/node_actors.h"
+#include "events/base/clock.h"
 #include "netmesh/kernel/kernel_plane.h"
-#include "runtime/attempts/attempts.h"
-#include "runtime/containers/crun_executor.h"
 #include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/processes/cgroups.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/entry/node_entry.h"
-#include "runtime/images/image_store.h"
+#include "runtime/node/container_shutdown.h"
 #include "runtime/node/daemon_config.h"
 #include "runtime/node/root_lock.h"
-#include "runtime/system/process.h"
 #include "runtime/volumes/node_volume_store.h"
 
 namespace skein {
 namespace {
 
-constexpr std::chrono::seconds kStopTimeout{90};  // for all containers together; systemd gives services the same time
-constexpr std::chrono::seconds kKillTimeout{10};
-
-// A container that is being stopped.
-struct Stopping {
-  pid_t pid = 0;
-  std::future<bool> ended;
-};
-
-Stopping stop(CrunExecutor& executor, const ContainerRecord& container) {
-  const auto ended = std::make_shared<std::promise<bool>>();
-  Stopping stopping{static_cast<pid_t>(container.pid), ended->get_future()};
-  executor.stop(TaskId{container.task_id},
-                [ended](const Result<ContainerInfo>& info) { ended->set_value(static_cast<bool>(info)); });
-  return stopping;
-}
-
-bool end(Stopping& stopping, std::chrono::steady_clock::time_point deadline) {
-  if (stopping.ended.wait_until(deadline) == std::future_status::timeout) {
-    signal_process(name_process(stopping.pid), SIGKILL);
-    if (stopping.ended.wait_for(kKillTimeout) == std::future_status::timeout) return false;
-  }
-  return stopping.ended.get();
-}
-
-Result<void> end_containers(const DaemonConfig& config) {
-  const auto attempts = std::make_shared<Attempts>(config.exec_root + "/attempts");
-  ImageStore::Options own_images;
-  own_images.attempts = attempts;
-  own_images.root = config.data_root + "/image";
-  Result<std::unique_ptr<ImageStore>> images = ImageStore::open(std::move(own_images));
-  if (!images) return images.refusal();
-  NodeActors actors;
-  CrunExecutor::Options options;  // with no budget for the output of removed containers, so that it is dropped
-  options.claims = &actors.engine();
-  options.data_root = config.data_root;
-  options.exec_root = config.exec_root;
-  options.cgroup_parent = config.cgroup_parent;
-  options.images = images->get();
-  options.attempts = attempts;
-  options.plugins = plugin_folders(config.plugin_dir);
-  Result<std::unique_ptr<CrunExecutor>> executor = CrunExecutor::open(std::move(options));
-  if (!executor) return executor.refusal();
-  const Result<std::vector<FoundContainer>> found = (*executor)->recover();
-  if (!found) return found.refusal();
-  std::vector<Stopping> stops;
-  for (const ContainerRecord& container : (*executor)->directory().list()) stops.push_back(stop(**executor, container));
-  const auto deadline = std::chrono::steady_clock::now() + kStopTimeout;
-  const auto left = std::ranges::count_if(stops, [&](Stopping& each) { return !end(each, deadline); });
-  if (left == 0) return {};
-  return Refusal{Errc::fault, fmt::format("{} containers could not be stopped", left)};
-}
+constexpr std::int64_t kGraceMax_ns = 90 * kSecondNs;  // as long as systemd gives a service
 
 Result<void> end_networks(const DaemonConfig& config) {
   KernelPlane::Options options;
@@ -152,7 +95,7 @@ Result<void> clean_up(const DaemonConfig& config) {
   if (!exec) return exec.refusal();
   std::string problems;
   entry::end_entry_proxy(config.exec_root);
-  const Result<void> ended = end_containers(config);
+  const Result<void> ended = shut_down_containers(config, {kGraceMax_ns});
   unmount_volume_pools(config.data_root);
   for (const Result<void>& step : {ended, end_networks(config), unmount_own(config.data_root),
                                    unmount_below(config.exec_root), remove_cgroups(config), remove_exec_root(config)})

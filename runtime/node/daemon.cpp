@@ -47,11 +47,9 @@
 #include "runtime/node/manager_calls.h"
 #include "runtime/node/metrics.h"
 #include "runtime/node/node_catalog.h"
-#include "runtime/node/open_files.h"
 #include "runtime/node/operations.h"
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
-#include "runtime/node/root_lock.h"
 #include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_node.h"
 #include "runtime/system/http/http_fetch.h"
@@ -67,15 +65,15 @@ constexpr std::chrono::seconds kPluginStart{30};  // as long as dockerd waits fo
 // Components, in the order in which they start. They are destroyed in reverse.
 class Daemon {
  public:
-  explicit Daemon(const DaemonConfig& config)
-      : config_{config}, passed_{PassedSockets::take()}, manager_{ServiceManager::take()} {}
+  Daemon(const DaemonConfig& config, const ServiceManager& manager)
+      : config_{config}, passed_{PassedSockets::take()}, manager_{manager} {}
   Result<void> start();
   void reload(const ReadConfig& read);
   void follow_host();
+  void announce_shutdown();
   void stop();
 
  private:
-  Result<void> open_roots();
   Result<void> open_components();
   Result<void> open_executor(const HostFacts& facts);
   Result<void> open_networks(const std::string& id);
@@ -93,10 +91,9 @@ class Daemon {
 
   const DaemonConfig& config_;
   PassedSockets passed_;
-  const ServiceManager manager_;
+  const ServiceManager& manager_;
   SystemClock clock_;
   SystemRng rng_;
-  RootLock data_lock_, exec_lock_;
   std::shared_ptr<Attempts> attempts_;
   std::unique_ptr<entry::NodeEntry> entry_;  // outlives the actors
   std::unique_ptr<NodeActors> actors_;
@@ -133,16 +130,6 @@ class Daemon {
   catalog::Catalog* served_catalog_ = nullptr;  // catalog_'s
   std::unique_ptr<HttpServer> catalog_server_;
 };
-
-Result<void> Daemon::open_roots() {
-  Result<RootLock> data = RootLock::take(config_.data_root);
-  if (!data) return data.refusal();
-  Result<RootLock> exec = RootLock::take(config_.exec_root);
-  if (!exec) return exec.refusal();
-  data_lock_ = std::move(*data);
-  exec_lock_ = std::move(*exec);
-  return write_pidfile(config_.pidfile);
-}
 
 Result<void> Daemon::open_executor(const HostFacts& facts) {
   Result<ContainerDefaults> defaults = container_defaults(config_);
@@ -412,7 +399,7 @@ void Daemon::serve_remote_catalog() {
 }
 
 Result<void> Daemon::start() {
-  if (Result<void> ok = open_roots(); !ok) return ok;
+  if (Result<void> ok = write_pidfile(config_.pidfile); !ok) return ok;
   if (Result<void> ok = open_components(); !ok) return ok;
   if (Result<void> ok = open_plugins(); !ok) return ok;
   if (Result<void> ok = open_sockets(); !ok) return ok;
@@ -453,6 +440,11 @@ void Daemon::follow_host() {
   if (plane_->is_sweep_due()) actors_->apply_networks_soon();
 }
 
+void Daemon::announce_shutdown() {
+  spdlog::info("daemon: shutting down, containers will be stopped");
+  node_->announce_shutdown();
+}
+
 void Daemon::stop() {
   if (attempts_) attempts_->stop();
   manager_.stopping();
@@ -476,24 +468,23 @@ void Daemon::stop() {
 
 }  // namespace
 
-Result<void> run_daemon(const DaemonConfig& config, const ReadConfig& read) {
-  if (config.data_root.find(':') != std::string::npos)  // cleanup accepts it, so that the folder can be moved
-    return invalid("--data-root must not contain ':', because conmon would write containers' output to another file");
-  set_up_log(config);
-  for (const std::string& remark : config.remarks) spdlog::info("config: {}", remark);
-  keep_memory_off_the_disk();
-  raise_limit_of_open_files();
-  block_signals();
-  Daemon daemon{config};
+Result<int> run_daemon(const DaemonConfig& config, const ReadConfig& read, const ServiceManager& manager,
+                       const std::function<void()>& on_shutdown) {
+  Daemon daemon{config, manager};
   if (Result<void> started = daemon.start(); !started) {
     daemon.stop();
-    return started;
+    return started.refusal();
   }
   int signal = 0;
   while ((signal = next_signal([&daemon] { daemon.follow_host(); })) == SIGHUP) daemon.reload(read);
-  spdlog::info("daemon: stopping, containers keep running signal={}", signal);
+  if (signal == kShutdownSignal) {
+    daemon.announce_shutdown();
+    on_shutdown();
+  } else {
+    spdlog::info("daemon: stopping, containers keep running signal={}", signal);
+  }
   daemon.stop();
-  return {};
+  return signal;
 }
 
 }  // namespace skein

@@ -10,8 +10,14 @@ namespace {
 sigset_t awaited_signals() {
   sigset_t set;
   sigemptyset(&set);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&set, signal);
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP, kShutdownSignal}) sigaddset(&set, signal);
   return set;
+}
+
+// systemd sends SIGTERM right after it, and the kernel delivers the lower number first.
+bool is_shutdown_pending() {
+  sigset_t pending;
+  return ::sigpending(&pending) == 0 && sigismember(&pending, kShutdownSignal) == 1;
 }
 
 }  // namespace
@@ -26,7 +32,8 @@ int next_signal(const std::function<void()>& each_second) {
   constexpr timespec kSecond{1, 0};
   const sigset_t set = awaited_signals();
   for (unsigned seconds = 1;; ++seconds) {
-    if (const int signal = ::sigtimedwait(&set, nullptr, &kSecond); signal > 0) return signal;
+    if (const int signal = ::sigtimedwait(&set, nullptr, &kSecond); signal > 0)
+      return is_shutdown_pending() ? kShutdownSignal : signal;
     each_second();
     if (seconds % 60 == 0) unmap_unused_code();
   }

@@ -46,6 +46,7 @@ class AgentHalf {
   std::shared_ptr<const Credentials> credentials() const { return identity_->credentials(); }
   const std::shared_ptr<SharedImages>& shared_images() const { return shared_images_; }
   ImageExchange& image_exchange() { return image_exchange_; }
+  void announce_shutdown() { system_->announce_shutdown(); }
 
   NodeSystem& system() { return *system_; }
   NodeIdentity& identity() { return *identity_; }

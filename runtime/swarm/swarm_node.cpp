@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/domain/node_shutdown.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/swarm/effect_runner.h"
 #include "runtime/swarm/node_addresses.h"
@@ -73,6 +74,15 @@ SwarmNode::~SwarmNode() {
   role_.close();
   parts_.executor.set_image_fallback({});
   parts_.executor.set_image_source({});
+}
+
+// The wait has a fixed length, because the leader may be lost, or shut down at the same time.
+void SwarmNode::announce_shutdown() {
+  const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+  if (!agent) return;
+  agent->announce_shutdown();
+  role_.status().wait_until([](const plan::RoleStatus& now) { return !now.member || now.member->removed; },
+                            std::chrono::steady_clock::now() + std::chrono::nanoseconds{node::kShutdownNotice_ns});
 }
 
 void SwarmNode::stop() {

@@ -30,6 +30,8 @@ class SwarmNode final : public NodeControl {
   void follow_address();
   std::shared_ptr<Gateway> gateway() const;  // nullptr while not a manager
   std::shared_ptr<LogAudit> audit() const;   // likewise
+  // Tells the leader that the containers are about to be stopped, and blocks while other nodes learn of that.
+  void announce_shutdown();
   // Interrupts requests that wait for other nodes, and ends the swarm's actors. Containers keep running.
   void stop();
 

@@ -5,16 +5,20 @@
 #pragma once
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace skein {
 
 class ServiceManager {
  public:
   static ServiceManager take();
+  explicit ServiceManager(std::string socket = {}) : socket_{std::move(socket)} {}
+  const std::string& socket() const { return socket_; }
 
   void ready() const { tell("READY=1"); }
   void reloading() const;  // lasts until ready()
   void stopping() const { tell("STOPPING=1"); }
+  void extend_timeout() const { tell("EXTEND_TIMEOUT_USEC=90000000"); }  // the stop may take 90 s from this moment
 
  private:
   void tell(std::string_view state) const;

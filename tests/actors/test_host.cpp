@@ -90,7 +90,13 @@ wire::AgentHello TestHost::hello(bool managing) const {
   }
   hello.set_addr(parts_.id);
   if (managing) hello.set_manager_addr(addr());
+  hello.set_shuts_down(shuts_down_);
   return hello;
+}
+
+void TestHost::announce_shutdown() {
+  shuts_down_ = true;
+  caf::anon_send(session_, HelloChanged{hello(manages())});
 }
 
 void TestHost::start_manager(plan::LogStart how) {
@@ -148,7 +154,7 @@ void TestHost::kill() {
   role_.reset();
   disk = nullptr;
   wished.reset();
-  stopped_ = false;
+  stopped_ = shuts_down_ = false;
   owed_us_ = 0;
   log->reopen();
 }

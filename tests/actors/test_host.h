@@ -44,6 +44,7 @@ class TestHost {
   enum class Start : unsigned char { founds, joins, goes_on_alone };
   void start(Start how);  // as what its certificate says. REQUIRES: it does not run
   void kill();            // nothing if it does not run
+  void announce_shutdown();
   bool up() const { return actors != nullptr; }
   std::uint64_t life() const { return lives_; }  // of its process; differs in each
 
@@ -111,6 +112,7 @@ class TestHost {
   std::uint64_t lives_ = 0;
   std::uint64_t drawn_ = 0;
   bool stopped_ = false;
+  bool shuts_down_ = false;
   std::uint64_t speed_ = 100;
   std::uint64_t owed_us_ = 0;  // time that passed and that its timers have not seen
   std::unique_ptr<ManagerActors> manager_;

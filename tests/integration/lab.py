@@ -105,6 +105,13 @@ class Daemon:
         self.process.send_signal(signal.SIGTERM)
         return self.process.wait(timeout=30)
 
+    def shut_down(self, wait=True):
+        """As the daemon's unit does it when the machine shuts down."""
+        self.process.send_signal(signal.SIGPWR)
+        self.process.send_signal(signal.SIGTERM)
+        if wait:
+            assert self.process.wait(timeout=90) == 0, self.log()
+
     def power_off(self, keeps_kernel=False):
         """All processes are gone at once; with them, as after a reboot, what the kernel had."""
         self.kill()

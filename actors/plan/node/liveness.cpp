@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/domain/node_shutdown.h"
+
 namespace skein::plan {
 
 Liveness::Liveness(LivenessRules rules, const NodeStatus& known, std::int64_t now_ns)
     : rules_{rules},
       phase_{Phase::absent},
+      shuts_down_{node::is_shutting_down(known)},
       since_ns_{now_ns},
       missed_ns_{now_ns + rules.arrival_ns()},
       why_{known.message()} {
@@ -22,6 +25,7 @@ void Liveness::change_rules(LivenessRules rules, std::int64_t now_ns) {
 
 void Liveness::opened(std::int64_t now_ns) {
   phase_ = Phase::attending;
+  shuts_down_ = false;
   postponed_ns_ = 0;
   heard(now_ns);
 }
@@ -70,6 +74,7 @@ std::optional<NewStatus> Liveness::look(std::int64_t now_ns) {
     return std::nullopt;
   }
   if (phase_ == Phase::early) return gone(why_, now_ns);
+  if (shuts_down_) return gone(node::kNodeWasShuttingDown, now_ns);
   return gone(phase_ == Phase::returning ? "connection closed, agent did not come back" : "heartbeat failure", now_ns);
 }
 

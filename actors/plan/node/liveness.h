@@ -52,6 +52,7 @@ class Liveness {
   void heard(std::int64_t now_ns);                       // anything, in the session
   void closed(std::int64_t now_ns);                      // the session, by the other side or the connection's end
   void others_arrive(std::int64_t now_ns);               // the leader is busy with their sessions (term_arrivals.h)
+  void shuts_down() { shuts_down_ = true; }              // the node said so, in its session
   NewStatus left();                                      // the node said that it leaves for good
   NewStatus gone(std::string why, std::int64_t now_ns);  // it is down, perhaps before it has missed its heartbeats
   std::optional<NewStatus> look(std::int64_t now_ns);
@@ -64,6 +65,7 @@ class Liveness {
 
   LivenessRules rules_;
   Phase phase_;
+  bool shuts_down_;
   std::int64_t since_ns_;          // when its connection closed
   std::int64_t postponed_ns_ = 0;  // not to be judged before
   std::int64_t missed_ns_;         // when it has missed its heartbeats, or has not arrived

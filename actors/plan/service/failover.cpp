@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "events/domain/node_shutdown.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
 
@@ -13,13 +14,16 @@ FailoverView::FailoverView(const ServiceSpec& spec, FindNode find_node, std::int
     : find_node_{std::move(find_node)},
       now_ns_{now_ns},
       after_ns_{service::failover_after_ns(spec)},
+      stop_ns_{node::kStopSignalsSent_ns + node::shutdown_grace_ns(spec.task().container())},
       is_redundant_{spec.replicated().replicas() > 1 && !service::owns_volumes(spec)} {}
 
 bool FailoverView::waits_for(const Node& node) {
   if (node.status().state() != NodeStatus::DOWN) return false;
-  if (!after_ns_) return node.status().early() && !is_redundant_;
-  const std::int64_t give_up_ns = node.down_since_ns() + *after_ns_;
-  if (*after_ns_ == 0 || now_ns_ >= give_up_ns) return false;
+  const bool may_be_stopping = !is_redundant_ && node.status().message() == node::kNodeWasShuttingDown;
+  if (!after_ns_ && !may_be_stopping) return node.status().early() && !is_redundant_;
+  const std::int64_t after_ns = after_ns_.value_or(stop_ns_);
+  const std::int64_t give_up_ns = node.down_since_ns() + after_ns;
+  if (after_ns == 0 || now_ns_ >= give_up_ns) return false;
   if (look_again_at_ns_ == 0 || give_up_ns < look_again_at_ns_) look_again_at_ns_ = give_up_ns;
   return true;
 }

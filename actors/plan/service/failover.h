@@ -2,7 +2,8 @@
 //
 // A machine that does not answer is down within two seconds (NodeStatus.early). That is soon enough for replicas that
 // can stand in for each other. All other tasks must not run twice because of a short cut, so they wait until the node
-// has also missed its heartbeats, as in Swarm. The label skein.failover-after sets a time instead. Pure.
+// has also missed its heartbeats, as in Swarm. On a node that was shutting down, they wait for their grace period. The
+// label skein.failover-after sets a time instead. Pure.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -32,6 +33,7 @@ class FailoverView {
   FindNode find_node_;
   std::int64_t now_ns_;
   std::optional<std::int64_t> after_ns_;
+  std::int64_t stop_ns_;  // how long a task may still run on a node that was shutting down
   bool is_redundant_;
   std::map<std::string, Node, std::less<>> awaited_;
   std::array<const Node*, 256> found_{};  // by a hash of the id: a plan asks many times for the node of each task

@@ -23,6 +23,8 @@ bool is_on_host_and_mesh(const AssignedTask& task) {
                                 [](const PortConfig& port) { return port.publish_mode() == PortConfig::INGRESS; });
 }
 
+constexpr const char* kNodeShutDown = "the container was stopped because its node shut down";
+
 // It was prepared, and has neither been started nor ended.
 bool waits_for_start(const FoundContainer& found) {
   return !found.running && found.info.pid == 0 && !found.info.exit_code;
@@ -58,6 +60,7 @@ void TaskProgress::adopt(const FoundContainer& found, std::int64_t now_ns) {
   const bool proven = status_.state() == TASK_RUNNING;
   phase_ = proven && found.running ? Phase::running : Phase::proving;
   if (!found.running) return exited({TaskId{task_->id()}, found.exit_code, found.oom_killed, {}}, now_ns);
+  if (was_shut_down_) return begin_stop();  // it has got its stop signal, but the shutdown was interrupted
   watch(found.info, proven ? Health::healthy : Health::starting, status_.at_ns(), now_ns);
   out_.effects.push_back(Effect::attach);
   if (proven || !watch_) return serve(now_ns);
@@ -224,6 +227,7 @@ void TaskProgress::stopped(const Result<ContainerInfo>& info, std::int64_t now_n
 
 void TaskProgress::end_stopped(const std::string& error, std::int64_t now_ns) {
   const bool unhealthy = watch_ && watch_->health() == Health::unhealthy;
+  if (was_shut_down_ && !must_stop()) return end_by_itself(now_ns);
   if (must_stop() || !unhealthy) return end(TASK_SHUTDOWN, "shutdown", error, now_ns);
   std::string why = "dockerexec: unhealthy container";  // as Docker's agent words it
   if (status_.exit_code() != 0) why = fmt::format("task: non-zero exit ({}): {}", status_.exit_code(), why);
@@ -238,11 +242,13 @@ void TaskProgress::exited(const ContainerExit& exit, std::int64_t now_ns) {
 
 void TaskProgress::end_by_itself(std::int64_t now_ns) {
   if (must_stop()) return end(TASK_SHUTDOWN, "shutdown", {}, now_ns);
+  const char* const step = status_.state() < TASK_RUNNING ? "starting" : "started";
+  if (was_shut_down_) return end(TASK_FAILED, step, kNodeShutDown, now_ns);
   const int code = status_.exit_code();
   if (code == 0) return end(TASK_COMPLETE, "finished", {}, now_ns);
   const std::string why =
       fmt::format("task: non-zero exit ({}){}", code, status_.oom_killed() ? ": out of memory" : "");
-  end(TASK_FAILED, status_.state() < TASK_RUNNING ? "starting" : "started", why, now_ns);
+  end(TASK_FAILED, step, why, now_ns);
 }
 
 void TaskProgress::removed(std::int64_t) {
@@ -286,6 +292,7 @@ void TaskProgress::note_container(const ContainerInfo& info) {
   status_.set_has_container(true);
   status_.set_container_id(info.container_id);
   status_.set_pid(info.pid);
+  was_shut_down_ = info.was_shut_down;
 }
 
 void TaskProgress::note_exit(int exit_code, bool oom_killed) {

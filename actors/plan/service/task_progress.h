@@ -101,6 +101,7 @@ class TaskProgress {
   Phase phase_ = Phase::attaching;
   bool dismissed_ = false;
   bool has_ended_ = false;            // its container
+  bool was_shut_down_ = false;        // see ContainerInfo
   std::optional<HealthWatch> watch_;  // while it runs, if it has a health check
   TaskStatus status_;
   ProgressOutput out_;

@@ -1,6 +1,6 @@
 // Runs tests/data/plan/progress_*.txt: one task on its node, from accepted to its end. Each line is an input, or:
 //
-//   begin [desired=STATE] [status=STATE] [found=running|EXITCODE]   a new life of the runner
+//   begin [desired=STATE] [status=STATE] [found=running|EXITCODE [shut-down]]   a new life of the runner
 //         [on-host-and-mesh] [health [interval=S] [retries=N] [start-period=S] [start-interval=S]]
 //   at SECOND
 //   assigned desired=STATE | dismissed | tick
@@ -78,6 +78,7 @@ class ProgressScript {
       found.emplace();
       found->task = TaskId{"t1"};
       found->info = {"c1", 7};
+      found->info.was_shut_down = words.has("shut-down");
       found->running = code == "running";
       if (code == "waiting") found->info.pid = 0;
       if (!found->running && code != "waiting") found->exit_code = std::stoi(code);

@@ -245,13 +245,29 @@ class RowsTest(ClusterCase):
 
 
 class FreezeTest(ClusterCase):
-    def test_a_freeze_a_commit_and_a_user_end_only_their_own_pause(self):
+    def begin_with_standby(self):
+        """-> the owner, and the node with the copy"""
         self.begin(workers=2)
         self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", *OPTIONS))
         self.inside("db", "db", "true")
         self.has_standby()
         owner = self.owner()
         (copy,) = [host for host in self.hosts[1:] if host is not owner]
+        return owner, copy
+
+    def test_a_shutdown_does_not_let_a_frozen_container_write(self):
+        owner, copy = self.begin_with_standby()
+        owner.docker("run", "-d", "--name", "user", "-v", "db:/db", shell_image.NAME, "sh", "-c",
+                     "trap 'exit 0' TERM; sleep 600 & wait")
+        self.lab.cut(copy)
+        self.lab.cut(owner)
+        wait_until(lambda: owner.docker("inspect", "-f", "{{.State.Status}}", "user") == "paused", owner.log)
+        owner.shut_down()
+        owner.start()
+        self.assertEqual(owner.docker("inspect", "-f", "{{.State.ExitCode}}", "user"), "137")
+
+    def test_a_freeze_a_commit_and_a_user_end_only_their_own_pause(self):
+        owner, copy = self.begin_with_standby()
         names = ("paused", "other")
         for name in names:
             owner.docker("run", "-d", "--name", name, "-v", "db:/db", shell_image.NAME, "sleep", "600")

@@ -2,13 +2,15 @@
 
 tools/package/package makes the packages of the build tree that the other tests use.
 """
+import shlex
 import shutil
 import subprocess
 import tempfile
 import unittest
 
+import shell_image
 from debian_machine import Machine, unpack
-from installed_skein import INSTALL, InstalledSkeinTest
+from installed_skein import INSTALL, SOCKET, InstalledSkeinTest
 from lab import wait_until
 from packages import made_packages
 
@@ -84,6 +86,31 @@ class PackageTest(InstalledSkeinTest):
         self.assertIn("web", machine.run("docker -H unix:///var/run/docker.sock ps"))
         machine.run("apt-get remove -q -y skein-docker")
         self.assertEqual(machine.run("systemctl is-active skeind"), "active")
+
+    def test_a_shutdown_stops_containers_and_a_stop_of_the_daemon_does_not(self):
+        machine = self.machine(systemd=True)
+        machine.copy(shutil.which("docker"), "/usr/local/bin/")
+        machine.copy(shell_image.BUSYBOX)
+        machine.run(INSTALL + PACKAGE)
+        machine.run("mkdir -p /etc/systemd/system/skeind.service.d /srv/notes && "
+                    "printf '[Service]\\nTimeoutStopSec=3\\n' >/etc/systemd/system/skeind.service.d/short.conf && "
+                    "systemctl daemon-reload")
+        slow = "trap '/busybox sleep 6; echo stopped >>/notes/slow; exit 0' USR1; /busybox sleep 600 & wait"
+        machine.run("tar -C /root -c busybox | docker import - shell && docker run -d --name slow --stop-signal USR1 "
+                    "--restart unless-stopped -v /srv/notes:/notes shell /busybox sh -c " + shlex.quote(slow),
+                    DOCKER_HOST=SOCKET)
+        state = "skein inspect --format '{{.State.Pid}} {{.State.Status}}' slow"
+        before = machine.run(state)
+        machine.run("systemctl stop skeind && systemctl restart skeind")
+        self.assertEqual(machine.run(state), before)
+        machine.run("systemctl --no-block poweroff")
+        machine.process.wait(timeout=120)
+
+        machine = self.machine(systemd=True)
+        self.assertEqual(machine.run("cat /srv/notes/slow"), "stopped", "its own signal, and more than TimeoutStopSec")
+        wait_until(lambda: "running" in machine.run(state), "the container runs again")
+        machine.run("docker rm -f slow && rm -r /etc/systemd/system/skeind.service.d && apt-get purge -q -y skein",
+                    DOCKER_HOST=SOCKET)
 
     def test_without_systemd_and_in_the_place_of_docker(self):
         machine = self.machine(systemd=False)
