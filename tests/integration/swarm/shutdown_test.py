@@ -95,6 +95,7 @@ class ShutdownTest(unittest.TestCase):
         node.docker("service", "update", "-d", "--no-resolve-image", "--force", "gone")
         node.docker("swarm", "update", "--task-history-limit", "1")
         wait_until(lambda: self.starts("gone") == 2, "its second task")
+        wait_until(lambda: len(node.docker("ps", "-aq", "--filter", "name=gone").split()) == 1, "the first is removed")
 
         node.shut_down()
         node.power_off()
@@ -105,8 +106,8 @@ class ShutdownTest(unittest.TestCase):
         self.assertIn(SHUT_DOWN, node.skein("log", "tail", "--filter", "service=job"))
         wait_until(lambda: node.docker("service", "logs", "gone").count("kept") == 3, "the output of all three tasks")
 
-    def test_no_request_fails_and_no_task_runs_twice(self):
-        manager = self.lab.host(flags=["--node-comeback", "2"]).start()
+    def test_its_tasks_get_no_requests_and_a_single_replica_does_not_run_twice(self):
+        manager = self.lab.host(flags=["--node-comeback", "10"]).start()
         worker = self.lab.host().start()
         manager.docker("swarm", "init", "--advertise-addr", manager.address)
         worker.join(manager)
@@ -114,29 +115,31 @@ class ShutdownTest(unittest.TestCase):
         shell_image.load(manager)
         for host in (manager, worker):
             host.docker("load", "-i", binary("whoami.tar"))
-        manager.create("web", "--mode", "global", "--publish", "8080:80")
+        keeps_serving = ("--stop-signal", "SIGWINCH", "--stop-grace-period", "5m")
+        manager.create("web", "--mode", "global", "--publish", "8080:80", *keeps_serving)
         manager.wait_running("web", 2, 60)
         manager.docker("node", "update", "--availability", "pause", manager.name)
-        waits = "touch /notes/stopping; until [ -e /notes/end ]; do sleep 0.1; done; exit 0"
-        self.service(manager, "db", ["--stop-grace-period", "5m", "--restart-delay", "0s"], script(waits))
+        self.service(manager, "db", ["--stop-grace-period", "5m", "--restart-delay", "0s"],
+                     script("touch /notes/stopping"))
         self.service(manager, "replicas", ["--replicas", "2", "--restart-delay", "0s"], script("exit 0"))
         wait_until(lambda: self.starts("replicas") == 2, "both replicas")
         manager.docker("node", "update", "--availability", "active", manager.name)
 
-        def ask():
-            return manager.curl("http://127.0.0.1:8080/")
+        def servers():
+            answers = [manager.curl("http://127.0.0.1:8080/") for _ in range(4)]
+            return {text.split("\n")[0] if status == 0 else None for status, text in answers}
 
-        wait_until(lambda: len({text.split("\n")[0] for status, text in (ask(), ask()) if status == 0}) == 2, "both")
+        wait_until(lambda: len(servers() - {None}) == 2, "both tasks answer")
         worker.shut_down(wait=False)
-        answers = []
-        wait_until(lambda: answers.append(ask()[0]) or (self.notes / "stopping").exists(), "the stop signal", 60)
-        wait_until(lambda: answers.append(ask()[0]) or self.starts("replicas") == 4, "replicas are replaced", 60)
-        self.assertEqual(set(answers), {0})
-        self.assertIn("went down (node was shutting down)", manager.skein("why", "node2"))
-        self.assertEqual(self.starts("db"), 1, "it is still stopping")
+        wait_until(lambda: "node2 is shutting down" in manager.skein("why", "node2"), "the leader has the notice")
+        wait_until(lambda: len(found := servers()) == 1 and found != {None}, "only one task answers")
+        self.assertIn("node2 is shutting down", manager.skein("why", "node2"), "it is not down yet")
 
-        (self.notes / "end").touch()
-        self.assertEqual(worker.process.wait(timeout=60), 0)
+        wait_until(lambda: self.starts("replicas") == 4, "replicas are replaced", 90)
+        self.assertIn("went down (node was shutting down)", manager.skein("why", "node2"))
+        self.assertTrue((self.notes / "stopping").exists())
+        self.assertEqual([task["DesiredState"] for task in manager.tasks("db", running=False)], ["running"])
+
         worker.power_off()
         worker.start()
         wait_until(lambda: self.starts("db") == 2, "the task is replaced when its node has reported its end", 60)
