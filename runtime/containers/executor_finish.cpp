@@ -148,7 +148,7 @@ void CrunExecutor::Core::stop(const std::string& task, Done done) {
   });
 }
 
-// The mark is stored before the signal is sent, because the machine may lose power at any moment.
+// The mark is stored before the signal is sent, because this process may be killed before the container ends.
 void CrunExecutor::Core::shut_down(const std::string& task, std::chrono::milliseconds grace, Done done) {
   lanes_.post(task, [this, task, grace, done = std::move(done)](const Turn&) {
     StopOrder order{.grace_ms = grace.count()};

@@ -50,6 +50,7 @@
 #include "runtime/node/operations.h"
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
+#include "runtime/node/root_lock.h"
 #include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_node.h"
 #include "runtime/system/http/http_fetch.h"

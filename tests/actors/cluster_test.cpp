@@ -26,7 +26,12 @@ TEST(ClusterTest, FoundsAClusterAndItsNodeBecomesReady) {
 TEST(ClusterTest, AServiceBecomesRunningContainersThatAreServed) {
   TestNode node;
   node.found();
-  node.create("web", [](ServiceSpec& spec) { replicas(spec, 3); });
+  node.create("web", [](ServiceSpec& spec) {
+    replicas(spec, 3);
+    PortConfig& port = *spec.mutable_endpoint()->add_ports();
+    port.set_target_port(80);
+    port.set_publish_mode(PortConfig::HOST);
+  });
   node.actors.pass(100ms);
   EXPECT_EQ(node.executor.running(), 3U);
   ASSERT_EQ(node.tasks(TASK_RUNNING).size(), 3U);

@@ -20,6 +20,9 @@ void tell_the_story(TestNode& node, SeededRng& rng) {
   const std::string web = node.create("web", [](ServiceSpec& spec) {
     replicas(spec, 1);
     spec.mutable_task()->mutable_restart()->set_delay_ns(0);
+    PortConfig& port = *spec.mutable_endpoint()->add_ports();
+    port.set_target_port(80);
+    port.set_publish_mode(PortConfig::HOST);
   });
   a_moment();
   EXPECT_EQ(node.update(web, [](ServiceSpec& spec) { replicas(spec, 4); }).code(), 0U);

@@ -247,8 +247,8 @@ Result<void> Crun::update(const std::string& id, const std::string& resources_fi
 void Crun::remove(const std::string& id) const {
   std::error_code ignored;
   if (!fs::exists(root_ + "/" + id, ignored)) return;
-  (void)run(
-      crun({"delete", "--force", id}).process);  // whatever is left afterwards is swept up by cgroup and directory
+  const Call call = crun({"delete", "--force", id});
+  (void)run(call.process);  // whatever is left afterwards is swept up by cgroup and directory
   fs::remove_all(root_ + "/" + id, ignored);
 }
 
