@@ -127,7 +127,7 @@ void Renewal::settle(const Result<void>& renewed) {
   const bool good = renewed && is_as_wanted() && due_ > parts_.clock.now();
   not_before_ns_ = good ? 0 : parts_.clock.steady_ns() + retry_after(failures_);
   failures_ = good ? 0 : failures_ + 1;
-  if (!running_) return;
+  if (!running_ && !renewed) return;  // the stop has interrupted it
   const WallTime until = parts_.identity.credentials()->self.valid_until;
   parts_.report(renewed ? "this node has a new certificate, good until " + rfc3339(until)
                         : "this node's certificate is good until " + rfc3339(until) +
