@@ -143,7 +143,9 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
   if (auto applied = apply_run_options(options, cgroups_.swap_accounting(), *config); !applied) return applied;
   if (is_v2) erase_limits_of_v1((*config)["linux"]["resources"]);
   join_others(request, *config);
-  container.seccomp_key = crun_.add_compiled_filter(*config);
+  auto seccomp_key = crun_.add_filter(request.task->spec().container(), *config);
+  if (!seccomp_key) return seccomp_key.refusal();
+  container.seccomp_key = *std::move(seccomp_key);
   return write_text(container.dir + "/config.json",
                     config->dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
 }

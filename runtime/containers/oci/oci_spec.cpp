@@ -6,7 +6,6 @@
 
 #include "runtime/containers/oci/capabilities.h"
 #include "runtime/containers/oci/masked_paths.h"
-#include "runtime/containers/oci/seccomp.h"
 #include "runtime/containers/standalone_spec.h"
 
 namespace skein {
@@ -147,15 +146,13 @@ Result<json> oci_spec(const ContainerFacts& facts) {
   const auto capabilities = effective_capabilities({spec.cap_add().begin(), spec.cap_add().end()},
                                                    {spec.cap_drop().begin(), spec.cap_drop().end()});
   if (!capabilities) return capabilities.refusal();
-  auto seccomp = seccomp_profile(spec.privileges(), *capabilities);
-  if (!seccomp) return seccomp.refusal();
   json out = {{"ociVersion", "1.0.0"},
               {"hostname", facts.process.hostname},
               {"root", {{"path", facts.root}, {"readonly", spec.read_only()}}},
               {"process", process(facts, *capabilities)},
               {"mounts", mounts_part(facts.mounts)},
               {"linux", linux_part(facts)}};
-  if (!seccomp->is_null()) out["linux"]["seccomp"] = *std::move(seccomp);
+  out["linux"]["seccomp"]["defaultAction"] = "SCMP_ACT_KILL";
   for (const auto& label : facts.annotations) out["annotations"][label.key()] = label.value();
   return out;
 }

@@ -33,6 +33,7 @@ struct ContainerFacts {
   std::vector<Label> annotations;
 };
 
+// Its seccomp profile allows nothing; SeccompCache::apply() adds the real one.
 Result<nlohmann::json> oci_spec(const ContainerFacts& facts);
 // Its limits of CPU, memory and processes alone, as linux.resources has them.
 nlohmann::json oci_limits(const AssignedTask& task, bool swap_accounting);

@@ -1,11 +1,16 @@
 #include "runtime/containers/oci/seccomp_cache.h"
 
+#include <fmt/format.h>
+
 #include <cstring>
 #include <nlohmann/json.hpp>
 #include <utility>
+#include <vector>
 
 #include "events/base/files.h"
 #include "events/base/text_encoding.h"
+#include "runtime/containers/oci/capabilities.h"
+#include "runtime/containers/oci/seccomp.h"
 #include "runtime/containers/oci/seccomp_ranges.h"
 
 namespace skein {
@@ -32,26 +37,56 @@ std::string shortened_filter(std::string bytes) {
   return bytes;
 }
 
+// All that the filter depends on, apart from the machine.
+std::string filter_key(const std::string& runtime_version, const Privileges& privileges,
+                       const std::vector<std::string>& capabilities) {
+  return fmt::format("{:?} {:?} {}\n{}", runtime_version, privileges.seccomp_mode(), fmt::join(capabilities, ","),
+                     privileges.seccomp_profile());
+}
+
 }  // namespace
 
-std::string SeccompCache::apply(nlohmann::json& config, const std::string& runtime_version) const {
-  const nlohmann::json& linux_part = config.at("linux");
-  const auto profile = linux_part.find("seccomp");
-  if (profile == linux_part.end() || has_seccomp_annotation(config)) return {};
-  std::string key = runtime_version + profile->dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+Result<std::string> SeccompCache::apply(const ContainerSpec& spec, const std::string& runtime_version,
+                                        nlohmann::json& config) const {
+  nlohmann::json& linux_part = config.at("linux");
+  if (!linux_part.contains("seccomp")) return std::string{};
+  const auto capabilities = effective_capabilities({spec.cap_add().begin(), spec.cap_add().end()},
+                                                   {spec.cap_drop().begin(), spec.cap_drop().end()});
+  if (!capabilities) return capabilities.refusal();
+  const Privileges& privileges = spec.privileges();
+  const bool is_cached =
+      privileges.seccomp_profile().size() <= kCachedProfileBytesMax && !has_seccomp_annotation(config);
+  const std::string key = is_cached ? filter_key(runtime_version, privileges, *capabilities) : std::string{};
   const auto filters = filters_.get();
   const auto known = filters->find(key);
-  if (known == filters->end()) return key.size() <= kCachedProfileBytesMax ? key : std::string{};
-  config["annotations"]["run.oci.seccomp_bpf_data"] = known->second;
-  return {};
+  if (known != filters->end()) {
+    config["annotations"]["run.oci.seccomp_bpf_data"] = known->second.encoded;
+    if (known->second.is_accepted) return std::string{};
+  }
+  Result<nlohmann::json> profile = seccomp_profile(privileges, *capabilities);
+  if (!profile) return profile.refusal();
+  if (profile->is_null()) {
+    linux_part.erase("seccomp");
+    return std::string{};
+  }
+  const bool stays = known != filters->end() && profile->contains("flags");  // these are no part of the filter
+  linux_part["seccomp"] = *std::move(profile);
+  return stays ? std::string{} : key;
 }
 
 void SeccompCache::learn(const std::string& key, const std::string& state_folder) {
-  const std::string filter = key.empty() ? std::string{} : read_text(state_folder + "/seccomp.bpf");
-  if (filter.empty() || filter.size() % sizeof(sock_filter) != 0) return;
+  const std::string used = key.empty() ? std::string{} : read_text(state_folder + "/seccomp.bpf");
+  if (used.empty() || used.size() % sizeof(sock_filter) != 0) return;
   Filters filters = *filters_.get();
-  if (filters.size() >= kCachedFiltersMax) filters.clear();
-  filters[key] = base64(shortened_filter(filter));
+  if (const auto known = filters.find(key); known != filters.end()) {
+    // Only a shortened filter can be told from one that crun has compiled again.
+    if (!known->second.is_shortened || known->second.encoded != base64(used)) return;
+    known->second.is_accepted = true;
+  } else {
+    if (filters.size() >= kCachedFiltersMax) filters.clear();
+    const std::string shortened = shortened_filter(used);
+    filters[key] = {.encoded = base64(shortened), .is_shortened = shortened != used};
+  }
   filters_.set(std::move(filters));
 }
 

@@ -148,8 +148,8 @@ Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, Run
       runtime_namespace_{runtime_namespace},
       sealed_{std::move(crun_path), root_ + "-program"} {}
 
-std::string Crun::add_compiled_filter(nlohmann::json& config) const {
-  return filters_.apply(config, sealed_.current()->version);
+Result<std::string> Crun::add_filter(const ContainerSpec& spec, nlohmann::json& config) const {
+  return filters_.apply(spec, sealed_.current()->version, config);
 }
 
 Result<Created> Crun::create(const CreateCommand& command) const {

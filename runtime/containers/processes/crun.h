@@ -29,7 +29,7 @@ struct CreateCommand {
   bool in = false;            // who attaches can type; else it reads nothing
   bool in_once = false;       // its input ends when a client that typed goes
   std::string program;        // argv[0], for the error text
-  std::string seccomp_key{};  // from add_compiled_filter()
+  std::string seccomp_key{};  // from add_filter()
 };
 
 // A process to start inside a running container.
@@ -52,8 +52,8 @@ class Crun {
   // `root`: crun's own state, absolute, on a file system that a reboot empties.
   Crun(std::string crun_path, std::string conmon_path, std::string root, RuntimeNamespace& runtime_namespace);
 
-  // To the configuration that create() is to use, if crun has compiled its seccomp profile before.
-  std::string add_compiled_filter(nlohmann::json& config) const;
+  // Adds the seccomp filter to the configuration that create() is to use; see SeccompCache::apply().
+  Result<std::string> add_filter(const ContainerSpec& spec, nlohmann::json& config) const;
   Result<Created> create(const CreateCommand& command) const;
   // Returns once `init` runs the container's program, not the runtime's any more: then it gets what signals are sent.
   Result<void> start(const std::string& id, const std::string& bundle, const ProcessName& init) const;

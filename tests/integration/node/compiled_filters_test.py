@@ -3,6 +3,8 @@ import base64
 import ctypes
 import itertools
 import json
+import os
+import shutil
 import socket
 import struct
 import unittest
@@ -12,6 +14,10 @@ from lab import Lab
 
 ALLOW_ALL = base64.b64encode(struct.pack("HBBI", 0x06, 0, 0, 0x7fff0000)).decode()
 TRY = "unshare -U true 2>/dev/null && echo unshare; mkdir /tmp/a 2>/dev/null && echo mkdir; rmdir /tmp/a 2>&-; echo end"
+IGNORING_CRUN = """#!/bin/sh
+for word; do [ "$last" != --bundle ] || sed -i s/seccomp_bpf_data/ignored/ "$word/config.json"; last=$word; done
+exec %s "$@"
+"""
 SO_ATTACH_FILTER, BPF_RETURN = 26, 0x06
 ARCHITECTURES = (0xc000003e, 0x40000003, 0xc00000b7, 0x40000028, 0)  # x86 and ARM with 64 and 32 bits; none
 CALLS = [base + number for base in (0, 0x40000000, 0xf0000) for number in range(600)] + [0xffffffff]
@@ -51,14 +57,46 @@ class CompiledFiltersTest(unittest.TestCase):
         may = self.node.docker("exec", name, "timeout", "30", "sh", "-c", show)
         self.assertEqual(self.node.docker("exec", name, "sh", "-c", TRY), may)
         with open("%s/containers/%s/config.json" % (self.node.data_root, name), encoding="utf-8") as file:
-            return may.split()[:-1], "run.oci.seccomp_bpf_data" in json.load(file).get("annotations", {})
+            self.config = json.load(file)
+        return may.split()[:-1], "run.oci.seccomp_bpf_data" in self.config.get("annotations", {})
+
+    def rules_are_written(self):
+        """-> for each of three containers with the default profile"""
+        written = []
+        for _ in range(3):
+            self.assertEqual(self.run_with()[0], ["mkdir"])
+            written.append("syscalls" in self.config["linux"]["seccomp"])
+        return written
+
+    def test_the_rules_are_left_out_after_crun_has_used_the_filter(self):
+        self.assertEqual(self.rules_are_written(), [True, True, False])
+        self.assertEqual(self.run_with("--privileged"), (["unshare", "mkdir"], False))
+
+    def test_a_runtime_that_ignores_the_filter_keeps_getting_the_rules(self):
+        with open(self.node.home + "/crun", "w", encoding="utf-8") as file:
+            file.write(IGNORING_CRUN % shutil.which("crun"))
+        os.chmod(file.name, 0o755)
+        self.node.stop()
+        self.node.wrapper = ["env", "PATH=%s:%s" % (self.node.home, os.environ["PATH"])]
+        self.node.start()
+        self.assertEqual(self.rules_are_written(), [True, True, True])
+        self.assertIn("run.oci.ignored", self.config["annotations"])
+
+    def test_the_flags_of_a_profile_stay(self):
+        profile = self.node.home + "/profile.json"
+        self.run_with()
+        with open(profile, "w", encoding="utf-8") as file:
+            json.dump(self.config["linux"]["seccomp"] | {"flags": ["SECCOMP_FILTER_FLAG_LOG"]}, file)
+        for known in (False, True, True):
+            self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["mkdir"], known))
+            self.assertEqual(self.config["linux"]["seccomp"]["flags"], ["SECCOMP_FILTER_FLAG_LOG"])
 
     def test_each_profile_has_its_own(self):
         profile = self.node.home + "/profile.json"
         with open(profile, "w", encoding="utf-8") as file:
             json.dump({"defaultAction": "SCMP_ACT_ALLOW",
                        "syscalls": [{"names": ["mkdir", "mkdirat"], "action": "SCMP_ACT_ERRNO"}]}, file)
-        for known in (False, True):
+        for known in (False, True, True):
             self.assertEqual(self.run_with("--cap-add", "SYS_ADMIN"), (["unshare", "mkdir"], known))
             self.assertEqual(self.run_with(), (["mkdir"], known))
             self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["unshare"], known))
