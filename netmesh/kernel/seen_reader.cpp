@@ -31,9 +31,12 @@ void read_sysctls(const std::vector<std::string>& keys, SeenNetns& space) {
   }
 }
 
+// Only those that the layout may set: the kernel's time to find one grows with the number of namespaces.
 std::vector<std::string> keys_of(const std::string& space, const WantedSandbox* sandbox, Balancer balancer) {
-  std::vector<std::string> keys{"net.ipv4.conf.all.rp_filter", "net.ipv4.conf.default.rp_filter"};
-  if (balancer == Balancer::ipvs) {
+  std::vector<std::string> keys;
+  const bool has_rules = sandbox == nullptr || has_names(*sandbox);
+  if (has_rules) keys = {"net.ipv4.conf.all.rp_filter", "net.ipv4.conf.default.rp_filter"};
+  if (has_rules && balancer == Balancer::ipvs) {
     keys.insert(keys.end(), {"net.ipv4.vs.conntrack", "net.ipv4.vs.expire_nodest_conn",
                              "net.ipv4.vs.expire_quiescent_template", "net.ipv4.vs.conn_reuse_mode"});
   }

@@ -35,6 +35,7 @@ json mount_json(const Mount& mount) {
 }
 
 json health_json(const HealthConfig& health) {
+  if (health.ByteSizeLong() == 0) return json::object();  // most images; the conversion is slow
   std::string text;
   CHECK(pbutil::MessageToJsonString(health, &text).ok());
   return json_or_null(text, kStoredJson);
