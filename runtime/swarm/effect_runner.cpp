@@ -17,6 +17,7 @@
 #include "runtime/swarm/swarm_log.h"
 #include "runtime/system/host_address.h"
 #include "runtime/volumes/drill_pools.h"
+#include "runtime/wire/listen_socket.h"
 
 namespace skein {
 namespace {
@@ -191,8 +192,9 @@ Result<void> EffectRunner::serve_request(const plan::RoleEffect& effect, Request
       return check_key(arguments->unlock_key);
     case Kind::choose_address: {
       const SwarmInit& typed = arguments->init;
-      return store_in(result.file,
-                      move_node(effect.file, {typed.listen_addr, typed.advertise_addr, typed.data_path_addr}));
+      const Result<void> moved = store_in(
+          result.file, move_node(effect.file, {typed.listen_addr, typed.advertise_addr, typed.data_path_addr}));
+      return moved ? check_listen_address(result.file->listen_addr) : moved;
     }
     case Kind::find_manager:
       return find_manager(arguments->addr, result);

@@ -14,6 +14,7 @@
 #include "runtime/containers/files/volumes.h"
 #include "runtime/swarm/swarm_log.h"
 #include "runtime/wire/enroll/swarm_enroller.h"
+#include "runtime/wire/listen_socket.h"
 
 namespace skein {
 namespace {
@@ -119,6 +120,8 @@ std::shared_ptr<ManagerEndpoint> ManagerHalf::endpoint_for_others() const {
 }
 
 Result<void> ManagerHalf::listen(const NodeFile& file) {
+  const bool is_first_start = file.restored || log_->last() == LogIndex{};
+  if (auto there = is_first_start ? check_listen_address(file.listen_addr) : Result<void>{}; !there) return there;
   const auto credentials = [&agent = agent_] { return agent.credentials(); };
   const auto gateway = [&agent = agent_] { return agent.gateway(); };
   segments_ = open_segments();

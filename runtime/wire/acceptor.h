@@ -19,8 +19,7 @@ class Acceptor {
   // Takes ownership of `fd`, which is non-blocking and close-on-exec. Nothing was read from it.
   using Take = std::function<void(int fd, const std::string& server_name)>;
 
-  // `addr`: host:port with an IP address as host; 0.0.0.0 and [::] stand for all addresses of both families. fault: the
-  // address is in use, or not one of this machine.
+  // `addr` and the errors: see listen_socket.h.
   static Result<std::unique_ptr<Acceptor>> listen(const std::string& addr, Take take);
 
   int port() const { return port_; }
