@@ -133,7 +133,7 @@ Result<void> forget_outdated(const Restic& restic, const std::string& newest, co
   if (!all) return all.refusal();
   const auto last = std::ranges::find(*all, newest, &ResticSnapshot::id);
   if (last == all->end()) return Refusal{Errc::fault, "restic does not list its snapshot " + newest};
-  std::vector<std::string> ids = outdated_backups(*all, WallTime{last->at.ns - order.keep_ns()});
+  std::vector<std::string> ids = outdated_backups(*all, kept_since(*all, last->at, order.keep_ns()));
   while (!ids.empty()) {
     ResticCall forget{.words = {"forget"}, .is_long = true};
     for (; !ids.empty() && forget.words.size() <= kForgottenAtOnce; ids.pop_back()) forget.words.push_back(ids.back());

@@ -2,13 +2,30 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
+#include "runtime/system/system_ports.h"
 #include "runtime/volumes/backup/sealed_file.h"
 
 namespace skein {
 namespace {
+
+constexpr std::int64_t kBackupClockError_ns = 300 * kSecondNs;
+
+std::string backup_option(const ResticSnapshot& backup) {
+  return "--backup " + backup.id.substr(0, 8) + " (" + backup.host + ", " + rfc3339(backup.at).substr(0, 19) + "Z)";
+}
+
+// A backup that was made with a clock that was ahead may be older than those with earlier dates.
+Result<ResticSnapshot> newest_of_cluster(const std::vector<ResticSnapshot>& all) {
+  const WallTime latest{SystemClock{}.now().ns + kBackupClockError_ns};
+  const auto future = std::ranges::upper_bound(all, latest, {}, &ResticSnapshot::at);
+  if (future == all.begin() || future == all.end()) return all.back();
+  return invalid("by this machine's clock, a backup is from the future, so it may not be the newest; choose one with " +
+                 backup_option(*(future - 1)) + " or " + backup_option(all.back()));
+}
 
 Result<ResticSnapshot> choose_cluster_backup(const std::vector<ResticSnapshot>& all, const std::string& id) {
   std::map<std::string, ResticSnapshot> newest;  // by cluster; with an id, by snapshot
@@ -17,11 +34,10 @@ Result<ResticSnapshot> choose_cluster_backup(const std::vector<ResticSnapshot>& 
   if (newest.empty())
     return Refusal{Errc::not_found,
                    "the repository has no backup of a cluster" + (id.empty() ? id : " with the id " + id)};
-  if (newest.size() == 1) return newest.begin()->second;
+  if (newest.size() == 1) return id.empty() ? newest_of_cluster(all) : newest.begin()->second;
   if (!id.empty()) return invalid("the ids of several backups begin with " + id);
   std::string text = "the repository has backups of several clusters; choose one with";
-  for (const auto& [host, each] : newest)
-    text += " --backup " + each.id.substr(0, 8) + " (" + host + ", " + rfc3339(each.at).substr(0, 19) + "Z),";
+  for (const auto& [host, each] : newest) text += " " + backup_option(each) + ",";
   text.pop_back();
   return invalid(text);
 }

@@ -9,6 +9,14 @@
 
 namespace skein {
 
+WallTime kept_since(const std::vector<ResticSnapshot>& snapshots, WallTime newest, std::int64_t keep_ns) {
+  const std::int64_t delay_ns = std::min(keep_ns, 86'400 * kSecondNs);
+  WallTime confirmed;
+  for (const ResticSnapshot& each : snapshots)
+    if (each.tags.contains(std::string{kClusterBackupTag}) && each.at.ns <= newest.ns - delay_ns) confirmed = each.at;
+  return {confirmed.ns + delay_ns - keep_ns};
+}
+
 std::vector<std::string> outdated_backups(const std::vector<ResticSnapshot>& snapshots, WallTime since) {
   const std::string cluster{kClusterBackupTag};
   // The oldest backup of the cluster that stays names the volumes' backups of its own time.

@@ -1,11 +1,19 @@
 """A backup that cannot be restored, or that goes elsewhere than the earlier ones, is no success."""
+import json
 import os
 import re
+import shutil
 import subprocess
 import unittest
 
 from backup_steps import PASSWORD, ROWS, in_service, use_repository, write_rows
 from lab import Lab
+
+# In place of restic, which takes its time from the kernel: while a file exists, backups get a date in the future.
+RESTIC_AHEAD = """#!/bin/sh
+case " $* " in *" backup "*) [ ! -e %s ] || set -- "$@" --time "2200-01-01 00:00:00" ;; esac
+exec %s "$@"
+"""
 
 
 class BackupFaultsTest(unittest.TestCase):
@@ -48,6 +56,30 @@ class BackupFaultsTest(unittest.TestCase):
         node.skein("setting", "set", "backup.secret", "first")
         node.docker("service", "update", "-q", "--update-monitor", "1ms", "--mount-add", "src=later,dst=/later", "db")
         self.assertEqual(in_service(node, "cat /later/rows"), ROWS)
+
+    def test_a_backup_from_the_future_removes_no_others_and_is_not_taken_for_the_newest(self):
+        node = self.node
+        folder = os.path.join(node.home, "repository")
+        with open(node.home + "/restic", "w", encoding="utf-8") as file:
+            file.write(RESTIC_AHEAD % (node.home + "/ahead", shutil.which("restic")))
+        os.chmod(file.name, 0o755)
+        node.stop()
+        node.wrapper = ["env", "PATH=%s:%s" % (node.home, os.environ["PATH"])]
+        node.start()
+        secret = use_repository(node, "first", "RESTIC_REPOSITORY=" + folder)
+        node.skein("setting", "set", "backup.keep", "30d")
+        for _ in range(2):
+            node.skein("backup", "--now")
+        os.mkdir(node.home + "/ahead")
+        node.skein("backup", "--now")
+        listed = subprocess.check_output(["restic", "--no-cache", "snapshots", "--json"], timeout=60,
+                                         env=dict(os.environ, RESTIC_REPOSITORY=folder, RESTIC_PASSWORD=PASSWORD))
+        ids = [each["short_id"] for each in sorted(json.loads(listed), key=lambda each: each["time"])]
+        self.assertEqual(len(ids), 3)
+        node.docker("swarm", "leave", "--force")
+        node.skein("restore", "--repository", secret, "--replace", status=1)
+        self.assertRegex(node.stderr, "from the future.*--backup %s .* or --backup %s " % (ids[1], ids[2]))
+        node.skein("restore", "--repository", secret, "--replace", "--backup", ids[2])
 
     def check_damaged_files(self, unlock_key):
         node = self.node

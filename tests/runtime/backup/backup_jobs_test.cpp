@@ -49,6 +49,22 @@ TEST(BackupJobs, EachBackupOfTheClusterThatStaysKeepsItsVolumes) {
   EXPECT_THAT(outdated_backups(all, WallTime{92}), testing::ElementsAre("busy2", "cluster3", "busy12", "cluster13"));
 }
 
+TEST(BackupJobs, AClockThatIsFarAheadRemovesTheEarlierBackupsOnlyAfterADay) {
+  constexpr std::int64_t kHour_ns = 3600 * kSecondNs;
+  std::vector<ResticSnapshot> all;
+  const auto oldest_after_backup_at = [&all](std::int64_t hour) {
+    all.push_back({std::to_string(hour), "skein-c", WallTime{hour * kHour_ns}, {"cluster"}});
+    for (const std::string& id : outdated_backups(all, kept_since(all, all.back().at, 720 * kHour_ns)))
+      std::erase_if(all, [&id](const ResticSnapshot& each) { return each.id == id; });
+    return all.front().at.ns / kHour_ns;
+  };
+  for (std::int64_t hour = 12; hour <= 1200; hour += 12)
+    EXPECT_EQ(oldest_after_backup_at(hour), hour > 720 ? hour - 720 : 12);
+  EXPECT_EQ(oldest_after_backup_at(9000), 1200 + 24 - 720);
+  EXPECT_EQ(oldest_after_backup_at(9012), 1200 + 24 - 720);
+  EXPECT_EQ(oldest_after_backup_at(9024), 1200);
+}
+
 TEST(BackupJobs, ErrorsLoseSecrets) {
   const std::vector<std::string> environment{"AWS_DEFAULT_REGION=eu-west-1", "AWS_SECRET_ACCESS_KEY=abc/def+ghi",
                                              "RESTIC_REPOSITORY=rest:https://user:p4ss/w@rd@example.org/a"};
