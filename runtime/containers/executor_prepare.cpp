@@ -18,6 +18,7 @@
 #include "runtime/containers/copied_root.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/executor_core.h"
+#include "runtime/containers/files/inode_spread.h"
 #include "runtime/containers/processes/listening.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/containers/standalone_limits.h"
@@ -50,6 +51,7 @@ Result<void> make_dirs(const CrunExecutor::Options& options) {
     fs::create_directories(dir, error);
     if (!error) fs::permissions(dir, fs::perms::owner_all | fs::perms::group_exec, error);
     if (error) return Refusal{Errc::fault, "cannot create " + dir + ": " + error.message()};
+    spread_subfolders(dir);
   }
   return {};
 }

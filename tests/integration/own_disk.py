@@ -5,7 +5,8 @@ import shutil
 import subprocess
 from typing import Any, Iterator
 
-MKFS = {"ext4": ["mkfs.ext4", "-q", "-m0", "-b4096"], "btrfs": ["mkfs.btrfs", "-q"]}
+MKFS = {"ext4": ["mkfs.ext4", "-q", "-m0", "-b4096"], "btrfs": ["mkfs.btrfs", "-q"],
+        "ext4 without a journal": ["mkfs.ext4", "-q", "-O^has_journal"]}
 
 
 class OwnDisk:

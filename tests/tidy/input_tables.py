@@ -91,6 +91,8 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/file_changes.cpp": {"pack": CONTAINER_FOLDER, "changes_of": WALK},
     "runtime/containers/files/file_view.cpp": {"mount_all of_layers of_root": CONTAINER_FOLDER,
                                                "of_process": "entries of a process in /proc"},
+    "runtime/containers/files/inode_spread.cpp": {"is_ext4_without_journal": "entries of the kernel in /sys",
+                                                  "spread_subfolders": "folders that the daemon creates"},
     "runtime/containers/files/overlay_redirects.cpp": {"are_redirects_default": "parameters of the kernel in /sys",
                                                        "has_redirects": WALK + "; it reads no content"},
     "runtime/containers/files/root_fs.cpp": {

@@ -98,6 +98,9 @@ def measured(work: Callable[[], object], daemon_pid: int) -> Seconds:
 
 def without_daemon(config: Any, start: Start, home: str, cgroup: str, daemon_pid: int) -> Seconds:
     folder = Path(tempfile.mkdtemp(dir=home))
+    (folder / "state").mkdir()
+    # As the daemon does; see runtime/containers/files/inode_spread.h. Other file systems refuse it.
+    subprocess.run(["chattr", "-f", "+T", folder, folder / "state"], check=False)
     bundles = [folder / ("floor%d" % number) for number in range(MANY)]
     for bundle in bundles:
         bundle.mkdir()
@@ -125,8 +128,9 @@ def one_round() -> dict[str, Seconds]:
     with lab.Lab() as place:
         daemon = place.daemon().start().swarm()
         bench, pid = Bench(daemon), daemon.process.pid
-        bench.create("first", 1)  # compiles the filter
-        bench.remove("first")
+        for _ in range(2):  # the first compiles the filter, and the second shows that crun takes it
+            bench.create("first", 1)
+            bench.remove("first")
         bench.create("model", 1)
         example, task = configurations(daemon)
         links = Path(task["root"]["path"]).with_name("lower").iterdir()
