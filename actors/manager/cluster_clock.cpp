@@ -2,9 +2,11 @@
 
 #include <spdlog/spdlog.h>
 
+#include <cstdlib>
 #include <string>
 #include <utility>
 
+#include "actors/plan/node/step_back.h"
 #include "events/store/log_level.h"
 
 namespace skein {
@@ -46,6 +48,7 @@ void ClusterClock::hear(const RaftMessage& message, raft::Raft& raft) {
 void ClusterClock::begin_leading(const raft::Raft& raft) {
   const Result<RecordPtr> last = raft.record_at(raft.last());
   if (last) time_.begin_leading((*last)->at_ns(), read());
+  step_back_.reset();
   publish();
 }
 
@@ -53,10 +56,29 @@ void ClusterClock::tick(raft::Raft& raft, const ReachLevel& reach_level) {
   if (raft.role() != raft::Role::leader) return;
   const std::optional<std::int64_t> due = time_.lead(other_voters(raft), read());
   publish();
-  if (due)
-    step(raft, *due, reach_level);
-  else
-    warned_ = false;
+  if (due && !must_wait(raft, *due)) step(raft, *due, reach_level);
+  if (!due) warned_ = false;
+  if (time_.is_agreed()) step_back_.reset();
+}
+
+// A step back changes the dates of objects and records for good.
+bool ClusterClock::must_wait(const raft::Raft& raft, std::int64_t by_ns) {
+  if (by_ns > 0) return false;
+  if (!step_back_ || std::abs(step_back_->by_ns - by_ns) > plan::kClockTolerance_ns) {
+    const auto record_at = [&raft](LogIndex index) {
+      const Result<RecordPtr> record = raft.record_at(index);
+      return record ? *record : nullptr;
+    };
+    const WallTime from = now(), to{from.ns + by_ns};
+    const std::int64_t delay_ns = plan::delay_of_step_ns({from, to, raft.last(), record_at});
+    step_back_ = {by_ns, steady_ns() + delay_ns};
+    if (delay_ns > 0)
+      spdlog::warn(
+          "clock: the managers' clocks are behind the log; unless they are corrected, the cluster's time is set back "
+          "after a delay from={} to={} delay_seconds={}",
+          rfc3339(from), rfc3339(to), delay_ns / kSecondNs);
+  }
+  return steady_ns() < step_back_->due_ns;
 }
 
 void ClusterClock::step(raft::Raft& raft, std::int64_t by_ns, const ReachLevel& reach_level) {

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "actors/plan/node/cluster_time.h"
@@ -30,14 +31,21 @@ class ClusterClock final : public Clock {
   void tick(raft::Raft& raft, const ReachLevel& reach_level);
 
  private:
+  struct WaitingStep {
+    std::int64_t by_ns = 0;
+    std::int64_t due_ns = 0;  // monotonic
+  };
+
   plan::ClockReading read() const { return {machine_.now().ns, machine_.steady_ns()}; }
   void publish() { offset_ns_.store(time_.offset_ns(), std::memory_order_relaxed); }
+  bool must_wait(const raft::Raft& raft, std::int64_t by_ns);
   void step(raft::Raft& raft, std::int64_t by_ns, const ReachLevel& reach_level);
 
   const Clock& machine_;
   plan::ClusterTime time_;
   std::atomic<std::int64_t> offset_ns_;  // of time_, for other threads
-  bool warned_ = false;                  // that a step back has to wait
+  bool warned_ = false;                  // that a step back has to wait for other managers
+  std::optional<WaitingStep> step_back_;
 };
 
 }  // namespace skein

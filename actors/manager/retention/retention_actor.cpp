@@ -7,10 +7,12 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
+#include "actors/manager/retention/age_clock.h"
 #include "events/domain/log_retention.h"
 #include "events/domain/problems.h"
 
@@ -27,6 +29,7 @@ struct RetentionState {
   ClusterFolded folded;
   log_retention::Settings settings;
   std::chrono::steady_clock::time_point settings_since;  // of the actor's clock
+  std::optional<AgeClock> age_clock;
   LogIndex moved_to;
   bool unscrubbed = false;  // free pages may hold dropped records
   std::chrono::steady_clock::time_point scrub_due = std::chrono::steady_clock::time_point::min();
@@ -94,13 +97,19 @@ void on_files_scrubbed(RetentionSelf self, const Result<void>& outcome) {
   rest_until_due(self);
 }
 
+WallTime time_for_ages(RetentionState& state) {
+  const Clock& clock = *state.args.world->clock;
+  if (state.settings.age_ns == 0) return clock.now();
+  return state.age_clock->advance({clock.now().ns, clock.steady_ns()}, state.settings.age_ns);
+}
+
 void look_at_log(RetentionSelf self) {
   RetentionState& state = self->state;
   state.outdated = state.busy;
   if (state.busy || !state.log || !state.folded.cluster) return;
   const RetentionArgs& args = state.args;
-  RetentionFacts facts{state.folded.cluster,     state.folded.set_back, args.signal->index(),
-                       args.world->clock->now(), state.moved_to,        may_propose_drop(self)};
+  RetentionFacts facts{state.folded.cluster, state.folded.set_back, args.signal->index(),
+                       time_for_ages(state), state.moved_to,        may_propose_drop(self)};
   if (!facts.decides && is_at_decided_beginning(*args.parts, facts)) {
     note_retention_trouble(self, {});
     return rest_until_due(self);
@@ -191,9 +200,15 @@ void on_cluster_folded(RetentionSelf self, const ClusterFolded& folded) {
   if (decided || changed) look_at_log(self);
 }
 
-RetentionActor::behavior_type retention_behavior(RetentionSelf self, const RetentionArgs& args) {
+AgeClock age_clock_after(const EventLog& log, const Clock& clock) {
+  const Result<std::vector<RecordPtr>> last = log.read(log.last(), {1, 1});
+  return AgeClock{{last && !last->empty() ? last->front()->at_ns() : clock.now().ns, clock.steady_ns()}};
+}
+
+RetentionActor::behavior_type retention_behavior(RetentionSelf self, const RetentionArgs& args, AgeClock age_clock) {
   crash_loudly(self);
   self->state.args = args;
+  self->state.age_clock = age_clock;
   return {
       [self](const ClusterFolded& folded) { on_cluster_folded(self, folded); },
       [self](const LogActorKnown& known) {
@@ -216,7 +231,8 @@ RetentionActor::behavior_type retention_behavior(RetentionSelf self, const Reten
 }  // namespace
 
 RetentionActor spawn_retention(caf::actor_system& system, RetentionArgs args) {
-  return system.spawn(retention_behavior, std::move(args));
+  const AgeClock age_clock = age_clock_after(*args.parts->log, *args.world->clock);
+  return system.spawn(retention_behavior, std::move(args), age_clock);
 }
 
 }  // namespace skein

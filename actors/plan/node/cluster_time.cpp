@@ -71,13 +71,14 @@ void ClusterTime::begin_leading(std::int64_t last_record_ns, ClockReading now) {
 
 std::optional<std::int64_t> ClusterTime::lead(const std::vector<std::string>& others, ClockReading now) {
   const std::optional<std::int64_t> agreed = majority(others, now);
+  is_agreed_ = agreed && clocks_agree(*agreed, offset_ns_);
   if (!agreed) {
     wanted_ticks_ = 0;
     return std::nullopt;
   }
   const bool goes_back = offset_ns_ - *agreed > kUnloggedBackMax_ns;
   const bool is_exact = *agreed == now.offset_ns();  // a peer's clock seems behind by the delay of its messages
-  if (clocks_agree(*agreed, offset_ns_) && !(goes_back && is_exact)) {
+  if (is_agreed_ && !(goes_back && is_exact)) {
     adjust(goes_back ? offset_ns_ : *agreed, now);
     return std::nullopt;
   }

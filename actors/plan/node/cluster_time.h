@@ -41,6 +41,7 @@ class ClusterTime {
   void begin_leading(std::int64_t last_record_ns, ClockReading now);
   // Once in each tick of a leader. Returns the step that is due, if any.
   std::optional<std::int64_t> lead(const std::vector<std::string>& others, ClockReading now);
+  bool is_agreed() const { return is_agreed_; }  // in the last call of lead(), a majority had the cluster's time
   void step(std::int64_t by_ns);
 
  private:
@@ -54,6 +55,7 @@ class ClusterTime {
 
   std::int64_t offset_ns_;
   bool confirmed_ = false;  // by a leader or a majority; until then it is only this machine's clock at the start
+  bool is_agreed_ = false;
   std::map<std::string, Sample> samples_;
   std::int64_t wanted_ns_ = 0;  // the offset that a step would lead to
   int wanted_ticks_ = 0;

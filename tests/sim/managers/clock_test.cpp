@@ -201,6 +201,50 @@ TEST_F(ClockTest, AfterStepsBackObjectsKeepTheirOrderAndRecordsAreFoundByTime) {
   });
 }
 
+TEST_F(ClockTest, ManagersThatBootWithClocksFarBehindChangeNoDates) {
+  swarm.found(3);
+  run(create_service("old"));
+  const std::int64_t created = service("old")->created_at_ns();
+  swarm.pass(100s);
+  ASSERT_EQ(log_ahead(), 0s);
+  set_all_clocks(-24h * 365);
+  for (const auto& host : swarm.hosts()) host->kill();
+  for (const auto& host : swarm.hosts()) host->start(TestHost::Start::joins);
+  swarm.pass(30s);
+  EXPECT_LT(std::chrono::abs(log_ahead()), 5s);
+  EXPECT_NE(status_of(swarm.host(1)).message().find("s behind the cluster's time"), std::string::npos);
+  set_all_clocks(0s);
+  swarm.pass(100s);
+  EXPECT_EQ(log_ahead(), 0s);
+  EXPECT_EQ(service("old")->created_at_ns(), created);
+  EXPECT_EQ(steps(), 0);
+}
+
+TEST_F(ClockTest, AClusterThatWasFoundedWithAWrongClockIsSetBackAfterAsLongAsItHasRun) {
+  swarm.found(1);
+  swarm.pass(100s);
+  set_all_clocks(-1h);
+  swarm.pass(95s);
+  EXPECT_EQ(log_ahead(), 0s);
+  swarm.pass(15s);
+  EXPECT_EQ(log_ahead(), -1h);
+}
+
+TEST_F(ClockTest, JumpsForwardAreTakenBackAtOnceAlsoAfterSeveralTerms) {
+  swarm.found(1);
+  for (const std::chrono::seconds ahead : {1h, 48h, 24h}) {
+    set_all_clocks(ahead);
+    if (ahead == 48h) restart(swarm.host(1));
+    swarm.pass(3s);
+    EXPECT_EQ(log_ahead(), ahead);
+    swarm.pass(100s);
+    EXPECT_EQ(log_ahead(), ahead);
+  }
+  set_all_clocks(0s);
+  swarm.pass(3s);
+  EXPECT_EQ(log_ahead(), 0s);
+}
+
 TEST_F(ClockTest, AnUpdateKeepsItsPaceWhateverAnyClockDoes) {
   TestHost& worker = deploy_on_worker();
   const milliseconds usual = time_update([] {});

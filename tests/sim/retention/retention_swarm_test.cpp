@@ -149,6 +149,23 @@ class RetainingSwarm : public testing::TestWithParam<std::uint64_t> {
   int services = 0;
 };
 
+TEST_F(RetainingSwarm, AJumpOfTheClocksCountsAsAgeOnlyAfterItHasLasted) {
+  set("log.keep-age", "90s");
+  write(100);
+  for (const auto& host : swarm.hosts()) host->kill();
+  for (const auto& host : swarm.hosts()) {
+    host->set_clock(24h);
+    host->start(TestHost::Start::joins);
+  }
+  swarm.pass(20s);
+  EXPECT_EQ(leader().log->first(), LogIndex{1}) << "after a start with wrong clocks";
+  for (const auto& host : swarm.hosts()) host->set_clock(48h);
+  swarm.pass(20s);
+  EXPECT_EQ(leader().log->first(), LogIndex{1}) << "after a step";
+  wait_until_all_dropped();
+  EXPECT_GT(leader().log->first(), LogIndex{1});
+}
+
 TEST_F(RetainingSwarm, AManagerWhoseArchiveFailsKeepsItsRecordsAndSaysSo) {
   TestHost& failing = follower();
   fs::remove(folder_of(failing));

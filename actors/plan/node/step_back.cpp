@@ -1,0 +1,54 @@
+#include "actors/plan/node/step_back.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace skein::plan {
+namespace {
+
+constexpr std::int64_t kStepDelayMin_ns = 60 * kSecondNs;
+constexpr std::int64_t kStepDelayMax_ns = 86'400 * kSecondNs;
+constexpr int kComparedTermsMax = 256;  // the log actor waits for the reads
+
+// The oldest record that can be read of the term of `record`.
+std::shared_ptr<const Record> first_of_term(const StepBack& step, std::shared_ptr<const Record> record) {
+  std::uint64_t before = 0;
+  for (std::uint64_t stride = 1; record->index() - before > 1; stride *= 2) {
+    stride = std::min(stride, (record->index() - before) / 2);
+    const std::uint64_t index = record->index() - stride;
+    if (auto there = step.record_at(LogIndex{index}); there && there->term() == record->term())
+      record = std::move(there);
+    else
+      before = index;
+  }
+  return record;
+}
+
+// A step ends its term, and has the time of the next one.
+std::int64_t end_of_term_ns(const Record& last) {
+  const auto stepped = std::ranges::find_if(last.events(), &Event::has_clock_stepped);
+  return stepped == last.events().end() ? last.at_ns() : stepped->clock_stepped().from_ns();
+}
+
+std::int64_t unexplained_ns(const StepBack& step) {
+  std::int64_t later_terms_ns = 0;
+  auto last = step.record_at(step.last);
+  for (int term = 0; last && term < kComparedTermsMax; ++term) {
+    const std::int64_t end_ns = term == 0 ? step.from.ns : end_of_term_ns(*last);
+    const auto first = first_of_term(step, last);
+    if (first->at_ns() <= step.to.ns) return end_ns + later_terms_ns - step.to.ns;
+    later_terms_ns += std::max<std::int64_t>(0, end_ns - first->at_ns());
+    last = step.record_at(LogIndex{first->index() - 1});
+  }
+  return last ? kStepDelayMax_ns : later_terms_ns;
+}
+
+}  // namespace
+
+std::int64_t delay_of_step_ns(const StepBack& step) {
+  if (step.from.ns - step.to.ns < kStepDelayMin_ns) return 0;
+  const std::int64_t delay_ns = std::min({unexplained_ns(step), step.from.ns - step.to.ns, kStepDelayMax_ns});
+  return delay_ns < kStepDelayMin_ns ? 0 : delay_ns;
+}
+
+}  // namespace skein::plan
