@@ -12,7 +12,7 @@ inline constexpr std::string_view kClusterBackupTag = "cluster";
 inline constexpr std::string_view kClusterBackupFile = "manager.sealed";  // the only file of such a snapshot
 
 // Writes a manager's backup to `file`, which must not exist. `id`: the start of a snapshot's id;
-// empty: the newest. Refused: there is none; without an id, there are several clusters, or some dates are in the future.
+// empty: the newest. Refused: there is none; no id, and several clusters or some dates in the future.
 Result<ResticSnapshot> fetch_cluster_backup(const Restic& restic, const std::string& id, const std::string& file);
 
 }  // namespace skein
