@@ -31,6 +31,13 @@ bool has_ipv6(const Link& link) {
   return std::any_of(link.addresses.begin(), link.addresses.end(), [](const std::string& cidr) { return is_v6(cidr); });
 }
 
+// libnl reports EADDRINUSE as "Object exists".
+Refusal explained(Refusal why, const Link& link) {
+  if (why.code == Errc::already_exists && link.kind == "macvlan")
+    why.text = fmt::format("MAC address {} is already in use on {}", link.mac, link.parent);
+  return why;
+}
+
 class Applying {
  public:
   Applying(KernelHandles& handles, Memory memory) : handles_{handles} { applied_.memory = std::move(memory); }
@@ -119,7 +126,7 @@ class Applying {
         if (auto prepared = prepare_announcement(links, step); !prepared) return prepared;
       Link link = step.link;
       if (step.has_mac) link.mac.clear();
-      if (auto dressed = links.dress(step.name, link); !dressed) return dressed;
+      if (auto dressed = links.dress(step.name, link); !dressed) return explained(dressed.refusal(), step.link);
       const auto index = links.index_of(step.name);
       if (!index) return index.refusal();
       for (const std::string& cidr : step.strange) {

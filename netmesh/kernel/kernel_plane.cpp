@@ -111,6 +111,16 @@ Result<mesh::DnsSockets> open_resolver(mesh::KernelHandles& handles, const std::
   return sockets;
 }
 
+// A link outlives its namespace's file for a while, and with it the claim on its VXLAN number or MAC address.
+Result<void> remove_outward_links(mesh::Links& inside) {
+  const auto links = inside.links();
+  if (!links) return links.refusal();
+  std::vector<std::string> names;
+  for (const auto& [name, link] : *links)
+    if (name == mesh::kOverlayVxlan || !link.parent.empty()) names.push_back(name);
+  return names.empty() ? Result<void>{} : inside.remove_all(names);
+}
+
 // A task whose port cannot be opened for IPv6 clients does not start.
 void refuse_unserved(const WantedNetwork& wanted, const mesh::PortKey& port, const std::string& why, mesh::Plan& plan) {
   for (const WantedSandbox& sandbox : wanted.sandboxes) {
@@ -348,11 +358,7 @@ Result<void> KernelPlane::clear() {
   const auto sandboxes = handles.sandboxes.list();
   if (!sandboxes) return sandboxes.refusal();
   for (const auto& [space, bound] : *sandboxes) {
-    // A VXLAN device outlives its namespace's file for a while, and with it the claim on its number.
-    if (bound && mesh::is_overlay_space(space)) {
-      const auto removed = handles.in(space, [](mesh::Links& inside) { return inside.remove(mesh::kOverlayVxlan); });
-      if (!removed) return removed;
-    }
+    if (auto removed = bound ? handles.in(space, remove_outward_links) : Result<void>{}; !removed) return removed;
     if (auto removed = handles.sandboxes.remove(space); !removed) return removed;
   }
   if (handles.can_seal) {

@@ -146,6 +146,13 @@ bool has_one_of(const SeenNetns& space, const VethEnds& lost) {
   });
 }
 
+// Without any link, not even the loopback, it has not been read.
+bool may_be_on_lan(const SeenNetns& space) {
+  return space.links.empty() || std::ranges::any_of(space.links, [](const auto& each) {
+           return each.second.kind == "macvlan" || each.second.kind == "ipvlan";
+         });
+}
+
 class Reading {
  public:
   Reading(KernelHandles& handles, const WantedNetwork& wanted) : handles_{handles}, wanted_{wanted} {
@@ -199,7 +206,11 @@ class Reading {
     const auto task = tasks_.find(name);
     const WantedSandbox* sandbox = task == tasks_.end() ? nullptr : task->second;
     const bool overlay = is_overlay_space(name);
-    if (!bound || (sandbox == nullptr && !overlay)) return space;
+    if (!bound) return space;
+    if (sandbox == nullptr && !overlay) {
+      if (may_be_on_lan(before)) read_links_to_remove(name, space);
+      return space;
+    }
     const auto read = handles_.in(name, [&](Links& inside) {
       read_sysctls(keys_of(name, sandbox, handles_.balancer), space);
       if (auto inner = read_inside(inside, overlay, space); !inner) return inner;
@@ -209,6 +220,14 @@ class Reading {
     space.read_error = read.refusal().text;
     space.rules_generation = 0;
     return space;
+  }
+
+  // After a failure the namespace is still removed, and its links end with it.
+  void read_links_to_remove(const std::string& name, SeenNetns& space) {
+    (void)handles_.in(name, [&space](Links& inside) -> Result<void> {
+      if (auto links = inside.links()) space.links = *std::move(links);
+      return {};
+    });
   }
 
   Result<void> list_node_tables(SeenNetns& space) {

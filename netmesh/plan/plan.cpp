@@ -129,6 +129,7 @@ class Planning {
     leave_out_unread();
     remember();
     seal_first();
+    for (const auto& [name, space] : have_) remove_unwanted_children(name);
     for (const auto& [name, space] : layout_.spaces) ground_of(name, space);
     for (const Leg& leg : layout_.legs) join(leg);
     for (const auto& [name, space] : layout_.spaces) set_sysctls(name, space, true);
@@ -217,10 +218,12 @@ class Planning {
   }
 
   // First, because another link may get the MAC address of one of these.
-  void remove_unwanted_children(const std::string& space, const Netns& want) {
+  void remove_unwanted_children(const std::string& space) {
+    const auto want = layout_.spaces.find(space);
     std::vector<std::string> names;
     for (const auto& [name, link] : have_[space].links)
-      if (is_our_child_link(link) && !want.links.contains(name)) names.push_back(name);
+      if (is_our_child_link(link) && (want == layout_.spaces.end() || !want->second.links.contains(name)))
+        names.push_back(name);
     for (const std::string& name : names) {
       add(RemoveLink{space, name});
       lose(space, name);
@@ -236,7 +239,6 @@ class Planning {
       add(MakeSpace{name});
       have_[name] = {};
     }
-    remove_unwanted_children(name, want);
     for (const auto& [link, wish] : want.links) {
       if (wish.kind != "veth") make(name, link, wish);
     }
@@ -396,17 +398,16 @@ class Planning {
     return !same.empty() && met_by(same, port) == nullptr;
   }
 
+  // The kernel destroys a namespace in the background, and only after its last user has left. So the links that
+  // connect it to others are removed first.
   void removals() {
     dead_addresses();
     for (const auto& [name, have] : have_) {
       const auto want = layout_.spaces.find(name);
-      if (want == layout_.spaces.end()) {
-        if (have.links.contains(kOverlayVxlan)) add(RemoveLink{name, kOverlayVxlan});
-        continue;
-      }
       for (const auto& [link, seen] : have.links) {
         const bool ours = name == kNodeSpace || is_our_link_name(link);  // of the node's only ours are seen
-        if (ours && !want->second.links.contains(link)) add(RemoveLink{name, link});
+        const bool stays = want == layout_.spaces.end() ? link == kOverlayBridge : want->second.links.contains(link);
+        if (ours && !stays) add(RemoveLink{name, link});
       }
     }
     for (const auto& [name, have] : have_) {

@@ -13,6 +13,7 @@ namespace {
 // The task whose own interface the step makes or configures; empty: it does something else.
 std::string task_of(const WantedNetwork& wanted, const Step& step) {
   if (const auto* make = std::get_if<MakeLink>(&step)) return make->link.parent.empty() ? "" : make->space;
+  if (const auto* dress = std::get_if<DressLink>(&step)) return dress->link.parent.empty() ? "" : dress->space;
   const auto* setting = std::get_if<SetSysctl>(&step);
   if (setting == nullptr) return {};
   const bool is_asked = std::ranges::any_of(wanted.sandboxes, [&](const WantedSandbox& each) {
@@ -50,9 +51,6 @@ void hold_back_legs(const WantedNetwork& wanted, const std::vector<std::string>&
 
 void hold_back_unconnected(const WantedNetwork& wanted, const std::vector<std::string>& problems, Plan& plan) {
   for (const Step& step : plan.steps) {
-    // Its MAC address is in use until the kernel has destroyed the namespace of the address's last holder.
-    if (const auto* dress = std::get_if<DressLink>(&step); dress != nullptr && !dress->link.parent.empty())
-      plan.missing[dress->space].push_back("on " + dress->link.parent);
     if (const std::string task = task_of(wanted, step); !task.empty()) refuse_if_failed(task, step, problems, plan);
   }
   hold_back_legs(wanted, problems, plan);

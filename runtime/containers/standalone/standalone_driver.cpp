@@ -44,8 +44,7 @@ void StandaloneDriver::run(const std::string& key, const ContainerStep& step, Do
     case Kind::save_restart:
       return executor_.set_restart(TaskId{key}, step.restart, [done] { done({}); });
     case Kind::finish:
-      if (!step.keeps_network) networking_.release(container);
-      return executor_.after_earlier_calls(TaskId{key}, [done] { done({}); });
+      return finish(container, step.keeps_network, done);
     case Kind::remove:
       return blocking([this, container, step] { return remove(container, step.with_volumes); });
   }
@@ -89,6 +88,19 @@ void StandaloneDriver::start(const TaskId& key, Done done) {
 Result<void> StandaloneDriver::signal(const ContainerRecord& container, int signal_number) {
   if (signal_number != 0) return executor_.live().signal(container.id, signal_number);
   return executor_.live().stop(container.id, {0, -1});  // the lifecycle counts the grace period
+}
+
+// After `docker stop`, a process of the node may take the container's ports.
+void StandaloneDriver::finish(const ContainerRecord& container, bool keeps_network, const Done& done) {
+  const auto report = [this, key = TaskId{container.task_id}, done] {
+    executor_.after_earlier_calls(key, [done] { done({}); });
+  };
+  if (!keeps_network) networking_.release(container);
+  if (keeps_network || container.standalone->common.endpoint().ports().empty()) return report();
+  pool_.post([this, report] {
+    (void)actors_.wait_for_networks();  // the mesh logs what fails, and tries again
+    report();
+  });
 }
 
 // Whoever sees that the container is gone may use its addresses and remove its networks, so it leaves them first.

@@ -29,6 +29,7 @@ class StandaloneDriver final : public ContainerDriver {
   Result<PrepareRequest> connect(const ContainerRecord& container);
   void start(const TaskId& key, Done done);
   Result<void> signal(const ContainerRecord& container, int signal_number);
+  void finish(const ContainerRecord& container, bool keeps_network, const Done& done);
   Result<void> remove(const ContainerRecord& container, bool with_volumes);
 
   CrunExecutor& executor_;

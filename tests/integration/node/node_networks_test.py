@@ -1,9 +1,10 @@
 """Bridge networks of one node alone: names, addresses, ports, links, and what connects to what."""
+import os
 import subprocess
 import unittest
 
 import shell_image
-from lab import Lab
+from lab import Lab, wait_until
 from one_node import OneNodeTest
 
 SHELL = shell_image.NAME
@@ -183,6 +184,14 @@ class OnTheNodesWireTest(unittest.TestCase):
             self.assertEqual(node.docker("port", "web"), "")
             ask = ("run", "--rm", "--network", "wire", SHELL, "wget", "-qO-", "http://web/seed")
             self.assertEqual(node.docker(*ask), "from the image")
+            node.docker("run", "--rm", "--network", "wire", "--mac-address", "02:42:0a:63:00:07", SHELL, "true",
+                        status=125)
+            self.assertIn("MAC address 02:42:0a:63:00:07 is already in use on lan0", node.stderr)
+            sharer = node.docker("run", "-d", "--network", "container:web", SHELL, "sleep", "1000")
+            node.docker("stop", "-t", "0", "web")
+            wait_until(lambda: "eth0" not in node.docker("exec", sharer, "ip", "link"), "the link is removed")
+            node.docker("start", "web")
+            wait_until(lambda: node.curl("http://10.99.0.7/seed")[0] == 0, "it has its address again")
             node.kill()
             node.start()
             self.assertEqual(node.docker(*ask), "from the image")
@@ -195,6 +204,19 @@ class OnTheNodesWireTest(unittest.TestCase):
                                   (("-o", "parent=lan1", "-o", "macvlan_mode=x"), "unknown macvlan mode 'x'")):
                 node.docker("network", "create", "-d", "macvlan", *options, "bad", status=1)
                 self.assertIn(said, node.stderr)
+
+
+class StoppedContainerTest(unittest.TestCase):
+    def test_a_stop_returns_after_its_ports_and_their_namespace_are_removed(self):
+        with Lab() as lab:
+            node = lab.daemon().start()
+            shell_image.load(node)
+            node.docker("create", "--name", "web", "-p", "8133:80", SHELL, "sleep", "1000")
+            for _ in range(3):
+                node.docker("start", "web")
+                self.assertEqual(len(os.listdir(node.exec_root + "/netns")), 1)
+                node.docker("stop", "-t", "0", "web")
+                self.assertEqual(os.listdir(node.exec_root + "/netns"), [])
 
 
 class BesideASwarmTest(unittest.TestCase):

@@ -1,5 +1,7 @@
 """Ports and subnets that the leader accepts, but that conflict with something on a node."""
+import glob
 import json
+import os
 import subprocess
 import unittest
 
@@ -30,6 +32,13 @@ class NetworkConflictsTest(unittest.TestCase):
 
     def wait_for(self, node, port, task):
         wait_until(lambda: self.answer(node, port) == host_name_of(task), lambda: self.answer(node, port))
+
+    def hold_overlays(self, node):
+        """The kernel destroys a namespace in the background, and not while its file is open."""
+        paths = glob.glob(node.exec_root + "/netns/net-*")
+        self.assertTrue(paths)
+        for path in paths:
+            self.addCleanup(os.close, os.open(path, os.O_RDONLY))
 
     def test_a_running_container_keeps_its_port_and_a_starting_one_takes_none(self):
         for node in self.nodes:
@@ -143,6 +152,7 @@ class NetworkConflictsTest(unittest.TestCase):
         self.worker.docker("network", "connect", "second", "plain")
         expected = indexes()
         self.assertEqual(expected, {**first, "eth2": expected["eth2"]})
+        self.hold_overlays(self.worker)
         self.worker.docker("network", "disconnect", "over", "plain")
         del expected["eth0"]
         self.assertEqual(indexes(), expected)
@@ -160,6 +170,7 @@ class NetworkConflictsTest(unittest.TestCase):
             with open("/proc/%d/net/dev" % pid, encoding="utf-8") as file:
                 return [line.split(":")[0].strip() for line in file if line.strip().startswith("eth")]
         self.assertEqual(links(), ["eth0"])
+        self.hold_overlays(self.worker)
         self.worker.docker("swarm", "leave")
         self.worker.docker("run", "-d", IMAGE)  # returns after the node has applied all of its networks
         self.assertEqual(links(), [])
