@@ -121,8 +121,12 @@ class BackupPlanner::Pass {
     order.set_has_existed(kind == BackupOrder::BEGIN &&
                           in_.cluster.backup().opened_with() == address_mark(*repository()));
     for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
-    if (kind != BackupOrder::CLUSTER) order.set_node_password(backup::node_password(*in_.secret));
-    if (kind == BackupOrder::CLUSTER) add_needed_backups(order);
+    if (kind == BackupOrder::CLUSTER) {
+      order.set_at_ns(run_.volumes_done_ns);
+      add_needed_backups(order);
+    } else {
+      order.set_node_password(backup::node_password(*in_.secret));
+    }
     out_.orders.emplace(in_.leader_node, std::move(order));
     return report_of(key);
   }
@@ -204,8 +208,8 @@ class BackupPlanner::Pass {
       run_.opened_with = address_mark(*repository());
       run_.stored = stored_backup_ids(report->id());
     }
-    if (!run_.volumes_done) continue_volumes();
-    if (!run_.volumes_done) return;
+    if (run_.volumes_done_ns == 0) continue_volumes();
+    if (run_.volumes_done_ns == 0) return;
     // A failed attempt may have left a snapshot that is newer than the one in the log, which would then be forgotten.
     // A restore takes no lock.
     const std::int64_t keep_ns =
@@ -241,7 +245,7 @@ class BackupPlanner::Pass {
       }
       all_done = false;
     }
-    run_.volumes_done = all_done;
+    if (all_done) run_.volumes_done_ns = in_.now.ns;
     run_.failure = failed_volumes_text(failed);
   }
 
@@ -305,6 +309,7 @@ class BackupPlanner::Pass {
     order.set_volume_id(state.id());
     order.set_volume(state.spec().name());
     order.set_snapshot(volume::snapshot_name(snapshot));
+    order.set_at_ns(snapshot.asked_at_ns());
     for (const std::string& line : node_environment()) order.add_environment(line);
     out_.orders.emplace(snapshot.node_id(), std::move(order));
   }

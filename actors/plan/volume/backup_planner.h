@@ -60,15 +60,15 @@ class BackupPlanner {
   };
   struct Run {
     std::uint64_t index = 0;
-    bool is_scheduled = false;      // only such a run leaves out unchanged volumes
-    bool next_is_due = false;       // BackupBegun was planned
-    std::int64_t ended_at_ns = 0;   // by this leader's clock
-    std::string secret;             // as in the keys of orders
-    std::string opened_with;        // as in BackupState, once BEGIN has succeeded
-    std::set<std::string> stored;   // short ids of the newest snapshots in the repository at that time
-    bool volumes_done = false;      // CLUSTER is ordered
-    std::string failure;            // of volumes, once they are done
-    std::set<std::string> skipped;  // ids of volumes
+    bool is_scheduled = false;         // only such a run leaves out unchanged volumes
+    bool next_is_due = false;          // BackupBegun was planned
+    std::int64_t ended_at_ns = 0;      // by this leader's clock
+    std::string secret;                // as in the keys of orders
+    std::string opened_with;           // as in BackupState, once BEGIN has succeeded
+    std::set<std::string> stored;      // short ids of the newest snapshots in the repository at that time
+    std::int64_t volumes_done_ns = 0;  // when CLUSTER was ordered; 0: not yet
+    std::string failure;               // of volumes, once they are done
+    std::set<std::string> skipped;     // ids of volumes
     std::map<std::string, Wait> waits;
   };
   struct Opening {

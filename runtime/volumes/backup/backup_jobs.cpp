@@ -68,13 +68,23 @@ Result<std::string> open_repository_to_nodes(const Restic& restic, const BackupO
   return ids;
 }
 
+// "2026-01-02 03:04:05.123456789"
+std::string restic_time(WallTime time) {
+  std::string text = rfc3339(time);
+  std::ranges::replace(text, 'T', ' ');
+  text.pop_back();
+  return text;
+}
+
 // Returns the whole id, which is a digest of the content.
 Result<std::string> store_in_repository(const Restic& restic, const std::string& folder, const std::string& entry,
-                                        const std::string& tags) {
-  const auto printed = restic.call(
-      {.words = {"backup", "--json", "--host", restic.variable(backup::kHostVariable), "--tag", tags, entry},
-       .is_long = true,
-       .folder = folder});
+                                        const std::string& tags, WallTime date) {
+  ResticCall store{
+      .words = {"backup", "--json", "--host", restic.variable(backup::kHostVariable), "--tag", tags, entry},
+      .is_long = true,
+      .folder = folder};
+  if (date.ns > 0) store.words.push_back("--time=" + restic_time(date));
+  const auto printed = restic.call(store);
   if (!printed) return printed.refusal();
   const std::string lines = trimmed(*printed);
   std::string id = restic_text_field(json_or_null(lines.substr(lines.rfind('\n') + 1)), "snapshot_id");
@@ -96,7 +106,8 @@ Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOr
   std::filesystem::remove(link, error);
   std::filesystem::create_directory_symlink(site.snapshot, link, error);
   if (error) return Refusal{Errc::fault, "cannot create " + link + ": " + error.message()};
-  auto id = store_in_repository(restic, link, "_data", "volume,name=" + order.volume() + ",id=" + order.volume_id());
+  auto id = store_in_repository(restic, link, "_data", "volume,name=" + order.volume() + ",id=" + order.volume_id(),
+                                {order.at_ns()});
   std::filesystem::remove(link, error);
   return id;
 }
@@ -112,7 +123,7 @@ Result<std::string> store_manager_backup(const Restic& restic, const BackupOrder
   if (!sealed) return sealed.refusal();
   std::string tags{kClusterBackupTag};
   for (const std::string& id : order.needed()) tags.append(",").append(kNeedsTagPrefix).append(id, 0, kNeededIdDigits);
-  return store_in_repository(restic, folder, name, tags);
+  return store_in_repository(restic, folder, name, tags, {order.at_ns()});
 }
 
 // They may be of another cluster, or in a repository that was used before this one.

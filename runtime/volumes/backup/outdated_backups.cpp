@@ -5,12 +5,13 @@
 #include <set>
 #include <utility>
 
+#include "events/base/clock_jump.h"
 #include "runtime/volumes/backup/cluster_backup.h"
 
 namespace skein {
 
 WallTime kept_since(const std::vector<ResticSnapshot>& snapshots, WallTime newest, std::int64_t keep_ns) {
-  const std::int64_t delay_ns = std::min(keep_ns, 86'400 * kSecondNs);
+  const std::int64_t delay_ns = jump_delay_ns(keep_ns);
   WallTime confirmed;
   for (const ResticSnapshot& each : snapshots)
     if (each.tags.contains(std::string{kClusterBackupTag}) && each.at.ns <= newest.ns - delay_ns) confirmed = each.at;
@@ -28,16 +29,20 @@ std::vector<std::string> outdated_backups(const std::vector<ResticSnapshot>& sna
     for (const std::string& tag : each.tags)
       if (each.at >= oldest_needed && tag.starts_with(kNeedsTagPrefix))
         needed.insert(tag.substr(kNeedsTagPrefix.size()));
-  std::map<std::set<std::string>, std::string> newest;  // by tags
+  std::map<std::set<std::string>, std::vector<const ResticSnapshot*>> newest;  // by tags; all of one date
   std::vector<std::string> ids;
   for (const ResticSnapshot& each : snapshots) {
     if (each.at > oldest_needed) break;
     std::set<std::string> tags = each.tags;
     std::erase_if(tags, [](const std::string& tag) { return tag.starts_with(kNeedsTagPrefix); });
-    const std::string before = std::exchange(newest[tags], each.id);
-    const auto names_it = [&before](const std::string& id) { return before.starts_with(id); };
-    if (!before.empty() && std::ranges::none_of(needed, names_it)) ids.push_back(before);
+    std::vector<const ResticSnapshot*>& same = newest[tags];
+    if (!same.empty() && same.front()->at < each.at)
+      for (const ResticSnapshot* before : std::exchange(same, {})) ids.push_back(before->id);
+    same.push_back(&each);
   }
+  std::erase_if(ids, [&needed](const std::string& id) {
+    return std::ranges::any_of(needed, [&id](const std::string& beginning) { return id.starts_with(beginning); });
+  });
   return ids;
 }
 

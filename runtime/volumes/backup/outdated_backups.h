@@ -20,6 +20,7 @@ WallTime kept_since(const std::vector<ResticSnapshot>& snapshots, WallTime newes
 // The ids of the snapshots that no moment after `since` needs. Snapshots with the same tags are of one volume, or of
 // the cluster. Each is needed until the next one: restic's own policies go by age, and would remove the only backup of
 // a volume that was idle for long as soon as its first change is stored. `snapshots`: the oldest is first.
+// Those with one date stay together: an order was carried out twice, and the log may name either result.
 std::vector<std::string> outdated_backups(const std::vector<ResticSnapshot>& snapshots, WallTime since);
 
 }  // namespace skein

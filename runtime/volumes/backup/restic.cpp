@@ -148,6 +148,7 @@ Result<ProcessSpec> restic_process(const Restic& restic, const ResticCall& what)
   spec.extra_env.push_back(std::string{"HOME="} + (home != nullptr ? home : "/root"));
   spec.extra_env.push_back("RESTIC_CACHE_DIR=" + restic.scratch + "/cache");
   spec.extra_env.push_back("TMPDIR=" + restic.scratch + "/tmp");
+  spec.extra_env.emplace_back("TZ=UTC");  // its option --time takes no zone
   return spec;
 }
 

@@ -49,6 +49,14 @@ TEST(BackupJobs, EachBackupOfTheClusterThatStaysKeepsItsVolumes) {
   EXPECT_THAT(outdated_backups(all, WallTime{92}), testing::ElementsAre("busy2", "cluster3", "busy12", "cluster13"));
 }
 
+TEST(BackupJobs, BothResultsOfARepeatedOrderStay) {
+  const std::vector<ResticSnapshot> all{{"first", "skein-c", WallTime{1}, {"db"}},
+                                        {"again", "skein-c", WallTime{1}, {"db"}},
+                                        {"later", "skein-c", WallTime{5}, {"db"}}};
+  EXPECT_THAT(outdated_backups(all, WallTime{4}), testing::IsEmpty());
+  EXPECT_THAT(outdated_backups(all, WallTime{5}), testing::ElementsAre("first", "again"));
+}
+
 TEST(BackupJobs, AClockThatIsFarAheadRemovesTheEarlierBackupsOnlyAfterADay) {
   constexpr std::int64_t kHour_ns = 3600 * kSecondNs;
   std::vector<ResticSnapshot> all;
