@@ -5,6 +5,7 @@
 #include <string>
 
 #include "events/base/clock.h"
+#include "events/base/clock_jump.h"
 #include "events/base/result.h"
 #include "events/base/rng.h"
 #include "events/proto/record.pb.h"
@@ -18,6 +19,8 @@ struct World {
   std::function<std::unique_ptr<Rng>()> make_rng;                     // one generator an actor
   std::function<Result<Payload>(const std::string& digest)> payload;  // detached data; short reads only
   std::shared_ptr<const CertificatePorts> certificates = {};          // null: a leader makes and orders none
+  // The last jump forward before this reading of `clock`.
+  std::function<ClockJump(WallTime now)> jump_before = [](WallTime) { return ClockJump{}; };
 };
 using WorldPtr = std::shared_ptr<const World>;
 

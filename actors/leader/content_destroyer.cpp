@@ -129,7 +129,9 @@ void ContentDestroyer::look_soon() {
 void ContentDestroyer::look() {
   look_queued_ = false;
   holders_.clear();
-  const kept_contents::Expiry expiry = kept_contents::expiry(*admission_.cluster(), parts_.world->clock->now().ns);
+  const WallTime now = parts_.world->clock->now();
+  const kept_contents::Expiry expiry =
+      kept_contents::expiry(*admission_.cluster(), now.ns, parts_.world->jump_before(now));
   if (expiry.next_ns != 0) look_at_expiry(expiry.next_ns);
   if (!expiry.expired.empty()) destroy_expired();
 }
@@ -160,8 +162,9 @@ void ContentDestroyer::destroy_expired() {
   };
   admission_.content_gate().enter(kExpiryCommand, ContentGate::Use::exclusive, [this, reply](const Result<void>& may) {
     if (!may) return reply(refused({}, may.refusal()));
-    const auto decide = [now_ns = parts_.world->clock->now().ns](const View& view) {
-      return destruction_of(view, kept_contents::expiry(*view.cluster(), now_ns).expired, false);
+    const WallTime now = parts_.world->clock->now();
+    const auto decide = [now, jump = parts_.world->jump_before(now)](const View& view) {
+      return destruction_of(view, kept_contents::expiry(*view.cluster(), now.ns, jump).expired, false);
     };
     read(decide, [this, reply](const Destruction& destruction) {
       holders_ = destruction.holders;

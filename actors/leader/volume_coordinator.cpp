@@ -47,7 +47,8 @@ void warn_of_loss(const plan::VolumeProposal& proposal) {
 
 VolumeCoordinator::VolumeCoordinator(VolumeCoordinatorParts parts, const plan::Placer& placer,
                                      plan::VolumeLedger& plain)
-    : parts_{std::move(parts)}, director_{placer, plain, parts_.node_id} {}
+    : parts_{std::move(parts)},
+      director_{placer, plain, parts_.node_id, parts_.world->jump_before(parts_.world->clock->now())} {}
 
 Reply VolumeCoordinator::on_own_thread(std::function<void(const Outcome&)> act) const {
   return [self = parts_.self, act = std::move(act)](const Outcome& outcome) {

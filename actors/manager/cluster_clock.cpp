@@ -20,7 +20,31 @@ std::vector<std::string> other_voters(const raft::Raft& raft) {
 
 }  // namespace
 
-ClusterClock::ClusterClock(const Clock& machine) : machine_{machine}, time_{read()}, offset_ns_{time_.offset_ns()} {}
+ClusterClock::ClusterClock(const Clock& machine, std::optional<WallTime> last_record)
+    : machine_{machine},
+      time_{read()},
+      offset_ns_{time_.offset_ns()},
+      jumps_{std::make_shared<const plan::JumpWatch>(
+          plan::ClockReading{last_record.value_or(machine.now()).ns, machine.steady_ns()})} {
+  note_jump();
+}
+
+// The log actor may make a step between the caller's reading and this call.
+ClockJump ClusterClock::jump_before(WallTime reading) const {
+  plan::JumpWatch jumps = *jumps_.load();
+  jumps.note({reading.ns, steady_ns()});
+  return jumps.jump();
+}
+
+void ClusterClock::publish() {
+  if (offset_ns_.exchange(time_.offset_ns(), std::memory_order_relaxed) != time_.offset_ns()) note_jump();
+}
+
+void ClusterClock::note_jump() {
+  plan::JumpWatch jumps = *jumps_.load();
+  const std::int64_t steady = machine_.steady_ns();
+  if (jumps.note({steady + time_.offset_ns(), steady})) jumps_ = std::make_shared<const plan::JumpWatch>(jumps);
+}
 
 std::vector<raft::Message> ClusterClock::stamp(std::vector<raft::Message> outgoing) const {
   const WallTime wall = machine_.now();

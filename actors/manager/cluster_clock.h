@@ -1,15 +1,17 @@
 // ClusterClock: the clock of a manager's actors. It shows the cluster's time (actors/plan/node/cluster_time.h), which
 // it keeps by Raft's messages, and logs the steps of that time.
 //
-// Threads: now() and steady_ns() from any; the rest belongs to the log actor.
+// Threads: now(), steady_ns() and jump_before() from any; the rest belongs to the log actor.
 #pragma once
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
 #include "actors/plan/node/cluster_time.h"
+#include "actors/plan/node/jump_watch.h"
 #include "events/base/clock.h"
 #include "events/raft/raft.h"
 
@@ -19,10 +21,12 @@ class ClusterClock final : public Clock {
  public:
   using ReachLevel = std::function<bool(std::uint32_t log_level)>;  // false: not all managers can read that level
 
-  explicit ClusterClock(const Clock& machine);  // `machine` outlives this
+  // `machine` outlives this. The time since the log's last record counts as a jump, because it may be one.
+  explicit ClusterClock(const Clock& machine, std::optional<WallTime> last_record = {});
 
   WallTime now() const override { return {machine_.steady_ns() + offset_ns_.load(std::memory_order_relaxed)}; }
   std::int64_t steady_ns() const override { return machine_.steady_ns(); }
+  ClockJump jump_before(WallTime reading) const;  // `reading`: what now() has just returned
 
   std::vector<raft::Message> stamp(std::vector<raft::Message> outgoing) const;
   void hear(const RaftMessage& message, raft::Raft& raft);  // before Raft takes it
@@ -37,14 +41,16 @@ class ClusterClock final : public Clock {
   };
 
   plan::ClockReading read() const { return {machine_.now().ns, machine_.steady_ns()}; }
-  void publish() { offset_ns_.store(time_.offset_ns(), std::memory_order_relaxed); }
+  void publish();
+  void note_jump();
   bool must_wait(const raft::Raft& raft, std::int64_t by_ns);
   void step(raft::Raft& raft, std::int64_t by_ns, const ReachLevel& reach_level);
 
   const Clock& machine_;
   plan::ClusterTime time_;
   std::atomic<std::int64_t> offset_ns_;  // of time_, for other threads
-  bool warned_ = false;                  // that a step back has to wait for other managers
+  std::atomic<std::shared_ptr<const plan::JumpWatch>> jumps_;
+  bool warned_ = false;  // that a step back has to wait for other managers
   std::optional<WaitingStep> step_back_;
 };
 

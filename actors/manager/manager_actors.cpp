@@ -21,13 +21,19 @@ constexpr std::chrono::seconds kReplayNews{5};
 constexpr std::chrono::milliseconds kReplayLook{100};
 constexpr std::chrono::seconds kHandOverWait{2};
 
+std::optional<WallTime> time_of_last_record(const EventLog& log) {
+  const Result<std::vector<RecordPtr>> last = log.read(log.last(), {1, 1});
+  if (!last || last->empty()) return std::nullopt;
+  return WallTime{last->front()->at_ns()};
+}
+
 // The World of a manager's actors, with the clock that it refers to.
 struct ManagerWorld {
   explicit ManagerWorld(const ManagerArgs& args)
-      : clock{*args.clock},
+      : clock{*args.clock, time_of_last_record(*args.parts.log)},
         world{&clock, args.make_rng,
               [this, log = args.parts.log](const std::string& digest) { return read_payload(*log, digest); },
-              args.parts.certificates} {}
+              args.parts.certificates, [this](WallTime now) { return clock.jump_before(now); }} {}
 
   // A failed read starts the repair.
   Result<Payload> read_payload(const EventLog& log, const std::string& digest) const {

@@ -91,14 +91,14 @@ std::string tag_of(const Cluster& cluster, const KeptContent& version) {
   return tag == cluster.tags().end() || !settings::is_on(cluster.spec(), settings::kSecretsKeep) ? "" : tag->name();
 }
 
-Expiry expiry(const Cluster& cluster, std::int64_t now_ns) {
+Expiry expiry(const Cluster& cluster, std::int64_t now_ns, ClockJump jump) {
   const std::int64_t keep_ns = settings::duration_ns(cluster.spec(), settings::kSecretsKeep);
   Expiry found;
   KeptTotal total;
   for (auto each = cluster.kept().rbegin(); each != cluster.kept().rend(); ++each) {
     const KeptContent& version = *each;
     if (!tag_of(cluster, version).empty()) continue;
-    const std::int64_t end_ns = version.until_ns() + keep_ns;
+    const std::int64_t end_ns = jump.expiry_ns(version.until_ns(), keep_ns);
     if (keep_ns == 0 || end_ns <= now_ns || !total.add(version)) {
       found.expired.push_back(&version);
     } else if (found.next_ns == 0 || end_ns < found.next_ns) {

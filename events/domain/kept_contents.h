@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "events/base/clock_jump.h"
 #include "events/domain/decision.h"
 #include "events/domain/file_versions.h"
 #include "events/proto/state.pb.h"
@@ -39,7 +40,7 @@ struct Expiry {
   Versions expired;          // to be destroyed as soon as nothing uses them
   std::int64_t next_ns = 0;  // when the next one expires; 0: never
 };
-Expiry expiry(const Cluster& cluster, std::int64_t now_ns);
+Expiry expiry(const Cluster& cluster, std::int64_t now_ns, ClockJump jump);
 
 // The event that keeps the current version of `file`.
 Event keep(const Cluster& cluster, const File& file, bool secret);

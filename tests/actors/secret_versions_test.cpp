@@ -290,7 +290,7 @@ TEST_F(SecretVersionsTest, AStepOfTheClockDoesNotShortenTheTime) {
   step.add_events()->mutable_clock_stepped()->set_from_ns(state.at_ns());
   view.apply(step);
   ASSERT_EQ(view.cluster()->kept_size(), 1);
-  EXPECT_TRUE(kept_contents::expiry(*view.cluster(), step.at_ns()).expired.empty());
+  EXPECT_TRUE(kept_contents::expiry(*view.cluster(), step.at_ns(), {}).expired.empty());
 }
 
 TEST(KeptContentsTest, ANewManagerGetsThemWithTheSnapshotAndDestroysThemWithTheOthers) {
@@ -323,7 +323,7 @@ TEST_F(SecretVersionsTest, TheOldestVersionsExpireBeyondTheLimits) {
   const auto expired_of = [&state](std::size_t versions, std::uint64_t size) {
     state.clear_kept();
     for (std::size_t i = 0; i < versions; ++i) state.add_kept()->set_payload_size(size);
-    return kept_contents::expiry(state, 0).expired;
+    return kept_contents::expiry(state, 0, {}).expired;
   };
   EXPECT_TRUE(expired_of(kept_contents::kVersionsMax, 1).empty());
   for (const auto& [versions, size] : {std::pair{kept_contents::kVersionsMax + 1, 1UL}, {65, 1024 * 1024}}) {

@@ -12,7 +12,6 @@
 
 #include "actors/base/crash_loudly.h"
 #include "actors/base/origin.h"
-#include "actors/manager/retention/age_clock.h"
 #include "events/domain/log_retention.h"
 #include "events/domain/problems.h"
 
@@ -29,7 +28,6 @@ struct RetentionState {
   ClusterFolded folded;
   log_retention::Settings settings;
   std::chrono::steady_clock::time_point settings_since;  // of the actor's clock
-  std::optional<AgeClock> age_clock;
   LogIndex moved_to;
   bool unscrubbed = false;  // free pages may hold dropped records
   std::chrono::steady_clock::time_point scrub_due = std::chrono::steady_clock::time_point::min();
@@ -97,10 +95,9 @@ void on_files_scrubbed(RetentionSelf self, const Result<void>& outcome) {
   rest_until_due(self);
 }
 
-WallTime time_for_ages(RetentionState& state) {
-  const Clock& clock = *state.args.world->clock;
-  if (state.settings.age_ns == 0) return clock.now();
-  return state.age_clock->advance({clock.now().ns, clock.steady_ns()}, state.settings.age_ns);
+WallTime time_for_ages(const RetentionState& state) {
+  const WallTime now = state.args.world->clock->now();
+  return state.args.world->jump_before(now).counted(now, state.settings.age_ns);
 }
 
 void look_at_log(RetentionSelf self) {
@@ -200,15 +197,9 @@ void on_cluster_folded(RetentionSelf self, const ClusterFolded& folded) {
   if (decided || changed) look_at_log(self);
 }
 
-AgeClock age_clock_after(const EventLog& log, const Clock& clock) {
-  const Result<std::vector<RecordPtr>> last = log.read(log.last(), {1, 1});
-  return AgeClock{{last && !last->empty() ? last->front()->at_ns() : clock.now().ns, clock.steady_ns()}};
-}
-
-RetentionActor::behavior_type retention_behavior(RetentionSelf self, const RetentionArgs& args, AgeClock age_clock) {
+RetentionActor::behavior_type retention_behavior(RetentionSelf self, const RetentionArgs& args) {
   crash_loudly(self);
   self->state.args = args;
-  self->state.age_clock = age_clock;
   return {
       [self](const ClusterFolded& folded) { on_cluster_folded(self, folded); },
       [self](const LogActorKnown& known) {
@@ -231,8 +222,7 @@ RetentionActor::behavior_type retention_behavior(RetentionSelf self, const Reten
 }  // namespace
 
 RetentionActor spawn_retention(caf::actor_system& system, RetentionArgs args) {
-  const AgeClock age_clock = age_clock_after(*args.parts->log, *args.world->clock);
-  return system.spawn(retention_behavior, std::move(args), age_clock);
+  return system.spawn(retention_behavior, std::move(args));
 }
 
 }  // namespace skein

@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/base/clock_jump.h"
+
 namespace skein::plan {
 namespace {
 
 constexpr std::int64_t kStepDelayMin_ns = 60 * kSecondNs;
-constexpr std::int64_t kStepDelayMax_ns = 86'400 * kSecondNs;
 constexpr int kComparedTermsMax = 256;  // the log actor waits for the reads
 
 // The oldest record that can be read of the term of `record`.
@@ -40,14 +41,14 @@ std::int64_t unexplained_ns(const StepBack& step) {
     later_terms_ns += std::max<std::int64_t>(0, end_ns - first->at_ns());
     last = step.record_at(LogIndex{first->index() - 1});
   }
-  return last ? kStepDelayMax_ns : later_terms_ns;
+  return last ? kClockCorrectionTime_ns : later_terms_ns;
 }
 
 }  // namespace
 
 std::int64_t delay_of_step_ns(const StepBack& step) {
   if (step.from.ns - step.to.ns < kStepDelayMin_ns) return 0;
-  const std::int64_t delay_ns = std::min({unexplained_ns(step), step.from.ns - step.to.ns, kStepDelayMax_ns});
+  const std::int64_t delay_ns = std::min({unexplained_ns(step), step.from.ns - step.to.ns, kClockCorrectionTime_ns});
   return delay_ns < kStepDelayMin_ns ? 0 : delay_ns;
 }
 

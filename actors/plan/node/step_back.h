@@ -1,8 +1,8 @@
 // Compares a step back of the cluster's time with the log (docs/dev/design/time.md). Pure.
 //
 // Within a term, the time runs with a monotonic clock; it can jump only between terms. If the time is ahead because of
-// such jumps, the terms since then fit between the last correct record and the new time. If they do not fit, the clocks
-// that ask for the step may be the wrong ones.
+// such jumps, the terms since then fit between the last correct record and the new time. If they do not fit, the
+// managers' clocks may be wrong instead.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -20,7 +20,7 @@ struct StepBack {
   std::function<std::shared_ptr<const Record>(LogIndex)> record_at;  // null: dropped, or unreadable
 };
 
-// How long the clocks must ask for the step before it is made: the time that does not fit, at most a day, and 0 if that
+// How long the clocks must stay behind before the step: the time that does not fit, at most a day, and 0 if that
 // is less than a minute. Reads O(log n) records for each of at most 256 terms.
 std::int64_t delay_of_step_ns(const StepBack& step);
 

@@ -42,8 +42,10 @@ struct VolumePlan {
 
 class VolumeDirector {
  public:
-  VolumeDirector(const Placer& placer, VolumeLedger& plain, std::string leader_node)
-      : facts_{placer, plain}, leader_node_{std::move(leader_node)} {}
+  VolumeDirector(const Placer& placer, VolumeLedger& plain, std::string leader_node, ClockJump jump)
+      : facts_{placer, plain}, leader_node_{std::move(leader_node)} {
+    facts_.clock_jump = jump;
+  }
 
   // Each after the placer and the ledger were told. A service comes before its tasks.
   void cluster_is(ClusterPtr cluster);

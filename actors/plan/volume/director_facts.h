@@ -12,6 +12,7 @@
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/volume_ledger.h"
 #include "actors/plan/service/grounds.h"
+#include "events/base/clock_jump.h"
 #include "events/base/id_map.h"
 #include "events/domain/volume.h"
 #include "events/proto/volume_orders.pb.h"
@@ -100,6 +101,7 @@ struct VolumeFacts {
   std::set<std::string> opening_from_snapshot;                     // names
   std::string repository_problem;                                  // BackupPlan.repository_problem
   std::int64_t began_ns = 0;                                       // when this term was first told of a volume
+  ClockJump clock_jump;                                            // the last one before this term
 
   // These keep `reporters` in step with VolumeNodeFacts::volumes. REQUIRES that the node is in `nodes`.
   void set_report(const std::string& node_id, const VolumeReport& report);

@@ -117,8 +117,9 @@ void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t 
     const std::int64_t lifetime = lifetime_of(each, options, is_first_of_day);
     const std::optional<std::int64_t> since_ns = lifetime == 0 ? std::nullopt : outdated_at(volume, options, each);
     if (!since_ns) continue;
-    if (now_ns >= *since_ns + lifetime) return add_dropped(volume, each.number(), {}, out);
-    out.look_again(*since_ns + lifetime);
+    const std::int64_t end_ns = facts.clock_jump.expiry_ns(*since_ns, lifetime);
+    if (now_ns >= end_ns) return add_dropped(volume, each.number(), {}, out);
+    out.look_again(end_ns);
     if (oldest == nullptr && is_automatic(each) && !is_before_last_update(volume, each)) oldest = &each;
   }
   if (oldest == nullptr) return;

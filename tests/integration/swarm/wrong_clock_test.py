@@ -1,9 +1,12 @@
 """Wrong clocks on real daemons: they are named, and harmless once they are corrected."""
 import calendar
 import json
+import os
+import subprocess
 import time
 import unittest
 
+from backup_steps import PASSWORD, use_repository, write_rows
 from lab import wait_until
 from wrong_clock import DAY, ShiftedLab, doctor_says
 
@@ -32,6 +35,34 @@ class WrongClockTest(unittest.TestCase):
         self.assertIn("s behind the cluster's time", manager.log())
         worker.set_clock(0)
         wait_until(lambda: not manager.get("/nodes/node2")["Status"].get("Message"), "the warning ends")
+
+    def test_backups_have_the_clusters_time(self):
+        """restic does not get the shift, so its clock is wrong by as much."""
+        (node,) = self.lab.swarm()
+        node.set_clock(DAY)
+        wait_until(lambda: "ClockStepped" in node.skein("log", "tail"), "the time follows")
+        write_rows(node, node, "node.role==manager")
+        folder = os.path.join(node.home, "repository")
+        use_repository(node, "backups", "RESTIC_REPOSITORY=" + folder)
+        began = time.time()
+        node.skein("backup", "--now")
+        stored = json.loads(subprocess.check_output(["restic", "--no-cache", "-r", folder, "snapshots", "--json"],
+                                                    env=dict(os.environ, RESTIC_PASSWORD=PASSWORD), timeout=60))
+        self.assertEqual(["cluster" in each["tags"] for each in stored], [False, True])
+        for each in stored:
+            self.assertTrue(began - 2 <= seconds_of(each["time"]) - DAY <= time.time(), each["time"])
+
+    def test_a_start_far_ahead_destroys_a_removed_secret_only_after_a_delay(self):
+        (node,) = self.lab.swarm()
+        node.docker("secret", "create", "old", __file__)
+        began = time.monotonic()
+        node.docker("secret", "rm", "old")
+        node.stop()
+        node.set_clock(30 * DAY)
+        node.start()
+        node.skein("setting", "set", "secrets.keep", "10s")
+        wait_until(lambda: "ContentsDropped" in node.skein("log", "tail"), "it is destroyed", 60)
+        self.assertGreaterEqual(time.monotonic() - began, 10)
 
     def test_the_only_manager_starts_a_hundred_days_ahead_and_is_corrected(self):
         (node,) = self.lab.swarm()

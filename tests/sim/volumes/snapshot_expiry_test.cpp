@@ -41,5 +41,13 @@ TEST_F(SnapshotExpiry, AnHourlyOneStaysForADayAfterTheWeekend) {
   EXPECT_EQ(dropped_at(81 + 24), 17U);
 }
 
+TEST_F(SnapshotExpiry, AJumpOfTheClockCountsAfterADay) {
+  for (const int hour : {9, 17, 18}) take_at(hour);
+  facts.clock_jump = {1000 * volume::kHourNs, 1020 * volume::kHourNs};
+  EXPECT_EQ(dropped_at(1018 + 23), 0U);
+  EXPECT_EQ(dropped_at(1018 + 24), 17U);
+  EXPECT_EQ(dropped_at(1020 + 24), 9U);
+}
+
 }  // namespace
 }  // namespace skein::plan
