@@ -1,6 +1,8 @@
 #include "netmesh/base/dns_listener.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -94,6 +96,8 @@ void DnsListener::on_connection() {
     loop_.after(kDnsPauseWithoutFiles, [self = shared_from_this()] { self->accept_connections(); });
     return;
   }
+  const int on = 1;  // resolvers send the queries for A and AAAA together, and the second answer would wait
+  ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   const auto last_use = [](const auto& entry) { return entry.second->last_use; };
   if (!connections_.empty() && connections_.size() >= options_.connections_max)
     drop(*std::ranges::min_element(connections_, {}, last_use)->second);

@@ -1,6 +1,8 @@
 #include "runtime/http/acceptor.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <spdlog/spdlog.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -32,7 +34,12 @@ void HttpAcceptor::watch() {
 
 void HttpAcceptor::accept() {
   const int socket = ::accept4(listening_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
-  if (socket >= 0) return take_(socket);
+  if (socket >= 0) {
+    // Otherwise a chunk waits up to 40 ms for the acknowledgement of the one before. Fails on a unix socket.
+    const int on = 1;
+    ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    return take_(socket);
+  }
   if (errno == EAGAIN || errno == ECONNABORTED || errno == EINTR) return;
   const auto now = std::chrono::steady_clock::now();
   if ((errno == EMFILE || errno == ENFILE) && now >= next_message_) {
