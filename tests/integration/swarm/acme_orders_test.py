@@ -110,8 +110,8 @@ class AcmeOrdersTest(unittest.TestCase):
         self.authority.name_in(one)
         route(one, "web", SHOP)
         self.assertTrue(asked.wait(90))
-        route(one, "other", "10.77.0.1")
-        wait_for_source(one, "10.77.0.1", "cluster")
+        route(one, "other", "*.other.test")  # without acme.dns, it is not ordered
+        wait_for_source(one, "*.other.test", "cluster")
         begun = time.monotonic()
         self.assertEqual(one.stop(), 0)
         self.assertLess(time.monotonic() - begun, 20, "the exchange would end after 30 s")

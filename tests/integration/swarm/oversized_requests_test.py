@@ -288,7 +288,9 @@ class OversizedRequestsTest(unittest.TestCase):
                 for connect in (self.unix, lambda: self.unix("control.sock")):
                     self.assertEqual(exchange(connect(), "GET", "/_ping")[0], 200)
                 burst = [open_ones.enter_context(self.tcp(self.node, port)) for _ in range(200)]
-                burst = [self.contexts["alice"].wrap_socket(one, server_hostname="127.0.0.1") for one in burst]
+                with ThreadPoolExecutor(50) as pool:  # the 10 s for a handshake have begun for all of them
+                    burst = list(pool.map(
+                        lambda one: self.contexts["alice"].wrap_socket(one, server_hostname="127.0.0.1"), burst))
                 self.assertEqual({exchange(one, "GET", target)[0] for one in burst}, {200})
                 if port != API:
                     bearer = [("Authorization", "Bearer " + token)]
