@@ -37,6 +37,11 @@ const VolumeSnapshot* snapshot_before_change(const ClusterVolume& now, const Dat
   return is_soon(first->asked_at_ns()) || is_soon(change.at_ns()) ? first : nullptr;
 }
 
+// `later` was asked for after `earlier`. If their dates say otherwise, the time was set back in between.
+bool is_newer(const VolumeSnapshot& later, const VolumeSnapshot& earlier) {
+  return later.at_ns() >= earlier.at_ns() || later.asked_at_ns() < earlier.asked_at_ns();
+}
+
 // A snapshot that a user took just before tagging the moment is the one that was meant.
 bool is_tagged(const VolumeSnapshot& snapshot, const DataMoment& moment) {
   return snapshot.kind() == VolumeSnapshot::MANUAL && !moment.by_time && moment.tagged_at_ns != 0 &&
@@ -90,7 +95,7 @@ const VolumeSnapshot* snapshot_for(const ClusterVolume& now, const ClusterVolume
     const bool is_before = moment.by_time ? each.at_ns() <= moment.at_ns : each.state_index() <= moment.index;
     if (!is_before || !can_stand_for_moment(each) || (discarded != nullptr && each.epoch() <= discarded->epoch()))
       continue;
-    if (newest == nullptr || each.at_ns() >= newest->at_ns()) newest = &each;
+    if (newest == nullptr || is_newer(each, *newest)) newest = &each;
     if (each.kind() == VolumeSnapshot::MANUAL || (precedes_change(each) && each.state_index() < moment.index))
       newest_unscheduled = &each;
   }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/plan/node/cluster_time.h"
 #include "actors/plan/volume/director_parts.h"
 
 namespace skein::plan {
@@ -46,6 +47,15 @@ std::string why_not_taken(const VolumeFacts& facts, const ClusterVolume& volume,
   return is_late ? "its node did not take it within ten minutes" : "";
 }
 
+// A revert compares this with times of the log, so it is the node's time only if that can be right. The date of a
+// backup's data is compared with the node's reports, and LEFT_BEHIND has the date of its last write.
+std::int64_t taken_at_ns(const VolumeSnapshot& asked, const HeldSnapshot& held, std::int64_t now_ns) {
+  const bool is_plausible =
+      held.at_ns() >= asked.asked_at_ns() - kClockTolerance_ns && held.at_ns() <= now_ns + kClockTolerance_ns;
+  const bool is_of_node = asked.kind() == VolumeSnapshot::BACKUP || asked.kind() == VolumeSnapshot::LEFT_BEHIND;
+  return std::max<std::int64_t>(is_plausible || is_of_node ? held.at_ns() : now_ns, 1);
+}
+
 void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
   for (const VolumeSnapshot& asked : volume.snapshots()) {
     if (asked.at_ns() != 0) continue;
@@ -55,7 +65,7 @@ void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std:
         taken != held.end()) {
       VolumeSnapshotTaken& event = *out.events.emplace_back(event_for(volume.id())).mutable_volume_snapshot_taken();
       event.set_number(asked.number());
-      event.set_at_ns(std::max<std::int64_t>(taken->at_ns(), 1));
+      event.set_at_ns(taken_at_ns(asked, *taken, now_ns));
       out.cause = asked.index();
     } else if (const std::string why = why_not_taken(facts, volume, asked, now_ns); !why.empty()) {
       const bool asks_again = asked.kind() == VolumeSnapshot::UPDATE && !facts.is_ready(asked.node_id());
@@ -98,9 +108,11 @@ bool is_before_last_update(const ClusterVolume& volume, const VolumeSnapshot& sn
 std::optional<std::int64_t> outdated_at(const ClusterVolume& volume, const volume::Options& options,
                                         const VolumeSnapshot& snapshot) {
   if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !is_in_history(snapshot)) return snapshot.asked_at_ns();
+  std::optional<std::int64_t> earliest_ns;  // the next one may be dated in the future
   for (const VolumeSnapshot& later : volume.snapshots())
-    if (later.number() > snapshot.number() && later.at_ns() != 0 && is_in_history(later)) return later.asked_at_ns();
-  return std::nullopt;
+    if (later.number() > snapshot.number() && later.at_ns() != 0 && is_in_history(later))
+      earliest_ns = std::min(earliest_ns.value_or(later.asked_at_ns()), later.asked_at_ns());
+  return earliest_ns;
 }
 
 void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
@@ -133,6 +145,13 @@ void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t 
   add_dropped(volume, oldest->number(), "the pool is nearly full", out);
 }
 
+// Equal contents have equal times of change, whatever the owner's clock has done since.
+bool has_changed_since(const VolumeSnapshot& snapshot, const VolumeReport& report) {
+  if (report.changed_at_ns() == 0) return false;
+  const auto held = std::ranges::find(report.snapshots(), volume::snapshot_name(snapshot), &HeldSnapshot::name);
+  return held == report.snapshots().end() || held->changed_at_ns() != report.changed_at_ns();
+}
+
 void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
   const VolumeReport* report = facts.owner_report(volume);
   if (report == nullptr || volume.has_opening() || !facts.is_ready(volume.owner())) return;
@@ -147,7 +166,7 @@ void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t n
   const VolumeSnapshot* newest = newest_kept(volume);
   if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !report->error().empty() || report->short_of_space())
     return;
-  if (newest != nullptr && (newest->at_ns() == 0 || report->changed_at_ns() <= newest->at_ns())) return;
+  if (newest != nullptr && (newest->at_ns() == 0 || !has_changed_since(*newest, *report))) return;
   std::int64_t& asked_ns = facts.memory[volume.spec().name()].periodic_asked_ns;  // also if it was not taken
   std::int64_t last_ns = volume.created_at_ns();
   for (const VolumeSnapshot& each : volume.snapshots())

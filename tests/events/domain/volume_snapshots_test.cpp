@@ -60,6 +60,16 @@ TEST_F(SnapshotChoiceTest, AnIndexShortlyBeforeADeploymentGetsItsSnapshot) {
   EXPECT_EQ(chosen(9), 0U);
 }
 
+TEST_F(SnapshotChoiceTest, OneWithADateInTheFutureIsOlderThanThoseAfterIt) {
+  VolumeSnapshot& ahead = add(VolumeSnapshot::PERIODIC, 10, 10);
+  ahead.set_asked_at_ns(time_of_record(5000));
+  ahead.set_at_ns(time_of_record(5001));
+  add(VolumeSnapshot::PERIODIC, 100, 100);
+  EXPECT_EQ(chosen(50), 1U);
+  EXPECT_EQ(chosen(200), 2U);
+  EXPECT_EQ(chosen(6000, true), 2U);
+}
+
 TEST_F(SnapshotChoiceTest, NoticesThatTheSnapshotOfAnEarlierDeploymentIsLost) {
   std::map<std::uint64_t, Record> records;
   const auto log = [&](std::uint64_t index) -> Event& {

@@ -1,4 +1,4 @@
-// When the leader drops automatic snapshots, with the default keep=24h,7d.
+// When the leader asks for, dates and drops automatic snapshots, with the default keep=24h,7d.
 #include <gtest/gtest.h>
 
 #include "actors/plan/volume/director_parts.h"
@@ -19,6 +19,26 @@ struct SnapshotExpiry : testing::Test {
     VolumeDecision decision;
     decide_snapshots(facts, state, hour * volume::kHourNs, decision);
     return decision.events.empty() ? 0 : decision.events.front().volume_snapshots_dropped().numbers(0);
+  }
+  // The owner has the last snapshot. Both hours are by its clock.
+  std::vector<Event> after_report(std::int64_t hour, std::int64_t taken_hour, std::int64_t changed_hour) {
+    const auto node = std::make_shared<Node>();
+    node->set_id("owner");
+    node->mutable_status()->set_state(NodeStatus::READY);
+    placer.upsert_node(node);
+    state.set_owner("owner");
+    state.mutable_snapshots()->rbegin()->set_node_id("owner");
+    VolumeReport report;
+    report.set_changed_at_ns(changed_hour * volume::kHourNs);
+    HeldSnapshot& held = *report.add_snapshots();
+    held.set_name(volume::snapshot_name(*state.snapshots().rbegin()));
+    held.set_at_ns(taken_hour * volume::kHourNs);
+    held.set_changed_at_ns(held.at_ns());
+    facts.nodes.try_emplace("owner");
+    facts.set_report("owner", report);
+    VolumeDecision decision;
+    decide_snapshots(facts, state, hour * volume::kHourNs, decision);
+    return decision.events;
   }
 
   Placer placer;
@@ -47,6 +67,22 @@ TEST_F(SnapshotExpiry, AJumpOfTheClockCountsAfterADay) {
   EXPECT_EQ(dropped_at(1018 + 23), 0U);
   EXPECT_EQ(dropped_at(1018 + 24), 17U);
   EXPECT_EQ(dropped_at(1020 + 24), 9U);
+}
+
+TEST_F(SnapshotExpiry, OneWithADateInTheFutureStopsNeitherNewOnesNorExpiry) {
+  for (const int hour : {9, 1000}) take_at(hour);
+  EXPECT_TRUE(after_report(12, 1000, 1000).empty());
+  EXPECT_TRUE(after_report(12, 1000, 11).at(0).has_volume_snapshot_requested());
+  take_at(12);
+  state.mutable_snapshots(2)->set_number(1001);
+  EXPECT_EQ(after_report(12 + 168, 12, 12).at(0).volume_snapshots_dropped().numbers(0), 9U);
+}
+
+TEST_F(SnapshotExpiry, TheOwnersTimeCountsOnlyBetweenTheRequestAndTheReport) {
+  take_at(10);
+  state.mutable_snapshots(0)->clear_at_ns();
+  for (const auto& [said, logged] : {std::pair{11, 11}, {9, 12}, {13, 12}})
+    EXPECT_EQ(after_report(12, said, said).at(0).volume_snapshot_taken().at_ns(), logged * volume::kHourNs);
 }
 
 }  // namespace
