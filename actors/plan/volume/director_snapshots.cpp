@@ -106,13 +106,15 @@ bool is_before_last_update(const ClusterVolume& volume, const VolumeSnapshot& sn
 // When its lifetime begins; nullopt: not yet. A snapshot has the data of all moments until the next one, which an idle
 // volume gets only after its next write.
 std::optional<std::int64_t> outdated_at(const ClusterVolume& volume, const volume::Options& options,
-                                        const VolumeSnapshot& snapshot) {
+                                        const VolumeSnapshot& snapshot, std::int64_t now_ns) {
   if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !is_in_history(snapshot)) return snapshot.asked_at_ns();
-  std::optional<std::int64_t> earliest_ns;  // the next one may be dated in the future
-  for (const VolumeSnapshot& later : volume.snapshots())
-    if (later.number() > snapshot.number() && later.at_ns() != 0 && is_in_history(later))
-      earliest_ns = std::min(earliest_ns.value_or(later.asked_at_ns()), later.asked_at_ns());
-  return earliest_ns;
+  std::optional<std::int64_t> next_ns;
+  for (const VolumeSnapshot& later : volume.snapshots()) {
+    if (later.number() <= snapshot.number() || later.at_ns() == 0 || !is_in_history(later)) continue;
+    next_ns = later.asked_at_ns();
+    if (*next_ns <= now_ns) break;  // a date in the future is from a wrong clock
+  }
+  return next_ns;
 }
 
 void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
@@ -127,7 +129,8 @@ void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t 
     if (each.kind() == VolumeSnapshot::LEFT_BEHIND && facts.placer.node(each.node_id()) == nullptr)
       return add_dropped(volume, each.number(), "its node was removed", out);
     const std::int64_t lifetime = lifetime_of(each, options, is_first_of_day);
-    const std::optional<std::int64_t> since_ns = lifetime == 0 ? std::nullopt : outdated_at(volume, options, each);
+    const std::optional<std::int64_t> since_ns =
+        lifetime == 0 ? std::nullopt : outdated_at(volume, options, each, now_ns);
     if (!since_ns) continue;
     const std::int64_t end_ns = facts.clock_jump.expiry_ns(*since_ns, lifetime);
     if (now_ns >= end_ns) return add_dropped(volume, each.number(), {}, out);

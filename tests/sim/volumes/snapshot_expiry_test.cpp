@@ -78,6 +78,12 @@ TEST_F(SnapshotExpiry, OneWithADateInTheFutureStopsNeitherNewOnesNorExpiry) {
   EXPECT_EQ(after_report(12 + 168, 12, 12).at(0).volume_snapshots_dropped().numbers(0), 9U);
 }
 
+TEST_F(SnapshotExpiry, OneWithADateInThePastOutdatesOnlyTheOneBeforeIt) {
+  for (const int hour : {1000, 1001, 5}) take_at(hour);
+  state.mutable_snapshots(2)->set_number(1002);
+  EXPECT_EQ(dropped_at(1003), 1001U);
+}
+
 TEST_F(SnapshotExpiry, TheOwnersTimeCountsOnlyBetweenTheRequestAndTheReport) {
   take_at(10);
   state.mutable_snapshots(0)->clear_at_ns();
