@@ -111,7 +111,7 @@ Result<mesh::DnsSockets> open_resolver(mesh::KernelHandles& handles, const std::
   return sockets;
 }
 
-// A link outlives its namespace's file for a while, and with it the claim on its VXLAN number or MAC address.
+// Frees VXLAN numbers and MAC addresses at once; the kernel destroys the namespace itself later.
 Result<void> remove_outward_links(mesh::Links& inside) {
   const auto links = inside.links();
   if (!links) return links.refusal();

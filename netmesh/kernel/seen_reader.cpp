@@ -146,7 +146,7 @@ bool has_one_of(const SeenNetns& space, const VethEnds& lost) {
   });
 }
 
-// Without any link, not even the loopback, it has not been read.
+// A namespace always has a loopback link, so an empty list means that it has not been read.
 bool may_be_on_lan(const SeenNetns& space) {
   return space.links.empty() || std::ranges::any_of(space.links, [](const auto& each) {
            return each.second.kind == "macvlan" || each.second.kind == "ipvlan";

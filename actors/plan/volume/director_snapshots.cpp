@@ -47,8 +47,8 @@ std::string why_not_taken(const VolumeFacts& facts, const ClusterVolume& volume,
   return is_late ? "its node did not take it within ten minutes" : "";
 }
 
-// A revert compares this with times of the log, so it is the node's time only if that can be right. The date of a
-// backup's data is compared with the node's reports, and LEFT_BEHIND has the date of its last write.
+// A revert compares this with times of the log, so an implausible time of the node is replaced. Two kinds keep it:
+// BACKUP, whose time is compared with the node's reports, and LEFT_BEHIND, which has the time of its last write.
 std::int64_t taken_at_ns(const VolumeSnapshot& asked, const HeldSnapshot& held, std::int64_t now_ns) {
   const bool is_plausible =
       held.at_ns() >= asked.asked_at_ns() - kClockTolerance_ns && held.at_ns() <= now_ns + kClockTolerance_ns;
@@ -148,7 +148,7 @@ void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t 
   add_dropped(volume, oldest->number(), "the pool is nearly full", out);
 }
 
-// Equal contents have equal times of change, whatever the owner's clock has done since.
+// Tests the times of change for equality, not for order: the owner's clock may have been set back.
 bool has_changed_since(const VolumeSnapshot& snapshot, const VolumeReport& report) {
   if (report.changed_at_ns() == 0) return false;
   const auto held = std::ranges::find(report.snapshots(), volume::snapshot_name(snapshot), &HeldSnapshot::name);
