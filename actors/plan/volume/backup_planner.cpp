@@ -25,6 +25,13 @@ const VolumeSnapshot* snapshot_of_backup_run(const ClusterVolume& state, std::ui
   return nullptr;
 }
 
+// 0: its node does not report it, so the next run stores the volume again.
+std::int64_t content_changed_at_ns(const VolumeSnapshot& snapshot, const VolumeReport* report) {
+  if (report == nullptr) return 0;
+  const auto held = std::ranges::find(report->snapshots(), volume::snapshot_name(snapshot), &HeldSnapshot::name);
+  return held == report->snapshots().end() ? 0 : held->changed_at_ns();
+}
+
 std::set<std::string> stored_backup_ids(std::string_view listed) {
   std::set<std::string> ids;
   for (std::size_t at = 0; at < listed.size(); at += kShortBackupIdBytes + 1)
@@ -250,6 +257,7 @@ class BackupPlanner::Pass {
   }
 
   // The owner looks for changes only once in its interval, so a run that a user has asked for does not rely on this.
+  // The times of change must be equal; their order means nothing if the owner's clock was set back.
   bool is_unchanged(const BackupVolume& each) const {
     const ClusterVolume& state = *each.state;
     const VolumeBackup& last = state.backup();
@@ -257,7 +265,7 @@ class BackupPlanner::Pass {
     return run_.is_scheduled && each.owner_ready && report != nullptr && report->epoch() == state.epoch() &&
            report->error().empty() && !state.has_opening() && last.failure().empty() &&
            state.restored_index() < last.run() && run_.stored.contains(last.id().substr(0, kShortBackupIdBytes)) &&
-           report->changed_at_ns() != 0 && report->changed_at_ns() <= last.data_at_ns() &&
+           report->changed_at_ns() != 0 && report->changed_at_ns() == last.changed_at_ns() &&
            last.data_at_ns() <= in_.now.ns;
   }
 
@@ -293,7 +301,7 @@ class BackupPlanner::Pass {
     if (snapshot.at_ns() != 0) {
       const std::string key = "volume/" + state.id() + "/" + volume::snapshot_name(snapshot);
       order_volume(state, snapshot, key);
-      if (const BackupReport* report = report_of(key)) return take_report(state, snapshot, *report);
+      if (const BackupReport* report = report_of(key)) return take_report(each, snapshot, *report);
     } else if (each.owner_report != nullptr && each.owner_report->failed_snapshot() == snapshot.number()) {
       return fail(state, "no snapshot can be taken: " + each.owner_report->error());
     }
@@ -314,13 +322,15 @@ class BackupPlanner::Pass {
     out_.orders.emplace(snapshot.node_id(), std::move(order));
   }
 
-  void take_report(const ClusterVolume& state, const VolumeSnapshot& snapshot, const BackupReport& report) {
+  void take_report(const BackupVolume& each, const VolumeSnapshot& snapshot, const BackupReport& report) {
+    const ClusterVolume& state = *each.state;
     if (!report.error().empty()) return fail(state, report.error());
     if (!backup::is_snapshot_id(report.id())) return fail(state, "its node has reported no id of a backup");
     VolumeBackup& ended = *add_event(state).mutable_volume_backup_ended()->mutable_backup();
     ended.set_run(run_.index);
     ended.set_id(report.id());
     ended.set_data_at_ns(snapshot.at_ns());
+    ended.set_changed_at_ns(content_changed_at_ns(snapshot, each.owner_report));
     drop_snapshots(state, {snapshot.number()});
   }
 

@@ -47,12 +47,12 @@ std::string why_not_taken(const VolumeFacts& facts, const ClusterVolume& volume,
   return is_late ? "its node did not take it within ten minutes" : "";
 }
 
-// A revert compares this with times of the log, so an implausible time of the node is replaced. Two kinds keep it:
-// BACKUP, whose time is compared with the node's reports, and LEFT_BEHIND, which has the time of its last write.
+// A revert compares this with times of the log, so an implausible time of the node is replaced. LEFT_BEHIND keeps
+// it, because that is the time of its last write.
 std::int64_t taken_at_ns(const VolumeSnapshot& asked, const HeldSnapshot& held, std::int64_t now_ns) {
   const bool is_plausible =
       held.at_ns() >= asked.asked_at_ns() - kClockTolerance_ns && held.at_ns() <= now_ns + kClockTolerance_ns;
-  const bool is_of_node = asked.kind() == VolumeSnapshot::BACKUP || asked.kind() == VolumeSnapshot::LEFT_BEHIND;
+  const bool is_of_node = asked.kind() == VolumeSnapshot::LEFT_BEHIND;
   return std::max<std::int64_t>(is_plausible || is_of_node ? held.at_ns() : now_ns, 1);
 }
 

@@ -66,6 +66,9 @@ class BackupPlannerTest : public testing::Test {
       snapshots += state.snapshots_size();
       if (state.snapshots().empty() || state.snapshots(0).at_ns() != 0 || held_[name].failed_snapshot() != 0) continue;
       state.mutable_snapshots(0)->set_at_ns(now_);
+      HeldSnapshot& taken = *held_[name].add_snapshots();
+      taken.set_name(volume::snapshot_name(state.snapshots(0)));
+      taken.set_changed_at_ns(held_[name].changed_at_ns());
     }
     EXPECT_LE(snapshots, BackupPlanner::kVolumesAtOnce);
   }
@@ -183,6 +186,21 @@ TEST_F(BackupPlannerTest, ANewLeaderContinuesAtEachStep) {
 TEST_F(BackupPlannerTest, AClockThatIsSetBackDelaysOnePeriod) {
   after(0);
   EXPECT_EQ(after(-500'000), "");
+  EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, StoresAWriteAfterTheOwnersClockWasSetBack) {
+  held_["db"].set_changed_at_ns(now_);
+  after(0);
+  held_["db"].set_changed_at_ns(now_ - 86'400 * kSecondNs);
+  EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
+  EXPECT_EQ(after(3600), "BEGIN CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, StoresAWriteThatCameWhileTheLastBackupRan) {
+  for (int i = 0; i < 10 && held_["db"].snapshots().empty(); ++i) step();
+  held_["db"].set_changed_at_ns(2);
+  after(0);
   EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
 }
 
