@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/plan/node/step_back.h"
+#include "actors/plan/node/term_times.h"
 #include "events/store/log_level.h"
 
 namespace skein {
@@ -20,12 +20,12 @@ std::vector<std::string> other_voters(const raft::Raft& raft) {
 
 }  // namespace
 
-ClusterClock::ClusterClock(const Clock& machine, std::optional<WallTime> last_record)
+ClusterClock::ClusterClock(const Clock& machine, std::optional<WallTime> trusted)
     : machine_{machine},
       time_{read()},
       offset_ns_{time_.offset_ns()},
       jumps_{std::make_shared<const plan::JumpWatch>(
-          plan::ClockReading{last_record.value_or(machine.now()).ns, machine.steady_ns()})} {
+          plan::ClockReading{trusted.value_or(machine.now()).ns, machine.steady_ns()})} {
   note_jump();
 }
 

@@ -21,8 +21,8 @@ class ClusterClock final : public Clock {
  public:
   using ReachLevel = std::function<bool(std::uint32_t log_level)>;  // false: not all managers can read that level
 
-  // `machine` outlives this. The time since the log's last record counts as a jump, because it may be one.
-  explicit ClusterClock(const Clock& machine, std::optional<WallTime> last_record = {});
+  // `machine` outlives this. The time since `trusted` counts as a jump, because it may be one.
+  explicit ClusterClock(const Clock& machine, std::optional<WallTime> trusted = {});
 
   WallTime now() const override { return {machine_.steady_ns() + offset_ns_.load(std::memory_order_relaxed)}; }
   std::int64_t steady_ns() const override { return machine_.steady_ns(); }

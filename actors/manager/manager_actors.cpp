@@ -12,6 +12,7 @@
 #include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_actor.h"
 #include "actors/manager/view_actor.h"
+#include "actors/plan/node/term_times.h"
 #include "events/raft/membership.h"
 
 namespace skein {
@@ -21,16 +22,18 @@ constexpr std::chrono::seconds kReplayNews{5};
 constexpr std::chrono::milliseconds kReplayLook{100};
 constexpr std::chrono::seconds kHandOverWait{2};
 
-std::optional<WallTime> time_of_last_record(const EventLog& log) {
-  const Result<std::vector<RecordPtr>> last = log.read(log.last(), {1, 1});
-  if (!last || last->empty()) return std::nullopt;
-  return WallTime{last->front()->at_ns()};
+std::optional<WallTime> trusted_time_of(const EventLog& log) {
+  return plan::time_without_recent_jumps(log.last(), [&log](LogIndex index) -> RecordPtr {
+    if (index < log.first()) return nullptr;
+    const Result<std::vector<RecordPtr>> found = log.read(index, {1, 1});
+    return found && !found->empty() ? found->front() : nullptr;
+  });
 }
 
 // The World of a manager's actors, with the clock that it refers to.
 struct ManagerWorld {
   explicit ManagerWorld(const ManagerArgs& args)
-      : clock{*args.clock, time_of_last_record(*args.parts.log)},
+      : clock{*args.clock, trusted_time_of(*args.parts.log)},
         world{&clock, args.make_rng,
               [this, log = args.parts.log](const std::string& digest) { return read_payload(*log, digest); },
               args.parts.certificates, [this](WallTime now) { return clock.jump_before(now); }} {}

@@ -3,7 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <random>
+#include <vector>
+
+#include "actors/plan/node/term_times.h"
 
 namespace skein::plan {
 namespace {
@@ -28,6 +32,29 @@ TEST(JumpWatch, ClocksThatAreWrongForLessThanADayEndNoLifetimeEarly) {
       ASSERT_EQ(watch.jump().counted(now, lifetime_ns).ns, true_ns) << seed;
     }
   }
+}
+
+// Each term is a list of the hours of its records.
+std::int64_t trusted_hour(const std::vector<std::vector<int>>& terms) {
+  std::vector<std::shared_ptr<Record>> log{nullptr};
+  for (std::size_t term = 0; term < terms.size(); ++term) {
+    for (const int hour : terms[term]) {
+      Record& record = *log.emplace_back(std::make_shared<Record>());
+      record.set_index(log.size() - 1);
+      record.set_term(term + 1);
+      record.set_at_ns(hour * kJumpHour_ns);
+    }
+  }
+  const auto record_at = [&log](LogIndex index) { return log.at(index.value()); };
+  return time_without_recent_jumps(LogIndex{log.size() - 1}, record_at).value().ns / kJumpHour_ns;
+}
+
+TEST(JumpWatch, BeginsWithTheJumpsOfTheLastDayInTheLog) {
+  EXPECT_EQ(trusted_hour({{1, 5, 1000}}), 1000);
+  EXPECT_EQ(trusted_hour({{1, 5}, {1000, 1002}, {1002, 1003}}), 8);
+  EXPECT_EQ(trusted_hour({{1, 5}, {1000, 1002}, {1002, 1025}}), 1025);
+  EXPECT_EQ(trusted_hour({{1, 5}, {1000, 1002}, {7, 9}}), 9) << "corrected";
+  EXPECT_EQ(trusted_hour({{1000, 1002}, {7, 9}}), 9);
 }
 
 TEST(JumpWatch, AJumpCountsAfterADayOrTheLifetime) {

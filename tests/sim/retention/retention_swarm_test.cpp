@@ -166,6 +166,19 @@ TEST_F(RetainingSwarm, AJumpOfTheClocksCountsAsAgeOnlyAfterItHasLasted) {
   EXPECT_GT(leader().log->first(), LogIndex{1});
 }
 
+TEST_F(RetainingSwarm, RestartsWhileTheClocksAreAheadDropNothing) {
+  set("log.keep-age", "24h");
+  write(100);
+  for (const auto& host : swarm.hosts()) host->set_clock(1000h);
+  swarm.pass(10s);
+  for (int restart = 0; restart < 2; ++restart) {
+    for (const auto& host : swarm.hosts()) host->kill();
+    for (const auto& host : swarm.hosts()) host->start(TestHost::Start::joins);
+    swarm.pass(20s);
+    EXPECT_EQ(leader().log->first(), LogIndex{1}) << restart;
+  }
+}
+
 TEST_F(RetainingSwarm, AManagerWhoseArchiveFailsKeepsItsRecordsAndSaysSo) {
   TestHost& failing = follower();
   fs::remove(folder_of(failing));
