@@ -13,6 +13,7 @@ SCHEMA = "the nesting of the protobuf schema"
 JSON_DEPTH = "JsonLimits::depth"
 # What bounds the depth.
 RECURSION: Dict[str, Dict[str, str]] = {
+    "runtime/containers/files/volume_mount.cpp": {"is_without_mounts": "kFilesLookedAtMax"},
     "actors/agent/node_volumes.cpp": {"step_move follow_port": "each calls itself only from a later message"},
     "actors/leader/desire_order.cpp": {"ask_for_desire": "it calls itself only from the reply to a later message"},
     "actors/plan/node/role_machine.cpp": {"perform_all": "it calls itself only with the result of an effect"},
@@ -101,7 +102,8 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
     "runtime/containers/files/volume_absences.cpp": {
         "write forget note_presence note_removal was_present note_restore is_from_backup check": VOLUME_FOLDER},
-    "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names"},
+    "runtime/containers/files/volume_mount.cpp": {"credentials_text mount_by_program": "files that the daemon names",
+                                                  "check_no_mounts": VOLUME_FOLDER, "is_without_mounts": WALK},
     "runtime/containers/files/volume_disks.cpp": {
         "note_volume_disks forget_volume_disks lacks_volume_disk": "notes in a folder that only the daemon writes"},
     "runtime/containers/files/volume_file.cpp": {"write_volume_file read_volume_file": VOLUME_FOLDER},

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
@@ -18,6 +19,7 @@
 #include <string_view>
 
 #include "events/base/unique_fd.h"
+#include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/files/volume_file.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/system/process.h"
@@ -177,6 +179,22 @@ Result<void> mount_by_program(const VolumeOptions& options, const std::string& t
   return *code == 0 ? Result<void>{} : Refusal{Errc::fault, credentials_text(log)};
 }
 
+constexpr int kFilesLookedAtMax = 128;
+
+// Also false if it has more files than are left, or cannot be read.
+bool is_without_mounts(int parent, const std::string& name, int& files_left) {
+  struct statx info = {};
+  constexpr int kFlags = AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC;
+  if (--files_left < 0 || ::statx(parent, name.c_str(), kFlags, STATX_TYPE, &info) != 0 ||
+      (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0)
+    return false;
+  if (!S_ISDIR(info.stx_mode)) return parent != AT_FDCWD;  // the volume's own folder may be a link
+  const UniqueFd folder{::openat(parent, name.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+  return folder && visit_names(folder.get(), [&](const std::string& entry) {
+           return is_without_mounts(folder.get(), entry, files_left);
+         });
+}
+
 }  // namespace
 
 MountWords mount_words(const std::string& typed) {
@@ -205,7 +223,9 @@ Result<void> mount_volume(const VolumeOptions& options, const std::string& targe
   return Refusal{Errc::fault, "mount " + device + ":" + target + ": " + ::strerror(error)};
 }
 
+// Looking at a few files is quicker than reading the table of mounts, which grows with the containers.
 Result<void> check_no_mounts(const std::string& folder) {
+  if (int files_left = kFilesLookedAtMax; is_without_mounts(AT_FDCWD, folder, files_left)) return {};
   const auto points = is_mount_point(folder) ? std::vector{folder} : mounts_inside(folder);
   if (!points) return points.refusal();
   if (points->empty()) return {};

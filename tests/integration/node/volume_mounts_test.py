@@ -24,9 +24,11 @@ class VolumeMountsTest(unittest.TestCase):
     def test_containers_and_removals_leave_the_disk(self):
         node = self.lab.daemon().start()
         shell_image.load(node)
-        for name, inside in (("part", "/a folder"), ("whole", "")):
+        for name, inside, files in (("part", "/a folder", 0), ("whole", "", 0), ("large", "/a folder", 2000)):
             node.docker("volume", "create", name)
             disk, point = self.mount_disk(node, f"volumes/{name}/_data{inside}")
+            for number in range(files):
+                (point.parent / str(number)).touch()
             for row in "12":
                 node.docker("run", "--rm", "--network", "none", "-v", name + ":/data", shell_image.NAME,
                             "sh", "-c", f"echo {row} >>'/data{inside}/rows'")
