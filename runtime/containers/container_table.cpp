@@ -112,13 +112,20 @@ void ContainerTable::put_loaded(Container container) {
     if (container.phase == Phase::ended) found->second.health = Health::unhealthy;  // as Docker shows it
     if (container.phase == Phase::created) found->second.health = Health::starting;
   }
+  forget_id(container.record.task_id);
+  task_by_id_[container.record.id] = container.record.task_id;
   by_task_[container.record.task_id] = std::move(container);
+}
+
+void ContainerTable::forget_id(const std::string& task_id) {
+  if (const auto found = by_task_.find(task_id); found != by_task_.end()) task_by_id_.erase(found->second.record.id);
 }
 
 void ContainerTable::erase(const std::string& task_id) {
   const std::optional<ContainerRecord> before = shown_of(task_id);
   {
     const MutexLock lock{mutex_};
+    forget_id(task_id);
     by_task_.erase(task_id);
     paused_.erase(task_id);
     pauses_.erase(task_id);
@@ -194,6 +201,7 @@ std::vector<ContainerRecord> ContainerTable::list() const {
 
 Result<Container> ContainerTable::find_container(const std::string& typed) const {
   const MutexLock lock{mutex_};
+  if (const auto task = task_by_id_.find(typed); task != task_by_id_.end()) return by_task_.at(task->second);
   const Container* by_prefix = nullptr;
   int prefixes = 0;
   for (const auto& [task, container] : by_task_) {

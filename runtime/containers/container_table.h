@@ -67,11 +67,13 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
   void notify(const std::optional<ContainerRecord>& before, const std::string& task_id) const;
   Result<Container> find_container(const std::string& typed) const;
   ContainerRecord shown(const Container& container) const REQUIRES(mutex_);
+  void forget_id(const std::string& task_id) REQUIRES(mutex_);
 
   const KeptOutput* const kept_ = nullptr;
   mutable Mutex mutex_;  // not held during I/O or while a listener runs
   mutable std::vector<std::weak_ptr<ChangeListener>> listeners_ GUARDED_BY(mutex_);
   std::map<std::string, Container> by_task_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string> task_by_id_ GUARDED_BY(mutex_);
   std::set<std::string> paused_ GUARDED_BY(mutex_);                 // tasks
   std::set<std::string> unsaved_ GUARDED_BY(mutex_);                // likewise
   std::map<std::string, std::uint64_t> pauses_ GUARDED_BY(mutex_);  // by task
