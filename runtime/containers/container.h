@@ -9,6 +9,7 @@
 #include <atomic>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,7 @@ struct Container {
   std::string netns_path;
   std::string netns_for_crun;  // the same by an open descriptor of ours; while it is created, not saved
   std::string seccomp_key;     // likewise; see SeccompCache
+  std::optional<std::vector<std::string>> bind_sources;  // likewise; see CreateCommand
   std::vector<std::string> anonymous_volumes;
   LogSettings log;
   int stop_signal = 15;

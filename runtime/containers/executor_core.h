@@ -35,7 +35,7 @@ namespace skein {
 class CrunExecutor::Core {
  public:
   static Result<std::unique_ptr<Core>> open(Options options);
-  Core(Options options, Cgroups cgroups, std::unique_ptr<RuntimeNamespace> runtime_namespace);
+  Core(Options options, Cgroups cgroups);
   ~Core();
 
   void prepare(PrepareRequest request, Done done);
@@ -145,7 +145,6 @@ class CrunExecutor::Core {
   const Options options_;
   const Cgroups cgroups_;
   CgroupLock cgroup_lock_{cgroups_};
-  const std::unique_ptr<RuntimeNamespace> runtime_namespace_;
   Volumes volumes_;
   Crun crun_;
   BundleBuilder builder_;

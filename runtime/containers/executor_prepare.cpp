@@ -64,6 +64,16 @@ void fill_programs(CrunExecutor::Options& options) {
                                      "/usr/bin/docker-init", "/usr/bin/tini-static", "/usr/bin/catatonit"});
 }
 
+Crun crun_for(const CrunExecutor::Options& options, CgroupMode mode) {
+  Result<SmallNamespace> small = SmallNamespace::open(
+      {.cgroup_mode = mode,
+       .folders = {options.data_root + "/containers", options.data_root + "/volumes", options.exec_root + "/crun"},
+       .programs = {options.crun_path, options.conmon_path}});
+  if (!small) spdlog::info("containers: each start copies all mounts of the node reason={:?}", small.refusal().text);
+  return {options.crun_path, options.conmon_path, options.exec_root + "/crun", mode,
+          small ? std::optional{*std::move(small)} : std::nullopt};
+}
+
 // A namespace's name is a mount, which the mount namespace that crun runs in may not have seen; a descriptor works
 // there.
 Result<UniqueFd> open_netns(const std::string& path) {
@@ -110,20 +120,19 @@ Result<std::unique_ptr<CrunExecutor::Core>> CrunExecutor::Core::open(Options opt
   const auto cgroups = Cgroups::detect(options.cgroup_parent);
   if (!cgroups) return cgroups.refusal();
   if (auto ready = cgroups->prepare_parent(); !ready) return ready.refusal();
-  auto space = RuntimeNamespace::open(cgroups->mode(), options.data_root + "/containers");
-  if (!space) return space.refusal();
-  auto core = std::make_unique<Core>(std::move(options), *cgroups, std::move(*space));
+  if (cgroups->mode() == CgroupMode::hybrid)
+    if (auto shared = share_folder(options.data_root + "/containers"); !shared) return shared.refusal();
+  auto core = std::make_unique<Core>(std::move(options), *cgroups);
   core->load(*std::move(stored));
   core->maintain_files();
   return core;
 }
 
-CrunExecutor::Core::Core(Options options, Cgroups cgroups, std::unique_ptr<RuntimeNamespace> runtime_namespace)
+CrunExecutor::Core::Core(Options options, Cgroups cgroups)
     : options_{std::move(options)},
       cgroups_{std::move(cgroups)},
-      runtime_namespace_{std::move(runtime_namespace)},
       volumes_{options_.data_root + "/volumes", *options_.claims, options_.plugins},
-      crun_{options_.crun_path, options_.conmon_path, options_.exec_root + "/crun", *runtime_namespace_},
+      crun_{crun_for(options_, cgroups_.mode())},
       builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_, crun_},
       workers_{options_.workers, WorkPool::Stalls::replaced},
       pulls_{options_.pullers},
@@ -327,11 +336,6 @@ void CrunExecutor::Core::create(Container& container) {
     return;
   }
   const auto& spec = container.record.task->spec().container();
-  for (const auto& mount : container.record.mounts) {  // mounts the runtime's own namespace may not have seen
-    if (mount.type() != Mount::BIND && mount.type() != Mount::VOLUME) continue;
-    if (auto renewed = runtime_namespace_->renew(); !renewed) container.start_error = renewed.refusal().text;
-    break;
-  }
   const auto& argv = container.record.argv;
   const auto created =
       crun_.create({.id = container.record.id,
@@ -342,7 +346,8 @@ void CrunExecutor::Core::create(Container& container) {
                     .in = spec.open_stdin(),
                     .in_once = container.record.standalone && container.record.standalone->stdin_once && !spec.tty(),
                     .program = argv.front(),
-                    .seccomp_key = std::exchange(container.seccomp_key, {})});
+                    .seccomp_key = std::exchange(container.seccomp_key, {}),
+                    .sources = std::exchange(container.bind_sources, {})});
   if (!created) {
     container.start_error = created.refusal().text;
     crun_.remove(container.record.id);

@@ -60,7 +60,6 @@ void CrunExecutor::Core::release_volumes(const Container& container) {
   if (still_runs(container.init)) return;  // its removal or the next daemon tries again
   unmount_sources(container.dir);
   volumes_.release_driver_mounts(container.record.id);
-  (void)runtime_namespace_->renew();  // it may have a private copy of the driver's mount
 }
 
 // Before any container starts, so that the unmounts of a volume come before its next mount.

@@ -46,7 +46,7 @@ Result<void> unmount_below(const std::string& root) {
   return {};
 }
 
-// RuntimeNamespace makes such a bind mount. A non-recursive clone of the parent shows the folder beneath it.
+// share_folder() makes such a bind mount. A non-recursive clone of the parent shows the folder beneath it.
 bool is_bound_to_itself(const std::string& folder) {
   std::error_code error;
   const std::filesystem::path path = std::filesystem::canonical(folder, error);

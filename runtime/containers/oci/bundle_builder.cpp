@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -56,6 +57,23 @@ void join_others(const PrepareRequest& request, nlohmann::json& config) {
 void erase_limits_of_v1(nlohmann::json& resources) {
   if (!resources.contains("memory")) return;
   for (const char* key : {"swappiness", "disableOOMKiller"}) resources["memory"].erase(key);
+}
+
+// Only local volumes and the init program are listed. Another path of the node may contain crun's own files, or need
+// the propagation of mounts; and a driver's volume may be released before conmon has ended.
+std::optional<std::vector<std::string>> bind_sources(const nlohmann::json& config, const Container& container,
+                                                     const std::string& init_path) {
+  const std::vector<Mount>& typed = container.record.mounts;
+  if (std::ranges::count(typed, Mount::BIND, &Mount::type) > 0 || has_other_driver(typed)) return std::nullopt;
+  const std::string volumes = std::filesystem::path{container.dir}.parent_path().parent_path() / "volumes/";
+  std::vector<std::string> sources;
+  for (const nlohmann::json& mount : config.at("mounts")) {
+    const std::string source = mount.value("source", "");
+    if (!source.starts_with('/') || source.starts_with(container.dir + "/")) continue;
+    if (!source.starts_with(volumes) && source != init_path) return std::nullopt;
+    sources.push_back(source);
+  }
+  return sources;
 }
 
 // What is kept with the container for years must not hold what was meant for its start only.
@@ -146,6 +164,7 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
   auto seccomp_key = crun_.add_filter(request.task->spec().container(), *config);
   if (!seccomp_key) return seccomp_key.refusal();
   container.seccomp_key = *std::move(seccomp_key);
+  container.bind_sources = bind_sources(*config, container, settings_.init_path);
   return write_text(container.dir + "/config.json",
                     config->dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
 }

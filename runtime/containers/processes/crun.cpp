@@ -1,7 +1,9 @@
 #include "runtime/containers/processes/crun.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <poll.h>
+#include <spdlog/spdlog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,6 +17,7 @@
 #include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <span>
 #include <sstream>
 #include <thread>
 #include <utility>
@@ -142,10 +145,12 @@ void add_stream_options(const CreateCommand& command, std::vector<std::string>& 
 
 }  // namespace
 
-Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, RuntimeNamespace& runtime_namespace)
+Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, CgroupMode cgroup_mode,
+           std::optional<SmallNamespace> small)
     : conmon_path_{std::move(conmon_path)},
       root_{std::move(root)},
-      runtime_namespace_{runtime_namespace},
+      cgroup_mode_{cgroup_mode},
+      small_{std::move(small)},
       sealed_{std::move(crun_path), root_ + "-program"} {}
 
 Result<std::string> Crun::add_filter(const ContainerSpec& spec, nlohmann::json& config) const {
@@ -153,12 +158,12 @@ Result<std::string> Crun::add_filter(const ContainerSpec& spec, nlohmann::json& 
 }
 
 Result<Created> Crun::create(const CreateCommand& command) const {
-  const auto program = sealed_.current();
+  const Result<Call> runtime = crun_for_conmon(command);
+  if (!runtime) return runtime.refusal();
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return Refusal{Errc::fault, "cannot create a pipe for conmon"};
   const UniqueFd ours{ends[0]};
   UniqueFd theirs{ends[1]};
-  const auto space = runtime_namespace_.current();
   ProcessSpec conmon{.argv = {conmon_path_,
                               "--api-version",
                               "1",
@@ -169,7 +174,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "-n",
                               command.id,
                               "-r",
-                              program->path,
+                              runtime->process.argv.front(),
                               "-b",
                               command.bundle,
                               "-p",
@@ -187,11 +192,11 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "-l",
                               command.log_path.empty() ? "none" : "k8s-file:" + command.log_path},
                      .extra_env = {"_OCI_SYNCPIPE=3"},
-                     .mount_namespace = space->get(),
+                     .mount_namespace = runtime->process.mount_namespace,
                      .sync_fd = theirs.get(),
                      .output_path = command.bundle + "/conmon.log"};
   add_stream_options(command, conmon.argv);
-  for (const char* argument : {"--root", root_.c_str(), "--cgroup-manager", "cgroupfs"}) {
+  for (const std::string& argument : std::span{runtime->process.argv}.subspan(1)) {
     conmon.argv.insert(conmon.argv.end(), {"--runtime-arg", argument});
   }
   const auto forked = run(conmon);  // the first conmon ends as soon as the one that stays has been forked
@@ -205,19 +210,47 @@ Result<Created> Crun::create(const CreateCommand& command) const {
   return Created{name_process(*pid), name_process(read_pid(command.bundle + "/conmon.pid"))};
 }
 
-Crun::Call Crun::crun(const std::vector<std::string>& arguments) const {
-  Call call{sealed_.current(), runtime_namespace_.current(), {}};
+Crun::Call Crun::crun_in(UniqueFd mount_namespace) const {
+  Call call{sealed_.current(), std::move(mount_namespace), {}};
   call.process.argv = {call.program->path, "--root", root_, "--cgroup-manager", "cgroupfs"};
+  call.process.mount_namespace = call.mount_namespace.get();
+  return call;
+}
+
+Result<Crun::Call> Crun::crun(const std::vector<std::string>& arguments) const {
+  Result<UniqueFd> whole = small_ ? UniqueFd{} : whole_namespace_for_crun(cgroup_mode_);
+  if (!whole) return whole.refusal();
+  Call call = crun_in(*std::move(whole));
+  if (small_) call.process.mount_namespace = small_->fd();
   call.process.argv.insert(call.process.argv.end(), arguments.begin(), arguments.end());
-  call.process.mount_namespace = call.mount_namespace->get();
+  return call;
+}
+
+Result<Crun::Call> Crun::crun_for_conmon(const CreateCommand& command) const {
+  if (small_ && command.sources && !command.tty) {  // conmon has the socket for a terminal in /tmp
+    std::vector<std::string> paths = *command.sources;
+    paths.push_back(command.bundle);
+    Result<UniqueFd> own = small_->copy_with(paths);
+    if (own) return crun_in(*std::move(own));
+    spdlog::debug("containers: a start copies all mounts of the node reason={:?}", own.refusal().text);
+  }
+  Result<UniqueFd> whole = whole_namespace_for_crun(cgroup_mode_);
+  if (!whole) return whole.refusal();
+  Call call = crun_in(*std::move(whole));
+  if (call.process.mount_namespace < 0 || nsenter_path_.empty()) return call;
+  // Only crun enters it. If each conmon kept such a copy, the mounts would grow with the square of the containers.
+  const int space = std::exchange(call.process.mount_namespace, -1);
+  call.process.argv.insert(call.process.argv.begin(),
+                           {nsenter_path_, fmt::format("--mount=/proc/{}/fd/{}", ::getpid(), space)});
   return call;
 }
 
 Result<void> Crun::start(const std::string& id, const std::string& bundle, const ProcessName& init) const {
   const auto runtime = program_of(init.pid);
   if (!init.alive() || !release_first_process(folder(id), init)) {  // then crun says why
-    Call call = crun({"start", id});
-    ProcessSpec& command = call.process;
+    Result<Call> call = crun({"start", id});
+    if (!call) return call.refusal();
+    ProcessSpec& command = call->process;
     command.output_path = bundle + "/crun.log";
     const auto code = run(command);
     if (!code) return code.refusal();
@@ -235,8 +268,9 @@ bool Crun::finish_interrupted_start(const std::string& id, const ProcessName& in
 }
 
 Result<void> Crun::update(const std::string& id, const std::string& resources_file) const {
-  Call call = crun({"update", "--resources", resources_file, id});
-  ProcessSpec& command = call.process;
+  Result<Call> call = crun({"update", "--resources", resources_file, id});
+  if (!call) return call.refusal();
+  ProcessSpec& command = call->process;
   command.output_path = resources_file + ".log";
   const auto code = run(command);
   if (!code) return code.refusal();
@@ -247,8 +281,8 @@ Result<void> Crun::update(const std::string& id, const std::string& resources_fi
 void Crun::remove(const std::string& id) const {
   std::error_code ignored;
   if (!fs::exists(root_ + "/" + id, ignored)) return;
-  const Call call = crun({"delete", "--force", id});
-  (void)run(call.process);  // whatever is left afterwards is swept up by cgroup and directory
+  const Result<Call> call = crun({"delete", "--force", id});
+  if (call) (void)run(call->process);  // whatever is left afterwards is swept up by cgroup and directory
   fs::remove_all(root_ + "/" + id, ignored);
 }
 
@@ -256,8 +290,9 @@ Result<pid_t> Crun::exec(const ExecCommand& exec) const {
   std::vector<std::string> arguments{"exec", "--process", exec.process_file, "--pid-file", exec.pid_file};
   if (!exec.console_socket.empty()) arguments.insert(arguments.end(), {"--console-socket", exec.console_socket});
   arguments.push_back(exec.id);
-  Call call = crun(arguments);
-  ProcessSpec& command = call.process;
+  Result<Call> call = crun(arguments);
+  if (!call) return call.refusal();
+  ProcessSpec& command = call->process;
   command.in_fd = exec.in_fd, command.out_fd = exec.out_fd, command.err_fd = exec.err_fd;
   command.oom_score_adj = std::to_string(exec.oom_score_adj);
   command.outlives = exec.outlives;

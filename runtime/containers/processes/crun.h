@@ -16,6 +16,7 @@
 #include "runtime/containers/oci/seccomp_cache.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/processes/sealed_program.h"
+#include "runtime/containers/processes/small_namespace.h"
 #include "runtime/system/process.h"
 
 namespace skein {
@@ -30,6 +31,8 @@ struct CreateCommand {
   bool in_once = false;       // its input ends when a client that typed goes
   std::string program;        // argv[0], for the error text
   std::string seccomp_key{};  // from add_filter()
+  // What it binds from outside its bundle. nullopt: it needs the node's whole table of mounts.
+  std::optional<std::vector<std::string>> sources{};
 };
 
 // A process to start inside a running container.
@@ -50,7 +53,8 @@ struct Created {
 class Crun {
  public:
   // `root`: crun's own state, absolute, on a file system that a reboot empties.
-  Crun(std::string crun_path, std::string conmon_path, std::string root, RuntimeNamespace& runtime_namespace);
+  Crun(std::string crun_path, std::string conmon_path, std::string root, CgroupMode cgroup_mode,
+       std::optional<SmallNamespace> small = {});
 
   // Adds the seccomp filter to the configuration that create() is to use; see SeccompCache::apply().
   Result<std::string> add_filter(const ContainerSpec& spec, nlohmann::json& config) const;
@@ -75,13 +79,17 @@ class Crun {
   // A command, with what must stay open until it has been started.
   struct Call {
     std::shared_ptr<const SealedProgram::Copy> program;
-    std::shared_ptr<const UniqueFd> mount_namespace;
+    UniqueFd mount_namespace;
     ProcessSpec process;
   };
-  Call crun(const std::vector<std::string>& arguments) const;
+  Call crun_in(UniqueFd mount_namespace) const;
+  Result<Call> crun(const std::vector<std::string>& arguments) const;
+  Result<Call> crun_for_conmon(const CreateCommand& command) const;
 
   const std::string conmon_path_, root_;
-  RuntimeNamespace& runtime_namespace_;
+  const std::string nsenter_path_ = find_program("nsenter");  // may be empty
+  const CgroupMode cgroup_mode_;
+  const std::optional<SmallNamespace> small_;
   const SealedProgram sealed_;
   mutable SeccompCache filters_;
 };

@@ -26,18 +26,9 @@ int make_namespace(UniqueFd& fd) {
   if (::unshare(CLONE_FS | CLONE_NEWNS) != 0) return errno;
   if (::mount(nullptr, kCgroups, nullptr, MS_SLAVE, nullptr) != 0) return errno;  // the host keeps what goes here
   if (::umount2(kUnified, MNT_DETACH) != 0) return errno;
-  // crun makes a plain directory there for each container; systemd keeps the folder above read-only.
-  if (::mount("tmpfs", kUnified, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") != 0) return errno;
+  if (!cover_unified_cgroups()) return errno;  // systemd keeps the folder above read-only
   fd.reset(::open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
   return fd ? 0 : errno;
-}
-
-Result<void> share(const std::string& dir) {
-  if (!is_mount_point(dir) && ::mount(dir.c_str(), dir.c_str(), nullptr, MS_BIND, nullptr) != 0) {
-    return Refusal{Errc::fault, "cannot bind " + dir + " to itself: " + ::strerror(errno)};
-  }
-  if (::mount(nullptr, dir.c_str(), nullptr, MS_SHARED, nullptr) == 0) return {};
-  return Refusal{Errc::fault, "cannot share the mount " + dir + ": " + ::strerror(errno)};
 }
 
 // Decodes a path in mountinfo, where the kernel writes blanks and backslashes as octal numbers.
@@ -95,22 +86,25 @@ bool is_mount_point(const std::string& path) {
   return (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
-Result<std::unique_ptr<RuntimeNamespace>> RuntimeNamespace::open(CgroupMode mode, const std::string& shared_dir) {
-  std::unique_ptr<RuntimeNamespace> made{new RuntimeNamespace{mode == CgroupMode::hybrid}};
-  if (!made->needed_) return made;
-  if (auto shared = share(shared_dir); !shared) return shared.refusal();
-  if (auto renewed = made->renew(); !renewed) return renewed.refusal();
-  return made;
+bool cover_unified_cgroups() {
+  return ::mount("tmpfs", kUnified, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") == 0;
 }
 
-Result<void> RuntimeNamespace::renew() {
-  if (!needed_) return {};
+Result<void> share_folder(const std::string& dir) {
+  if (!is_mount_point(dir) && ::mount(dir.c_str(), dir.c_str(), nullptr, MS_BIND, nullptr) != 0) {
+    return Refusal{Errc::fault, "cannot bind " + dir + " to itself: " + ::strerror(errno)};
+  }
+  if (::mount(nullptr, dir.c_str(), nullptr, MS_SHARED, nullptr) == 0) return {};
+  return Refusal{Errc::fault, "cannot share the mount " + dir + ": " + ::strerror(errno)};
+}
+
+Result<UniqueFd> whole_namespace_for_crun(CgroupMode mode) {
   UniqueFd fd;
+  if (mode != CgroupMode::hybrid) return fd;
   const int error = on_scratch_thread([&] { return make_namespace(fd); });
   if (error != 0)
     return Refusal{Errc::fault, std::string{"cannot create a mount namespace for crun: "} + ::strerror(error)};
-  current_.set(std::move(fd));
-  return {};
+  return fd;
 }
 
 }  // namespace skein

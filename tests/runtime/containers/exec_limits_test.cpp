@@ -3,7 +3,6 @@
 
 #include "runtime/containers/exec_table.h"
 #include "runtime/containers/processes/cgroups.h"
-#include "runtime/containers/processes/mount_namespace.h"
 #include "tests/runtime/containers/fixture.h"
 
 namespace skein {
@@ -11,9 +10,7 @@ namespace {
 
 class ExecLimitsTest : public ExecutorTest {
  protected:
-  std::unique_ptr<RuntimeNamespace> space_ =
-      *RuntimeNamespace::open(Cgroups::detect(cgroup_parent_)->mode(), root_ / "data/containers");
-  Crun crun_{"", "", root_, *space_};
+  Crun crun_{"", "", root_, Cgroups::detect(cgroup_parent_)->mode()};
   Watcher watcher_;
   const ExecRequest request_{.argv = {"true"}};
 };
