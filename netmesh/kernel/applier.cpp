@@ -96,7 +96,12 @@ class Applying {
   Result<void> carry_out(const MakeLeg& step) {
     return with_namespace(step.leg.space, [&](int netns) {
       const VethPair pair{step.leg.outside, step.leg.inside, netns, step.mac, "task " + step.leg.space};
-      return handles_.in(step.leg.outside_space, [&](Links& links) { return links.make_veth(pair); });
+      return handles_.in(step.leg.outside_space, [&](Links& links) {
+        Result<void> made = links.make_veth(pair);
+        // A bridge port needs no IPv6 routes of its own, and the kernel walks all routes at each change of a link.
+        if (made) (void)disable_ipv6(pair.outside);
+        return made;
+      });
     });
   }
 

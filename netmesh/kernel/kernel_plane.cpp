@@ -41,10 +41,12 @@ struct KernelPlane::State {
       : firewall{options.exec_root + "/forwarding", options.allows_routing, options.run_program},
         proxy{options.exec_root + "/proxy", options.resolv_conf, options.start_proxy},
         keeps_reading{options.keeps_reading} {}
+  bool expire_spaces(const WantedNetwork& wanted);
   mesh::HostFirewall firewall;
   mesh::ProxyClient proxy;
   const std::chrono::seconds keeps_reading;
   std::chrono::steady_clock::time_point read_all_at;
+  std::string next_to_expire;  // of last_seen
   std::unique_ptr<mesh::KernelHandles> handles;
   std::shared_ptr<mesh::EgressSubnet> subnet;
   mesh::Memory memory;  // as on disk
@@ -64,6 +66,7 @@ struct KernelPlane::State {
 namespace {
 
 constexpr std::chrono::seconds kShortestSweepPause{2};
+constexpr std::size_t kSweepsOfRoundMax = 16, kExpiredSpacesMin = 16;
 
 void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
@@ -134,6 +137,20 @@ void refuse_unserved(const WantedNetwork& wanted, const mesh::PortKey& port, con
 
 }  // namespace
 
+// Chooses the namespaces that are read again, although nothing has changed for them. A task may be waiting for a new
+// generation, so such a sweep takes only some. True: all have had their turn.
+bool KernelPlane::State::expire_spaces(const WantedNetwork& wanted) {
+  for (auto& [name, space] : last_seen) space.is_expired = false;
+  if (is_settled && std::chrono::steady_clock::now() < read_all_at + keeps_reading) return false;
+  const bool takes_all = !is_settled || wanted.generation == generation || keeps_reading.count() == 0;
+  const std::size_t share = std::max(kExpiredSpacesMin, last_seen.size() / kSweepsOfRoundMax + 1);
+  auto next = takes_all ? last_seen.begin() : last_seen.lower_bound(next_to_expire);
+  for (std::size_t taken = 0; next != last_seen.end() && (takes_all || taken < share); ++next, ++taken)
+    next->second.is_expired = true;
+  next_to_expire = next == last_seen.end() ? "" : next->first;
+  return next == last_seen.end();
+}
+
 Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   std::error_code error;
   for (const std::string& root : {options.data_root, options.exec_root}) {
@@ -184,11 +201,9 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
     if (mesh::is_bridge(network)) bridges.push_back(mesh::bridge_link_of(network));
   const mesh::Transit transit = state_->firewall.update(bridges);
   state_->handles->listeners.leave_out(state_->proxy.inodes());
-  const auto now = std::chrono::steady_clock::now();
-  const bool reads_all = !state_->is_settled || now >= state_->read_all_at + state_->keeps_reading;
-  for (auto& [name, space] : state_->last_seen) space.is_expired = reads_all;
+  const bool ends_round = state_->expire_spaces(wanted);
   auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory, std::exchange(state_->last_seen, {}));
-  if (reads_all) state_->read_all_at = std::chrono::steady_clock::now();
+  if (ends_round) state_->read_all_at = std::chrono::steady_clock::now();
   if (!seen) return seen;
   if (!state_->has_zones && !mesh::ingress_sandbox(wanted).empty())
     state_->has_zones = mesh::probe_zones(state_->handles->balancer);

@@ -40,7 +40,7 @@ class KernelPlane final : public NetworkPlane {
     // Starts the network proxy (mesh::ProxyClient::Start); empty: names and IPv6 ports are served by this process.
     std::function<Result<void>(const std::string&, const std::string&)> start_proxy = {};
     // For so long after it has read everything, apply() reads only those namespaces of tasks again that it changes.
-    // 0: it also lists each table that it has edited.
+    // Afterwards, each new generation adds some of the others. 0: it also lists each table that it has edited.
     std::chrono::seconds keeps_reading{0};
   };
 

@@ -32,10 +32,13 @@ void read_sysctls(const std::vector<std::string>& keys, SeenNetns& space) {
 }
 
 // Only those that the layout may set: the kernel's time to find one grows with the number of namespaces.
-std::vector<std::string> keys_of(const std::string& space, const WantedSandbox* sandbox, Balancer balancer) {
+std::vector<std::string> keys_of(const std::string& space, const WantedSandbox* sandbox, Balancer balancer,
+                                 const std::string& ingress) {
+  if (is_overlay_space(space) && space != overlay_space(ingress)) return {kFiltersBridged};
   std::vector<std::string> keys;
   const bool has_rules = sandbox == nullptr || has_names(*sandbox);
-  if (has_rules) keys = {"net.ipv4.conf.all.rp_filter", "net.ipv4.conf.default.rp_filter"};
+  if (sandbox == nullptr || std::ranges::count(sandbox->networks, ingress, &TaskNetwork::network_id) > 0)
+    keys = {"net.ipv4.conf.all.rp_filter", "net.ipv4.conf.default.rp_filter"};
   if (has_rules && balancer == Balancer::ipvs) {
     keys.insert(keys.end(), {"net.ipv4.vs.conntrack", "net.ipv4.vs.expire_nodest_conn",
                              "net.ipv4.vs.expire_quiescent_template", "net.ipv4.vs.conn_reuse_mode"});
@@ -157,6 +160,9 @@ class Reading {
  public:
   Reading(KernelHandles& handles, const WantedNetwork& wanted) : handles_{handles}, wanted_{wanted} {
     for (const WantedSandbox& sandbox : wanted.sandboxes) tasks_.emplace(sandbox.task.str(), &sandbox);
+    if (wanted.state == nullptr) return;
+    for (const Network& network : wanted.state->networks())
+      if (network.spec().ingress()) ingress_ = network.id();
   }
 
   // The node and the overlays first: the other ends of the tasks' links are there. `changed`: null if any overlay
@@ -196,7 +202,7 @@ class Reading {
     const auto task = tasks_.find(name);
     if (task == tasks_.end()) return {};
     return fmt::format("{} {} {}", has_names(*task->second), task->second->networks.size(),
-                       fmt::join(keys_of(name, task->second, handles_.balancer), " "));
+                       fmt::join(keys_of(name, task->second, handles_.balancer, ingress_), " "));
   }
 
   SeenNetns space(const std::string& name, bool bound, SeenNetns& before) {
@@ -212,7 +218,7 @@ class Reading {
       return space;
     }
     const auto read = handles_.in(name, [&](Links& inside) {
-      read_sysctls(keys_of(name, sandbox, handles_.balancer), space);
+      read_sysctls(keys_of(name, sandbox, handles_.balancer, ingress_), space);
       if (auto inner = read_inside(inside, overlay, space); !inner) return inner;
       return overlay || has_names(*sandbox) ? read_tables(handles_.balancer, overlay, before, space) : Result<void>{};
     });
@@ -277,6 +283,7 @@ class Reading {
   KernelHandles& handles_;
   const WantedNetwork& wanted_;
   std::map<std::string, const WantedSandbox*> tasks_;
+  std::string ingress_;  // the id of that network; empty: there is none
 };
 
 bool has_ports(const WantedNetwork& wanted) {

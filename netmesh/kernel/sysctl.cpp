@@ -50,7 +50,7 @@ Result<void> write_setting(const std::string& path, const std::string& key, cons
 }
 
 // The name of an interface may have dots.
-Result<void> disable_ipv6(const std::string& interface, const char* value) {
+Result<void> write_disable_ipv6(const std::string& interface, const char* value) {
   const std::string path = "/proc/sys/net/ipv6/conf/" + interface + "/disable_ipv6";
   auto written = write_setting(path, "net.ipv6.conf." + interface + ".disable_ipv6", value);
   if (!written && written.refusal().code != Errc::not_found) return written;
@@ -63,7 +63,8 @@ Result<void> write_sysctl(const std::string& key, const std::string& value) {
   return write_setting(path_of(key), key, value);
 }
 
-Result<void> start_without_ipv6() { return disable_ipv6("default", "1"); }
-Result<void> enable_ipv6(const std::string& interface) { return disable_ipv6(interface, "0"); }
+Result<void> start_without_ipv6() { return write_disable_ipv6("default", "1"); }
+Result<void> disable_ipv6(const std::string& interface) { return write_disable_ipv6(interface, "1"); }
+Result<void> enable_ipv6(const std::string& interface) { return write_disable_ipv6(interface, "0"); }
 
 }  // namespace skein::mesh

@@ -18,4 +18,6 @@ Result<void> write_sysctl(const std::string& key, const std::string& value);
 Result<void> start_without_ipv6();
 Result<void> enable_ipv6(const std::string& interface);
 
+Result<void> disable_ipv6(const std::string& interface);
+
 }  // namespace skein::mesh

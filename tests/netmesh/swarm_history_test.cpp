@@ -11,6 +11,7 @@
 #include <map>
 #include <random>
 #include <set>
+#include <thread>
 
 #include "netmesh/kernel/links.h"
 #include "netmesh/kernel/nft.h"
@@ -218,6 +219,29 @@ TEST(SwarmHistoryWithKeptReadings, ListsTablesThatOthersHaveChanged) {
     swarm.restart(1);
     swarm.apply();
     EXPECT_TRUE(swarm.last_steps(1).empty());
+  });
+}
+
+TEST(SwarmHistoryWithKeptReadings, ChangesRepairTheOtherTasksInTurn) {
+  if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
+  in_lab([](Lab& lab) {
+    constexpr int kFirst = 11;
+    constexpr std::chrono::seconds kKept{1};
+    SwarmLab swarm{lab, 1, "nftables", kKept};
+    swarm.add_network(1, "back");
+    swarm.add_service("web", {1});
+    for (int task = kFirst; task < kFirst + kTasks; ++task) swarm.add_task(1, task, "web");
+    swarm.apply();
+    for (int task = kFirst; task < kFirst + kTasks; ++task)
+      lab.in(swarm.netns(task), [] { ASSERT_EQ(std::system("ip route del default"), 0); });
+    std::this_thread::sleep_for(kKept);
+    int repaired = 0;
+    for (int change = 0; change < 2; ++change) {
+      EXPECT_LT(repaired, kTasks);
+      swarm.apply();
+      repaired += static_cast<int>(swarm.last_steps(1).size());
+    }
+    EXPECT_EQ(repaired, kTasks);
   });
 }
 
