@@ -7,6 +7,7 @@ Prints median (min - max). Containers stop by SIGKILL, and restart without a del
 """
 import sys
 import time
+from typing import Any
 
 from daemons import call, chosen, report, start_managers, wait_for
 import lab
@@ -15,7 +16,7 @@ MANY = 100
 SETTLE_SECONDS = 4
 
 
-def spec(name, replicas, force=0):
+def spec(name: str, replicas: int, force: int = 0) -> dict[str, Any]:
     return {"Name": name, "Mode": {"Replicated": {"Replicas": replicas}},
             "TaskTemplate": {"ContainerSpec": {"Image": "skein/whoami:1", "StopSignal": "KILL"},
                              "RestartPolicy": {"Condition": "any", "Delay": 0}, "ForceUpdate": force},
