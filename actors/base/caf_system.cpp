@@ -22,7 +22,7 @@ unsigned ordinary_workers() { return std::clamp(std::thread::hardware_concurrenc
 JobClass class_of(const caf::resumable& job) {
   if (job.subtype() != caf::resumable::scheduled_actor) return JobClass::ordinary;
   const std::string_view name = static_cast<const caf::scheduled_actor&>(job).name();
-  if (name == "log" || name == "forwarder") return JobClass::urgent;
+  if (name == "log" || name == "forwarder" || name == "disk") return JobClass::urgent;
   return name == "node" || name == "turns" ? JobClass::bulk : JobClass::ordinary;
 }
 
@@ -62,10 +62,17 @@ using RunQueueScheduler = caf::scheduler::coordinator<RunQueuePolicy>;
 
 SystemConfig::SystemConfig() {
   load<RunQueueScheduler>();
-  set("scheduler.max-threads", std::size_t{ordinary_workers()} + 1);
+  set("scheduler.max-threads", std::size_t{ordinary_workers()} + 2);  // for an urgent job, and for the disk
   // Actors take turns. Thousands of nodes and tasks each send to leadership in their turn, so it must handle as many
   // messages in its own. Otherwise its mailbox grows until heartbeats in it count as missed.
   set("scheduler.max-throughput", std::size_t{16384});
+}
+
+void run_blocking(caf::actor_system& system, const std::function<void()>& work) {
+  RunQueuePolicy::Jobs& jobs = dynamic_cast<RunQueueScheduler&>(system.scheduler()).data().jobs;
+  jobs.begin_blocking();
+  work();
+  jobs.end_blocking();
 }
 
 }  // namespace skein

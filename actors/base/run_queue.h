@@ -7,7 +7,8 @@
 // Waking a thread costs more than most steps of an actor. So while a worker is in a step, a few new jobs wake nobody:
 // that worker returns for them. In case the step goes on for long, one idle worker (the standby) looks at the queue
 // after `patience`. Without a standby, every job wakes a worker. A worker is the standby only while others take jobs,
-// so an idle queue causes no wake-ups. Threads: any.
+// so an idle queue causes no wake-ups. Of the other idle workers, the one that ran last is woken first, because its
+// stack and its allocator's cache are in the processor's cache. Threads: any.
 #pragma once
 #include <chrono>
 #include <condition_variable>
@@ -16,6 +17,7 @@
 #include <deque>
 #include <mutex>
 #include <utility>
+#include <vector>
 
 namespace skein {
 
@@ -31,7 +33,8 @@ class RunQueue {
   struct Worker {
     bool is_running = false;
     bool has_place = false;
-    std::uint64_t seen = 0;  // `taken_` at its last look
+    std::uint64_t seen = 0;                   // `taken_` at its last look
+    std::condition_variable* wake = nullptr;  // one of `wakes_`
   };
 
   RunQueue(unsigned places, std::chrono::microseconds patience) : patience_{patience}, free_places_{places} {}
@@ -47,13 +50,24 @@ class RunQueue {
     end_step(worker);
     while (!can_start_one()) wait(worker, lock);
     ++running_;
-    worker = {.is_running = true, .has_place = urgent_.empty(), .seen = ++taken_};
+    worker = {.is_running = true, .has_place = urgent_.empty(), .seen = ++taken_, .wake = worker.wake};
     if (worker.has_place) --free_places_;
     std::deque<Job>& jobs = worker.has_place ? next_with_place() : urgent_;
     Job job = std::move(jobs.front());
     jobs.pop_front();
     if (!can_wait()) wake_one(lock);
     return job;
+  }
+
+  // Around a part of a step that waits for the kernel: meanwhile, no job is left to this worker.
+  void begin_blocking() {
+    std::unique_lock lock{mutex_};
+    --running_;
+    if (!can_wait()) wake_one(lock);
+  }
+  void end_blocking() {
+    const std::lock_guard lock{mutex_};
+    ++running_;
   }
 
   // For a worker that will not call pop() again.
@@ -95,28 +109,32 @@ class RunQueue {
       standby_.wait_for(lock, patience_);
       has_standby_ = false;
     } else {
-      ++asleep_;
-      sleepers_.wait(lock);
-      --asleep_;
+      if (worker.wake == nullptr) worker.wake = &wakes_.emplace_back();
+      asleep_.push_back(worker.wake);
+      worker.wake->wait(lock);
+      std::erase(asleep_, worker.wake);
     }
   }
 
-  // Unlocks first, so that the woken thread does not block at once.
+  // Unlocks first, so that the woken thread does not block at once. Further calls choose the same thread until it runs;
+  // it wakes the next one if that is still needed.
   void wake_one(std::unique_lock<std::mutex>& lock) {
     if (!can_start_one()) return;
-    std::condition_variable& idle = asleep_ > 0 ? sleepers_ : standby_;
+    std::condition_variable& idle = asleep_.empty() ? standby_ : *asleep_.back();
     lock.unlock();
     idle.notify_one();
   }
 
   const std::chrono::microseconds patience_;
   mutable std::mutex mutex_;  // guards all below
-  std::condition_variable sleepers_, standby_;
+  std::condition_variable standby_;
+  std::deque<std::condition_variable> wakes_;  // kept here, because a notification can come after its worker has ended
+  std::vector<std::condition_variable*> asleep_;
   std::deque<Job> urgent_, ordinary_, bulk_;
   unsigned contested_ = 0;  // turns for which both ordinary and bulk jobs waited
   unsigned free_places_;
   std::uint64_t taken_ = 0;
-  unsigned running_ = 0, asleep_ = 0;
+  unsigned running_ = 0;
   bool has_standby_ = false;
 };
 

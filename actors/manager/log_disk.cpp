@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <atomic>
+#include <caf/send.hpp>
 #include <condition_variable>
 #include <deque>
+#include <future>
 #include <mutex>
 #include <thread>
 
+#include "actors/manager/disk_actor.h"
 #include "events/base/check.h"
 #include "events/store/snapshot_retention.h"
 
@@ -60,27 +63,41 @@ class Lane {
 
 class ThreadedDisk final : public LogDisk {
  public:
-  explicit ThreadedDisk(EventLog& log) : LogDisk{log}, log_{log} {}
+  ThreadedDisk(caf::actor_system& system, EventLog& log) : LogDisk{log}, log_{log}, appends_{spawn_disk(system)} {}
   ~ThreadedDisk() override { close(); }
 
   void append(std::shared_ptr<const AppendGroup> group, Done done) override {
-    appends_.push([this, group = std::move(group), done = std::move(done)] {
-      done(log_.append(*group));
-      if (log_.unsettled() && !settling_.exchange(true)) beside_.push([this] { settle(); });
-    });
+    send({[this, group = std::move(group)] { return append_now(*group); }, std::move(done)});
   }
   void beside(std::function<void(EventLog&)> work) override {
     beside_.push([this, work = std::move(work)] { work(log_); });
   }
   void between_appends(std::function<void(EventLog&)> work) override {
-    appends_.push([this, work = std::move(work)] { work(log_); });
+    auto run = [this, work = std::move(work)] {
+      work(log_);
+      return Result<void>{};
+    };
+    send({std::move(run), nullptr});
   }
   void close() override {
-    appends_.close();  // first: it may leave something to settle
+    if (!appends_) return;
+    const auto ended = std::make_shared<std::promise<void>>();
+    appends_->attach_functor([ended] { ended->set_value(); });
+    caf::anon_send(std::exchange(appends_, {}), CloseDisk{});
+    ended->get_future().wait();  // first: it may leave something to settle
     beside_.close();
   }
 
  private:
+  void send(DiskJob job) {
+    CHECK(appends_, "work was submitted after the disk was closed");
+    caf::anon_send(appends_, std::move(job));
+  }
+  Result<void> append_now(const AppendGroup& group) {
+    Result<void> appended = log_.append(group);
+    if (log_.unsettled() && !settling_.exchange(true)) beside_.push([this] { settle(); });
+    return appended;
+  }
   void settle() {
     settling_ = false;
     if (log_.unsettled()) log_.settle();  // appends during the last call have asked for this one
@@ -88,7 +105,8 @@ class ThreadedDisk final : public LogDisk {
 
   EventLog& log_;
   std::atomic<bool> settling_ = false;  // it waits for its turn
-  Lane appends_, beside_;
+  DiskActor appends_;
+  Lane beside_;
 };
 
 }  // namespace
@@ -105,6 +123,8 @@ void LogDisk::save(FrozenView view, std::uint64_t keep, Done done) {
   });
 }
 
-std::unique_ptr<LogDisk> make_threaded_disk(EventLog& log) { return std::make_unique<ThreadedDisk>(log); }
+std::unique_ptr<LogDisk> make_threaded_disk(caf::actor_system& system, EventLog& log) {
+  return std::make_unique<ThreadedDisk>(system, log);
+}
 
 }  // namespace skein

@@ -1,11 +1,12 @@
-// LogDisk: the log actor's hand on the disk. Groups are appended one after another on a thread of its own, so that an
-// fsync never holds an actor's worker; while one group is flushed the next one gathers in Raft (group commit). What
-// takes long and can wait (snapshots, old history) has a second thread, so that no commit waits for it.
+// LogDisk: the log actor's access to the disk. The disk actor appends one group after another; while one is flushed,
+// the next one gathers in Raft (group commit). What takes long and can wait (snapshots, old history) has a background
+// thread, so that no commit waits for it.
 //
-// Threads: called from actors; `done` and `work` run on the disk's threads. close() finishes what is queued; no call
-// may follow it.
+// Threads: called from actors; `done` and `work` run in the disk actor or on that thread. close() finishes what is
+// queued; no call may follow it.
 #pragma once
 #include <atomic>
+#include <caf/fwd.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -37,7 +38,7 @@ class LogDisk {
   std::atomic<std::uint64_t> newest_snapshot_{0};
 };
 
-// REQUIRES: `log` outlives the disk.
-std::unique_ptr<LogDisk> make_threaded_disk(EventLog& log);
+// REQUIRES: `system` and `log` outlive the disk; `system` has a SystemConfig, and no other disk.
+std::unique_ptr<LogDisk> make_threaded_disk(caf::actor_system& system, EventLog& log);
 
 }  // namespace skein

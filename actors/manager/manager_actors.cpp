@@ -90,7 +90,7 @@ Result<std::unique_ptr<ManagerActors>> ManagerActors::start(caf::actor_system& s
   group->last_ = log->last();
   // What the only voter has stored is committed. So it is folded also if a full disk allows no new term.
   if (group->alone_ && !args.parts.force_new_cluster) recovered->hard_state.commit = recovered->last.index;
-  group->disk_ = args.disk == nullptr ? make_threaded_disk(*log) : std::move(args.disk);
+  group->disk_ = args.disk == nullptr ? make_threaded_disk(system, *log) : std::move(args.disk);
 
   ManagerHandles& handles = group->handles_;
   handles.node_id = args.node_id;

@@ -32,6 +32,11 @@ class QueueWorkers {
 
   void from_outside(Step step, JobClass kind = JobClass::ordinary) { queue_.push(std::move(step), kind); }
   void from_step(Step step) { queue_.push(std::move(step)); }
+  void block_in(const Step& wait) {
+    queue_.begin_blocking();
+    wait();
+    queue_.end_blocking();
+  }
   bool has_standby() const { return queue_.has_standby(); }
 
   // Returns when `count` workers have been busy at the same time.
@@ -105,6 +110,26 @@ TEST(RunQueue, ALongStepDoesNotHoldUpTheJobThatItHasAdded) {
         has_run->set_value(done.wait_for(std::chrono::minutes{1}) == std::future_status::ready);
       });
       ASSERT_TRUE(has_run->get_future().get());
+    }
+  }
+}
+
+TEST(RunQueue, NoJobWaitsForABlockedWorker) {
+  for (const int count : {2, 4}) {
+    QueueWorkers workers{count, std::chrono::hours{1}};
+    for (int round = 0; round < 1000; ++round) {
+      const auto added = std::make_shared<std::latch>(1), ended = std::make_shared<std::latch>(1);
+      workers.from_outside([=, &workers] {
+        const auto add = [&] { workers.from_step([added] { added->count_down(); }); };
+        if (round % 2 == 0) add();
+        workers.block_in([&] {
+          if (round % 2 == 1) add();
+          added->wait();
+        });
+        ended->count_down();
+      });
+      ended->wait();
+      ASSERT_TRUE(added->try_wait());
     }
   }
 }

@@ -12,7 +12,7 @@ MUTEXES: Table = {
     "actors/base/log_line_queue.h": (1, "passes lines from an actor to a request"),
     "actors/base/peer_table.h": (1, "Raft writes, and requests read"),
     "actors/base/run_queue.h": (1, "the runnable actors, in place of the mutex of CAF's scheduler"),
-    "actors/manager/log_disk.cpp": (1, "the queue of the thread that writes the log"),
+    "actors/manager/log_disk.cpp": (1, "the queue of the log's background thread"),
     "actors/manager/past/replay_total.h": (1, "the threads of a replay add their results"),
     "actors/manager/past/segment_backfill.h": (1, "the queue of its thread"),
     "actors/node_actors_shared.h": (1, "requests read what joining and leaving replace"),
@@ -54,7 +54,7 @@ MUTEXES: Table = {
 
 THREADS: Table = {
     "actors/base/caf_system.h": (1, "CAF keeps a reference in each thread that spawns an actor"),
-    "actors/manager/log_disk.cpp": (1, "a flush must not block an actor"),
+    "actors/manager/log_disk.cpp": (1, "snapshots and packing must not delay appends"),
     "actors/manager/past/log_replay.cpp": (1, "replays parts of the log in parallel"),
     "actors/manager/past/segment_backfill.h": (1, "long work at low priority"),
     "actors/rehearsal/simulated_nodes.cpp": (1, "the heartbeats of a rehearsal"),
