@@ -25,7 +25,7 @@ class Lane {
   void push(std::function<void()> work) {
     {
       const std::lock_guard lock{mutex_};
-      CHECK(!closed_, "work was submitted after the disk thread was closed");
+      CHECK(!closed_, "work was submitted after close()");
       work_.push_back(std::move(work));
     }
     wake_.notify_one();

@@ -1,5 +1,5 @@
 // ManagerActors: what runs on a node only while it is a manager, one of those that keep the log: log, view,
-// leadership, forwarder, retention and eraser, with the disk thread under them. Made when the node becomes a manager,
+// leadership, forwarder, retention and eraser, with the disk actor under them. Made when the node becomes a manager,
 // ended when it is one no more.
 //
 // Runs on any actor system, so that tests put several on the fake scheduler. Threads: start() and stop() from one that

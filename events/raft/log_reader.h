@@ -2,7 +2,7 @@
 //
 // Raft asks only for indexes that were acknowledged by advance() or that Recovered vouched for, and that it did not
 // cut off since; so an answer never changes. Called from inside Raft's own calls, hence on the owner's thread, while
-// the disk thread may be appending (EventLog allows that). A refusal (the disk lied) ends in Ready::fault: Raft treats
+// the disk actor may be appending (EventLog allows that). A refusal (the disk lied) ends in Ready::fault: Raft treats
 // what it was doing as a lost message and never guesses.
 #pragma once
 #include <vector>

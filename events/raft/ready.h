@@ -5,7 +5,7 @@
 //   while (raft.has_ready()) {
 //     Ready r = raft.take_ready();
 //     send r.at_once; hand out r.committed in order; act on r.soft_state, r.reads, r.snapshots, r.fault
-//     if (r.has_group) -> disk thread: log.append(r.group); when durable: send r.after_persist,
+//     if (r.has_group) -> disk actor: log.append(r.group); when durable: send r.after_persist,
 //                         raft.advance(r.persisted), and look for the next Ready
 //   }
 //

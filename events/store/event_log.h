@@ -8,7 +8,7 @@
 // time never fall along the log. Checked on append (CHECK: our own bug) and on read (Errc::fault naming the index: the
 // disk lied). Values are sealed at rest (AES-256-GCM, data key); a wrong key or a flipped byte is Errc::fault.
 //
-// Threads: one writer (the log actor's disk thread) and any number of readers at once. Readers take short
+// Threads: one writer (the disk actor) and any number of readers at once. Readers take short
 // transactions: a read returns at most the bounds given and holds nothing afterwards.
 //
 // Implementations: JournaledLog (store/journaled_log.h), LmdbLog below it, MemoryLog, FaultyLog (wraps another; fails,
