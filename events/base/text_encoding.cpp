@@ -1,6 +1,7 @@
 #include "events/base/text_encoding.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include "events/base/ascii.h"
@@ -9,6 +10,13 @@ namespace skein {
 namespace {
 
 constexpr std::string_view kDigits64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+constexpr std::uint8_t kNoDigit = 64;
+constexpr auto kValues64 = [] {
+  std::array<std::uint8_t, 256> values{};
+  values.fill(kNoDigit);
+  for (std::uint8_t value = 0; const char digit : kDigits64) values[static_cast<unsigned char>(digit)] = value++;
+  return values;
+}();
 
 // Bytes of the character that begins here; 0: there is none.
 std::size_t character_at(std::string_view text) {
@@ -58,20 +66,24 @@ std::string base64(std::string_view bytes) {
 
 std::optional<std::string> from_base64(std::string_view text) {
   text = text.substr(0, text.find_last_not_of("=\r\n") + 1);
-  std::string out;
+  std::string out(text.size() * 3 / 4, '\0');
+  auto next = out.begin();
   std::uint32_t bits = 0;
   int count = 0;
   for (const char c : text) {
-    if (c == '\n' || c == '\r') continue;
-    const std::size_t digit = kDigits64.find(c);
-    if (digit == std::string_view::npos) return std::nullopt;
-    bits = bits << 6 | static_cast<std::uint32_t>(digit);
+    const std::uint8_t digit = kValues64[static_cast<unsigned char>(c)];
+    if (digit == kNoDigit) {
+      if (c == '\n' || c == '\r') continue;
+      return std::nullopt;
+    }
+    bits = bits << 6 | digit;
     count += 6;
     if (count < 8) continue;
     count -= 8;
-    out.push_back(static_cast<char>(bits >> count & 0xff));
+    *next++ = static_cast<char>(bits >> count & 0xff);
   }
   if (count >= 6) return std::nullopt;
+  out.erase(next, out.end());
   return out;
 }
 

@@ -113,6 +113,7 @@ struct Connection::State {
 
 bool Connection::State::read_head(Parser& parser) {
   stream.read_timeout(rules.idle_timeout);
+  if (buffer.size() == 0 && !stream.wait_readable()) return false;  // a read at once would seldom find a request
   error_code error;
   http::read_header(stream, buffer, parser, error);
   stream.read_timeout(rules.read_timeout);

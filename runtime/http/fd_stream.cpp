@@ -42,7 +42,7 @@ std::size_t FdStream::read(void* into, std::size_t size_max, boost::system::erro
   while ((count = ::recv(fd_, into, size_max, MSG_DONTWAIT)) < 0) {
     if (errno == EINTR) continue;
     if (errno != EAGAIN) break;
-    if (wait_for(fd_, POLLIN, static_cast<int>(read_timeout_.count())) != 0) continue;
+    if (wait_readable()) continue;
     error = boost::asio::error::timed_out;
     return 0;
   }
@@ -79,7 +79,7 @@ void FdStream::wait_for_peer_or(int other, std::chrono::milliseconds at_most) co
   ::poll(entries.data(), entries.size(), static_cast<int>(std::clamp<std::int64_t>(at_most.count(), -1, INT32_MAX)));
 }
 
-bool FdStream::readable_now() const { return wait_for(fd_, POLLIN, 0) != 0; }
+bool FdStream::wait_readable() const { return wait_for(fd_, POLLIN, static_cast<int>(read_timeout_.count())) != 0; }
 
 void FdStream::shutdown_write() { ::shutdown(fd_, SHUT_WR); }
 

@@ -32,7 +32,7 @@ class FdStream {
   bool peer_gone() const;  // closed or half-closed by the peer, or broken
   // Returns when peer_gone(), after shutdown(), when `other` is readable, or after `at_most` unless that is negative.
   void wait_for_peer_or(int other, std::chrono::milliseconds at_most) const;
-  bool readable_now() const;
+  bool wait_readable() const;  // false: the read timeout has passed
   void shutdown_write();
 
   // Beast's SyncReadStream.

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 #include <utility>
 
 namespace skein {
 namespace {
 
-using Segments = std::vector<std::string>;
+using Segments = std::span<const std::string>;
 using Captures = std::map<std::string, std::string>;
 
 bool is_wide(const std::string& part) { return part.size() > 5 && part.front() == '{' && part.ends_with("...}"); }
@@ -25,6 +26,11 @@ bool take(const std::string& part, const Segments& segments, std::size_t from, s
   const std::size_t tail = is_wide(part) ? 4 : 1;
   captured[part.substr(1, part.size() - 1 - tail)] = joined(segments, from, count);
   return true;
+}
+
+// A quick test that excludes most routes.
+bool begins_otherwise(const Segments& pattern, const Segments& segments) {
+  return !pattern.empty() && !segments.empty() && pattern[0] != segments[0] && !is_capture(pattern[0]);
 }
 
 bool matches(const Segments& pattern, const Segments& segments, Captures& captured) {
@@ -77,9 +83,10 @@ const Router::Entry* Router::find(Request& request) const {
   Segments segments = request.target.segments;
   if (!segments.empty() && is_version(segments.front())) {
     request.version = segments.front().substr(1);
-    segments.erase(segments.begin());
+    segments = segments.subspan(1);
   }
   for (const Entry& entry : entries_) {
+    if (begins_otherwise(entry.pattern, segments)) continue;
     const std::string_view method = entry.operation.method;
     Captures captured;
     if (method != request.method && !(method == "GET" && request.method == "HEAD")) continue;

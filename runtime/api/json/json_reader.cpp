@@ -52,12 +52,14 @@ JsonReader::JsonReader(const nlohmann::json& value, std::string path, ReadFault&
 }
 
 const nlohmann::json* JsonReader::find(const char* key) const {
-  auto it = value_->find(key);
-  if (it == value_->end()) {
-    for (it = value_->begin(); it != value_->end(); ++it)
-      if (strcasecmp(it.key().c_str(), key) == 0) break;
+  const auto& members = value_->get_ref<const nlohmann::json::object_t&>();
+  const std::string_view name = key;
+  auto it = members.find(name);
+  if (it == members.end()) {
+    for (it = members.begin(); it != members.end(); ++it)
+      if (it->first.size() == name.size() && strcasecmp(it->first.c_str(), key) == 0) break;
   }
-  return it == value_->end() || it->is_null() ? nullptr : &*it;
+  return it == members.end() || it->second.is_null() ? nullptr : &it->second;
 }
 
 void JsonReader::mismatch(const nlohmann::json& value, const std::string& key, const char* wanted) const {
@@ -119,7 +121,7 @@ double JsonReader::real(const char* key) const {
 std::string JsonReader::bytes(const char* key) const {
   auto decoded = from_base64(text(key));
   if (!decoded) fault_->set("invalid JSON: illegal base64 data in " + path_ + "." + key);
-  return decoded.value_or(std::string{});
+  return std::move(decoded).value_or(std::string{});
 }
 
 std::vector<std::string> JsonReader::texts(const char* key) const {

@@ -161,7 +161,9 @@ TEST(ApiVersion, OlderClientsCannotMeanNewerFields) {
 
 TEST(JsonReader, Base64IsReadAsGoWritesIt) {
   for (const char* text : {"", "a", "ab", "abc", "abcd"}) EXPECT_EQ(*from_base64(base64(text)), text);
+  EXPECT_EQ(from_base64("/+8A\r\nYWI=\n"), std::string("\xff\xef\0ab", 5));
   EXPECT_FALSE(from_base64("a*b"));
+  EXPECT_FALSE(from_base64("YW\xc1I"));
   EXPECT_FALSE(from_base64("abcde"));
 }
 
