@@ -10,9 +10,8 @@
 #include <set>
 #include <utility>
 
+#include "actors/agent/network_versions.h"
 #include "actors/base/crash_loudly.h"
-#include "actors/plan/network/network_fold.h"
-#include "events/views/copy_on_write.h"
 
 namespace skein {
 namespace {
@@ -36,9 +35,9 @@ struct MeshState {
   std::map<TaskId, WantedSandbox> wanted;
   std::set<TaskId> standalone;  // those of `wanted` that are not tasks
   std::vector<std::function<void(Result<void>)>> syncs;
-  std::shared_ptr<NetworkState> networks;                      // null: nothing heard yet
-  std::vector<std::shared_ptr<const NetworkChanges>> changes;  // not folded yet
-  std::uint64_t true_to = 0;                                   // index of the log that on_true_to has heard
+  NetworkVersions networks;
+  NetworkVersions::Changes changes;  // not folded yet
+  std::uint64_t true_to = 0;         // index of the log that on_true_to has heard
   std::uint64_t generation = 0;
   std::vector<WaitingSandbox> waiting;
   std::vector<std::string> problems;        // said already
@@ -103,7 +102,8 @@ void change_swarm(MeshSelf self, const MeshSwarm& message) {
   state.args.is_in_swarm = !message.node_id.empty();
   state.args.node_id = message.node_id;
   state.args.on_true_to = message.on_true_to;
-  state.networks = state.args.is_in_swarm ? nullptr : std::make_shared<NetworkState>();
+  state.networks = {};
+  if (!state.args.is_in_swarm) state.networks.take({});
   state.changes.clear();
   state.true_to = 0;
   if (state.args.on_state) state.args.on_state(nullptr);
@@ -180,13 +180,10 @@ void tell_index(MeshSelf self, const Result<NetworkSeen>& seen) {
 // A part of the whole would look as if the rest were gone: nothing is taken in before the last one is there.
 void take_changes(MeshState& state) {
   if (state.changes.empty() || state.changes.back()->more()) return;
-  if (!state.networks) state.networks = std::make_shared<NetworkState>();
-  NetworkState& networks = copy_on_write(state.networks);
-  for (const auto& changes : std::exchange(state.changes, {})) {
-    if (changes->complete()) state.true_to = 0;  // a new session, whose leader has no confirmation yet
-    plan::take_changes(networks, *changes);
-  }
-  if (state.args.on_state) state.args.on_state(state.networks);
+  // A new session, whose leader has no confirmation yet.
+  if (std::ranges::any_of(state.changes, &NetworkChanges::complete)) state.true_to = 0;
+  state.networks.take(std::exchange(state.changes, {}));
+  if (state.args.on_state) state.args.on_state(state.networks.newest());
 }
 
 void apply(MeshSelf self) {
@@ -196,7 +193,7 @@ void apply(MeshSelf self) {
   WantedNetwork wanted;
   wanted.generation = state.generation;
   for (const auto& [task, sandbox] : state.wanted) wanted.sandboxes.push_back(sandbox);
-  wanted.state = state.networks;
+  wanted.state = state.networks.newest();
   wanted.node_id = state.args.node_id;
   const auto began = self->clock().now();
   const Result<NetworkSeen> seen = state.args.plane->apply(wanted);
