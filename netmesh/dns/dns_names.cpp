@@ -20,23 +20,26 @@ void append(std::vector<Ipv4>& to, const std::vector<Ipv4>& more) { to.insert(to
 
 }  // namespace
 
-DnsNames::DnsNames(const WantedNetwork& wanted) {
-  const NetworkIndex index{wanted};
-  sixes_ = index.sixes;
+DnsNames::Names& DnsNames::add_zone(const std::string& id) { return *(networks_[id] = std::make_shared<Names>()); }
+
+DnsNames::DnsNames(const WantedNetwork& wanted, const NetworkIndex& index, const std::set<std::string>& left_out)
+    : sixes_{index.sixes} {
   for (const auto& [id, overlay] : index.overlays) {
-    if (overlay.network->spec().ingress()) continue;
-    Names& names = networks_[id];
+    if (overlay.network->spec().ingress() || left_out.contains(id)) continue;
+    Names& names = add_zone(id);
     names.network = lower_case(overlay.network->spec().name());
-    for (const MeshService& service : wanted.state->services()) add_service(service, id, overlay, names);
+    for (const MeshService* service : overlay.members) add_service(*service, id, overlay, names);
     add_tasks(overlay, names);
   }
-  add_own(wanted);
+  add_own(wanted, left_out);
 }
 
-DnsNames::DnsNames(const ProxyNames& message) {
+DnsNames::DnsNames(const ProxyNames& message, const DnsNames& before) {
+  for (const std::string& id : message.kept())
+    if (const auto kept = before.networks_.find(id); kept != before.networks_.end()) networks_.insert(*kept);
   for (const ProxyAddress& six : message.sixes()) sixes_[Ipv4{six.address()}] = six.text();
   for (const ProxyZone& zone : message.zones()) {
-    Names& names = networks_[zone.network_id()];
+    Names& names = add_zone(zone.network_id());
     names.network = zone.network_name();
     for (const ProxyAddress& pointer : zone.pointers()) names.names[Ipv4{pointer.address()}] = pointer.text();
     for (const ProxyName& name : zone.names()) {
@@ -57,9 +60,9 @@ ProxyNames DnsNames::message() const {
   for (const auto& [id, names] : networks_) {
     ProxyZone& zone = *message.add_zones();
     zone.set_network_id(id);
-    zone.set_network_name(names.network);
-    for (const auto& [address, name] : names.names) fill(*zone.add_pointers(), address, name);
-    for (const auto& [text, named] : names.named) {
+    zone.set_network_name(names->network);
+    for (const auto& [address, name] : names->names) fill(*zone.add_pointers(), address, name);
+    for (const auto& [text, named] : names->named) {
       ProxyName& name = *zone.add_names();
       name.set_name(text);
       name.set_has_six(named.has_six);
@@ -69,15 +72,18 @@ ProxyNames DnsNames::message() const {
   return message;
 }
 
-void DnsNames::add_own(const WantedNetwork& wanted) {
+void DnsNames::add_own(const WantedNetwork& wanted, const std::set<std::string>& left_out) {
   for (const Network& network : wanted.own)
-    if (network.id() != kDefaultBridge) networks_[network.id()].network = lower_case(network.spec().name());
+    if (network.id() != kDefaultBridge) add_zone(network.id()).network = lower_case(network.spec().name());
   for (const WantedSandbox& sandbox : wanted.sandboxes) {
     if (sandbox.names.empty()) continue;
     for (const TaskNetwork& attachment : sandbox.networks) {
       const auto names = networks_.find(attachment.network_id());
-      if (names != networks_.end() && !attachment.addresses().empty())
-        add_container(sandbox, attachment, names->second);
+      if (attachment.addresses().empty() || (names == networks_.end() && !left_out.contains(attachment.network_id())))
+        continue;
+      if (const std::string six = six_in(attachment.addresses()); !six.empty())
+        sixes_[address_in(attachment.addresses(0))] = six.substr(0, six.find('/'));
+      if (names != networks_.end()) add_container(sandbox, attachment, *names->second);
     }
   }
 }
@@ -86,8 +92,6 @@ void DnsNames::add_own(const WantedNetwork& wanted) {
 // start.
 void DnsNames::add_container(const WantedSandbox& sandbox, const TaskNetwork& attachment, Names& names) {
   const Ipv4 address = address_in(attachment.addresses(0));
-  if (const std::string six = six_in(attachment.addresses()); !six.empty())
-    sixes_[address] = six.substr(0, six.find('/'));
   const auto [holder, is_new] = names.names.emplace(address, sandbox.names.front());
   if (holder->second != sandbox.names.front()) return;
   std::set<std::string> called;
@@ -126,7 +130,6 @@ void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
 // Services may share an alias, also with another's name: it stands for all of them.
 void DnsNames::add_service(const MeshService& service, const std::string& id, const Overlay& overlay, Names& names) {
   const auto tasks = overlay.services.find(service.id());
-  if (tasks == overlay.services.end() && service.virtual_ips().empty()) return;
   std::vector<Ipv4> vips;
   for (const VirtualIp& vip : service.virtual_ips()) {
     if (vip.network_id() == id && !address_in(vip.addr()).none()) vips.push_back(address_in(vip.addr()));
@@ -155,7 +158,7 @@ std::optional<DnsNames::Named> DnsNames::find(const std::string& name, const std
   for (const std::string& id : networks) {
     const auto network = networks_.find(id);
     if (network == networks_.end()) continue;
-    const Names& names = network->second;
+    const Names& names = *network->second;
     if (const auto found = names.named.find(asked); found != names.named.end()) return found->second;
     const std::string suffix = "." + names.network;
     if (!asked.ends_with(suffix)) continue;
@@ -182,8 +185,8 @@ std::optional<std::string> DnsNames::name_of(Ipv4 address, const std::vector<std
   for (const std::string& id : networks) {
     const auto network = networks_.find(id);
     if (network == networks_.end()) continue;
-    const auto found = network->second.names.find(address);
-    if (found != network->second.names.end()) return found->second + "." + network->second.network;
+    const auto found = network->second->names.find(address);
+    if (found != network->second->names.end()) return found->second + "." + network->second->network;
   }
   return std::nullopt;
 }

@@ -10,7 +10,9 @@
 // would refuse clients that try IPv6 first. All other names give both families.
 #pragma once
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,8 +30,10 @@ class DnsNames {
     bool has_six = true;  // may be asked for the IPv6 addresses beside them
   };
 
-  explicit DnsNames(const WantedNetwork& wanted);
-  explicit DnsNames(const ProxyNames& message);
+  DnsNames() = default;
+  // Without the overlays of `left_out`. What it reads for an overlay must be part of zone_digests().
+  DnsNames(const WantedNetwork& wanted, const NetworkIndex& index, const std::set<std::string>& left_out);
+  DnsNames(const ProxyNames& message, const DnsNames& before);  // shares the kept zones with `before`
   ProxyNames message() const;
 
   // Asked by a task on these networks, in its order. No value: the swarm knows no such name there.
@@ -45,10 +49,11 @@ class DnsNames {
     std::map<Ipv4, std::string> names;
   };
   static void add_tasks(const Overlay& overlay, Names& names);
-  void add_own(const WantedNetwork& wanted);
-  void add_container(const WantedSandbox& sandbox, const TaskNetwork& attachment, Names& names);
+  Names& add_zone(const std::string& id);
+  void add_own(const WantedNetwork& wanted, const std::set<std::string>& left_out);
+  static void add_container(const WantedSandbox& sandbox, const TaskNetwork& attachment, Names& names);
   static void add_service(const MeshService& service, const std::string& id, const Overlay& overlay, Names& names);
-  std::map<std::string, Names> networks_;  // by id
+  std::map<std::string, std::shared_ptr<Names>> networks_;  // by id; only constructors write to a zone
   std::map<Ipv4, std::string> sixes_;
 };
 

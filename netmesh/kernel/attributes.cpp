@@ -1,7 +1,6 @@
 #include "netmesh/kernel/attributes.h"
 
 #include <arpa/inet.h>
-#include <fmt/format.h>
 
 #include <array>
 #include <cstdio>
@@ -20,7 +19,7 @@ std::string mac_bytes(const std::string& text) {
 std::string mac_text(const nlattr* attribute) {
   if (attribute == nullptr || nla_len(attribute) != 6) return {};
   const auto* b = static_cast<const unsigned char*>(nla_data(attribute));
-  return fmt::format("{:02x}:{:02x}:{:02x}:{:02x}:{:02x}:{:02x}", b[0], b[1], b[2], b[3], b[4], b[5]);
+  return format_mac({b[0], b[1], b[2], b[3], b[4], b[5]});
 }
 
 Ipv4 host_order(const nlattr* attribute) {
@@ -30,8 +29,8 @@ Ipv4 host_order(const nlattr* attribute) {
 std::string address_text(const nlattr* attribute) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (attribute == nullptr) return {};
-  const int family = nla_len(attribute) == sizeof(in6_addr) ? AF_INET6 : AF_INET;
-  return ::inet_ntop(family, nla_data(attribute), text.data(), text.size()) == nullptr ? "" : text.data();
+  if (nla_len(attribute) != sizeof(in6_addr)) return host_order(attribute).text();  // inet_ntop is much slower
+  return ::inet_ntop(AF_INET6, nla_data(attribute), text.data(), text.size()) == nullptr ? "" : text.data();
 }
 
 int index_in(const nlattr* attribute) { return attribute == nullptr ? 0 : static_cast<int>(nla_get_u32(attribute)); }

@@ -13,7 +13,6 @@
 #include <set>
 #include <utility>
 
-#include "events/base/overloaded.h"
 #include "netmesh/kernel/applier.h"
 #include "netmesh/kernel/egress_subnet.h"
 #include "netmesh/kernel/host_firewall.h"
@@ -29,6 +28,7 @@
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/plan.h"
+#include "netmesh/plan/step_effects.h"
 #include "netmesh/plan/subnet_choice.h"
 #include "netmesh/plan/unmade_links.h"
 #include "netmesh/proxy/proxy_client.h"
@@ -45,7 +45,7 @@ struct KernelPlane::State {
   mesh::HostFirewall firewall;
   mesh::ProxyClient proxy;
   const std::chrono::seconds keeps_reading;
-  std::chrono::steady_clock::time_point read_all_at;
+  std::chrono::steady_clock::time_point read_all_at, read_overlays_at;
   std::string next_to_expire;  // of last_seen
   std::unique_ptr<mesh::KernelHandles> handles;
   std::shared_ptr<mesh::EgressSubnet> subnet;
@@ -70,21 +70,6 @@ constexpr std::size_t kSweepsOfRoundMax = 16, kExpiredSpacesMin = 16;
 
 void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
-}
-
-// The spaces that steps have worked in: what is to be read back.
-std::set<std::string> touched(const std::vector<mesh::Step>& steps) {
-  std::set<std::string> spaces;
-  for (const mesh::Step& step : steps) {
-    std::visit(
-        overloaded{[](const mesh::SaveMemory&) {}, [](const mesh::ForgetFlowsTo&) {}, [](const mesh::ForgetFlowsOf&) {},
-                   [&](const mesh::MakeLeg& s) {
-                     spaces.insert({s.leg.space, s.leg.outside_space});
-                   },
-                   [&](const auto& s) { spaces.insert(s.space); }},
-        step);
-  }
-  return spaces;
 }
 
 std::size_t node_transactions(const std::vector<mesh::Step>& steps) {
@@ -138,15 +123,19 @@ void refuse_unserved(const WantedNetwork& wanted, const mesh::PortKey& port, con
 }  // namespace
 
 // Chooses the namespaces that are read again, although nothing has changed for them. A task may be waiting for a new
-// generation, so such a sweep takes only some. True: all have had their turn.
+// generation, so such a sweep takes only some of the tasks. True: all have had their turn.
 bool KernelPlane::State::expire_spaces(const WantedNetwork& wanted) {
-  for (auto& [name, space] : last_seen) space.is_expired = false;
-  if (is_settled && std::chrono::steady_clock::now() < read_all_at + keeps_reading) return false;
-  const bool takes_all = !is_settled || wanted.generation == generation || keeps_reading.count() == 0;
+  const bool is_periodic = wanted.generation == generation;
+  const auto now = std::chrono::steady_clock::now();
+  const bool takes_overlays = !is_settled || is_periodic || now >= read_overlays_at + keeps_reading;
+  if (takes_overlays) read_overlays_at = now;
+  for (auto& [name, space] : last_seen) space.is_expired = takes_overlays && mesh::is_overlay_space(name);
+  if (is_settled && now < read_all_at + keeps_reading) return false;
+  const bool takes_all = !is_settled || is_periodic || keeps_reading.count() == 0;
   const std::size_t share = std::max(kExpiredSpacesMin, last_seen.size() / kSweepsOfRoundMax + 1);
   auto next = takes_all ? last_seen.begin() : last_seen.lower_bound(next_to_expire);
   for (std::size_t taken = 0; next != last_seen.end() && (takes_all || taken < share); ++next, ++taken)
-    next->second.is_expired = true;
+    if (!mesh::is_overlay_space(next->first)) next->second.is_expired = true;
   next_to_expire = next == last_seen.end() ? "" : next->first;
   return next == last_seen.end();
 }
@@ -226,7 +215,8 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   auto seen = read(wanted);
   if (!seen) return seen.refusal();
   const mesh::Balancer balancer = state_->handles->balancer;
-  mesh::Plan plan = mesh::plan(wanted, state_->subnet->get(), balancer, *seen);
+  const mesh::NetworkIndex index{wanted};
+  mesh::Plan plan = mesh::plan(wanted, index, state_->subnet->get(), balancer, *seen);
   std::vector<std::string> problems = std::move(plan.problems);
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
   leave_sandboxes(wanted, plan);
@@ -240,16 +230,20 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     state_->memory = std::move(applied.memory);
     state_->subnet->note_use(state_->memory, wanted.state.get());
     state_->firewall.count_own_transactions(node_transactions(plan.steps));
-    mesh::expect_rule_edits(plan, applied.problems.empty() && keeps_tables, *seen);
+    const bool is_certain = applied.problems.empty() && keeps_tables;
+    mesh::expect_rule_edits(plan, is_certain, *seen);
+    mesh::expect_neighbours(plan, is_certain, *seen);
     append(problems, std::move(applied.problems));
     seen->reassigned.clear();
-    seen = mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), touched(plan.steps));
+    seen =
+        mesh::read_again(*state_->handles, wanted, state_->memory, *std::move(seen), mesh::touched_spaces(plan.steps));
     if (!seen) return seen.refusal();
-    plan = mesh::plan(wanted, state_->subnet->get(), balancer, *seen);
+    plan = mesh::plan(wanted, index, state_->subnet->get(), balancer, *seen);
     mesh::hold_back_unconnected(wanted, problems, plan);
     for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text(step));
   }
-  append(problems, update_proxy(wanted, *seen, plan));
+  mesh::expect_neighbours(plan, false, *seen);
+  append(problems, update_proxy(wanted, index, *seen, plan));
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
   NetworkSeen report_now = report(wanted, plan, *seen);
@@ -269,8 +263,8 @@ void KernelPlane::leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan&
   for (const std::string& space : gone) state_->proxy.leave(space);
 }
 
-std::vector<std::string> KernelPlane::update_proxy(const WantedNetwork& wanted, const mesh::Seen& seen,
-                                                   mesh::Plan& plan) {
+std::vector<std::string> KernelPlane::update_proxy(const WantedNetwork& wanted, const mesh::NetworkIndex& index,
+                                                   const mesh::Seen& seen, mesh::Plan& plan) {
   mesh::WantedProxy served;
   served.ports = plan.relayed;
   std::vector<std::string> problems, told_by_the_plan;
@@ -280,7 +274,10 @@ std::vector<std::string> KernelPlane::update_proxy(const WantedNetwork& wanted, 
     if (space != seen.spaces.end() && space->second.bound && mesh::has_names(sandbox))
       served.resolvers[space->first] = mesh::asker_of(sandbox, own);
   }
-  if (!served.resolvers.empty()) served.names = mesh::DnsNames{wanted}.message();
+  if (!served.resolvers.empty()) {
+    served.zones = mesh::zone_digests(wanted, index);
+    served.names = [&](const auto& left_out) { return mesh::DnsNames{wanted, index, left_out}.message(); };
+  }
   served.open_resolver = [this](const std::string& sandbox) { return open_resolver(*state_->handles, sandbox); };
   const mesh::ProxyProblems unserved = state_->proxy.serve(served);
   for (const auto& [sandbox, why] : unserved.resolvers) problems.push_back(fmt::format("task {}: {}", sandbox, why));

@@ -22,6 +22,7 @@ namespace skein {
 
 namespace mesh {
 class EgressSubnet;
+struct NetworkIndex;
 struct Plan;
 struct Seen;
 }  // namespace mesh
@@ -39,8 +40,9 @@ class KernelPlane final : public NetworkPlane {
     std::function<Result<std::string>(const std::vector<std::string>&, const std::string&)> run_program = {};
     // Starts the network proxy (mesh::ProxyClient::Start); empty: names and IPv6 ports are served by this process.
     std::function<Result<void>(const std::string&, const std::string&)> start_proxy = {};
-    // For so long after it has read everything, apply() reads only those namespaces of tasks again that it changes.
-    // Afterwards, each new generation adds some of the others. 0: it also lists each table that it has edited.
+    // For so long after it has read everything, apply() reads only those namespaces again that a change concerns.
+    // Afterwards, it reads the overlays, and each new generation adds some of the other tasks. 0: it also lists the
+    // tables and neighbours that it has edited.
     std::chrono::seconds keeps_reading{0};
   };
 
@@ -70,7 +72,8 @@ class KernelPlane final : public NetworkPlane {
   WantedNetwork with_last_word(WantedNetwork wanted);
   Result<mesh::Seen> read(const WantedNetwork& wanted);
   void leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan& plan);
-  std::vector<std::string> update_proxy(const WantedNetwork& wanted, const mesh::Seen& seen, mesh::Plan& plan);
+  std::vector<std::string> update_proxy(const WantedNetwork& wanted, const mesh::NetworkIndex& index,
+                                        const mesh::Seen& seen, mesh::Plan& plan);
   NetworkSeen report(const WantedNetwork& wanted, const mesh::Plan& plan, const mesh::Seen& seen) const;
   std::unique_ptr<State> state_;
 };

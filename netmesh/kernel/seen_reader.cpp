@@ -91,8 +91,13 @@ Result<void> read_tables(Balancer balancer, bool frames, SeenNetns& before, Seen
   return {};
 }
 
+bool have_same_links(const SeenNetns& one, const SeenNetns& other) {
+  return std::ranges::equal(one.links, other.links,
+                            [](const auto& a, const auto& b) { return a == b && a.second.index == b.second.index; });
+}
+
 // Runs inside the space.
-Result<void> read_inside(Links& inside, bool overlay, SeenNetns& space) {
+Result<void> read_inside(Links& inside, bool overlay, const SeenNetns& before, SeenNetns& space) {
   auto links = inside.links();
   if (!links) return links.refusal();
   space.links = *std::move(links);
@@ -104,7 +109,9 @@ Result<void> read_inside(Links& inside, bool overlay, SeenNetns& space) {
   auto mark_rules = routing->mark_rules();
   if (!mark_rules) return mark_rules.refusal();
   space.mark_rules = *std::move(mark_rules);
-  if (overlay) {
+  if (before.peers && have_same_links(before, space)) {
+    space.peers = before.peers;
+  } else if (overlay) {
     auto neighbours = routing->neighbours();
     if (!neighbours) return neighbours.refusal();
     space.neighbours = *std::move(neighbours);
@@ -165,42 +172,61 @@ class Reading {
       if (network.spec().ingress()) ingress_ = network.id();
   }
 
-  // The node and the overlays first: the other ends of the tasks' links are there. `changed`: null if any overlay
-  // may have.
-  Result<void> run(Seen& seen, const std::set<std::string>* changed) {
+  // The node and the overlays first: the other ends of the tasks' links are there.
+  Result<void> run(Seen& seen, const std::set<std::string>& touched) {
     std::map<std::string, SeenNetns> known = std::exchange(seen.spaces, {});
     if (auto read = node(seen, known[kNodeSpace]); !read) return read;
     const auto listed = handles_.sandboxes.list();
     if (!listed) return listed.refusal();
+    VethEnds lost;
+    add_lost_veths(known[kNodeSpace], seen.spaces[kNodeSpace], lost);
+    for (const auto& [name, before] : known)
+      if (is_overlay_space(name) && !listed->contains(name)) add_lost_veths(before, {}, lost);
+    std::set<std::string> changed;
+    for (const auto& [name, bound] : *listed)
+      if (!bound || !is_current(name, known[name], lost)) changed.insert(name);
+    add_overlays_of_tasks(*listed, changed);
+    for (const std::string& name : changed) known[name].peers.reset();  // so that the neighbours are listed
+    changed.insert(touched.begin(), touched.end());
     for (const auto& [name, bound] : *listed) {
       if (!is_overlay_space(name)) continue;
-      const bool is_known = changed != nullptr && !changed->contains(name) && known.contains(name);
-      seen.spaces[name] = is_known ? known.at(name) : space(name, bound, known[name]);
-      if (const std::string& why = seen.spaces[name].read_error; !why.empty()) return Refusal{Errc::fault, why};
-    }
-    VethEnds lost;
-    for (const auto& [name, before] : known) {
-      if (name != kNodeSpace && !is_overlay_space(name)) continue;
-      const auto now = seen.spaces.find(name);
-      now == seen.spaces.end() ? add_lost_veths(before, {}, lost) : add_lost_veths(before, now->second, lost);
+      SeenNetns& before = known[name];
+      if (!changed.contains(name)) {
+        seen.spaces[name] = std::move(before);
+        continue;
+      }
+      const SeenNetns& now = seen.spaces[name] = space(name, bound, before);
+      if (!now.read_error.empty()) return Refusal{Errc::fault, now.read_error};
+      add_lost_veths(before, now, lost);
     }
     for (const auto& [name, bound] : *listed) {
       if (is_overlay_space(name)) continue;
       SeenNetns& before = known[name];
-      const bool is_known = bound && before.bound && !before.is_expired && before.read_error.empty() &&
-                            (changed == nullptr || !changed->contains(name)) && before.read_for == needs_of(name) &&
-                            !has_one_of(before, lost);
+      const bool is_known = !changed.contains(name) && !before.is_expired && !has_one_of(before, lost);
       seen.spaces[name] = is_known ? std::move(before) : space(name, bound, before);
     }
     return {};
   }
 
  private:
-  // All that decides what space() reads of a task's namespace, and its networks: a change of those must start from the
+  // The expiry of a task's namespace does not count here, because it is no reason to read its overlays.
+  bool is_current(const std::string& name, const SeenNetns& before, const VethEnds& lost) const {
+    if (is_overlay_space(name) && (before.is_expired || has_one_of(before, lost))) return false;
+    return before.bound && before.read_error.empty() && before.read_for == needs_of(name);
+  }
+
+  // A task would fail to start if its links were planned for an overlay that somebody has damaged since.
+  void add_overlays_of_tasks(const std::map<std::string, bool>& listed, std::set<std::string>& changed) const {
+    for (const auto& [name, sandbox] : tasks_)
+      if (changed.contains(name) || !listed.contains(name))
+        for (const TaskNetwork& network : sandbox->networks) changed.insert(overlay_space(network.network_id()));
+  }
+
+  // All that decides what space() reads of a namespace, and a task's networks: a change of those must start from the
   // routes that the container has now.
   std::string needs_of(const std::string& name) const {
     const auto task = tasks_.find(name);
-    if (task == tasks_.end()) return {};
+    if (task == tasks_.end()) return name == overlay_space(ingress_) ? "ingress" : "";
     return fmt::format("{} {} {}", has_names(*task->second), task->second->networks.size(),
                        fmt::join(keys_of(name, task->second, handles_.balancer, ingress_), " "));
   }
@@ -219,7 +245,7 @@ class Reading {
     }
     const auto read = handles_.in(name, [&](Links& inside) {
       read_sysctls(keys_of(name, sandbox, handles_.balancer, ingress_), space);
-      if (auto inner = read_inside(inside, overlay, space); !inner) return inner;
+      if (auto inner = read_inside(inside, overlay, before, space); !inner) return inner;
       return overlay || has_names(*sandbox) ? read_tables(handles_.balancer, overlay, before, space) : Result<void>{};
     });
     if (read) return space;
@@ -314,7 +340,7 @@ Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, co
   seen.spaces = std::move(known);
   seen.memory = memory;
   seen.can_seal = handles.can_seal;
-  if (auto read = Reading{handles, wanted}.run(seen, nullptr); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted}.run(seen, {}); !read) return read.refusal();
   seen.filters_bridged = static_cast<bool>(read_sysctl(kFiltersBridged));
   const auto range = read_sysctl("net.ipv4.ip_local_port_range");
   if (!range) return range.refusal();
@@ -353,7 +379,7 @@ void expect_rule_edits(const Plan& plan, bool is_certain, Seen& seen) {
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,
                         const std::set<std::string>& spaces) {
   before.memory = memory;
-  if (auto read = Reading{handles, wanted}.run(before, &spaces); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted}.run(before, spaces); !read) return read.refusal();
   return before;
 }
 

@@ -19,4 +19,14 @@ std::string network_order(const std::string& address) {
   return bytes;
 }
 
+std::string format_mac(const std::array<std::uint8_t, 6>& octets) {
+  constexpr char kDigits[] = "0123456789abcdef";
+  std::string text(3 * octets.size() - 1, ':');
+  for (std::size_t at = 0; at < octets.size(); ++at) {
+    text[3 * at] = kDigits[octets[at] >> 4U];
+    text[3 * at + 1] = kDigits[octets[at] & 15U];
+  }
+  return text;
+}
+
 }  // namespace skein::mesh

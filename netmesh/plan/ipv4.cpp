@@ -1,6 +1,7 @@
 #include "netmesh/plan/ipv4.h"
 
 #include <arpa/inet.h>
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <charconv>
@@ -16,7 +17,8 @@ Result<Ipv4> Ipv4::parse(std::string_view text) {
 }
 
 std::string Ipv4::text() const {
-  return fmt::format("{}.{}.{}.{}", value >> 24U, (value >> 16U) & 255U, (value >> 8U) & 255U, value & 255U);
+  return fmt::format(FMT_COMPILE("{}.{}.{}.{}"), value >> 24U, (value >> 16U) & 255U, (value >> 8U) & 255U,
+                     value & 255U);
 }
 
 Result<Subnet> Subnet::parse(std::string_view text) {

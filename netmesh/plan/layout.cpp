@@ -19,8 +19,6 @@
 namespace skein::mesh {
 namespace {
 
-// Next hop of answers that go to another node: any will do, the frame is addressed by its mark.
-constexpr char kAnyRouter[] = "169.254.0.1";
 constexpr std::uint32_t kWayBackTable = 1;
 constexpr std::uint32_t kOtherNodesTable = 2;
 constexpr std::uint32_t kDefaultPort = 4789;
@@ -49,30 +47,30 @@ Link inside_end(Ipv4 address, const Subnet& subnet, std::uint32_t mtu) {
 
 class LayingOut {
  public:
-  LayingOut(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts)
-      : wanted_{wanted}, tasks_{tasks}, memory_{memory}, facts_{facts}, index_{wanted} {
+  LayingOut(const WantedNetwork& wanted, const NetworkIndex& index, const WantedTasks& tasks, const Memory& memory,
+            const KernelFacts& facts)
+      : wanted_{wanted}, tasks_{tasks}, memory_{memory}, facts_{facts}, index_{index} {
     layout_.problems = index_.problems;
   }
 
   Layout run() {
-    if (!facts_.can_seal) refuse_encrypted();
-    for (const auto& [id, overlay] : index_.overlays) balance(id, overlay);
+    for (const auto& [id, overlay] : index_.overlays)
+      is_possible(overlay) ? balance(id, overlay) : refuse_encrypted(id, overlay);
     node();
-    for (const auto& [id, overlay] : index_.overlays) overlay_space_of(id, overlay);
+    for (const auto& [id, overlay] : index_.overlays)
+      if (is_possible(overlay)) overlay_space_of(id, overlay);
     for (const auto& [task, sandbox] : tasks_) space_of(*sandbox);
     return std::move(layout_);
   }
 
  private:
-  void refuse_encrypted() {
-    std::erase_if(index_.overlays, [&](const auto& entry) {
-      if (!entry.second.encrypted) return false;
-      impossible_[entry.first] = fmt::format(
-          "network {}: encrypted overlays need IPsec (ESP with AES-GCM), which this kernel does not support",
-          entry.second.network->spec().name());
-      layout_.problems.push_back(impossible_[entry.first]);
-      return true;
-    });
+  bool is_possible(const Overlay& overlay) const { return facts_.can_seal || !overlay.encrypted; }
+
+  void refuse_encrypted(const std::string& id, const Overlay& overlay) {
+    impossible_[id] =
+        fmt::format("network {}: encrypted overlays need IPsec (ESP with AES-GCM), which this kernel does not support",
+                    overlay.network->spec().name());
+    layout_.problems.push_back(impossible_[id]);
   }
 
   static Weights backends(const Overlay& overlay, const std::string& service, std::uint32_t port) {
@@ -102,15 +100,13 @@ class LayingOut {
   }
 
   void balance(const std::string& id, const Overlay& overlay) {
-    for (const MeshService& service : wanted_.state->services()) {
-      if (overlay.network->spec().ingress()) {
-        publish(overlay, service);
-        continue;
-      }
-      for (const VirtualIp& vip : service.virtual_ips()) {
-        const Ipv4 address = address_in(vip.addr());
-        if (vip.network_id() == id && !address.none()) vips_[id][address] = backends(overlay, service.id(), 0);
-      }
+    if (overlay.network->spec().ingress()) {
+      for (const MeshService& service : wanted_.state->services()) publish(overlay, service);
+    } else {
+      for (const MeshService* service : overlay.members)
+        for (const VirtualIp& vip : service->virtual_ips())
+          if (const Ipv4 address = vip.network_id() == id ? address_in(vip.addr()) : Ipv4{}; !address.none())
+            vips_[id][address] = backends(overlay, service->id(), 0);
     }
     if (!index_.sixes.empty()) layout_.vips6[overlay_space(id)] = index_.in_ipv6(vips_[id]);
   }
@@ -128,6 +124,7 @@ class LayingOut {
     for (const BridgeNetwork& bridge : bridges) add_bridge(bridge, space);
     ignore_router_advertisements(bridges, space);
     const Overlay* ingress = index_.ingress();
+    if (ingress != nullptr && !is_possible(*ingress)) ingress = nullptr;
     BackendsByPort ports = port_table(tasks_, memory_, ingress == nullptr, layout_.problems);
     if (ingress != nullptr) {
       const Ipv4 entry = egress_address(overlay_space(ingress->network->id()));
@@ -178,7 +175,7 @@ class LayingOut {
     bool any = false;
     std::set<Ipv4> others;
     for (const auto& [id, overlay] : index_.overlays) {
-      if (!overlay.encrypted) continue;
+      if (!overlay.encrypted || !is_possible(overlay)) continue;
       any = true;
       for (const OverlayTask& task : overlay.tasks) {
         if (!task.local) others.insert(task.node);
@@ -217,22 +214,11 @@ class LayingOut {
     vxlan.vxlan =
         Vxlan{overlay.network->vni(), vxlan_port(overlay.encrypted), facts_.is_behind_nat ? Ipv4{} : index_.node};
     if (facts_.filters_bridged) space.sysctls["net.bridge.bridge-nf-call-iptables"] = "0";
-    for (const OverlayTask& task : overlay.tasks) {
-      if (!task.local) add_remote(space.neighbours, task, overlay.mtu >= kLeastIpv6Mtu);
-    }
-    if (overlay.network->spec().ingress()) add_ingress(space, overlay);
+    const OverlayPeers& peers = layout_.peers[overlay_space(id)] = peers_of(overlay, index_);
+    if (peers.is_ingress) add_ingress(space, overlay, peers.routers);
   }
 
-  // ARP for it is answered here, and its frames go to its node.
-  void add_remote(Neighbours& neighbours, const OverlayTask& task, bool with_ipv6) const {
-    const std::string mac = mac_of(task.address);
-    neighbours.macs[{kOverlayVxlan, task.address.text()}] = mac;
-    if (const auto six = index_.sixes.find(task.address); with_ipv6 && six != index_.sixes.end())
-      neighbours.macs[{kOverlayVxlan, six->second}] = mac;
-    neighbours.forwards[{kOverlayVxlan, mac}] = task.node;
-  }
-
-  void add_ingress(Netns& space, const Overlay& overlay) {
+  void add_ingress(Netns& space, const Overlay& overlay, const std::vector<Ipv4>& others) {
     for (const char* who : {"all", "default", kOverlayBridge}) {
       // Clients' addresses come in by ways by which they would not be answered.
       space.sysctls[fmt::format("net.ipv4.conf.{}.rp_filter", who)] = "0";
@@ -242,21 +228,9 @@ class LayingOut {
     // The bridge's MAC address changes with the node's address. Tasks would send their answers to the old one.
     space.sysctls[fmt::format("net.ipv4.conf.{}.arp_notify", kOverlayBridge)] = "1";
     add_egress(space, overlay_space(overlay.network->id()), kIngressLink);
-    const Ipv4 any_router = *Ipv4::parse(kAnyRouter);
     space.routes.insert({{}, facts_.subnet.gateway(), kIngressLink, kWayBackTable});
-    space.routes.insert({{}, any_router, kOverlayBridge, kOtherNodesTable, true});
+    space.routes.insert({{}, kAnyRouter, kOverlayBridge, kOtherNodesTable, true});
     space.mark_rules = {{100, kByThisNodeMark, false, kWayBackTable}, {101, 0, true, kOtherNodesTable}};
-    space.neighbours.macs[{kOverlayBridge, any_router.text()}] = router_mac({});
-    std::vector<Ipv4> others;
-    for (const auto& [id, node] : index_.nodes) {
-      if (node == index_.node) continue;
-      others.push_back(node);
-      space.neighbours.forwards[{kOverlayVxlan, router_mac(node)}] = node;
-    }
-    for (const OverlayTask& task : overlay.tasks) {
-      space.neighbours.macs[{kOverlayBridge, task.address.text()}] =
-          task.local ? mac_of(task.address) : router_mac(task.node);
-    }
     BackendsByPort ports;
     for (const auto& [port, backends] : ingress_ports_) ports[port] = serving(backends);
     space.rules = ingress_rules(ports, others, facts_.balancer);
@@ -381,7 +355,8 @@ class LayingOut {
     const TaskNetwork& attachment = sandbox.networks[number];
     const auto found = index_.overlays.find(attachment.network_id());
     const Ipv4 address = attachment.addresses().empty() ? Ipv4{} : address_in(attachment.addresses(0));
-    if (found == index_.overlays.end() || address.none() || index_.node.none()) return false;
+    if (found == index_.overlays.end() || !is_possible(found->second) || address.none() || index_.node.none())
+      return false;
     const Overlay& overlay = found->second;
     const std::string& name = sandbox.task.str();
     // A task whose end is in the log may still have its sandbox here, and another task its address.
@@ -407,7 +382,7 @@ class LayingOut {
     }
     if (!six.empty() && overlay.mtu >= kLeastIpv6Mtu) leg.addresses.insert(six);
     layout_.spaces[room].links[outside] = bridge_port(kOverlayBridge, overlay.mtu, {false, false, false});
-    layout_.spaces[room].neighbours.forwards[{outside, mac_of(address)}] = {};
+    layout_.peers[room].ports[outside] = address;
     if (overlay.network->spec().ingress()) {
       join_ingress(layout_.spaces[name], own.gateway, inside);
       rules.ingress_link = inside;
@@ -456,7 +431,7 @@ class LayingOut {
   const WantedTasks& tasks_;
   const Memory& memory_;
   const KernelFacts& facts_;
-  NetworkIndex index_;
+  const NetworkIndex& index_;
   std::map<std::string, std::map<Ipv4, Weights>> vips_;  // by network
   std::map<std::string, std::string> impossible_;        // networks that this kernel cannot carry, and why
   std::map<PortKey, Weights> ingress_ports_;
@@ -468,9 +443,10 @@ class LayingOut {
 
 }  // namespace
 
-Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts) {
+Layout lay_out(const WantedNetwork& wanted, const NetworkIndex& index, const WantedTasks& tasks, const Memory& memory,
+               const KernelFacts& facts) {
   CHECK(!facts.subnet.none(), "no subnet chosen");
-  return LayingOut{wanted, tasks, memory, facts}.run();
+  return LayingOut{wanted, index, tasks, memory, facts}.run();
 }
 
 std::vector<WantedSandbox> ingress_sandbox(const WantedNetwork& wanted) {

@@ -16,6 +16,8 @@
 #include "netmesh/plan/balancer.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "netmesh/plan/netns.h"
+#include "netmesh/plan/network_index.h"
+#include "netmesh/plan/overlay_peers.h"
 #include "netmesh/plan/seen.h"
 
 namespace skein::mesh {
@@ -27,7 +29,8 @@ struct Layout {
   std::map<TaskId, std::string> refused;                    // why a task cannot be on one, however long it waits
   BackendsByPort relayed;                                   // published ports by IPv6 (relayed_ports.h)
   std::set<PortKey> mesh_ports;  // those that the node passes to the ingress network, or refuses for lack of a task
-  std::map<std::string, TasksByVip6> vips6;  // by the overlay's space
+  std::map<std::string, TasksByVip6> vips6;   // by the overlay's space
+  std::map<std::string, OverlayPeers> peers;  // likewise
   std::vector<std::string> problems;
 };
 
@@ -46,7 +49,8 @@ struct KernelFacts {
   bool uses_zones = false;                     // of conntrack, in the ingress namespace
 };
 
-Layout lay_out(const WantedNetwork& wanted, const WantedTasks& tasks, const Memory& memory, const KernelFacts& facts);
+Layout lay_out(const WantedNetwork& wanted, const NetworkIndex& index, const WantedTasks& tasks, const Memory& memory,
+               const KernelFacts& facts);
 
 // The ingress network as the sandbox it is on docker_gwbridge; empty: there is none.
 std::vector<WantedSandbox> ingress_sandbox(const WantedNetwork& wanted);

@@ -6,15 +6,16 @@
 #include <charconv>
 
 #include "events/base/fnv.h"
+#include "netmesh/plan/address_bytes.h"
 
 namespace skein::mesh {
 namespace {
 
 constexpr char kOverlaySpacePrefix[] = "net-";
 
-std::string mac(const char* start, Ipv4 address) {
-  const auto octet = [&](unsigned shift) { return (address.value >> shift) & 255U; };
-  return fmt::format("{}:{:02x}:{:02x}:{:02x}:{:02x}", start, octet(24), octet(16), octet(8), octet(0));
+std::string mac(std::uint8_t second, Ipv4 address) {
+  const auto octet = [&](unsigned shift) { return static_cast<std::uint8_t>(address.value >> shift); };
+  return format_mac({0x02, second, octet(24), octet(16), octet(8), octet(0)});
 }
 
 }  // namespace
@@ -48,7 +49,7 @@ bool is_usable_task_id(const TaskId& task) {
   return !task.empty() && task.str().size() <= 64 && std::all_of(task.str().begin(), task.str().end(), usable);
 }
 
-std::string mac_of(Ipv4 address) { return mac("02:42", address); }
+std::string mac_of(Ipv4 address) { return mac(0x42, address); }
 
 Ipv4 address_of(const std::string& mac) {
   std::uint32_t value = 0;
@@ -61,6 +62,6 @@ Ipv4 address_of(const std::string& mac) {
   return {value};
 }
 
-std::string router_mac(Ipv4 node) { return mac("02:43", node); }
+std::string router_mac(Ipv4 node) { return mac(0x43, node); }
 
 }  // namespace skein::mesh

@@ -95,6 +95,7 @@ struct Leg {
   std::string outside;
 };
 
+struct OverlayPeers;
 struct SandboxRules;
 
 struct Tables {
@@ -110,18 +111,20 @@ struct Contents : Tables {
   std::map<std::string, LinkType> links;
   std::set<Route> routes;
   std::set<MarkRule> mark_rules;
-  Neighbours neighbours;                       // of overlays
   VirtualServices services;                    // of IPVS
   std::map<std::string, std::string> sysctls;  // key -> value, white space made single
   Sealing sealing;                             // of the node's own namespace
 };
 using Netns = Contents<Link>;
 struct SeenNetns : Contents<SeenLink> {
+  Neighbours neighbours;               // of overlays
   bool bound = false;                  // a namespace is mounted on its file; false: a file left over
   std::string read_for;                // the reader's note of what it has looked at
   std::string read_error;              // of a task's namespace, whose contents are then unknown
   bool is_expired = false;             // it is to be read again
   std::uint32_t rules_generation = 0;  // nftables' generation number for the three tables; 0: unknown
+  // If set, an overlay's entries are neighbours_of() this, and `neighbours` is empty.
+  std::shared_ptr<const OverlayPeers> peers;
 };
 
 }  // namespace skein::mesh

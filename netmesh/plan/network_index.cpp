@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <string_view>
+#include <unordered_map>
 
 #include "netmesh/plan/address_bytes.h"
 #include "netmesh/plan/esp_keys.h"
@@ -80,6 +82,13 @@ bool Overlay::is_held_by(const std::string& task_id, Ipv4 address, std::uint64_t
   return holder == holders.end() ? index < since : holder->second->id() == task_id;
 }
 
+// By id. Each task of the state is looked up in all three.
+struct NetworkIndex::Lookups {
+  std::unordered_map<std::string_view, bool> local;  // whether the sandbox serves
+  std::unordered_map<std::string_view, Ipv4> nodes;
+  std::unordered_map<std::string_view, Overlay&> overlays;
+};
+
 NetworkIndex::NetworkIndex(const WantedNetwork& wanted) {
   if (wanted.state == nullptr) return;
   const NetworkState& state = *wanted.state;
@@ -101,24 +110,38 @@ NetworkIndex::NetworkIndex(const WantedNetwork& wanted) {
       overlays.emplace(network.id(), std::move(overlay));
     }
   }
-  std::map<std::string, bool> local;
-  for (const WantedSandbox& sandbox : wanted.sandboxes) local[sandbox.task.str()] = sandbox.serving;
-  for (const MeshTask& task : state.tasks()) add_task(task, local);
+  Lookups lookups{{}, {nodes.begin(), nodes.end()}, {}};
+  for (auto& [id, overlay] : overlays) lookups.overlays.emplace(id, overlay);
+  for (const WantedSandbox& sandbox : wanted.sandboxes) lookups.local[sandbox.task.str()] = sandbox.serving;
+  for (const MeshTask& task : state.tasks()) add_task(task, lookups);
   for (const MeshService& service : state.services()) add_virtual_ips(service);
   for (auto& [id, overlay] : overlays) {
     for (const OverlayTask& task : overlay.tasks) overlay.services[task.task->service_id()].push_back(&task);
   }
+  add_members(state);
 }
 
-void NetworkIndex::add_task(const MeshTask& task, const std::map<std::string, bool>& local) {
-  const auto here = local.find(task.id());
-  const auto home = nodes.find(task.node_id());
-  const bool is_local = here != local.end();
-  const bool is_on_its_way = !is_local && (home == nodes.end() || home->second == node);  // in or out
+void NetworkIndex::add_members(const NetworkState& state) {
+  std::unordered_map<std::string_view, std::set<Overlay*>> by_service;
+  for (auto& [id, overlay] : overlays)
+    for (const auto& [service, tasks] : overlay.services) by_service[service].insert(&overlay);
+  for (const MeshService& service : state.services()) {
+    std::set<Overlay*>& own = by_service[service.id()];
+    for (const VirtualIp& vip : service.virtual_ips())
+      if (const auto found = overlays.find(vip.network_id()); found != overlays.end()) own.insert(&found->second);
+    for (Overlay* overlay : own) overlay->members.push_back(&service);
+  }
+}
+
+void NetworkIndex::add_task(const MeshTask& task, const Lookups& lookups) {
+  const auto here = lookups.local.find(task.id());
+  const auto home = lookups.nodes.find(task.node_id());
+  const bool is_local = here != lookups.local.end();
+  const bool is_on_its_way = !is_local && (home == lookups.nodes.end() || home->second == node);  // in or out
   const bool serves = task.serving() && (!is_local || here->second);
   for (const TaskNetwork& attachment : task.networks()) {
-    const auto overlay = overlays.find(attachment.network_id());
-    if (overlay == overlays.end() || attachment.addresses().empty()) continue;
+    const auto overlay = lookups.overlays.find(attachment.network_id());
+    if (overlay == lookups.overlays.end() || attachment.addresses().empty()) continue;
     const Ipv4 address = address_in(attachment.addresses(0));
     if (address.none()) continue;
     const auto [holder, is_first] = overlay->second.holders.emplace(address, &task);

@@ -41,6 +41,7 @@ struct Overlay {
   std::map<Ipv4, const MeshTask*> holders;                          // to whom the log gives each address
   std::vector<OverlayTask> tasks;                                   // in the order of their ids
   std::map<std::string, std::vector<const OverlayTask*>> services;  // service id -> its tasks here
+  std::vector<const MeshService*> members;  // the services with a task or a virtual IP here, in the order of the state
 };
 
 struct NetworkIndex {
@@ -58,7 +59,9 @@ struct NetworkIndex {
   std::vector<std::string> problems;
 
  private:
-  void add_task(const MeshTask& task, const std::map<std::string, bool>& local);
+  struct Lookups;
+  void add_task(const MeshTask& task, const Lookups& lookups);
+  void add_members(const NetworkState& state);
   void add_virtual_ips(const MeshService& service);
 };
 

@@ -6,6 +6,7 @@
 
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/network_index.h"
+#include "netmesh/plan/planned_spaces.h"
 #include "netmesh/plan/rules/expressions.h"
 #include "netmesh/plan/rules/overlay_rules.h"
 #include "netmesh/plan/taken_ports.h"
@@ -63,15 +64,6 @@ Map without(const Map& some, const Map& others) {
   return out;
 }
 
-template <class Map>
-Map keys_without(const Map& some, const Map& others) {
-  Map out;
-  for (const auto& [key, value] : some) {
-    if (!others.contains(key)) out.emplace(key, value);
-  }
-  return out;
-}
-
 // Those that the rules translate or refuse.
 std::set<PortKey> udp_ports(const RuleSet& rules) {
   const std::string udp = std::to_string(protocol_number(PortConfig::UDP)) + ",";  // spares parsing the other keys
@@ -100,8 +92,10 @@ std::vector<RuleEdit> ip_edits(const Tables& want, const Tables& have, Balancer 
 
 class Planning {
  public:
-  Planning(const WantedNetwork& wanted, const Subnet& subnet, Balancer balancer, const Seen& seen)
+  Planning(const WantedNetwork& wanted, const NetworkIndex& index, const Subnet& subnet, Balancer balancer,
+           const Seen& seen)
       : wanted_{wanted},
+        index_{index},
         ground_{subnet,
                 balancer,
                 seen.filters_bridged,
@@ -129,7 +123,7 @@ class Planning {
     leave_out_unread();
     remember();
     seal_first();
-    for (const auto& [name, space] : have_) remove_unwanted_children(name);
+    for (const auto& [name, space] : have_.all()) remove_unwanted_children(name);
     for (const auto& [name, space] : layout_.spaces) ground_of(name, space);
     for (const Leg& leg : layout_.legs) join(leg);
     for (const auto& [name, space] : layout_.spaces) set_sysctls(name, space, true);
@@ -163,9 +157,9 @@ class Planning {
 
   // A table keeps its choice, because a change of zone would end the connections that it carries.
   bool uses_zones() const {
-    const auto space = ingress_.empty() ? have_.end() : have_.find(ingress_.front().task.str());
-    if (space == have_.end() || space->second.rules.frame.empty()) return seen_.has_zones;
-    return space->second.rules.frame.contains(kZonesChain);
+    if (ingress_.empty()) return seen_.has_zones;
+    const auto& frame = have_[ingress_.front().task.str()].rules.frame;
+    return frame.empty() ? seen_.has_zones : frame.contains(kZonesChain);
   }
 
   // The ingress network's own leg is part of its overlay, not a task.
@@ -173,7 +167,7 @@ class Planning {
     WantedTasks tasks = tasks_;
     for (const WantedSandbox& sandbox : ingress_) tasks.erase(sandbox.task);
     ground_.uses_zones = uses_zones();
-    layout_ = lay_out(wanted_, tasks, plan_.memory, ground_);
+    layout_ = lay_out(wanted_, index_, tasks, plan_.memory, ground_);
     append(layout_.problems);
     plan_.missing = layout_.missing;
     plan_.relayed = layout_.relayed;
@@ -210,7 +204,8 @@ class Planning {
 
   // What goes with a link that is removed.
   void lose(const std::string& space, const std::string& link) {
-    SeenNetns& have = have_[space];
+    if (!have_[space].links.contains(link)) return;
+    SeenNetns& have = have_.edit(space);
     have.links.erase(link);
     std::erase_if(have.routes, [&](const Route& route) { return route.link == link; });
     std::erase_if(have.neighbours.macs, [&](const auto& entry) { return entry.first.first == link; });
@@ -231,13 +226,12 @@ class Planning {
   }
 
   void ground_of(const std::string& name, const Netns& want) {
-    const auto found = have_.find(name);
-    if (name != kNodeSpace && (found == have_.end() || !found->second.bound)) {
-      if (found != have_.end()) {
+    if (name != kNodeSpace && !have_[name].bound) {
+      if (have_.contains(name)) {
         plan_.problems.push_back(fmt::format("{}: its network namespace was not mounted; creating it again", name));
       }
       add(MakeSpace{name});
-      have_[name] = {};
+      have_.edit(name) = {};
     }
     for (const auto& [link, wish] : want.links) {
       if (wish.kind != "veth") make(name, link, wish);
@@ -261,7 +255,7 @@ class Planning {
   }
 
   void make(const std::string& space, const std::string& name, const Link& want) {
-    auto& links = have_[space].links;
+    const auto& links = have_[space].links;
     const auto found = links.find(name);
     if (found != links.end() && found->second.kind == want.kind && found->second.vxlan == want.vxlan &&
         (found->second.parent.empty() || found->second.parent == want.parent))
@@ -283,11 +277,12 @@ class Planning {
                           want.addresses.end(), std::back_inserter(strange));
     }
     // The kernel removes the routes of a link together with its last address.
-    if (!strange.empty()) std::erase_if(have_[space].routes, [&](const Route& route) { return route.link == name; });
+    if (!strange.empty())
+      std::erase_if(have_.edit(space).routes, [&](const Route& route) { return route.link == name; });
     // It removes the neighbours of a link whose MAC address changes.
     const bool has_mac = found != links.end() && want.mac == found->second.mac;
     if (found != links.end() && !want.mac.empty() && !has_mac)
-      std::erase_if(have_[space].neighbours.macs, [&](const auto& entry) { return entry.first.first == name; });
+      std::erase_if(have_.edit(space).neighbours.macs, [&](const auto& entry) { return entry.first.first == name; });
     add(DressLink{space, name, want, std::move(strange), has_mac});
   }
 
@@ -323,9 +318,16 @@ class Planning {
     for (const MarkRule& rule : want.mark_rules) {
       if (!have.mark_rules.contains(rule)) add(AddMarkRule{name, rule});
     }
-    const Neighbours fresh{without(want.neighbours.macs, have.neighbours.macs),
-                           without(want.neighbours.forwards, have.neighbours.forwards)};
-    if (fresh != Neighbours{}) add(EditNeighbours{name, {}, fresh});
+    if (const auto peers = layout_.peers.find(name); peers != layout_.peers.end()) add_neighbours(name, peers->second);
+  }
+
+  void add_neighbours(const std::string& name, const OverlayPeers& peers) {
+    const SeenNetns& have = have_[name];
+    if (have.peers && *have.peers == peers) return;
+    plan_.peers[name] = std::make_shared<const OverlayPeers>(peers);
+    const NeighbourChange& change = neighbours_[name] =
+        have.peers ? neighbour_change(peers, *have.peers) : neighbour_change(neighbours_of(peers), have.neighbours);
+    if (change.fresh != Neighbours{}) add(EditNeighbours{name, {}, change.fresh});
   }
 
   void edit(const std::string& space, const char* family, const RuleSet& want, const RuleSet& have) {
@@ -402,15 +404,15 @@ class Planning {
   // connect it to others are removed first.
   void removals() {
     dead_addresses();
-    for (const auto& [name, have] : have_) {
+    for (const auto& [name, have] : have_.all()) {
       const auto want = layout_.spaces.find(name);
-      for (const auto& [link, seen] : have.links) {
+      for (const auto& [link, seen] : have->links) {
         const bool ours = name == kNodeSpace || is_our_link_name(link);  // of the node's only ours are seen
         const bool stays = want == layout_.spaces.end() ? link == kOverlayBridge : want->second.links.contains(link);
         if (ours && !stays) add(RemoveLink{name, link});
       }
     }
-    for (const auto& [name, have] : have_) {
+    for (const auto& [name, have] : have_.all()) {
       if (!layout_.spaces.contains(name)) add(RemoveSpace{name});
     }
     if (layout_.spaces.at(kNodeSpace).sealing.port == 0 && have_[kNodeSpace].sealing != Sealing{})
@@ -420,17 +422,9 @@ class Planning {
 
   // Flows to tasks that are gone would go on to nowhere: whoever may have them forgets them first.
   void dead_addresses() {
-    for (const auto& [name, want] : layout_.spaces) {
-      const Neighbours& have = have_[name].neighbours;
-      const Neighbours gone{keys_without(have.macs, want.neighbours.macs),
-                            keys_without(have.forwards, want.neighbours.forwards)};
-      if (gone == Neighbours{}) continue;
-      std::set<Ipv4> dead;
-      for (const auto& [key, node] : gone.forwards) dead.insert(address_of(key.second));
-      for (const auto& [key, node] : want.neighbours.forwards) dead.erase(address_of(key.second));
-      dead.erase(Ipv4{});
-      if (!dead.empty()) forget_in_all(name, dead);
-      add(EditNeighbours{name, gone, {}});
+    for (const auto& [name, change] : neighbours_) {
+      if (!change.dead.empty()) forget_in_all(name, change.dead);
+      if (change.gone != Neighbours{}) add(EditNeighbours{name, change.gone, {}});
     }
     for (const auto& [name, addresses] : seen_.reassigned)
       if (layout_.spaces.contains(name)) forget_in_all(name, addresses);
@@ -460,13 +454,15 @@ class Planning {
   }
 
   const WantedNetwork& wanted_;
+  const NetworkIndex& index_;
   Plan plan_;
   KernelFacts ground_;
   const Seen& seen_;
-  std::map<std::string, SeenNetns> have_;  // as it will be, once the steps so far are carried out
+  PlannedSpaces have_;
   const std::vector<WantedSandbox> ingress_;
   WantedTasks tasks_;
   Layout layout_;
+  std::map<std::string, NeighbourChange> neighbours_;  // by space
 };
 
 }  // namespace
@@ -491,8 +487,9 @@ WantedTasks usable_tasks(const WantedNetwork& wanted, std::vector<std::string>& 
   return tasks;
 }
 
-Plan plan(const WantedNetwork& wanted, const Subnet& subnet, Balancer balancer, const Seen& seen) {
-  return Planning{wanted, subnet, balancer, seen}.run();
+Plan plan(const WantedNetwork& wanted, const NetworkIndex& index, const Subnet& subnet, Balancer balancer,
+          const Seen& seen) {
+  return Planning{wanted, index, subnet, balancer, seen}.run();
 }
 
 }  // namespace skein::mesh

@@ -31,10 +31,13 @@ struct Plan {
   std::vector<Leg> legs;                                    // all that are wanted
   BackendsByPort relayed;                                   // published ports by IPv6, which no step serves
   std::map<std::string, std::shared_ptr<const SandboxRules>> task_rules;  // by space, after the steps
+  std::map<std::string, std::shared_ptr<const OverlayPeers>> peers;       // likewise, unless `seen` has the same
 };
 
-// REQUIRES: subnet is chosen (subnet_choice.h). Tasks whose id cannot be a name become problems.
-Plan plan(const WantedNetwork& wanted, const Subnet& subnet, Balancer balancer, const Seen& seen);
+// REQUIRES: subnet is chosen (subnet_choice.h), and `index` is that of `wanted`.
+// Tasks whose id cannot be a name become problems.
+Plan plan(const WantedNetwork& wanted, const NetworkIndex& index, const Subnet& subnet, Balancer balancer,
+          const Seen& seen);
 
 // The wanted tasks that can be named, by id. Points into `wanted`.
 WantedTasks usable_tasks(const WantedNetwork& wanted, std::vector<std::string>& problems);

@@ -85,7 +85,8 @@ Result<ProxyClient::Found> ProxyClient::find_proxy() const {
 void ProxyClient::adopt() {
   auto found = find_proxy();
   if (!found) return;
-  if (found->program == proxy_program_id(resolv_conf_) || !start()) {
+  if (const bool is_same = found->program == proxy_program_id(resolv_conf_); is_same || !start()) {
+    is_other_program_ = !is_same;
     for (const ProxyFrame& frame : found->served) note(frame);
     return use(std::move(found->connection));
   }
@@ -117,7 +118,9 @@ void ProxyClient::use(UniqueFd connection) {
   connection_ = std::move(connection);
   if (connection_) return;
   is_synced_ = true;
+  is_other_program_ = false;
   names_.clear();
+  zones_.clear();
   resolvers_.clear();
   ports_.clear();
 }
@@ -174,13 +177,21 @@ void ProxyClient::retire() {
   use({});
 }
 
+Result<void> ProxyClient::send_names(const WantedProxy& wanted) {
+  std::set<std::string> kept;
+  for (const auto& [id, digest] : wanted.zones)
+    if (const auto known = zones_.find(id); known != zones_.end() && known->second == digest) kept.insert(id);
+  ProxyFrame frame;
+  ProxyNames& names = *frame.message.mutable_names();
+  if (wanted.names) names = wanted.names(kept);
+  names.mutable_kept()->Assign(kept.begin(), kept.end());
+  if (!is_other_program_) zones_ = wanted.zones;
+  return names.SerializeAsString() == names_ ? Result<void>{} : send(frame);
+}
+
 Result<void> ProxyClient::serve_once(const WantedProxy& wanted, const BackendsByPort& ports, ProxyProblems& problems) {
   if (auto started = start(); !started) return started;
-  if (wanted.names.SerializeAsString() != names_) {
-    ProxyFrame frame;
-    *frame.message.mutable_names() = wanted.names;
-    if (auto sent = send(frame); !sent) return sent;
-  }
+  if (auto sent = send_names(wanted); !sent) return sent;
   for (const auto& [sandbox, asker] : wanted.resolvers) {
     const auto known = resolvers_.find(sandbox);
     if (known != resolvers_.end() && known->second == asker) continue;

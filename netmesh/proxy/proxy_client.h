@@ -16,13 +16,15 @@
 #include <string>
 #include <vector>
 
+#include "netmesh/dns/zone_digests.h"
 #include "netmesh/proxy/proxy_server.h"
 
 namespace skein::mesh {
 
 struct WantedProxy {
-  ProxyNames names;
-  std::map<std::string, DnsAsker> resolvers;  // by sandbox
+  ZoneDigests zones;
+  std::function<ProxyNames(const std::set<std::string>& left_out)> names;  // empty: there are none
+  std::map<std::string, DnsAsker> resolvers;                               // by sandbox
   BackendsByPort ports;
   std::function<Result<DnsSockets>(const std::string& sandbox)> open_resolver;
 };
@@ -64,6 +66,7 @@ class ProxyClient {
   Result<void> sync();
   void give_up(const Refusal& why);
   void retire();
+  Result<void> send_names(const WantedProxy& wanted);
   Result<void> serve_once(const WantedProxy& wanted, const BackendsByPort& ports, ProxyProblems& problems);
 
   const std::string folder_, resolv_conf_;
@@ -72,7 +75,9 @@ class ProxyClient {
   mutable std::mutex mutex_;            // for has_failed(): held while connection_ is replaced
   UniqueFd connection_;
   bool is_synced_ = true;
-  std::string names_;  // this and the following: what the proxy has
+  bool is_other_program_ = false;  // it may not know ProxyNames.kept
+  std::string names_;              // the last ProxyNames, serialized
+  ZoneDigests zones_;              // this and the following: what the proxy has
   std::map<std::string, DnsAsker> resolvers_;
   std::map<PortKey, Port> ports_;
 };

@@ -20,8 +20,8 @@ void ProxyServer::take(const ProxyFrame& frame) {
   } else if (message.has_port()) {
     take_port(message.port(), frame.sockets);
   } else if (message.has_names()) {
-    names_ = message.names().SerializeAsString();
-    dns_.know(std::make_shared<const DnsNames>(message.names()));
+    names_ = std::make_shared<const DnsNames>(message.names(), *names_);
+    dns_.know(names_);
   } else if (message.has_resolver_gone()) {
     resolvers_.erase(message.resolver_gone());
     dns_.leave(message.resolver_gone());
@@ -63,7 +63,7 @@ void ProxyServer::take_port(const ProxyPort& port, const std::vector<UniqueFd>& 
 // The names come first, so that a proxy that takes these messages never answers without them.
 Result<void> ProxyServer::send_all(int connection) const {
   ProxyMessage message;
-  message.mutable_names()->ParseFromString(names_);
+  *message.mutable_names() = names_->message();
   if (auto sent = send_frame(connection, message); !sent) return sent;
   for (const auto& [sandbox, resolver] : resolvers_) {
     *message.mutable_resolver() = resolver.message;

@@ -4,6 +4,7 @@
 // daemon. One thread at a time; the DNS server and the relay have a thread each.
 #pragma once
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -36,7 +37,7 @@ class ProxyServer {
   void take_resolver(const ProxyResolver& resolver, const std::vector<UniqueFd>& sockets);
   void take_port(const ProxyPort& port, const std::vector<UniqueFd>& sockets);
 
-  std::string names_;  // the last ProxyNames, serialized
+  std::shared_ptr<const DnsNames> names_ = std::make_shared<const DnsNames>();
   std::map<std::string, Served<ProxyResolver>> resolvers_;
   std::map<PortKey, Served<ProxyPort>> ports_;
   DnsServer dns_;

@@ -74,7 +74,8 @@ class EndedTasksTest : public testing::Test {
     return first;
   }
   Plan plan_now() const {
-    return plan(wanted, *Subnet::parse("172.18.0.0/16"), Balancer::nftables, const_cast<FakeKernel&>(kernel).seen());
+    return plan(wanted, NetworkIndex{wanted}, *Subnet::parse("172.18.0.0/16"), Balancer::nftables,
+                const_cast<FakeKernel&>(kernel).seen());
   }
 
   // Where the kernel sends frames for the address: the name of a link, or the address of a node.

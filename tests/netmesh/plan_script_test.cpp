@@ -120,7 +120,7 @@ class Script {
     WantedNetwork network;
     for (const auto& [task, wish] : wanted_) network.sandboxes.push_back(wish);
     const Subnet subnet = *Subnet::parse("172.18.0.0/16");
-    const Plan made = plan(network, subnet, Balancer::nftables, kernel_.seen());
+    const Plan made = plan(network, NetworkIndex{network}, subnet, Balancer::nftables, kernel_.seen());
     std::string out;
     for (const Step& step : made.steps) {
       out += text(step) + "\n";
@@ -129,7 +129,7 @@ class Script {
     if (made.relayed != relayed_) out += relays(made.relayed);
     relayed_ = made.relayed;
     for (const std::string& problem : made.problems) out += "problem: " + problem + "\n";
-    EXPECT_TRUE(plan(network, subnet, Balancer::nftables, kernel_.seen()).steps.empty())
+    EXPECT_TRUE(plan(network, NetworkIndex{network}, subnet, Balancer::nftables, kernel_.seen()).steps.empty())
         << "a carried-out plan leaves steps";
     return out.empty() ? "nothing\n" : out;
   }

@@ -62,6 +62,15 @@ class SwarmHistory {
     for (const std::string& step : swarm_.last_steps(node)) ADD_FAILURE() << "missed: " << step;
   }
 
+  // Most namespaces are not read for so small a change.
+  void small_step() {
+    for (int left = pick(2); left >= 0; --left) change();
+    swarm_.apply();
+    resting_.clear();
+    for (int node = 1; node <= kNodes; ++node) check(node);
+    check_names();
+  }
+
   void finish() {
     for (const auto& [number, home] : std::map<int, Home>{homes_}) remove(number);
     swarm_.apply();
@@ -140,6 +149,20 @@ class SwarmHistory {
     EXPECT_EQ(found, spaces);
   }
 
+  void check_names() {
+    std::map<int, int> askers;  // by node
+    std::vector<std::string> serving;
+    for (const auto& [number, home] : homes_) {
+      if (is_on(home, 2)) askers[home.node] = number;
+      if (home.service == "db" && swarm_.task(number).serving()) serving.push_back(swarm_.address(number, 2));
+    }
+    for (const auto& [node, asker] : askers) {
+      std::vector<std::string> answers = look_up(lab_, swarm_.netns(asker), "tasks.db");
+      std::erase(answers, "NXDOMAIN");
+      EXPECT_THAT(answers, testing::UnorderedElementsAreArray(serving));
+    }
+  }
+
   // Every task of the network is known, once, by where it is; nobody else.
   void check_overlay(int node, int network, const std::string& netns) {
     std::set<std::string> links{"lo", kOverlayBridge, kOverlayVxlan};
@@ -201,6 +224,40 @@ TEST(SwarmHistoryWithKeptReadings, LeavesNothingForAWholeReading) {
     history.finish();
     EXPECT_EQ(swarm.objects_left(), 0U);
   });
+}
+
+TEST(SwarmHistoryWithKeptReadings, IsRightAfterEachSmallChange) {
+  if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
+  in_lab([](Lab& lab) {
+    SwarmLab swarm{lab, kNodes, "nftables", std::chrono::hours{1}};
+    SwarmHistory history{lab, swarm, 3};
+    for (int i = 0; i < 100 && !testing::Test::HasFailure(); ++i) history.small_step();
+    for (int node = 1; node <= kNodes; ++node) swarm.restart(node);
+    swarm.apply();
+    for (int node = 1; node <= kNodes; ++node) EXPECT_THAT(swarm.last_steps(node), testing::IsEmpty());
+  });
+}
+
+TEST(SwarmHistoryWithKeptReadings, RepairsAnOverlayForANewTaskAndWhenItsReadingIsOld) {
+  if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
+  for (const bool adds_task : {true, false})
+    in_lab([adds_task](Lab& lab) {
+      const std::chrono::seconds kept{adds_task ? 3600 : 1};
+      SwarmLab swarm{lab, kNodes, "nftables", kept};
+      swarm.add_network(1, "back");
+      swarm.add_service("web", {1});
+      swarm.add_task(1, 11, "web");
+      swarm.add_task(2, 12, "web");
+      swarm.apply();
+      const std::string overlay = swarm.overlay_netns(1, 1);
+      lab.in(overlay, [] {
+        ASSERT_TRUE(Routing::open()->remove(*Routing::open()->neighbours()));
+        ASSERT_TRUE(Links::open()->remove(kOverlayBridge));
+      });
+      adds_task ? swarm.add_task(1, 13, "web") : std::this_thread::sleep_for(kept);
+      swarm.apply();
+      lab.in(overlay, [&] { EXPECT_EQ(Routing::open()->neighbours()->forwards.size(), adds_task ? 3U : 2U); });
+    });
 }
 
 TEST(SwarmHistoryWithKeptReadings, ListsTablesThatOthersHaveChanged) {
