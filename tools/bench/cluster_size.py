@@ -224,6 +224,11 @@ def measure_at_once(size: str) -> dict[str, float]:
     return {step: sum(each[step] for each in results) for step in results[0]}
 
 
+def raise_file_limit() -> None:
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+
+
 def compare(sizes: list[str]) -> None:
     for (few, small), (many, large) in itertools.pairwise([(size, measure_at_once(size)) for size in sizes]):
         for step, seconds in large.items():
@@ -234,6 +239,5 @@ def compare(sizes: list[str]) -> None:
 if __name__ == "__main__":
     if not sys.argv[1:] or not all(re.fullmatch(r"([1-9]\d*x)?\d+", word) for word in sys.argv[1:]):
         sys.exit(__doc__)
-    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    raise_file_limit()
     compare(sys.argv[1:])

@@ -7,13 +7,12 @@ Prints median (min - max) of three, with the client's start. Then it times, once
 tasks for each worker. Needs the target skein_simulated_workers.
 """
 import contextlib
-import resource
 import sys
 import time
 import timeit
 from functools import partial
 
-from cluster_size import Cluster, Workers, poll
+from cluster_size import Cluster, Workers, poll, raise_file_limit
 from daemons import report
 import lab
 
@@ -75,7 +74,6 @@ def measure(size: int) -> None:
 if __name__ == "__main__":
     if not sys.argv[1:] or not all(word.isdigit() for word in sys.argv[1:]):
         sys.exit(__doc__)
-    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    raise_file_limit()
     for word in sys.argv[1:]:
         measure(int(word))
