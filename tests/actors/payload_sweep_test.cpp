@@ -7,6 +7,7 @@
 #include <set>
 
 #include "events/domain/decision.h"
+#include "tests/actors/test_node.h"
 #include "tests/actors/test_swarm.h"
 
 namespace skein::test {
