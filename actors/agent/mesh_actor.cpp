@@ -194,6 +194,7 @@ void apply(MeshSelf self) {
   wanted.generation = state.generation;
   for (const auto& [task, sandbox] : state.wanted) wanted.sandboxes.push_back(sandbox);
   wanted.state = state.networks.newest();
+  wanted.step = state.networks.last_step();
   wanted.node_id = state.args.node_id;
   const auto began = self->clock().now();
   const Result<NetworkSeen> seen = state.args.plane->apply(wanted);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/plan/network/network_fold.h"
+#include "actors/ports/network_plane.h"
 
 namespace skein {
 
@@ -16,6 +17,7 @@ class NetworkVersions {
 
   void take(Changes changes);
   std::shared_ptr<const NetworkState> newest() const { return newest_; }  // null before the first take()
+  NetworkStep last_step() const { return {earlier_, since_earlier_}; }
 
  private:
   std::shared_ptr<NetworkState> newest_, earlier_;

@@ -42,12 +42,19 @@ struct WantedSandbox {
   std::vector<Network> node_networks{};  // networks of the swarm on which this node chooses the addresses
 };
 
+// The changes that made a state from the one before. A plane that has that one need not compare the two.
+struct NetworkStep {
+  std::weak_ptr<const NetworkState> from;  // empty: unknown
+  std::vector<std::shared_ptr<const NetworkChanges>> changes;
+};
+
 struct WantedNetwork {
   std::uint64_t generation = 0;                 // grows with every change of what is wanted
   std::vector<WantedSandbox> sandboxes;         // sorted by task id
   std::shared_ptr<const NetworkState> state{};  // overlays, services and tasks everywhere; null: not heard yet
   std::string node_id{};                        // this node, as the state knows it
   std::vector<Network> own{};                   // networks of this node alone, sorted by id
+  NetworkStep step{};                           // that led to `state`
 };
 
 struct SandboxSeen {

@@ -110,7 +110,7 @@ void DnsNames::add_container(const WantedSandbox& sandbox, const TaskNetwork& at
 // aliases is stopped, or on a node of release 0.2, and counts only if nothing else has its name.
 void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
   std::map<std::string, Named> called, stopped;
-  for (const OverlayTask& task : overlay.tasks) {
+  const auto add = [&](const OverlayTask& task) {
     names.names[task.address] = task.task->name();
     // The `names` of a standalone container are its aliases of all networks together.
     const bool is_standalone = task.task->service_id().empty();
@@ -122,25 +122,26 @@ void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
       std::vector<Ipv4>& addresses = called[lower_case(name)].addresses;
       if (addresses.empty() || addresses.back() != task.address) addresses.push_back(task.address);
     }
-  }
+  };
+  for (const auto& [service, group] : overlay.tasks->groups()) std::ranges::for_each(group->tasks, add);
   names.named.merge(called);
   names.named.merge(stopped);
 }
 
 // Services may share an alias, also with another's name: it stands for all of them.
 void DnsNames::add_service(const MeshService& service, const std::string& id, const Overlay& overlay, Names& names) {
-  const auto tasks = overlay.services.find(service.id());
+  const TaskGroup* group = overlay.tasks->group_of(service.id());
   std::vector<Ipv4> vips;
   for (const VirtualIp& vip : service.virtual_ips()) {
     if (vip.network_id() == id && !address_in(vip.addr()).none()) vips.push_back(address_in(vip.addr()));
   }
-  if (tasks == overlay.services.end() && vips.empty()) return;
+  if (group == nullptr && vips.empty()) return;
   std::set<std::string> called{lower_case(service.name())};
   std::vector<Ipv4> serving;
-  if (tasks != overlay.services.end()) {
-    for (const OverlayTask* task : tasks->second) {
-      if (task->serves) serving.push_back(task->address);
-      const TaskNetwork* network = on_network(*task->task, id);
+  if (group != nullptr) {
+    for (const OverlayTask& task : group->tasks) {
+      if (task.serves) serving.push_back(task.address);
+      const TaskNetwork* network = on_network(*task.task, id);
       for (const std::string& alias : network->aliases()) called.insert(lower_case(alias));
     }
   }

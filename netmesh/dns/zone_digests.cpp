@@ -1,5 +1,6 @@
 #include "netmesh/dns/zone_digests.h"
 
+#include <fmt/format.h>
 #include <xxhash.h>
 
 namespace skein::mesh {
@@ -38,7 +39,8 @@ ZoneDigests zone_digests(const WantedNetwork& wanted, const NetworkIndex& index)
     bytes = containers[id];
     add_part(bytes, *overlay.network, 'n');
     for (const MeshService* service : overlay.members) add_part(bytes, *service, 's');
-    for (const OverlayTask& task : overlay.tasks) add_part(bytes, *task.task, task.serves ? 'T' : 't');
+    for (const auto& [service, group] : overlay.tasks->groups())
+      bytes += fmt::format("{:x} {:x}g", group->digest.first, group->digest.second);
     const XXH128_hash_t hash = XXH3_128bits(bytes.data(), bytes.size());
     digests[id] = {hash.high64, hash.low64};
   }

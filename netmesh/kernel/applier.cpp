@@ -190,7 +190,7 @@ class Applying {
     return handles_.in(step.space, [&]() -> Result<void> {
       auto ipvs = Ipvs::open();
       if (!ipvs) return ipvs.refusal();
-      return ipvs->make(step.wanted);
+      return ipvs->edit(step.fresh, step.gone);
     });
   }
 

@@ -6,7 +6,6 @@
 
 #include <array>
 #include <string>
-#include <vector>
 
 #include "netmesh/kernel/attributes.h"
 
@@ -95,20 +94,26 @@ Message Ipvs::message(int command, int flags) const {
   return message;
 }
 
-Result<VirtualServices> Ipvs::read() {
-  std::vector<VirtualService> found;
+Result<std::set<VirtualService>> Ipvs::list() {
+  std::set<VirtualService> found;
   const auto listed = netlink_.dump(message(IPVS_CMD_GET_SERVICE, NLM_F_DUMP), [&](nlmsghdr* header) {
     const auto parts = parts_of<IPVS_SVC_ATTR_MAX + 1>(header, IPVS_CMD_ATTR_SERVICE);
     if (const std::uint32_t mark = number(parts[IPVS_SVC_ATTR_FWMARK]); mark != 0) {
-      found.push_back({mark, {}, {}});
+      found.insert({mark, {}, {}});
     } else if (parts[IPVS_SVC_ATTR_PROTOCOL] != nullptr) {
       const PortKey port{protocol_of(nla_get_u16(parts[IPVS_SVC_ATTR_PROTOCOL])), port_in(parts[IPVS_SVC_ATTR_PORT])};
-      found.push_back({0, padded_address(parts[IPVS_SVC_ATTR_ADDR]), port});
+      found.insert({0, padded_address(parts[IPVS_SVC_ATTR_ADDR]), port});
     }
   });
   if (!listed) return listed.refusal();
+  return found;
+}
+
+Result<VirtualServices> Ipvs::read() {
+  const auto found = list();
+  if (!found) return found.refusal();
   VirtualServices services;
-  for (const VirtualService& service : found) {
+  for (const VirtualService& service : *found) {
     auto backends = read_backends(service);
     if (!backends) return backends.refusal();
     services[service] = *std::move(backends);
@@ -129,24 +134,24 @@ Result<Weights> Ipvs::read_backends(const VirtualService& service) {
   return weights;
 }
 
-Result<void> Ipvs::make(const VirtualServices& wanted) {
-  const auto seen = read();
+Result<void> Ipvs::edit(const VirtualServices& fresh, const std::set<VirtualService>& gone) {
+  const auto seen = list();
   if (!seen) return seen.refusal();
-  for (const auto& [service, weights] : *seen) {
-    if (wanted.contains(service)) continue;
+  for (const VirtualService& service : gone) {
+    if (!seen->contains(service)) continue;
     Message drop = message(IPVS_CMD_DEL_SERVICE, 0);
     put_service(drop, service, false);
     if (auto dropped = netlink_.request(drop); !dropped) return dropped;
   }
-  for (const auto& [service, weights] : wanted) {
-    const auto have = seen->find(service);
-    if (have == seen->end()) {
+  for (const auto& [service, weights] : fresh) {
+    if (!seen->contains(service)) {
       Message add = message(IPVS_CMD_NEW_SERVICE, 0);
       put_service(add, service, true);
       if (auto added = netlink_.request(add); !added) return added;
     }
-    if (auto adapted = adapt(service, weights, have == seen->end() ? Weights{} : have->second); !adapted)
-      return adapted;
+    const auto have = read_backends(service);
+    if (!have) return have.refusal();
+    if (auto adapted = adapt(service, weights, *have); !adapted) return adapted;
   }
   return {};
 }

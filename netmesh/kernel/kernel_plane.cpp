@@ -21,6 +21,7 @@
 #include "netmesh/kernel/kernel_handles.h"
 #include "netmesh/kernel/routing.h"
 #include "netmesh/kernel/seen_reader.h"
+#include "netmesh/kernel/state_file.h"
 #include "netmesh/kernel/zones_probe.h"
 #include "netmesh/plan/allocate.h"
 #include "netmesh/plan/bridge_networks.h"
@@ -40,7 +41,8 @@ struct KernelPlane::State {
   explicit State(const Options& options)
       : firewall{options.exec_root + "/forwarding", options.allows_routing, options.run_program},
         proxy{options.exec_root + "/proxy", options.resolv_conf, options.start_proxy},
-        keeps_reading{options.keeps_reading} {}
+        keeps_reading{options.keeps_reading},
+        state_file{options.data_root + "/network.state"} {}
   bool expire_spaces(const WantedNetwork& wanted);
   mesh::HostFirewall firewall;
   mesh::ProxyClient proxy;
@@ -52,8 +54,8 @@ struct KernelPlane::State {
   mesh::Memory memory;  // as on disk
   std::uint64_t generation = 0;
   std::uint64_t index = 0;  // of the network state
-  std::string state_path;
-  std::shared_ptr<const NetworkState> last_word;
+  mesh::StateFile state_file;
+  mesh::NetworkIndex networks;        // of state_file.state()
   mesh::AddressesBySpace reassigned;  // not yet given to the planner
   std::optional<bool> has_zones;      // probed for the first ingress network
   std::string file_problem;
@@ -67,6 +69,8 @@ namespace {
 
 constexpr std::chrono::seconds kShortestSweepPause{2};
 constexpr std::size_t kSweepsOfRoundMax = 16, kExpiredSpacesMin = 16;
+// Listings of the overlays' neighbours are one second apart for so many tasks, which limits them to 2 % of a core.
+constexpr std::size_t kListedTasksASecond = 500;
 
 void append(std::vector<std::string>& to, std::vector<std::string> from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
@@ -127,7 +131,9 @@ void refuse_unserved(const WantedNetwork& wanted, const mesh::PortKey& port, con
 bool KernelPlane::State::expire_spaces(const WantedNetwork& wanted) {
   const bool is_periodic = wanted.generation == generation;
   const auto now = std::chrono::steady_clock::now();
-  const bool takes_overlays = !is_settled || is_periodic || now >= read_overlays_at + keeps_reading;
+  const std::chrono::seconds least_pause{networks.task_count() / kListedTasksASecond};
+  const bool takes_overlays =
+      !is_settled || now >= read_overlays_at + (is_periodic ? least_pause : std::max(least_pause, keeps_reading));
   if (takes_overlays) read_overlays_at = now;
   for (auto& [name, space] : last_seen) space.is_expired = takes_overlays && mesh::is_overlay_space(name);
   if (is_settled && now < read_all_at + keeps_reading) return false;
@@ -157,9 +163,9 @@ Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   auto state = std::make_unique<State>(options);
   state->handles = *std::move(handles);
   state->memory = *std::move(memory);
-  state->state_path = options.data_root + "/network.state";
-  state->last_word = mesh::load_network_state(state->state_path);
-  auto subnet = mesh::EgressSubnet::open(std::move(options.bridge_subnet_pool), state->memory, state->last_word.get());
+  const WantedNetwork stored{.sandboxes = {}, .state = state->state_file.state()};
+  state->networks.update(stored, mesh::changed_tasks(nullptr, stored));
+  auto subnet = mesh::EgressSubnet::open(std::move(options.bridge_subnet_pool), state->memory, stored.state.get());
   if (!subnet) return subnet.refusal();
   state->subnet = *std::move(subnet);
   return std::unique_ptr<KernelPlane>{new KernelPlane{std::move(state)}};
@@ -172,14 +178,12 @@ const std::vector<std::string>& KernelPlane::last_steps() const { return state_-
 
 // Until the leader is heard of, what it said last goes on being true.
 WantedNetwork KernelPlane::with_last_word(WantedNetwork wanted) {
-  if (wanted.state == nullptr) {
-    wanted.state = state_->last_word;
-  } else if (state_->last_word == nullptr || state_->last_word->index() != wanted.state->index()) {
-    if (state_->last_word) mesh::add_reassigned_addresses(*state_->last_word, *wanted.state, state_->reassigned);
-    state_->last_word = wanted.state;
-    const auto saved = mesh::save_network_state(state_->state_path, *wanted.state);
-    if (!saved) state_->file_problem = saved.refusal().text;
-  }
+  const std::shared_ptr<const NetworkState> known = state_->state_file.state();
+  if (wanted.state == nullptr) wanted.state = known;
+  const mesh::ChangedTasks changed = mesh::changed_tasks(known.get(), wanted);
+  mesh::add_reassigned_addresses(changed, state_->reassigned);
+  state_->networks.update(wanted, changed);
+  if (const auto saved = state_->state_file.save(wanted); !saved) state_->file_problem = saved.refusal().text;
   return wanted;
 }
 
@@ -215,7 +219,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   auto seen = read(wanted);
   if (!seen) return seen.refusal();
   const mesh::Balancer balancer = state_->handles->balancer;
-  const mesh::NetworkIndex index{wanted};
+  const mesh::NetworkIndex& index = state_->networks;
   mesh::Plan plan = mesh::plan(wanted, index, state_->subnet->get(), balancer, *seen);
   std::vector<std::string> problems = std::move(plan.problems);
   if (!state_->file_problem.empty()) problems.push_back(std::exchange(state_->file_problem, {}));
@@ -232,7 +236,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     state_->firewall.count_own_transactions(node_transactions(plan.steps));
     const bool is_certain = applied.problems.empty() && keeps_tables;
     mesh::expect_rule_edits(plan, is_certain, *seen);
-    mesh::expect_neighbours(plan, is_certain, *seen);
+    mesh::expect_peers(plan, is_certain, *seen);
     append(problems, std::move(applied.problems));
     seen->reassigned.clear();
     seen =
@@ -242,7 +246,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     mesh::hold_back_unconnected(wanted, problems, plan);
     for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text(step));
   }
-  mesh::expect_neighbours(plan, false, *seen);
+  mesh::expect_peers(plan, false, *seen);
   append(problems, update_proxy(wanted, index, *seen, plan));
   if (plan.steps.empty()) state_->generation = wanted.generation;
   if (!mesh::leave_old_ways(plan.steps)) state_->index = wanted.state == nullptr ? 0 : wanted.state->index();
@@ -381,11 +385,10 @@ Result<void> KernelPlane::clear() {
   mesh::FlowChoice flows;
   for (const auto& [task, allocation] : state_->memory.allocations) flows.tasks.insert(allocation.outside());
   if (auto forgotten = handles.flows.forget(flows); !forgotten) return forgotten;
-  state_->last_word.reset();
-  for (const std::string& path : {handles.memory_path, state_->state_path}) {
-    if (::unlink(path.c_str()) == 0 || errno == ENOENT) continue;
-    return Refusal{Errc::fault, fmt::format("remove {}: {}", path, std::strerror(errno))};
-  }
+  state_->networks.update({}, mesh::changed_tasks(state_->state_file.state().get(), {}));
+  if (auto removed = state_->state_file.remove(); !removed) return removed;
+  if (::unlink(handles.memory_path.c_str()) != 0 && errno != ENOENT)
+    return Refusal{Errc::fault, fmt::format("remove {}: {}", handles.memory_path, std::strerror(errno))};
   state_->memory = {};
   return firewall;
 }

@@ -42,7 +42,7 @@ class KernelPlane final : public NetworkPlane {
     std::function<Result<void>(const std::string&, const std::string&)> start_proxy = {};
     // For so long after it has read everything, apply() reads only those namespaces again that a change concerns.
     // Afterwards, it reads the overlays, and each new generation adds some of the other tasks. 0: it also lists the
-    // tables and neighbours that it has edited.
+    // tables and neighbours that it has edited. Overlays with many tasks are read less often.
     std::chrono::seconds keeps_reading{0};
   };
 

@@ -15,6 +15,7 @@
 #include "netmesh/plan/bridge_networks.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
+#include "netmesh/plan/overlay_peers.h"
 #include "netmesh/plan/subnet_choice.h"
 #include "netmesh/relay/relay_socket.h"
 
@@ -82,7 +83,8 @@ Result<void> read_tables(Balancer balancer, bool frames, SeenNetns& before, Seen
     auto second = frames ? read_table(kBridgeFamily, space.bridge_rules) : read_table(kIp6Family, space.rules6);
     if (!second) return second;
   }
-  if (balancer != Balancer::ipvs) return {};
+  if (space.peers) space.services = std::move(before.services);
+  if (balancer != Balancer::ipvs || space.peers) return {};
   auto ipvs = Ipvs::open();
   if (!ipvs) return ipvs.refusal();
   auto services = ipvs->read();
@@ -91,13 +93,28 @@ Result<void> read_tables(Balancer balancer, bool frames, SeenNetns& before, Seen
   return {};
 }
 
-bool have_same_links(const SeenNetns& one, const SeenNetns& other) {
-  return std::ranges::equal(one.links, other.links,
-                            [](const auto& a, const auto& b) { return a == b && a.second.index == b.second.index; });
+// `after_steps`: expect_peers() has noted what the steps did to the tasks' links.
+bool keeps_peers(const SeenNetns& before, const SeenNetns& now, bool after_steps) {
+  const auto has_links_of = [after_steps](const SeenNetns& space, const SeenNetns& other) {
+    return std::ranges::all_of(other.links, [&](const auto& link) {
+      if (after_steps && link.first.starts_with(kTaskLinkPrefix)) return true;
+      const auto own = space.links.find(link.first);
+      return own != space.links.end() && own->second == link.second && own->second.index == link.second.index;
+    });
+  };
+  return before.peers && !before.is_expired && has_links_of(now, before) && has_links_of(before, now);
+}
+
+bool is_quickly_listed(const SeenNetns& overlay) {
+  constexpr std::size_t kTasksMax = 500;  // about 15 ms
+  std::size_t tasks = 0;
+  if (overlay.peers)
+    for (const auto& group : overlay.peers->groups) tasks += group->tasks.size();
+  return tasks <= kTasksMax;
 }
 
 // Runs inside the space.
-Result<void> read_inside(Links& inside, bool overlay, const SeenNetns& before, SeenNetns& space) {
+Result<void> read_inside(Links& inside, bool overlay, bool after_steps, const SeenNetns& before, SeenNetns& space) {
   auto links = inside.links();
   if (!links) return links.refusal();
   space.links = *std::move(links);
@@ -109,7 +126,7 @@ Result<void> read_inside(Links& inside, bool overlay, const SeenNetns& before, S
   auto mark_rules = routing->mark_rules();
   if (!mark_rules) return mark_rules.refusal();
   space.mark_rules = *std::move(mark_rules);
-  if (before.peers && have_same_links(before, space)) {
+  if (keeps_peers(before, space, after_steps)) {
     space.peers = before.peers;
   } else if (overlay) {
     auto neighbours = routing->neighbours();
@@ -165,7 +182,9 @@ bool may_be_on_lan(const SeenNetns& space) {
 
 class Reading {
  public:
-  Reading(KernelHandles& handles, const WantedNetwork& wanted) : handles_{handles}, wanted_{wanted} {
+  // `touched`: the spaces in which steps have worked since the last reading.
+  Reading(KernelHandles& handles, const WantedNetwork& wanted, const std::set<std::string>& touched)
+      : handles_{handles}, wanted_{wanted}, touched_{touched} {
     for (const WantedSandbox& sandbox : wanted.sandboxes) tasks_.emplace(sandbox.task.str(), &sandbox);
     if (wanted.state == nullptr) return;
     for (const Network& network : wanted.state->networks())
@@ -173,7 +192,7 @@ class Reading {
   }
 
   // The node and the overlays first: the other ends of the tasks' links are there.
-  Result<void> run(Seen& seen, const std::set<std::string>& touched) {
+  Result<void> run(Seen& seen) {
     std::map<std::string, SeenNetns> known = std::exchange(seen.spaces, {});
     if (auto read = node(seen, known[kNodeSpace]); !read) return read;
     const auto listed = handles_.sandboxes.list();
@@ -185,9 +204,11 @@ class Reading {
     std::set<std::string> changed;
     for (const auto& [name, bound] : *listed)
       if (!bound || !is_current(name, known[name], lost)) changed.insert(name);
-    add_overlays_of_tasks(*listed, changed);
-    for (const std::string& name : changed) known[name].peers.reset();  // so that the neighbours are listed
-    changed.insert(touched.begin(), touched.end());
+    for (const std::string& name : overlays_of_tasks(*listed, changed)) {
+      changed.insert(name);
+      if (touched_.empty() && is_quickly_listed(known[name])) known[name].is_expired = true;
+    }
+    changed.insert(touched_.begin(), touched_.end());
     for (const auto& [name, bound] : *listed) {
       if (!is_overlay_space(name)) continue;
       SeenNetns& before = known[name];
@@ -215,11 +236,14 @@ class Reading {
     return before.bound && before.read_error.empty() && before.read_for == needs_of(name);
   }
 
-  // A task would fail to start if its links were planned for an overlay that somebody has damaged since.
-  void add_overlays_of_tasks(const std::map<std::string, bool>& listed, std::set<std::string>& changed) const {
+  // Those of new and changed tasks, which would fail to start if somebody has damaged the overlay since its reading.
+  std::set<std::string> overlays_of_tasks(const std::map<std::string, bool>& listed,
+                                          const std::set<std::string>& changed) const {
+    std::set<std::string> overlays;
     for (const auto& [name, sandbox] : tasks_)
       if (changed.contains(name) || !listed.contains(name))
-        for (const TaskNetwork& network : sandbox->networks) changed.insert(overlay_space(network.network_id()));
+        for (const TaskNetwork& network : sandbox->networks) overlays.insert(overlay_space(network.network_id()));
+    return overlays;
   }
 
   // All that decides what space() reads of a namespace, and a task's networks: a change of those must start from the
@@ -245,7 +269,7 @@ class Reading {
     }
     const auto read = handles_.in(name, [&](Links& inside) {
       read_sysctls(keys_of(name, sandbox, handles_.balancer, ingress_), space);
-      if (auto inner = read_inside(inside, overlay, before, space); !inner) return inner;
+      if (auto inner = read_inside(inside, overlay, touched_.contains(name), before, space); !inner) return inner;
       return overlay || has_names(*sandbox) ? read_tables(handles_.balancer, overlay, before, space) : Result<void>{};
     });
     if (read) return space;
@@ -308,6 +332,7 @@ class Reading {
 
   KernelHandles& handles_;
   const WantedNetwork& wanted_;
+  const std::set<std::string>& touched_;
   std::map<std::string, const WantedSandbox*> tasks_;
   std::string ingress_;  // the id of that network; empty: there is none
 };
@@ -340,7 +365,7 @@ Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, co
   seen.spaces = std::move(known);
   seen.memory = memory;
   seen.can_seal = handles.can_seal;
-  if (auto read = Reading{handles, wanted}.run(seen, {}); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted, {}}.run(seen); !read) return read.refusal();
   seen.filters_bridged = static_cast<bool>(read_sysctl(kFiltersBridged));
   const auto range = read_sysctl("net.ipv4.ip_local_port_range");
   if (!range) return range.refusal();
@@ -379,7 +404,7 @@ void expect_rule_edits(const Plan& plan, bool is_certain, Seen& seen) {
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,
                         const std::set<std::string>& spaces) {
   before.memory = memory;
-  if (auto read = Reading{handles, wanted}.run(before, spaces); !read) return read.refusal();
+  if (auto read = Reading{handles, wanted, spaces}.run(before); !read) return read.refusal();
   return before;
 }
 

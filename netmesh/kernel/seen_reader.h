@@ -18,7 +18,8 @@ struct KernelHandles;
 
 // Takes the namespaces of tasks and overlays from `known`, unless they have expired, one of their links has lost its
 // other end, or what is wanted needs more of them than was read. Reads the overlays of new and changed tasks.
-// Takes tables from there if their generation is current.
+// Takes tables from there if their generation is current, and an overlay's `peers` and IPVS services unless it has
+// expired, its links have changed, or it is small and read for a task.
 Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory,
                          std::map<std::string, SeenNetns> known = {});
 
@@ -26,8 +27,7 @@ Result<Seen> read_kernel(KernelHandles& handles, const WantedNetwork& wanted, co
 // that these are listed again only if the kernel has counted other transactions, too.
 void expect_rule_edits(const Plan& plan, bool is_certain, Seen& seen);
 
-// What has become of these spaces; the others are taken from `before`, as above. The neighbours of an overlay with
-// `peers` are listed only if its links have changed.
+// What has become of these spaces; the others are taken from `before`, as above.
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,
                         const std::set<std::string>& spaces);
 

@@ -45,7 +45,8 @@ std::string overlap_problem(const NetworkState& state, const Overlay& overlay, I
   // Tasks begin no connections on the ingress network, and answer there by a routing table of their own.
   if (!subnet.contains(egress) || overlay.network->spec().ingress()) return {};
   const bool is_routed_to_bridge = subnet.prefix < bridge.prefix && bridge.contains(own);
-  const bool is_used_twice = egress != own && (overlay.holders.contains(egress) || is_virtual_ip(state, egress));
+  const bool is_used_twice =
+      egress != own && (overlay.tasks->holder_of(egress) != nullptr || is_virtual_ip(state, egress));
   if (!is_routed_to_bridge && !is_used_twice) return {};
   return fmt::format(
       "network {}: its subnet {} overlaps {} of this node's {}, so {} cannot be reached; "

@@ -73,29 +73,37 @@ class LayingOut {
     layout_.problems.push_back(impossible_[id]);
   }
 
-  static Weights backends(const Overlay& overlay, const std::string& service, std::uint32_t port) {
+  // `group` may be null.
+  static Weights backends(const TaskGroup* group, std::uint16_t port) {
     Weights out;
-    const auto tasks = overlay.services.find(service);
-    if (tasks == overlay.services.end()) return out;
-    for (const OverlayTask* task : tasks->second) {
-      out[{task->address, static_cast<std::uint16_t>(port)}] = task->serves ? 1 : 0;
-    }
+    if (group == nullptr) return out;
+    for (const OverlayTask& task : group->tasks) out.emplace_hint(out.end(), Backend{task.address, port}, task.serves);
+    return out;
+  }
+
+  static std::vector<Backend> serving_backends(const TaskGroup* group, std::uint16_t port) {
+    std::vector<Backend> out;
+    if (group == nullptr) return out;
+    for (const OverlayTask& task : group->tasks)
+      if (task.serves) out.push_back({task.address, port});
     return out;
   }
 
   void publish(const Overlay& overlay, const MeshService& service) {
-    const auto tasks = overlay.services.find(service.id());
+    const TaskGroup* group = overlay.tasks->group_of(service.id());
     has_routes_ |= service.routed();
-    if (service.routed() && tasks != overlay.services.end())
-      for (const OverlayTask* task : tasks->second)
-        if (task->local) route_port_masks_[task->task->id()] = route_port_mask(service.id());
+    std::map<PortKey, std::uint16_t> targets;
     for (const PortConfig& port : service.ports()) {
       if (port.publish_mode() != PortConfig::INGRESS) continue;
       const PortKey key{port.protocol(), static_cast<std::uint16_t>(port.published_port())};
-      ingress_ports_[key] = backends(overlay, service.id(), port.published_port());
-      if (tasks == overlay.services.end()) continue;
-      for (const OverlayTask* task : tasks->second)
-        if (task->local) own_ports_[task->task->id()][key] = static_cast<std::uint16_t>(port.target_port());
+      ingress_ports_[key] = group;
+      targets[key] = static_cast<std::uint16_t>(port.target_port());
+    }
+    if (group == nullptr || !group->has_local) return;
+    for (const OverlayTask& task : group->tasks) {
+      if (!task.local) continue;
+      own_ports_[task.task->id()] = targets;
+      if (service.routed()) route_port_masks_[task.task->id()] = route_port_mask(service.id());
     }
   }
 
@@ -106,7 +114,7 @@ class LayingOut {
       for (const MeshService* service : overlay.members)
         for (const VirtualIp& vip : service->virtual_ips())
           if (const Ipv4 address = vip.network_id() == id ? address_in(vip.addr()) : Ipv4{}; !address.none())
-            vips_[id][address] = backends(overlay, service->id(), 0);
+            vips_[id][address] = backends(overlay.tasks->group_of(service->id()), 0);
     }
     if (!index_.sixes.empty()) layout_.vips6[overlay_space(id)] = index_.in_ipv6(vips_[id]);
   }
@@ -129,14 +137,15 @@ class LayingOut {
     if (ingress != nullptr) {
       const Ipv4 entry = egress_address(overlay_space(ingress->network->id()));
       const ContainersByPort held = standalone_ports(tasks_, memory_);
-      for (const auto& [port, backends] : ingress_ports_) {
+      for (const auto& [port, group] : ingress_ports_) {
         if (const auto holder = held.find(port); holder != held.end()) {
           layout_.problems.push_back(
               fmt::format("published port {} of service {}: container {} has it on this node, until it stops",
                           text(port), publisher_of(wanted_.state.get(), port)->name(), holder->second));
           continue;
         }
-        const bool reachable = !entry.none() && !serving(backends).empty();
+        const bool reachable =
+            !entry.none() && group != nullptr && std::ranges::any_of(group->tasks, &OverlayTask::serves);
         ports[port] = reachable ? std::vector{Backend{entry, port.number}} : std::vector<Backend>{};
         layout_.mesh_ports.insert(port);
       }
@@ -177,9 +186,9 @@ class LayingOut {
     for (const auto& [id, overlay] : index_.overlays) {
       if (!overlay.encrypted || !is_possible(overlay)) continue;
       any = true;
-      for (const OverlayTask& task : overlay.tasks) {
-        if (!task.local) others.insert(task.node);
-      }
+      for (const auto& [service, group] : overlay.tasks->groups())
+        for (const OverlayTask& task : group->tasks)
+          if (!task.local) others.insert(task.node);
     }
     return any ? sealing_with(others, index_.node, *wanted_.state, vxlan_port(true)) : Sealing{};
   }
@@ -232,7 +241,8 @@ class LayingOut {
     space.routes.insert({{}, kAnyRouter, kOverlayBridge, kOtherNodesTable, true});
     space.mark_rules = {{100, kByThisNodeMark, false, kWayBackTable}, {101, 0, true, kOtherNodesTable}};
     BackendsByPort ports;
-    for (const auto& [port, backends] : ingress_ports_) ports[port] = serving(backends);
+    if (facts_.balancer == Balancer::nftables)
+      for (const auto& [port, group] : ingress_ports_) ports[port] = serving_backends(group, port.number);
     space.rules = ingress_rules(ports, others, facts_.balancer);
     if (facts_.uses_zones) separate_entry_nodes(space.rules, facts_.balancer);
     space.bridge_rules = ingress_frame_rules(others);
@@ -252,8 +262,8 @@ class LayingOut {
   void add_services(Netns& space) {
     const Ipv4 entry =
         space.links.contains(kIngressLink) ? address_in(*space.links.at(kIngressLink).addresses.begin()) : Ipv4{};
-    for (const auto& [port, backends] : ingress_ports_) {
-      if (!entry.none()) space.services[{0, entry, port}] = backends;
+    for (const auto& [port, group] : ingress_ports_) {
+      if (!entry.none()) space.services[{0, entry, port}] = backends(group, port.number);
     }
     set_up_ipvs(space);
   }
@@ -434,7 +444,7 @@ class LayingOut {
   const NetworkIndex& index_;
   std::map<std::string, std::map<Ipv4, Weights>> vips_;  // by network
   std::map<std::string, std::string> impossible_;        // networks that this kernel cannot carry, and why
-  std::map<PortKey, Weights> ingress_ports_;
+  std::map<PortKey, const TaskGroup*> ingress_ports_;    // null: the service has no tasks
   std::map<std::string, std::map<PortKey, std::uint16_t>> own_ports_;  // by task here: its service's now
   bool has_routes_ = false;
   std::map<std::string, std::uint16_t> route_port_masks_;  // of this node's tasks behind routes

@@ -2,8 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/wire_format_lite.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -20,22 +18,6 @@ namespace skein::mesh {
 namespace {
 
 using nlohmann::json;
-
-// Of a serialized message. Copying a large message to clear the field takes several times as long.
-std::string without_field(const std::string& bytes, int number) {
-  using Wire = google::protobuf::internal::WireFormatLite;
-  google::protobuf::io::CodedInputStream in{reinterpret_cast<const std::uint8_t*>(bytes.data()),
-                                            static_cast<int>(bytes.size())};
-  std::string rest;
-  rest.reserve(bytes.size());
-  for (const char* field = bytes.data(); const std::uint32_t tag = in.ReadTag();) {
-    CHECK(Wire::SkipField(&in, tag));
-    const char* end = bytes.data() + in.CurrentPosition();
-    if (Wire::GetTagFieldNumber(tag) != number) rest.append(field, end);
-    field = end;
-  }
-  return rest;
-}
 
 std::optional<PortConfig::Protocol> protocol_of(const std::string& name) {
   for (const auto protocol : {PortConfig::TCP, PortConfig::UDP, PortConfig::SCTP}) {
@@ -127,17 +109,6 @@ Result<Memory> load_memory(const std::string& path) {
 
 Result<void> save_memory(const std::string& path, const Memory& memory) {
   return replace_file(path, encode(memory), Flush::content);
-}
-
-std::shared_ptr<const NetworkState> load_network_state(const std::string& path) {
-  std::ifstream in{path, std::ios::binary};
-  auto state = std::make_shared<NetworkState>();
-  if (!in || !state->ParseFromIstream(&in)) return nullptr;
-  return state;
-}
-
-Result<void> save_network_state(const std::string& path, const NetworkState& state) {
-  return replace_file(path, without_field(state.SerializeAsString(), NetworkState::kKeysFieldNumber), Flush::content);
 }
 
 }  // namespace skein::mesh

@@ -7,7 +7,6 @@
 #include <compare>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -55,10 +54,5 @@ Result<Memory> decode_memory(const std::string& text);
 // Absent file: an empty Memory. Writing is all or nothing (temporary file, fsync, rename).
 Result<Memory> load_memory(const std::string& path);
 Result<void> save_memory(const std::string& path, const Memory& memory);
-
-// The last word of the leader, so that a restarted node serves and answers before it hears from one again. Keys are
-// left out. None or a damaged one: null.
-std::shared_ptr<const NetworkState> load_network_state(const std::string& path);
-Result<void> save_network_state(const std::string& path, const NetworkState& state);
 
 }  // namespace skein::mesh

@@ -78,83 +78,66 @@ const OverlaySubnet& Overlay::around(Ipv4 address) const {
 }
 
 bool Overlay::is_held_by(const std::string& task_id, Ipv4 address, std::uint64_t since) const {
-  const auto holder = holders.find(address);
-  return holder == holders.end() ? index < since : holder->second->id() == task_id;
+  const MeshTask* holder = tasks->holder_of(address);
+  return holder == nullptr ? index < since : holder->id() == task_id;
 }
 
-// By id. Each task of the state is looked up in all three.
-struct NetworkIndex::Lookups {
-  std::unordered_map<std::string_view, bool> local;  // whether the sandbox serves
-  std::unordered_map<std::string_view, Ipv4> nodes;
-  std::unordered_map<std::string_view, Overlay&> overlays;
-};
+NetworkIndex::NetworkIndex(const WantedNetwork& wanted) { update(wanted, changed_tasks(nullptr, wanted)); }
 
-NetworkIndex::NetworkIndex(const WantedNetwork& wanted) {
+void NetworkIndex::update(const WantedNetwork& wanted, const ChangedTasks& changed) {
+  for (const auto& [before, after] : changed) after != nullptr ? groups_.put(*after) : groups_.erase(before->id());
+  node = {};
+  nodes.clear();
+  overlays.clear();
+  sixes.clear();
+  problems.clear();
   if (wanted.state == nullptr) return;
   const NetworkState& state = *wanted.state;
-  for (const MeshNode& one : state.nodes()) {
+  add_nodes(wanted);
+  TaskPlaces places{node, nodes, {}};
+  for (const WantedSandbox& sandbox : wanted.sandboxes) places.local[sandbox.task.str()] = sandbox.serving;
+  groups_.regroup(std::move(places));
+  for (const Network& network : state.networks()) add_overlay(network, state.index());
+  for (const MeshService& service : state.services()) add_virtual_ips(service);
+  add_members(state);
+}
+
+void NetworkIndex::add_nodes(const WantedNetwork& wanted) {
+  for (const MeshNode& one : wanted.state->nodes()) {
     const Ipv4 address = address_in(one.addr());
     if (address.none()) {
       problems.push_back(fmt::format("node {}: \"{}\" is not an IPv4 address", one.id(), one.addr()));
     } else {
-      nodes[one.id()] = address;
+      nodes.emplace_hint(nodes.end(), one.id(), address);
     }
   }
   if (const auto own = nodes.find(wanted.node_id); own != nodes.end()) node = own->second;
-  for (const Network& network : state.networks()) {
-    Overlay overlay = overlay_of(network);
-    overlay.index = state.index();
-    if (overlay.subnets.empty()) {
-      problems.push_back(fmt::format("network {}: it has no IPv4 subnet", network.spec().name()));
-    } else {
-      overlays.emplace(network.id(), std::move(overlay));
-    }
+}
+
+void NetworkIndex::add_overlay(const Network& network, std::uint64_t index) {
+  Overlay overlay = overlay_of(network);
+  if (overlay.subnets.empty())
+    return problems.push_back(fmt::format("network {}: it has no IPv4 subnet", network.spec().name()));
+  overlay.index = index;
+  overlay.tasks = &groups_.on(network.id());
+  for (const auto& [service, group] : overlay.tasks->groups()) {
+    sixes.insert(group->sixes.begin(), group->sixes.end());
+    for (const std::string& conflict : group->conflicts)
+      problems.push_back(fmt::format("network {}: {}", network.spec().name(), conflict));
   }
-  Lookups lookups{{}, {nodes.begin(), nodes.end()}, {}};
-  for (auto& [id, overlay] : overlays) lookups.overlays.emplace(id, overlay);
-  for (const WantedSandbox& sandbox : wanted.sandboxes) lookups.local[sandbox.task.str()] = sandbox.serving;
-  for (const MeshTask& task : state.tasks()) add_task(task, lookups);
-  for (const MeshService& service : state.services()) add_virtual_ips(service);
-  for (auto& [id, overlay] : overlays) {
-    for (const OverlayTask& task : overlay.tasks) overlay.services[task.task->service_id()].push_back(&task);
-  }
-  add_members(state);
+  overlays.emplace(network.id(), std::move(overlay));
 }
 
 void NetworkIndex::add_members(const NetworkState& state) {
   std::unordered_map<std::string_view, std::set<Overlay*>> by_service;
   for (auto& [id, overlay] : overlays)
-    for (const auto& [service, tasks] : overlay.services) by_service[service].insert(&overlay);
+    for (const auto& [service, group] : overlay.tasks->groups())
+      if (!group->tasks.empty()) by_service[service].insert(&overlay);
   for (const MeshService& service : state.services()) {
     std::set<Overlay*>& own = by_service[service.id()];
     for (const VirtualIp& vip : service.virtual_ips())
       if (const auto found = overlays.find(vip.network_id()); found != overlays.end()) own.insert(&found->second);
     for (Overlay* overlay : own) overlay->members.push_back(&service);
-  }
-}
-
-void NetworkIndex::add_task(const MeshTask& task, const Lookups& lookups) {
-  const auto here = lookups.local.find(task.id());
-  const auto home = lookups.nodes.find(task.node_id());
-  const bool is_local = here != lookups.local.end();
-  const bool is_on_its_way = !is_local && (home == lookups.nodes.end() || home->second == node);  // in or out
-  const bool serves = task.serving() && (!is_local || here->second);
-  for (const TaskNetwork& attachment : task.networks()) {
-    const auto overlay = lookups.overlays.find(attachment.network_id());
-    if (overlay == lookups.overlays.end() || attachment.addresses().empty()) continue;
-    const Ipv4 address = address_in(attachment.addresses(0));
-    if (address.none()) continue;
-    const auto [holder, is_first] = overlay->second.holders.emplace(address, &task);
-    if (!is_first) {
-      problems.push_back(fmt::format("network {}: task {} has the address {} of task {}",
-                                     overlay->second.network->spec().name(), task.id(), address.text(),
-                                     holder->second->id()));
-      continue;
-    }
-    if (is_on_its_way) continue;
-    if (const std::string six = six_in(attachment.addresses()); !six.empty())
-      sixes[address] = six.substr(0, six.find('/'));
-    overlay->second.tasks.push_back({&task, address, is_local ? node : home->second, is_local, serves});
   }
 }
 

@@ -11,16 +11,10 @@
 #include "actors/ports/network_plane.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/netns.h"
+#include "netmesh/plan/state_difference.h"
+#include "netmesh/plan/task_groups.h"
 
 namespace skein::mesh {
-
-struct OverlayTask {
-  const MeshTask* task = nullptr;
-  Ipv4 address;
-  Ipv4 node;  // where its node's VXLAN packets go
-  bool local = false;
-  bool serves = false;
-};
 
 struct OverlaySubnet {
   Subnet subnet;
@@ -37,19 +31,23 @@ struct Overlay {
   std::vector<OverlaySubnet> subnets;  // of IPv4; one at least
   std::uint32_t mtu = 0;
   bool encrypted = false;
-  std::uint64_t index = 0;                                          // of the state
-  std::map<Ipv4, const MeshTask*> holders;                          // to whom the log gives each address
-  std::vector<OverlayTask> tasks;                                   // in the order of their ids
-  std::map<std::string, std::vector<const OverlayTask*>> services;  // service id -> its tasks here
+  std::uint64_t index = 0;  // of the state
+  const NetworkTasks* tasks = nullptr;
   std::vector<const MeshService*> members;  // the services with a task or a virtual IP here, in the order of the state
 };
 
 struct NetworkIndex {
+  NetworkIndex() = default;
   explicit NetworkIndex(const WantedNetwork& wanted);
   NetworkIndex(const NetworkIndex&) = delete;
   NetworkIndex& operator=(const NetworkIndex&) = delete;
 
+  // `changed`: since the state of the last call. Makes only the groups of these tasks and of changed sandboxes again,
+  // or all groups if nodes have changed.
+  void update(const WantedNetwork& wanted, const ChangedTasks& changed);
+
   const Overlay* ingress() const;
+  std::size_t task_count() const { return groups_.size(); }
   TasksByVip6 in_ipv6(const std::map<Ipv4, Weights>& vips) const;  // those that have IPv6 addresses
 
   Ipv4 node;                                // this one
@@ -59,10 +57,12 @@ struct NetworkIndex {
   std::vector<std::string> problems;
 
  private:
-  struct Lookups;
-  void add_task(const MeshTask& task, const Lookups& lookups);
+  void add_nodes(const WantedNetwork& wanted);
+  void add_overlay(const Network& network, std::uint64_t index);
   void add_members(const NetworkState& state);
   void add_virtual_ips(const MeshService& service);
+
+  TaskGroups groups_;
 };
 
 // "10.0.1.5/24" -> 10.0.1.5; none if it is not an address.

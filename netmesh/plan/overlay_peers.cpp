@@ -9,14 +9,48 @@
 namespace skein::mesh {
 namespace {
 
-// Keeps all ports, because they show which addresses are in use on this node.
-OverlayPeers without_common(const OverlayPeers& peers, const OverlayPeers& others) {
-  if (peers.is_ingress != others.is_ingress) return peers;
-  OverlayPeers rest{{}, {}, peers.ports, peers.is_ingress, {}};
-  std::ranges::set_difference(peers.tasks, others.tasks, std::back_inserter(rest.tasks));
-  std::ranges::set_difference(peers.sixes, others.sixes, std::inserter(rest.sixes, rest.sixes.end()));
-  std::ranges::set_difference(peers.routers, others.routers, std::back_inserter(rest.routers));
+struct PeerTask {
+  Ipv4 address;
+  Ipv4 node;        // none: this one
+  std::string six;  // empty: no entry
+  auto operator<=>(const PeerTask&) const = default;
+};
+
+template <class Item>
+std::vector<Item> sorted_without(const std::vector<Item>& some, const std::vector<Item>& others) {
+  std::vector<Item> rest;
+  std::ranges::set_difference(some, others, std::back_inserter(rest));
   return rest;
+}
+
+// Sorted.
+std::vector<PeerTask> tasks_in(const std::vector<std::shared_ptr<const TaskGroup>>& groups, bool has_ipv6) {
+  std::vector<PeerTask> tasks;
+  for (const auto& group : groups)
+    for (const OverlayTask& task : group->tasks) {
+      const auto six = task.local || !has_ipv6 ? group->sixes.end() : group->sixes.find(task.address);
+      tasks.push_back({task.address, task.local ? Ipv4{} : task.node, six == group->sixes.end() ? "" : six->second});
+    }
+  std::ranges::sort(tasks);
+  return tasks;
+}
+
+// ARP for a task of another node is answered here, and its frames go to that node. The result has the entries
+// of all ports, because they show which addresses are in use on this node.
+Neighbours entries_of(const OverlayPeers& peers, const std::vector<PeerTask>& tasks, const std::vector<Ipv4>& routers) {
+  Neighbours out;
+  for (const auto& [address, node, six] : tasks) {
+    const std::string text = address.text(), mac = mac_of(address);
+    if (peers.is_ingress) out.macs[{kOverlayBridge, text}] = node.none() ? mac : router_mac(node);
+    if (node.none()) continue;
+    out.macs[{kOverlayVxlan, text}] = mac;
+    if (!six.empty()) out.macs[{kOverlayVxlan, six}] = mac;
+    out.forwards[{kOverlayVxlan, mac}] = node;
+  }
+  for (const auto& [port, address] : peers.ports) out.forwards[{port, mac_of(address)}] = {};
+  for (const Ipv4 node : routers) out.forwards[{kOverlayVxlan, router_mac(node)}] = node;
+  if (peers.is_ingress) out.macs.try_emplace({kOverlayBridge, kAnyRouter.text()}, router_mac({}));
+  return out;
 }
 
 template <class Map>
@@ -29,13 +63,9 @@ void compare_entries(const Map& want, const Map& have, Map& fresh, Map& gone) {
 
 OverlayPeers peers_of(const Overlay& overlay, const NetworkIndex& index) {
   OverlayPeers peers;
-  peers.tasks.reserve(overlay.tasks.size());
-  for (const OverlayTask& task : overlay.tasks) {
-    peers.tasks.push_back({task.address, task.local ? Ipv4{} : task.node});
-    if (task.local || overlay.mtu < kLeastIpv6Mtu) continue;
-    if (const auto six = index.sixes.find(task.address); six != index.sixes.end()) peers.sixes.insert(*six);
-  }
-  std::ranges::sort(peers.tasks);
+  for (const auto& [service, group] : overlay.tasks->groups()) peers.groups.push_back(group);
+  std::ranges::sort(peers.groups);
+  peers.has_ipv6 = overlay.mtu >= kLeastIpv6Mtu;
   peers.is_ingress = overlay.network->spec().ingress();
   if (!peers.is_ingress) return peers;
   for (const auto& [id, node] : index.nodes)
@@ -45,21 +75,8 @@ OverlayPeers peers_of(const Overlay& overlay, const NetworkIndex& index) {
   return peers;
 }
 
-// ARP for a task of another node is answered here, and its frames go to that node.
 Neighbours neighbours_of(const OverlayPeers& peers) {
-  Neighbours out;
-  for (const auto& [address, node] : peers.tasks) {
-    const std::string text = address.text(), mac = mac_of(address);
-    if (peers.is_ingress) out.macs[{kOverlayBridge, text}] = node.none() ? mac : router_mac(node);
-    if (node.none()) continue;
-    out.macs[{kOverlayVxlan, text}] = mac;
-    out.forwards[{kOverlayVxlan, mac}] = node;
-  }
-  for (const auto& [address, six] : peers.sixes) out.macs[{kOverlayVxlan, six}] = mac_of(address);
-  for (const auto& [port, address] : peers.ports) out.forwards[{port, mac_of(address)}] = {};
-  for (const Ipv4 node : peers.routers) out.forwards[{kOverlayVxlan, router_mac(node)}] = node;
-  if (peers.is_ingress) out.macs.try_emplace({kOverlayBridge, kAnyRouter.text()}, router_mac({}));
-  return out;
+  return entries_of(peers, tasks_in(peers.groups, peers.has_ipv6), peers.routers);
 }
 
 NeighbourChange neighbour_change(const Neighbours& want, const Neighbours& have) {
@@ -74,7 +91,12 @@ NeighbourChange neighbour_change(const Neighbours& want, const Neighbours& have)
 }
 
 NeighbourChange neighbour_change(const OverlayPeers& want, const OverlayPeers& have) {
-  return neighbour_change(neighbours_of(without_common(want, have)), neighbours_of(without_common(have, want)));
+  if (want.is_ingress != have.is_ingress || want.has_ipv6 != have.has_ipv6)
+    return neighbour_change(neighbours_of(want), neighbours_of(have));
+  const std::vector<PeerTask> to = tasks_in(sorted_without(want.groups, have.groups), want.has_ipv6);
+  const std::vector<PeerTask> from = tasks_in(sorted_without(have.groups, want.groups), have.has_ipv6);
+  return neighbour_change(entries_of(want, sorted_without(to, from), sorted_without(want.routers, have.routers)),
+                          entries_of(have, sorted_without(from, to), sorted_without(have.routers, want.routers)));
 }
 
 }  // namespace skein::mesh

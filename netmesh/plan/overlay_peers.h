@@ -1,9 +1,10 @@
 // All that decides the neighbour and forwarding entries of an overlay's namespace. Pure.
 //
-// A node has several entries for each task of its networks, and most sweeps change those of one network. Comparing
+// A node has several entries for each task of its networks, and most sweeps change those of one service. Comparing
 // two OverlayPeers is much quicker than making and comparing the entries.
 #pragma once
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,16 +19,11 @@ namespace skein::mesh {
 inline constexpr Ipv4 kAnyRouter{0xA9FE0001};
 
 struct OverlayPeers {
-  struct Task {
-    Ipv4 address;
-    Ipv4 node;  // none: this one
-    auto operator<=>(const Task&) const = default;
-  };
   bool operator==(const OverlayPeers&) const = default;
 
-  std::vector<Task> tasks;            // sorted
-  std::map<Ipv4, std::string> sixes;  // the IPv6 addresses of tasks on other nodes
-  std::map<std::string, Ipv4> ports;  // of the bridge -> the address of the sandbox there
+  std::vector<std::shared_ptr<const TaskGroup>> groups;  // in the order of these pointers
+  bool has_ipv6 = false;                                 // the groups' IPv6 addresses get entries
+  std::map<std::string, Ipv4> ports;                     // of the bridge -> the address of the sandbox there
   bool is_ingress = false;
   std::vector<Ipv4> routers;  // of the ingress network: the other nodes; sorted, each once
 };

@@ -342,7 +342,7 @@ class Planning {
     if (want.task_rules || have.task_rules) plan_.task_rules[name] = want.task_rules;
     edit(name, kIp6Family, want.rules6, have.rules6);
     if (name != kNodeSpace) edit(name, kBridgeFamily, want.bridge_rules, have.bridge_rules);
-    if (want.services != have.services) add(EditServices{name, want.services});
+    if (want.services != have.services) add(service_edits(name, want.services, have.services));
   }
 
   // After the rules that restrict it.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "events/base/overloaded.h"
 #include "netmesh/plan/names.h"
@@ -51,10 +52,15 @@ std::string text(const EditRules& step) {
   return fmt::format("edit {} rules{}: {}", step.family, in(step.space), fmt::join(edits, "; "));
 }
 
+std::string text(const VirtualService& service) {
+  return service.mark == 0 ? mesh::text(service.port) : Ipv4{service.mark}.text();
+}
+
 std::string text(const EditServices& step) {
   std::string out = "balance" + in(step.space);
-  for (const auto& [service, backends] : step.wanted) {
-    out += service.mark == 0 ? fmt::format("; {}", text(service.port)) : fmt::format("; {}", Ipv4{service.mark}.text());
+  for (const VirtualService& service : step.gone) out += "; remove " + text(service);
+  for (const auto& [service, backends] : step.fresh) {
+    out += "; " + text(service);
     for (const auto& [backend, weight] : backends) out += fmt::format(" {}*{}", backend.address.text(), weight);
   }
   return out;
@@ -73,6 +79,19 @@ std::string text(const ForgetFlowsOf& step) {
 }
 
 }  // namespace
+
+EditServices service_edits(const std::string& space, const VirtualServices& want, const VirtualServices& have) {
+  EditServices step{space, {}, {}};
+  std::ranges::set_difference(want, have, std::inserter(step.fresh, step.fresh.end()));
+  for (const auto& [service, backends] : have)
+    if (!want.contains(service)) step.gone.insert(service);
+  return step;
+}
+
+void apply_edits(const EditServices& step, VirtualServices& services) {
+  for (const VirtualService& service : step.gone) services.erase(service);
+  for (const auto& [service, backends] : step.fresh) services[service] = backends;
+}
 
 std::string text(const Step& step) {
   return std::visit(

@@ -68,7 +68,8 @@ struct EditRules {
 };                     // one transaction
 struct EditServices {  // of IPVS
   std::string space;
-  VirtualServices wanted;
+  VirtualServices fresh;  // new ones, and those that changed
+  std::set<VirtualService> gone;
 };
 struct EditSealing {  // of IPsec
   std::string space;
@@ -88,6 +89,9 @@ struct ForgetFlowsTo {  // conntrack entries to a port that are not translated, 
 using Step =
     std::variant<SaveMemory, MakeSpace, RemoveSpace, RemoveLink, MakeLink, MakeLeg, DressLink, SetSysctl, AddRoute,
                  AddMarkRule, EditNeighbours, EditRules, EditServices, EditSealing, ForgetFlowsOf, ForgetFlowsTo>;
+
+EditServices service_edits(const std::string& space, const VirtualServices& want, const VirtualServices& have);
+void apply_edits(const EditServices& step, VirtualServices& services);  // as the kernel does
 
 std::string text(const Step& step);
 

@@ -1,5 +1,7 @@
 #include "netmesh/plan/step_effects.h"
 
+#include <utility>
+
 #include "events/base/overloaded.h"
 #include "netmesh/plan/names.h"
 
@@ -15,10 +17,26 @@ void add_touched(const Step& step, std::set<std::string>& spaces) {
              step);
 }
 
-// At a change of a link, the kernel may remove neighbours itself.
-bool leaves_links_alone(const Step& step) {
-  return std::holds_alternative<EditNeighbours>(step) || std::holds_alternative<EditRules>(step) ||
-         std::holds_alternative<EditServices>(step);
+// The overlays in which the kernel may have removed neighbours itself, as it does at a change of a link. A task's link
+// that is made or removed concerns only its own entry, for which the plan has a step.
+std::set<std::string> spaces_with_changed_links(const std::vector<Step>& steps) {
+  std::set<std::string> spaces;
+  std::set<std::pair<std::string, std::string>> made;  // space, link
+  for (const Step& step : steps) {
+    const auto unless_harmless = [&](bool is_harmless) { is_harmless ? void() : add_touched(step, spaces); };
+    std::visit(overloaded{[](const EditNeighbours&) {}, [](const EditRules&) {}, [](const EditServices&) {},
+                          [&](const MakeLeg& s) {
+                            spaces.insert(s.leg.space);
+                            made.emplace(s.leg.outside_space, s.leg.outside);
+                          },
+                          [&](const DressLink& s) {
+                            unless_harmless(made.contains({s.space, s.name}));
+                          },
+                          [&](const RemoveLink& s) { unless_harmless(s.link.starts_with(kTaskLinkPrefix)); },
+                          [&](const auto&) { add_touched(step, spaces); }},
+               step);
+  }
+  return spaces;
 }
 
 }  // namespace
@@ -29,10 +47,11 @@ std::set<std::string> touched_spaces(const std::vector<Step>& steps) {
   return spaces;
 }
 
-void expect_neighbours(const Plan& plan, bool is_certain, Seen& seen) {
-  std::set<std::string> unsure;
+void expect_peers(const Plan& plan, bool is_certain, Seen& seen) {
+  const std::set<std::string> unsure = is_certain ? spaces_with_changed_links(plan.steps) : touched_spaces(plan.steps);
   for (const Step& step : plan.steps)
-    if (!is_certain || !leaves_links_alone(step)) add_touched(step, unsure);
+    if (const auto* edit = std::get_if<EditServices>(&step); edit != nullptr && !unsure.contains(edit->space))
+      apply_edits(*edit, seen.spaces.at(edit->space).services);
   for (const std::string& name : unsure)
     if (const auto space = seen.spaces.find(name); space != seen.spaces.end() && is_overlay_space(name))
       space->second.is_expired = true;

@@ -11,9 +11,9 @@ namespace skein::mesh {
 
 std::set<std::string> touched_spaces(const std::vector<Step>& steps);
 
-// Notes in `seen` the peers of those overlays whose neighbours are known to be as planned. read_again() lists the
-// neighbours of the other touched ones.
+// Notes in `seen` the peers and IPVS services of those overlays that are known to be as planned. read_again() lists
+// those of the other touched ones.
 // `is_certain`: all steps have been carried out, and have succeeded.
-void expect_neighbours(const Plan& plan, bool is_certain, Seen& seen);
+void expect_peers(const Plan& plan, bool is_certain, Seen& seen);
 
 }  // namespace skein::mesh

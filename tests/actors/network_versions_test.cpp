@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 #include <string>
 #include <utility>
@@ -31,7 +32,11 @@ TEST(NetworkVersions, EqualsOneFoldAndLeavesHeldStatesAlone) {
       each = random_network_changes(random, index);
       plan::take_changes(fold, *each);
     }
-    versions.take(std::move(changes));
+    const std::weak_ptr<const NetworkState> before = versions.newest();
+    const bool is_step = index > 1 && std::ranges::none_of(changes, &NetworkChanges::complete);
+    versions.take(changes);
+    ASSERT_EQ(versions.last_step().from.lock(), is_step ? before.lock() : nullptr) << index;
+    ASSERT_EQ(versions.last_step().changes, is_step ? changes : NetworkVersions::Changes{}) << index;
     held.emplace_back(versions.newest(), fold.SerializeAsString());
     for (const auto& [state, bytes] : held) ASSERT_EQ(state->SerializeAsString(), bytes) << index;
     std::erase_if(held, [&random](const auto&) { return random() % 2 == 0; });

@@ -92,7 +92,7 @@ void FakeKernel::carry_out(const Step& step) {
                           one);
                    }
                  },
-                 [&](const EditServices& s) { seen_.spaces.at(s.space).services = s.wanted; },
+                 [&](const EditServices& s) { apply_edits(s, seen_.spaces.at(s.space).services); },
                  [&](const EditSealing& s) { seen_.spaces.at(s.space).sealing = s.wanted; },
                  [](const ForgetFlowsOf&) {},
                  [](const ForgetFlowsTo&) {},

@@ -1,13 +1,17 @@
-// Neighbours and names that are made for a change only, compared with those made for the whole state.
+// Groups of tasks, neighbours and names that are made for a change only, compared with those made for the whole state.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>
 #include <random>
+#include <set>
 
 #include "netmesh/dns/dns_names.h"
 #include "netmesh/dns/zone_digests.h"
+#include "netmesh/plan/names.h"
 #include "netmesh/plan/overlay_peers.h"
+#include "netmesh/plan/reassigned_addresses.h"
+#include "tests/netmesh/network_steps.h"
 
 namespace skein::mesh {
 namespace {
@@ -17,7 +21,17 @@ class RandomSwarm {
  public:
   static constexpr int kCount = 4;  // of nodes, of networks and of services
 
-  WantedNetwork change() {
+  const WantedNetwork& change() {
+    const WantedNetwork before = std::exchange(wanted_, next_state());
+    steps_.take(wanted_);
+    if (random_() % 50 == 0) wanted_.step = {};
+    index_.update(wanted_, changed_tasks(before.state.get(), wanted_));
+    return wanted_;
+  }
+  const NetworkIndex& index() const { return index_; }
+
+ private:
+  WantedNetwork next_state() {
     if (!drawn_.empty()) drawn_.erase(std::next(drawn_.begin(), static_cast<long>(random_() % drawn_.size())));
     auto state = std::make_shared<NetworkState>();
     WantedNetwork wanted;
@@ -28,7 +42,6 @@ class RandomSwarm {
     return wanted;
   }
 
- private:
   std::string value(const char* what, int of, unsigned limit = kCount) {
     return std::to_string(drawn_.try_emplace({what, of}, random_() % limit).first->second);
   }
@@ -77,21 +90,114 @@ class RandomSwarm {
 
   std::mt19937 random_{1};
   std::map<std::pair<std::string, int>, std::size_t> drawn_;
+  WantedNetwork wanted_;
+  NetworkSteps steps_;
+  NetworkIndex index_;
 };
 
 constexpr int kRandomChanges = 4000;
+
+std::string task_line(const std::string& network, const MeshTask& task, const std::string& node, bool is_local,
+                      bool serves) {
+  return fmt::format("{} {} on {} {} {}", network, task.ShortDebugString(), node, is_local, serves);
+}
+
+// By one pass over the state. The task with the lowest id has an address, also if it cannot be reached.
+std::set<std::string> reachable_tasks(const WantedNetwork& wanted) {
+  std::map<std::string, std::string> nodes;
+  for (const MeshNode& node : wanted.state->nodes()) nodes[node.id()] = node.addr();
+  const std::string own = nodes.at(wanted.node_id);
+  std::set<std::string> lines, taken;
+  for (const MeshTask& task : wanted.state->tasks()) {
+    if (!taken.insert(task.networks(0).addresses(0)).second) continue;
+    const auto here = std::ranges::find(wanted.sandboxes, TaskId{task.id()}, &WantedSandbox::task);
+    const std::string& network = task.networks(0).network_id();
+    if (here != wanted.sandboxes.end())
+      lines.insert(task_line(network, task, own, true, task.serving() && here->serving));
+    else if (const std::string& home = nodes[task.node_id()]; !home.empty() && home != own)
+      lines.insert(task_line(network, task, home, false, task.serving()));
+  }
+  return lines;
+}
+
+TEST(PartialChanges, OfGroupsGiveTheTasksOfTheState) {
+  RandomSwarm swarm;
+  for (int step = 0; step < kRandomChanges; ++step) {
+    const WantedNetwork& wanted = swarm.change();
+    std::set<std::string> lines;
+    for (const auto& [id, overlay] : swarm.index().overlays)
+      for (const auto& [service, group] : overlay.tasks->groups())
+        for (const OverlayTask& task : group->tasks) {
+          ASSERT_EQ(task.task->service_id(), service);
+          lines.insert(task_line(id, *task.task, task.node.text(), task.local, task.serves));
+        }
+    ASSERT_EQ(lines, reachable_tasks(wanted)) << step;
+    const NetworkIndex whole{wanted};
+    ASSERT_EQ(swarm.index().problems, whole.problems) << step;
+    ASSERT_EQ(swarm.index().sixes, whole.sixes) << step;
+  }
+}
+
+TEST(PartialChanges, LeaveTheGroupsOfOtherServicesAlone) {
+  NetworkState state;
+  for (const char* id : {"1", "2"}) {
+    MeshTask& task = *state.add_tasks();
+    task.set_id(id);
+    task.set_service_id(id);
+    task.add_networks()->add_addresses(fmt::format("10.0.0.{}/24", id));
+  }
+  state.add_networks()->add_ipam()->set_subnet("10.0.0.0/24");
+  NetworkSteps steps;
+  NetworkIndex index;
+  WantedNetwork wanted;
+  const auto groups = [&] {
+    const auto known = std::exchange(wanted.state, std::make_shared<NetworkState>(state));
+    steps.take(wanted);
+    index.update(wanted, changed_tasks(known.get(), wanted));
+    return index.overlays.at("").tasks->groups();
+  };
+  const NetworkTasks::Groups before = groups();
+  state.mutable_tasks(1)->set_serving(true);
+  const NetworkTasks::Groups after = groups();
+  EXPECT_EQ(after.at("1"), before.at("1"));
+  EXPECT_NE(after.at("2"), before.at("2"));
+}
+
+TEST(PartialChanges, FindAnAddressThatHasPassedToAnotherTask) {
+  NetworkState state;
+  MeshTask& task = *state.add_tasks();
+  task.add_networks()->add_addresses("10.0.0.5/24");
+  NetworkSteps steps;
+  WantedNetwork wanted;
+  const auto reassigned_to = [&](const char* id, bool has_step) {
+    task.set_id(id);
+    task.set_serving(!task.serving());
+    const auto known = std::exchange(wanted.state, std::make_shared<NetworkState>(state));
+    steps.take(wanted);
+    if (!has_step) wanted.step = {};
+    AddressesBySpace found;
+    add_reassigned_addresses(changed_tasks(known.get(), wanted), found);
+    return found;
+  };
+  const AddressesBySpace passed{{overlay_space(""), {*Ipv4::parse("10.0.0.5")}}};
+  for (const bool has_step : {true, false}) {
+    reassigned_to("a", has_step);
+    EXPECT_TRUE(reassigned_to("a", has_step).empty());
+    EXPECT_EQ(reassigned_to("b", has_step), passed);
+  }
+}
 
 TEST(PartialChanges, OfNeighboursEqualTheDifferenceOfAllEntries) {
   RandomSwarm swarm;
   std::map<std::string, OverlayPeers> before;
   std::size_t dead = 0;
   for (int step = 0; step < kRandomChanges; ++step) {
-    const WantedNetwork wanted = swarm.change();
-    const NetworkIndex index{wanted};
-    for (const auto& [id, overlay] : index.overlays) {
-      OverlayPeers peers = peers_of(overlay, index);
-      for (const OverlayTask& task : overlay.tasks)
-        if (task.local) peers.ports[task.task->id()] = task.address;
+    swarm.change();
+    for (const auto& [id, overlay] : swarm.index().overlays) {
+      OverlayPeers peers = peers_of(overlay, swarm.index());
+      for (const auto& [service, group] : overlay.tasks->groups())
+        for (const OverlayTask& task : group->tasks)
+          if (task.local) peers.ports[task.task->id()] = task.address;
       const NeighbourChange change = neighbour_change(peers, before[id]);
       ASSERT_TRUE(change == neighbour_change(neighbours_of(peers), neighbours_of(before[id]))) << step;
       dead += change.dead.size();
@@ -107,15 +213,17 @@ TEST(PartialChanges, OfNamesGiveAllNames) {
   ZoneDigests before;
   int kept_zones = 0;
   for (int step = 0; step < kRandomChanges; ++step) {
-    const WantedNetwork wanted = swarm.change();
-    const NetworkIndex index{wanted};
+    const WantedNetwork& wanted = swarm.change();
+    const NetworkIndex& index = swarm.index();
     std::set<std::string> kept;
     for (const auto& [id, digest] : zone_digests(wanted, index))
       if (std::exchange(before[id], digest) == digest) kept.insert(id);
     ProxyNames message = DnsNames{wanted, index, kept}.message();
     message.mutable_kept()->Assign(kept.begin(), kept.end());
     served = DnsNames{message, served};
-    ASSERT_EQ(served.message().SerializeAsString(), DnsNames(wanted, index, {}).message().SerializeAsString()) << step;
+    ASSERT_EQ(served.message().SerializeAsString(),
+              DnsNames(wanted, NetworkIndex{wanted}, {}).message().SerializeAsString())
+        << step;
     kept_zones += message.kept_size();
   }
   EXPECT_GT(kept_zones, 2 * kRandomChanges);

@@ -226,12 +226,13 @@ TEST(SwarmHistoryWithKeptReadings, LeavesNothingForAWholeReading) {
   });
 }
 
-TEST(SwarmHistoryWithKeptReadings, IsRightAfterEachSmallChange) {
+TEST_P(SwarmHistoryTest, WithKeptReadingsIsRightAfterEachSmallChange) {
   if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
   in_lab([](Lab& lab) {
-    SwarmLab swarm{lab, kNodes, "nftables", std::chrono::hours{1}};
+    SwarmLab swarm{lab, kNodes, GetParam(), std::chrono::hours{1}};
     SwarmHistory history{lab, swarm, 3};
-    for (int i = 0; i < 100 && !testing::Test::HasFailure(); ++i) history.small_step();
+    const int steps = GetParam() == "ipvs" ? 40 : 100;
+    for (int i = 0; i < steps && !testing::Test::HasFailure(); ++i) history.small_step();
     for (int node = 1; node <= kNodes; ++node) swarm.restart(node);
     swarm.apply();
     for (int node = 1; node <= kNodes; ++node) EXPECT_THAT(swarm.last_steps(node), testing::IsEmpty());
@@ -240,8 +241,8 @@ TEST(SwarmHistoryWithKeptReadings, IsRightAfterEachSmallChange) {
 
 TEST(SwarmHistoryWithKeptReadings, RepairsAnOverlayForANewTaskAndWhenItsReadingIsOld) {
   if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
-  for (const bool adds_task : {true, false})
-    in_lab([adds_task](Lab& lab) {
+  for (const auto& kind : {std::pair{true, true}, std::pair{true, false}, std::pair{false, true}})
+    in_lab([adds_task = kind.first, removes_bridge = kind.second](Lab& lab) {
       const std::chrono::seconds kept{adds_task ? 3600 : 1};
       SwarmLab swarm{lab, kNodes, "nftables", kept};
       swarm.add_network(1, "back");
@@ -250,9 +251,9 @@ TEST(SwarmHistoryWithKeptReadings, RepairsAnOverlayForANewTaskAndWhenItsReadingI
       swarm.add_task(2, 12, "web");
       swarm.apply();
       const std::string overlay = swarm.overlay_netns(1, 1);
-      lab.in(overlay, [] {
+      lab.in(overlay, [removes_bridge] {
         ASSERT_TRUE(Routing::open()->remove(*Routing::open()->neighbours()));
-        ASSERT_TRUE(Links::open()->remove(kOverlayBridge));
+        ASSERT_TRUE(!removes_bridge || Links::open()->remove(kOverlayBridge));
       });
       adds_task ? swarm.add_task(1, 13, "web") : std::this_thread::sleep_for(kept);
       swarm.apply();

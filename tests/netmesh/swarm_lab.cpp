@@ -16,6 +16,7 @@
 #include "netmesh/kernel/links.h"
 #include "netmesh/kernel/sandboxes.h"
 #include "netmesh/plan/names.h"
+#include "tests/netmesh/network_steps.h"
 
 namespace skein::mesh {
 namespace {
@@ -49,6 +50,7 @@ struct SwarmLab::Node {
   std::string netns;
   std::string root;
   std::unique_ptr<KernelPlane> plane;
+  NetworkSteps steps;
   std::vector<std::string> last_steps;
 };
 
@@ -226,10 +228,11 @@ void SwarmLab::remove_task(int number) {
 void SwarmLab::ask_at(int number, const std::string& nameserver) { nameservers_[number] = nameserver; }
 void SwarmLab::serve(int number, bool serving) { task(number).set_serving(serving); }
 
-WantedNetwork SwarmLab::wanted_by(const Node& node) {
+WantedNetwork SwarmLab::wanted_by(Node& node) {
   WantedNetwork wanted;
   wanted.generation = generation_;
   wanted.state = std::make_shared<const NetworkState>(state_);
+  node.steps.take(wanted);
   wanted.node_id = node_id(node.number);
   for (const auto& [number, home] : home_) {
     if (home != node.number) continue;

@@ -54,7 +54,7 @@ class SwarmLab {
  private:
   struct Node;
   void open(Node& node);
-  WantedNetwork wanted_by(const Node& node);
+  WantedNetwork wanted_by(Node& node);
   std::string six(int network, int last) const;  // CIDR
   std::string node_id(int node) const;
   Lab& lab_;

@@ -1,18 +1,41 @@
 #include "netmesh/plan/rules/expressions.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace skein::mesh::nft_json {
 namespace {
 
-std::string in_turn(const std::vector<std::string>& targets) {
-  if (targets.size() == 1) return targets[0];
-  std::string text = R"({"map":{"data":{"set":[)";
-  for (std::size_t at = 0; at < targets.size(); ++at)
-    text.append(at == 0 ? "[" : ",[").append(std::to_string(at)).append(",").append(targets[at]).append("]");
+// `append` adds the text of one target. A table can have tens of thousands, so they get no strings of their own.
+template <class Target, class Append>
+std::string in_turn(const std::vector<Target>& targets, const Append& append) {
+  std::string text;
+  if (targets.size() == 1) {
+    append(text, targets[0]);
+    return text;
+  }
+  text = R"({"map":{"data":{"set":[)";
+  for (std::size_t at = 0; at < targets.size(); ++at) {
+    text.append(at == 0 ? "[" : ",[").append(fmt::format_int{at}.c_str()).push_back(',');
+    append(text, targets[at]);
+    text.push_back(']');
+  }
   return text + R"(]},"key":{"numgen":{"mod":)" + std::to_string(targets.size()) + R"(,"mode":"inc","offset":0}}}})";
+}
+
+void append_address(std::string& text, const Backend& backend) {
+  std::array<char, sizeof R"("255.255.255.255")"> quoted{};
+  const std::uint32_t value = backend.address.value;
+  text.append(quoted.data(), fmt::format_to(quoted.data(), FMT_COMPILE(R"("{}.{}.{}.{}")"), value >> 24U,
+                                            (value >> 16U) & 255U, (value >> 8U) & 255U, value & 255U));
+}
+
+void append_address_and_port(std::string& text, const Backend& backend) {
+  append_address(text.append(R"({"concat":[)"), backend);
+  text.append(",").append(fmt::format_int{backend.port}.c_str()).append("]}");
 }
 
 JsonText dnat_to(const std::string& address, const std::string& more = {}) {
@@ -55,19 +78,14 @@ std::optional<PortKey> port_in(const std::string& key) {
 }
 
 JsonText translation(const std::vector<Backend>& backends) {
-  std::vector<std::string> targets;
-  targets.reserve(backends.size());
-  for (const Backend& backend : backends) targets.push_back(quoted_word(backend.address.text()));
-  if (backends[0].port == 0) return dnat_to(in_turn(targets));
-  if (backends.size() == 1) return dnat_to(targets[0], R"(,"port":)" + std::to_string(backends[0].port));
-  for (std::size_t at = 0; at < targets.size(); ++at)
-    targets[at] = fmt::format(R"({{"concat":[{},{}]}})", targets[at], backends[at].port);
-  return dnat_to(in_turn(targets), R"(,"family":"ip")");
+  if (backends[0].port == 0) return dnat_to(in_turn(backends, append_address));
+  if (backends.size() > 1) return dnat_to(in_turn(backends, append_address_and_port), R"(,"family":"ip")");
+  return dnat_to(in_turn(backends, append_address), R"(,"port":)" + std::to_string(backends[0].port));
 }
 
-JsonText translation6(std::vector<std::string> addresses) {
-  for (std::string& address : addresses) address = quoted_word(address);
-  return dnat_to(in_turn(addresses));
+JsonText translation6(const std::vector<std::string>& addresses) {
+  const auto append = [](std::string& text, const std::string& address) { text += quoted_word(address); };
+  return dnat_to(in_turn(addresses, append));
 }
 
 void add_refusing_chain(RuleSet& rules, const char* name, const char* icmp) {

@@ -68,7 +68,7 @@ std::optional<PortKey> port_in(const std::string& key);
 
 // Translation to one of the backends in turn ("10.0.1.5", or with a port): a counter in the kernel goes round.
 JsonText translation(const std::vector<Backend>& backends);
-JsonText translation6(std::vector<std::string> addresses);
+JsonText translation6(const std::vector<std::string>& addresses);
 // The chain `name` refuses what is sent to it: a reset for TCP, unreachable for others.
 void add_refusing_chain(RuleSet& rules, const char* name, const char* icmp = "icmp");
 
