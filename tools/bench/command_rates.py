@@ -5,10 +5,10 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/command_rates.py [skeind] 
 
 The commands create a config with 100 bytes (Nomad: a variable), or a service without replicas (Nomad: a job). They are
 sent to the leader: by its unix socket, or to Nomad by TCP on its own host. Each client has one connection, and sends
-its next request when the last one is answered. Each round has a new cluster. A refused command ends the run.
+its next request when the last one is answered. Each round has a new cluster of each system; they run side by side
+and get the commands in turns. A refused command ends the run.
 """
 import base64
-import collections
 import contextlib
 import itertools
 import json
@@ -23,7 +23,9 @@ import lab
 import nomad_servers
 
 ROUNDS = 3
-SECONDS = 2.0
+TURNS = 4
+SECONDS = 0.5  # of a turn
+PAUSE_SECONDS = 0.25  # before a turn, for what the last system does in the background
 MANAGERS = (1, 3)
 CLIENTS = (1, 16)
 NAME = "n" * 10  # each request has another one of this length
@@ -103,26 +105,34 @@ def cluster(name: str, managers: int) -> Iterator[Connect]:
             yield lambda: connect_to(leader)
 
 
-def one_round(name: str) -> dict[str, float]:
-    """The rates by their descriptions."""
+def in_turns(connects: dict[str, Connect], what: str, clients: int) -> dict[str, float]:
+    """The rates by system. Short turns, because the speed of a machine can change within seconds."""
+    rates = dict.fromkeys(connects, 0.0)
+    for turn in range(TURNS):
+        for name in sorted(connects, reverse=turn % 2 == 1):
+            time.sleep(PAUSE_SECONDS)
+            command = (NOMAD if name == "nomad" else ENGINE)[what]
+            rates[name] += commands_a_second(connects[name], command, clients) / TURNS
+    return rates
+
+
+def one_round(names: list[str]) -> dict[str, dict[str, float]]:
+    """The rates by their descriptions, and by system."""
     rates = {}
     for managers in MANAGERS:
-        with cluster(name, managers) as connect:
-            for what, command in (NOMAD if name == "nomad" else ENGINE).items():
-                for clients in CLIENTS:
-                    row = "`%s` a second, %d manager%s, %d client%s" % (what, managers, "s" * (managers > 1), clients,
-                                                                        "s" * (clients > 1))
-                    rates[row] = commands_a_second(connect, command, clients)
+        with contextlib.ExitStack() as clusters:
+            connects = {name: clusters.enter_context(cluster(name, managers)) for name in names}
+            for what, clients in itertools.product(ENGINE, CLIENTS):
+                row = "`%s` a second, %d manager%s, %d client%s" % (what, managers, "s" * (managers > 1), clients,
+                                                                    "s" * (clients > 1))
+                rates[row] = in_turns(connects, what, clients)
     return dict(sorted(rates.items(), key=lambda each: each[0].split(",")[0]))
 
 
 if __name__ == "__main__":
     if not set(sys.argv[1:]) <= {"skeind", "dockerd", "nomad"}:
         sys.exit(__doc__)
-    for system in sys.argv[1:] or ["skeind"]:
-        rows = collections.defaultdict(list)
-        for _ in range(ROUNDS):
-            for description, rate in one_round(system).items():
-                rows[description].append(rate)
-        for description, values in rows.items():
-            report(system, description, values, "", 0)
+    rounds = [one_round(sys.argv[1:] or ["skeind"]) for _ in range(ROUNDS)]
+    for description, systems in rounds[0].items():
+        for system in systems:
+            report(system, description, [each[description][system] for each in rounds], "", 0)

@@ -69,11 +69,12 @@ def main(rounds: int) -> None:
     names = [name for name, is_there in installed.items() if is_there]
     rows: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
     for number in range(rounds):
-        for name in names:
-            for part in (command_rates.one_round,) if name == "nomad" else (tasks, failures, command_rates.one_round):
-                for row, value in part(name).items():
-                    rows[row][name].append(value)
-                    print("round %d, %s, %s: %.3f" % (number + 1, name, row, value), file=sys.stderr, flush=True)
+        cells = [(row, name, value) for name in names if name != "nomad"
+                 for part in (tasks, failures) for row, value in part(name).items()]
+        cells += [(row, name, rates[name]) for row, rates in command_rates.one_round(names).items() for name in names]
+        for row, name, value in cells:
+            rows[row][name].append(value)
+            print("round %d, %s, %s: %.3f" % (number + 1, name, row, value), file=sys.stderr, flush=True)
     print("| | %s |\n|---%s|" % (" | ".join(TITLES[name] for name in names), "|---" * len(names)))
     for row, values in rows.items():
         print("| %s | %s |" % (row, " | ".join(cell(values[name]) for name in names)))
