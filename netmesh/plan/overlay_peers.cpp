@@ -13,7 +13,7 @@ struct PeerTask {
   Ipv4 address;
   Ipv4 node;        // none: this one
   std::string six;  // empty: no entry
-  auto operator<=>(const PeerTask&) const = default;
+  auto operator<=>(const PeerTask&) const = default;  // NOLINT(modernize-use-nullptr)
 };
 
 template <class Item>

@@ -54,8 +54,9 @@ class Bench:
     def spec(self, number: int, force: int = 0) -> dict[str, Any]:
         return cluster_size.spec(number, force) | {"EndpointSpec": {"Ports": [{"TargetPort": 80}] * self.publishes}}
 
-    def wait_for_services(self, count: int, condition: Callable[[dict[str, Any]], bool]) -> None:
-        cluster_size.poll(lambda: sum(map(condition, call(self.manager, "GET", "/services?status=1"))) == count)
+    def wait_for_services(self, count: int, condition: Callable[[dict[str, Any]], object]) -> None:
+        path = "/services?status=1"
+        cluster_size.poll(lambda: len(list(filter(condition, call(self.manager, "GET", path)))) == count)
 
     def place(self) -> None:
         for number in range(self.services):
@@ -65,7 +66,8 @@ class Bench:
 
     def add_remote_tasks(self) -> None:
         """Adds tasks of one network to the simulated workers, one at a time, and removes them."""
-        spec = self.spec(0) | {"Name": "remote", "Mode": {"Replicated": {"Replicas": 1}}}
+        spec = self.spec(0)
+        spec.update(Name="remote", Mode={"Replicated": {"Replicas": 1}})
         spec["TaskTemplate"]["Placement"] = {"Constraints": ["node.hostname!=" + self.worker.name]}
         call(self.manager, "POST", "/services/create", spec)
         for replicas in range(2, REMOTE_TASKS + 1):
