@@ -111,6 +111,27 @@ class OverlayTest(unittest.TestCase):
         peers = json.loads(one.docker("network", "inspect", "back"))[0]["Peers"]
         self.assertEqual(sorted(peer["IP"] for peer in peers), sorted(host.address for host in self.hosts))
 
+    def test_a_worker_that_restarts_without_a_leader_has_the_last_changes(self):
+        one, two, three = self.hosts
+        one.docker("network", "create", "-d", "overlay", "back")
+        one.create("asker", "--network", "back", "--constraint", "node.hostname==" + two.name)
+        one.create("web", "--replicas", "8", "--network", "back", "--constraint", "node.hostname==" + three.name)
+        asker = one.wait_running("asker", 1, 90)[0]
+        for replicas, end in ((9, two.kill), (7, two.stop)):
+            one.docker("service", "scale", "--detach", "web=%d" % replicas)
+            one.wait_running("web", replicas, 90)
+            expected = self.addresses("web", "back")
+            wait_until(lambda: self.resolve(asker, "tasks.web") == expected, "the worker has the change", 60)
+            one.kill()
+            end()
+            netns = "%s/netns/%s" % (two.exec_root, asker["ID"])
+            subprocess.run(["nsenter", "--net=" + netns, "nft", "delete", "table", "ip", "skein"], check=True)
+            two.start()
+            self.who_answers(asker, wait_until(lambda: self.resolve(asker, "web"), "names work again", 60)[0], replicas)
+            self.assertEqual(self.resolve(asker, "tasks.web"), expected)
+            one.start()
+            wait_until(lambda: one.docker("service", "ls", status=None), "the manager leads", 60)
+
     def test_containers_of_one_node_join_attachable_networks(self):
         one, two, _ = self.hosts
         one.docker("network", "create", "-d", "overlay", "--attachable", "back")
