@@ -14,7 +14,8 @@ endif()
 
 # Small, with the lab of the mesh's tests: tests/guest/in_guest.py can run it.
 set(lab ${PROJECT_SOURCE_DIR}/tests/netmesh)
-add_executable(mesh_bench mesh_bench.cpp ${lab}/lab.cpp ${lab}/swarm_lab.cpp ${lab}/echo.cpp)
+add_executable(mesh_bench mesh_bench.cpp ${lab}/lab.cpp ${lab}/swarm_lab.cpp ${lab}/echo.cpp
+  ${lab}/network_steps.cpp)
 target_include_directories(mesh_bench PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_compile_options(mesh_bench PRIVATE ${skein_warnings})
 target_link_libraries(mesh_bench PRIVATE skein_netmesh GTest::gtest benchmark::benchmark)
