@@ -11,8 +11,8 @@ namespace {
 
 struct PeerTask {
   Ipv4 address;
-  Ipv4 node;        // none: this one
-  std::string six;  // empty: no entry
+  Ipv4 node;                                          // none: this one
+  std::string six;                                    // empty: no entry
   auto operator<=>(const PeerTask&) const = default;  // NOLINT(modernize-use-nullptr)
 };
 
