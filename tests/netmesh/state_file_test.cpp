@@ -68,6 +68,16 @@ TEST_F(NetworkStateFile, HasEachStateWithoutItsKeysAndIsSeldomWrittenAnew) {
   EXPECT_LT(rewrites, 15);
 }
 
+TEST_F(NetworkStateFile, KeepsUnknownAndLongFields) {
+  ASSERT_TRUE(state.MergeFromString("\x78\x01"));  // field 15, of a later release
+  state.add_tasks()->set_name(std::string(300, 't'));
+  WantedNetwork wanted;
+  wanted.state = std::make_shared<NetworkState>(state);
+  ASSERT_TRUE(file->save(wanted));
+  EXPECT_EQ(read_text(path), expected());
+  EXPECT_EQ(loaded_from(read_text(path)), expected());
+}
+
 TEST_F(NetworkStateFile, IsAPlainStateAfterItIsClosed) {
   change();
   change();
