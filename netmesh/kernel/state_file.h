@@ -1,9 +1,9 @@
 // StateFile: the leader's last network state on disk, so that a restarted node balances and answers names before it
 // hears from a leader. Keys are left out. One thread.
 //
-// The file is a NetworkState, followed by the NetworkChanges since. Each of those is field 1024, and ends with its
-// 64-bit XXH3, least significant byte first. The file is written anew when they are larger than the state, and when it
-// is closed, because release 0.2 ignores them.
+// The file is a NetworkState, followed by later NetworkChanges. Each of those is field 1024, and ends with its
+// 64-bit XXH3, least significant byte first. The file is rewritten when they are larger than the state. It is also
+// rewritten when it is closed, because release 0.2 ignores them.
 #pragma once
 #include <cstddef>
 #include <memory>
@@ -21,7 +21,8 @@ class StateFile {
   StateFile& operator=(const StateFile&) = delete;
 
   const std::shared_ptr<const NetworkState>& state() const { return state_; }  // null: none, or a damaged file
-  // state() is the wanted one afterwards, also if it cannot be written. REQUIRES: that is null only if state() is.
+  // Afterwards state() is wanted.state, even if writing has failed.
+  // REQUIRES: wanted.state is not null, unless state() is null too.
   Result<void> save(const WantedNetwork& wanted);
   Result<void> remove();
 
