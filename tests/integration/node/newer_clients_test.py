@@ -94,8 +94,9 @@ class ComposeTest(OneNodeTest):
         write(self.folder, "site/index.html", "page\n")
         write(self.folder, "watched/old", "old\n")
         write(self.folder, "app/Dockerfile", DOCKERFILE)
+        # `watch` locks a project by a pid file in XDG_RUNTIME_DIR or the home folder, which a killed client leaves.
         self.environment = dict(os.environ, DOCKER_HOST="unix://" + self.node.socket, DOCKER_CONFIG=self.folder,
-                                SETTING="1", TYPED="typed")
+                                XDG_RUNTIME_DIR=self.folder, SETTING="1", TYPED="typed")
 
     def compose(self, *words: str, status: int = 0) -> str:
         done = subprocess.run(self.command + list(words), cwd=self.folder, env=self.environment, timeout=60,
