@@ -12,6 +12,7 @@
 #include "events/domain/image_pins.h"
 #include "events/store/hidden_values.h"
 #include "events/store/log_level.h"
+#include "events/views/terms.h"
 
 namespace skein {
 namespace {
@@ -122,9 +123,11 @@ Result<void> keep_scope(ObjectPairs& pairs, const ChangeScope& scope) {
   if (!scope.stack.empty() && !keep_pairs(pairs, in_stack)) return absent("stack " + scope.stack);
   if (scope.service.empty()) return {};
   const bool is_name = pairs.contains({Aggregate::service, scope.service, {}});
+  const auto has_id = [&typed = scope.service](const std::string& id) {
+    return typed.size() >= kIdPrefix ? id.starts_with(typed) : id == typed;
+  };
   const auto is_meant = [&](const Object& object) {
-    return object.kind() == Aggregate::service &&
-           (is_name ? object.name() == scope.service : object.id().starts_with(scope.service));
+    return object.kind() == Aggregate::service && (is_name ? object.name() == scope.service : has_id(object.id()));
   };
   if (!keep_pairs(pairs, is_meant)) return absent("service " + scope.service);
   if (pairs.size() == 1) return {};

@@ -200,6 +200,12 @@ TEST_F(SpecDiff, TheStatusSaysWhetherSomethingDiffers) {
   EXPECT_THAT(skein({"diff", "--from", from, "--to", "2"}).err, HasSubstr("is after the second"));
 }
 
+TEST_F(SpecDiff, AShortNameIsNotThePrefixOfAnId) {
+  const std::string from = std::to_string(create("alice", "dbx7-id"));
+  EXPECT_THAT(skein({"diff", "--from", from, "--service", "db"}).err, HasSubstr("db did not exist at either moment"));
+  EXPECT_EQ(skein({"diff", "--from", from, "--service", "dbx7"}).code, 0);
+}
+
 TEST_F(SpecDiff, ValuesAreHiddenUnlessAskedForAndTextStaysText) {
   container().add_env("PASSWORD=s3cret-1");
   const std::string from = std::to_string(create("alice", "shop-id"));
