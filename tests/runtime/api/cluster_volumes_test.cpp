@@ -205,6 +205,15 @@ TEST(VolumeWords, AFailoverStatesItsSnapshotAndItsLoss) {
                                     "2026-11-20T12:00:00.*Z; 6.5 seconds are lost, and what the former owner .*"));
 }
 
+TEST(VolumeWords, ARestoreLeavesOutTheNodesOwnNameOfTheSnapshot) {
+  Event event;
+  VolumeOpened& opened = *event.mutable_volume_opened();
+  opened.set_reason(VolumeOpening::RESTORED);
+  opened.set_hostname("node4");
+  opened.set_snapshot("s1-39-18f742ca80482b2c");
+  EXPECT_EQ(what_happened(event), "on node4 after a restore");
+}
+
 TEST_F(ClusterVolumes, ARepeatedCreationIsRefusedIfAnOptionWouldHaveNoEffect) {
   ASSERT_EQ(create(R"(,"DriverOpts":{"copies":"3","size":"1G"})").status, 201);
   for (const std::string same : {"{}", R"({"copies":"3"})", R"({"size":"1024M","interval":"10s"})"})
