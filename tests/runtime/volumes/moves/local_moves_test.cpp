@@ -74,7 +74,7 @@ struct MovingNode {
   }
 
   ScratchDirectory folder;
-  const std::string root = std::filesystem::path{folder.path("x")}.parent_path();
+  const std::string root = folder.path("volumes");
   Holder credentials;
   test::LockedClaims claims;
   Volumes volumes{root, claims};
