@@ -111,6 +111,6 @@ void NodeActors::leave_networks(const TaskId& container) {
 }
 
 bool NodeActors::is_in_swarm() const { return shared_->swarm() != nullptr; }
-std::shared_ptr<const NetworkState> NodeActors::swarm_networks() const { return shared_->networks(); }
+std::shared_ptr<const SwarmNetworks> NodeActors::swarm_networks() const { return shared_->networks(); }
 
 }  // namespace skein

@@ -51,7 +51,7 @@ class NodeActors {
   void leave_networks(const TaskId& container);
   bool is_in_swarm() const;
   // The swarm's networks that this node takes part in, as the leader last sent them. Null: none yet.
-  std::shared_ptr<const NetworkState> swarm_networks() const;
+  std::shared_ptr<const SwarmNetworks> swarm_networks() const;
 
   class Shared;  // actors/node_actors_shared.h
   const std::shared_ptr<Shared>& shared() const { return shared_; }

@@ -32,11 +32,11 @@ class NodeActors::Shared {
     const std::lock_guard lock{mutex_};
     swarm_ = std::move(swarm);
   }
-  std::shared_ptr<const NetworkState> networks() const {
+  std::shared_ptr<const SwarmNetworks> networks() const {
     const std::lock_guard lock{mutex_};
     return networks_;
   }
-  void set_networks(std::shared_ptr<const NetworkState> networks) {
+  void set_networks(std::shared_ptr<const SwarmNetworks> networks) {
     const std::lock_guard lock{mutex_};
     networks_.swap(networks);
   }
@@ -51,7 +51,7 @@ class NodeActors::Shared {
  private:
   mutable std::mutex mutex_;  // guards both pointers, which threads of the API read
   std::weak_ptr<SwarmAttachments> swarm_;
-  std::shared_ptr<const NetworkState> networks_;
+  std::shared_ptr<const SwarmNetworks> networks_;
 };
 
 }  // namespace skein

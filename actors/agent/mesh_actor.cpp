@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/agent/network_versions.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/plan/network/swarm_networks.h"
 
 namespace skein {
 namespace {
@@ -35,9 +35,9 @@ struct MeshState {
   std::map<TaskId, WantedSandbox> wanted;
   std::set<TaskId> standalone;  // those of `wanted` that are not tasks
   std::vector<std::function<void(Result<void>)>> syncs;
-  NetworkVersions networks;
-  NetworkVersions::Changes changes;  // not folded yet
-  std::uint64_t true_to = 0;         // index of the log that on_true_to has heard
+  std::shared_ptr<const SwarmNetworks> networks;  // null: not heard yet
+  SwarmNetworks::Changes changes;                 // not folded yet
+  std::uint64_t true_to = 0;                      // index of the log that on_true_to has heard
   std::uint64_t generation = 0;
   std::vector<WaitingSandbox> waiting;
   std::vector<std::string> problems;        // said already
@@ -102,8 +102,7 @@ void change_swarm(MeshSelf self, const MeshSwarm& message) {
   state.args.is_in_swarm = !message.node_id.empty();
   state.args.node_id = message.node_id;
   state.args.on_true_to = message.on_true_to;
-  state.networks = {};
-  if (!state.args.is_in_swarm) state.networks.take({});
+  state.networks = state.args.is_in_swarm ? nullptr : std::make_shared<const SwarmNetworks>();
   state.changes.clear();
   state.true_to = 0;
   if (state.args.on_state) state.args.on_state(nullptr);
@@ -182,8 +181,9 @@ void take_changes(MeshState& state) {
   if (state.changes.empty() || state.changes.back()->more()) return;
   // A new session, whose leader has no confirmation yet.
   if (std::ranges::any_of(state.changes, &NetworkChanges::complete)) state.true_to = 0;
-  state.networks.take(std::exchange(state.changes, {}));
-  if (state.args.on_state) state.args.on_state(state.networks.newest());
+  if (!state.networks) state.networks = std::make_shared<const SwarmNetworks>();
+  state.networks = std::make_shared<const SwarmNetworks>(state.networks->with(std::exchange(state.changes, {})));
+  if (state.args.on_state) state.args.on_state(state.networks);
 }
 
 void apply(MeshSelf self) {
@@ -193,8 +193,7 @@ void apply(MeshSelf self) {
   WantedNetwork wanted;
   wanted.generation = state.generation;
   for (const auto& [task, sandbox] : state.wanted) wanted.sandboxes.push_back(sandbox);
-  wanted.state = state.networks.newest();
-  wanted.step = state.networks.last_step();
+  wanted.state = state.networks;
   wanted.node_id = state.args.node_id;
   const auto began = self->clock().now();
   const Result<NetworkSeen> seen = state.args.plane->apply(wanted);

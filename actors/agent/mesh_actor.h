@@ -16,7 +16,7 @@
 // restarts as  what runners ask for again; the plane reads what the kernel has, so nothing is torn down in between
 // invariants   one apply for all that was asked meanwhile, except that many new sandboxes are made in groups that
 //              double; what could not be made true is tried again every kMeshRetry, or less often if that is
-//              slow, and in a swarm everything is checked every kMeshSweep (a sweep over a right kernel
+//              slow, and in a swarm the plane sweeps at least every kMeshSweep (a sweep over a right kernel
 //              writes nothing). A sandbox is ready when it is on all its networks, and refused if that takes longer
 //              than kMeshPatience
 #pragma once
@@ -44,7 +44,7 @@ struct MeshArgs {
   bool detached = true;
   std::string node_id = {};                            // this node, as the network state knows it
   std::function<void(std::uint64_t)> on_true_to = {};  // told when the kernel is true to another index of the log
-  std::function<void(const std::shared_ptr<const NetworkState>&)> on_state =
+  std::function<void(const std::shared_ptr<const SwarmNetworks>&)> on_state =
       {};                                      // told what is wanted, before it is so
   std::vector<WantedSandbox> standalone = {};  // like `found`
   bool is_in_swarm = true;                     // otherwise it changes nothing until it is asked to

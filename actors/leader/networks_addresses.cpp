@@ -8,7 +8,6 @@
 #include "actors/base/origin.h"
 #include "actors/plan/network/attached_addresses.h"
 #include "actors/plan/network/attachments.h"
-#include "actors/plan/network/network_fold.h"
 #include "events/domain/node.h"
 #include "events/domain/task.h"
 

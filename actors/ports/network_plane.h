@@ -18,6 +18,8 @@
 
 namespace skein {
 
+class SwarmNetworks;  // actors/plan/network/swarm_networks.h
+
 // What a user asks of a container's interface on one network.
 struct InterfaceSettings {
   std::string name;                    // empty: eth0, eth1 and so on
@@ -42,19 +44,12 @@ struct WantedSandbox {
   std::vector<Network> node_networks{};  // networks of the swarm on which this node chooses the addresses
 };
 
-// The changes that made a state from the one before. A plane that has that one need not compare the two.
-struct NetworkStep {
-  std::weak_ptr<const NetworkState> from;  // empty: unknown
-  std::vector<std::shared_ptr<const NetworkChanges>> changes;
-};
-
 struct WantedNetwork {
-  std::uint64_t generation = 0;                 // grows with every change of what is wanted
-  std::vector<WantedSandbox> sandboxes;         // sorted by task id
-  std::shared_ptr<const NetworkState> state{};  // overlays, services and tasks everywhere; null: not heard yet
-  std::string node_id{};                        // this node, as the state knows it
-  std::vector<Network> own{};                   // networks of this node alone, sorted by id
-  NetworkStep step{};                           // that led to `state`
+  std::uint64_t generation = 0;                  // grows with every change of what is wanted
+  std::vector<WantedSandbox> sandboxes;          // sorted by task id
+  std::shared_ptr<const SwarmNetworks> state{};  // overlays, services and tasks everywhere; null: not heard yet
+  std::string node_id{};                         // this node, as the state knows it
+  std::vector<Network> own{};                    // networks of this node alone, sorted by id
 };
 
 struct SandboxSeen {

@@ -9,13 +9,6 @@
 namespace skein::mesh {
 namespace {
 
-const TaskNetwork* on_network(const MeshTask& task, const std::string& id) {
-  for (const TaskNetwork& network : task.networks()) {
-    if (network.network_id() == id) return &network;
-  }
-  return nullptr;
-}
-
 void append(std::vector<Ipv4>& to, const std::vector<Ipv4>& more) { to.insert(to.end(), more.begin(), more.end()); }
 
 }  // namespace
@@ -110,13 +103,13 @@ void DnsNames::add_container(const WantedSandbox& sandbox, const TaskNetwork& at
 // aliases is stopped, or on a node of release 0.2, and counts only if nothing else has its name.
 void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
   std::map<std::string, Named> called, stopped;
+  MeshTask told;
   const auto add = [&](const OverlayTask& task) {
-    names.names[task.address] = task.task->name();
+    names.names[task.address] = task.task->unpack(told).name();
     // The `names` of a standalone container are its aliases of all networks together.
-    const bool is_standalone = task.task->service_id().empty();
-    const auto& aliases = is_standalone ? on_network(*task.task, overlay.network->id())->aliases() : task.task->names();
-    (is_standalone && aliases.empty() ? stopped : called)[lower_case(task.task->name())].addresses.push_back(
-        task.address);
+    const bool is_standalone = told.service_id().empty();
+    const auto& aliases = is_standalone ? attachment_to(overlay.network->id(), told).aliases() : told.names();
+    (is_standalone && aliases.empty() ? stopped : called)[lower_case(told.name())].addresses.push_back(task.address);
     for (const std::string& name : aliases) {
       if (name.empty()) continue;
       std::vector<Ipv4>& addresses = called[lower_case(name)].addresses;
@@ -139,10 +132,11 @@ void DnsNames::add_service(const MeshService& service, const std::string& id, co
   std::set<std::string> called{lower_case(service.name())};
   std::vector<Ipv4> serving;
   if (group != nullptr) {
+    MeshTask told;
     for (const OverlayTask& task : group->tasks) {
       if (task.serves) serving.push_back(task.address);
-      const TaskNetwork* network = on_network(*task.task, id);
-      for (const std::string& alias : network->aliases()) called.insert(lower_case(alias));
+      const TaskNetwork& network = attachment_to(id, task.task->unpack(told));
+      for (const std::string& alias : network.aliases()) called.insert(lower_case(alias));
     }
   }
   for (const Ipv4 vip : vips) names.names[vip] = service.name();

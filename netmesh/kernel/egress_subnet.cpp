@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/kernel/links.h"
 #include "netmesh/kernel/routing.h"
 #include "netmesh/plan/bridge_networks.h"
@@ -34,7 +35,7 @@ Result<Subnet> free_egress_subnet(const std::vector<std::string>& pool, const st
 }  // namespace
 
 Result<std::shared_ptr<EgressSubnet>> EgressSubnet::open(std::vector<std::string> pool, const Memory& memory,
-                                                         const NetworkState* state) {
+                                                         const SwarmNetworks* state) {
   if (pool.empty()) pool = default_bridge_pool();
   const Result<Subnet> subnet = memory.subnet.none() ? free_egress_subnet(pool, nullptr) : memory.subnet;
   if (!subnet) return subnet.refusal();
@@ -47,7 +48,7 @@ bool EgressSubnet::can_make_room(const std::vector<std::string>& others) const {
   return !is_used_ && free_egress_subnet(pool_, &others);
 }
 
-void EgressSubnet::note_use(const Memory& memory, const NetworkState* state) {
+void EgressSubnet::note_use(const Memory& memory, const SwarmNetworks* state) {
   const auto has_address = [](const auto& entry) { return !entry.second.address.none(); };
   is_used_ = (state != nullptr && state->index() > 0) || std::ranges::any_of(memory.allocations, has_address);
 }

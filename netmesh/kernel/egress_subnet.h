@@ -19,13 +19,13 @@ class EgressSubnet {
  public:
   // `pool`: CIDRs; empty: Docker's. `state`: the leader's last one, or null.
   static Result<std::shared_ptr<EgressSubnet>> open(std::vector<std::string> pool, const Memory& memory,
-                                                    const NetworkState* state);
+                                                    const SwarmNetworks* state);
   EgressSubnet(std::vector<std::string> pool, Subnet subnet) : pool_{std::move(pool)}, subnet_{subnet} {}
 
   Subnet get() const { return subnet_; }
   // Whether the bridge is unused, and a free subnet is left for it beside these CIDRs.
   bool can_make_room(const std::vector<std::string>& others) const;
-  void note_use(const Memory& memory, const NetworkState* state);  // after steps have changed the memory
+  void note_use(const Memory& memory, const SwarmNetworks* state);  // after steps have changed the memory
   // Before each plan.
   void follow(const WantedNetwork& wanted, const Memory& memory);
 

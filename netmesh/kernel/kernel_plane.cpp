@@ -164,7 +164,7 @@ Result<std::unique_ptr<KernelPlane>> KernelPlane::open(Options options) {
   state->handles = *std::move(handles);
   state->memory = *std::move(memory);
   const WantedNetwork stored{.sandboxes = {}, .state = state->state_file.state()};
-  state->networks.update(stored, mesh::changed_tasks(nullptr, stored));
+  state->networks.update(stored);
   auto subnet = mesh::EgressSubnet::open(std::move(options.bridge_subnet_pool), state->memory, stored.state.get());
   if (!subnet) return subnet.refusal();
   state->subnet = *std::move(subnet);
@@ -178,12 +178,11 @@ const std::vector<std::string>& KernelPlane::last_steps() const { return state_-
 
 // Until the leader is heard of, what it said last goes on being true.
 WantedNetwork KernelPlane::with_last_word(WantedNetwork wanted) {
-  const std::shared_ptr<const NetworkState> known = state_->state_file.state();
+  const std::shared_ptr<const SwarmNetworks> known = state_->state_file.state();
   if (wanted.state == nullptr) wanted.state = known;
-  const mesh::ChangedTasks changed = mesh::changed_tasks(known.get(), wanted);
-  mesh::add_reassigned_addresses(changed, state_->reassigned);
-  state_->networks.update(wanted, changed);
-  if (const auto saved = state_->state_file.save(wanted); !saved) state_->file_problem = saved.refusal().text;
+  if (known) mesh::add_reassigned_addresses(known->tasks(), wanted.state->tasks(), state_->reassigned);
+  state_->networks.update(wanted);
+  if (const auto saved = state_->state_file.save(wanted.state); !saved) state_->file_problem = saved.refusal().text;
   return wanted;
 }
 
@@ -385,7 +384,7 @@ Result<void> KernelPlane::clear() {
   mesh::FlowChoice flows;
   for (const auto& [task, allocation] : state_->memory.allocations) flows.tasks.insert(allocation.outside());
   if (auto forgotten = handles.flows.forget(flows); !forgotten) return forgotten;
-  state_->networks.update({}, mesh::changed_tasks(state_->state_file.state().get(), {}));
+  state_->networks.update({});
   if (auto removed = state_->state_file.remove(); !removed) return removed;
   if (::unlink(handles.memory_path.c_str()) != 0 && errno != ENOENT)
     return Refusal{Errc::fault, fmt::format("remove {}: {}", handles.memory_path, std::strerror(errno))};

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/kernel/ipsec.h"
 #include "netmesh/kernel/ipvs.h"
 #include "netmesh/kernel/kernel_handles.h"

@@ -9,7 +9,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/ports/network_plane.h"
+#include "actors/plan/network/swarm_networks.h"
+#include "events/base/result.h"
 
 namespace skein::mesh {
 
@@ -20,18 +21,17 @@ class StateFile {
   StateFile(const StateFile&) = delete;
   StateFile& operator=(const StateFile&) = delete;
 
-  const std::shared_ptr<const NetworkState>& state() const { return state_; }  // null: none, or a damaged file
-  // Afterwards state() is wanted.state, even if writing has failed.
-  // REQUIRES: wanted.state is not null, unless state() is null too.
-  Result<void> save(const WantedNetwork& wanted);
+  const std::shared_ptr<const SwarmNetworks>& state() const { return state_; }  // null: none, or a damaged file
+  // Afterwards state() is `state`, even if writing has failed. REQUIRES: it is not null, unless state() is null too.
+  Result<void> save(std::shared_ptr<const SwarmNetworks> state);
   Result<void> remove();
 
  private:
-  bool append(const NetworkStep& step);
+  bool append_changes_since(const SwarmNetworks& before);
   Result<void> rewrite();
 
   const std::string path_;
-  std::shared_ptr<const NetworkState> state_;
+  std::shared_ptr<const SwarmNetworks> state_;
   std::size_t room_ = 0;  // bytes that may be appended; 0 if the file may differ from state_
   bool has_changes_ = false;
 };

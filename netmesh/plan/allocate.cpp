@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/plan/egress_overlap.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
@@ -33,7 +34,7 @@ std::optional<std::pair<std::uint32_t, std::uint32_t>> choice_of(const PortConfi
 
 class Allocating {
  public:
-  Allocating(const WantedTasks& wanted, const NetworkState* state, const Subnet& subnet, const Seen& seen)
+  Allocating(const WantedTasks& wanted, const SwarmNetworks* state, const Subnet& subnet, const Seen& seen)
       : wanted_{wanted}, state_{state}, subnet_{subnet}, seen_{seen}, next_address_{subnet.base.value + 2} {
     result_.memory.subnet = subnet;
     if (state == nullptr) return;
@@ -224,7 +225,7 @@ class Allocating {
   }
 
   const WantedTasks& wanted_;
-  const NetworkState* state_;
+  const SwarmNetworks* state_;
   const Subnet& subnet_;
   const Seen& seen_;
   std::uint32_t next_address_;
@@ -274,11 +275,11 @@ void add_local_ports(BackendsByPort& table, const WantedSandbox& sandbox, Ipv4 a
 
 }  // namespace
 
-Allocated allocate(const WantedTasks& wanted, const NetworkState* state, const Subnet& subnet, const Seen& seen) {
+Allocated allocate(const WantedTasks& wanted, const SwarmNetworks* state, const Subnet& subnet, const Seen& seen) {
   return Allocating{wanted, state, subnet, seen}.run();
 }
 
-const MeshService* publisher_of(const NetworkState* state, const PortKey& port) {
+const MeshService* publisher_of(const SwarmNetworks* state, const PortKey& port) {
   if (state == nullptr) return nullptr;
   for (const MeshService& service : state->services())
     for (const PortConfig& each : service.ports())

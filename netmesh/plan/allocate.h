@@ -26,13 +26,13 @@ struct Allocated {
 };
 
 // `state` may be null.
-Allocated allocate(const WantedTasks& wanted, const NetworkState* state, const Subnet& subnet, const Seen& seen);
+Allocated allocate(const WantedTasks& wanted, const SwarmNetworks* state, const Subnet& subnet, const Seen& seen);
 
 // A container of `docker run`, not a task of a service.
 inline bool is_standalone(const WantedSandbox& sandbox) { return !sandbox.names.empty(); }
 
 // The service that has the port in the routing mesh; null: none.
-const MeshService* publisher_of(const NetworkState* state, const PortKey& port);
+const MeshService* publisher_of(const SwarmNetworks* state, const PortKey& port);
 
 // Docker's text for a port that could not be published.
 std::string publishing_failed(const WantedSandbox& sandbox, const std::string& why);

@@ -12,7 +12,7 @@
 namespace skein::mesh {
 namespace {
 
-bool is_virtual_ip(const NetworkState& state, Ipv4 address) {
+bool is_virtual_ip(const SwarmNetworks& state, Ipv4 address) {
   for (const MeshService& service : state.services())
     for (const VirtualIp& vip : service.virtual_ips())
       if (address_in(vip.addr()) == address) return true;
@@ -39,7 +39,7 @@ Ipv4 address_beside_overlays(const WantedSandbox& sandbox, const Subnet& bridge,
   return highest;
 }
 
-std::string overlap_problem(const NetworkState& state, const Overlay& overlay, Ipv4 own, const Subnet& bridge,
+std::string overlap_problem(const SwarmNetworks& state, const Overlay& overlay, Ipv4 own, const Subnet& bridge,
                             Ipv4 egress) {
   const Subnet& subnet = overlay.around(egress).subnet;
   // Tasks begin no connections on the ingress network, and answer there by a routing table of their own.

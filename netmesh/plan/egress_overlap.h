@@ -17,7 +17,7 @@ namespace skein::mesh {
 Ipv4 address_beside_overlays(const WantedSandbox& sandbox, const Subnet& bridge, const std::set<Ipv4>& taken);
 
 // Why a task with the address `own` on the overlay and `egress` on the bridge cannot work; empty: it can.
-std::string overlap_problem(const NetworkState& state, const Overlay& overlay, Ipv4 own, const Subnet& bridge,
+std::string overlap_problem(const SwarmNetworks& state, const Overlay& overlay, Ipv4 own, const Subnet& bridge,
                             Ipv4 egress);
 
 }  // namespace skein::mesh

@@ -29,10 +29,10 @@ std::string derive(const std::string& network_key, Ipv4 from, Ipv4 to) {
 
 std::uint16_t sealed_port(std::uint16_t plain_port) { return static_cast<std::uint16_t>(plain_port + 1); }
 
-Sealing sealing_with(const std::set<Ipv4>& others, Ipv4 node, const NetworkState& state, std::uint16_t port) {
+Sealing sealing_with(const std::set<Ipv4>& others, Ipv4 node, const SwarmNetworks& state, std::uint16_t port) {
   Sealing sealing{port, 0, {}};
   if (state.keys().empty()) return sealing;
-  sealing.spi = spi_of(node, state.keys(state.keys_size() > 1 ? 1 : 0).number());
+  sealing.spi = spi_of(node, state.keys()[state.keys().size() > 1 ? 1 : 0].number());
   for (const NetworkKey& key : state.keys()) {
     for (const Ipv4 other : others) {
       sealing.seals.insert({node, other, spi_of(node, key.number()), derive(key.key(), node, other)});

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "events/proto/mesh.pb.h"
+#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/plan/ipv4.h"
 
 namespace skein::mesh {
@@ -34,7 +34,7 @@ struct Sealing {
 
 // With the cluster's VXLAN port (its neighbour is the sealed one) and the nodes there is an encrypted overlay with.
 std::uint16_t sealed_port(std::uint16_t plain_port);
-Sealing sealing_with(const std::set<Ipv4>& others, Ipv4 node, const NetworkState& state, std::uint16_t port);
+Sealing sealing_with(const std::set<Ipv4>& others, Ipv4 node, const SwarmNetworks& state, std::uint16_t port);
 
 // Of the frames inside: ESP adds 8 + 8 + 16 bytes, and fills up to four.
 inline constexpr std::uint32_t kSealBytes = 34;

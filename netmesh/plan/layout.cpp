@@ -102,8 +102,9 @@ class LayingOut {
     if (group == nullptr || !group->has_local) return;
     for (const OverlayTask& task : group->tasks) {
       if (!task.local) continue;
-      own_ports_[task.task->id()] = targets;
-      if (service.routed()) route_port_masks_[task.task->id()] = route_port_mask(service.id());
+      const std::string id{task.task->id()};
+      own_ports_[id] = targets;
+      if (service.routed()) route_port_masks_[id] = route_port_mask(service.id());
     }
   }
 
@@ -364,7 +365,7 @@ class LayingOut {
   bool add_overlay_leg(const WantedSandbox& sandbox, std::size_t number, SandboxRules& rules) {
     const TaskNetwork& attachment = sandbox.networks[number];
     const auto found = index_.overlays.find(attachment.network_id());
-    const Ipv4 address = attachment.addresses().empty() ? Ipv4{} : address_in(attachment.addresses(0));
+    const Ipv4 address = first_address(attachment);
     if (found == index_.overlays.end() || !is_possible(found->second) || address.none() || index_.node.none())
       return false;
     const Overlay& overlay = found->second;

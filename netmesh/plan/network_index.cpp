@@ -60,6 +60,15 @@ Ipv4 address_in(const std::string& cidr) {
   return address ? *address : Ipv4{};
 }
 
+Ipv4 first_address(const TaskNetwork& attachment) {
+  return attachment.addresses().empty() ? Ipv4{} : address_in(attachment.addresses(0));
+}
+
+const TaskNetwork& attachment_to(const std::string& network_id, const MeshTask& task) {
+  const auto found = std::ranges::find(task.networks(), network_id, &TaskNetwork::network_id);
+  return found == task.networks().end() ? TaskNetwork::default_instance() : *found;
+}
+
 Subnet subnet_of(const TaskNetwork& attachment) {
   const std::string cidr = attachment.addresses().empty() ? "" : attachment.addresses(0);
   const Result<Subnet> sized = Subnet::parse("0.0.0.0/" + cidr.substr(cidr.find('/') + 1));
@@ -78,25 +87,24 @@ const OverlaySubnet& Overlay::around(Ipv4 address) const {
 }
 
 bool Overlay::is_held_by(const std::string& task_id, Ipv4 address, std::uint64_t since) const {
-  const MeshTask* holder = tasks->holder_of(address);
+  const PackedMeshTask* holder = tasks->holder_of(address);
   return holder == nullptr ? index < since : holder->id() == task_id;
 }
 
-NetworkIndex::NetworkIndex(const WantedNetwork& wanted) { update(wanted, changed_tasks(nullptr, wanted)); }
+NetworkIndex::NetworkIndex(const WantedNetwork& wanted) { update(wanted); }
 
-void NetworkIndex::update(const WantedNetwork& wanted, const ChangedTasks& changed) {
-  for (const auto& [before, after] : changed) after != nullptr ? groups_.put(*after) : groups_.erase(before->id());
+void NetworkIndex::update(const WantedNetwork& wanted) {
   node = {};
   nodes.clear();
   overlays.clear();
   sixes.clear();
   problems.clear();
-  if (wanted.state == nullptr) return;
-  const NetworkState& state = *wanted.state;
+  if (wanted.state == nullptr) return groups_.update({}, {});
+  const SwarmNetworks& state = *wanted.state;
   add_nodes(wanted);
   TaskPlaces places{node, nodes, {}};
   for (const WantedSandbox& sandbox : wanted.sandboxes) places.local[sandbox.task.str()] = sandbox.serving;
-  groups_.regroup(std::move(places));
+  groups_.update(state.tasks(), std::move(places));
   for (const Network& network : state.networks()) add_overlay(network, state.index());
   for (const MeshService& service : state.services()) add_virtual_ips(service);
   add_members(state);
@@ -128,7 +136,7 @@ void NetworkIndex::add_overlay(const Network& network, std::uint64_t index) {
   overlays.emplace(network.id(), std::move(overlay));
 }
 
-void NetworkIndex::add_members(const NetworkState& state) {
+void NetworkIndex::add_members(const SwarmNetworks& state) {
   std::unordered_map<std::string_view, std::set<Overlay*>> by_service;
   for (auto& [id, overlay] : overlays)
     for (const auto& [service, group] : overlay.tasks->groups())

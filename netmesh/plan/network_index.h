@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "actors/ports/network_plane.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/netns.h"
-#include "netmesh/plan/state_difference.h"
 #include "netmesh/plan/task_groups.h"
 
 namespace skein::mesh {
@@ -42,16 +42,15 @@ struct NetworkIndex {
   NetworkIndex(const NetworkIndex&) = delete;
   NetworkIndex& operator=(const NetworkIndex&) = delete;
 
-  // `changed`: since the state of the last call. Makes only the groups of these tasks and of changed sandboxes again,
-  // or all groups if nodes have changed.
-  void update(const WantedNetwork& wanted, const ChangedTasks& changed);
+  // Makes only those groups again whose tasks, or their sandboxes or nodes, have changed since the last call.
+  void update(const WantedNetwork& wanted);
 
   const Overlay* ingress() const;
   std::size_t task_count() const { return groups_.size(); }
   TasksByVip6 in_ipv6(const std::map<Ipv4, Weights>& vips) const;  // those that have IPv6 addresses
 
-  Ipv4 node;                                // this one
-  std::map<std::string, Ipv4> nodes;        // id -> address
+  Ipv4 node;  // this one
+  NodeAddresses nodes;
   std::map<std::string, Overlay> overlays;  // by id
   std::map<Ipv4, std::string> sixes;        // an endpoint's IPv6 address (no prefix length) beside its IPv4 one
   std::vector<std::string> problems;
@@ -59,7 +58,7 @@ struct NetworkIndex {
  private:
   void add_nodes(const WantedNetwork& wanted);
   void add_overlay(const Network& network, std::uint64_t index);
-  void add_members(const NetworkState& state);
+  void add_members(const SwarmNetworks& state);
   void add_virtual_ips(const MeshService& service);
 
   TaskGroups groups_;
@@ -67,6 +66,8 @@ struct NetworkIndex {
 
 // "10.0.1.5/24" -> 10.0.1.5; none if it is not an address.
 Ipv4 address_in(const std::string& cidr);
+Ipv4 first_address(const TaskNetwork& attachment);                                      // none if it has none
+const TaskNetwork& attachment_to(const std::string& network_id, const MeshTask& task);  // empty if it is not there
 Subnet subnet_of(const TaskNetwork& attachment);  // of its IPv4 address; none if it has no such address
 // The one IPv6 address with its prefix length; empty if there is none.
 std::string six_in(const google::protobuf::RepeatedPtrField<std::string>& addresses);

@@ -2,26 +2,29 @@
 
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/network_index.h"
 
 namespace skein::mesh {
 
-void add_reassigned_addresses(const ChangedTasks& changed, AddressesBySpace& found) {
-  std::unordered_map<std::string_view, std::unordered_map<std::string_view, std::string_view>> by_network;
-  for (const auto& [before, after] : changed) {
-    if (before == nullptr) continue;
-    for (const TaskNetwork& network : before->networks())
-      if (!network.addresses().empty()) by_network[network.network_id()].emplace(network.addresses(0), before->id());
+void add_reassigned_addresses(const MeshTaskTable& before, const MeshTaskTable& after, AddressesBySpace& found) {
+  const std::vector<ChangedMeshTask> changed = after.changes_since(before);
+  std::unordered_map<std::string, std::map<Ipv4, std::string_view>> by_network;
+  MeshTask unpacked;
+  for (const auto& [old, task] : changed) {
+    if (!old) continue;
+    for (const TaskNetwork& network : old->unpack(unpacked).networks())
+      if (!network.addresses().empty()) by_network[network.network_id()].emplace(first_address(network), old->id());
   }
-  for (const auto& [before, after] : changed) {
-    if (after == nullptr) continue;
-    for (const TaskNetwork& network : after->networks()) {
+  for (const auto& [old, task] : changed) {
+    if (!task) continue;
+    for (const TaskNetwork& network : task->unpack(unpacked).networks()) {
       const auto& holders = by_network[network.network_id()];
-      const auto former = network.addresses().empty() ? holders.end() : holders.find(network.addresses(0));
-      if (former != holders.end() && former->second != after->id())
-        found[overlay_space(network.network_id())].insert(address_in(network.addresses(0)));
+      const auto former = holders.find(first_address(network));
+      if (former != holders.end() && former->second != task->id())
+        found[overlay_space(network.network_id())].insert(former->first);
     }
   }
 }

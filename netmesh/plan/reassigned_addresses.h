@@ -5,13 +5,13 @@
 #include <set>
 #include <string>
 
+#include "actors/plan/network/mesh_task_table.h"
 #include "netmesh/plan/ipv4.h"
-#include "netmesh/plan/state_difference.h"
 
 namespace skein::mesh {
 
 using AddressesBySpace = std::map<std::string, std::set<Ipv4>>;  // by the overlay's space
 
-void add_reassigned_addresses(const ChangedTasks& changed, AddressesBySpace& found);
+void add_reassigned_addresses(const MeshTaskTable& before, const MeshTaskTable& after, AddressesBySpace& found);
 
 }  // namespace skein::mesh

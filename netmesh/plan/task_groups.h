@@ -3,23 +3,24 @@
 // A node knows every task with a published port, so a sweep must not read them all. A change makes new groups for the
 // services that it concerns. The other groups stay the same objects, so users may compare pointers.
 #pragma once
+#include <absl/container/btree_set.h>
+
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
-#include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
-#include "events/proto/mesh.pb.h"
+#include "actors/plan/network/mesh_task_table.h"
 #include "netmesh/plan/ipv4.h"
 
 namespace skein::mesh {
 
 struct OverlayTask {
-  std::shared_ptr<const MeshTask> task;
+  MeshTaskPtr task;
   Ipv4 address;
   Ipv4 node;  // where its node's VXLAN packets go
   bool local = false;
@@ -41,46 +42,53 @@ class NetworkTasks {
 
   const Groups& groups() const { return groups_; }
   const TaskGroup* group_of(const std::string& service) const;  // null if it has no tasks
-  const MeshTask* holder_of(Ipv4 address) const;                // of several, the one with the lowest id
+  const PackedMeshTask* holder_of(Ipv4 address) const;          // of several, the one with the lowest id
 
  private:
   friend class TaskGroups;
-  using Claim = std::pair<Ipv4, std::string_view>;  // with the task's id
-  struct Member {
-    std::shared_ptr<const MeshTask> task;
-    const TaskNetwork* attachment = nullptr;
+  struct Claim {
+    Ipv4 address;
+    bool has_six = false;
+    MeshTaskPtr task;  // null: sorts before all tasks with this address
+    bool operator<(const Claim& other) const;
   };
-  std::map<Claim, const MeshTask*> claims_;
-  std::map<std::string, std::map<Claim, Member>> members_;  // by service
+  using Claims = absl::btree_set<Claim>;
+  void mark_stale(Ipv4 address);
+  void mark_stale(const std::string& service);
+
+  Claims claims_;
+  std::map<std::string, Claims> members_;  // by service
   Groups groups_;
+  std::set<std::string> stale_;  // services with members and without a group
 };
+
+using NodeAddresses = std::map<std::string, Ipv4, std::less<>>;  // by id
 
 // What decides where a task is reached.
 struct TaskPlaces {
-  Ipv4 node;                                    // this one
-  std::map<std::string, Ipv4> nodes;            // by id
-  std::unordered_map<std::string, bool> local;  // the tasks with a sandbox here, and whether that serves
+  Ipv4 node;  // this one
+  NodeAddresses nodes;
+  std::map<std::string, bool, std::less<>> local;  // the tasks with a sandbox here, and whether that serves
 };
 
 class TaskGroups {
  public:
-  // These two show after the next regroup().
-  void put(const MeshTask& task);
-  void erase(const std::string& id);
-
-  void regroup(TaskPlaces places);
-  const NetworkTasks& on(const std::string& network) const;
+  void update(const MeshTaskTable& tasks, TaskPlaces places);
+  // Valid until the next update(). Groups are made here, so networks that the node is not on have none.
+  const NetworkTasks& on(const std::string& network_id);
   std::size_t size() const { return tasks_.size(); }
 
  private:
-  void mark_stale(const MeshTask& task);
-  void mark_moved(const TaskPlaces& places);
-  std::shared_ptr<const TaskGroup> make_group(const NetworkTasks& network, const std::string& service) const;
+  void add(const MeshTaskPtr& task);
+  void remove(const MeshTaskPtr& task);
+  void mark_moved_nodes(const TaskPlaces& places);
+  void mark_changed_sandboxes(const TaskPlaces& some, const TaskPlaces& others);
+  std::shared_ptr<const TaskGroup> make_group(const std::string& network_id, const std::string& service);
 
-  std::unordered_map<std::string_view, std::shared_ptr<const MeshTask>> tasks_;  // by id
+  MeshTaskTable tasks_;
   std::map<std::string, NetworkTasks> networks_;
-  std::set<std::pair<std::string, std::string>> stale_;  // groups by network and service
   TaskPlaces places_;
+  MeshTask unpacked_;  // reused for its allocations
 };
 
 }  // namespace skein::mesh

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
 
@@ -35,7 +36,7 @@ void hold_back_legs(const WantedNetwork& wanted, const std::vector<std::string>&
   for (const Step& step : plan.steps)
     if (const auto* dress = std::get_if<DressLink>(&step)) unconfigured[{dress->space, dress->name}] = &step;
   if (unconfigured.empty()) return;
-  const bool has_other_nodes = wanted.state != nullptr && wanted.state->nodes_size() > 1;
+  const bool has_other_nodes = wanted.state != nullptr && wanted.state->nodes().size() > 1;
   for (const Leg& leg : plan.legs) {
     const auto outside = unconfigured.find({leg.outside_space, leg.outside});
     if (leg.outside_space == kNodeSpace) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "events/domain/service.h"
 #include "events/domain/task_state.h"
 
@@ -47,9 +48,9 @@ void ServiceWitness::look() {
 void ServiceWitness::stops(const std::string& host, const std::string& task) {
   for (const auto& other : swarm_.hosts()) {
     if (!other->up() || other->plane.applied.empty() || !other->plane.applied.back().state) continue;
-    for (const MeshTask& known : other->plane.applied.back().state->tasks())
-      EXPECT_FALSE(known.id() == task && known.serving())
-          << host << " stops " << task << ", to which " << other->id() << " still sends";
+    const MeshTaskPtr known = other->plane.applied.back().state->tasks().find(task);
+    EXPECT_FALSE(known && known->serving())
+        << host << " stops " << task << ", to which " << other->id() << " still sends";
   }
 }
 

@@ -4,6 +4,8 @@
 
 #include <memory>
 
+#include "actors/plan/network/swarm_networks.h"
+
 namespace skein::mesh {
 namespace {
 
@@ -15,7 +17,7 @@ bool gets_way_out(WantedSandbox sandbox, const NetworkState& state) {
   memory.allocations[sandbox.task] = {};
   WantedNetwork wanted;
   wanted.sandboxes = {sandbox};
-  wanted.state = std::make_shared<NetworkState>(state);
+  wanted.state = std::make_shared<const SwarmNetworks>(state);
   return without_needless_egress(wanted, memory).sandboxes.at(0).egress;
 }
 

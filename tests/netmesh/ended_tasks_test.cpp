@@ -10,6 +10,7 @@
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/plan.h"
 #include "tests/netmesh/fake_kernel.h"
+#include "tests/netmesh/network_steps.h"
 
 namespace skein::mesh {
 namespace {
@@ -65,7 +66,7 @@ class EndedTasksTest : public testing::Test {
   // Carries out what is planned. A second plan must be empty, or the node would work, and complain, for ever.
   Plan apply() {
     state.set_index(state.index() + 1);
-    wanted.state = std::make_shared<const NetworkState>(state);
+    wanted.state = NetworkSteps{}.next(state);
     Plan first = plan_now();
     for (const Step& step : first.steps) kernel.carry_out(step);
     std::vector<std::string> left;

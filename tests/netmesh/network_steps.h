@@ -1,18 +1,18 @@
-// Turns the states that a test writes into what the mesh actor gives a plane: a folded state, and the step to it.
+// Turns the states that a test writes into what the mesh actor gives a plane: each shares its unchanged tasks with the
+// one before.
 #pragma once
 #include <memory>
 
-#include "actors/ports/network_plane.h"
+#include "actors/plan/network/swarm_networks.h"
 
 namespace skein::mesh {
 
 class NetworkSteps {
  public:
-  // Replaces wanted.state, whose lists need not be sorted, and sets wanted.step.
-  void take(WantedNetwork& wanted);
+  std::shared_ptr<const SwarmNetworks> next(const NetworkState& state);  // its lists need not be sorted
 
  private:
-  std::shared_ptr<const NetworkState> earlier_, newest_ = std::make_shared<NetworkState>();
+  SwarmNetworks newest_;
 };
 
 }  // namespace skein::mesh

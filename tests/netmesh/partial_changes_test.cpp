@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <random>
 #include <set>
@@ -22,10 +23,9 @@ class RandomSwarm {
   static constexpr int kCount = 4;  // of nodes, of networks and of services
 
   const WantedNetwork& change() {
-    const WantedNetwork before = std::exchange(wanted_, next_state());
-    steps_.take(wanted_);
-    if (random_() % 50 == 0) wanted_.step = {};
-    index_.update(wanted_, changed_tasks(before.state.get(), wanted_));
+    if (random_() % 50 == 0) steps_ = {};  // the next state shares no task
+    wanted_ = next_state();
+    index_.update(wanted_);
     return wanted_;
   }
   const NetworkIndex& index() const { return index_; }
@@ -33,12 +33,12 @@ class RandomSwarm {
  private:
   WantedNetwork next_state() {
     if (!drawn_.empty()) drawn_.erase(std::next(drawn_.begin(), static_cast<long>(random_() % drawn_.size())));
-    auto state = std::make_shared<NetworkState>();
+    NetworkState state;
     WantedNetwork wanted;
     wanted.node_id = "0";
-    wanted.state = state;
-    for (int number = 0; number < kCount; ++number) add_one_of_each(number, *state);
-    for (int number = 10; number < 22; ++number) add_task(number, *state, wanted);
+    for (int number = 0; number < kCount; ++number) add_one_of_each(number, state);
+    for (int number = 10; number < 22; ++number) add_task(number, state, wanted);
+    wanted.state = steps_.next(state);
     return wanted;
   }
 
@@ -53,7 +53,7 @@ class RandomSwarm {
     node.set_id(id);
     node.set_addr("10.9.1.1" + value("node's address", number, 6));
     Network& network = *state.add_networks();
-    network.set_id(id);
+    network.set_id(value("node is on the network", number) == "0" ? "other" + id : id);
     network.mutable_spec()->set_name("net" + value("network's name", number));
     network.mutable_spec()->set_ingress(number == 0);
     network.add_ipam()->set_subnet(fmt::format("10.0.{}.0/24", id));
@@ -108,10 +108,12 @@ std::set<std::string> reachable_tasks(const WantedNetwork& wanted) {
   for (const MeshNode& node : wanted.state->nodes()) nodes[node.id()] = node.addr();
   const std::string own = nodes.at(wanted.node_id);
   std::set<std::string> lines, taken;
-  for (const MeshTask& task : wanted.state->tasks()) {
+  MeshTask task;
+  for (const PackedMeshTask* packed : wanted.state->tasks().by_id()) {
+    const std::string& network = packed->unpack(task).networks(0).network_id();
+    if (std::ranges::count(wanted.state->networks(), network, &Network::id) == 0) continue;
     if (!taken.insert(task.networks(0).addresses(0)).second) continue;
     const auto here = std::ranges::find(wanted.sandboxes, TaskId{task.id()}, &WantedSandbox::task);
-    const std::string& network = task.networks(0).network_id();
     if (here != wanted.sandboxes.end())
       lines.insert(task_line(network, task, own, true, task.serving() && here->serving));
     else if (const std::string& home = nodes[task.node_id()]; !home.empty() && home != own)
@@ -125,11 +127,12 @@ TEST(PartialChanges, OfGroupsGiveTheTasksOfTheState) {
   for (int step = 0; step < kRandomChanges; ++step) {
     const WantedNetwork& wanted = swarm.change();
     std::set<std::string> lines;
+    MeshTask told;
     for (const auto& [id, overlay] : swarm.index().overlays)
       for (const auto& [service, group] : overlay.tasks->groups())
         for (const OverlayTask& task : group->tasks) {
           ASSERT_EQ(task.task->service_id(), service);
-          lines.insert(task_line(id, *task.task, task.node.text(), task.local, task.serves));
+          lines.insert(task_line(id, task.task->unpack(told), task.node.text(), task.local, task.serves));
         }
     ASSERT_EQ(lines, reachable_tasks(wanted)) << step;
     const NetworkIndex whole{wanted};
@@ -151,9 +154,8 @@ TEST(PartialChanges, LeaveTheGroupsOfOtherServicesAlone) {
   NetworkIndex index;
   WantedNetwork wanted;
   const auto groups = [&] {
-    const auto known = std::exchange(wanted.state, std::make_shared<NetworkState>(state));
-    steps.take(wanted);
-    index.update(wanted, changed_tasks(known.get(), wanted));
+    wanted.state = steps.next(state);
+    index.update(wanted);
     return index.overlays.at("").tasks->groups();
   };
   const NetworkTasks::Groups before = groups();
@@ -161,6 +163,9 @@ TEST(PartialChanges, LeaveTheGroupsOfOtherServicesAlone) {
   const NetworkTasks::Groups after = groups();
   EXPECT_EQ(after.at("1"), before.at("1"));
   EXPECT_NE(after.at("2"), before.at("2"));
+  state.add_nodes()->set_id("without tasks");
+  state.mutable_nodes(0)->set_addr("10.9.1.1");
+  EXPECT_EQ(groups(), after);
 }
 
 TEST(PartialChanges, FindAnAddressThatHasPassedToAnotherTask) {
@@ -168,23 +173,19 @@ TEST(PartialChanges, FindAnAddressThatHasPassedToAnotherTask) {
   MeshTask& task = *state.add_tasks();
   task.add_networks()->add_addresses("10.0.0.5/24");
   NetworkSteps steps;
-  WantedNetwork wanted;
-  const auto reassigned_to = [&](const char* id, bool has_step) {
+  std::shared_ptr<const SwarmNetworks> known = steps.next({});
+  const auto reassigned_to = [&](const char* id) {
     task.set_id(id);
     task.set_serving(!task.serving());
-    const auto known = std::exchange(wanted.state, std::make_shared<NetworkState>(state));
-    steps.take(wanted);
-    if (!has_step) wanted.step = {};
+    const auto before = std::exchange(known, steps.next(state));
     AddressesBySpace found;
-    add_reassigned_addresses(changed_tasks(known.get(), wanted), found);
+    add_reassigned_addresses(before->tasks(), known->tasks(), found);
     return found;
   };
   const AddressesBySpace passed{{overlay_space(""), {*Ipv4::parse("10.0.0.5")}}};
-  for (const bool has_step : {true, false}) {
-    reassigned_to("a", has_step);
-    EXPECT_TRUE(reassigned_to("a", has_step).empty());
-    EXPECT_EQ(reassigned_to("b", has_step), passed);
-  }
+  EXPECT_TRUE(reassigned_to("a").empty());
+  EXPECT_TRUE(reassigned_to("a").empty());
+  EXPECT_EQ(reassigned_to("b"), passed);
 }
 
 TEST(PartialChanges, OfNeighboursEqualTheDifferenceOfAllEntries) {
@@ -197,7 +198,7 @@ TEST(PartialChanges, OfNeighboursEqualTheDifferenceOfAllEntries) {
       OverlayPeers peers = peers_of(overlay, swarm.index());
       for (const auto& [service, group] : overlay.tasks->groups())
         for (const OverlayTask& task : group->tasks)
-          if (task.local) peers.ports[task.task->id()] = task.address;
+          if (task.local) peers.ports[std::string{task.task->id()}] = task.address;
       const NeighbourChange change = neighbour_change(peers, before[id]);
       ASSERT_TRUE(change == neighbour_change(neighbours_of(peers), neighbours_of(before[id]))) << step;
       dead += change.dead.size();
@@ -216,8 +217,9 @@ TEST(PartialChanges, OfNamesGiveAllNames) {
     const WantedNetwork& wanted = swarm.change();
     const NetworkIndex& index = swarm.index();
     std::set<std::string> kept;
-    for (const auto& [id, digest] : zone_digests(wanted, index))
-      if (std::exchange(before[id], digest) == digest) kept.insert(id);
+    const ZoneDigests digests = zone_digests(wanted, index);
+    for (const auto& [id, digest] : std::exchange(before, digests))
+      if (digests.contains(id) && digests.at(id) == digest) kept.insert(id);
     ProxyNames message = DnsNames{wanted, index, kept}.message();
     message.mutable_kept()->Assign(kept.begin(), kept.end());
     served = DnsNames{message, served};

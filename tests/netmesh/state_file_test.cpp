@@ -27,13 +27,10 @@ class NetworkStateFile : public testing::Test {
     std::filesystem::remove(copy_path);
   }
 
-  WantedNetwork changed() {
+  std::shared_ptr<const SwarmNetworks> changed() {
     state.set_index(state.index() + 1);
     state.mutable_tasks(static_cast<int>(state.index() % 100))->set_name(std::to_string(state.index()));
-    WantedNetwork wanted;
-    wanted.state = std::make_shared<NetworkState>(state);
-    steps.take(wanted);
-    return wanted;
+    return steps.next(state);
   }
   void change() { ASSERT_TRUE(file->save(changed())); }
 
@@ -45,7 +42,7 @@ class NetworkStateFile : public testing::Test {
   std::string loaded_from(const std::string& bytes) const {
     EXPECT_TRUE(replace_file(copy_path, bytes, Flush::none));
     const StateFile copy{copy_path};
-    return copy.state() ? copy.state()->SerializeAsString() : "nothing";
+    return copy.state() ? copy.state()->encoded_state() : "nothing";
   }
 
   const std::string path = testing::TempDir() + "skein-network-state-" + std::to_string(::getpid());
@@ -70,12 +67,14 @@ TEST_F(NetworkStateFile, HasEachStateWithoutItsKeysAndIsSeldomWrittenAnew) {
 
 TEST_F(NetworkStateFile, KeepsUnknownAndLongFields) {
   ASSERT_TRUE(state.MergeFromString("\x78\x01"));  // field 15, of a later release
-  state.add_tasks()->set_name(std::string(300, 't'));
-  WantedNetwork wanted;
-  wanted.state = std::make_shared<NetworkState>(state);
-  ASSERT_TRUE(file->save(wanted));
-  EXPECT_EQ(read_text(path), expected());
-  EXPECT_EQ(loaded_from(read_text(path)), expected());
+  ASSERT_TRUE(state.mutable_tasks(0)->MergeFromString("\x78\x02"));
+  state.mutable_tasks(1)->set_name(std::string(300, 't'));
+  ASSERT_TRUE(file->save(std::make_shared<const SwarmNetworks>(state)));
+  for (const std::string& bytes : {read_text(path), loaded_from(read_text(path))}) {
+    NetworkState read;
+    ASSERT_TRUE(read.ParseFromString(bytes));
+    EXPECT_EQ(read.SerializeAsString(), expected());
+  }
 }
 
 TEST_F(NetworkStateFile, IsAPlainStateAfterItIsClosed) {
@@ -106,24 +105,20 @@ TEST_F(NetworkStateFile, GivesTheLastWholeStateAfterACrashAtAnyByte) {
   EXPECT_EQ(loaded_from(std::string(100, '\0')), "nothing");
 }
 
-TEST_F(NetworkStateFile, IgnoresPartsWithoutTheLastOne) {
+TEST_F(NetworkStateFile, GetsOnlyTheDifferenceForAStateThatSharesNothing) {
   change();
-  const std::string before = expected();
-  WantedNetwork wanted = changed();
-  const auto first = std::make_shared<NetworkChanges>(*wanted.step.changes.front());
-  first->set_more(true);
-  const auto last = std::make_shared<NetworkChanges>();
-  last->set_index(state.index());
-  wanted.step.changes = {first, last};
-  ASSERT_TRUE(file->save(wanted));
-  const std::string bytes = read_text(path);
-  EXPECT_EQ(loaded_from(bytes), expected());
-  EXPECT_EQ(loaded_from(bytes.substr(0, bytes.size() - 1)), before);
+  const std::string before = read_text(path);
+  steps = {};
+  state.mutable_tasks()->RemoveLast();
+  change();
+  EXPECT_THAT(read_text(path), testing::StartsWith(before));
+  EXPECT_LT(read_text(path).size(), before.size() + 40);
+  EXPECT_EQ(loaded_from(read_text(path)), expected());
 }
 
-TEST_F(NetworkStateFile, IsWrittenAnewAfterAMissedStepOrItsLoss) {
+TEST_F(NetworkStateFile, IsWrittenAnewForAnotherPortOrAfterItsLoss) {
   change();
-  (void)changed();
+  state.set_data_path_port(7789);
   change();
   EXPECT_EQ(read_text(path), expected());
   std::filesystem::remove(path);

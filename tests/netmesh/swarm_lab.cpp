@@ -231,8 +231,7 @@ void SwarmLab::serve(int number, bool serving) { task(number).set_serving(servin
 WantedNetwork SwarmLab::wanted_by(Node& node) {
   WantedNetwork wanted;
   wanted.generation = generation_;
-  wanted.state = std::make_shared<const NetworkState>(state_);
-  node.steps.take(wanted);
+  wanted.state = node.steps.next(state_);
   wanted.node_id = node_id(node.number);
   for (const auto& [number, home] : home_) {
     if (home != node.number) continue;

@@ -1,5 +1,7 @@
 #include "tests/support/fake_plane.h"
 
+#include "actors/plan/network/swarm_networks.h"
+
 namespace skein::test {
 
 Result<NetworkSeen> FakePlane::apply(const WantedNetwork& network) {

@@ -65,7 +65,7 @@ MAY_INCLUDE["runtime/event_stream"] = MAY_INCLUDE["runtime/control"] + ["runtime
 MAY_INCLUDE.update({folder: DOMAIN + PLAN + ["events/views", "actors/ports"] for folder in PLAN})
 MAY_INCLUDE.update({folder: DOMAIN for folder in DOMAIN if folder.startswith("events/domain")})
 MAY_INCLUDE.update({folder: DOMAIN + STORE for folder in STORE})
-MAY_INCLUDE.update({folder: WIRE + ["actors/ports"] + NET_PLAN for folder in NET_PLAN})
+MAY_INCLUDE.update({folder: WIRE + ["actors/plan/network", "actors/ports"] + NET_PLAN for folder in NET_PLAN})
 MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/identity"] + NODE_WIRE
                     for folder in NODE_WIRE})
 MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
@@ -80,8 +80,8 @@ MAY_INCLUDE["runtime/acme"] = WIRE + ["actors/ports", "runtime/identity"]
 MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["events/domain/spec"]
                     for folder in ("runtime/containers/oci", "runtime/containers/processes")})
 MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
-MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/ports", "netmesh/kernel",
-                                              "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)
+MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/plan/network", "actors/ports",
+                                              "netmesh/kernel", "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)
 MAY_INCLUDE["runtime/containers/standalone"] = (WIRE + PLAN + ["actors", "actors/ports",
                                                                "runtime/attempts"] + NET_PLAN +
                                                 CONTAINERS + ["runtime/containers/networks"])

@@ -13,6 +13,7 @@
 #include "netmesh/kernel/sandboxes.h"
 #include "netmesh/plan/names.h"
 #include "tests/netmesh/echo.h"
+#include "tests/netmesh/network_steps.h"
 #include "tests/netmesh/swarm_lab.h"
 
 namespace skein::mesh {
@@ -64,7 +65,7 @@ WantedNetwork large_network() {
   network.add_ipam()->set_subnet("10.10.0.0/16");
   network.mutable_ipam(0)->set_gateway("10.10.0.1");
   for (int i = 0; i < kServices; ++i) add_service(*state, i);
-  WantedNetwork wanted{1, {sandbox(1)}, state, "this"};
+  WantedNetwork wanted{1, {sandbox(1)}, NetworkSteps{}.next(*state), "this"};
   TaskNetwork& own = wanted.sandboxes[0].networks.emplace_back();
   own.set_network_id(kNetwork);
   own.add_addresses("10.10.200.2/16");
@@ -78,10 +79,11 @@ void apply(KernelPlane& plane, const WantedNetwork& wanted) {
 }
 
 WantedNetwork without_one_backend(const WantedNetwork& wanted) {
-  auto state = std::make_shared<NetworkState>(*wanted.state);
-  state->set_index(2);
-  state->mutable_tasks(0)->set_serving(false);
-  return {2, wanted.sandboxes, state, wanted.node_id};
+  const auto changes = std::make_shared<NetworkChanges>();
+  changes->set_index(2);
+  wanted.state->tasks().by_id().front()->unpack(*changes->add_tasks());
+  changes->mutable_tasks(0)->set_serving(false);
+  return {2, wanted.sandboxes, std::make_shared<const SwarmNetworks>(wanted.state->with({changes})), wanted.node_id};
 }
 
 void thousand_services(benchmark::State& state, const std::string& balancer) {

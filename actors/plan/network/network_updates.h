@@ -1,5 +1,5 @@
 // NetworkUpdates: what each node is told of the swarm's networks (events/proto/mesh.proto). The leader's side of
-// network_fold.h: it is told what the log says, and says what that means for whom.
+// swarm_networks.h: it is told what the log says, and says what that means for whom.
 //
 // A node takes part in the ingress network always, in an overlay while it has a task there. It knows every node, and
 // the services and tasks of its networks. Changes gather by network until they are taken. Nodes and services are

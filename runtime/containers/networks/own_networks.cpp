@@ -3,6 +3,7 @@
 #include <openssl/sha.h>
 #include <spdlog/spdlog.h>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "events/base/text_encoding.h"
 #include "runtime/containers/standalone_spec.h"
 
@@ -62,7 +63,7 @@ Result<void> OwnNetworks::remove_network(const std::string& id) {
 }
 
 std::vector<std::shared_ptr<const Network>> OwnNetworks::carried_networks() const {
-  const std::shared_ptr<const NetworkState> state = actors_.swarm_networks();
+  const std::shared_ptr<const SwarmNetworks> state = actors_.swarm_networks();
   std::vector<std::shared_ptr<const Network>> carried;
   for (Network& network : networks_.all())
     if (!is_network_of_node(network.id())) carried.push_back(std::make_shared<const Network>(std::move(network)));

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "actors/plan/network/swarm_networks.h"
 #include "actors/plan/network/task_sandbox.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "runtime/containers/endpoint_options.h"
@@ -43,18 +44,18 @@ void drop_repeated_networks(AssignedTask& task) {
 }
 
 // After its node has joined again, another container or task may have got them. `state` null: not known yet.
-bool has_its_addresses(const AttachedContainer& container, const NetworkState* state) {
+bool has_its_addresses(const AttachedContainer& container, const SwarmNetworks* state) {
   if (std::ranges::any_of(container.networks(), [](const auto& one) { return one.addresses().empty(); })) return false;
   if (state == nullptr) return true;
-  const auto known = std::ranges::lower_bound(state->tasks(), container.id(), {}, &MeshTask::id);
+  const MeshTaskPtr known = state->tasks().find(container.id());
   const auto is_same = [](const TaskNetwork& a, const TaskNetwork& b) {
     return std::ranges::equal(a.addresses(), b.addresses());
   };
-  return known != state->tasks().end() && known->id() == container.id() &&
-         std::ranges::equal(known->networks(), container.networks(), is_same);
+  MeshTask unpacked;
+  return known && std::ranges::equal(known->unpack(unpacked).networks(), container.networks(), is_same);
 }
 
-bool is_internal(const std::string& network_id, const NetworkState* state) {
+bool is_internal(const std::string& network_id, const SwarmNetworks* state) {
   return state != nullptr && std::ranges::any_of(state->networks(), [&](const Network& network) {
            return network.id() == network_id && network.spec().internal();
          });

@@ -5,8 +5,8 @@
 
 #include "actors/plan/network/attached_addresses.h"
 #include "actors/plan/network/encoded_changes.h"
-#include "actors/plan/network/network_fold.h"
 #include "events/base/clock.h"
+#include "tests/support/network_fold.h"
 
 namespace skein::plan {
 namespace {

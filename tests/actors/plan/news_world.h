@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "actors/plan/network/encoded_changes.h"
-#include "actors/plan/network/network_fold.h"
 #include "actors/plan/network/network_updates.h"
 #include "events/domain/stamp.h"
+#include "tests/support/network_fold.h"
 
 namespace skein::plan {
 
