@@ -26,7 +26,11 @@ std::string task_of(const WantedNetwork& wanted, const Step& step) {
 void refuse_if_failed(const std::string& task, const Step& step, const std::vector<std::string>& problems, Plan& plan) {
   const std::string begins = text(step) + ": ";
   const auto why = std::ranges::find_if(problems, [&](const std::string& each) { return each.starts_with(begins); });
-  if (why != problems.end()) plan.refused.emplace(TaskId{task}, *why);
+  if (why == problems.end()) return;
+  std::string reason = *why;
+  const std::string place = " in " + task;  // users do not know the id of a standalone container's sandbox
+  if (const std::size_t at = reason.find(place); at != std::string::npos) reason.erase(at, place.size());
+  plan.refused.emplace(TaskId{task}, std::move(reason));
 }
 
 // A failed port of a node's bridge refuses the task. On an overlay the task waits instead, because the kernel may still

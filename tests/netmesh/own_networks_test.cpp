@@ -179,7 +179,7 @@ TEST_F(OwnNetworksTest, ATaskWhoseInterfaceCannotBeMadeIsRefused) {
     wanted.sandboxes = {on(1, wanted.own[0], "10.9.0.7/24")};
     const NetworkSeen seen = applied(*lab.open_plane(), wanted);
     ASSERT_EQ(seen.sandboxes.size(), 1U);
-    EXPECT_THAT(seen.sandboxes[0].refused, HasSubstr("no interface gone0"));
+    EXPECT_EQ(seen.sandboxes[0].refused, "create macvlan eth0: no interface gone0");
   });
 }
 
