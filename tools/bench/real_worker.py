@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """What a real worker of a large cluster spends on its overlay networks.
 
-usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/real_worker.py [--workers N] [--publish] SERVICES...
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/real_worker.py [--workers N] [--local N] [--publish] SERVICES...
 
 The services are those of cluster_size.py: each has 50 tasks and an overlay network. With --publish, each also has a
-published port. One of the workers is real; with 50 workers, it has one task of each service. CPU time is that of its
-daemon and its network proxy. Needs the target skein_simulated_workers.
+published port. One of the workers is real; with 50 workers, it has one task of each service. With --local, only that
+many services have tasks there. CPU time is that of its daemon and its network proxy. Needs the target
+skein_simulated_workers. Each simulated worker is told all tasks with a port, so use few of them with many services.
 """
 import argparse
 import contextlib
@@ -39,8 +40,9 @@ def cpu_seconds(worker: lab.Daemon) -> float:
 
 
 class Bench:
-    def __init__(self, manager: lab.Daemon, worker: lab.Daemon, services: int, publishes: bool) -> None:
-        self.manager, self.worker, self.services, self.publishes = manager, worker, services, publishes
+    def __init__(self, manager: lab.Daemon, worker: lab.Daemon, services: int, options: argparse.Namespace) -> None:
+        self.manager, self.worker, self.services, self.options = manager, worker, services, options
+        self.elsewhere = {"Constraints": ["node.hostname!=" + worker.name]}
 
     def measure(self, what: str, work: Callable[[], object]) -> None:
         began, cpu = time.monotonic(), cpu_seconds(self.worker)
@@ -52,7 +54,11 @@ class Bench:
               flush=True)
 
     def spec(self, number: int, force: int = 0) -> dict[str, Any]:
-        return cluster_size.spec(number, force) | {"EndpointSpec": {"Ports": [{"TargetPort": 80}] * self.publishes}}
+        spec = cluster_size.spec(number, force)
+        spec["EndpointSpec"] = {"Ports": [{"TargetPort": 80}] * self.options.publish}
+        if self.options.local is not None and number >= self.options.local:
+            spec["TaskTemplate"]["Placement"] = self.elsewhere
+        return spec
 
     def wait_for_services(self, count: int, condition: Callable[[dict[str, Any]], object]) -> None:
         path = "/services?status=1"
@@ -68,7 +74,7 @@ class Bench:
         """Adds tasks of one network to the simulated workers, one at a time, and removes them."""
         spec = self.spec(0)
         spec.update(Name="remote", Mode={"Replicated": {"Replicas": 1}})
-        spec["TaskTemplate"]["Placement"] = {"Constraints": ["node.hostname!=" + self.worker.name]}
+        spec["TaskTemplate"]["Placement"] = self.elsewhere
         call(self.manager, "POST", "/services/create", spec)
         for replicas in range(2, REMOTE_TASKS + 1):
             time.sleep(CHANGE_PAUSE_SECONDS)
@@ -92,22 +98,23 @@ class Bench:
             print(problem)
 
 
-def main(services: int, workers: int, publishes: bool) -> None:
+def main(services: int, options: argparse.Namespace) -> None:
     with lab.Lab() as place:
         manager, worker = place.swarm(workers=1)
         manager.docker("node", "update", "--availability", "drain", manager.name)
         with contextlib.closing(Workers(place, manager)) as simulated:
-            simulated.ask("join %d" % (workers - 1))
-            cluster_size.poll(lambda: simulated.ask()[2] >= workers - 1)
-            Bench(manager, worker, services, publishes).run()
+            simulated.ask("join %d" % (options.workers - 1))
+            cluster_size.poll(lambda: simulated.ask()[2] >= options.workers - 1)
+            Bench(manager, worker, services, options).run()
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--workers", type=int, default=REPLICAS)
+    parser.add_argument("--local", type=int)
     parser.add_argument("--publish", action="store_true")
     parser.add_argument("services", type=int, nargs="+")
     arguments = parser.parse_args()
     cluster_size.raise_file_limit()
     for size in arguments.services:
-        main(size, arguments.workers, arguments.publish)
+        main(size, arguments)
